@@ -2,6 +2,7 @@
 
 mod guarded;
 mod metadata;
+mod unity;
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -77,6 +78,7 @@ impl Invocation {
         let mut command = Command::new(program());
         command.current_dir(root()).args(&self.args);
         command.envs(self.env.iter().map(|(key, value)| (key, value)));
+        unity::apply(&mut command);
         command
     }
 

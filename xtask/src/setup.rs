@@ -7,6 +7,7 @@ use std::process::{Command, ExitCode};
 
 use anyhow::{Context, Result, bail};
 
+pub(crate) use self::find::on_path;
 use self::platform::{Platform, advice, install, run};
 
 /// How much of the list a command needs.

@@ -105,7 +105,8 @@ fn major_version(text: &str) -> Option<u32> {
     }
 }
 
-fn on_path(name: &str) -> Option<PathBuf> {
+/// The first program of this name on the `PATH`.
+pub(crate) fn on_path(name: &str) -> Option<PathBuf> {
     if name.contains('/') {
         return Some(PathBuf::from(name)).filter(|path| is_program(path));
     }
