@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use rdkafka::admin::{AdminOptions, AlterConfig, ResourceSpecifier};
 use streams_dsl::{ErrorHandlers, KafkaStreams, LogAndContinue, StreamsBuilder};
-use streams_testkit::NewRecord;
-use streams_tests::local::{Local, Names, stop, wait_error, wait_running};
+use streams_testkit::{NewRecord, wait_until};
+use streams_tests::local::{LIMIT, Local, Names, stop, wait_error, wait_running};
 
 use crate::cases::{admin, wait};
 
@@ -89,6 +89,8 @@ fn rule_4_4_a_limit_that_shrinks_while_the_application_runs_is_learned_by_the_re
     app.wait_committed(&streams, "in", 1);
     let smaller = AlterConfig::new(ResourceSpecifier::Topic(app.name("out"))).set("max.message.bytes", "1000");
     wait(admin().alter_configs([&smaller], &AdminOptions::new())).unwrap();
+    let is_told = || Ok(app.kafka().topics().configs(app.name("out"))?["max.message.bytes"] == "1000");
+    wait_until("the broker to have the new limit", LIMIT, is_told).unwrap();
     produce(&app, [500, 2_000, 600]);
     app.wait_committed(&streams, "in", 4);
     assert_eq!(counts(&streams), (1, 1), "one record dropped, one producer replaced");

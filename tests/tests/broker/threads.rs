@@ -8,7 +8,7 @@ use streams_dsl::{Error, KafkaStreams, State};
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, stop, wait_running};
 
-const PARTITIONS: i32 = 4;
+pub(crate) const PARTITIONS: i32 = 4;
 
 fn counting(case: &str) -> Local {
     let app = Local::new(case, &[("in", PARTITIONS), ("out", PARTITIONS)], |builder, names| {
@@ -19,7 +19,7 @@ fn counting(case: &str) -> Local {
 }
 
 /// One record to each partition.
-fn feed(app: &Local, time: i64) {
+pub(crate) fn feed(app: &Local, time: i64) {
     for partition in 0..PARTITIONS {
         app.produce_to("in", partition, &[(&format!("p{partition}"), Some("x"), time)]);
     }
@@ -35,7 +35,7 @@ fn tasks(streams: &KafkaStreams) -> Vec<usize> {
     streams.threads().into_iter().map(running).collect()
 }
 
-fn wait_tasks(streams: &KafkaStreams, expected: &[usize]) {
+pub(crate) fn wait_tasks(streams: &KafkaStreams, expected: &[usize]) {
     let shared = wait_until("the tasks to be shared out", LIMIT, || Ok(tasks(streams) == expected));
     shared.unwrap_or_else(|error| panic!("{error}: {:?}, {:?}", tasks(streams), streams.error()));
     wait_running(streams);
@@ -189,5 +189,19 @@ fn a_state_listener_is_refused_and_told_where_to_do_it() {
     wait_running(&streams);
     wait_until("the answer", LIMIT, || Ok(answer.lock().unwrap().is_some())).unwrap();
     assert!(answer.lock().unwrap().as_deref().unwrap().contains("another thread"));
+    stop(&streams);
+}
+
+/// Commits follow each other faster here than the status is renewed by the clock.
+#[test]
+fn the_status_has_counted_every_record_that_is_committed() {
+    let app = counting("status").with("commit.interval.ms", "1");
+    let streams = app.start_running();
+    for records in 1..=10 {
+        app.produce("in", &[("a", Some("x"), records)]);
+        app.wait_committed(&streams, "in", records);
+        let counters = streams.threads()[0].status.as_ref().unwrap().counters;
+        assert_eq!(counters.processed_records, records.unsigned_abs());
+    }
     stop(&streams);
 }

@@ -27,7 +27,8 @@ pub type StateListener = Box<dyn Fn(State, State) + Send + Sync>;
 pub struct ThreadMetadata {
     /// Its name.
     pub name: String,
-    /// Its tasks, totals and memory; `None` before its first round.
+    /// Its tasks, totals and memory; `None` before its first round. Renewed every 100 ms and before each commit, so its counters
+    /// cover every record that was processed and committed.
     pub status: Option<CoreStatus>,
     /// How far the restores are that run or wait, by task.
     pub restores: BTreeMap<TaskId, RestoreProgress>,

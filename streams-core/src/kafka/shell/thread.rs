@@ -26,7 +26,7 @@ use crate::kafka::admin::AdminClient;
 use crate::kafka::properties::ClientProperties;
 use crate::membership::{MembershipEvent, TaskGate};
 use crate::metrics::publish::{Phase, ThreadMetrics};
-use crate::runtime::{Reaction, StreamThreadCore};
+use crate::runtime::{Effect, Reaction, StreamThreadCore};
 use crate::topology::TopologyPlan;
 
 /// Records taken from the client and processed in one round, so that commits and the group are looked at in between.
@@ -253,6 +253,10 @@ impl StreamThread {
                 self.metrics.effects(Clock::now_ns() - started_ns);
                 return Ok(());
             };
+            if matches!(effect, Effect::SendOffsets { .. } | Effect::CommitOffsets { .. }) {
+                // Whoever sees these offsets committed finds their records counted.
+                self.shared.set_status(self.core.status());
+            }
             let (step, step_ns) = (effect.name(), Clock::now_ns());
             self.clients.perform(effect, &mut self.core, self.clock.now_ms())?;
             if !HANDED_OVER.contains(&step) {

@@ -99,8 +99,11 @@ impl Shared {
         *self.stores.lock().unwrap_or_else(PoisonError::into_inner) = stores;
     }
 
-    pub(super) fn set(&self, status: CoreStatus, restores: BTreeMap<TaskId, RestoreProgress>) {
+    pub(super) fn set_status(&self, status: CoreStatus) {
         *self.status.lock().unwrap_or_else(PoisonError::into_inner) = Some(status);
+    }
+
+    pub(super) fn set_restores(&self, restores: BTreeMap<TaskId, RestoreProgress>) {
         *self.restores.lock().unwrap_or_else(PoisonError::into_inner) = restores;
     }
 

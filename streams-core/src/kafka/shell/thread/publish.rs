@@ -67,7 +67,8 @@ impl StreamThread {
         self.tell_offsets(&status, &stores);
         self.shared.set_stores(stores);
         self.published_ms = now_ms;
-        self.shared.set(status, restores);
+        self.shared.set_status(status);
+        self.shared.set_restores(restores);
     }
 
     /// What librdkafka tells of itself every few seconds.
