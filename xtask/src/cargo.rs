@@ -75,7 +75,10 @@ impl Invocation {
 
     /// The process to start, in the root of the workspace.
     pub(crate) fn process(&self) -> Command {
-        let mut command = Command::new(program());
+        self.appended_to(Command::new(program()))
+    }
+
+    fn appended_to(&self, mut command: Command) -> Command {
         command.current_dir(root()).args(&self.args);
         command.envs(self.env.iter().map(|(key, value)| (key, value)));
         unity::apply(&mut command);
@@ -85,6 +88,16 @@ impl Invocation {
     /// Runs the call to its end; nothing of it outlives this process.
     pub(crate) fn status(&self) -> Result<ExitStatus> {
         guarded::status(&self.process()).with_context(|| format!("cannot start `{}`", self.shown()))
+    }
+
+    /// As [`status`](Self::status), at the lowest priority, with both outputs in the file `log`.
+    pub(crate) fn status_in_background(&self, log: &Path) -> Result<ExitStatus> {
+        let mut shell = Command::new("sh");
+        shell
+            .args(["-c", r#"exec nice -n 19 "$@" >"$0" 2>&1"#])
+            .arg(log)
+            .arg(program());
+        guarded::status(&self.appended_to(shell)).with_context(|| format!("cannot start `{}`", self.shown()))
     }
 
     /// Whether this call compiles C++: anything but a selection with the default features off, or of xtask alone.

@@ -49,7 +49,7 @@ pub(crate) fn stages(subset: &str) -> Result<Vec<Stage>> {
             Stage::cargo("clippy without C++", clippy_core()),
             Stage::cargo("docs without C++", docs_core()),
         ],
-        // Clippy without C++ is left to the test stage "each feature alone", which lints what these features leave out.
+        // Clippy without C++ is left to the test stage "features of applications", which lints what these features leave out.
         "all" => vec![
             house,
             fmt,

@@ -7,11 +7,12 @@ mod rocksdb;
 
 use std::path::Path;
 use std::process::ExitCode;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 
 use self::rocksdb::RocksDb;
 use crate::cargo::Invocation;
@@ -89,28 +90,52 @@ pub(crate) enum OnFailure {
 
 /// Runs the stages in order, then prints the summary.
 pub(crate) fn run(title: &str, stages: &[Stage], target_dir: &Path, on_failure: OnFailure) -> Result<ExitCode> {
-    let mut outcomes: Vec<(&str, Outcome)> = Vec::new();
-    let mut failed = false;
-    for stage in stages {
-        let outcome = if failed && on_failure == OnFailure::Stop {
-            Outcome::NotRun
-        } else {
-            run_stage(title, stage, target_dir)
-        };
-        failed |= matches!(outcome, Outcome::Failed(..));
-        outcomes.push((&stage.name, outcome));
-    }
-    eprint!("{}", summary(title, &outcomes));
-    Ok(if failed { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+    run_with_background(title, stages, &[], target_dir, on_failure)
 }
 
-fn run_stage(title: &str, stage: &Stage, target_dir: &Path) -> Outcome {
+/// As [`run`], while the stages of `background` take the processor time that the others leave. These must not need C++: they have
+/// a target folder of their own, because cargo locks one while it compiles.
+pub(crate) fn run_with_background(
+    title: &str,
+    stages: &[Stage],
+    background: &[Stage],
+    target_dir: &Path,
+    on_failure: OnFailure,
+) -> Result<ExitCode> {
+    let (start, failed) = (Instant::now(), AtomicBool::new(false));
+    let in_order = |stages: &[Stage], run_call: &dyn Fn(&Invocation) -> Result<()>| {
+        let one = |stage: &Stage| {
+            if failed.load(Ordering::Relaxed) && on_failure == OnFailure::Stop {
+                return Outcome::NotRun;
+            }
+            let outcome = run_stage(title, stage, run_call);
+            failed.fetch_or(matches!(outcome, Outcome::Failed(..)), Ordering::Relaxed);
+            outcome
+        };
+        stages.iter().map(one).collect::<Vec<_>>()
+    };
+    let (first, second) = thread::scope(|scope| {
+        let second = scope.spawn(|| in_order(background, &|call| run_in_background(call, target_dir)));
+        (in_order(stages, &|call| run_call(call, target_dir)), second.join())
+    });
+    let second = second.unwrap_or_else(|panic| std::panic::resume_unwind(panic));
+    let beside: Vec<_> = background
+        .iter()
+        .map(|stage| format!("meanwhile: {}", stage.name))
+        .collect();
+    let names = stages.iter().map(|stage| &stage.name).chain(&beside);
+    let outcomes: Vec<_> = names.map(String::as_str).zip(first.into_iter().chain(second)).collect();
+    eprint!("{}", summary(title, &outcomes, start.elapsed()));
+    Ok(ExitCode::from(u8::from(failed.into_inner())))
+}
+
+fn run_stage(title: &str, stage: &Stage, run_call: &dyn Fn(&Invocation) -> Result<()>) -> Outcome {
     eprintln!("\n==> {title}: {}", stage.name);
     let start = Instant::now();
     let result = match &stage.work {
         Work::Absent(why) => return Outcome::Absent(why.clone()),
         Work::Check(check) => check(),
-        Work::Cargo(calls) => calls.iter().try_for_each(|call| run_call(call, target_dir)),
+        Work::Cargo(calls) => calls.iter().try_for_each(run_call),
     };
     let took = start.elapsed();
     match result {
@@ -131,7 +156,7 @@ pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
     let watch = RocksDb::new(target_dir);
     if call.needs_cpp() && !watch.is_compiled() {
         eprintln!(
-            "    RocksDB is compiled once, 12 to 25 minutes on 2 cores; demo, tests and benches share it ({}).",
+            "    RocksDB is compiled once, 5 to 10 minutes on 2 cores; demo, tests and benches share it ({}).",
             target_dir.display()
         );
     }
@@ -139,6 +164,22 @@ pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
     if !status.success() {
         anyhow::bail!("`{}` ended with {status}", call.shown());
     }
+    Ok(())
+}
+
+/// Runs one call of cargo at the lowest priority; its output comes in one piece when it has ended.
+fn run_in_background(call: &Invocation, target_dir: &Path) -> Result<()> {
+    let folder = target_dir.join("background");
+    std::fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
+    let log = folder.join(format!("{}.log", std::process::id()));
+    let there = call.clone().env("CARGO_TARGET_DIR", &folder.to_string_lossy());
+    let status = with_ticks(&call.shown(), &RocksDb::new(&folder), || {
+        there.status_in_background(&log)
+    })?;
+    let output = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
+    eprint!("\n    {}\n{}", call.shown(), String::from_utf8_lossy(&output));
+    std::fs::remove_file(&log).with_context(|| format!("cannot remove {}", log.display()))?;
+    anyhow::ensure!(status.success(), "`{}` ended with {status}", call.shown());
     Ok(())
 }
 
@@ -161,10 +202,9 @@ fn with_ticks<T>(what: &str, watch: &RocksDb, work: impl FnOnce() -> T) -> T {
     })
 }
 
-fn summary(title: &str, outcomes: &[(&str, Outcome)]) -> String {
+fn summary(title: &str, outcomes: &[(&str, Outcome)], total: Duration) -> String {
     let width = outcomes.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
     let mut text = format!("\n{title}\n");
-    let mut total = Duration::ZERO;
     for (name, outcome) in outcomes {
         let (time, word) = match outcome {
             Outcome::Passed(took) => (Some(*took), "passed".to_owned()),
@@ -172,7 +212,6 @@ fn summary(title: &str, outcomes: &[(&str, Outcome)]) -> String {
             Outcome::Absent(why) => (None, format!("absent   {why}")),
             Outcome::NotRun => (None, "not run".to_owned()),
         };
-        total += time.unwrap_or_default();
         text.push_str(&format!(
             "  {name:width$}  {:>9}  {word}\n",
             time.map(shown).unwrap_or_default()
@@ -197,6 +236,23 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_call_that_fails_in_the_background_fails_the_run() -> Result<()> {
+        let target = std::env::temp_dir().join(format!("xtask-background-{}", std::process::id()));
+        for (argument, code) in [
+            ("--version", ExitCode::SUCCESS),
+            ("--no-such-option", ExitCode::FAILURE),
+        ] {
+            let background = [Stage::cargo("cargo", Invocation::new([argument]))];
+            let fine = [Stage::check("fine", || Ok(()))];
+            assert_eq!(
+                run_with_background("t", &fine, &background, &target, OnFailure::Stop)?,
+                code
+            );
+        }
+        Ok(std::fs::remove_dir_all(target)?)
+    }
+
+    #[test]
     fn durations_are_short() {
         assert_eq!(shown(Duration::from_millis(440)), "0.4 s");
         assert_eq!(shown(Duration::from_secs(59)), "59 s");
@@ -213,7 +269,7 @@ mod tests {
             ),
             ("third", Outcome::NotRun),
         ];
-        let text = summary("test", &outcomes);
+        let text = summary("test", &outcomes, Duration::from_secs(3));
         assert!(
             text.contains("second      2.0 s  FAILED   `cargo test` ended with 101"),
             "{text}"

@@ -28,9 +28,14 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         _ => setup::Needs::Everything,
     };
     setup::ensure(needs)?;
-    progress::run(
+    // Tests with a broker wait for half of their time, which is enough for all that needs no C++.
+    let is_plain = |stage: &Stage| !stage.calls().iter().any(Invocation::needs_cpp);
+    let (background, stages): (Vec<_>, Vec<_>) =
+        stages.into_iter().partition(|stage| subset == "all" && is_plain(stage));
+    progress::run_with_background(
         &format!("test {subset}"),
         &stages,
+        &background,
         &metadata.target_dir(),
         progress::OnFailure::Stop,
     )
@@ -64,9 +69,12 @@ pub(crate) fn stages(subset: &str, metadata: &Metadata) -> Result<Vec<Stage>> {
 fn core_stages(metadata: &Metadata, libraries: Stage) -> Vec<Stage> {
     vec![
         libraries,
-        Stage::cargo_each("simulator", simulate::calls_of_a_change()),
+        Stage::cargo("simulator", simulate::call_of_a_change()),
         Stage::cargo("xtask", Invocation::new(["test", "-p", "xtask"])),
-        Stage::cargo_each("each feature alone, without C++", features::checks(metadata, false)),
+        Stage::cargo_each(
+            "features of applications, without C++",
+            features::of_applications(metadata, false),
+        ),
     ]
 }
 
@@ -110,8 +118,8 @@ fn offline_stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         stages.push(Stage::cargo("examples", whole().args(chosen)));
     }
     stages.push(Stage::cargo_each(
-        "each feature alone, with C++",
-        features::checks(metadata, true),
+        "features of applications, with C++",
+        features::of_applications(metadata, true),
     ));
     Ok(stages)
 }

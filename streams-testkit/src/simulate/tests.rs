@@ -255,7 +255,12 @@ fn faults_of(seeds: std::ops::Range<u64>) -> super::FaultCounts {
     report.faults
 }
 
-/// The first half of the seeds that every change runs; `cargo xtask test` runs the others.
+#[test]
+fn the_second_half_of_the_seeds_of_a_change_holds_under_faults() {
+    assert!(!faults_of(150..300).is_empty());
+}
+
+/// The first half of the seeds that every change runs.
 #[test]
 fn every_kind_of_fault_strikes_somewhere() {
     let mut faults = faults_of(0..150);
