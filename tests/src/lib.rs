@@ -33,7 +33,9 @@ use streams_testkit::{Kafka, KafkaOptions};
 /// Fails the test if no broker can be started; the message says what to install.
 pub fn broker() -> &'static Kafka {
     static BROKER: OnceLock<Result<Kafka, String>> = OnceLock::new();
-    let started = BROKER.get_or_init(|| Kafka::start(KafkaOptions::default()).map_err(|error| error.to_string()));
+    // Nobody kills this one, so its controller has no reason to give it up when a busy machine lets it stand still.
+    let options = || KafkaOptions::default().setting("broker.session.timeout.ms", "120000");
+    let started = BROKER.get_or_init(|| Kafka::start(options()).map_err(|error| error.to_string()));
     match started {
         Ok(kafka) => kafka,
         Err(error) => panic!("{error}"),

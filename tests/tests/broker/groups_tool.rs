@@ -5,7 +5,7 @@ use std::process::Command;
 use streams_dsl::Grouped;
 use streams_testkit::{ChildApp, NewRecord, wait_until};
 use streams_tests::local::{LIMIT, Local, stop};
-use streams_tests::{broker, peers, project_file, topic, unique};
+use streams_tests::{broker, peers, topic, unique};
 
 /// What the tool prints for a group.
 fn describe(libs: &std::path::Path, group: &str, options: &[&str]) -> Vec<Vec<String>> {
@@ -86,8 +86,8 @@ fn kafkas_tool_describes_state_members_and_offsets_of_our_group_as_of_javas() {
     let mut java = ChildApp::new("java")
         .args(["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
         .args(["-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp"])
-        .arg(format!("{}/*", libs.display()))
-        .arg(project_file("tests/peers/StreamsPeer.java"))
+        .arg(format!("{}:{}/*", peers::streams_peer(&libs).display(), libs.display()))
+        .arg("StreamsPeer")
         .args(["run", "rsum", &java_app, &input, &output, "1"])
         .env("KAFKA_BOOTSTRAP", broker().bootstrap())
         .env("PROTO", "streams")

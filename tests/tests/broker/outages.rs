@@ -29,6 +29,8 @@ fn on_own_broker(test: fn(&'static Kafka)) {
     for _ in 0..BROKERS {
         let kafka: &'static Kafka = Box::leak(Box::new(Kafka::start(KafkaOptions::own_broker()).unwrap()));
         let Err(panic) = catch_unwind(|| test(kafka)) else {
+            // It lives as long as the binary, and would take processor time from the tests that follow.
+            freeze(kafka.pid().unwrap()).unwrap();
             return;
         };
         if kafka.forgotten_markers() == 0 {

@@ -91,7 +91,8 @@ fn the_chapter_shows_what_the_commands_print() {
         kafka.create_topic(topic, 2, &[("retention.ms", "-1")]).unwrap();
     }
     // Not where temporary files lie: that is a finding.
-    let folder = tempfile::tempdir_in(std::env::current_exe().unwrap().parent().unwrap()).unwrap();
+    std::fs::create_dir_all(streams_tests::cache_folder()).unwrap();
+    let folder = tempfile::tempdir_in(streams_tests::cache_folder()).unwrap();
     let state = folder.path().join("var/lib/billing");
     std::fs::write(
         folder.path().join("topology.lock"),

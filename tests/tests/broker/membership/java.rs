@@ -9,7 +9,6 @@ use streams_core::membership::codec::heartbeat::{HeartbeatRequest, HeartbeatResp
 use streams_core::membership::codec::wire::{Reader, Writer};
 use streams_testkit::ChildApp;
 use streams_tests::peers;
-use streams_tests::project_file;
 
 use super::*;
 
@@ -30,8 +29,8 @@ fn heartbeats_of(version: &str) -> Option<Vec<proxy::Frame>> {
     let mut java = ChildApp::new("java")
         .args(["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
         .args(["-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp"])
-        .arg(format!("{}/*", libs.display()))
-        .arg(project_file("tests/peers/StreamsPeer.java"))
+        .arg(format!("{}:{}/*", peers::streams_peer(&libs).display(), libs.display()))
+        .arg("StreamsPeer")
         .args(["run", "rsum", &app, &input, &output, "1"])
         .env("KAFKA_BOOTSTRAP", proxy.address())
         .env("PROTO", "streams")
