@@ -6,9 +6,11 @@
 # MODES picks what is measured: "MODE:KEYS …" (default "copy:10000 sum:10000 sum:1000000 window:10000 join:10000").
 # RATE=5000 measures latency instead: that many records of BYTES a second for SECONDS_EACH (30) through copy, from the due time
 # of a record to a read_committed reader; no application at all, ours with adaptive commits, without, and without pipelining, then Java.
+# WHO picks among them ("alone adaptive interval depth-0 java"). The broker first gets WARM_S (180) seconds of that load: until it has
+# compiled its transactions' code, one measures its compiler. BROKER_JVM has flags for it, such as another garbage collector.
 # GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under exactly-once, at-least-once and
 # exactly-once without pipelining, in turn, the order changing with each round, all with COMMIT_MS (100) between commits. The
-# last lines are the medians of the rates behind the first commit, and each as a part of at-least-once's.
+# last lines are the medians of the rates behind the first commit, and of each as a part of at-least-once's in the same round.
 # RESTORE=1 measures restores instead: of KEYS (10,000,000) keys from nothing, and after SIGKILL with the store; see restore.sh.
 # Wants Java 17, Maven and the tools of `cargo xtask setup`; builds `peer` and `rawloop` as a release build has them.
 # Each line is the harness's own; `latest=` of the two digests must be equal, or the script fails. Nothing else should run
@@ -25,22 +27,22 @@ port=${PORT:-19192}
 mkdir -p "$work/libs" "$work/classes" "$work/state"
 export KAFKA_BOOTSTRAP=127.0.0.1:$port
 
-# The two programs, without running them. The settings are those of `cargo xtask bench`.
+# The programs, without running them, with the settings of `cargo xtask bench`; or those of another build, from PROGRAMS.
 settings=()
 for crate in streams-core streams-state streams-dsl benches; do
     for setting in opt-level=3 debug-assertions=false overflow-checks=false codegen-units=16; do
         settings+=(--config "profile.dev.package.$crate.$setting")
     done
 done
-CARGO_INCREMENTAL=0 cargo build --quiet --package benches --bins "${settings[@]}"
-cp "$target/debug/peer" "$target/debug/rawloop" "$target/debug/latency" "$work/"
+if [ -z "${PROGRAMS:-}" ]; then CARGO_INCREMENTAL=0 cargo build --quiet --package benches --bins "${settings[@]}"; fi
+cp "${PROGRAMS:-$target/debug}"/{peer,rawloop,latency} "$work/"
 
 # Java itself is not measured then, but the harness is Java's.
 mvn -q -f tests/peers/pom.xml dependency:copy-dependencies -DoutputDirectory="$work/libs"
 javac -cp "$work/libs/*" -d "$work/classes" tests/peers/StreamsPeer.java
 harness() { java -Xmx1g -cp "$work/classes:$work/libs/*" StreamsPeer "$@"; }
 
-bash tests/peers/broker.sh "$work/broker" "$port" "$work/libs" >"$work/broker.log" 2>&1 &
+JDK_JAVA_OPTIONS=${BROKER_JVM:-} bash tests/peers/broker.sh "$work/broker" "$port" "$work/libs" >"$work/broker.log" 2>&1 &
 broker=$!
 trap 'kill "$broker" 2>/dev/null; wait "$broker" 2>/dev/null || true; rm -rf "$work/broker" "$work/state"' EXIT
 bash tests/peers/broker.sh --wait "$port"
@@ -71,16 +73,24 @@ latency() { # WHAT COMMAND...
 
 if [ -n "${RATE:-}" ]; then
     java=(java -Xmx1g -cp "$work/classes:$work/libs/*" StreamsPeer)
+    ADAPTIVE=true SECONDS_EACH=${WARM_S:-180} latency warm-up "$work/peer"
     for round in $(seq "$rounds"); do
-        # The topic read as it is written: what Kafka and the measurement take alone.
-        harness topic "alone-$round" 4 >/dev/null
-        sleep 1 # its leaders are being told
-        printf 'alone-%s: ' "$round"
-        "$work/latency" "alone-$round" "alone-$round" "$RATE" "${SECONDS_EACH:-30}" "$bytes"
-        ADAPTIVE=true latency "adaptive-$round" "$work/peer"
-        latency "interval-$round" "$work/peer"
-        PIPELINED=false latency "depth-0-$round" "$work/peer"
-        latency "java-$round" "${java[@]}"
+        for who in ${WHO:-alone adaptive interval depth-0 java}; do
+            case $who in
+                alone)
+                    # The topic read as it is written: what Kafka and the measurement take alone.
+                    harness topic "alone-$round" 4 >/dev/null
+                    sleep 1 # its leaders are being told
+                    printf 'alone-%s: ' "$round"
+                    "$work/latency" "alone-$round" "alone-$round" "$RATE" "${SECONDS_EACH:-30}" "$bytes"
+                    ;;
+                adaptive) ADAPTIVE=true latency "adaptive-$round" "$work/peer" ;;
+                interval) latency "interval-$round" "$work/peer" ;;
+                depth-0) PIPELINED=false latency "depth-0-$round" "$work/peer" ;;
+                java) latency "java-$round" "${java[@]}" ;;
+                *) echo "WHO: there is no $who" >&2 && exit 2 ;;
+            esac
+        done
     done
     exit 0
 fi
@@ -132,7 +142,7 @@ guarantees() { # MODE IN
                 measure "$who" "$mode" "$in" "$out" "$work/peer"
             )
             echo "$line"
-            echo "$who $(grep -o 'rate_after_first=[0-9]*' <<<"$line" | cut -d= -f2)" >>"$rates"
+            echo "$who $(grep -o 'rate_after_first=[0-9]*' <<<"$line" | cut -d= -f2) $round" >>"$rates"
             outputs+=("$out")
         done
         local digests
@@ -146,11 +156,12 @@ guarantees() { # MODE IN
         rm -rf "${work:?}/state" && mkdir -p "$work/state"
         order=("${order[@]:1}" "${order[0]}")
     done
-    local base
-    base=$(awk '$1 == "at-least-once" { print $2 }' "$rates" | median)
     for who in exactly-once at-least-once depth-0; do
-        awk -v who="$who" '$1 == who { print $2 }' "$rates" | median |
-            awk -v who="$who" -v mode="$mode" -v base="$base" '{ printf "%s %s: median %d/s, %.2f of at-least-once\n", mode, who, $1, $1 / base }'
+        # The machine's speed changes between rounds.
+        awk -v who="$who" '$1 == who { rate[$3] = $2 } $1 == "at-least-once" { base[$3] = $2 }
+            END { for (round in rate) printf "%.2f\n", rate[round] / base[round] }' "$rates" >"$work/ratios"
+        echo "$mode $who: median $(awk -v who="$who" '$1 == who { print $2 }' "$rates" | median)/s," \
+            "$(median <"$work/ratios") of at-least-once ($(sort -n "$work/ratios" | xargs))"
     done
 }
 
