@@ -14,6 +14,8 @@ mod cases;
 mod classic;
 #[path = "broker/cli.rs"]
 mod cli;
+#[path = "broker/cluster.rs"]
+mod cluster;
 #[path = "broker/damage.rs"]
 mod damage;
 #[path = "broker/dead_letters.rs"]

@@ -33,6 +33,8 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
 pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     let many_cases = test::core_tests().env("PROPTEST_CASES", "20000");
     let mut stages = vec![Stage::cargo("properties", many_cases)];
+    let each_alone = [false, true].map(|with_cpp| crate::features::checks(metadata, with_cpp));
+    stages.push(Stage::cargo_each("features", each_alone.concat()));
     let seeds = ["--seeds", "10000"].map(str::to_owned);
     stages.push(Stage::cargo("seeds", simulate::optimized_call(&seeds)));
     let classic = ["--seeds", "3000", "--classic"].map(str::to_owned);
@@ -51,6 +53,10 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     ));
     stages.extend(long_crash_tests(crash.calls()));
     let broker = test::test_binary("broker", metadata)?;
+    if let [call] = broker.calls() {
+        let one_by_one = ["cluster::", "--", "--ignored", "--test-threads=1"];
+        stages.push(Stage::cargo("coordinators", call.clone().args(one_by_one)));
+    }
     stages.extend(older_brokers(broker.calls(), crash.calls()));
     let differential = ["--topologies", "2000", "--seed", "1000000"].map(str::to_owned);
     stages.push(Stage::cargo("differential", differential::call(&differential)));

@@ -401,7 +401,7 @@ pub(super) fn list_offsets(
         if let Err(error) = check(entry.code) {
             let error = ClientError::new(LISTING, partition.to_string(), error);
             if error.kind == ClientErrorKind::TimedOut {
-                look_for_leaders(client);
+                client.look_for_brokers();
             }
             return Err(error);
         }
@@ -421,16 +421,6 @@ pub(super) fn list_offsets(
             .ok_or_else(missing)
     };
     partitions.iter().map(found).collect()
-}
-
-/// Before a partition is asked for again: librdkafka asks whom it knows as its leader, and believes that for
-/// `metadata.max.age.ms` (15 minutes) whatever that broker answers, also that the leader epoch is an old one.
-fn look_for_leaders(client: &Client) {
-    const LIMIT_MS: i32 = 2_000;
-    if let Err(error) = client.list_topics(LIMIT_MS) {
-        let error = ClientError::new("asking for the leaders of partitions", "", error);
-        tracing::debug!(%error, "the next answer may be as old as this one");
-    }
 }
 
 fn per_item<T>(operation: &'static str, results: Vec<native::PerItem<T>>) -> Vec<(String, Result<T, ClientError>)> {

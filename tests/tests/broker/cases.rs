@@ -22,7 +22,7 @@ use streams_tests::broker;
 use streams_tests::local::{Local, Names};
 
 /// Most cases' topology: `in` → records per key, store `c` → `out`.
-fn count(builder: &StreamsBuilder, names: &Names) {
+pub(crate) fn count(builder: &StreamsBuilder, names: &Names) {
     let stream = builder.stream::<String, String>(names.of("in"));
     stream.group_by_key().count("c").to_stream().to(names.of("out"));
 }

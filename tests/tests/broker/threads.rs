@@ -37,7 +37,7 @@ fn tasks(streams: &KafkaStreams) -> Vec<usize> {
 
 pub(crate) fn wait_tasks(streams: &KafkaStreams, expected: &[usize]) {
     let shared = wait_until("the tasks to be shared out", LIMIT, || Ok(tasks(streams) == expected));
-    shared.unwrap_or_else(|error| panic!("{error}: {:?}, {:?}", tasks(streams), streams.error()));
+    shared.unwrap_or_else(|error| panic!("{error}: {:?}, {:?}", streams.threads(), streams.error()));
     wait_running(streams);
 }
 

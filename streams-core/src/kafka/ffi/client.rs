@@ -205,6 +205,15 @@ impl Client {
             Ok(names)
         }
     }
+
+    /// Before an admin request is made again. librdkafka sends it to whom it knows as the controller or a partition's leader, and
+    /// believes that for many minutes, although that broker is dead or answers that it leads no more.
+    pub(crate) fn look_for_brokers(&self) {
+        const LIMIT_MS: i32 = 2_000;
+        if let Err(error) = self.list_topics(LIMIT_MS) {
+            tracing::debug!(code = error.code, "the next admin request may go to the same broker");
+        }
+    }
 }
 
 impl Drop for Client {

@@ -12,15 +12,16 @@ use crate::kafka::ffi::sys::{self, b};
 const EVENT_MARGIN_MS: i32 = 500;
 
 /// Options and answer queue of one request.
-pub(super) struct Request {
+pub(super) struct Request<'c> {
+    client: &'c Client,
     options: NonNull<b::rd_kafka_AdminOptions_t>,
     queue: NonNull<b::rd_kafka_queue_t>,
     timeout_ms: i32,
 }
 
-impl Request {
+impl<'c> Request<'c> {
     pub(super) fn new(
-        client: &Client,
+        client: &'c Client,
         operation: b::rd_kafka_admin_op_t,
         timeout_ms: i32,
     ) -> Result<Self, NativeError> {
@@ -33,6 +34,7 @@ impl Request {
                 return Err(NativeError::from_code(code::FAIL));
             };
             let request = Request {
+                client,
                 options,
                 queue,
                 timeout_ms,
@@ -66,6 +68,14 @@ impl Request {
 
     /// The answer, or the error of the request as a whole.
     pub(super) fn wait(&self) -> Result<Event, NativeError> {
+        self.answer().inspect_err(|error| {
+            if error.code == code::TIMED_OUT {
+                self.client.look_for_brokers();
+            }
+        })
+    }
+
+    fn answer(&self) -> Result<Event, NativeError> {
         let wait_ms = self.timeout_ms.saturating_add(EVENT_MARGIN_MS);
         // SAFETY: the queue is alive; the event is ours.
         let event = NonNull::new(unsafe { b::rd_kafka_queue_poll(self.queue(), wait_ms) }).map(Event);
@@ -81,7 +91,7 @@ impl Request {
     }
 }
 
-impl Drop for Request {
+impl Drop for Request<'_> {
     fn drop(&mut self) {
         // SAFETY: this is the only owner; librdkafka keeps the queue while an answer is still on its way.
         unsafe {

@@ -1,0 +1,94 @@
+//! Three brokers: the one that coordinates the group is killed, and then its successor.
+
+use std::collections::BTreeMap;
+
+use streams_core::kafka::admin::AdminClient;
+use streams_dsl::KafkaStreams;
+use streams_testkit::{KafkaCluster, KafkaOptions, wait_until};
+use streams_tests::local::{LIMIT, Local, stop};
+
+use crate::cases::count;
+use crate::threads::{PARTITIONS, feed, wait_tasks};
+
+#[test]
+#[ignore = "run by cargo xtask nightly coordinators"]
+fn members_of_a_streams_group_follow_their_coordinator() {
+    follow("streams");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly coordinators"]
+fn members_of_a_classic_group_follow_their_coordinator() {
+    follow("classic");
+}
+
+/// Each new coordinator has to be heard from, because tasks move while its predecessor is dead: first to a second instance, then back.
+fn follow(protocol: &str) {
+    // Shown when the test fails. The second test finds it installed.
+    let _ = tracing_subscriber::fmt().with_ansi(false).with_test_writer().try_init();
+    let mut cluster = KafkaCluster::start(3, KafkaOptions::default()).unwrap();
+    let mut app = Local::on(Box::leak(Box::new(cluster.as_external())), "coordinators", count)
+        .with("group.protocol", protocol)
+        .with("streams.heartbeat.max.ms", "500");
+    app.topic("in", PARTITIONS, &[]);
+    app.topic("out", PARTITIONS, &[]);
+    let first = app.start_running();
+    feed(&app, 1);
+    wait_round(&app, &first, 1);
+
+    feed(&app, 2);
+    let killed = kill_coordinator(&mut cluster, &app.id);
+    let other_state = tempfile::tempdir().unwrap();
+    let second = app.instance_at(other_state.path());
+    second.start().unwrap();
+    wait_tasks(&second, &[2]);
+    wait_tasks(&first, &[2]);
+    feed(&app, 3);
+    wait_round(&app, &first, 3);
+
+    cluster.restart(killed).unwrap();
+    wait_until("all replicas", LIMIT, || Ok(cluster.in_sync().unwrap_or(false))).unwrap();
+    feed(&app, 4);
+    kill_coordinator(&mut cluster, &app.id);
+    wait_round(&app, &first, 4);
+    stop(&second);
+    wait_tasks(&first, &[4]);
+    feed(&app, 5);
+    wait_round(&app, &first, 5);
+    stop(&first);
+
+    let totals = first.threads()[0].status.as_ref().unwrap().totals;
+    assert_eq!(totals.memberships_lost, 0, "it was a member throughout");
+    let mut counted: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (key, count, _) in app.counts("out") {
+        counted.entry(key).or_default().push(count);
+    }
+    let once_each = |partition| (format!("p{partition}"), (1..=5).map(|n| n.to_string()).collect());
+    assert_eq!(counted, (0..PARTITIONS).map(once_each).collect());
+}
+
+fn wait_round(app: &Local, streams: &KafkaStreams, round: i64) {
+    for partition in 0..PARTITIONS {
+        app.wait_committed_of(streams, "in", partition, round);
+    }
+}
+
+/// Answers the node, when another one has taken its place.
+fn kill_coordinator(cluster: &mut KafkaCluster, group: &str) -> i32 {
+    let killed = cluster.coordinator_of(group).unwrap();
+    // Brokers name any one of them as the controller, so some of these clients will wait for the dead one.
+    let settings = vec![("bootstrap.servers".to_owned(), cluster.bootstrap().to_owned())];
+    let admins: Vec<_> = (0..12).map(|_| AdminClient::new(settings.clone()).unwrap()).collect();
+    let all_are_answered = || {
+        for admin in &admins {
+            let answered = || Ok(admin.describe_topics(&["any"], 1_000).is_ok());
+            wait_until("an answer to an admin client", LIMIT, answered).unwrap();
+        }
+    };
+    all_are_answered();
+    cluster.kill(killed).unwrap();
+    let moved = || Ok(cluster.coordinator_of(group).is_ok_and(|node| node != killed));
+    wait_until("another coordinator", LIMIT, moved).unwrap();
+    all_are_answered();
+    killed
+}
