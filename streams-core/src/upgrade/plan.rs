@@ -5,6 +5,7 @@ mod obstacle;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use super::Outcome;
 use crate::topology::{Fate, LockFinding, LockVerdict, LockedTopic, TopologyLock};
 
 pub use obstacle::Obstacle;
@@ -143,6 +144,18 @@ impl Plan {
         plan
     }
 
+    /// Whether the new version may simply be started, where the group would take it as it is (`outcome`).
+    pub(crate) fn allows(&self, outcome: Outcome) -> bool {
+        match outcome {
+            // Topics are as the new version has them; what their rows are like no group knows.
+            Outcome::SameTopology => !self
+                .obstacles
+                .iter()
+                .any(|obstacle| matches!(obstacle, Obstacle::Unusable(_))),
+            _ => self.obstacles.is_empty() && self.carried.is_empty() && self.begun.is_empty(),
+        }
+    }
+
     /// The fates of what exists, with names of topics.
     fn fates(&mut self, versions: Versions<'_>, facts: &ClusterFacts, kind: Kind) -> Vec<TopicFate> {
         let app = versions.application_id;
@@ -264,7 +277,10 @@ impl Plan {
         }
         for repartition in repartitions {
             let topic = format!("{app}-{}", repartition.topic);
-            let Some(partitions) = sizes.get(&topic).copied().filter(|_| !facts.committed.contains(&topic)) else {
+            // One that the old version writes too may hold records before anything of it is committed.
+            let is_kept = |old: &TopicFate| old.topic == topic && old.fate == Fate::Kept;
+            let is_new = !facts.committed.contains(&topic) && !self.repartitions.iter().any(is_kept);
+            let Some(partitions) = sizes.get(&topic).copied().filter(|_| is_new) else {
                 continue;
             };
             let is_it = |old: &&TopicFate| old.fate == Fate::Renamed(topic.clone());

@@ -42,10 +42,14 @@ pub struct SavedGroup {
     /// The offsets.
     pub offsets: Vec<GroupOffset>,
     /// Where the new version begins in repartition topics that only it has: without an offset it would not go on over the rows
-    /// that are there.
+    /// that are there. Also the ends of those whose records were handed on, in place of their offsets: after a rollback the old
+    /// version must not process them again.
     pub begins: Vec<GroupOffset>,
     /// Changelogs that this upgrade fills, and which were empty before: what they hold may be written again.
     pub copies: Vec<String>,
+    /// A classic group of this name is still the one that was saved, not the one that the saved offsets are committed for.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub classic_is_old: bool,
 }
 
 /// Why a file can't be used.
@@ -85,6 +89,7 @@ impl SavedGroup {
             offsets,
             begins: Vec::new(),
             copies: Vec::new(),
+            classic_is_old: false,
         }
     }
 

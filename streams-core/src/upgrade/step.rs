@@ -131,11 +131,13 @@ pub fn next_step(saved: Option<&SavedGroup>, now: &GroupNow, wanted: Option<&[St
         // One that is not shown may be the old one: to begin again costs nothing, to stop would leave it.
         GroupType::Streams { topology } => *topology == saved.topology || topology.is_empty(),
         GroupType::Consumer => saved.topology.is_empty(),
-        GroupType::Absent | GroupType::Classic => false,
+        GroupType::Classic => saved.classic_is_old,
+        GroupType::Absent => false,
     };
     // The old version has no use for offsets of the new one's topics.
     let begins = if as_saved { &[][..] } else { &saved.begins };
-    let found = Comparison::of(saved.offsets.iter().chain(begins), now);
+    let stays = |offset: &&GroupOffset| begins.iter().all(|begin| begin.topic != offset.topic);
+    let found = Comparison::of(saved.offsets.iter().filter(stays).chain(begins), now);
     if found.missing.is_empty() && found.behind.is_empty() {
         return Ok(match now.kind {
             _ if has_wanted && as_saved => Step::Done(Outcome::SameTopology),

@@ -52,6 +52,11 @@ impl Versioned {
         }
     }
 
+    fn speaking(mut self, protocol: &str) -> Self {
+        self.app = self.app.with("group.protocol", protocol);
+        self
+    }
+
     fn lock(&self, version: usize) -> TopologyLock {
         let builder = StreamsBuilder::new();
         define(&builder, version, self.app.name("in"), self.app.name("out"));
@@ -145,7 +150,16 @@ fn a_new_version_goes_on_from_the_offsets_and_rows_of_the_old_one() {
 
 #[test]
 fn an_upgrade_that_dies_after_any_step_is_finished_by_the_next() {
-    let mut versioned = Versioned::new("stopped");
+    dying_after_any_step(Versioned::new("stopped"));
+}
+
+/// Such a group takes any topology, and the new version would count from nothing.
+#[test]
+fn renamed_stores_of_a_classic_group_are_carried_over_too() {
+    dying_after_any_step(Versioned::new("stopped-classic").speaking("classic"));
+}
+
+fn dying_after_any_step(mut versioned: Versioned) {
     versioned.run();
     for (version, dies_after) in [(1, 0), (3, 1), (0, 2), (1, 3)] {
         let upgrade = versioned.upgrade(version);
@@ -168,15 +182,17 @@ fn an_upgrade_that_dies_after_any_step_is_finished_by_the_next() {
 
 #[test]
 fn a_group_in_use_is_left_alone_and_its_members_are_named() {
-    let versioned = Versioned::new("in-use");
-    let streams = versioned.app.start_running();
-    let error = versioned.upgrade(1).apply(|event| panic!("{event}")).unwrap_err();
-    assert!(
-        matches!(&error, UpgradeError::Live { members, .. } if members.len() == 1),
-        "{error}"
-    );
-    assert!(error.to_string().contains(&versioned.app.id) && !versioned.file().exists());
-    stop(&streams);
+    for protocol in ["streams", "classic", "consumer"] {
+        let versioned = Versioned::new("in-use").speaking(protocol);
+        let streams = versioned.app.start_running();
+        let error = versioned.upgrade(1).apply(|event| panic!("{event}")).unwrap_err();
+        assert!(
+            matches!(&error, UpgradeError::Live { members, .. } if members.len() == 1),
+            "{error}"
+        );
+        assert!(error.to_string().contains(&versioned.app.id) && !versioned.file().exists());
+        stop(&streams);
+    }
 }
 
 /// As if the old version had been stopped between its two sub-topologies.
@@ -227,6 +243,20 @@ fn what_is_between_tasks_is_processed_by_the_new_version_also_when_the_upgrade_d
     assert_eq!(
         ["a", "b", "c", "d"].map(|key| last(key).unwrap()),
         [more, more, same, same].map(|count| count.to_string())
+    );
+
+    // The old version finds them in its own topic still.
+    assert_eq!(versioned.upgrade(1).apply(|_| {}).unwrap(), Outcome::Restored);
+    let streams = versioned.app.start_running();
+    let topics = broker().topics();
+    let is_read =
+        || Ok(topics.committed_offsets(&versioned.app.id, &repartition)? == topics.end_offsets(&repartition)?);
+    streams_testkit::wait_until("the end of the old topic", LIMIT, is_read).unwrap();
+    stop(&streams);
+    assert_eq!(
+        versioned.app.counts("out").len() as i64,
+        4 * versioned.produced + 2,
+        "after a rollback"
     );
 }
 

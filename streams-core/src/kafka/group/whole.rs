@@ -77,8 +77,8 @@ pub fn describe_consumer_group(target: &GroupTarget) -> Result<Option<ConsumerGr
             .ok_or_else(|| no_answer("ConsumerGroupDescribe"))?;
         match group.error_code {
             0 => Ok(Some(group)),
-            // No such group, or one of another type.
-            69 => Ok(None),
+            // No such group, or one of another type; or brokers on which the protocol is switched off.
+            69 | 35 => Ok(None),
             code => Err(refusal(target, code, group.error_message)),
         }
     })

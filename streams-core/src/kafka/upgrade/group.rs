@@ -6,7 +6,9 @@ use super::{Clients, UpgradeError};
 use crate::TopicPartition;
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
-use crate::kafka::group::{CommittedOffsets, committed_offsets, describe_classic_group, describe_group};
+use crate::kafka::group::{
+    CommittedOffsets, committed_offsets, describe_classic_group, describe_consumer_group, describe_group,
+};
 use crate::membership::{GroupTopology, MembershipError};
 use crate::upgrade::{GroupNow, GroupOffset, GroupType, outline, topics};
 
@@ -45,11 +47,18 @@ impl Clients {
             // Older brokers have none.
             Err(MembershipError::NotAStreamsGroup { .. } | MembershipError::StreamsGroupsUnsupported { .. }) => {
                 let group = describe_classic_group(&self.target)?;
-                let members = group.members.iter();
-                let members = members.map(|one| member(&one.client_id, &one.member_id, &one.client_host));
-                let absent = group.state == "Dead";
-                let kind = if absent { GroupType::Absent } else { GroupType::Classic };
-                (kind, members.collect())
+                if group.state == "Dead" {
+                    // That is said of a group of the consumer protocol too, whoever is in it.
+                    let members = describe_consumer_group(&self.target)?
+                        .into_iter()
+                        .flat_map(|group| group.members);
+                    let members = members.map(|one| member(&one.client_id, &one.member_id, &one.client_host));
+                    (GroupType::Absent, members.collect())
+                } else {
+                    let members = group.members.iter();
+                    let members = members.map(|one| member(&one.client_id, &one.member_id, &one.client_host));
+                    (GroupType::Classic, members.collect())
+                }
             }
             Err(error) => return Err(error.into()),
         };

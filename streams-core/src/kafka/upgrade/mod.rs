@@ -237,6 +237,10 @@ impl Upgrade {
                     WhenEmpty::HasMembers => return Err(self.live()),
                 },
                 Step::Commit(offsets) => {
+                    if let Some(mut saved) = saved.filter(|saved| saved.classic_is_old) {
+                        saved.classic_is_old = false;
+                        file::write(&self.file, &saved)?;
+                    }
                     for part in parts(&offsets) {
                         if set_offsets(&clients.target, part)? == WhenEmpty::HasMembers {
                             return Err(self.live());
@@ -272,8 +276,12 @@ impl Upgrade {
                 continue;
             };
             let (begins, records) = clients.hand_on(topic, begin, offsets)?;
-            saved.begins.retain(|old| old.topic != begin.topic);
+            saved
+                .begins
+                .retain(|old| old.topic != begin.topic && old.topic != *topic);
             saved.begins.extend(begins);
+            let read = clients.partitions_of(std::iter::once(&**topic))?;
+            saved.begins.extend(clients.ends(&read, Some(topic), offsets)?);
             file::write(&self.file, &saved)?;
             let (from, to) = (topic.clone(), begin.topic.clone());
             let carry = Carry { from, to };
@@ -302,6 +310,12 @@ impl Upgrade {
                 path: self.file.clone(),
                 source,
             })?;
+        if let Step::Done(outcome @ (Outcome::TakesAnyTopology | Outcome::SameTopology)) = step
+            && self.new.is_some()
+            && !self.plan(clients, &group, saved.as_ref())?.allows(outcome)
+        {
+            return Ok((saved, group, Step::Save));
+        }
         Ok((saved, group, step))
     }
 
@@ -312,6 +326,7 @@ impl Upgrade {
         };
         let mut saved = SavedGroup::new(&self.config.application_id, topology, group.offsets.clone());
         saved.copies = plan.carried.iter().map(|carry| carry.to.clone()).collect();
+        saved.classic_is_old = group.kind == GroupType::Classic;
         saved
     }
 

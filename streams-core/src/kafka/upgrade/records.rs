@@ -169,14 +169,22 @@ impl Clients {
         let partitions: Vec<TopicPartition> = (0..begin.partitions)
             .map(|partition| TopicPartition::new(&*begin.topic, partition))
             .collect();
-        let ends = self.offsets(&partitions, OffsetSpec::Latest)?;
+        self.ends(&partitions, begin.instead_of.as_ref(), offsets)
+    }
+
+    /// The ends of partitions as offsets to commit, with the operators' times that were committed for the topic `times_of`.
+    pub(super) fn ends(
+        &self,
+        partitions: &[TopicPartition],
+        times_of: Option<&String>,
+        offsets: &[GroupOffset],
+    ) -> Result<Vec<GroupOffset>, UpgradeError> {
+        let ends = self.offsets(partitions, OffsetSpec::Latest)?;
         let begins = ends.into_iter().map(|(partition, offset)| {
-            let is_old = |old: &&GroupOffset| {
-                old.partition == partition.partition && Some(&old.topic) == begin.instead_of.as_ref()
-            };
+            let is_old = |old: &&GroupOffset| old.partition == partition.partition && Some(&old.topic) == times_of;
             let old = offsets.iter().find(is_old);
             GroupOffset {
-                topic: begin.topic.clone(),
+                topic: partition.topic.to_string(),
                 partition: partition.partition,
                 offset,
                 leader_epoch: -1,

@@ -73,7 +73,8 @@ impl fmt::Display for Obstacle {
             }
             Self::Taken { from, to } => write!(
                 f,
-                "{from} would be copied to {to}, which holds records of another store, or of an earlier version. Give the store its \
+                "{from} would be copied to {to}, which holds records of another store, or of an earlier version. If this upgrade \
+                 was finished before, they are the new version's and nothing is to do. Otherwise give the store its \
                  old name; or, if nobody needs those records, delete the topic {to} first"
             ),
             Self::Partitions { topic, there, wanted } => write!(

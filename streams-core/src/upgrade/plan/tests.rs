@@ -189,3 +189,21 @@ fn rows_of_another_form_stand_in_the_way() {
     let plan = plan(Some(OLD), Some(&other), &facts(TOPICS, &[]));
     assert!(matches!(&plan.obstacles[..], [Obstacle::Unusable(_)]), "{plan}");
 }
+
+#[test]
+fn records_of_a_kept_repartition_topic_are_not_skipped_because_none_was_committed() {
+    for old in [Some(OLD), None] {
+        assert_eq!(plan(old, Some(OLD), &facts(TOPICS, UNREAD)).begun, []);
+    }
+}
+
+#[test]
+fn a_group_that_would_take_the_new_version_says_nothing_of_its_state() {
+    let allows = |new: &str| {
+        let plan = plan(Some(OLD), Some(new), &facts(TOPICS, &[]));
+        [Outcome::TakesAnyTopology, Outcome::SameTopology].map(|outcome| plan.allows(outcome))
+    };
+    assert_eq!(allows(OLD), [true, true]);
+    assert_eq!(allows(&OLD.replace("by-name", "by-mail")), [false, true]);
+    assert_eq!(allows(&OLD.replace("key-value", "window")), [false, false]);
+}
