@@ -103,8 +103,10 @@ async fn answer(
     }
     hosts.retain(|host| Some(host) != own.as_ref());
     let ask = Ask::of(&request, formats);
-    for host in hosts {
-        let left = end.saturating_duration_since(Instant::now());
+    let count = u32::try_from(hosts.len()).unwrap_or(u32::MAX);
+    for (host, to_ask) in hosts.into_iter().zip((1..=count).rev()) {
+        // An owner that is silent must leave time for its copies.
+        let left = end.saturating_duration_since(Instant::now()) / to_ask;
         match app.caller.ask(&host, &request.store, &ask, (hops + 1, left)).await {
             Ok(answer) => return Ok(answer),
             Err(error) => problem = error,

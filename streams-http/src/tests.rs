@@ -96,6 +96,10 @@ impl Surroundings for Elsewhere {
 }
 
 fn elsewhere(owner: &HostInfo) -> Arc<LocalStores> {
+    with_copy(owner, None)
+}
+
+fn with_copy(owner: &HostInfo, copy: Option<&HostInfo>) -> Arc<LocalStores> {
     let (topology, board) = (Arc::new(topology()), Arc::new(QueryBoard::default()));
     let plan = Arc::new(topology.plan("app", &Default::default()).unwrap());
     let mut topics = Topics::new("app");
@@ -112,7 +116,16 @@ fn elsewhere(owner: &HostInfo) -> Arc<LocalStores> {
         }],
         standby: Vec::new(),
     };
-    board.know_hosts(HostMap::of(&plan, &[row]));
+    let copy = copy.map(|copy| EndpointPartitions {
+        endpoint: Endpoint {
+            host: copy.host.clone(),
+            port: copy.port,
+        },
+        active: Vec::new(),
+        standby: row.active.clone(),
+    });
+    let rows: Vec<_> = copy.into_iter().chain([row]).collect();
+    board.know_hosts(HostMap::of(&plan, &rows));
     Arc::new(LocalStores::new(topology, plan, board, Box::new(Elsewhere)))
 }
 
@@ -129,6 +142,17 @@ fn a_key_is_answered_as_json_and_an_absent_one_by_no_rows() {
     let (_, answer) = get(&server, "/stores/minutes?key=7&start_ms=0");
     let row = json!({"key": "7", "value": 1, "timestamp_ms": 7_000, "start_ms": 0, "end_ms": 60_000});
     assert_eq!(answer["rows"], json!([row]));
+}
+
+#[test]
+fn an_owner_that_is_silent_leaves_time_for_its_copy() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let owner = HostInfo::new("127.0.0.1", silent.local_addr().unwrap().port());
+    let driver = filled();
+    let copy = serve(driver.queries(), &Security::default());
+    let asked = serve(with_copy(&owner, Some(&host(&copy))), &Security::default());
+    let (status, answer) = get(&asked, "/stores/sums?key=7&max_staleness_ms=60000");
+    assert_eq!((status, &answer["rows"][0]["value"]), (200, &json!(7)), "{answer}");
 }
 
 #[test]

@@ -36,10 +36,8 @@ impl LocalStores {
     /// All stores of the topology, sorted by name.
     #[must_use]
     pub fn infos(&self) -> Vec<StoreInfo> {
-        let info = |definition: &StoreDefinition| {
-            let sub = self.sub_of(&definition.spec.name);
-            Self::info_of(definition, sub.and_then(|sub| self.board.tasks_of(sub.id)))
-        };
+        let info =
+            |definition: &StoreDefinition| Self::info_of(definition, self.known_partitions(&definition.spec.name));
         self.topology.stores().map(info).collect()
     }
 
@@ -49,7 +47,7 @@ impl LocalStores {
     /// [`QueryError::NoSuchStore`]; [`QueryError::Moving`] while the number of partitions is not known.
     pub fn info(&self, store: &str) -> Result<StoreInfo, QueryError> {
         let place = self.place(store)?;
-        let partitions = place.sub.map(|sub| self.partitions(store, sub)).transpose()?;
+        let partitions = place.sub.map(|_| self.partitions(store)).transpose()?;
         Ok(Self::info_of(place.definition, partitions))
     }
 
@@ -111,8 +109,9 @@ impl LocalStores {
         let Ok(Place { sub: Some(sub), .. }) = self.place(store) else {
             return true;
         };
-        self.partitions(store, sub)
-            .is_ok_and(|count| usize::try_from(count).is_ok_and(|count| count == partitions))
+        self.board
+            .tasks_of(sub.id)
+            .is_some_and(|count| usize::try_from(count) == Ok(partitions))
     }
 
     /// What serdes are told: the changelog's name.

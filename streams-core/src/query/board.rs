@@ -22,10 +22,20 @@ struct List {
     standbys: BTreeMap<TaskId, Served>,
     /// By stream thread.
     assigned: BTreeMap<u64, BTreeSet<TaskId>>,
+    /// By stream thread too.
+    contacts: BTreeMap<u64, Box<dyn GroupContact>>,
+    /// How many partitions each topic has that tasks read.
+    partitions: BTreeMap<Arc<str>, i32>,
     /// How many tasks each sub-topology has.
     tasks: BTreeMap<u32, i32>,
     hosts: Arc<HostMap>,
     own: Option<HostInfo>,
+}
+
+/// Whether a stream thread still hears from its group. One that is cut off keeps its tasks, while the group gives them to others.
+pub trait GroupContact: std::fmt::Debug + Send + Sync {
+    /// For how long the group has not answered, milliseconds; `None` while that is less than a session.
+    fn lost_for_ms(&self) -> Option<i64>;
 }
 
 /// A task's state, as it can be asked.
@@ -97,11 +107,18 @@ impl AssignedTasks {
     pub fn set(&self, tasks: BTreeSet<TaskId>) {
         self.board.write().assigned.insert(self.number, tasks);
     }
+
+    /// They are this thread's for as long as `contact` holds.
+    pub fn confirm_by(&self, contact: Box<dyn GroupContact>) {
+        self.board.write().contacts.insert(self.number, contact);
+    }
 }
 
 impl Drop for AssignedTasks {
     fn drop(&mut self) {
-        self.board.write().assigned.remove(&self.number);
+        let mut list = self.board.write();
+        list.assigned.remove(&self.number);
+        list.contacts.remove(&self.number);
     }
 }
 
@@ -160,7 +177,11 @@ impl QueryBoard {
     /// The partition counts of topics are known, and so how many tasks there are.
     pub fn know_topics(&self, plan: &TopologyPlan, topics: &Topics) {
         if let Ok(resolved) = plan.resolve(|topic| topics.partitions(topic)) {
-            self.write().tasks = resolved.tasks;
+            let external = plan.subtopologies.iter().flat_map(|sub| sub.external_sources());
+            let external = external.filter_map(|topic| Some((Arc::clone(topic), topics.partitions(topic)?)));
+            let mut list = self.write();
+            list.partitions = external.chain(resolved.repartition).collect();
+            list.tasks = resolved.tasks;
         }
     }
 
@@ -198,6 +219,25 @@ impl QueryBoard {
     #[must_use]
     pub fn tasks_of(&self, subtopology: u32) -> Option<i32> {
         self.read().tasks.get(&subtopology).copied()
+    }
+
+    /// The partition count of the largest of the topics, if that is known.
+    pub(super) fn most_partitions(&self, topics: &[Arc<str>]) -> Option<i32> {
+        let list = self.read();
+        topics
+            .iter()
+            .filter_map(|topic| list.partitions.get(topic))
+            .copied()
+            .max()
+    }
+
+    /// [`GroupContact::lost_for_ms`] of the thread that has a task.
+    pub(super) fn unconfirmed_ms(&self, task: TaskId) -> Option<i64> {
+        let list = self.read();
+        let owners = list.assigned.iter().filter(|(_, tasks)| tasks.contains(&task));
+        owners
+            .filter_map(|(thread, _)| list.contacts.get(thread)?.lost_for_ms())
+            .max()
     }
 
     /// The partitions of a sub-topology that are here or about to be.

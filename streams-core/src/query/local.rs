@@ -6,12 +6,12 @@ use streams_state::{HeldSnapshot, PageOf, StateError, StorePage, StoreQuery, Sto
 
 use super::about::kind_name;
 use super::board::Served;
+use super::partitions::{StoreSources, store_sources};
 use super::{
     AnswerSource, Freshness, HostInfo, Isolation, Position, QueryBoard, QueryError, QueryRow, ReadOnlyStore, RowSerdes,
     StoreAnswer, StoreRequest, StoreRole, StoreView,
 };
 use crate::TaskId;
-use crate::murmur2::partition_for_key;
 use crate::serde::short_type_name;
 use crate::topology::{StoreDefinition, SubtopologyPlan, Topology, TopologyPlan};
 
@@ -43,7 +43,8 @@ pub struct LocalStores {
     pub(super) topology: Arc<Topology>,
     pub(super) plan: Arc<TopologyPlan>,
     pub(super) board: Arc<QueryBoard>,
-    around: Box<dyn Surroundings>,
+    pub(super) around: Box<dyn Surroundings>,
+    pub(super) sources: StoreSources,
 }
 
 /// Where a store is in the topology.
@@ -71,6 +72,7 @@ impl LocalStores {
         around: Box<dyn Surroundings>,
     ) -> Self {
         LocalStores {
+            sources: store_sources(&topology, &plan),
             topology,
             plan,
             board,
@@ -126,30 +128,6 @@ impl LocalStores {
         }
     }
 
-    /// The partition of a serialized key, by Kafka's default partitioner: that of the topics from which the store is filled.
-    ///
-    /// # Errors
-    /// [`QueryError::NoSuchStore`]; [`QueryError::Moving`] while the number of partitions is not known.
-    pub fn partition_of(&self, store: &str, key: &[u8]) -> Result<i32, QueryError> {
-        match self.place(store)?.sub {
-            Some(sub) => Ok(partition_for_key(key, self.partitions(store, sub)?)),
-            None => Ok(0),
-        }
-    }
-
-    pub(super) fn partitions(&self, store: &str, sub: &SubtopologyPlan) -> Result<i32, QueryError> {
-        let known = self.board.tasks_of(sub.id);
-        let count = known.or_else(|| {
-            self.around.learn_topics();
-            self.board.tasks_of(sub.id)
-        });
-        count.ok_or_else(|| QueryError::Moving {
-            store: store.to_owned(),
-            partition: None,
-            reason: "how many partitions there are is not known yet".to_owned(),
-        })
-    }
-
     /// Answers a question from this instance's state.
     ///
     /// # Errors
@@ -169,17 +147,16 @@ impl LocalStores {
                 });
             }
         };
-        if let (Isolation::Uncommitted, Some(sub)) = (request.freshness.isolation, place.sub) {
-            let page = self.around.ask(TaskId::new(sub.id, partition), request)?;
-            let source = AnswerSource {
-                partition,
-                role: StoreRole::Active,
-                position: Position::default(),
-            };
-            return Ok(Self::answer(place, page, source));
-        }
+        // Also where the thread is asked: who owns the task is found here, and what is not committed contains all that is.
         let asked = self.with_task(store, place, partition, &request.freshness, Served::snapshot);
         let (snapshot, source) = asked?;
+        if let (Isolation::Uncommitted, Some(sub), StoreRole::Active) =
+            (request.freshness.isolation, place.sub, &source.role)
+        {
+            drop(snapshot);
+            let page = self.around.ask(TaskId::new(sub.id, partition), request)?;
+            return Ok(Self::answer(place, page, source));
+        }
         let page = snapshot.query(store, &request.query, &request.page);
         let page = page.map_err(|error| self.unreadable(store, Some(partition), error))?;
         Ok(Self::answer(place, page, source))
@@ -234,6 +211,32 @@ impl LocalStores {
         Ok(Self::answer(place, page, held.source.clone()))
     }
 
+    /// Whether a partition of a store takes the records of partition `at` of a topic.
+    fn is_input(&self, place: Place<'_>, partition: i32, topic: &str, at: i32) -> bool {
+        match place.sub {
+            Some(sub) => at == partition && sub.source_topics.contains_key(topic),
+            None => self.plan.global.iter().any(|global| &*global.topic == topic),
+        }
+    }
+
+    /// The snapshot, if it contains what a reader has asked for since it was taken.
+    pub(super) fn within(
+        &self,
+        store: &str,
+        held: &HeldPartition,
+        bound: &Position,
+    ) -> Result<HeldPartition, QueryError> {
+        let (place, partition) = (self.place(store)?, held.source.partition);
+        let counts = |topic: &str, at: i32| self.is_input(place, partition, topic, at);
+        match held.source.position.missing(bound, counts) {
+            None => Ok(held.clone()),
+            Some((topic, at, offset)) => Err(QueryError::Invalid {
+                store: store.to_owned(),
+                reason: format!("the snapshot is older than offset {offset} of {topic}-{at}: take another one"),
+            }),
+        }
+    }
+
     /// Finds who may answer: the active task, else a copy that is fresh enough.
     fn with_task<R>(
         &self,
@@ -245,10 +248,7 @@ impl LocalStores {
     ) -> Result<(R, AnswerSource), QueryError> {
         let task = place.sub.map_or(TaskId::GLOBAL, |sub| TaskId::new(sub.id, partition));
         let owner = || self.board.hosts().active(task).cloned();
-        let counts = |topic: &str, at: i32| match place.sub {
-            Some(sub) => at == partition && sub.source_topics.contains_key(topic),
-            None => self.plan.global.iter().any(|global| &*global.topic == topic),
-        };
+        let counts = |topic: &str, at: i32| self.is_input(place, partition, topic, at);
         let behind = |owner: Option<HostInfo>, reason: String| QueryError::Behind {
             store: store.to_owned(),
             partition,
@@ -256,7 +256,16 @@ impl LocalStores {
             reason,
         };
         let mut refused = None;
-        if let Some(served) = self.board.active(task) {
+        let is_too_old = |lost_ms: &i64| freshness.max_staleness_ms.is_none_or(|max_ms| *lost_ms > max_ms);
+        if let Some(lost_ms) = self.board.unconfirmed_ms(task).filter(is_too_old) {
+            refused = Some(QueryError::Moving {
+                store: store.to_owned(),
+                partition: Some(partition),
+                reason: format!(
+                    "the group has not answered for {lost_ms} ms and may have given it to another instance"
+                ),
+            });
+        } else if let Some(served) = self.board.active(task) {
             match take(&served) {
                 Ok((result, position)) => match position.missing(&freshness.position, counts) {
                     None => {

@@ -121,7 +121,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
             None => self.stores.partition_of(store, key)?,
         };
         match held.iter().find(|held| held.source.partition == partition) {
-            Some(held) => Ok(Some(held.clone())),
+            Some(held) => self.stores.within(store, held, &self.freshness.position).map(Some),
             None => Err(QueryError::NotHere {
                 store: store.to_owned(),
                 partition: Some(partition),
@@ -156,7 +156,14 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         let store = self.serdes.store();
         let parts = match (self.held_for(&query)?, &self.held) {
             (Some(held), _) => vec![Part::Held(held)],
-            (None, Some(held)) => held.iter().cloned().map(Part::Held).collect(),
+            (None, Some(held)) => {
+                let within = |held| {
+                    self.stores
+                        .within(store, held, &self.freshness.position)
+                        .map(Part::Held)
+                };
+                held.iter().map(within).collect::<Result<_, _>>()?
+            }
             (None, None) => {
                 let partition = match (self.partition, query.key()) {
                     (None, Some(key)) => Some(self.stores.partition_of(store, key)?),

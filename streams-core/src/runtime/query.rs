@@ -7,13 +7,18 @@ use streams_state::{StateError, StorePage};
 use super::core::StreamThreadCore;
 use super::slot::Slot;
 use crate::TaskId;
-use crate::query::{QueryBoard, QueryError, StoreRequest};
+use crate::query::{GroupContact, QueryBoard, QueryError, StoreRequest};
 
 impl StreamThreadCore {
     /// Where this thread shows its tasks.
     #[must_use]
     pub fn queries(&self) -> &Arc<QueryBoard> {
         &self.queries
+    }
+
+    /// Its tasks answer questions only while `contact` says that they are still its own.
+    pub fn confirm_tasks_by(&self, contact: Box<dyn GroupContact>) {
+        self.assigned.confirm_by(contact);
     }
 
     /// Answers from a task's state as it is now; `None` if the task does not run here.

@@ -188,6 +188,12 @@ fn an_answer_contains_what_the_reader_has_seen_or_is_an_error() {
     assert!(again.get(&key(4)).unwrap().source.position.covers(&seen.position));
     let offset = seen.position.0["in"][&seen.partition];
     let written = Position::default().with("in", seen.partition, offset + 1);
+    let snapshot = sums.snapshot().unwrap();
+    assert!(snapshot.clone().at_least(seen.position.clone()).get(&key(4)).is_ok());
+    let too_old = snapshot.at_least(written.clone());
+    assert!(too_old.get(&key(4)).is_err() && too_old.all().is_err());
+    let uncommitted = sums.clone().uncommitted().at_least(written.clone()).get(&key(4));
+    assert!(matches!(uncommitted, Err(QueryError::Behind { .. })));
     let own_write = sums.at_least(written);
     let error = own_write.get(&key(4)).unwrap_err();
     assert!(matches!(error, QueryError::Behind { .. }), "{error}");
@@ -285,4 +291,32 @@ fn a_question_in_bytes_gives_rows_that_are_taken_apart() {
         error.to_string().contains("there is no partition 7, there are 3"),
         "{error}"
     );
+}
+
+#[test]
+fn a_key_is_found_where_its_tasks_read_a_larger_topic_too() {
+    let builder = StreamsBuilder::new();
+    let counts = builder.stream::<String, i64>("few").group_by_key().count("counts");
+    counts
+        .to_stream()
+        .merge(&builder.stream::<String, Option<i64>>("many"))
+        .to("out");
+    let options = DriverOptions {
+        partitions: [("few".to_owned(), 2), ("many".to_owned(), 5)].into(),
+        ..DriverOptions::default()
+    };
+    let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
+    for number in 0..10 {
+        TestInput::<String, i64>::of("few")
+            .pipe(&mut driver, key(number), 1, 0)
+            .unwrap();
+        let found = driver
+            .store::<String, i64>("counts")
+            .unwrap()
+            .get(&key(number))
+            .unwrap();
+        assert_eq!(found.result.map(|row| row.value), Some(1), "{number}");
+    }
+    assert_eq!(driver.queries().info("counts").unwrap().partitions, Some(2));
+    assert!(driver.store::<String, i64>("counts").unwrap().all().unwrap().is_whole());
 }

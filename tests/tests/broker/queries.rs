@@ -7,6 +7,8 @@ use streams_tests::local::{LIMIT, Local, stop, wait_running};
 
 use streams_dsl::prelude::*;
 
+use crate::membership::proxy::Proxy;
+
 const KEYS: i64 = 40;
 
 fn key(number: i64) -> String {
@@ -91,7 +93,10 @@ fn each_key_is_in_one_instance_and_the_others_know_where() {
             Ok(error.decision() == QueryDecision::Ask(owner.clone()))
         });
         told.unwrap_or_else(|error| panic!("{error}: {:?}", count(other, number)));
-        let metadata = first.query_metadata_for_key("counts", &key(number), String::shared());
+        let uncommitted = other.store::<String, i64>("counts").unwrap().uncommitted();
+        let error = uncommitted.get(&key(number)).unwrap_err();
+        assert_eq!(error.decision(), QueryDecision::Ask(owner.clone()));
+        let metadata = other.query_metadata_for_key("counts", &key(number), String::shared());
         assert_eq!(metadata.unwrap().active_host.as_ref(), Some(owner));
     }
     assert!(owned.iter().all(|keys| *keys > 0), "{owned:?}");
@@ -124,5 +129,30 @@ fn uncommitted_state_is_told_by_the_stream_thread() {
     counted.unwrap();
     assert_eq!(now.get(&key(1)).unwrap().result.unwrap().value, 1);
     assert_eq!(counts.get(&key(1)).unwrap().result, None, "nothing is committed");
+    stop(&streams);
+}
+
+/// It keeps its tasks, which the group may have given to another instance.
+#[test]
+fn an_instance_that_does_not_hear_from_its_group_answers_only_who_takes_old_rows() {
+    const STREAMS_GROUP_HEARTBEAT: i16 = 88;
+    let proxy = Proxy::start(streams_tests::broker().bootstrap());
+    let app = counting("cut-off")
+        .with("bootstrap.servers", &proxy.address())
+        .with("session.timeout.ms", "2000")
+        .with("heartbeat.interval.ms", "500");
+    let streams = app.start_running();
+    feed(&app);
+    wait_counted(&[&streams], 1);
+    let (mend, mended) = std::sync::mpsc::channel::<()>();
+    proxy.before_request(STREAMS_GROUP_HEARTBEAT, move || {
+        mended.recv_timeout(LIMIT).unwrap_or_default()
+    });
+    let refuses = || Ok(matches!(count(&streams, 1), Err(QueryError::Moving { .. })));
+    wait_until("a refusal", LIMIT, refuses).unwrap();
+    let old = streams.store::<String, i64>("counts").unwrap().stale_by(HOUR);
+    assert_eq!(old.get(&key(1)).unwrap().result.unwrap().value, 1);
+    drop(mend);
+    wait_counted(&[&streams], 1);
     stop(&streams);
 }

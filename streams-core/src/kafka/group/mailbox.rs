@@ -1,19 +1,22 @@
 //! What the stream thread has to say to the heartbeat thread. Bounded by its form: one place for each kind of command.
 
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use super::OffsetCommitFailure;
 use super::clock::Clock;
 use crate::membership::MembershipCommand;
 use crate::membership::codec::offset_commit::{CommittedTopic, OffsetCommitRequest};
+use crate::query::GroupContact;
 
 #[derive(Debug)]
 pub(super) struct Mailbox {
     clock: Clock,
     /// When the stream thread looped last. Not part of the identity of commits, so it may be shared.
     alive_at_ms: AtomicI64,
+    /// When the coordinator answered last.
+    answered_at_ms: AtomicI64,
     state: Mutex<State>,
     changed: Condvar,
 }
@@ -37,6 +40,20 @@ struct State {
     ended: bool,
 }
 
+/// What queries know of a member's heartbeats.
+#[derive(Debug)]
+pub(super) struct Contact {
+    pub(super) mailbox: Arc<Mailbox>,
+    pub(super) session_timeout_ms: i64,
+}
+
+impl GroupContact for Contact {
+    fn lost_for_ms(&self) -> Option<i64> {
+        let silent_ms = self.mailbox.clock.now_ms() - self.mailbox.answered_at_ms.load(Ordering::Relaxed);
+        (silent_ms > self.session_timeout_ms).then_some(silent_ms)
+    }
+}
+
 impl State {
     fn calls(&self) -> bool {
         self.closed
@@ -54,6 +71,7 @@ impl Mailbox {
         Self {
             clock,
             alive_at_ms,
+            answered_at_ms: AtomicI64::new(clock.now_ms()),
             state: Mutex::default(),
             changed: Condvar::new(),
         }
@@ -65,6 +83,10 @@ impl Mailbox {
 
     pub(super) fn stamp_alive(&self) {
         self.alive_at_ms.store(self.clock.now_ms(), Ordering::Relaxed);
+    }
+
+    pub(super) fn stamp_answered(&self) {
+        self.answered_at_ms.store(self.clock.now_ms(), Ordering::Relaxed);
     }
 
     pub(super) fn put(&self, command: MembershipCommand) {

@@ -306,6 +306,14 @@ impl CommandSender {
         self.mailbox.stamp_alive();
     }
 
+    /// Tells from any thread whether the group has answered within a session of this length, milliseconds.
+    pub(in crate::kafka) fn contact(&self, session_timeout_ms: i32) -> Box<dyn crate::query::GroupContact> {
+        Box::new(mailbox::Contact {
+            mailbox: Arc::clone(&self.mailbox),
+            session_timeout_ms: session_timeout_ms.into(),
+        })
+    }
+
     /// Leaves the group and waits until that is done, for `timeout` at most. Says whether it was done in time; the thread
     /// goes on trying in its own bounds otherwise.
     pub fn leave(&self, shutdown_application: bool, timeout: Duration) -> bool {

@@ -163,7 +163,7 @@ impl Heartbeats {
                 Turn::End => return,
                 Turn::Wait { until_ms } => self.wait(protocol, until_ms),
                 Turn::Do(step) => match protocol.carry_out(step, &self.mailbox) {
-                    Ok(Coordination::Keep) => {}
+                    Ok(Coordination::Keep) => self.mailbox.stamp_answered(),
                     Ok(Coordination::FindAgain) => protocol.line().hang_up(),
                     Err(error) => self.failed(protocol, error),
                 },

@@ -188,6 +188,7 @@ impl Launcher {
             // The core and its tasks are made here and never leave this thread.
             let clock = Clock::new();
             let core = StreamThreadCore::new(inner.parts(&directory, &globals), clock.now_ms());
+            core.confirm_tasks_by(clients.membership.contact(inner.config.session_timeout_ms()));
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());
             let controlled = Arc::clone(&inner.controlled);
