@@ -5,7 +5,7 @@
 //! stands in front of the compiler, on the `PATH` and not in `CXX`: cargo does not watch the `PATH`, so a plain call of cargo
 //! finds RocksDB compiled, whichever of the two came first.
 //!
-//! `STREAMS_UNITY_BUILD=off` compiles each source alone, and so does a compiler that is named in `CXX`.
+//! `XTASK_UNITY_BUILD=off` compiles each source alone, and so does a compiler that is named in `CXX`.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -14,11 +14,11 @@ use std::process::Command;
 use crate::setup::on_path;
 
 /// Tells the script which compiler it stands for.
-const REAL_COMPILER: &str = "STREAMS_REAL_CXX";
+const REAL_COMPILER: &str = "XTASK_REAL_CXX";
 
 /// Puts the script in front of the compiler that `command` would find.
 pub(super) fn apply(command: &mut Command) {
-    let is_off = env::var_os("STREAMS_UNITY_BUILD").is_some_and(|value| value == "off");
+    let is_off = env::var_os("XTASK_UNITY_BUILD").is_some_and(|value| value == "off");
     // Below another xtask the script is on the `PATH` already, and would be taken for the compiler.
     if is_off || env::var_os(REAL_COMPILER).is_some() {
         return;
@@ -113,7 +113,7 @@ mod tests {
     fn a_unit_that_fails_says_how_to_do_without() -> Result<()> {
         let failed = Sources::new("fails")?.call("librocksdb-sys", "fails", "rocksdb/db/0.cc")?;
         assert!(!failed.status.success());
-        assert!(String::from_utf8(failed.stderr)?.contains("STREAMS_UNITY_BUILD=off"));
+        assert!(String::from_utf8(failed.stderr)?.contains("XTASK_UNITY_BUILD=off"));
         Ok(())
     }
 }
