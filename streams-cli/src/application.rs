@@ -83,7 +83,11 @@ impl Target {
     /// The settings, for what lies on this machine: no brokers are needed.
     pub(crate) fn offline_config(&self, application: Option<&Application>) -> Result<StreamsConfig, Failure> {
         let offline = Target {
-            bootstrap: Some("localhost:9092".to_owned()),
+            // An application's own brokers stay: `describe --acls` prints them.
+            bootstrap: self
+                .bootstrap
+                .clone()
+                .or_else(|| application.is_none().then(|| "localhost:9092".to_owned())),
             application_id: self.application_id.clone(),
             config: self.config.clone(),
             timeout: self.timeout,
@@ -132,11 +136,15 @@ impl Target {
 /// Java's file of properties, as far as settings need it: no escapes, no lines that go on.
 fn properties(file: &Path) -> Result<Vec<(String, String)>, Failure> {
     let text = read(file)?;
-    let lines = text.lines().map(str::trim);
-    let lines = lines.filter(|line| !line.is_empty() && !line.starts_with(['#', '!']));
-    let split = |line: &str| match line.split_once('=') {
+    let lines = text.lines().map(str::trim).zip(1..);
+    let lines = lines.filter(|(line, _)| !line.is_empty() && !line.starts_with(['#', '!']));
+    let split = |(line, number): (&str, usize)| match line.split_once('=') {
         Some((key, value)) => Ok((key.trim().to_owned(), value.trim().to_owned())),
-        None => Err(Failure::of(format!("{}: `{line}` is not key=value", file.display()))),
+        // Not its text, which may be a part of a password or of a key.
+        None => Err(Failure::of(format!(
+            "{}: line {number} is not key=value",
+            file.display()
+        ))),
     };
     lines.map(split).collect()
 }

@@ -42,12 +42,119 @@ const ALLOW: u8 = 3;
 const LITERAL: u8 = 3;
 const PREFIXED: u8 = 4;
 
+/// One entry of an authorizer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rule {
+    /// The name of the resource, or its prefix.
+    pub name: String,
+    /// What is done with it.
+    pub operation: Operation,
+    resource: Resource,
+    pattern: u8,
+    principal: String,
+    permission: u8,
+}
+
+impl Rule {
+    /// The entries that a call of `kafka-acls.sh --add` makes.
+    ///
+    /// # Panics
+    /// When it names no resource or principal, or an operation that is not known here.
+    #[must_use]
+    pub fn of_command(command: &str) -> Vec<Rule> {
+        use Operation::{Create, Delete, Describe, DescribeConfigs, Read, Write};
+        let values = |option: &'static str| {
+            let pairs = command.split(' ').zip(command.split(' ').skip(1));
+            pairs.filter(move |(word, _)| *word == option).map(|(_, value)| value)
+        };
+        let rule = |operation: &str| {
+            let resources = [
+                ("--topic", Resource::Topic),
+                ("--group", Resource::Group),
+                ("--transactional-id", Resource::TransactionalId),
+            ];
+            let (name, resource) = resources
+                .into_iter()
+                .find_map(|(option, resource)| Some((values(option).next()?, resource)))?;
+            let is_prefix = values("--resource-pattern-type").any(|pattern| pattern == "prefixed");
+            let known = [Read, Write, Create, Delete, Describe, DescribeConfigs];
+            Some(Rule {
+                name: name.to_owned(),
+                operation: known.into_iter().find(|known| format!("{known:?}") == operation)?,
+                resource,
+                pattern: if is_prefix { PREFIXED } else { LITERAL },
+                principal: values("--allow-principal").next()?.to_owned(),
+                permission: ALLOW,
+            })
+        };
+        values("--operation")
+            .map(rule)
+            .collect::<Option<_>>()
+            .unwrap_or_else(|| panic!("not understood: {command}"))
+    }
+
+    /// Whether it grants what the other grants.
+    #[must_use]
+    pub fn covers(&self, other: &Rule) -> bool {
+        let is_named = self.name == other.name || (self.pattern == PREFIXED && other.name.starts_with(&self.name));
+        is_named && (self.resource, self.operation) == (other.resource, other.operation)
+    }
+
+    fn for_anonymous(resource: Resource, name: &str, pattern: u8) -> Rule {
+        Rule {
+            name: name.to_owned(),
+            operation: Operation::All,
+            resource,
+            pattern,
+            principal: "User:ANONYMOUS".to_owned(),
+            permission: ALLOW,
+        }
+    }
+}
+
 /// Lets everybody do everything with the resources whose names begin with `prefix`, but for one operation. The broker has to
 /// have an authorizer, and to allow what it has no rule about.
 ///
 /// # Panics
 /// When the broker does not take the rules.
 pub fn deny(bootstrap: &str, resource: Resource, prefix: &str, operation: Operation) {
+    // There is one cluster.
+    let pattern = if resource == Resource::Cluster {
+        LITERAL
+    } else {
+        PREFIXED
+    };
+    let all = Rule::for_anonymous(resource, prefix, pattern);
+    let but = Rule {
+        operation,
+        permission: DENY,
+        ..all.clone()
+    };
+    create(bootstrap, &[all, but]);
+}
+
+/// Lets anonymous clients do everything. No resource is without a rule then, so others may do nothing until it is granted.
+///
+/// # Panics
+/// As [`deny`].
+pub fn reserve_for_anonymous(bootstrap: &str) {
+    let all = [
+        (Resource::Cluster, "kafka-cluster"),
+        (Resource::Topic, "*"),
+        (Resource::Group, "*"),
+        (Resource::TransactionalId, "*"),
+    ];
+    create(
+        bootstrap,
+        &all.map(|(resource, name)| Rule::for_anonymous(resource, name, LITERAL)),
+    );
+}
+
+/// Adds rules.
+///
+/// # Panics
+/// As [`deny`].
+pub fn create(bootstrap: &str, rules: &[Rule]) {
     let mut request = Vec::new();
     request.extend_from_slice(&CREATE_ACLS.to_be_bytes());
     request.extend_from_slice(&VERSION.to_be_bytes());
@@ -55,27 +162,23 @@ pub fn deny(bootstrap: &str, resource: Resource, prefix: &str, operation: Operat
     // The client id, then no tagged fields: the head of a flexible request.
     request.extend_from_slice(&4_i16.to_be_bytes());
     request.extend_from_slice(b"acls\0");
-    // Two rules; lengths are one more than they are.
-    request.push(3);
-    for (operation, permission) in [(Operation::All, ALLOW), (operation, DENY)] {
-        request.push(resource as u8);
-        text(&mut request, prefix);
-        // There is one cluster.
-        request.push(if resource == Resource::Cluster {
-            LITERAL
-        } else {
-            PREFIXED
-        });
-        text(&mut request, "User:ANONYMOUS");
+    // Lengths are one more than they are.
+    let length = u8::try_from(rules.len() + 1).ok().filter(|length| *length < 128);
+    let length = length.unwrap_or_else(|| panic!("too many rules"));
+    request.push(length);
+    for rule in rules {
+        request.push(rule.resource as u8);
+        text(&mut request, &rule.name);
+        request.push(rule.pattern);
+        text(&mut request, &rule.principal);
         text(&mut request, "*");
-        request.extend_from_slice(&[operation as u8, permission, 0]);
+        request.extend_from_slice(&[rule.operation as u8, rule.permission, 0]);
     }
     request.push(0);
-    let answer = exchange(bootstrap, &request);
-    // Correlation id, tagged fields, throttle time, two results of an error code, an empty message and no tagged fields.
-    let result = [0, 0, 1, 0];
-    let expected = [&7_i32.to_be_bytes()[..], &[0, 0, 0, 0, 0, 3], &result, &result, &[0]].concat();
-    assert_eq!(answer, expected);
+    // Correlation id, tagged fields, throttle time; for each rule an error code, an empty message and no tagged fields.
+    let results = [0, 0, 1, 0].repeat(rules.len());
+    let expected = [&7_i32.to_be_bytes()[..], &[0, 0, 0, 0, 0, length], &results, &[0]].concat();
+    assert_eq!(exchange(bootstrap, &request), expected);
 }
 
 fn text(out: &mut Vec<u8>, text: &str) {

@@ -130,6 +130,13 @@ fn login(jaas: &str) -> Result<(String, String), String> {
             return Err("give a function that gets the tokens, with `StreamsConfig::oauthbearer_token`".to_owned());
         }
         "Krb5LoginModule" => return Err("Kerberos is not compiled in: use PLAIN, SCRAM, OAUTHBEARER or TLS".to_owned()),
+        // Not quoted: it may be the password.
+        _ if !class.ends_with("LoginModule") => {
+            return Err(
+                "it begins with no login module that is known here: give PlainLoginModule or ScramLoginModule"
+                    .to_owned(),
+            );
+        }
         _ => {
             return Err(format!(
                 "the login module `{class}` is not known here: give PlainLoginModule or ScramLoginModule"

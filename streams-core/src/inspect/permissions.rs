@@ -19,6 +19,17 @@ pub enum Resource {
     TransactionalId,
 }
 
+impl Resource {
+    /// Its option of `kafka-acls.sh`.
+    pub(crate) fn option(self) -> &'static str {
+        match self {
+            Resource::Topic => "topic",
+            Resource::Group => "group",
+            Resource::TransactionalId => "transactional-id",
+        }
+    }
+}
+
 /// A permission that the principal of an application needs. Read, Write and Delete contain Describe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Permission {
@@ -70,12 +81,6 @@ impl Permission {
         if let Some(letters) = &config.errors_dead_letter_queue_topic_name {
             may(letters, "Write");
         }
-        let permission = |resource, name: String, is_prefix, operations: &[&'static str]| Permission {
-            resource,
-            name,
-            is_prefix,
-            operations: operations.iter().copied().collect(),
-        };
         let mut all: Vec<Permission> = topics
             .into_iter()
             .map(|(name, operations)| Permission {
@@ -87,18 +92,39 @@ impl Permission {
             .collect();
         if !internal.is_empty() {
             let operations = ["Create", "Delete", "DescribeConfigs", "Read", "Write"];
-            all.push(permission(Resource::Topic, own.clone(), true, &operations));
+            all.push(Self::new(Resource::Topic, &own, true, &operations));
         }
-        all.push(permission(
-            Resource::Group,
-            config.application_id.clone(),
-            false,
-            &["Read"],
-        ));
+        all.push(Self::on_group(&config.application_id));
         if config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2 {
-            all.push(permission(Resource::TransactionalId, own, true, &["Write"]));
+            all.push(Self::on_transactions(&config.application_id));
         }
         Ok(all)
+    }
+
+    pub(crate) fn on_topic(topic: &str, operations: &[&'static str]) -> Self {
+        Self::new(Resource::Topic, topic, false, operations)
+    }
+
+    pub(crate) fn on_group(application_id: &str) -> Self {
+        Self::new(Resource::Group, application_id, false, &["Read"])
+    }
+
+    pub(crate) fn on_transactions(application_id: &str) -> Self {
+        Self::new(
+            Resource::TransactionalId,
+            &format!("{application_id}-"),
+            true,
+            &["Write"],
+        )
+    }
+
+    fn new(resource: Resource, name: &str, is_prefix: bool, operations: &[&'static str]) -> Self {
+        Permission {
+            resource,
+            name: name.to_owned(),
+            is_prefix,
+            operations: operations.iter().copied().collect(),
+        }
     }
 
     /// The command that grants it.
@@ -109,11 +135,7 @@ impl Permission {
             .iter()
             .map(|operation| format!(" --operation {operation}"))
             .collect();
-        let resource = match self.resource {
-            Resource::Topic => "topic",
-            Resource::Group => "group",
-            Resource::TransactionalId => "transactional-id",
-        };
+        let resource = self.resource.option();
         let pattern = if self.is_prefix {
             " --resource-pattern-type prefixed"
         } else {

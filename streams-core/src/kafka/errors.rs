@@ -135,6 +135,7 @@ fn topic_operations(operation: &'static str) -> &'static [&'static str] {
     match operation {
         CREATE_TOPICS => &["Create"],
         DELETE_TOPICS | DELETE_RECORDS => &["Delete"],
+        DESCRIBE_OUTPUT => &["Write"],
         DESCRIBE_CONFIGS => &["DescribeConfigs"],
         _ => &["Describe", "Read"],
     }
@@ -145,6 +146,7 @@ fn topic_permission(operation: &'static str) -> &'static str {
     match operation {
         CREATE_TOPICS => "Create on the topic (or on the cluster)",
         DELETE_TOPICS | DELETE_RECORDS => "Delete on the topic",
+        DESCRIBE_OUTPUT => "Write on the topic",
         DESCRIBE_CONFIGS => "DescribeConfigs on the topic",
         _ => "Describe and Read on the topic",
     }
@@ -153,9 +155,22 @@ fn topic_permission(operation: &'static str) -> &'static str {
 pub(crate) const CREATE_TOPICS: &str = "creating topic";
 pub(crate) const DELETE_TOPICS: &str = "deleting topic";
 pub(crate) const DELETE_RECORDS: &str = "deleting records of";
+const DESCRIBE_OUTPUT: &str = "describing output topic";
 pub(crate) const DESCRIBE_CONFIGS: &str = "reading the settings of topic";
 
 impl ClientError {
+    /// The same for a topic that is written: who may not look at it needs Write, and is not to be told to ask for Read.
+    pub(crate) fn of_output(self) -> Self {
+        match self.kind {
+            ClientErrorKind::Denied(_) => ClientError {
+                operation: DESCRIBE_OUTPUT,
+                kind: ClientErrorKind::of(self.code, DESCRIBE_OUTPUT),
+                ..self
+            },
+            _ => self,
+        }
+    }
+
     pub(crate) fn new(operation: &'static str, subject: impl Into<String>, error: NativeError) -> Self {
         let kind = if error.fatal {
             ClientErrorKind::Fatal

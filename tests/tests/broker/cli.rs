@@ -274,3 +274,21 @@ fn every_kind_of_store_is_read_from_the_disk_while_somebody_has_it_open() {
     );
     assert!(rows("codes").is_empty());
 }
+
+#[test]
+fn the_doctor_finds_joined_topics_of_different_partition_counts() {
+    let orders = topic("orders", 1);
+    for (partitions, is_found) in [(2, true), (1, false)] {
+        let builder = streams_dsl::StreamsBuilder::new();
+        let table = builder.table::<String, String>(&topic("customers", partitions));
+        let joined = builder
+            .stream::<String, String>(&orders)
+            .join_table(&table, |_, _, row: &String| row.clone());
+        joined.for_each(|_, _| ());
+        let config = streams_dsl::StreamsConfig::new(unique("joined"), broker().bootstrap());
+        let config = config.group_protocol(streams_dsl::GroupProtocol::Consumer);
+        let printed = streams_cli::ask(["doctor", "--sample", "0"], Some((&config, &builder.build().unwrap())));
+        let found = (printed.out.contains("(partition-counts)"), printed.exit_code);
+        assert_eq!(found, (is_found, u8::from(is_found)), "{}{}", printed.out, printed.err);
+    }
+}

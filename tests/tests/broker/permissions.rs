@@ -1,39 +1,55 @@
 //! Permissions that a broker refuses: the application stops and says which one is missing, on what, and what to type.
 
+#[path = "permissions/exact.rs"]
+mod exact;
+
 use std::sync::OnceLock;
 
 use streams_dsl::upgrade::Upgrade;
 use streams_dsl::{KafkaStreams, StreamsConfig};
-use streams_testkit::{Kafka, KafkaOptions};
-use streams_tests::acls::{Operation, Resource, deny};
+use streams_testkit::{Kafka, KafkaOptions, Listener};
+use streams_tests::acls::{Operation, Resource, deny, reserve_for_anonymous};
 use streams_tests::local::{LIMIT, Local, stop, wait_error, wait_running};
+use streams_tests::unique;
 
-/// A broker that asks for permissions where there is a rule.
+/// A broker on which anonymous clients may do whatever is not denied, and those that log in only what is granted.
 fn strict_broker() -> &'static Kafka {
     static BROKER: OnceLock<Kafka> = OnceLock::new();
     BROKER.get_or_init(|| {
+        let users = "org.apache.kafka.common.security.plain.PlainLoginModule required user_app=\"hunter2\";";
+        let login = Listener::new("LOGIN", "SASL_PLAINTEXT")
+            .setting("sasl.enabled.mechanisms", "PLAIN")
+            .setting("plain.sasl.jaas.config", users);
         let options = KafkaOptions::own_broker()
+            .listener(login)
             .setting(
                 "authorizer.class.name",
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             )
             .setting("allow.everyone.if.no.acl.found", "true");
-        Kafka::start(options).unwrap()
+        let kafka = Kafka::start(options).unwrap();
+        reserve_for_anonymous(kafka.bootstrap());
+        settle(&kafka);
+        kafka
     })
 }
 
+/// Makes a topic behind the rules: the broker learns of both in one order, so it knows the rules when it shows the topic.
+fn settle(kafka: &Kafka) {
+    kafka.create_topic(&unique("behind"), 1, &[]).unwrap();
+}
+
 /// A count that may do everything but this. `of` names the resource by the application's id.
-///
-/// A topic is made behind the rule: the broker learns of both in one order, so it knows the rule when it shows the topic.
 fn without(resource: Resource, of: impl Fn(&str) -> String, operation: Operation) -> Local {
-    let mut app = Local::on(strict_broker(), "denied", |builder, names| {
+    // Rules go by prefixes: with a second suffix no id is the beginning of another.
+    let mut app = Local::on(strict_broker(), &unique("denied"), |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.group_by_key().count("c").to_stream().to(names.of("out"));
     });
     app.topic("in", 1, &[]);
     app.topic("out", 1, &[]);
     deny(app.kafka().bootstrap(), resource, &of(&app.id), operation);
-    app.kafka().create_topic(&format!("{}.behind", app.id), 1, &[]).unwrap();
+    settle(app.kafka());
     app
 }
 

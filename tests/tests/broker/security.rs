@@ -1,6 +1,9 @@
 //! Applications on encrypted listeners and on ones with logins; what a refusal says.
 #![allow(clippy::disallowed_methods, reason = "tokens and sessions end by a real clock")]
 
+#[path = "security/secrets.rs"]
+mod secrets;
+
 use std::sync::OnceLock;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 

@@ -2,6 +2,7 @@
 //!
 //! Each rule is a function from [`Facts`] to findings (`rules`). What is not known is left empty and finds nothing.
 
+mod cluster;
 mod rules;
 #[cfg(test)]
 mod tests;
@@ -11,7 +12,8 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::{GroupReport, Holder, TransactionReport};
+use super::{GroupReport, Holder, Permission, TransactionReport};
+use crate::config::GroupProtocol;
 
 /// How bad a finding is. The later, the worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -67,6 +69,16 @@ pub struct Facts {
     pub settings: Vec<(String, String)>,
     /// How many brokers there are; 0 = unknown.
     pub brokers: usize,
+    /// What those that answer can do.
+    pub offers: Vec<BrokerFacts>,
+    /// Those that do not answer: name and cause.
+    pub silent_brokers: Vec<(String, String)>,
+    /// `group.protocol`.
+    pub group_protocol: Option<GroupProtocol>,
+    /// Permissions on the group and on transactional ids that this client does not have.
+    pub lacking: Vec<Permission>,
+    /// Why the partition counts of the topics do not fit the topology.
+    pub partition_mismatch: Option<String>,
     /// The longest transaction that they allow, milliseconds.
     pub transaction_max_timeout_ms: Option<i64>,
     /// The group.
@@ -79,6 +91,21 @@ pub struct Facts {
     pub readers: Vec<ReaderFacts>,
     /// The time, milliseconds since the Unix epoch.
     pub now_ms: i64,
+}
+
+/// What a broker can do.
+#[derive(Clone, Debug, Default)]
+pub struct BrokerFacts {
+    /// Its id and address.
+    pub name: String,
+    /// Whether it is Kafka 2.8 or later.
+    pub is_supported: bool,
+    /// Whether groups of KIP-848 are switched on.
+    pub has_consumer_groups: bool,
+    /// Whether groups of KIP-1071 are switched on.
+    pub has_streams_groups: bool,
+    /// The highest version of each request, by its key.
+    pub requests: BTreeMap<i16, i16>,
 }
 
 /// What a topic is to the application.

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::{Facts, Finding, Role, Severity, TopicFacts};
-use crate::error::grant_text;
+use super::{Facts, Finding, Role, Severity, TopicFacts, cluster};
 
 type Rule = fn(&Facts) -> Vec<Finding>;
 
-pub(super) const ALL: [Rule; 15] = [
+pub(super) const ALL: [Rule; 18] = [
     guarantee,
     readers,
     settings,
@@ -20,12 +19,15 @@ pub(super) const ALL: [Rule; 15] = [
     split_keys,
     held_back,
     replicas,
-    permissions,
+    cluster::permissions,
+    cluster::brokers,
+    cluster::versions,
+    cluster::partition_counts,
     clock,
     missing,
 ];
 
-fn finding(
+pub(super) fn finding(
     rule: &'static str,
     severity: Severity,
     subject: impl Into<String>,
@@ -352,25 +354,6 @@ fn replicas(facts: &Facts) -> Vec<Finding> {
         }
     }
     found
-}
-
-fn permissions(facts: &Facts) -> Vec<Finding> {
-    let lacking = facts.topics.iter().filter(|topic| !topic.lacking.is_empty());
-    let found = lacking.map(|topic| {
-        let operations = topic.lacking.join(" and ");
-        let grant = grant_text(&operations, &topic.lacking, &format!("--topic {}", topic.name));
-        let remedy = grant.trim_start_matches("; ").to_owned();
-        let reason = format!("this client may not {operations} it");
-        finding(
-            "permission",
-            Severity::Error,
-            &topic.name,
-            reason,
-            remedy,
-            "runbooks.md#authorization-failure",
-        )
-    });
-    found.collect()
 }
 
 /// Stream time follows the greatest event time.

@@ -231,6 +231,32 @@ fn missing_topics_and_permissions_come_with_what_to_type() {
 }
 
 #[test]
+fn brokers_that_are_silent_too_old_or_of_mixed_releases_are_told() {
+    let classic = BrokerFacts {
+        is_supported: true,
+        ..BrokerFacts::default()
+    };
+    finds("broker", |facts| {
+        facts.silent_brokers.push(("broker 2".into(), "refused".into()))
+    });
+    finds("version", |facts| facts.offers.push(BrokerFacts::default()));
+    for protocol in [GroupProtocol::Streams, GroupProtocol::Consumer] {
+        finds("version", |facts| {
+            facts.group_protocol = Some(protocol);
+            facts.offers.push(classic.clone());
+        });
+    }
+    let newer = BrokerFacts {
+        requests: [(0, 13)].into(),
+        ..classic.clone()
+    };
+    finds("mixed-versions", |facts| {
+        facts.group_protocol = Some(GroupProtocol::Auto);
+        facts.offers = vec![classic, newer];
+    });
+}
+
+#[test]
 fn an_event_of_the_future_is_told() {
     finds("clock", |facts| {
         input(facts).sample.newest_ms = Some(NOW_MS + 3_600_000)
@@ -240,7 +266,7 @@ fn an_event_of_the_future_is_told() {
 /// Every link of a rule is a heading of the guide.
 #[test]
 fn links_lead_somewhere() {
-    let source = include_str!("rules.rs");
+    let source = concat!(include_str!("rules.rs"), include_str!("cluster.rs"));
     let links: Vec<&str> = source
         .split('"')
         .filter(|text| text.contains(".md") && !text.contains(' '))

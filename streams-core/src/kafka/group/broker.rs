@@ -10,12 +10,13 @@ use crate::kafka::deadline::Deadline;
 use crate::membership::MembershipError;
 use crate::membership::codec::Request;
 use crate::membership::codec::api_versions::ApiVersionsResponse;
+use crate::membership::codec::classic::{ClassicHeartbeatRequest, HEARTBEAT_VERSION};
 use crate::membership::codec::fetch::{self, BatchHead, FetchRequest};
 use crate::membership::codec::metadata::{self, Broker, Metadata, MetadataRequest};
 use crate::membership::codec::structs::TopicOf;
 use crate::membership::codec::transactions::{
     self, ActiveProducer, DescribeProducersRequest, DescribeTransactionsRequest, DescribedTransaction,
-    ListTransactionsRequest, ListedTransaction, WriteTxnMarkersRequest,
+    ListTransactionsRequest, ListedTransaction, WriteProbeRequest, WriteTxnMarkersRequest,
 };
 
 /// What is fetched at once to look at the heads of batches.
@@ -23,7 +24,9 @@ const FETCH_BYTES: i32 = 4 << 20;
 
 const UNKNOWN_TOPIC: i16 = 3;
 const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
+const GROUP_AUTHORIZATION_FAILED: i16 = 30;
 const CLUSTER_AUTHORIZATION_FAILED: i16 = 31;
+const TRANSACTIONAL_ID_AUTHORIZATION_FAILED: i16 = 53;
 
 /// A connection to one broker.
 struct Session {
@@ -81,6 +84,37 @@ fn metadata_of(target: &GroupTarget, topics: &[&str], operations: bool) -> Resul
         operations,
     };
     Session::any(target)?.ask(&request, metadata::VERSION)
+}
+
+/// The requests and features of one broker.
+pub(crate) fn offers_of(target: &GroupTarget, broker: &Broker) -> Result<ApiVersionsResponse, MembershipError> {
+    repeat(target, || {
+        Ok(Session::to(&address(&broker.host, broker.port), target)?.offers)
+    })
+}
+
+/// Whether this client has Read on the group. Listing ACLs takes a permission that applications do not have; a heartbeat of no
+/// member changes nothing, and any broker checks the permission before all else.
+pub(crate) fn may_read_group(target: &GroupTarget) -> Result<bool, MembershipError> {
+    let request = ClassicHeartbeatRequest {
+        group_id: target.group_id.clone(),
+        generation: -1,
+        ..ClassicHeartbeatRequest::default()
+    };
+    let answer = repeat(target, || Session::any(target)?.ask(&request, HEARTBEAT_VERSION))?;
+    Ok(answer.error_code != GROUP_AUTHORIZATION_FAILED)
+}
+
+/// Whether this client has Write on a transactional id. A producer that uses the id notices nothing.
+pub(crate) fn may_write_transactions(target: &GroupTarget, transactional_id: &str) -> Result<bool, MembershipError> {
+    let request = WriteProbeRequest {
+        transactional_id: transactional_id.to_owned(),
+        group_id: target.group_id.clone(),
+    };
+    let answer = repeat(target, || {
+        Session::any(target)?.ask(&request, transactions::PROBE_VERSION)
+    })?;
+    Ok(answer.error_code != TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
 }
 
 /// The transactions of all coordinators, each with the broker that has it; only those in one of these states, if any is named.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::cluster::{READ, TOPIC_AUTHORIZATION_FAILED, lacking, may, partition_mismatch};
 use super::{HEADS_MS, InspectError, Inspector, ReadPart, ReadRecord, Stretch};
 use crate::TopicPartition;
 use crate::config::ProcessingGuarantee;
@@ -10,16 +11,14 @@ use crate::inspect::doctor::{Facts, ReaderFacts, Role, Sample, TopicFacts};
 use crate::kafka::group::{batch_heads, cluster_metadata, committed_offsets};
 use crate::kafka::shell::Clock;
 use crate::membership::codec::fetch::BatchKind;
-use crate::membership::codec::metadata::{Metadata, NOT_ASKED, TopicMetadata};
-use crate::topology::{InternalTopicDefaults, Topology};
+use crate::membership::codec::metadata::{Metadata, TopicMetadata};
+use crate::topology::{InternalTopicDefaults, Topology, TopologyPlan};
 use crate::upgrade::topics;
 
 /// Batches of a partition whose heads are looked at, in offsets before the end.
 const HEADS: i64 = 1_000;
 /// Keys that are shown of those in several partitions.
 const SHOWN_KEYS: usize = 3;
-/// `TOPIC_AUTHORIZATION_FAILED`.
-const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
 
 /// What is looked at besides what the brokers tell of the group.
 #[derive(Clone, Default)]
@@ -62,7 +61,10 @@ impl Inspector {
                 .map(|problem| (problem.key, problem.message))
                 .collect(),
         };
-        let roles = self.roles(examination)?;
+        let plan = |topology: &Topology| topology.plan(&config.application_id, &InternalTopicDefaults::default());
+        let plan = examination.topology.as_ref().map(plan).transpose();
+        let plan = plan.map_err(|error| InspectError::Topology(error.to_string()))?;
+        let roles = self.roles(examination, plan.as_ref())?;
         let names: Vec<&str> = roles.keys().map(String::as_str).collect();
         let metadata = cluster_metadata(&self.clients.target, &names, true)?;
         let mut facts = Facts {
@@ -72,26 +74,33 @@ impl Inspector {
             transaction_timeout_ms: config.transaction_timeout_ms(),
             settings,
             brokers: metadata.brokers.len(),
+            group_protocol: Some(config.group_protocol),
+            partition_mismatch: plan.as_ref().and_then(|plan| partition_mismatch(plan, &metadata)),
             transaction_max_timeout_ms: self.longest_transaction_ms(&metadata),
             group: self.tasks().ok(),
             transactions: self.transactions(false).unwrap_or_default(),
             now_ms: Clock::new().now_ms(),
             ..Facts::default()
         };
+        self.examine_cluster(&metadata, &mut facts);
         for (name, role) in &roles {
             let found = metadata.topics.iter().find(|topic| topic.name == *name);
-            facts.topics.push(self.topic(name, *role, found, examination)?);
+            facts
+                .topics
+                .push(self.topic(name, *role, found, plan.as_ref(), examination)?);
         }
         facts.readers = self.readers(examination, &roles)?;
         Ok(facts)
     }
 
-    fn roles(&self, examination: &Examination) -> Result<BTreeMap<String, Role>, InspectError> {
+    fn roles(
+        &self,
+        examination: &Examination,
+        plan: Option<&TopologyPlan>,
+    ) -> Result<BTreeMap<String, Role>, InspectError> {
         let config = &self.clients.config;
         let mut roles = BTreeMap::new();
-        if let Some(topology) = &examination.topology {
-            let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default());
-            let plan = plan.map_err(|error| InspectError::Topology(error.to_string()))?;
+        if let Some(plan) = plan {
             for subtopology in &plan.subtopologies {
                 roles.extend(
                     subtopology
@@ -147,6 +156,7 @@ impl Inspector {
         name: &str,
         role: Role,
         found: Option<&TopicMetadata>,
+        plan: Option<&TopologyPlan>,
         examination: &Examination,
     ) -> Result<TopicFacts, InspectError> {
         let mut facts = TopicFacts {
@@ -155,7 +165,7 @@ impl Inspector {
             ..TopicFacts::default()
         };
         let Some(found) = found else { return Ok(facts) };
-        facts.lacking = lacking(role, found);
+        facts.lacking = lacking(role, found, plan);
         facts.partitions = found.partitions.len();
         if facts.partitions == 0 {
             // One that may not be looked at is there, for all that is known.
@@ -173,7 +183,7 @@ impl Inspector {
             let configs = configs.into_iter();
             facts.configs = configs.filter_map(|(key, config)| Some((key, config.value?))).collect();
         }
-        if role != Role::Own && examination.sample > 0 && !facts.lacking.contains(&"Read") {
+        if role != Role::Own && examination.sample > 0 && may(found, READ) {
             (facts.sample, facts.holders) = self.sample(name, examination)?;
         }
         Ok(facts)
@@ -261,24 +271,6 @@ impl Inspector {
         }
         Ok(readers)
     }
-}
-
-/// What the application needs and this client may not do.
-fn lacking(role: Role, topic: &TopicMetadata) -> Vec<&'static str> {
-    // Numbers: `AclOperation`.
-    const READ: (&str, u32) = ("Read", 3);
-    const WRITE: (&str, u32) = ("Write", 4);
-    let needed: &[(&'static str, u32)] = match role {
-        Role::Input => &[READ],
-        Role::Output => &[WRITE],
-        Role::Own => &[READ, WRITE],
-    };
-    let is_denied = topic.error_code == TOPIC_AUTHORIZATION_FAILED;
-    if topic.operations == NOT_ASKED && !is_denied {
-        return Vec::new();
-    }
-    let lacks = |(_, bit): &&(&'static str, u32)| is_denied || topic.operations & (1 << bit) == 0;
-    needed.iter().filter(lacks).map(|(name, _)| *name).collect()
 }
 
 fn ids_of(field: &IdField, record: &ReadRecord) -> Vec<String> {

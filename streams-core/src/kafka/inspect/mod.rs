@@ -1,5 +1,6 @@
 //! Asks the brokers what an operator wants to know, for [`crate::inspect`] to make sense of.
 
+mod cluster;
 mod doctor;
 mod error;
 mod read;

@@ -70,10 +70,17 @@ impl Cluster {
     /// Partition counts of every topic of the plan that exists.
     pub(super) fn topics(&self, plan: &TopologyPlan) -> Result<Topics, ClientError> {
         let mut topics = Topics::new(&plan.application_id);
+        let is_written = |name: &str| {
+            plan.subtopologies
+                .iter()
+                .flat_map(|sub| &sub.sink_topics)
+                .any(|sink| **sink == *name)
+        };
         for (name, described) in self.admin.describe_topics(&topics_of(plan), QUESTION_MS)? {
             match described {
                 Ok(description) => topics.set_partitions(&name, description.partitions),
                 Err(error) if error.kind == ClientErrorKind::UnknownTopic => {}
+                Err(error) if is_written(&name) => return Err(error.of_output()),
                 Err(error) => return Err(error),
             }
         }

@@ -5,6 +5,7 @@
 //! `WriteTxnMarkersRequest.json` and their responses.
 
 use super::Request;
+use super::classic::{ClassicHeartbeatRequest, CodeResponse};
 use super::offset_commit::CommittedTopic;
 use super::structs::{TopicOf, TopicPartitions, wire_struct};
 use super::wire::{Reader, Wire, WireError, Writer};
@@ -13,6 +14,38 @@ use super::wire::{Reader, Wire, WireError, Writer};
 pub const VERSION: i16 = 0;
 /// The only version of [`WriteTxnMarkersRequest`] here, known to all brokers since 2.7.
 pub const MARKERS_VERSION: i16 = 1;
+
+/// The only version of [`WriteProbeRequest`], known to all brokers since 2.8.
+pub const PROBE_VERSION: i16 = 3;
+
+/// AddOffsetsToTxn in the name of no producer. It changes nothing and is always refused; the code tells whether for want of
+/// Write on the transactional id, which brokers check first. Source: `AddOffsetsToTxnRequest.json`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WriteProbeRequest {
+    /// The transactional id.
+    pub transactional_id: String,
+    /// The group.
+    pub group_id: String,
+}
+
+impl Request for WriteProbeRequest {
+    type Response = CodeResponse;
+    const API_KEY: i16 = 25;
+
+    fn write(&self, _version: i16, out: &mut Writer) {
+        out.string(&self.transactional_id);
+        // Producer id and epoch.
+        out.i64(-1);
+        out.i16(-1);
+        out.string(&self.group_id);
+        out.no_tags();
+    }
+
+    fn read_response(version: i16, bytes: &mut Reader<'_>) -> Result<CodeResponse, WireError> {
+        // The two answers have one layout.
+        ClassicHeartbeatRequest::read_response(version, bytes)
+    }
+}
 
 /// Asks a broker for the transactions that it coordinates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,0 +1,91 @@
+//! Rules about what the cluster offers and allows.
+
+use super::rules::finding;
+use super::{BrokerFacts, Facts, Finding, Severity};
+use crate::config::GroupProtocol;
+use crate::inspect::Permission;
+
+pub(super) fn brokers(facts: &Facts) -> Vec<Finding> {
+    let silent = facts.silent_brokers.iter().map(|(broker, cause)| {
+        let reason = format!("the cluster names it, and it does not answer: {cause}");
+        let remedy = "start it, or make its advertised.listeners reachable from here";
+        finding(
+            "broker",
+            Severity::Error,
+            broker,
+            reason,
+            remedy,
+            "runbooks.md#replicas-are-missing",
+        )
+    });
+    silent.collect()
+}
+
+pub(super) fn versions(facts: &Facts) -> Vec<Finding> {
+    const LINK: &str = "groups.md";
+    let too_old = |broker: &BrokerFacts| {
+        let (reason, remedy) = match facts.group_protocol {
+            _ if !broker.is_supported => ("it is older than Kafka 2.8", "upgrade it"),
+            Some(GroupProtocol::Streams) if !broker.has_streams_groups => (
+                "it has no streams groups, which group.protocol demands: the application does not start",
+                "set group.protocol=auto, or upgrade to Kafka 4.2 with the feature streams.version=1",
+            ),
+            Some(GroupProtocol::Consumer) if !broker.has_consumer_groups => (
+                "it has no consumer groups of KIP-848, which group.protocol demands: the application does not start",
+                "set group.protocol=auto, or upgrade to Kafka 4.0 with the feature group.version=1",
+            ),
+            _ => return None,
+        };
+        Some(finding("version", Severity::Error, &broker.name, reason, remedy, LINK))
+    };
+    let mut found: Vec<Finding> = facts.offers.iter().filter_map(too_old).collect();
+    if let Some((first, others)) = facts.offers.split_first() {
+        found.extend(
+            others
+                .iter()
+                .find(|other| other.requests != first.requests)
+                .map(|other| {
+                    let reason = format!(
+                        "it offers other requests than {}: they run different releases",
+                        first.name
+                    );
+                    let remedy = "finish the upgrade of the brokers before you change group.protocol";
+                    finding("mixed-versions", Severity::Note, &other.name, reason, remedy, LINK)
+                }),
+        );
+    }
+    found
+}
+
+pub(super) fn partition_counts(facts: &Facts) -> Vec<Finding> {
+    let found = facts.partition_mismatch.iter().map(|reason| {
+        let remedy = "give joined topics equal counts or repartition() one side; where an input has grown, `streams reset` makes the internal topics anew";
+        finding("partition-counts", Severity::Error, &facts.application_id, reason, remedy, "changes.md")
+    });
+    found.collect()
+}
+
+pub(super) fn permissions(facts: &Facts) -> Vec<Finding> {
+    let of_topics = facts.topics.iter().filter(|topic| !topic.lacking.is_empty());
+    let of_topics = of_topics.map(|topic| Permission::on_topic(&topic.name, &topic.lacking));
+    let found = of_topics.chain(facts.lacking.iter().cloned()).map(|permission| {
+        let operations: Vec<&str> = permission.operations.iter().copied().collect();
+        // Brokers tell what is allowed on a topic without regard to the cluster's permissions.
+        let (severity, unless) = match operations.as_slice() {
+            ["Create"] => (Severity::Warning, ", and needs it unless it has Create on the cluster"),
+            _ => (Severity::Error, ""),
+        };
+        let (operations, resource) = (operations.join(" and "), permission.resource.option());
+        let reason = format!("this client lacks {operations} on the {resource}{unless}");
+        let remedy = permission.command("SERVER", "User:NAME");
+        finding(
+            "permission",
+            severity,
+            permission.name,
+            reason,
+            remedy,
+            "runbooks.md#authorization-failure",
+        )
+    });
+    found.collect()
+}

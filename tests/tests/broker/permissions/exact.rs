@@ -1,0 +1,181 @@
+//! A principal that has what `describe --acls` prints, and nothing else.
+
+use streams_core::TopicPartition;
+use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec};
+use streams_dsl::{StreamsBuilder, StreamsConfig};
+use streams_testkit::wait_until;
+use streams_tests::acls::{Rule, create};
+use streams_tests::local::{LIMIT, Local, stop, wait_error};
+use streams_tests::unique;
+
+use super::{assert_names, settle, strict_broker};
+
+const LOGIN: [(&str, &str); 4] = [
+    ("security.protocol", "SASL_PLAINTEXT"),
+    ("sasl.mechanism", "PLAIN"),
+    ("sasl.username", "app"),
+    ("sasl.password", "hunter2"),
+];
+
+fn topology(builder: &StreamsBuilder, input: &str, output: &str) {
+    let grouped = builder
+        .stream::<String, String>(input)
+        .group_by(|_, value| value.clone());
+    grouped.count("c").to_stream().to(output);
+}
+
+fn address() -> String {
+    strict_broker().listener("LOGIN").unwrap()
+}
+
+fn application() -> Local {
+    let mut app = Local::on(strict_broker(), &unique("exact"), |builder, names| {
+        topology(builder, names.of("in"), names.of("out"))
+    });
+    app.topic("in", 1, &[]);
+    app.topic("out", 1, &[]);
+    let app = app
+        .with("bootstrap.servers", &address())
+        .with("repartition.purge.interval.ms", "100");
+    LOGIN.iter().fold(app, |app, (key, value)| app.with(key, value))
+}
+
+/// What a command prints in the application's own binary, logged in as the application.
+fn ask(app: &Local, line: &str) -> String {
+    let address = address();
+    let named = [
+        ("application.id", app.id.as_str()),
+        ("bootstrap.servers", &address),
+        ("group.protocol", "streams"),
+    ];
+    let config = StreamsConfig::from_properties(named.into_iter().chain(LOGIN)).unwrap();
+    let builder = StreamsBuilder::new();
+    topology(&builder, app.name("in"), app.name("out"));
+    let printed = streams_cli::ask(line.split(' '), Some((&config, &builder.build().unwrap())));
+    assert!(printed.exit_code < 2, "{}{}", printed.out, printed.err);
+    printed.out
+}
+
+fn printed_rules(app: &Local) -> Vec<Rule> {
+    let commands = ask(app, "describe --acls --principal User:app");
+    assert!(commands.contains(&address()), "{commands}");
+    commands.lines().flat_map(Rule::of_command).collect()
+}
+
+/// What the doctor says is to be granted. It finds nothing wrong with the broker.
+fn prescribed(app: &Local) -> Vec<Rule> {
+    let findings: Vec<serde_json::Value> = serde_json::from_str(&ask(app, "doctor --output json")).unwrap();
+    assert!(
+        findings
+            .iter()
+            .all(|found| found["rule"] != "version" && found["rule"] != "broker"),
+        "{findings:?}"
+    );
+    let remedies = findings.iter().filter(|found| found["rule"] == "permission");
+    remedies
+        .flat_map(|found| Rule::of_command(&found["remedy"].as_str().unwrap().replace("NAME", "app")))
+        .collect()
+}
+
+fn grant(app: &Local, rules: &[Rule]) {
+    create(app.kafka().bootstrap(), rules);
+    settle(app.kafka());
+}
+
+/// It makes its topics, counts, purges its repartition topic, restores, and counts on.
+fn does_everything(app: &Local) {
+    let admin = AdminClient::new(vec![(
+        "bootstrap.servers".to_owned(),
+        app.kafka().bootstrap().to_owned(),
+    )])
+    .unwrap();
+    let repartition = [TopicPartition::new(format!("{}-c-repartition", app.id), 0)];
+    for count in 1..=2 {
+        let streams = app.start_running();
+        app.produce("in", &[("a", Some("x"), now_ms())]);
+        app.kafka()
+            .collector()
+            .wait_for_count(app.name("out"), count, LIMIT)
+            .unwrap();
+        let is_purged = || {
+            let starts = admin.list_offsets(&repartition, OffsetSpec::Earliest, Isolation::ReadUncommitted, 60_000);
+            Ok(starts.is_ok_and(|starts| starts[0].1.offset > 0))
+        };
+        wait_until("the purge", LIMIT, is_purged).unwrap();
+        assert_eq!(prescribed(app), []);
+        stop(&streams);
+        app.wipe();
+    }
+    let counts: Vec<String> = app.counts("out").into_iter().map(|row| row.1).collect();
+    assert_eq!(counts, ["1", "2"]);
+}
+
+fn now_ms() -> i64 {
+    std::time::UNIX_EPOCH.elapsed().unwrap().as_millis().try_into().unwrap()
+}
+
+#[test]
+fn the_printed_permissions_are_enough_and_the_doctor_misses_each_until_it_is_granted() {
+    let app = application();
+    let (printed, missed) = (printed_rules(&app), prescribed(&app));
+    assert_eq!(printed.len(), 9);
+    for rule in &printed {
+        assert!(missed.iter().any(|missed| rule.covers(missed)), "{rule:?}: {missed:?}");
+    }
+    grant(&app, &printed);
+    does_everything(&app);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly permissions"]
+fn what_is_printed_is_enough_in_other_groups_and_what_the_doctor_prescribes_too() {
+    for protocol in ["classic", "consumer"] {
+        let app = application().with("group.protocol", protocol);
+        grant(&app, &printed_rules(&app));
+        does_everything(&app);
+    }
+    let app = application();
+    grant(&app, &prescribed(&app));
+    does_everything(&app);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly permissions"]
+fn none_of_the_printed_permissions_can_be_left_out_and_the_missing_one_is_named() {
+    let mut errors = Vec::new();
+    for left_out in 0..printed_rules(&application()).len() {
+        let app = application();
+        let mut rules = printed_rules(&app);
+        let missing = rules.remove(left_out);
+        grant(&app, &rules);
+        let missed = prescribed(&app);
+        assert!(
+            !missed.is_empty() && missed.iter().all(|rule| missing.covers(rule)),
+            "{missing:?}: {missed:?}"
+        );
+        app.produce("in", &[("a", Some("x"), now_ms())]);
+        let operation = format!("{:?}", missing.operation);
+        let error = match &*operation {
+            "Delete" => refused_purge(&app),
+            _ => wait_error(&app.start()),
+        };
+        println!("without {missing:?}: {error}");
+        errors.push((error, missing.name, operation));
+    }
+    for (error, resource, operation) in errors {
+        assert_names(&error, &[&resource, &format!("--operation {operation}")]);
+    }
+}
+
+/// A purge that is refused stops nothing: this error goes to the log.
+fn refused_purge(app: &Local) -> String {
+    stop(&app.start_running());
+    let mut login = Vec::from(LOGIN.map(|(key, value)| (key.to_owned(), value.to_owned())));
+    login.push(("bootstrap.servers".to_owned(), address()));
+    let before = [(TopicPartition::new(format!("{}-c-repartition", app.id), 0), 0)];
+    let results = AdminClient::new(login).unwrap().delete_records(&before, 60_000);
+    results
+        .and_then(|mut results| results.remove(0).1)
+        .unwrap_err()
+        .to_string()
+}
