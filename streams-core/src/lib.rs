@@ -13,7 +13,7 @@
 //! - bytes: [`serde`] (what a type is on a topic), [`codec`] (layouts of Kafka Streams), [`murmur2`] (partitions);
 //! - operators: [`inspect`] (lag, tasks, transactions, and whether everything came through once);
 //! - versions: [`upgrade`] (what becomes of a group, its stores and topics when the topology changes);
-//! - around it: [`config`], [`error`], [`metrics`], [`test_driver`], and with the feature `kafka` the module `kafka`.
+//! - around it: [`config`], [`error`], [`metrics`], [`trace`], [`test_driver`], and with the feature `kafka` the module `kafka`.
 //!
 //! ```
 //! use streams_core::config::StreamsConfig;
@@ -56,6 +56,7 @@ mod task;
 pub mod test_driver;
 pub mod topics;
 pub mod topology;
+pub mod trace;
 pub mod upgrade;
 pub mod windowed;
 

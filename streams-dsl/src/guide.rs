@@ -24,6 +24,7 @@ chapters! {
     ErrorHandling: "errors.md";
     Guarantees: "guarantees.md";
     Security: "security.md";
+    Logs: "logs.md";
     Testing: "testing.md";
     Commands: "commands.md";
     BeyondTheLog: "beyond-the-log.md";

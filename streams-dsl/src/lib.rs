@@ -131,6 +131,8 @@ pub use streams_core::kafka::{
 };
 /// What operators look at and change while an application runs.
 pub use streams_core::operations;
+/// The trace context of records, and what a tracer is asked for.
+pub use streams_core::trace as traces;
 /// State on disk, looked at without taking it.
 #[cfg(feature = "rocksdb")]
 pub use streams_core::{StoredRow, StoredStore, StoredTask};

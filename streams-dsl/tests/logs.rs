@@ -11,6 +11,8 @@
 mod drops;
 #[path = "logs/failures.rs"]
 mod failures;
+#[path = "logs/fields.rs"]
+mod fields;
 
 use std::fmt::Write as _;
 use std::sync::{Arc, Mutex};
@@ -77,6 +79,10 @@ impl Subscriber for Log {
 }
 
 fn logged(run: impl FnOnce()) -> Log {
+    // While there is one subscriber alone, `tracing` asks the current thread's whether a line is wanted and remembers the answer:
+    // a test without one would switch lines off for this one.
+    static SECOND: std::sync::OnceLock<tracing::Dispatch> = std::sync::OnceLock::new();
+    SECOND.get_or_init(|| tracing::Dispatch::new(Log::default()));
     let log = Log::default();
     tracing::subscriber::with_default(log.clone(), run);
     log

@@ -58,6 +58,8 @@ mod snapshots;
 mod threads;
 #[path = "broker/topics.rs"]
 mod topics;
+#[path = "broker/traces.rs"]
+mod traces;
 #[path = "broker/uncaught.rs"]
 mod uncaught;
 #[path = "broker/until.rs"]

@@ -19,6 +19,7 @@ mod validate;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 pub use docs::render_documentation;
 pub use ids::ClientIds;
@@ -31,6 +32,7 @@ use crate::metrics::RecordingLevel;
 #[cfg(doc)]
 use crate::topology::TopologyConfig;
 use crate::topology::{DslStore, DslStoreFormat, Optimization};
+use crate::trace::{Tracer, Tracing};
 use clients::Scope;
 use settings::Setting;
 
@@ -67,6 +69,7 @@ macro_rules! settings {
             topic_configs: BTreeMap<String, String>,
             client_tags: BTreeMap<String, String>,
             oauthbearer: Option<OAuthBearerTokenCallback>,
+            tracing: Option<Tracing>,
         }
 
         impl StreamsConfig {
@@ -80,6 +83,7 @@ macro_rules! settings {
                     topic_configs: BTreeMap::new(),
                     client_tags: BTreeMap::new(),
                     oauthbearer: None,
+                    tracing: None,
                 };
                 config.application_id = application_id.into();
                 config.bootstrap_servers = bootstrap_servers.into();
@@ -199,6 +203,23 @@ impl StreamsConfig {
             ProcessingGuarantee::ExactlyOnceV2 => 100,
             ProcessingGuarantee::AtLeastOnce | ProcessingGuarantee::AtMostOnce => 30_000,
         })
+    }
+
+    /// Makes spans around polling, processing, sending and committing, and chains them through the header `traceparent`.
+    /// Default: none, and no header is read or changed. [`Tracer`] has an example.
+    #[must_use]
+    pub fn tracer(mut self, tracer: impl Tracer + 'static) -> Self {
+        self.tracing = Some(Tracing {
+            tracer: Arc::new(tracer),
+            group: Arc::default(),
+        });
+        self
+    }
+
+    /// The tracer, for the application as it is named by now.
+    pub(crate) fn tracing(&self) -> Option<Tracing> {
+        let group = self.application_id.as_str().into();
+        self.tracing.clone().map(|tracing| Tracing { group, ..tracing })
     }
 
     /// The configs of internal topics that hold for all of them (`topic.` prefix), without the prefix.

@@ -45,6 +45,7 @@ pub(super) const TARGETS: &[Target] = targets! {
     "packed_headers" packed_headers, packed_headers_seeds;
     "window_store_key" window_store_key, window_store_key_seeds;
     "task_id" task_id, || vec![b"0_1".to_vec(), b"12_345".to_vec()];
+    "traceparent" traceparent, || vec![format!("00-{:032x}-{:016x}-01", 0xab, 0xcd).into()];
     "properties" properties, properties_seeds;
     "saved_group" saved_group, || vec![some_group().to_text().into()];
 };
@@ -375,6 +376,11 @@ fn window_store_key(bytes: &[u8]) -> Result<(), String> {
 fn window_store_key_seeds() -> Vec<Vec<u8>> {
     let key = Windowed::new("key".to_owned(), Window::of_size(120_000, 60_000));
     vec![try_written(|out| window_layout().encode("topic", &key, out).is_ok())]
+}
+
+fn traceparent(bytes: &[u8]) -> Result<(), String> {
+    let parse = crate::trace::TraceContext::parse;
+    read_back(parse(bytes), |context| parse(context.to_string().as_bytes()))
 }
 
 fn task_id(bytes: &[u8]) -> Result<(), String> {

@@ -19,6 +19,7 @@ use crate::metrics::meters::TaskMeters;
 use crate::outbox::{Outbox, OutboxMark};
 use crate::stores::GlobalStores;
 use crate::topics::Topics;
+use crate::trace::TaskTraces;
 use crate::{TaskId, TopicPartition};
 
 use clocks::Clocks;
@@ -47,6 +48,7 @@ pub struct TaskContext {
     pub(crate) stream_time_ms: i64,
     pub(crate) current: RecordContext,
     pub(crate) state: TaskState,
+    pub(crate) traces: TaskTraces,
     pub(crate) outbox: Outbox,
     pub(crate) punctuations: PunctuationQueue,
     pub(crate) commit_requested: bool,
@@ -82,6 +84,7 @@ impl TaskContext {
             stream_time_ms: -1,
             current: RecordContext::of_punctuation(-1),
             state,
+            traces: TaskTraces::default(),
             outbox: Outbox::default(),
             punctuations: PunctuationQueue::default(),
             commit_requested: false,
@@ -242,6 +245,8 @@ impl TaskContext {
             source_key: raw.and_then(|(batch, index)| batch.key(*index)).map(<[u8]>::to_vec),
             source_value: raw.and_then(|(batch, index)| batch.value(*index)).map(<[u8]>::to_vec),
             event_id: None,
+            business_key: None,
+            may_log_content: false,
         };
         self.handlers.name_event(&mut context);
         context

@@ -4,6 +4,7 @@ use std::error::Error as StdError;
 use std::sync::Arc;
 
 use super::TaskContext;
+use super::failure_log::log;
 use super::user::ask_handler;
 use crate::config::{OnError, StreamsConfig};
 use crate::error::ProcessResult;
@@ -63,8 +64,9 @@ impl<D> From<D> for HandlerResponse<D> {
     }
 }
 
-/// Where a failure happened. Raw bytes are those of the source record; none in a punctuation.
-#[derive(Clone, Debug)]
+/// Where a failure happened. Raw bytes are those of the source record; none in a punctuation. `Debug` shows key, value and
+/// headers only under `log.record.content`.
+#[derive(Clone)]
 pub struct ErrorContext {
     /// The source topic; empty in a punctuation.
     pub topic: Arc<str>,
@@ -86,6 +88,10 @@ pub struct ErrorContext {
     pub source_value: Option<Vec<u8>>,
     /// What the application calls the event ([`ErrorHandlers::event_id`]).
     pub event_id: Option<String>,
+    /// What the event is about ([`ErrorHandlers::business_key`]).
+    pub business_key: Option<String>,
+    /// `log.record.content`: whether a handler may write key, value and headers to the log.
+    pub may_log_content: bool,
 }
 
 /// Names the event that a record is about, by its raw bytes, headers or place: an order number, say.
@@ -124,15 +130,6 @@ pub struct LogAndFail;
 /// Logs and goes on. Java: `LogAndContinueExceptionHandler`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct LogAndContinue;
-
-fn log(context: &ErrorContext, what: &str, error: &(dyn StdError + 'static), decision: Decision) {
-    // No key, value or header content here: only where the record lies.
-    tracing::warn!(
-        topic = &*context.topic, partition = context.partition, offset = context.offset, task_id = %context.task,
-        node = context.node.as_deref().unwrap_or_default(), event_id = context.event_id.as_deref(), error, ?decision,
-        "{what} failed"
-    );
-}
 
 impl DeserializationHandler for LogAndFail {
     fn handle(&self, context: &ErrorContext, what: &'static str, error: &SerdeError) -> HandlerResponse {
@@ -210,8 +207,8 @@ pub struct ErrorHandlers {
     /// `errors.dead.letter.queue.topic.name`.
     pub dead_letter_topic: Option<Arc<str>>,
     /// Names the events of records that fail. The name stands in the log, in [`ErrorContext::event_id`], and in the header
-    /// [`EVENT_ID_HEADER`] of dead letters, so that people find a failure by what they know it as. It is the one thing of a
-    /// record's content that the log has then: name nothing here that must not stand there.
+    /// [`EVENT_ID_HEADER`] of dead letters, so that people find a failure by what they know it as. With a tracer it names
+    /// sampled records too. Name nothing here that must not stand in a log.
     ///
     /// ```
     /// use std::sync::Arc;
@@ -223,6 +220,11 @@ pub struct ErrorHandlers {
     /// }));
     /// ```
     pub event_id: Option<EventIdOf>,
+    /// Names what an event is about, such as a customer or an account, for logs and traces. It is called when
+    /// [`event_id`](Self::event_id) is.
+    pub business_key: Option<EventIdOf>,
+    /// `log.record.content`: whether the log shows key, value and headers of records that fail.
+    pub log_record_content: bool,
 }
 
 impl Default for ErrorHandlers {
@@ -233,6 +235,8 @@ impl Default for ErrorHandlers {
             production: Arc::new(LogAndFail),
             dead_letter_topic: None,
             event_id: None,
+            business_key: None,
+            log_record_content: false,
         }
     }
 }
@@ -258,6 +262,7 @@ impl ErrorHandlers {
         if config.production_exception_handler == OnError::Continue {
             handlers.production = Arc::new(LogAndContinue);
         }
+        handlers.log_record_content = config.log_record_content;
         handlers.dead_letter_topic = config.errors_dead_letter_queue_topic_name.as_deref().map(Arc::from);
         handlers
     }
@@ -282,6 +287,10 @@ impl ErrorHandlers {
         if let Some(name) = &self.event_id {
             context.event_id = ask_handler(|| name(context), None);
         }
+        if let Some(name) = &self.business_key {
+            context.business_key = ask_handler(|| name(context), None);
+        }
+        context.may_log_content = self.log_record_content;
     }
 }
 

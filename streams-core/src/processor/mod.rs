@@ -6,6 +6,7 @@ mod context;
 mod counters;
 mod delayed;
 mod dropped;
+mod failure_log;
 mod fixed_key;
 mod handlers;
 mod node;

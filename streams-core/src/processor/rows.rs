@@ -148,6 +148,8 @@ impl<K: 'static, V: 'static> TypedRows<K, V> {
             source_key: row.record.key.map(<[u8]>::to_vec),
             source_value: row.record.value.map(<[u8]>::to_vec),
             event_id: None,
+            business_key: None,
+            may_log_content: false,
         };
         handlers.name_event(&mut context);
         context

@@ -162,7 +162,12 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         record: Record<'_, K, V>,
     ) -> ProcessResult {
         let mut buffers = self.buffers.take();
-        let result = self.write_with(cx, topic, count, record, &mut buffers);
+        let result = match cx.traces.tracing {
+            None => self.write_with(cx, topic, count, record, &mut buffers),
+            Some(_) => cx.send_traced(topic.0, record.headers, |cx, headers| {
+                self.write_with(cx, topic, count, record.with_headers(headers), &mut buffers)
+            }),
+        };
         *self.buffers.borrow_mut() = buffers;
         result
     }

@@ -99,6 +99,9 @@ impl StreamThreadCore {
         if closed.tasks.is_empty() && self.transaction_began_ms.is_none() {
             return Ok(());
         }
+        if offsets == Offsets::Named {
+            closed.traced = self.trace_commit();
+        }
         self.closed = Some(closed);
         self.epoch_size.closed();
         if self.has_unclaimed_clocks() {
@@ -115,6 +118,17 @@ impl StreamThreadCore {
         self.steps
             .extend([Step::Flush, Step::SendOffsets, Step::Commit, Step::Apply]);
         Ok(())
+    }
+
+    fn trace_commit(&mut self) -> Option<crate::trace::CommitSpan> {
+        let tracing = self.settings.tracing.as_ref()?;
+        let mut processed = Vec::new();
+        for slot in self.tasks.values_mut() {
+            if let Slot::Running(task) = slot {
+                processed.append(&mut task.parts().1.traces.uncommitted);
+            }
+        }
+        Some(tracing.commit(processed))
     }
 
     /// The span of the commit in progress; none without one.
@@ -236,10 +250,13 @@ impl StreamThreadCore {
 
     /// The closed epoch is applied, and committed where that comes last.
     pub(super) fn epoch_ended(&mut self, now_ms: i64) {
-        let closed = self.closed.take().unwrap_or_else(|| ClosedEpoch {
+        let mut closed = self.closed.take().unwrap_or_else(|| ClosedEpoch {
             started_ms: now_ms,
             ..ClosedEpoch::default()
         });
+        if let Some(traced) = &mut closed.traced {
+            traced.confirm();
+        }
         self.epoch_size.committed();
         self.pipelining.committed(self.settings.transaction_timeout_ms);
         self.transaction_overran = false;
@@ -261,6 +278,7 @@ impl StreamThreadCore {
             tasks = closed.tasks.len(),
             records,
             took_ms = self.last_commit_took_ms,
+            result = "committed",
             "committed"
         );
     }

@@ -120,6 +120,8 @@ impl GlobalCore {
         };
         let task = Task::new(TaskSeed {
             id: TaskId::GLOBAL,
+            // Every instance reads these records, again at each restore.
+            tracing: None,
             topology: &parts.topology,
             plan: &plan,
             state,

@@ -74,6 +74,11 @@ impl StreamThreadCore {
             Step::Abort => {
                 self.transaction_began_ms = None;
                 self.totals.count_abort(self.abort_reason);
+                tracing::info!(
+                    result = "aborted",
+                    abort_reason = self.abort_reason.name(),
+                    "the transaction has ended"
+                );
                 Ok(())
             }
             Step::RecreateProducer => {
@@ -131,7 +136,7 @@ impl StreamThreadCore {
     }
 
     pub(super) fn step_failed(&mut self, step: Step, failure: CallFailure, now_ms: i64) -> ProcessResult {
-        tracing::debug!(?step, code = failure.code, message = failure.message, class = ?failure.class, "a step failed");
+        tracing::debug!(?step, code = failure.code, message = failure.message, class = ?failure.class, attempt = self.retries + 1, "a step failed");
         if step == Step::Unassign {
             self.to_unassign.append(&mut self.unassigning);
         }

@@ -13,6 +13,7 @@ use crate::query::QueryBoard;
 use crate::stores::GlobalStores;
 use crate::topics::Topics;
 use crate::topology::{Topology, TopologyPlan};
+use crate::trace::Tracing;
 use crate::{TaskId, TopicPartition};
 
 /// The settings of a stream thread's core. Times are milliseconds.
@@ -46,6 +47,8 @@ pub struct RuntimeSettings {
     pub reset: Option<ResetTo>,
     /// `metrics.recording.level`, and the clock of latencies.
     pub recording: Recording,
+    /// [`StreamsConfig::tracer`](crate::config::StreamsConfig::tracer).
+    pub tracing: Option<Tracing>,
     /// Where several inputs of a task have records of one event time, any order is right. 0 takes the first input always;
     /// another seed takes another order. For tests: results should not hang on it.
     pub order_seed: u64,
@@ -71,6 +74,7 @@ impl Default for RuntimeSettings {
             send_bytes: 128 << 10,
             reset: Some(ResetTo::Earliest),
             recording: Recording::default(),
+            tracing: None,
             order_seed: 0,
             ends: None,
         }

@@ -74,4 +74,6 @@ pub(super) struct ClosedEpoch {
     pub(super) open_ms: i64,
     /// `commit{epoch}`, for what is logged from the close of the epoch until it is applied or given up.
     pub(super) span: Option<tracing::Span>,
+    /// The same for the application's tracer.
+    pub(super) traced: Option<crate::trace::CommitSpan>,
 }

@@ -45,6 +45,7 @@ pub(crate) struct TaskSeed<'a> {
     pub(crate) first_slot: u32,
     pub(crate) budget: Rc<CacheBudget>,
     pub(crate) handlers: Arc<ErrorHandlers>,
+    pub(crate) tracing: Option<crate::trace::Tracing>,
     pub(crate) topics: Arc<Topics>,
     pub(crate) globals: Arc<GlobalStores>,
     pub(crate) limits: TaskLimits,
@@ -75,6 +76,7 @@ impl Task {
             first_slot,
             budget,
             handlers,
+            tracing,
             topics,
             globals,
             limits,
@@ -89,6 +91,7 @@ impl Task {
         let span = tracing::info_span!("task", task_id = %id);
         let entered = span.clone().entered();
         let mut cx = TaskContext::new(id, handlers, topics, globals, state, now_ms);
+        cx.traces.tracing = tracing;
         cx.meters = meters;
         let (partition_times, operator_times) = committed_times(&inputs, &cx.state)?;
         let stream_time_ms = partition_times.iter().copied().max().unwrap_or(-1);

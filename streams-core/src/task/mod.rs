@@ -81,7 +81,11 @@ impl Task {
 
     /// Takes a fetched run. Runs of unknown partitions are refused: they would be lost.
     pub(crate) fn accept(&mut self, batch: PartitionBatch) -> ProcessResult {
+        let tracing = self.cx.traces.tracing.clone();
         let queue = self.queue_mut(batch.partition)?;
+        if let Some(tracing) = tracing {
+            tracing.polled(&queue.topic_partition, &batch);
+        }
         queue.push_records(batch);
         Ok(())
     }
@@ -104,6 +108,7 @@ impl Task {
         let _task = span.enter();
         self.cx.now_ms = now_ms;
         self.cx.tell_dropped(false);
+        let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
         self.queues.iter_mut().for_each(|queue| queue.told(now_ms));
         let mut done = 0;
         // The budget itself may have become smaller: there is another stream thread.
@@ -122,7 +127,7 @@ impl Task {
                 continue;
             };
             let started = self.cx.meters.recording.detailed_ns();
-            self.process_head(at)?;
+            self.process_head(at, is_traced)?;
             if let Some(took_ns) = self.cx.meters.recording.since_ns(started) {
                 self.cx.meters.records_ns.note(took_ns);
             }
@@ -178,7 +183,7 @@ impl Task {
         Ok(())
     }
 
-    fn process_head(&mut self, at: usize) -> ProcessResult {
+    fn process_head(&mut self, at: usize, is_traced: bool) -> ProcessResult {
         let Task {
             cx, sources, queues, ..
         } = self;
@@ -201,7 +206,11 @@ impl Task {
             record: &record,
             topic_partition: &queue.topic_partition,
         };
-        let processed = source.process(cx, raw).and_then(|()| cx.forward_bad_records());
+        let processed = match is_traced {
+            true => cx.process_traced(|cx| source.process(cx, raw)),
+            false => source.process(cx, raw),
+        };
+        let processed = processed.and_then(|()| cx.forward_bad_records());
         // It wins over whatever user code made of it.
         cx.unlogged()?;
         processed

@@ -54,7 +54,7 @@ impl Default for DriverOptions {
 }
 
 impl DriverOptions {
-    /// As an application with this configuration runs: its id, guarantee, handlers, dead-letter topic and `max.task.idle.ms`. The
+    /// As an application with this configuration runs: its id, guarantee, handlers, tracer, dead-letter topic and `max.task.idle.ms`. The
     /// record cache is off unless `statestore.cache.max.bytes` is set, so that a test sees every update.
     ///
     /// ```
@@ -73,6 +73,7 @@ impl DriverOptions {
             handlers: Arc::new(ErrorHandlers::of(config)),
             settings: RuntimeSettings {
                 guarantee: config.processing_guarantee,
+                tracing: config.tracing(),
                 max_task_idle_ms: config.max_task_idle_ms,
                 cache_bytes: usize::try_from(cache_bytes).unwrap_or(0),
                 ..defaults.settings

@@ -220,6 +220,12 @@ impl<K: 'static, V: 'static, V2, F> Attempts<K, V, V2, F> {
             return Ok(());
         };
         cx.count_retried();
+        let place = cx.record_context();
+        tracing::debug!(
+            topic = &*place.topic, partition = place.partition, offset = place.offset, event_id = %attempt.event_id,
+            trace_id = crate::traces::TraceContext::trace_id_of(record.headers), attempt = attempt.number, delay_ms,
+            result = "retried", "a record is tried again later"
+        );
         let mut headers = without_ours(record.headers);
         let due_ms = cx.now_ms().saturating_add(delay_ms);
         headers.add(DUE_HEADER, Some(due_ms.to_string().as_bytes()));

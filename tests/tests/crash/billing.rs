@@ -2,6 +2,7 @@
 //!
 //! `STREAMS_CRASH_ROUNDS` says how many kills (5 unless set), `STREAMS_TEST_SEED` repeats their moments.
 
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -154,6 +155,89 @@ fn topics_of_the_billing_keep_their_records_for_ever_and_a_clean_restart_restore
     );
 }
 
+#[test]
+fn the_most_verbose_log_has_nothing_of_the_data_until_it_is_asked_for() {
+    let kafka = broker();
+    let prefix = format!("{}.", unique("discreet"));
+    let names = Names::with_prefix(&prefix);
+    let mut feed = Feed::read(&DataDir::new(sample_dir()), |row| row % 100 == 0).unwrap();
+    // The example's own error quotes this distance.
+    let mut poison = feed.departures[0].clone();
+    let text = String::from_utf8(poison.value.take().unwrap()).unwrap();
+    poison.value = Some(text.replace("\"distance\":\"", "\"distance\":\"Far").into_bytes());
+    feed.departures.push(poison.clone());
+    names.create(kafka).unwrap();
+    feed.write_tables(kafka, &names).unwrap();
+    feed.write_departures(kafka, &names).unwrap();
+    let data = words_of(&feed);
+    let revealing = |log: &[String]| -> Vec<String> {
+        log.iter()
+            .filter(|line| words(line).any(|word| data.contains(word)))
+            .cloned()
+            .collect()
+    };
+
+    let log = whole_log(&prefix, false);
+    for part in [
+        "value failed",
+        ":record{topic=",
+        "transactional_id=",
+        "result=\"committed\"",
+    ] {
+        assert!(log.iter().any(|line| line.contains(part)), "{part}");
+    }
+    assert_eq!(revealing(&log), [""; 0]);
+    // This run restores too. What fails is shown, and nothing else.
+    feed::write(kafka, &names.raw(), &[poison]).unwrap();
+    let shown = revealing(&whole_log(&prefix, true));
+    assert!(
+        !shown.is_empty() && shown.iter().all(|line| line.contains("value failed")),
+        "{shown:?}"
+    );
+}
+
+/// Of a process that begins without state and bills what there is.
+fn whole_log(prefix: &str, with_content: bool) -> Vec<String> {
+    let state = tempfile::tempdir().unwrap();
+    let app = ChildApp::this_test(APP)
+        .unwrap()
+        .env("KAFKA_BOOTSTRAP", broker().bootstrap())
+        .env("BILLING", format!("{prefix}\n{}\nend", state.path().display()))
+        .env("BILLING_SPANS", "trace")
+        .env("STREAMS_LOG_RECORD_CONTENT", with_content.to_string());
+    let mut running = app.start().unwrap();
+    assert_eq!(
+        running.wait(END_LIMIT).unwrap(),
+        Exit::Code(0),
+        "{}",
+        running.lines().join("\n")
+    );
+    running.lines()
+}
+
+/// Flights, tail numbers, airlines and makers. Numbers and short words would be found in any log.
+fn words_of(feed: &Feed) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    for record in [&feed.departures, &feed.planes, &feed.airlines].into_iter().flatten() {
+        let text = format!(
+            "{} {}",
+            record.key,
+            String::from_utf8_lossy(record.value.as_deref().unwrap_or_default())
+        );
+        found.extend(
+            words(&text)
+                .filter(|word| word.len() >= 5 && word.starts_with(char::is_uppercase))
+                .map(str::to_owned),
+        );
+    }
+    assert!(found.contains("N14228") && found.contains("UA1545") && found.contains("Endeavor"));
+    found
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_ascii_alphanumeric())
+}
+
 /// Bills as told by the environment: prefix, state directory, and whether to go on when everything is billed.
 #[test]
 #[ignore = "run by every_total_is_right_after_kills_at_random_moments"]
@@ -161,9 +245,9 @@ fn app() {
     if !is_child_of_test(APP) {
         return;
     }
-    if std::env::var_os("BILLING_SPANS").is_some() {
+    if let Ok(filter) = std::env::var("BILLING_SPANS") {
         tracing_subscriber::fmt()
-            .with_env_filter("streams_core=info")
+            .with_env_filter(filter)
             .with_span_events(tracing_subscriber::fmt::format::FmtSpan::NEW)
             .with_ansi(false)
             .init();

@@ -114,17 +114,18 @@ fn restore_shows(app: &ChildApp, prefix: &str, names: &Names) {
     let mut running = app
         .clone()
         .env("BILLING", serve(prefix, state.path()))
-        .env("BILLING_SPANS", "1")
+        .env("BILLING_SPANS", "streams_core=info")
         .start()
         .unwrap();
     let address = address(&mut running);
     let thread = format!(
-        "stream_thread{{application_id=\"{}\" thread=1}}",
+        "stream_thread{{application_id=\"{0}\" thread=1 transactional_id=\"{0}-",
         names.application_id()
     );
     let changelog = format!("topic=\"{}-planes-changelog\"", names.application_id());
     let is_restore = |line: &str| {
-        line.contains(&format!("{thread}:task{{task_id="))
+        line.contains(&thread)
+            && line.contains("}:task{task_id=")
             && line.contains(":restore{store=\"planes\"")
             && line.contains(&changelog)
             && line.contains("partition=")

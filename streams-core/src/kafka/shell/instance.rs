@@ -214,6 +214,7 @@ impl Inner {
         let share = self.shares.of(directory.memory());
         RuntimeSettings {
             guarantee: self.config.processing_guarantee,
+            tracing: self.config.tracing(),
             commit_interval_ms: self.config.effective_commit_interval_ms(),
             commit_adaptive: self.config.commit_adaptive,
             commit_pipelined: self.config.commit_pipelined,

@@ -164,7 +164,8 @@ impl KafkaStreams {
     }
 
     /// Sets handlers of one's own instead of those that the configuration names; before [`start`](Self::start).
-    pub fn set_error_handlers(&self, handlers: ErrorHandlers) {
+    pub fn set_error_handlers(&self, mut handlers: ErrorHandlers) {
+        handlers.log_record_content |= self.inner.config.log_record_content;
         *lock(&self.inner.handlers) = Arc::new(handlers);
         self.inner.controlled.handlers_of_code();
     }

@@ -105,7 +105,8 @@ impl StreamThread {
         let span = tracing::info_span!(
             "stream_thread",
             application_id = self.clients.group_id,
-            thread = self.number
+            thread = self.number,
+            transactional_id = self.clients.producer_config.get("transactional.id")
         );
         let _entered = span.enter();
         let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| self.work()));

@@ -198,6 +198,7 @@ impl StreamThreadCore {
         };
         let task = Task::new(TaskSeed {
             id,
+            tracing: self.settings.tracing.clone(),
             topology: &self.topology,
             plan,
             state,

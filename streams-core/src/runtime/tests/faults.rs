@@ -24,7 +24,7 @@ fn failure(class: FailureClass) -> Outcome {
 }
 
 /// Runs to the first effect that `is` wants and answers it with a failure instead of carrying it out.
-fn fail_at(world: &mut World, class: FailureClass, is: impl Fn(&Effect) -> bool) {
+pub(super) fn fail_at(world: &mut World, class: FailureClass, is: impl Fn(&Effect) -> bool) {
     assert!(world.run(|_, effect| is(effect)).unwrap());
     let now_ms = world.now_ms;
     world

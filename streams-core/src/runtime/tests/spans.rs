@@ -10,6 +10,8 @@ use tracing::{Event, Metadata, Subscriber};
 
 use super::World;
 use super::nodes::counting;
+use crate::runtime::{Effect, FailureClass};
+use crate::trace::{Operation, Span, SpanStart, TraceContext, Tracer, Tracing};
 
 /// Remembers every span by its name and fields, the spans that each event lay in, and what events said.
 #[derive(Clone, Default)]
@@ -74,6 +76,10 @@ impl Subscriber for Recorder {
 }
 
 fn recorded(work: impl FnOnce()) -> Recorded {
+    // While there is one subscriber alone, `tracing` asks the current thread's whether a line is wanted and remembers the answer:
+    // a test without one would switch lines off for this one.
+    static SECOND: std::sync::OnceLock<tracing::Dispatch> = std::sync::OnceLock::new();
+    SECOND.get_or_init(|| tracing::Dispatch::new(Recorder::default()));
     let recorder = Recorder::default();
     tracing::subscriber::with_default(recorder.clone(), work);
     std::mem::take(&mut *recorder.0.lock().unwrap())
@@ -128,4 +134,64 @@ fn a_span_ends_with_what_it_is_named_after() {
         .map(|(_, name)| name)
         .collect();
     assert!(open.is_empty(), "{open:?}");
+}
+
+/// Notes when a commit's span begins, and when it fails.
+#[derive(Clone, Default)]
+struct Commits(Arc<Mutex<Vec<&'static str>>>);
+
+impl Tracer for Commits {
+    fn start(&self, start: &SpanStart<'_>) -> Option<Box<dyn Span>> {
+        (start.operation == Operation::Commit).then(|| {
+            self.0.lock().unwrap().push("begun");
+            Box::new(self.clone()) as Box<dyn Span>
+        })
+    }
+}
+
+impl Span for Commits {
+    fn context(&self) -> TraceContext {
+        TraceContext {
+            trace_id: 1,
+            span_id: 1,
+            is_sampled: true,
+        }
+    }
+
+    fn name_record(&mut self, _: Option<String>, _: Option<String>) {}
+
+    fn fail(&mut self, kind: &'static str) {
+        self.0.lock().unwrap().push(kind);
+    }
+}
+
+#[test]
+fn an_abort_is_logged_with_its_reason_and_fails_the_span_of_its_commit_alone() {
+    let commits = Commits::default();
+    let recorded = recorded(|| {
+        let mut world = World::new(counting(), 1 << 20);
+        world.settings.tracing = Some(Tracing {
+            tracer: Arc::new(commits.clone()),
+            group: "app".into(),
+        });
+        world.feed((0..30).map(|at| ("a", at)));
+        world.start();
+        super::faults::fail_at(&mut world, FailureClass::Abortable, |effect| {
+            matches!(effect, Effect::SendOffsets { .. })
+        });
+        world.run_to_end();
+    });
+    for fields in [
+        "attempt=1",
+        r#"result="aborted" abort_reason="refused""#,
+        r#"result="committed""#,
+    ] {
+        assert!(
+            recorded.events.iter().any(|(_, text)| text.contains(fields)),
+            "{fields}"
+        );
+    }
+    let mut told = commits.0.lock().unwrap().clone();
+    told.dedup();
+    assert_eq!(told, ["begun", "unconfirmed", "begun"]);
 }

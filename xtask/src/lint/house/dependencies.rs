@@ -7,7 +7,7 @@ use super::files::Text;
 use crate::cargo::{Invocation, Metadata, output};
 
 /// What each package of ours may use of ours, tests included. A package that is not here may use all of them.
-const ALLOWED: [(&str, &[&str]); 9] = [
+const ALLOWED: [(&str, &[&str]); 10] = [
     ("streams-state", &[]),
     ("streams-core", &["streams-state"]),
     ("streams-dsl", &["streams-core", "streams-state"]),
@@ -15,6 +15,7 @@ const ALLOWED: [(&str, &[&str]); 9] = [
     ("streams-http", &["streams-dsl", "streams-core", "streams-state"]),
     // Beside the runtime: it uses its clients.
     ("streams-outbox", &["streams-core", "streams-state"]),
+    ("streams-opentelemetry", &["streams-core"]),
     ("streams-snapshots", &["streams-core", "streams-state"]),
     ("streams-cli", &["streams-dsl", "streams-outbox"]),
     // The simulator runs the core; the topologies that it runs by itself are written in the DSL.

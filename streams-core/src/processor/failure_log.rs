@@ -1,0 +1,70 @@
+//! What the log says of a record that failed: where it lies and what the application calls it; its content only on request.
+
+use std::error::Error as StdError;
+use std::fmt;
+
+use super::{Decision, ErrorContext};
+use crate::trace::TraceContext;
+
+/// Of a key, a value or a header.
+const MOST_SHOWN_BYTES: usize = 1_024;
+
+pub(super) fn log(context: &ErrorContext, what: &str, error: &(dyn StdError + 'static), decision: Decision) {
+    let result = match decision {
+        Decision::Resume => "skipped",
+        Decision::Fail => "stopped",
+    };
+    tracing::warn!(
+        topic = &*context.topic, partition = context.partition, offset = context.offset, task_id = %context.task,
+        node = context.node.as_deref().unwrap_or_default(), event_id = context.event_id.as_deref(),
+        business_key = context.business_key.as_deref(), trace_id = TraceContext::trace_id_of(&context.headers),
+        content = content(context).map(tracing::field::display), error, result,
+        "{what} failed"
+    );
+}
+
+fn content(context: &ErrorContext) -> Option<String> {
+    context.may_log_content.then(|| {
+        let (key, value) = (
+            shown(context.source_key.as_deref()),
+            shown(context.source_value.as_deref()),
+        );
+        let headers = context.headers.iter();
+        let headers = headers.map(|header| {
+            format!(
+                "{}: {}",
+                shown(Some(header.key.as_bytes())),
+                shown(header.value.as_deref())
+            )
+        });
+        format!(
+            "{{key: {key}, value: {value}, headers: [{}]}}",
+            headers.collect::<Vec<_>>().join(", ")
+        )
+    })
+}
+
+/// Escaped, so that a record cannot forge a line of the log.
+fn shown(bytes: Option<&[u8]>) -> String {
+    let Some(bytes) = bytes else { return "null".to_owned() };
+    match bytes.split_at_checked(MOST_SHOWN_BYTES) {
+        Some((head, rest @ [_, ..])) => format!("\"{}\" and {} more bytes", head.escape_ascii(), rest.len()),
+        _ => format!("\"{}\"", bytes.escape_ascii()),
+    }
+}
+
+impl fmt::Debug for ErrorContext {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ErrorContext")
+            .field("topic", &self.topic)
+            .field("partition", &self.partition)
+            .field("offset", &self.offset)
+            .field("node", &self.node)
+            .field("task", &self.task)
+            .field("timestamp_ms", &self.timestamp_ms)
+            .field("event_id", &self.event_id)
+            .field("business_key", &self.business_key)
+            .field("content", &content(self))
+            .finish()
+    }
+}

@@ -1,0 +1,172 @@
+//! Where spans begin and end.
+//!
+//! A record's `traceparent` is replaced by its process span before any node sees it. So whatever keeps headers keeps the chain,
+//! without knowing of traces: caches, buffers, topics of retries, dead letters.
+
+use super::{Operation, Span, SpanStart, TRACEPARENT, TRACESTATE, TraceContext, Tracing};
+use crate::error::ProcessResult;
+use crate::fetch::PartitionBatch;
+use crate::processor::{ErrorStage, TaskContext};
+use crate::{Headers, TopicPartition};
+
+/// Links of one span; OpenTelemetry's SDKs keep no more by default.
+const MOST_LINKS: usize = 128;
+/// The target of the log's span `record`.
+const RECORD_TARGET: &str = "streams_core::record";
+
+/// Whether the log's subscriber wants a span for each record.
+pub(crate) fn wants_record_spans() -> bool {
+    tracing::span_enabled!(target: RECORD_TARGET, tracing::Level::TRACE)
+}
+
+/// What a task keeps for traces.
+#[derive(Default)]
+pub(crate) struct TaskTraces {
+    pub(crate) tracing: Option<Tracing>,
+    /// Sampled process spans that no commit has linked yet.
+    pub(crate) uncommitted: Vec<TraceContext>,
+}
+
+/// The span of a commit. However the epoch is given up, it ends as a failure unless it is confirmed.
+pub(crate) struct CommitSpan(Option<Box<dyn Span>>);
+
+impl CommitSpan {
+    pub(crate) fn confirm(&mut self) {
+        self.0 = None;
+    }
+}
+
+impl Drop for CommitSpan {
+    fn drop(&mut self) {
+        if let Some(span) = &mut self.0 {
+            span.fail("unconfirmed");
+        }
+    }
+}
+
+impl Tracing {
+    /// Marks the arrival of a run. librdkafka fetched it ahead, on its own threads: there is no wait to measure.
+    pub(crate) fn polled(&self, from: &TopicPartition, batch: &PartitionBatch) {
+        let contexts = (0..batch.len()).filter_map(|index| {
+            let (_, value) = batch.headers(index).filter(|(name, _)| *name == TRACEPARENT).last()?;
+            TraceContext::parse(value?).filter(|context| context.is_sampled)
+        });
+        let operation = Operation::Poll {
+            topic: &from.topic,
+            partition: from.partition,
+            records: batch.len(),
+        };
+        drop(self.of_many(operation, contexts));
+    }
+
+    pub(crate) fn commit(&self, processed: Vec<TraceContext>) -> CommitSpan {
+        CommitSpan(self.of_many(Operation::Commit, processed.into_iter()))
+    }
+
+    fn of_many(&self, operation: Operation<'_>, records: impl Iterator<Item = TraceContext>) -> Option<Box<dyn Span>> {
+        let links: Vec<TraceContext> = records.take(MOST_LINKS).collect();
+        self.tracer.start(&SpanStart {
+            operation,
+            group: &self.group,
+            parent: links.first().copied(),
+            trace_state: None,
+            links: &links,
+        })
+    }
+
+    fn of_one(&self, operation: Operation<'_>, headers: &Headers) -> Option<Box<dyn Span>> {
+        let state = headers.last(TRACESTATE).and_then(|header| header.value.as_deref());
+        self.tracer.start(&SpanStart {
+            operation,
+            group: &self.group,
+            parent: TraceContext::of(headers),
+            trace_state: state.and_then(|state| std::str::from_utf8(state).ok()),
+            links: &[],
+        })
+    }
+}
+
+impl TaskContext {
+    /// Processes the record in hand inside its spans: the tracer's and the log's.
+    #[cold]
+    pub(crate) fn process_traced(&mut self, process: impl FnOnce(&mut Self) -> ProcessResult) -> ProcessResult {
+        let span = self.start_process_span();
+        let _record = tracing::trace_span!(
+            target: RECORD_TARGET,
+            "record",
+            topic = &*self.current.topic,
+            partition = self.current.partition,
+            offset = self.current.offset,
+            trace_id = TraceContext::trace_id_of(&self.current.headers),
+        )
+        .entered();
+        match span {
+            Some(span) => self.within(span, process),
+            None => process(self),
+        }
+    }
+
+    fn start_process_span(&mut self) -> Option<Box<dyn Span>> {
+        let operation = Operation::Process {
+            topic: &self.current.topic,
+            partition: self.current.partition,
+            offset: self.current.offset,
+            task: self.task(),
+        };
+        let mut span = self.traces.tracing.as_ref()?.of_one(operation, &self.current.headers)?;
+        let context = span.context();
+        if !context.is_sampled {
+            return Some(span);
+        }
+        if self.handlers().event_id.is_some() || self.handlers().business_key.is_some() {
+            let named = self.error_context(None);
+            span.name_record(named.event_id, named.business_key);
+        }
+        context.write_to(&mut self.current.headers);
+        if self.traces.uncommitted.len() < MOST_LINKS {
+            self.traces.uncommitted.push(context);
+        }
+        Some(span)
+    }
+
+    /// Lets a sink write a record with these headers, inside a span if it belongs to a sampled trace.
+    #[cold]
+    pub(crate) fn send_traced(
+        &mut self,
+        topic: &str,
+        headers: &Headers,
+        send: impl FnOnce(&mut Self, &Headers) -> ProcessResult,
+    ) -> ProcessResult {
+        // A record that a processor has made anew continues the trace of the one in hand.
+        let carrier = match headers.last(TRACEPARENT) {
+            Some(_) => headers,
+            None => &self.current.headers,
+        };
+        let is_sampled = TraceContext::of(carrier).is_some_and(|parent| parent.is_sampled);
+        let tracing = self.traces.tracing.as_ref().filter(|_| is_sampled);
+        let span = tracing.and_then(|tracing| tracing.of_one(Operation::Send { topic }, carrier));
+        let Some(span) = span.filter(|span| span.context().is_sampled) else {
+            return send(self, headers);
+        };
+        let mut sent = headers.clone();
+        span.context().write_to(&mut sent);
+        if let (None, Some(state)) = (headers.last(TRACESTATE), carrier.last(TRACESTATE)) {
+            sent.add(TRACESTATE, state.value.as_deref());
+        }
+        self.within(span, |cx| send(cx, &sent))
+    }
+
+    /// A failure that a handler lets pass is no `Err`: the counters tell of it.
+    fn within(&mut self, mut span: Box<dyn Span>, work: impl FnOnce(&mut Self) -> ProcessResult) -> ProcessResult {
+        let before = self.counters.record_errors;
+        let result = work(self);
+        let has_grown =
+            |stage: &ErrorStage| self.counters.record_errors.get(*stage as usize) != before.get(*stage as usize);
+        match ErrorStage::ALL.into_iter().find(has_grown) {
+            Some(stage) => span.fail(stage.name()),
+            None if result.is_err() => span.fail("stopped"),
+            None => {}
+        }
+        result
+    }
+}

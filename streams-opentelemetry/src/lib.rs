@@ -1,0 +1,149 @@
+//! OpenTelemetry spans around polling, processing, sending and committing, named by the semantic conventions for messaging.
+//!
+//! The crate needs OpenTelemetry's API alone. Sampling, batching and export are those of the provider that the application has
+//! for its other spans. The guide's chapter "Logs and traces" lists spans and attributes, and sets up OTLP.
+
+use opentelemetry::global::BoxedTracer;
+use opentelemetry::trace::{
+    Link, SpanBuilder, SpanContext, SpanKind, Status, TraceContextExt as _, TraceFlags, Tracer as _, TracerProvider,
+};
+use opentelemetry::{Context, ContextGuard, InstrumentationScope, KeyValue};
+use streams_core::trace::{Operation, Span, SpanStart, TraceContext, Tracer};
+
+/// Gives an application's spans to an OpenTelemetry provider.
+///
+/// While a record is processed its span is the current context, so spans that closures and processors begin are its children.
+///
+/// ```
+/// use opentelemetry_sdk::trace::{Sampler, SdkTracerProvider};
+/// use streams_core::config::StreamsConfig;
+/// use streams_opentelemetry::OpenTelemetry;
+///
+/// let sampler = Sampler::ParentBased(Box::new(Sampler::TraceIdRatioBased(0.001)));
+/// let provider = SdkTracerProvider::builder().with_sampler(sampler).build();
+/// let config = StreamsConfig::new("billing", "localhost:9092").tracer(OpenTelemetry::new(&provider));
+/// ```
+///
+/// Java counterpart: the Kafka Streams instrumentation of OpenTelemetry's agent.
+#[derive(Debug)]
+pub struct OpenTelemetry(BoxedTracer);
+
+impl OpenTelemetry {
+    /// With a tracer of this provider. Give it a batching exporter: a simple one would export on the stream threads.
+    pub fn new<P>(provider: &P) -> Self
+    where
+        P: TracerProvider<Tracer: opentelemetry::trace::Tracer<Span: Send + Sync + 'static> + Send + Sync + 'static>,
+    {
+        let scope = InstrumentationScope::builder(env!("CARGO_PKG_NAME")).with_version(env!("CARGO_PKG_VERSION"));
+        Self(BoxedTracer::new(Box::new(provider.tracer_with_scope(scope.build()))))
+    }
+}
+
+impl Tracer for OpenTelemetry {
+    fn start(&self, start: &SpanStart<'_>) -> Option<Box<dyn Span>> {
+        // Never the current context: a cache sends one record while another is processed.
+        let parent = match start.parent {
+            Some(parent) => Context::new().with_remote_span_context(span_context(parent, start.trace_state)),
+            None => Context::new(),
+        };
+        let context = parent.with_span(self.0.build_with_context(described(start), &parent));
+        // Also when it is not sampled, or the application's own spans would begin traces of their own.
+        let is_current = matches!(start.operation, Operation::Process { .. });
+        let _current = is_current.then(|| context.clone().attach());
+        Some(Box::new(Started { context, _current }))
+    }
+}
+
+fn described(start: &SpanStart<'_>) -> SpanBuilder {
+    let text = |key: &'static str, value: &dyn ToString| KeyValue::new(key, value.to_string());
+    let mut attributes = vec![KeyValue::new("messaging.system", "kafka")];
+    let (name, operation_type, kind, topic) = match start.operation {
+        Operation::Poll {
+            topic,
+            partition,
+            records,
+        } => {
+            attributes.extend([
+                text("messaging.destination.partition.id", &partition),
+                KeyValue::new(
+                    "messaging.batch.message_count",
+                    i64::try_from(records).unwrap_or(i64::MAX),
+                ),
+            ]);
+            ("poll", "receive", SpanKind::Client, Some(topic))
+        }
+        Operation::Process {
+            topic,
+            partition,
+            offset,
+            task,
+        } => {
+            attributes.extend([
+                text("messaging.destination.partition.id", &partition),
+                KeyValue::new("messaging.kafka.offset", offset),
+                text("kafka.streams.task.id", &task),
+            ]);
+            ("process", "process", SpanKind::Consumer, Some(topic))
+        }
+        Operation::Send { topic } => ("send", "send", SpanKind::Producer, Some(topic)),
+        Operation::Commit => ("commit", "settle", SpanKind::Client, None),
+    };
+    attributes.extend([
+        KeyValue::new("messaging.operation.name", name),
+        KeyValue::new("messaging.operation.type", operation_type),
+    ]);
+    attributes.extend(topic.map(|topic| text("messaging.destination.name", &topic)));
+    if kind != SpanKind::Producer {
+        attributes.push(text("messaging.consumer.group.name", &start.group));
+    }
+    let links = start
+        .links
+        .iter()
+        .map(|link| Link::with_context(span_context(*link, None)));
+    SpanBuilder::from_name(topic.map_or_else(|| name.to_owned(), |topic| format!("{name} {topic}")))
+        .with_kind(kind)
+        .with_attributes(attributes)
+        .with_links(links.collect())
+}
+
+fn span_context(context: TraceContext, state: Option<&str>) -> SpanContext {
+    let flags = TraceFlags::default().with_sampled(context.is_sampled);
+    let state = state.and_then(|state| state.parse().ok()).unwrap_or_default();
+    SpanContext::new(context.trace_id.into(), context.span_id.into(), flags, true, state)
+}
+
+struct Started {
+    context: Context,
+    _current: Option<ContextGuard>,
+}
+
+impl Span for Started {
+    fn context(&self) -> TraceContext {
+        let span = self.context.span();
+        let context = span.span_context();
+        TraceContext {
+            trace_id: u128::from_be_bytes(context.trace_id().to_bytes()),
+            span_id: u64::from_be_bytes(context.span_id().to_bytes()),
+            is_sampled: context.is_valid() && context.is_sampled(),
+        }
+    }
+
+    fn name_record(&mut self, event_id: Option<String>, business_key: Option<String>) {
+        let span = self.context.span();
+        span.set_attributes(event_id.map(|id| KeyValue::new("messaging.message.id", id)));
+        span.set_attributes(business_key.map(|key| KeyValue::new("kafka.streams.business_key", key)));
+    }
+
+    fn fail(&mut self, kind: &'static str) {
+        let span = self.context.span();
+        span.set_attribute(KeyValue::new("error.type", kind));
+        span.set_status(Status::error(kind));
+    }
+}
+
+impl Drop for Started {
+    /// User code may have kept a clone of the context, which would keep the span open.
+    fn drop(&mut self) {
+        self.context.span().end();
+    }
+}
