@@ -31,4 +31,4 @@ pub use crate::runtime::SuspendReason;
 pub use applications::Applications;
 pub use reprocess::{InputPart, Reprocess, ReprocessPreview, ReprocessWarning};
 pub use shell::{Health, KafkaStreams, LagInfo, State, StateListener, ThreadMetadata, UncaughtExceptionHandler};
-pub use shell::{LogLevelSetter, Operator, RunReport, RunUntil};
+pub use shell::{LogLevelSetter, Operator, Overview, RunReport, RunUntil, ThreadFailure, ThreadOverview};

@@ -19,8 +19,9 @@ use super::ffi::client::{Client, Kind};
 use super::ffi::error::{NativeError, code, name};
 use super::ffi::produce::{EventQueue, Topic};
 use super::properties::ClientProperties;
+use super::shell::Clock;
 use super::tally::{Tally, pack};
-use crate::metrics::publish::ClientReport;
+use crate::metrics::publish::{BufferMetrics, ClientReport};
 use crate::outbox::{OutRecord, Outbox};
 use transactions::Standing;
 
@@ -60,6 +61,7 @@ pub struct TransactionalProducer {
     transactional: bool,
     standing: Standing,
     send_wait_ms: u64,
+    buffer_metrics: BufferMetrics,
     client: Arc<Client>,
 }
 
@@ -111,6 +113,7 @@ impl TransactionalProducer {
             transactional: config.iter().any(|(name, _)| name == "transactional.id"),
             standing: Standing::new(&merged),
             send_wait_ms: DEFAULT_SEND_WAIT_MS,
+            buffer_metrics: BufferMetrics::default(),
             client,
         })
     }
@@ -119,6 +122,12 @@ impl TransactionalProducer {
     #[must_use]
     pub fn with_send_wait_ms(mut self, send_wait_ms: u64) -> Self {
         self.send_wait_ms = send_wait_ms;
+        self
+    }
+
+    /// Where such waits are measured.
+    pub(super) fn with_buffer_metrics(mut self, metrics: &BufferMetrics) -> Self {
+        self.buffer_metrics = metrics.clone();
         self
     }
 
@@ -246,7 +255,12 @@ impl TransactionalProducer {
         }
         let opaque = pack(epoch, record.slot);
         match topic.produce(record, opaque) {
-            Err(error) if error.code == code::QUEUE_FULL => self.produce_when_room(topic, record, opaque),
+            Err(error) if error.code == code::QUEUE_FULL => {
+                self.buffer_metrics.waiting.set(1.0);
+                let taken = self.produce_when_room(topic, record, opaque);
+                self.buffer_metrics.idle();
+                taken
+            }
             taken => taken,
         }
     }
@@ -255,7 +269,9 @@ impl TransactionalProducer {
     fn produce_when_room(&self, topic: &Topic, record: &OutRecord<'_>, opaque: u64) -> Result<(), NativeError> {
         let deadline = Deadline::after_ms(self.send_wait_ms);
         loop {
+            let began_ns = Clock::now_ns();
             self.shared.wait_progress(RETRY_PAUSE_MS.min(deadline.remaining_ms()));
+            self.buffer_metrics.waited_ns.increment(Clock::now_ns() - began_ns);
             match topic.produce(record, opaque) {
                 Err(error) if error.code == code::QUEUE_FULL && !deadline.has_passed() => {}
                 Err(error) if error.code == code::QUEUE_FULL => {

@@ -11,25 +11,38 @@ use crate::metrics::publish::{ClientReport, LogEnds};
 #[derive(Deserialize)]
 struct Statistics {
     #[serde(default)]
+    name: String,
+    #[serde(default)]
+    msg_size: u64,
+    #[serde(default)]
     brokers: BTreeMap<String, Broker>,
     #[serde(default)]
     topics: BTreeMap<String, Topic>,
 }
 
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
+#[serde(default)]
 struct Broker {
-    #[serde(default)]
     req_timeouts: u64,
-    #[serde(default)]
+    tx: u64,
+    txretries: u64,
+    txerrs: u64,
+    rxerrs: u64,
+    connects: u64,
+    txbytes: u64,
+    rxbytes: u64,
+    /// Microseconds.
     rtt: Window,
+    /// Milliseconds.
+    throttle: Window,
 }
 
-/// Times of the last interval, microseconds.
+/// Times of the last interval.
 #[derive(Default, Deserialize)]
+#[serde(default)]
 struct Window {
-    #[serde(default)]
     avg: i64,
-    #[serde(default)]
+    max: i64,
     cnt: i64,
 }
 
@@ -61,9 +74,20 @@ pub(super) fn read(json: &str) -> Option<ClientReport> {
             return None;
         }
     };
-    let mut report = ClientReport::default();
+    let mut report = ClientReport {
+        client: statistics.name,
+        buffered_bytes: statistics.msg_size,
+        ..ClientReport::default()
+    };
     for broker in statistics.brokers.values() {
         report.timeouts += broker.req_timeouts;
+        report.requests += broker.tx;
+        report.retries += broker.txretries;
+        report.network_errors += broker.txerrs + broker.rxerrs;
+        report.connection_attempts += broker.connects;
+        report.outgoing_bytes += broker.txbytes;
+        report.incoming_bytes += broker.rxbytes;
+        report.throttle_ms = report.throttle_ms.max(broker.throttle.max);
         if broker.rtt.cnt > 0 {
             let mean_ms = f64::from(i32::try_from(broker.rtt.avg).unwrap_or(i32::MAX)) / 1_000.0;
             report.request_ms = Some(report.request_ms.unwrap_or(0.0).max(mean_ms));
@@ -91,7 +115,7 @@ mod tests {
     fn ends_and_the_slowest_broker_are_read_and_what_is_not_known_yet_is_left_out() {
         let json = r#"{"name": "x", "brokers": {
                 "a:9092/1": {"nodeid": 1, "req_timeouts": 2, "rtt": {"min": 1, "avg": 1500, "cnt": 7}},
-                "b:9092/2": {"nodeid": 2, "req_timeouts": 1, "rtt": {"avg": 900, "cnt": 3}},
+                "b:9092/2": {"nodeid": 2, "txretries": 4, "throttle": {"max": 70}, "req_timeouts": 1, "rtt": {"avg": 900, "cnt": 3}},
                 "c:9092/bootstrap": {"nodeid": -1, "req_timeouts": 0, "rtt": {"avg": 9000000, "cnt": 0}}},
             "topics": {"in": {"topic": "in", "partitions": {
                 "0": {"partition": 0, "hi_offset": 120, "ls_offset": 100},
@@ -99,6 +123,7 @@ mod tests {
                 "-1": {"partition": -1, "hi_offset": 5, "ls_offset": 5}}}}}"#;
         let report = read(json).unwrap();
         assert_eq!((report.request_ms, report.timeouts), (Some(1.5), 3));
+        assert_eq!((report.retries, report.throttle_ms), (4, 70));
         let ends = LogEnds {
             readable: 100,
             end: 120,

@@ -3,7 +3,7 @@
 //! An epoch is what one transaction sends. Reports of an aborted epoch never count: its records will not be visible,
 //! and offsets acknowledged in it must not become a store's position.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use super::errors::{Reaction, delivery_reaction};
 use super::ffi::error::name;
@@ -28,6 +28,12 @@ pub struct Reports {
     /// The first [`MAX_FAILURES_KEPT`] of them.
     pub failed: Vec<DeliveryFailure>,
     highest: Vec<i64>,
+    /// Keys and values of the acknowledged records.
+    pub(super) acked_bytes: u64,
+    /// Where they went.
+    pub(super) partitions: BTreeSet<(usize, i32)>,
+    /// Reports come batch by batch, so most records need no look into the set.
+    last_partition: Option<(usize, i32)>,
 }
 
 /// A record that was not delivered.
@@ -75,7 +81,14 @@ impl Reports {
     fn count(&mut self, slot: u32, delivery: &Delivery<'_>) {
         match delivery_reaction(delivery.code) {
             Reaction::Ignore if delivery.code != 0 => {}
-            Reaction::Ignore => self.acknowledge(slot, delivery.offset),
+            Reaction::Ignore => {
+                self.acknowledge(slot, delivery.offset);
+                self.acked_bytes += delivery.bytes();
+                let partition = delivery.partition_key();
+                if self.last_partition.replace(partition) != Some(partition) {
+                    self.partitions.insert(partition);
+                }
+            }
             _ => {
                 self.failed_total += 1;
                 if self.failed.len() < MAX_FAILURES_KEPT {

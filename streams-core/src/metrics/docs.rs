@@ -22,11 +22,13 @@ Numbers that come with every record (end-to-end latency, and the times of level 
 `metrics.recording.level` says how much is measured: `INFO` (the default) reads no clock for a record; `DEBUG` times every
 record and store access. The levels differ from Java's where a number costs nothing here.
 
-A task that was given away keeps its series in the recorder (the facade can't take one back), but they are told nothing any
-more; those of living tasks are told their value every 100 ms even if it did not change. So a recorder may drop what was not
-told anything for a while; set `metrics-exporter-prometheus` to do so for counters and gauges alone
-(`idle_timeout(MetricKindMask::COUNTER | MetricKindMask::GAUGE, …)`): a histogram of a living task may have no sample for
-long. A task that comes back goes on from its old counts.
+`streams-http` has a recorder for Prometheus and serves it as `/metrics` ([the guide](guide/src/watching.md#metrics)). The series of
+a task or thread disappear from it a minute after the task or thread has gone, and it holds at most 50,000 series;
+`kafka_streams_series_refused_total` appears when more were asked for. No label holds a key, an offset or a message.
+
+Other recorders keep such series, because the facade can't take one back. The gauges of a task are set to 0 when it leaves, and
+those of living tasks are written even if they did not change, so an idle timeout for counters and gauges is safe. For histograms it
+is not: that of a living task may have no sample for a long time.
 
 A dashboard and alerts over these metrics, tested against a real Prometheus, are in `ops/`.
 

@@ -7,8 +7,11 @@
 //! Counters end in `_total`. A pair `x-avg`, `x-max` is one histogram `x`; an `x-rate` is left to whoever reads the
 //! counter `x_total`. Ratios are gauges from 0 to 1.
 
+#[cfg(feature = "kafka")]
+pub(crate) mod activity;
 mod describe;
 mod docs;
+pub(crate) mod failures;
 pub mod meters;
 #[cfg(any(feature = "kafka", test))]
 #[cfg_attr(
@@ -22,8 +25,11 @@ mod table;
 #[cfg(test)]
 mod tests;
 
+#[cfg(feature = "kafka")]
+pub use activity::{InputActivity, NodeActivity, StoreSize, TaskActivity};
 pub use describe::describe;
 pub use docs::render_documentation;
+pub use failures::RecordFailure;
 pub use samples::Samples;
 pub use table::*;
 

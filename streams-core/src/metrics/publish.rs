@@ -3,12 +3,14 @@
 //!
 //! Counters and gauges of what lives are told their value every round, also when it did not change: so a recorder can tell
 //! them from those of tasks that are gone, which are told nothing (the facade can't take a series back).
+//! Their handles are dropped too, which is what the recorder of `streams-http` goes by.
 
 mod client;
 mod clients;
 #[cfg(feature = "kafka")]
 mod global;
 mod standbys;
+mod start_up;
 mod stores;
 mod task;
 #[cfg(test)]
@@ -21,13 +23,16 @@ use super::{Metric, RecordingLevel, Samples};
 
 #[cfg(feature = "kafka")]
 pub(crate) use client::{ClientMetrics, ReplicaMetrics, TopicReplicas};
+#[cfg(feature = "kafka")]
+pub(crate) use clients::BufferMetrics;
 pub(crate) use clients::{ClientReport, LogEnds};
 #[cfg(feature = "kafka")]
 pub(crate) use global::GlobalMetrics;
+pub(crate) use start_up::Phase;
 #[cfg(feature = "kafka")]
 pub(crate) use stores::store_restored;
 pub(crate) use task::TaskSight;
-pub(crate) use thread::{Phase, ThreadMetrics};
+pub(crate) use thread::ThreadMetrics;
 
 /// What one thread, task or instance is called, and what is measured of it.
 #[derive(Clone)]
@@ -113,7 +118,7 @@ fn hand_over(samples: &Samples, histogram: &Histogram, scale: f64) {
     clippy::cast_precision_loss,
     reason = "a gauge is a double; beyond 2^53 it is only rounded"
 )]
-fn float(value: u64) -> f64 {
+pub(super) fn float(value: u64) -> f64 {
     value as f64
 }
 

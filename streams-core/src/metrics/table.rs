@@ -87,6 +87,10 @@ metrics! {
         => "Time of one call: `init-transactions`, `begin`, `send` (hands records to the client), `flush`, `send-offsets`, `commit`, `apply` (writes the stores), `abort`. Calls that are repeated count each (Java: the producer's `txn-…-time-ns-total`).";
     TRANSACTION_RECORDS: Thread "transaction-records" Histogram Records Ours
         => "Records in a committed transaction: outputs, changelogs and dead letters.";
+    TRANSACTION_BYTES: Thread "transaction-bytes" Histogram Bytes Ours
+        => "Keys and values of the records in a committed transaction, before compression.";
+    TRANSACTION_PARTITIONS: Thread "transaction-partitions" Histogram Count Ours
+        => "Partitions that a committed transaction wrote records to; each costs the brokers a marker.";
     PRODUCER_REPLACED_TOTAL: Thread "producer-replaced-total" Counter Count Ours "reason"
         => "Producers made anew: `fenced`, or `failed` in another way that a producer does not survive.";
     OUTDATED_RECORDS_TOTAL: Thread "outdated-records-total" Counter Records Ours => "Records fetched before a rewind and thrown away; they are read again.";
@@ -100,6 +104,23 @@ metrics! {
         => "Mean time of a request of the last 5 s, of the slowest broker: `consumer` (a fetch waits for records, up to 500 ms) and `producer` (Java: `request-latency-avg`, `fetch-latency-avg` of the clients).";
     REQUEST_TIMEOUTS_TOTAL: Thread "request-timeouts-total" Counter Count Ours "client"
         => "Requests that a broker did not answer in time, by client as above.";
+    REQUEST_TOTAL: Thread "request-total" Counter Count Ours "client" => "Requests sent, by client as above (Java: of the clients).";
+    REQUEST_RETRIES_TOTAL: Thread "request-retries-total" Counter Count Ours "client"
+        => "Requests that librdkafka repeated as they were, by client as above. A batch of records that is sent again is a new request to it, and not counted here.";
+    NETWORK_ERRORS_TOTAL: Thread "network-errors-total" Counter Count Ours "client"
+        => "Failures to send to a broker or to receive from one, by client as above.";
+    CONNECTION_ATTEMPTS_TOTAL: Thread "connection-attempts-total" Counter Count Ours "client"
+        => "Attempts to connect to a broker, failed ones included, by client as above.";
+    OUTGOING_BYTE_TOTAL: Thread "outgoing-byte-total" Counter Bytes Ours "client" => "Bytes sent to brokers, by client as above (Java: of the clients).";
+    INCOMING_BYTE_TOTAL: Thread "incoming-byte-total" Counter Bytes Ours "client" => "Bytes received from brokers, by client as above (Java: of the clients).";
+    THROTTLE_TIME_MAX: Thread "throttle-time-max" Gauge Milliseconds Ours "client"
+        => "The longest delay that a broker's quota imposed in the last 5 s, by client as above (Java: `fetch-throttle-time-max`, `produce-throttle-time-max`).";
+    BUFFER_USED_BYTES: Thread "buffer-used-bytes" Gauge Bytes Ours
+        => "Records that the producer has taken and the brokers have not acknowledged (Java: the producer's `buffer-total-bytes` less `buffer-available-bytes`).";
+    BUFFERPOOL_WAIT_TIME_TOTAL: Thread "bufferpool-wait-time-ns-total" Counter Nanoseconds Ours
+        => "Time spent waiting for room in the producer's buffer (Java: of the producer).";
+    WAITING_THREADS: Thread "waiting-threads" Gauge Count Ours => "1 while the thread waits for room in the producer's buffer (Java: of the producer).";
+    RECORDS_LAG_MAX: Thread "records-lag-max" Gauge Records Ours => "The largest `records-lag` among the inputs of the thread's running tasks (Java: of the consumer).";
     STREAM_TIME_LAG_TOTAL: Thread "stream-time-lag-total" Counter Count Ours
         => "Tasks whose records are older than a changelog of theirs keeps records; see the warning in the log.";
 
@@ -136,6 +157,8 @@ metrics! {
     UPDATE_TOTAL: Task "update-total" Counter Records Java => "Changelog records applied by the standby task.";
     RESTORE_REMAINING_RECORDS_TOTAL: Task "restore-remaining-records-total" Gauge Records Java
         => "Changelog offsets that are still to be read (a gauge, in spite of its name).";
+    RESTORE_REMAINING_SECONDS: Task "restore-remaining-seconds" Gauge Seconds Ours
+        => "How long the restore will take at its recent speed; 0 without a restore, -1 while it has no speed.";
     ACTIVE_BUFFER_COUNT: Task "active-buffer-count" Gauge Records Java => "Records that wait in the task's queues.";
     UNPARTITIONED_RECORDS_TOTAL: Task "unpartitioned-records-total" Counter Records Ours
         => "Records left out before a repartition topic, because a null key belongs to no partition.";

@@ -316,7 +316,7 @@ impl TaskContext {
         for letter in letters {
             self.emit_dead_letter(letter)?;
             self.counters.produced_records += 1;
-            self.counters.dead_letters += 1;
+            self.note_dead_letter(&letter.topic);
         }
         Ok(())
     }

@@ -4,6 +4,7 @@
 //! child (about 2 ns a hop).
 
 use std::any::Any;
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -28,7 +29,21 @@ pub trait Downstream<K, V> {
 
 /// The children of a node, in wiring order.
 pub struct Children<K, V> {
-    nodes: Box<[Rc<dyn Downstream<K, V>>]>,
+    nodes: Box<[Child<K, V>]>,
+}
+
+/// A node, and how many records have reached it from all its parents.
+struct Child<K, V> {
+    node: Rc<dyn Downstream<K, V>>,
+    reached: Rc<Cell<u64>>,
+}
+
+impl<K, V> Child<K, V> {
+    #[inline]
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        self.reached.set(self.reached.get().wrapping_add(1));
+        self.node.process(cx, record)
+    }
 }
 
 impl<K, V> Children<K, V> {
@@ -70,6 +85,7 @@ impl<K, V> Children<K, V> {
 pub struct AnyNode {
     node: Rc<dyn Any>,
     types: &'static str,
+    pub(crate) reached: Rc<Cell<u64>>,
 }
 
 struct Typed<K, V>(Rc<dyn Downstream<K, V>>);
@@ -80,11 +96,15 @@ impl AnyNode {
         AnyNode {
             node: Rc::new(Typed(node)),
             types: std::any::type_name::<(K, V)>(),
+            reached: Rc::default(),
         }
     }
 
-    fn typed<K: 'static, V: 'static>(&self) -> Option<Rc<dyn Downstream<K, V>>> {
-        self.node.downcast_ref::<Typed<K, V>>().map(|typed| Rc::clone(&typed.0))
+    fn typed<K: 'static, V: 'static>(&self) -> Option<Child<K, V>> {
+        self.node.downcast_ref::<Typed<K, V>>().map(|typed| Child {
+            node: Rc::clone(&typed.0),
+            reached: Rc::clone(&self.reached),
+        })
     }
 }
 

@@ -247,7 +247,7 @@ impl<K: 'static, V: 'static> Sink<K, V> {
 
     #[cold]
     fn unwritable(&self, cx: &mut TaskContext, topic: &str, what: &'static str, source: SerdeError) -> ProcessResult {
-        cx.counters.count_error(ErrorStage::Production);
+        cx.note_failure(ErrorStage::Production, Some(&self.name), &source);
         let handlers = Arc::clone(cx.handlers());
         let context = cx.error_context(Some(&self.name));
         let ask = || handlers.production.handle_serialization(&context, topic, &source);

@@ -227,7 +227,7 @@ impl<K: 'static, V: 'static> Source<K, V> {
         error: SerdeError,
     ) -> ProcessResult {
         let source = named(what, error);
-        cx.counters.count_error(ErrorStage::Deserialization);
+        cx.note_failure(ErrorStage::Deserialization, Some(&self.name), &source);
         if cx.note_bad_record("DeserializationException", &source.to_string()) {
             cx.drop_record(DropReason::Unreadable);
             return Ok(());

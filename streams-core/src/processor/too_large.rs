@@ -94,7 +94,7 @@ impl TaskContext {
     /// Asks the production handler about an output that is too large; `Ok` = go on without it.
     #[cold]
     pub(super) fn output_refused(&mut self, refused: &TooLarge) -> ProcessResult {
-        self.counters.count_error(ErrorStage::Production);
+        self.note_failure(ErrorStage::Production, None, refused);
         let error = refused.as_output();
         let handlers = std::sync::Arc::clone(self.handlers());
         let topic = &refused.topic_partition.topic;

@@ -50,7 +50,7 @@ impl TaskContext {
     /// When the handler answered `Fail`.
     #[cold]
     pub fn user_code_failed(&mut self, node: &str, error: BoxError) -> ProcessResult {
-        self.counters.count_error(ErrorStage::Processing);
+        self.note_failure(ErrorStage::Processing, Some(node), &error);
         if self.note_bad_record("ProcessingException", &error.to_string()) {
             self.drop_record(DropReason::Failed);
             return Ok(());

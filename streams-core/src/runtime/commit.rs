@@ -272,6 +272,8 @@ impl StreamThreadCore {
             took_ms: self.last_commit_took_ms,
             open_ms: closed.open_ms,
             records,
+            bytes: closed.reports.bytes,
+            partitions: closed.reports.partitions,
         });
         tracing::debug!(
             epoch,

@@ -322,6 +322,10 @@ pub struct Reports {
     pub highest: BTreeMap<u32, i64>,
     /// Records acknowledged.
     pub acknowledged: u64,
+    /// Bytes of their keys and values, for metrics alone.
+    pub bytes: u64,
+    /// How many partitions they went to, for metrics alone.
+    pub partitions: usize,
 }
 
 /// A record that was not delivered, outside of transactions.

@@ -26,6 +26,10 @@ pub struct CommitSample {
     pub open_ms: i64,
     /// Records in the transaction: outputs, changelogs and dead letters.
     pub records: u64,
+    /// Bytes of their keys and values.
+    pub bytes: u64,
+    /// How many partitions they went to.
+    pub partitions: usize,
 }
 
 /// Why a transaction was aborted.

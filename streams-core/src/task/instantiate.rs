@@ -294,7 +294,8 @@ pub(super) fn make_nodes(
         match &node.kind {
             NodeKind::Source { factory, .. } => sources.push(factory.build(&mut builder).map_err(Error::from)?),
             NodeKind::Processor { factory } | NodeKind::Sink { factory, .. } => {
-                let any = factory.build(&mut builder).map_err(Error::from)?;
+                let mut any = factory.build(&mut builder).map_err(Error::from)?;
+                any.reached = cx.meters.reached(&node.name);
                 made.insert(Arc::clone(&node.name), any);
             }
         }

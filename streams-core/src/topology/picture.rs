@@ -2,6 +2,7 @@
 
 mod dot;
 mod drawing;
+mod json;
 mod mermaid;
 
 use super::Topology;
@@ -36,6 +37,18 @@ impl Topology {
     #[must_use]
     pub fn to_dot(&self) -> String {
         dot::text(&Drawing::of(self))
+    }
+
+    /// What [`to_mermaid`](Self::to_mermaid) shows, as data: `topics`, `frames` (the sub-topologies, with their nodes and stores as
+    /// `shapes`), and `lines` between the ids of these.
+    ///
+    /// ```
+    /// # use streams_core::topology::Topology;
+    /// assert_eq!(Topology::new().to_json_graph()["frames"].to_string(), "[]");
+    /// ```
+    #[must_use]
+    pub fn to_json_graph(&self) -> serde_json::Value {
+        json::value(&Drawing::of(self))
     }
 }
 

@@ -184,6 +184,16 @@ pub(crate) struct Delivery<'e> {
 }
 
 impl Delivery<'_> {
+    /// Bytes of key and value.
+    pub(crate) fn bytes(&self) -> u64 {
+        (self.message.key_len + self.message.len) as u64
+    }
+
+    /// Tells the partitions of one producer apart without copying a name: it keeps one handle for each topic.
+    pub(crate) fn partition_key(&self) -> (usize, i32) {
+        (self.message.rkt.addr(), self.partition)
+    }
+
     pub(crate) fn topic(&self) -> String {
         // SAFETY: the message belongs to an event that is alive; the name is copied.
         unsafe { error::text(b::rd_kafka_topic_name(self.message.rkt)) }

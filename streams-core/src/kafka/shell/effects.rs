@@ -21,6 +21,7 @@ use crate::kafka::producer::{
 };
 use crate::kafka::properties::ClientProperties;
 use crate::membership::MembershipCommand;
+use crate::metrics::publish::BufferMetrics;
 use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, ResetTo, StreamThreadCore};
 
 /// How librdkafka refuses a record in a transaction that has to be aborted.
@@ -40,6 +41,7 @@ pub(super) struct Clients {
     /// Whether there are transactions (exactly once).
     pub(super) transactional: bool,
     pub(super) producer_config: ClientProperties,
+    pub(super) buffer_metrics: BufferMetrics,
     pub(super) sizes: Sizes,
     pub(super) cluster: Cluster,
     pub(super) restorer: Restorer,
@@ -242,7 +244,7 @@ impl Clients {
 
     fn new_producer(&mut self) -> Result<TransactionalProducer, TxnError> {
         let config = self.sizes.producer(&mut self.cluster, &self.producer_config);
-        TransactionalProducer::new(self.producer_config.with(config))
+        Ok(TransactionalProducer::new(self.producer_config.with(config))?.with_buffer_metrics(&self.buffer_metrics))
     }
 
     fn init(&mut self) -> Outcome {

@@ -68,6 +68,8 @@ pub(super) struct Inner {
 
 #[derive(Default)]
 pub(super) struct Running {
+    /// The start has succeeded.
+    pub(super) started: bool,
     /// The stream threads by number, from 1.
     pub(super) threads: BTreeMap<usize, ThreadHandle>,
     /// To the supervisor.
@@ -154,6 +156,7 @@ impl Inner {
         }
         let supervisor = supervisor.spawn(move || Supervisor::new(launcher, metrics).run(&reports));
         lock(&self.running).supervisor = supervisor.ok();
+        lock(&self.running).started = true;
         if *self.state.borrow() == State::PendingShutdown {
             // Closed while it started: the threads did not exist yet when they were told to stop.
             self.stop_threads();

@@ -27,7 +27,8 @@ use crate::kafka::group::{
     ClassicMembership, MembershipConfig, StreamsMembership, TopicKeeper, leave_consumer, leave_surplus,
 };
 use crate::membership::{MembershipError, TaskGate};
-use crate::metrics::publish::ThreadMetrics;
+use crate::metrics::activity::ActivitySampler;
+use crate::metrics::publish::{BufferMetrics, ThreadMetrics};
 use crate::runtime::StreamThreadCore;
 use crate::stores::GlobalStores;
 
@@ -141,6 +142,7 @@ impl Launcher {
             group_id: config.application_id.clone(),
             consumer,
             producer: None,
+            buffer_metrics: BufferMetrics::new(&ids.stream_thread(number)),
             committer,
             pipelined: config.commit_pipelined,
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
@@ -217,6 +219,7 @@ impl Launcher {
                 unanswered_since_ms: None,
                 task_timeout_ms: inner_timeout_ms,
                 metrics,
+                activity: ActivitySampler::default(),
                 uncaught,
                 share: shares.of(&memory),
                 shares,

@@ -16,6 +16,7 @@ mod lags;
 mod launch;
 mod offsets;
 mod operate;
+mod overview;
 mod queries;
 mod replicas;
 mod restorer;
@@ -39,6 +40,7 @@ pub(super) use until::ranges;
 
 pub use lags::LagInfo;
 pub use operate::{LogLevelSetter, Operator};
+pub use overview::{Overview, ThreadFailure, ThreadOverview};
 pub use state::State;
 pub use streams::{Health, KafkaStreams, StateListener, ThreadMetadata};
 pub use uncaught::UncaughtExceptionHandler;

@@ -109,6 +109,8 @@ pub(super) fn reports_of(reports: &DeliveryReports) -> Reports {
     Reports {
         highest: reports.slots().collect(),
         acknowledged: reports.acked,
+        bytes: reports.acked_bytes,
+        partitions: reports.partitions.len(),
     }
 }
 

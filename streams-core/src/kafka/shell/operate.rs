@@ -242,7 +242,7 @@ impl Inner {
         usual.into_iter().chain(named).collect()
     }
 
-    fn operations_status(&self) -> OperationsStatus {
+    pub(super) fn operations_status(&self) -> OperationsStatus {
         let controls = lock(&self.controlled.wanted).controls.clone();
         OperationsStatus {
             paused: controls.paused,

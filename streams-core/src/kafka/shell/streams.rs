@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 use super::clock::Clock;
-use super::instance::{Inner, lock};
+use super::instance::{Inner, ThreadHandle, lock};
 use super::shares::Shares;
 use super::state::State;
 use crate::TaskId;
@@ -49,7 +49,7 @@ impl ThreadMetadata {
 
 /// How an instance is, for probes. It does not keep the instance alive.
 #[derive(Clone)]
-pub struct Health(Weak<Inner>);
+pub struct Health(pub(super) Weak<Inner>);
 
 impl Health {
     /// Whether it works or may get to work: it was not closed, dropped, or ended by an error.
@@ -64,6 +64,13 @@ impl Health {
         })
     }
 
+    /// Whether [`KafkaStreams::start`] has succeeded: the global stores are filled and the stream threads were started. It does not
+    /// wait for tasks or their restores, and no rebalance takes it back.
+    #[must_use]
+    pub fn has_started(&self) -> bool {
+        self.0.upgrade().is_some_and(|inner| lock(&inner.running).started)
+    }
+
     /// As [`KafkaStreams::is_ready`].
     #[must_use]
     pub fn is_ready(&self) -> bool {
@@ -74,13 +81,7 @@ impl Health {
 impl Inner {
     fn metadata(&self) -> Vec<ThreadMetadata> {
         let running = lock(&self.running);
-        let threads = running.threads.values().map(|thread| ThreadMetadata {
-            name: thread.name.clone(),
-            status: thread.shared.status(),
-            restores: thread.shared.restores(),
-            stores: thread.shared.stores(),
-        });
-        threads.collect()
+        running.threads.values().map(ThreadHandle::metadata).collect()
     }
 
     fn is_ready(&self) -> bool {

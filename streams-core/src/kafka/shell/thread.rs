@@ -25,6 +25,7 @@ use crate::fetch::Fetched;
 use crate::kafka::admin::AdminClient;
 use crate::kafka::properties::ClientProperties;
 use crate::membership::{MembershipEvent, TaskGate};
+use crate::metrics::activity::ActivitySampler;
 use crate::metrics::publish::{Phase, ThreadMetrics};
 use crate::runtime::{Reaction, StreamThreadCore};
 use crate::topology::TopologyPlan;
@@ -89,6 +90,7 @@ pub(super) struct StreamThread {
     pub(super) unanswered_since_ms: Option<i64>,
     pub(super) task_timeout_ms: i64,
     pub(super) metrics: ThreadMetrics,
+    pub(super) activity: ActivitySampler,
     pub(super) uncaught: Arc<Uncaught>,
     /// This thread's part of the memory, as the core knows it.
     pub(super) share: Share,

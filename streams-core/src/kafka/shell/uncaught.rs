@@ -3,6 +3,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Mutex, PoisonError};
 
+use super::overview::RecentFailures;
 use crate::error::Error;
 use crate::runtime::{FailureLog, Reaction, StreamThreadExceptionResponse};
 
@@ -14,6 +15,7 @@ pub type UncaughtExceptionHandler = Box<dyn Fn(&Error) -> StreamThreadExceptionR
 pub(super) struct Uncaught {
     handler: Mutex<Option<UncaughtExceptionHandler>>,
     log: Mutex<FailureLog>,
+    pub(super) recent: RecentFailures,
 }
 
 impl Uncaught {
@@ -23,6 +25,7 @@ impl Uncaught {
 
     /// What has to be done about the end of a thread; without a handler the client stops.
     pub(super) fn react(&self, thread: usize, error: Box<Error>, now_ms: i64) -> Reaction {
+        self.recent.thread_ended(thread, &error, now_ms);
         let answer = {
             let handler = self.handler.lock().unwrap_or_else(PoisonError::into_inner);
             let ask = || handler.as_ref().map(|handler| handler(&error)).unwrap_or_default();

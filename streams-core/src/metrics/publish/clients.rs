@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use ::metrics::{Counter, Gauge};
 
-use super::{Labels, float};
+use super::{Labels, float, millis};
 use crate::TopicPartition;
-use crate::metrics::table;
+use crate::metrics::{Metric, RecordingLevel, table};
 
 /// How far an input reaches, as of the last fetch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,22 +17,56 @@ pub(crate) struct LogEnds {
     pub(crate) end: i64,
 }
 
+impl LogEnds {
+    /// Offsets behind `position` that could be read, and offsets that an open transaction holds back.
+    pub(crate) fn lags(self, position: i64) -> (u64, u64) {
+        let offsets = |from: i64, to: i64| u64::try_from(to.saturating_sub(from)).unwrap_or(0);
+        (offsets(position, self.readable), offsets(self.readable, self.end))
+    }
+}
+
 /// What a client told of itself.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ClientReport {
+    /// librdkafka's name for it, which no other client of the process has.
+    pub(crate) client: String,
     /// The ends of the partitions that it reads.
     pub(crate) ends: BTreeMap<TopicPartition, LogEnds>,
     /// Mean time of the last requests to the slowest broker, milliseconds; `None` = there was none.
     pub(crate) request_ms: Option<f64>,
     /// Requests without an answer since the client was made.
     pub(crate) timeouts: u64,
+    /// Like the next five, since the client was made.
+    pub(crate) requests: u64,
+    pub(crate) retries: u64,
+    pub(crate) network_errors: u64,
+    pub(crate) connection_attempts: u64,
+    pub(crate) outgoing_bytes: u64,
+    pub(crate) incoming_bytes: u64,
+    /// The longest delay by a quota since the last report.
+    pub(crate) throttle_ms: i64,
+    /// What a producer holds now.
+    pub(crate) buffered_bytes: u64,
 }
+
+/// Counters of a client and where their totals stand.
+const TOTALS: [(Metric, fn(&ClientReport) -> u64); 7] = [
+    (table::REQUEST_TIMEOUTS_TOTAL, |report| report.timeouts),
+    (table::REQUEST_TOTAL, |report| report.requests),
+    (table::REQUEST_RETRIES_TOTAL, |report| report.retries),
+    (table::NETWORK_ERRORS_TOTAL, |report| report.network_errors),
+    (table::CONNECTION_ATTEMPTS_TOTAL, |report| report.connection_attempts),
+    (table::OUTGOING_BYTE_TOTAL, |report| report.outgoing_bytes),
+    (table::INCOMING_BYTE_TOTAL, |report| report.incoming_bytes),
+];
 
 /// The requests of one client of a thread.
 pub(super) struct RequestMetrics {
     latency: Gauge,
-    timeouts: Counter,
-    told: u64,
+    throttle: Gauge,
+    /// Each with the total of the last report.
+    totals: [(Counter, u64); TOTALS.len()],
+    client: String,
 }
 
 impl RequestMetrics {
@@ -40,17 +74,53 @@ impl RequestMetrics {
         let labels = thread.and("client", client);
         RequestMetrics {
             latency: labels.gauge(&table::REQUEST_LATENCY),
-            timeouts: labels.counter(&table::REQUEST_TIMEOUTS_TOTAL),
-            told: 0,
+            throttle: labels.gauge(&table::THROTTLE_TIME_MAX),
+            totals: TOTALS.map(|(metric, _)| (labels.counter(&metric), 0)),
+            client: String::new(),
         }
     }
 
     pub(super) fn publish(&mut self, report: &ClientReport) {
         self.latency.set(report.request_ms.unwrap_or(0.0));
-        // A producer that was made anew counts from zero.
-        let more = report.timeouts.checked_sub(self.told).unwrap_or(report.timeouts);
-        self.timeouts.increment(more);
-        self.told = report.timeouts;
+        self.throttle.set(millis(report.throttle_ms));
+        // A producer that was made anew counts from zero. The totals of the same client fall when it forgets a broker.
+        let same = std::mem::replace(&mut self.client, report.client.clone()) == report.client;
+        for ((counter, told), (_, of)) in self.totals.iter_mut().zip(TOTALS) {
+            counter.increment(of(report).saturating_sub(if same { *told } else { 0 }));
+            *told = of(report);
+        }
+    }
+}
+
+/// Waits for room in a producer's buffer. The producer writes them itself, because its thread publishes nothing meanwhile.
+#[derive(Clone, Debug)]
+pub(crate) struct BufferMetrics {
+    pub(crate) waiting: Gauge,
+    pub(crate) waited_ns: Counter,
+}
+
+impl BufferMetrics {
+    pub(crate) fn new(thread_id: &str) -> Self {
+        let labels = Labels::new(RecordingLevel::Info, &[("thread_id", thread_id)]);
+        BufferMetrics {
+            waiting: labels.gauge(&table::WAITING_THREADS),
+            waited_ns: labels.counter(&table::BUFFERPOOL_WAIT_TIME_TOTAL),
+        }
+    }
+
+    /// Nobody waits; told also when nothing has changed, as every series of a living thread is.
+    pub(crate) fn idle(&self) {
+        self.waiting.set(0.0);
+        self.waited_ns.increment(0);
+    }
+}
+
+impl Default for BufferMetrics {
+    fn default() -> Self {
+        BufferMetrics {
+            waiting: Gauge::noop(),
+            waited_ns: Counter::noop(),
+        }
     }
 }
 
@@ -70,9 +140,9 @@ impl InputMetrics {
     }
 
     pub(super) fn publish(&self, position: i64, ends: LogEnds) {
-        let offsets = |from: i64, to: i64| float(u64::try_from(to.saturating_sub(from)).unwrap_or(0));
-        self.lag.set(offsets(position, ends.readable));
-        self.held_back.set(offsets(ends.readable, ends.end));
+        let (lag, held_back) = ends.lags(position);
+        self.lag.set(float(lag));
+        self.held_back.set(float(held_back));
     }
 
     /// The task is gone; whoever has it now tells.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ::metrics::Gauge;
+use ::metrics::{Counter, Gauge};
 
 use super::stores::scoped;
 use super::{Labels, Total, float, float_of};
@@ -67,6 +67,10 @@ impl StandbyTask {
     }
 
     fn publish(&mut self, stores: &[StorePosition]) {
+        if self.lags.is_empty() {
+            // It is new, or has come back.
+            self.updated.again(&self.labels);
+        }
         let records = stores.iter().map(|store| store.records).sum();
         if records < self.now {
             self.before += self.now;
@@ -86,6 +90,7 @@ impl StandbyTask {
         for gauge in std::mem::take(&mut self.lags).values() {
             gauge.set(0.0);
         }
+        self.updated.counter = Counter::noop();
         self.before += std::mem::take(&mut self.now);
     }
 }

@@ -43,6 +43,8 @@ pub(super) struct StoreMetrics {
     ops: Vec<(StoreOp, Option<(Histogram, Total)>)>,
     open_iterators: Gauge,
     iterator_duration: Histogram,
+    /// The restore thread writes it; held here so that the series lives as long as the task.
+    _restore_latency: Histogram,
     /// Of suppress buffers alone: bytes and keys.
     buffer: Option<(Histogram, Histogram)>,
     uncommitted: Gauge,
@@ -60,6 +62,7 @@ impl StoreMetrics {
             ops: StoreOp::ALL.map(|op| (op, None)).into(),
             open_iterators: labels.gauge(&table::NUM_OPEN_ITERATORS),
             iterator_duration: labels.histogram(&table::ITERATOR_DURATION),
+            _restore_latency: labels.histogram(&table::STORE_RESTORE_LATENCY),
             buffer: None,
             uncommitted: labels.gauge(&table::UNCOMMITTED_BYTES),
             gauges: Gauges { of: Vec::new() },
@@ -148,9 +151,15 @@ impl StoreMetrics {
 
     pub(super) fn again(&mut self) {
         let labels = &self.labels;
-        for (_, total) in self.ops.iter_mut().filter_map(|(_, metrics)| metrics.as_mut()) {
-            total.again(labels);
+        for (op, metrics) in &mut self.ops {
+            if let Some((histogram, total)) = metrics {
+                *histogram = labels.histogram(&op_metrics(*op).0);
+                total.again(labels);
+            }
         }
+        self.iterator_duration = labels.histogram(&table::ITERATOR_DURATION);
+        self._restore_latency = labels.histogram(&table::STORE_RESTORE_LATENCY);
+        (self.buffer, self.hit_ratio) = (None, None);
         self.open_iterators = labels.gauge(&table::NUM_OPEN_ITERATORS);
         self.uncommitted = labels.gauge(&table::UNCOMMITTED_BYTES);
         self.gauges.of.clear();

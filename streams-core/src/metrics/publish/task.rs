@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ::metrics::{Gauge, Histogram};
+use ::metrics::{Gauge, Histogram, NoopRecorder};
 use streams_state::TaskState;
 
 use super::clients::InputMetrics;
@@ -41,12 +41,15 @@ pub(super) struct TaskMetrics {
     labels: Labels,
     /// It is no longer this thread's.
     away: bool,
+    /// It is away, its last counts are told, and it holds no series.
+    released: bool,
     totals: Vec<(Total, fn(&TaskCounters) -> u64)>,
     errors: [Total; ErrorStage::ALL.len()],
     dropped: [Total; DropReason::ALL.len()],
     inputs: BTreeMap<String, InputMetrics>,
     restored: Total,
     remaining: Gauge,
+    remaining_seconds: Gauge,
     buffered: Gauge,
     cache_bytes: Gauge,
     busy: Gauge,
@@ -65,6 +68,7 @@ impl TaskMetrics {
         let labels = thread.and("task_id", &id.to_string());
         TaskMetrics {
             away: false,
+            released: false,
             totals: TOTALS
                 .iter()
                 .map(|(metric, of)| (Total::new(&labels, metric), *of))
@@ -74,6 +78,7 @@ impl TaskMetrics {
             inputs: BTreeMap::new(),
             restored: Total::new(&labels, &table::RESTORE_TOTAL),
             remaining: labels.gauge(&table::RESTORE_REMAINING_RECORDS_TOTAL),
+            remaining_seconds: labels.gauge(&table::RESTORE_REMAINING_SECONDS),
             buffered: labels.gauge(&table::ACTIVE_BUFFER_COUNT),
             cache_bytes: labels.gauge(&table::CACHE_SIZE_BYTES_TOTAL),
             busy: labels.gauge(&table::ACTIVE_PROCESS_RATIO),
@@ -91,10 +96,16 @@ impl TaskMetrics {
 
     pub(super) fn publish(&mut self, task: &TaskStatus, restore: RestoreProgress) {
         if std::mem::take(&mut self.away) {
+            self.released = false;
             self.again();
         }
         self.count(&task.counters, restore.restored);
         self.remaining.set(float(restore.remaining));
+        self.remaining_seconds.set(match (restore.remaining, restore.left_ms) {
+            (0, _) => 0.0,
+            (_, None) => -1.0,
+            (_, Some(left_ms)) => float(left_ms) / 1_000.0,
+        });
         self.buffered.set(float_of(task.buffered));
     }
 
@@ -128,7 +139,13 @@ impl TaskMetrics {
             return;
         }
         self.count(counters, 0);
-        for gauge in [&self.remaining, &self.buffered, &self.cache_bytes, &self.busy] {
+        for gauge in [
+            &self.remaining,
+            &self.remaining_seconds,
+            &self.buffered,
+            &self.cache_bytes,
+            &self.busy,
+        ] {
             gauge.set(0.0);
         }
         // What comes back asks the recorder again.
@@ -136,7 +153,15 @@ impl TaskMetrics {
         self.stores.iter_mut().for_each(StoreMetrics::leave);
     }
 
-    /// It came back, and the recorder may have dropped its series meanwhile.
+    /// Lets go of the series of a task that has left, by trading each handle for one that leads nowhere. What was told is
+    /// remembered, so that nothing counts twice if the task comes back.
+    pub(super) fn release_if_away(&mut self) {
+        if self.away && !std::mem::replace(&mut self.released, true) {
+            ::metrics::with_local_recorder(&NoopRecorder, || self.again());
+        }
+    }
+
+    /// Replaces every handle by a new one of the current recorder.
     fn again(&mut self) {
         let labels = &self.labels;
         self.totals.iter_mut().for_each(|(total, _)| total.again(labels));
@@ -149,6 +174,7 @@ impl TaskMetrics {
         self.restored.again(labels);
         let fresh = [
             (&mut self.remaining, table::RESTORE_REMAINING_RECORDS_TOTAL),
+            (&mut self.remaining_seconds, table::RESTORE_REMAINING_SECONDS),
             (&mut self.buffered, table::ACTIVE_BUFFER_COUNT),
             (&mut self.cache_bytes, table::CACHE_SIZE_BYTES_TOTAL),
             (&mut self.busy, table::ACTIVE_PROCESS_RATIO),
@@ -156,7 +182,12 @@ impl TaskMetrics {
         for (gauge, metric) in fresh {
             *gauge = labels.gauge(&metric);
         }
+        self.process_latency = labels.histogram(&table::TASK_PROCESS_LATENCY);
+        self.punctuate_latency = labels.histogram(&table::TASK_PUNCTUATE_LATENCY);
+        self.lateness = labels.histogram(&table::RECORD_LATENESS);
         for node in &mut self.nodes {
+            node.latency = node.labels.histogram(&table::RECORD_E2E_LATENCY);
+            node.finals_latency = None;
             let totals = [&mut node.records, &mut node.suppressed, &mut node.finals];
             for total in totals.into_iter().flatten() {
                 total.again(&node.labels);
@@ -195,6 +226,9 @@ impl TaskMetrics {
     ) {
         let own_ns = meters.busy_ns.get();
         let spent_ns = own_ns.saturating_sub(std::mem::replace(&mut self.busy_told_ns, own_ns));
+        if self.released {
+            return;
+        }
         hand_over(&meters.records_ns, &self.process_latency, 1.0);
         hand_over(&meters.lateness_ms, &self.lateness, 1.0);
         let labels = &self.labels;

@@ -84,6 +84,7 @@ impl Recorder for Seen {
 }
 
 mod clients;
+mod lifetimes;
 
 const TASK: TaskId = TaskId {
     subtopology: 0,
@@ -168,11 +169,15 @@ fn each_commit_is_one_sample_of_latency_and_records() {
                 took_ms: 4,
                 open_ms: 90,
                 records: 100,
+                bytes: 900,
+                partitions: 3,
             },
             CommitSample {
                 took_ms: 9,
                 open_ms: 95,
                 records: 1,
+                bytes: 9,
+                partitions: 1,
             },
         ];
         let status = status(0, 0, TaskPhase::Running);

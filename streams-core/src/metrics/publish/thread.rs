@@ -6,6 +6,7 @@ use ::metrics::{Counter, Gauge, Histogram};
 
 use super::clients::RequestMetrics;
 use super::standbys::StandbyMetrics;
+use super::start_up::{Phase, StartUp};
 use super::task::TaskMetrics;
 use super::{ClientReport, Labels, TaskSight, Total, float, float_of, millis};
 use crate::metrics::meters::TaskMeters;
@@ -58,52 +59,6 @@ struct LoopTimes {
     effects_ns: u64,
 }
 
-/// A part of a thread's start.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Phase {
-    /// Until the group gave tasks.
-    Join,
-    /// From then until all of them ran.
-    Restore,
-    /// From then until a record was processed.
-    FirstRecord,
-}
-
-/// When the phases of a thread's start ended, nanoseconds of its clock.
-struct StartUp {
-    labels: Labels,
-    began_ns: u64,
-    next: Option<Phase>,
-    initialized: bool,
-    told: Vec<(Gauge, f64)>,
-}
-
-impl StartUp {
-    fn tell(&mut self, phase: &str, took_ns: u64) {
-        tracing::info!(
-            phase,
-            took_ms = took_ns / 1_000_000,
-            "a part of the thread's start is over"
-        );
-        let gauge = self.labels.and("phase", phase).gauge(&table::STARTUP_LATENCY);
-        self.told.push((gauge, float(took_ns) * MS));
-    }
-
-    /// The phase ends now, if it is the one that runs.
-    fn ended(&mut self, phase: Phase, now_ns: u64) {
-        if self.next != Some(phase) {
-            return;
-        }
-        let (name, next) = match phase {
-            Phase::Join => ("join", Some(Phase::Restore)),
-            Phase::Restore => ("restore", Some(Phase::FirstRecord)),
-            Phase::FirstRecord => ("first-record", None),
-        };
-        self.tell(name, now_ns.saturating_sub(self.began_ns));
-        (self.began_ns, self.next) = (now_ns, next);
-    }
-}
-
 /// When the thread's tasks were last changed.
 struct Rebalanced {
     ago: Gauge,
@@ -139,6 +94,12 @@ pub(crate) struct ThreadMetrics {
     commit_latency: Histogram,
     transaction_latency: Histogram,
     transaction_records: Histogram,
+    transaction_bytes: Histogram,
+    transaction_partitions: Histogram,
+    lag_max: Gauge,
+    buffer_used: Gauge,
+    /// The instance writes it; held here so that the series lives as long as the thread.
+    _last_poll: Gauge,
     steps: Vec<(&'static str, Histogram)>,
     ratios: [Gauge; 4],
     blocked: Counter,
@@ -193,6 +154,11 @@ impl ThreadMetrics {
             commit_latency: labels.histogram(&table::COMMIT_LATENCY),
             transaction_latency: labels.histogram(&table::TRANSACTION_LATENCY),
             transaction_records: labels.histogram(&table::TRANSACTION_RECORDS),
+            transaction_bytes: labels.histogram(&table::TRANSACTION_BYTES),
+            transaction_partitions: labels.histogram(&table::TRANSACTION_PARTITIONS),
+            lag_max: labels.gauge(&table::RECORDS_LAG_MAX),
+            buffer_used: labels.gauge(&table::BUFFER_USED_BYTES),
+            _last_poll: labels.gauge(&table::LAST_POLL_SECONDS_AGO),
             steps: TRANSACTION_STEPS.map(step).into(),
             ratios: ratios.map(|metric| labels.gauge(&metric)),
             blocked: labels.counter(&table::BLOCKED_TIME_TOTAL),
@@ -208,13 +174,7 @@ impl ThreadMetrics {
             requests: ["consumer", "producer"].map(|client| RequestMetrics::new(&labels, client)),
             state: (labels.gauge(&table::THREAD_STATE), 0),
             times: LoopTimes::default(),
-            start_up: StartUp {
-                labels: labels.clone(),
-                began_ns: now_ns,
-                next: Some(Phase::Join),
-                initialized: false,
-                told: Vec::new(),
-            },
+            start_up: StartUp::new(&labels, now_ns),
             started: (started, float(u64::try_from(now_ms).unwrap_or(0))),
             labels,
         }
@@ -250,9 +210,8 @@ impl ThreadMetrics {
         if let Some((_, histogram)) = self.steps.iter().find(|(name, _)| *name == step) {
             histogram.record(float(took_ns) * MS);
         }
-        if step == "init-transactions" && !self.start_up.initialized {
-            self.start_up.initialized = true;
-            self.start_up.tell("init", took_ns);
+        if step == "init-transactions" {
+            self.start_up.initialized(took_ns);
         }
     }
 
@@ -294,6 +253,8 @@ impl ThreadMetrics {
             self.commit_latency.record(millis(commit.took_ms));
             self.transaction_latency.record(millis(commit.open_ms));
             self.transaction_records.record(float(commit.records));
+            self.transaction_bytes.record(float(commit.bytes));
+            self.transaction_partitions.record(float_of(commit.partitions));
         }
         self.publish_times(elapsed_ns);
         self.rebalanced.publish(status, elapsed_ns);
@@ -331,17 +292,21 @@ impl ThreadMetrics {
     ) {
         let [consumer, _] = &mut self.requests;
         consumer.publish(report);
+        let mut lag_max = 0;
         for (task, at, position) in positions {
             if let (Some(task), Some(ends)) = (self.tasks.get_mut(&task), report.ends.get(at)) {
                 task.input(&at.topic, position, *ends);
+                lag_max = lag_max.max(ends.lags(position).0);
             }
         }
+        self.lag_max.set(float(lag_max));
     }
 
     /// What the producer told of itself.
     pub(crate) fn publish_producer(&mut self, report: &ClientReport) {
         let [_, producer] = &mut self.requests;
         producer.publish(report);
+        self.buffer_used.set(float(report.buffered_bytes));
     }
 
     /// How far the standbys are. Call it after [`publish`](Self::publish).
@@ -385,6 +350,7 @@ impl ThreadMetrics {
             punctuating_ns += task.punctuating(meters, &self.punctuate_latency);
             task.publish_meters(meters, sight.as_ref(), busy_ns, deep);
         }
+        self.tasks.values_mut().for_each(TaskMetrics::release_if_away);
         if let ([.., gauge], true) = (&self.ratios, elapsed_ns > 0) {
             gauge.set((float(punctuating_ns) / float(elapsed_ns)).min(1.0));
         }

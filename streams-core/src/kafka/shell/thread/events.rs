@@ -10,6 +10,7 @@ use crate::error::ProcessResult;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::queries::Asks;
 use crate::kafka::shell::state::State;
+use crate::metrics::TaskActivity;
 use crate::restore::StorePosition;
 use crate::runtime::{CoreStatus, Reaction, RestoreProgress};
 
@@ -56,6 +57,8 @@ pub(in crate::kafka::shell) struct Shared {
     polled_ns: AtomicU64,
     /// Questions about uncommitted state.
     pub(in crate::kafka::shell) asks: Asks,
+    /// When the running tasks were last sampled, nanoseconds of the clock, and what they did.
+    pub(in crate::kafka::shell) activity: Mutex<(u64, BTreeMap<TaskId, TaskActivity>)>,
     status: Mutex<Option<CoreStatus>>,
     restores: Mutex<BTreeMap<TaskId, RestoreProgress>>,
     stores: Mutex<BTreeMap<TaskId, Vec<StorePosition>>>,

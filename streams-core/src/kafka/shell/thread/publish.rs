@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::{StreamThread, ThreadEvent};
 use crate::TaskId;
 use crate::kafka::shell::clock::Clock;
+use crate::kafka::shell::instance::lock;
 use crate::kafka::shell::state::State;
 use crate::membership::MembershipCommand;
 use crate::metrics::publish::Phase;
@@ -62,6 +63,7 @@ impl StreamThread {
         self.metrics.publish_meters(core.meters(), elapsed_ns, deep);
         self.metrics.publish_transaction(&status, now_ms);
         self.publish_clients();
+        self.publish_activity(now_ms);
         let stores = self.clients.restorer.stores();
         self.metrics.publish_standbys(&status, &stores);
         self.tell_offsets(&status, &stores);
@@ -70,11 +72,22 @@ impl StreamThread {
         self.shared.set(status, restores);
     }
 
+    fn publish_activity(&mut self, now_ms: i64) {
+        for (_, meters) in self.core.task_meters() {
+            self.uncaught.recent.take_from(meters);
+        }
+        if let Some(tasks) = self.activity.sample(self.core.meters(), now_ms) {
+            *lock(&self.shared.activity) = (Clock::now_ns(), tasks);
+        }
+    }
+
     /// What librdkafka tells of itself every few seconds.
     fn publish_clients(&mut self) {
         if let Some(report) = self.clients.consumer.take_report() {
             self.metrics.publish_consumer(&report, self.core.positions());
+            self.activity.note_ends(&report.ends, self.core.positions());
         }
+        self.clients.buffer_metrics.idle();
         // It may be with the committer now; then the next time.
         let producer = self.clients.producer.as_ref();
         if let Some(report) = producer.and_then(|producer| producer.take_report()) {

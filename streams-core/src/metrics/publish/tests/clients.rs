@@ -27,6 +27,7 @@ fn reported(timeouts: u64) -> ClientReport {
         ends: [(TopicPartition::new("in", 1), ends)].into(),
         request_ms: Some(1.5),
         timeouts,
+        ..ClientReport::default()
     }
 }
 
@@ -48,6 +49,7 @@ fn a_task_shows_how_far_it_is_behind_in_each_input_until_it_is_given_away() {
         publish(&mut metrics, &status(0, 0, TaskPhase::Running));
         metrics.publish_consumer(&reported(0), [(TASK, &input, 40), (TASK, &other, 0)].into_iter());
         assert_eq!(lags(), [60, 30]);
+        assert_eq!(seen.gauge("kafka_streams_thread_records_lag_max{thread_id=t-1}"), 60.0);
         // Processed further than was known of the log.
         metrics.publish_consumer(&reported(0), [(TASK, &input, 120)].into_iter());
         assert_eq!(lags(), [0, 30]);
@@ -67,8 +69,12 @@ fn a_task_shows_how_far_it_is_behind_in_each_input_until_it_is_given_away() {
 #[test]
 fn requests_without_an_answer_add_up_over_producers() {
     let seen = published(|metrics| {
-        for timeouts in [3, 5, 1] {
-            metrics.publish_producer(&reported(timeouts));
+        for (client, timeouts) in [("first", 3), ("first", 5), ("first", 4), ("second", 1)] {
+            let client = client.to_owned();
+            metrics.publish_producer(&ClientReport {
+                client,
+                ..reported(timeouts)
+            });
         }
     });
     let producer = "{thread_id=t-1,client=producer}";
