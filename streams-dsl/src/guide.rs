@@ -28,6 +28,7 @@ chapters! {
     Testing: "testing.md";
     Commands: "commands.md";
     BeyondTheLog: "beyond-the-log.md";
+    Watching: "watching.md";
     Production: "production.md";
     Runbooks: "runbooks.md";
     Changes: "changes.md";

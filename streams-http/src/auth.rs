@@ -18,7 +18,7 @@ pub(crate) async fn check(State(token): State<Arc<str>>, request: Request, next:
     }
 }
 
-fn has(headers: &HeaderMap, token: &str) -> bool {
+pub(crate) fn has(headers: &HeaderMap, token: &str) -> bool {
     let given = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
     let given = given.and_then(|value| value.strip_prefix("Bearer "));
     // In a time that does not tell how much of it was right.

@@ -25,6 +25,9 @@ pub enum ServerError {
         /// What is wrong with it.
         source: BoxError,
     },
+    /// A process has one recorder of metrics.
+    #[error("this process has a metrics recorder already: install one only, and give clones of it to whoever needs it")]
+    Recorder,
     /// No thread for it.
     #[error("the server's thread can't be started: {0}")]
     Thread(std::io::Error),

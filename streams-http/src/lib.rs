@@ -1,5 +1,6 @@
 //! One HTTP port for an application: its [stores](StateServer::stores) to be asked from anywhere, its
-//! [health](StateServer::health), and whatever routes it adds. And a typed [client](StoresClient).
+//! [health](HealthSource), [metrics](PrometheusRecorder), a status page, and whatever routes it adds.
+//! And a typed [client](StoresClient).
 //!
 //! ```no_run
 //! use streams_dsl::prelude::*;
@@ -35,7 +36,10 @@
 //!
 //! | request | answers |
 //! |---|---|
-//! | `GET /live`, `GET /ready` | 200 or 503, for probes; without a token |
+//! | `GET /started`, `GET /live`, `GET /ready` | 200 or 503, for probes; without a token |
+//! | `GET /status` | the status page, for a browser; it asks for the token |
+//! | `GET /status.json` | what the page shows: findings, topology, tasks with rates and lags, threads, stores, restores, failures |
+//! | `GET /metrics` | for Prometheus, if the server was given a [recorder](StateServer::metrics) |
 //! | `GET /stores` | what stores there are |
 //! | `GET /stores/NAME?key=K` | the rows of a key, as JSON; with `start_ms`, `from_ms` and `to_ms`, or `as_of_ms` those of these times |
 //! | `GET /stores/NAME` | rows of all keys of all instances, page by page: `limit`, and `after` from the answer's `next` |
@@ -51,20 +55,27 @@ mod auth;
 mod caller;
 mod client;
 mod error;
+mod health;
 mod json;
 mod operations;
+mod prometheus;
 mod remote;
 mod routes;
 mod security;
 mod server;
+#[cfg(feature = "kafka")]
+mod status;
 mod tls;
 mod wire;
 
 #[cfg(test)]
 mod tests;
 
+pub use async_trait::async_trait;
 pub use client::StoresClient;
 pub use error::{AskError, ServerError};
+pub use health::HealthSource;
+pub use prometheus::{PrometheusOptions, PrometheusRecorder};
 pub use remote::{RemoteRows, RemoteStore};
 pub use security::Security;
 pub use server::{RunningServer, StateServer};

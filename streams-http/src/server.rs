@@ -1,12 +1,10 @@
 //! One port for an application, on a thread of its own.
 
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use axum::http::StatusCode;
-use axum::routing::get;
 use axum::serve::ListenerExt;
 use axum::{Router, middleware};
 use streams_core::operations::Operations;
@@ -17,15 +15,17 @@ use tokio::sync::oneshot;
 use crate::auth;
 use crate::caller::Caller;
 use crate::error::ServerError;
+use crate::health::{self, CHECK_LIMIT_MS, Checks, Closures, HealthSource};
 use crate::operations;
+use crate::prometheus::{self, PrometheusRecorder};
 use crate::routes::{self, App};
 use crate::security::Security;
+#[cfg(feature = "kafka")]
+use crate::status;
 use crate::tls::{TlsListener, acceptor};
 
 /// How long requests that are being answered may take when the server stops.
 const STOP: Duration = Duration::from_secs(5);
-
-type Probe = Arc<dyn Fn() -> bool + Send + Sync>;
 
 /// What a server serves. Its parts are routers, so that they can be mounted in an application's own server too.
 ///
@@ -45,7 +45,11 @@ type Probe = Arc<dyn Fn() -> bool + Send + Sync>;
 pub struct StateServer {
     security: Security,
     stores: Option<Arc<LocalStores>>,
-    health: Option<(Probe, Probe)>,
+    health: Vec<(String, Arc<dyn HealthSource>)>,
+    check_timeout: Option<Duration>,
+    metrics: Option<PrometheusRecorder>,
+    #[cfg(feature = "kafka")]
+    page: Option<streams_core::kafka::Health>,
     operations: Option<Arc<dyn Operations>>,
     others: Router,
     applications: Vec<(String, StateServer)>,
@@ -58,15 +62,31 @@ impl StateServer {
         Self::default()
     }
 
-    /// The stores, the health and the operations of an instance. The server does not keep it alive.
+    /// The stores, health, operations and status page of an instance. The server does not keep it alive.
     #[cfg(feature = "kafka")]
     #[must_use]
     pub fn of(streams: &streams_core::kafka::KafkaStreams) -> Self {
-        let (live, ready) = (streams.health(), streams.health());
         Self::new()
             .stores(streams.queries())
             .operations(streams.operator())
-            .health(move || live.is_live(), move || ready.is_ready())
+            .health_source("streams", streams.health())
+            .status_page(streams.health())
+    }
+
+    /// Serves the status page of an instance as `/status`, and its data as `/status.json`. The page changes nothing. It shows no keys or
+    /// values, but the messages of errors, which may quote them.
+    #[cfg(feature = "kafka")]
+    #[must_use]
+    pub fn status_page(mut self, instance: streams_core::kafka::Health) -> Self {
+        self.page = Some(instance);
+        self
+    }
+
+    /// Serves what a recorder holds as `/metrics`; [`PrometheusRecorder`] has an example.
+    #[must_use]
+    pub fn metrics(mut self, recorder: PrometheusRecorder) -> Self {
+        self.metrics = Some(recorder);
+        self
     }
 
     /// Serves stores under `/stores`.
@@ -84,7 +104,7 @@ impl StateServer {
         self
     }
 
-    /// Serves another application of this process on the same port, under `/NAME`. `/live` and `/ready` answer for all of them.
+    /// Serves another application of this process on the same port, under `/NAME`. The probes answer for all of them.
     /// Security is that of this server.
     ///
     /// ```
@@ -103,14 +123,31 @@ impl StateServer {
         self
     }
 
-    /// Serves `/live` (503 = start the process anew) and `/ready` (503 = send it no requests now).
+    /// Gives a source a say in `/started`, `/live` and `/ready`, which pass when all sources do. `name` stands before its reasons.
+    /// [`HealthSource`] has an example.
+    #[must_use]
+    pub fn health_source(mut self, name: &str, source: impl HealthSource + 'static) -> Self {
+        self.health.push((name.to_owned(), Arc::new(source)));
+        self
+    }
+
+    /// Adds a [source](Self::health_source) of two closures, which may block: for `/live` (false = start the process anew) and
+    /// `/ready` (false = send it no requests now).
     #[must_use]
     pub fn health(
-        mut self,
+        self,
         live: impl Fn() -> bool + Send + Sync + 'static,
         ready: impl Fn() -> bool + Send + Sync + 'static,
     ) -> Self {
-        self.health = Some((Arc::new(live), Arc::new(ready)));
+        let (live, ready) = (Arc::new(live), Arc::new(ready));
+        self.health_source("application", Closures { live, ready })
+    }
+
+    /// How long a health source may take before it counts as failed; default five seconds. It holds for all
+    /// [applications](Self::application) of this server.
+    #[must_use]
+    pub fn check_timeout(mut self, timeout: Duration) -> Self {
+        self.check_timeout = Some(timeout);
         self
     }
 
@@ -133,27 +170,40 @@ impl StateServer {
     /// # Errors
     /// [`ServerError::Tls`] when other instances can't be asked with these files.
     pub fn router(&self) -> Result<Router, ServerError> {
-        let mut guarded = self.own_routes(&self.security, None)?;
+        let mut routes = self.own_routes(self, None)?;
+        let mut checks = self.checks_of(self);
         for (name, application) in &self.applications {
-            let routes = application.own_routes(&self.security, Some(name))?;
-            guarded = guarded.nest(&format!("/{name}"), routes);
+            routes = routes.nest(&format!("/{name}"), application.own_routes(self, Some(name))?);
+            for (check, source) in &application.health {
+                checks.sources.push((format!("{name}/{check}"), Arc::clone(source)));
+            }
         }
-        if let Some(token) = self.security.token.as_ref().filter(|_| guarded.has_routes()) {
-            guarded = guarded.route_layer(middleware::from_fn_with_state(Arc::clone(token), auth::check));
+        if checks.sources.is_empty() {
+            return Ok(routes);
         }
-        let (live, ready): (Vec<Probe>, Vec<Probe>) = self.probes().unzip();
-        if live.is_empty() {
-            return Ok(guarded);
+        Ok(routes.merge(health::router(&checks, self.security.token.as_ref())))
+    }
+
+    /// The routes of one application on the port of `server`.
+    fn own_routes(&self, server: &StateServer, name: Option<&str>) -> Result<Router, ServerError> {
+        let routes = self.guarded_routes(&server.security, name)?;
+        #[cfg(feature = "kafka")]
+        if let Some(instance) = &self.page {
+            let routes = routes.merge(status::router(instance.clone(), server.checks_of(self)));
+            return Ok(server.guard(routes).merge(status::files()));
         }
-        let all = |probes: Vec<Probe>| -> Probe { Arc::new(move || probes.iter().all(|probe| probe())) };
-        let (live, ready) = (all(live), all(ready));
-        Ok(guarded
-            .route("/live", get(move || probe(live)))
-            .route("/ready", get(move || probe(ready))))
+        Ok(server.guard(routes))
+    }
+
+    fn guard(&self, routes: Router) -> Router {
+        match self.security.token.as_ref().filter(|_| routes.has_routes()) {
+            Some(token) => routes.route_layer(middleware::from_fn_with_state(Arc::clone(token), auth::check)),
+            None => routes,
+        }
     }
 
     /// What is answered only to who has the token.
-    fn own_routes(&self, security: &Security, name: Option<&str>) -> Result<Router, ServerError> {
+    fn guarded_routes(&self, security: &Security, name: Option<&str>) -> Result<Router, ServerError> {
         let mut routes = self.others.clone();
         if let Some(stores) = &self.stores {
             let caller = Caller::new(security)?;
@@ -169,14 +219,25 @@ impl StateServer {
         if let Some(operations) = &self.operations {
             routes = routes.merge(operations::router(Arc::clone(operations), security.token.is_some()));
         }
+        if let Some(recorder) = &self.metrics {
+            routes = routes.merge(prometheus::router(recorder.clone()));
+        }
         Ok(routes)
     }
 
-    fn probes(&self) -> impl Iterator<Item = (Probe, Probe)> {
-        let applications = self.applications.iter().map(|(_, application)| application);
-        std::iter::once(self)
-            .chain(applications)
-            .filter_map(|server| server.health.clone())
+    fn checks_of(&self, application: &StateServer) -> Checks {
+        Checks {
+            sources: application.health.clone(),
+            timeout: self.check_timeout.unwrap_or(Duration::from_millis(CHECK_LIMIT_MS)),
+        }
+    }
+
+    /// [Listens](Self::listen) on 127.0.0.1, for this machine alone; port 0 takes a free one.
+    ///
+    /// # Errors
+    /// As there.
+    pub fn listen_on_loopback(self, port: u16) -> Result<RunningServer, ServerError> {
+        self.listen((Ipv4Addr::LOCALHOST, port).into())
     }
 
     /// Listens, on a thread of its own, until the answer is dropped. Whatever reaches the address reaches the stores: other
@@ -186,10 +247,16 @@ impl StateServer {
     /// When the address can't be had, or TLS not be set up.
     pub fn listen(self, address: SocketAddr) -> Result<RunningServer, ServerError> {
         if !address.ip().is_loopback() && self.security.token.is_none() {
-            tracing::warn!(%address, "everybody who reaches this address can read the stores: set a bearer token");
+            tracing::warn!(%address, "everybody who reaches this address can read all that it serves: set a bearer token");
         }
         let failed = |source| ServerError::Listen { address, source };
         let router = self.router()?;
+        // `/` is the application's as soon as it has routes of its own.
+        #[cfg(feature = "kafka")]
+        let router = match self.page.is_some() && !self.others.has_routes() {
+            true => router.merge(status::front_door()),
+            false => router,
+        };
         let identity = self.security.identity.as_ref();
         let acceptor = identity.map(|(chain, key)| acceptor(chain, key)).transpose()?;
         let listener = std::net::TcpListener::bind(address).map_err(failed)?;
@@ -248,14 +315,6 @@ impl std::fmt::Debug for StateServer {
         f.debug_struct("StateServer")
             .field("security", &self.security)
             .finish_non_exhaustive()
-    }
-}
-
-/// Asked on a thread that may wait: an instance's threads are looked at under their locks.
-async fn probe(probe: Probe) -> (StatusCode, &'static str) {
-    match tokio::task::spawn_blocking(move || probe()).await {
-        Ok(true) => (StatusCode::OK, "yes\n"),
-        _ => (StatusCode::SERVICE_UNAVAILABLE, "no\n"),
     }
 }
 

@@ -1,7 +1,9 @@
 //! Servers on loopback ports over the stores of a test driver.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic)]
 
+mod health;
 mod operations;
+mod prometheus;
 mod tls;
 
 use std::io::{Read, Write};

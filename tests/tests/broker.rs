@@ -36,6 +36,8 @@ mod moving;
 mod operations;
 #[path = "broker/outages.rs"]
 mod outages;
+#[path = "broker/page.rs"]
+mod page;
 #[path = "broker/permissions.rs"]
 mod permissions;
 #[path = "broker/queries.rs"]

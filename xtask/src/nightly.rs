@@ -52,10 +52,23 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.extend(long_crash_tests(crash.calls()));
     let broker = test::test_binary("broker", metadata)?;
     stages.extend(older_brokers(broker.calls(), crash.calls()));
+    stages.extend(broker.calls().iter().map(browser));
     let differential = ["--topologies", "2000", "--seed", "1000000"].map(str::to_owned);
     stages.push(Stage::cargo("differential", differential::call(&differential)));
     stages.push(lint::deny::advisories());
     Ok(stages)
+}
+
+/// The status page in headless Chromium.
+fn browser(broker: &Invocation) -> Stage {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    match std::env::split_paths(&path).any(|folder| folder.join("chromedriver").is_file()) {
+        true => Stage::cargo("browser", broker.clone().args(["page::browser::", "--", "--ignored"])),
+        false => Stage {
+            name: "browser".to_owned(),
+            work: Work::Absent("there is no chromedriver (Debian: chromium, chromium-driver)".to_owned()),
+        },
+    }
 }
 
 /// Brokers without streams groups: the last of each major version.

@@ -23,13 +23,13 @@ struct Args {
     /// Folder with flights.csv, planes.csv and airlines.csv (also .gz, .zip) [default: the January sample]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Keep running when everything is billed, with http://127.0.0.1:9404/metrics for Prometheus
+    /// Keep running when everything is billed, with a status page and /metrics on 127.0.0.1:9404
     #[arg(long)]
     serve: bool,
-    /// The port of /metrics (0: a free one)
+    /// The port of both (0: a free one)
     #[arg(long, value_name = "PORT", default_value_t = endpoint::ADDRESS.port(), requires = "serve")]
     metrics_port: u16,
-    /// The address of /metrics; any but 127.0.0.1 shows it to the network
+    /// Their address; beyond 127.0.0.1 the page and the stores are served only with a token in BILLING_TOKEN
     #[arg(long, value_name = "IP", default_value_t = endpoint::ADDRESS.ip(), requires = "serve")]
     metrics_host: IpAddr,
     /// Kill this process with SIGKILL, once, after N departures; the same command again goes on

@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, bail};
 use streams_dsl::{KafkaStreams, RunUntil, StreamsConfig};
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::endpoint::Endpoint;
+use crate::endpoint;
 use crate::statistics::Statistics;
 use crate::topics::Names;
 use crate::topology::{self, OnDeparture};
@@ -35,7 +35,7 @@ pub struct RunOptions {
     pub threads: u16,
     /// Kill this process, once, when it has taken so many departures.
     pub kill_after: Option<u64>,
-    /// Go on when everything is billed, with metrics served here (port 0: a free one).
+    /// Go on when everything is billed, with status page and metrics served here (port 0: a free one).
     pub serve: Option<SocketAddr>,
 }
 
@@ -48,12 +48,8 @@ pub fn run(options: &RunOptions) -> Result<Statistics> {
     let started = Instant::now();
     let taken = Arc::new(AtomicU64::new(0));
     let on_departure = on_departure(options, Arc::clone(&taken));
-    // Before the start: what is counted without a recorder is counted nowhere.
-    let endpoint = options.serve.map(Endpoint::install).transpose()?;
-    if let Some(endpoint) = &endpoint {
-        println!("METRICS http://{}/metrics", endpoint.address());
-    }
     let streams = KafkaStreams::new(topology::build(&options.names, on_departure)?, config(options)?)?;
+    let _server = options.serve.map(|at| endpoint::serve(&streams, at)).transpose()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     // The start waits for the global table, before there is anything asynchronous to hold up.
     match options.serve {

@@ -202,7 +202,7 @@ fn without_buckets(page: &str) -> String {
 
 fn scrape(address: &str) -> String {
     let (head, page) = get(address, "/metrics");
-    assert!(head.starts_with("HTTP/1.1 200 OK"), "{head}");
+    assert!(head.starts_with("HTTP/1.0 200 OK"), "{head}");
     page
 }
 

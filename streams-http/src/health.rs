@@ -1,0 +1,179 @@
+//! The three probes of Kubernetes, answered by any number of sources.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use axum::Router;
+use axum::http::{HeaderMap, StatusCode};
+use axum::routing::get;
+use streams_core::BoxError;
+
+use crate::auth;
+
+/// A check that has not answered by then has failed, unless the server is told otherwise.
+pub(crate) const CHECK_LIMIT_MS: u64 = 5_000;
+
+/// Something that has a say in a server's probes: an instance, or a database that the application needs. Every method passes
+/// unless it is overridden. They run on the server's runtime at each probe and each refresh of the status page, so they should be
+/// cheap and must not block; one that panics or [takes too long](crate::StateServer::check_timeout) has failed.
+///
+/// ```
+/// use streams_core::BoxError;
+/// use streams_http::{HealthSource, StateServer, async_trait};
+///
+/// struct Ledger;
+///
+/// #[async_trait]
+/// impl HealthSource for Ledger {
+///     async fn ready(&self) -> Result<(), BoxError> {
+///         tokio::net::TcpStream::connect("localhost:5432").await?;
+///         Ok(())
+///     }
+/// }
+///
+/// let server = StateServer::new().health_source("ledger", Ledger).listen_on_loopback(0)?;
+/// # Ok::<(), BoxError>(())
+/// ```
+///
+/// Kafka Streams has no counterpart; Spring's is `HealthIndicator`.
+#[async_trait]
+pub trait HealthSource: Send + Sync {
+    /// For `/started`, which holds back the other two probes until it passes once.
+    ///
+    /// # Errors
+    /// What the start is still waiting for.
+    async fn started(&self) -> Result<(), BoxError> {
+        Ok(())
+    }
+
+    /// For `/live`. A failure has the process killed, so another system's outage is no reason for one.
+    ///
+    /// # Errors
+    /// What only a restart can cure.
+    async fn live(&self) -> Result<(), BoxError> {
+        Ok(())
+    }
+
+    /// For `/ready`. A failure keeps requests away and holds a rolling upgrade; it does not stop processing.
+    ///
+    /// # Errors
+    /// Why it can't do its work now.
+    async fn ready(&self) -> Result<(), BoxError> {
+        Ok(())
+    }
+}
+
+#[cfg(feature = "kafka")]
+#[async_trait]
+impl HealthSource for streams_core::kafka::Health {
+    async fn started(&self) -> Result<(), BoxError> {
+        let health = self.clone();
+        holds(move || health.has_started(), "the instance has not finished its start").await
+    }
+
+    async fn live(&self) -> Result<(), BoxError> {
+        let health = self.clone();
+        holds(move || health.is_live(), "the instance has stopped").await
+    }
+
+    async fn ready(&self) -> Result<(), BoxError> {
+        let health = self.clone();
+        holds(
+            move || health.is_ready(),
+            "not all tasks are running, or an input hangs",
+        )
+        .await
+    }
+}
+
+/// A source made of two closures that may block.
+pub(crate) struct Closures {
+    pub(crate) live: Arc<dyn Fn() -> bool + Send + Sync>,
+    pub(crate) ready: Arc<dyn Fn() -> bool + Send + Sync>,
+}
+
+#[async_trait]
+impl HealthSource for Closures {
+    async fn live(&self) -> Result<(), BoxError> {
+        let live = Arc::clone(&self.live);
+        holds(move || live(), "not live").await
+    }
+
+    async fn ready(&self) -> Result<(), BoxError> {
+        let ready = Arc::clone(&self.ready);
+        holds(move || ready(), "not ready").await
+    }
+}
+
+/// Asked on a thread that may wait: an instance's threads are looked at under their locks.
+async fn holds(condition: impl FnOnce() -> bool + Send + 'static, otherwise: &str) -> Result<(), BoxError> {
+    match tokio::task::spawn_blocking(condition).await? {
+        true => Ok(()),
+        false => Err(otherwise.into()),
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum Probe {
+    Started,
+    Live,
+    Ready,
+}
+
+/// Sources with their names.
+#[derive(Clone)]
+pub(crate) struct Checks {
+    pub(crate) sources: Vec<(String, Arc<dyn HealthSource>)>,
+    pub(crate) timeout: Duration,
+}
+
+impl Checks {
+    /// `NAME: REASON` of each source that fails. All are asked at once, each as a task, which contains its panic.
+    pub(crate) async fn failures(&self, probe: Probe) -> Vec<String> {
+        let asked = self.sources.iter().map(|(name, source)| {
+            let source = Arc::clone(source);
+            let check = async move {
+                match probe {
+                    Probe::Started => source.started().await,
+                    Probe::Live => source.live().await,
+                    Probe::Ready => source.ready().await,
+                }
+            };
+            (name, tokio::spawn(tokio::time::timeout(self.timeout, check)))
+        });
+        let asked: Vec<_> = asked.collect();
+        let mut failures = Vec::new();
+        for (name, answer) in asked {
+            failures.push(match answer.await {
+                Ok(Ok(Ok(()))) => continue,
+                Ok(Ok(Err(reason))) => format!("{name}: {reason}"),
+                Ok(Err(_)) => format!("{name}: no answer within {} ms", self.timeout.as_millis()),
+                Err(_) => format!("{name}: the check panicked"),
+            });
+        }
+        failures
+    }
+}
+
+/// Probes need no token. The reasons do: they may name hosts and users.
+pub(crate) fn router(checks: &Checks, token: Option<&Arc<str>>) -> Router {
+    let answer = |probe| {
+        let (checks, token) = (checks.clone(), token.cloned());
+        get(move |headers: HeaderMap| async move {
+            let failures = checks.failures(probe).await;
+            match token.is_none_or(|token| auth::has(&headers, &token)) {
+                _ if failures.is_empty() => (StatusCode::OK, "yes\n".to_owned()),
+                true => (
+                    StatusCode::SERVICE_UNAVAILABLE,
+                    format!("no\n{}\n", failures.join("\n")),
+                ),
+                false => (StatusCode::SERVICE_UNAVAILABLE, "no\n".to_owned()),
+            }
+        })
+    };
+    Router::new()
+        .route("/started", answer(Probe::Started))
+        .route("/live", answer(Probe::Live))
+        .route("/ready", answer(Probe::Ready))
+}

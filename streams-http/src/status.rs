@@ -1,0 +1,68 @@
+//! The status page: static files compiled into the library, and the one JSON document that they show.
+
+mod document;
+mod findings;
+
+use axum::http::{StatusCode, header};
+use axum::response::Redirect;
+use axum::routing::get;
+use axum::{Json, Router};
+use serde_json::json;
+use streams_core::kafka::Health;
+
+use crate::health::{Checks, Probe};
+
+/// The page shows texts that come from records. It never parses them as HTML, and if it did, nothing in them could run or call out.
+const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; \
+                      base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+const HTML: &str = "text/html; charset=utf-8";
+const CSS: &str = "text/css; charset=utf-8";
+const SCRIPT: &str = "text/javascript; charset=utf-8";
+
+/// They refer to each other by relative paths, so that they work under any prefix.
+const FILES: [(&str, &str, &str); 6] = [
+    ("/status", HTML, include_str!("status/page/index.html")),
+    ("/status/style.css", CSS, include_str!("status/page/style.css")),
+    ("/status/main.js", SCRIPT, include_str!("status/page/main.js")),
+    ("/status/show.js", SCRIPT, include_str!("status/page/show.js")),
+    ("/status/tables.js", SCRIPT, include_str!("status/page/tables.js")),
+    ("/status/topology.js", SCRIPT, include_str!("status/page/topology.js")),
+];
+
+/// The files say nothing about the application and need no token: a browser could not send one for them.
+pub(crate) fn files() -> Router {
+    FILES.into_iter().fold(Router::new(), |router, (path, kind, text)| {
+        let headers = [
+            (header::CONTENT_TYPE, kind),
+            (header::CONTENT_SECURITY_POLICY, POLICY),
+            (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+            (header::CACHE_CONTROL, "no-cache"),
+        ];
+        router.route(path, get(move || async move { (headers, text) }))
+    })
+}
+
+/// Leads from `/` to the page.
+pub(crate) fn front_door() -> Router {
+    Router::new().route("/", get(|| async { Redirect::temporary("status") }))
+}
+
+/// `/status.json`.
+pub(crate) fn router(health: Health, checks: Checks) -> Router {
+    let answer = move || async move {
+        let ask = |probe| checks.failures(probe);
+        let (started, live, ready) = tokio::join!(ask(Probe::Started), ask(Probe::Live), ask(Probe::Ready));
+        let failed_checks = json!({ "started": started, "live": live, "ready": ready });
+        let make = move || Some(document::of(&health.overview()?, &failed_checks));
+        match tokio::task::spawn_blocking(make).await {
+            Ok(Some(document)) => Ok(([(header::CACHE_CONTROL, "no-store")], Json(document))),
+            Ok(None) => Err((
+                StatusCode::SERVICE_UNAVAILABLE,
+                "the application has dropped its instance\n".to_owned(),
+            )),
+            Err(error) => Err((StatusCode::INTERNAL_SERVER_ERROR, error.to_string())),
+        }
+    };
+    Router::new().route("/status.json", get(answer))
+}

@@ -1,0 +1,148 @@
+//! An overview as JSON. What is not known is `null`, never 0.
+
+use serde_json::{Value, json};
+use streams_core::TaskId;
+use streams_core::config::ProcessingGuarantee;
+use streams_core::kafka::{Overview, ThreadFailure, ThreadOverview};
+use streams_core::metrics::{RecordFailure, TaskActivity};
+use streams_core::runtime::{AbortReason, TaskPhase, TaskStatus};
+
+use super::findings;
+
+pub(super) fn of(overview: &Overview, failed_checks: &Value) -> Value {
+    let guarantee = match overview.guarantee {
+        ProcessingGuarantee::ExactlyOnceV2 => "exactly_once_v2",
+        ProcessingGuarantee::AtLeastOnce => "at_least_once",
+        ProcessingGuarantee::AtMostOnce => "at_most_once",
+    };
+    let (mut tasks, mut standbys) = (Vec::new(), Vec::new());
+    for thread in &overview.threads {
+        let Some(status) = &thread.metadata.status else {
+            continue;
+        };
+        tasks.extend(status.tasks.iter().map(|of| (of.id, task(overview, thread, of))));
+        standbys.extend(status.standbys.iter().map(|id| (*id, standby(thread, *id))));
+    }
+    json!({
+        "at_ms": overview.at_ms,
+        "application_id": overview.application_id,
+        "guarantee": guarantee,
+        "state": overview.state.name(),
+        "failed_checks": failed_checks,
+        "findings": findings::of(overview),
+        "memory_bytes": overview.memory_bytes,
+        "memory_limit_bytes": overview.memory_limit_bytes,
+        "topology": overview.topology.to_json_graph(),
+        "threads": list(&overview.threads, |of| thread(of, overview.at_ms)),
+        "tasks": by_id(tasks),
+        "standbys": by_id(standbys),
+        "record_failures": list(&overview.record_failures, record_failure),
+        "thread_failures": list(&overview.thread_failures, thread_failure),
+    })
+}
+
+fn list<T>(items: &[T], each: impl Fn(&T) -> Value) -> Value {
+    items.iter().map(each).collect()
+}
+
+fn by_id(mut tasks: Vec<(TaskId, Value)>) -> Value {
+    tasks.sort_by_key(|(id, _)| *id);
+    tasks.into_iter().map(|(_, task)| task).collect()
+}
+
+fn thread(thread: &ThreadOverview, now_ms: i64) -> Value {
+    let status = thread.metadata.status.as_ref();
+    let totals = status.map(|status| status.totals).unwrap_or_default();
+    let counters = status.map(|status| status.counters).unwrap_or_default();
+    let began_ms = status.and_then(|status| status.transaction_began_ms);
+    let aborts = AbortReason::ALL.map(|reason| (reason.name(), totals.aborts_by(reason)));
+    json!({
+        "number": thread.number,
+        "name": thread.metadata.name,
+        "state": thread.state.name(),
+        "last_poll_seconds_ago": thread.last_poll_seconds_ago,
+        "commits": totals.commits,
+        "last_commit_ms": status.filter(|_| totals.commits > 0).map(|status| status.last_commit_took_ms),
+        "transaction_open_ms": began_ms.map(|began_ms| (now_ms - began_ms).max(0)),
+        "aborts": Value::from_iter(aborts),
+        "rebalances": totals.rebalances,
+        "record_errors": counters.record_errors.iter().sum::<u64>(),
+        "dead_letters": counters.dead_letters,
+    })
+}
+
+fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Value {
+    let operations = &overview.operations;
+    let paused = operations.paused || operations.paused_subtopologies.contains(&task.id.subtopology);
+    let phase = match task.phase {
+        TaskPhase::Starting => "starting",
+        TaskPhase::Restoring => "restoring",
+        TaskPhase::Running if paused => "paused",
+        TaskPhase::Running => "running",
+    };
+    let restore = thread.metadata.restores.get(&task.id);
+    let restore = restore.filter(|_| task.phase == TaskPhase::Restoring).map(|restore| {
+        json!({
+            "restored": restore.restored,
+            "remaining": restore.remaining,
+            "per_second": restore.per_second,
+            "left_ms": restore.left_ms,
+            "waits_for_transaction": restore.waiting,
+            "changelogs": changelogs(thread, task.id),
+        })
+    });
+    let none = TaskActivity::default();
+    let activity = thread.activity.get(&task.id).unwrap_or(&none);
+    let nodes = activity.nodes.iter().map(|(name, node)| {
+        let numbers = json!({ "records": node.records, "records_per_second": node.records_per_second });
+        (&**name, numbers)
+    });
+    json!({
+        "id": task.id.to_string(),
+        "subtopology": task.id.subtopology,
+        "thread": thread.number,
+        "phase": phase,
+        "records_per_second": activity.records_per_second,
+        "processed": task.counters.processed_records,
+        "dropped": task.counters.dropped_records,
+        "retried": task.counters.retried_records,
+        "buffered": task.buffered,
+        "stream_time_ms": (task.stream_time_ms >= 0).then_some(task.stream_time_ms),
+        "restore": restore,
+        "nodes": Value::from_iter(nodes),
+        "inputs": list(&activity.inputs, |input| json!({
+            "topic": &*input.topic, "node": &*input.node,
+            "lag": input.lag, "last_stable_offset_lag": input.last_stable_offset_lag,
+        })),
+        "stores": list(&activity.stores, |store| json!({
+            "name": &*store.store, "scope": store.scope, "rows": store.rows,
+            "disk_bytes": store.disk_bytes, "memtable_bytes": store.memtable_bytes,
+        })),
+    })
+}
+
+fn standby(thread: &ThreadOverview, id: TaskId) -> Value {
+    json!({ "id": id.to_string(), "thread": thread.number, "changelogs": changelogs(thread, id) })
+}
+
+fn changelogs(thread: &ThreadOverview, id: TaskId) -> Value {
+    let stores = thread.metadata.stores.get(&id).map_or(&[][..], Vec::as_slice);
+    list(stores, |store| json!({ "store": store.store, "lag": store.lag() }))
+}
+
+fn record_failure(failure: &RecordFailure) -> Value {
+    let record = failure.record.as_ref();
+    json!({
+        "at_ms": failure.at_ms,
+        "task": failure.task.to_string(),
+        "stage": failure.stage.name(),
+        "node": failure.node,
+        "record": record.map(|(at, offset)| json!({ "topic": &*at.topic, "partition": at.partition, "offset": offset })),
+        "message": failure.message,
+        "dead_letter_topic": failure.dead_letter_topic.as_deref(),
+    })
+}
+
+fn thread_failure(failure: &ThreadFailure) -> Value {
+    json!({ "at_ms": failure.at_ms, "thread": failure.thread, "message": failure.message })
+}

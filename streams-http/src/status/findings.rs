@@ -1,0 +1,124 @@
+//! What deserves attention, worst first, each with its runbook: the top of the page.
+
+use serde::Serialize;
+use streams_core::kafka::{Overview, State, ThreadOverview};
+use streams_core::operations::OperationsStatus;
+use streams_core::runtime::TaskPhase;
+
+/// A failure is news for so long, milliseconds.
+const RECENT_MS: i64 = 5 * 60_000;
+/// As the alert `KafkaStreamsThreadStuck`.
+const STUCK_SECONDS: f64 = 60.0;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Severity {
+    Critical,
+    Warning,
+    Info,
+}
+
+#[derive(Serialize)]
+pub(super) struct Finding {
+    severity: Severity,
+    /// A heading in the guide's runbooks.
+    runbook: Option<&'static str>,
+    text: String,
+}
+
+#[derive(Default)]
+struct Findings(Vec<Finding>);
+
+pub(super) fn of(overview: &Overview) -> Vec<Finding> {
+    let mut found = Findings::default();
+    found.of_instance(overview);
+    found.of_failures(overview);
+    overview.threads.iter().for_each(|thread| found.of_thread(thread));
+    found.of_operations(&overview.operations);
+    found.0.sort_by_key(|finding| finding.severity);
+    found.0
+}
+
+impl Findings {
+    fn add(&mut self, severity: Severity, runbook: Option<&'static str>, text: impl Into<String>) {
+        let text = text.into();
+        self.0.push(Finding {
+            severity,
+            runbook,
+            text,
+        });
+    }
+
+    fn of_instance(&mut self, overview: &Overview) {
+        let statuses = overview.threads.iter().flat_map(|thread| &thread.metadata.status);
+        let mut tasks = statuses.flat_map(|status| &status.tasks);
+        match overview.state {
+            State::PendingError | State::Error => {
+                let why = overview.error.as_ref().map(ToString::to_string);
+                let text = format!(
+                    "The instance has stopped: {}",
+                    why.as_deref().unwrap_or("its start failed")
+                );
+                self.add(Severity::Critical, Some("The application stopped"), text);
+            }
+            State::Rebalancing if tasks.any(|task| task.phase == TaskPhase::Restoring) => {
+                self.add(Severity::Info, Some("Restore slow"), "Tasks are restoring their state.");
+            }
+            State::Rebalancing => self.add(Severity::Info, Some("Stuck group"), "Waiting for tasks to be assigned."),
+            _ => {}
+        }
+        if let (Some(used), Some(limit)) = (overview.memory_bytes, overview.memory_limit_bytes)
+            && used > limit / 10 * 9
+        {
+            let text = "The process uses more than 90 % of the memory it may have.";
+            self.add(Severity::Warning, Some("Memory"), text);
+        }
+    }
+
+    fn of_failures(&mut self, overview: &Overview) {
+        let since_ms = overview.at_ms - RECENT_MS;
+        let thread = overview.thread_failures.first().filter(|last| last.at_ms > since_ms);
+        if let (Some(last), None) = (thread, &overview.error) {
+            let text = format!("Thread {} failed: {}", last.thread, last.message);
+            self.add(Severity::Warning, Some("The application stopped"), text);
+        }
+        if let Some(last) = overview.record_failures.first().filter(|last| last.at_ms > since_ms) {
+            let (stage, task) = (last.stage.name(), last.task);
+            let text = format!("Records failed in the last five minutes, most recently during {stage} in task {task}.");
+            self.add(Severity::Warning, Some("Poison pill"), text);
+        }
+    }
+
+    fn of_thread(&mut self, thread: &ThreadOverview) {
+        let (number, seconds) = (thread.number, thread.last_poll_seconds_ago);
+        if seconds > STUCK_SECONDS {
+            let text = format!("Thread {number} has not polled for {seconds:.0} s.");
+            self.add(Severity::Critical, Some("No progress"), text);
+        }
+        for input in thread.metadata.status.iter().flat_map(|status| &status.hanging) {
+            let (at, offset) = (&input.topic_partition, input.offset);
+            let text = format!("A transaction that never ended holds {at} at offset {offset}.");
+            self.add(Severity::Critical, Some("Stuck last stable offset"), text);
+        }
+        for (task, _) in thread.metadata.restores.iter().filter(|(_, restore)| restore.hanging) {
+            let text = format!("A transaction that never ended holds the restore of task {task}.");
+            self.add(Severity::Critical, Some("Stuck last stable offset"), text);
+        }
+        if let Some(records) = thread.metadata.status.as_ref().and_then(|status| status.most_records) {
+            let text = format!("After a timeout, thread {number} limits its transactions to {records} records.");
+            self.add(Severity::Warning, Some("Transaction timeout"), text);
+        }
+    }
+
+    fn of_operations(&mut self, operations: &OperationsStatus) {
+        if operations.paused {
+            self.add(Severity::Warning, None, "The instance is paused.");
+        }
+        for number in &operations.paused_subtopologies {
+            self.add(Severity::Warning, None, format!("Sub-topology {number} is paused."));
+        }
+        if let Some(rate) = operations.records_per_second {
+            self.add(Severity::Info, None, format!("Throttled to {rate} records a second."));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+// The tables of the page, each a function of the status.
+
+import { badge, bytes, count, duration, h, rate, stateBadge, sum, table, utc } from "./show.js";
+
+export function restores(status) {
+  const rows = status.tasks.filter((task) => task.restore).map((task) => ({ id: task.id, ...task.restore }));
+  const progress = ({ restored, remaining }) => {
+    const share = restored / (restored + remaining || 1);
+    return [h("progress", { value: share }), ` ${Math.floor(share * 100)} %`];
+  };
+  return table(rows, "Nothing is being restored.", [
+    ["Task", (row) => row.id, "name"],
+    ["Stores", (row) => row.changelogs.map((log) => log.store).join(", ") || null],
+    ["Progress", progress],
+    ["Restored", (row) => count(row.restored), "number"],
+    ["Offsets left", (row) => count(row.remaining), "number"],
+    ["Offsets/s", (row) => rate(row.per_second), "number"],
+    ["Time left", (row) => (row.waits_for_transaction ? "waits for an open transaction" : duration(row.left_ms)), "number"],
+  ]);
+}
+
+export function errors(status) {
+  const rows = [...status.thread_failures, ...status.record_failures].sort((a, b) => b.at_ms - a.at_ms);
+  const thread = (number) => (number === 0 ? "global thread" : `thread ${number}`);
+  return table(rows, "Nothing has failed since this instance started.", [
+    ["Time (UTC)", (row) => utc(row.at_ms)],
+    ["Kind", (row) => (row.stage ? badge(row.stage, "warning") : badge("thread ended", "critical"))],
+    ["Where", (row) => (row.task ? h("span", { title: row.node ?? "" }, `task ${row.task}`) : thread(row.thread))],
+    ["Record", ({ record }) => record && `${record.topic}-${record.partition} @ ${record.offset}`],
+    ["Message", (row) => row.message, "message"],
+    ["Dead letter in", (row) => row.dead_letter_topic],
+  ]);
+}
+
+export function tasks(status) {
+  const standbys = status.standbys.map((task) => ({ ...task, phase: "standby", inputs: task.changelogs }));
+  return table([...status.tasks, ...standbys], "This instance has no tasks.", [
+    ["Task", (task) => task.id, "name"],
+    ["State", (task) => stateBadge(task.phase)],
+    ["Thread", (task) => task.thread, "number"],
+    ["Records/s", (task) => rate(task.records_per_second), "number"],
+    ["Lag", (task) => count(sum(task.inputs, "lag")), "number"],
+    ["Behind open transactions", (task) => count(sum(task.inputs, "last_stable_offset_lag")), "number"],
+    ["Buffered", (task) => count(task.buffered), "number"],
+    ["Processed", (task) => count(task.processed), "number"],
+    ["Dropped", (task) => count(task.dropped), "number"],
+    ["Retried", (task) => count(task.retried), "number"],
+    ["Stream time (UTC)", (task) => utc(task.stream_time_ms), "number"],
+  ]);
+}
+
+export function threads(status) {
+  const aborts = (thread) => Object.entries(thread.aborts).filter(([, times]) => times > 0).map(([why, times]) => `${times} ${why}`);
+  return table(status.threads, "No stream thread is running.", [
+    ["Thread", (thread) => h("span", { title: thread.name }, thread.number), "name"],
+    ["State", (thread) => stateBadge(thread.state)],
+    ["Since poll", (thread) => duration(thread.last_poll_seconds_ago * 1000), "number"],
+    ["Transaction age", (thread) => duration(thread.transaction_open_ms), "number"],
+    ["Commits", (thread) => count(thread.commits), "number"],
+    ["Aborts", (thread) => aborts(thread).join(", ") || "0", "number"],
+    ["Rebalances", (thread) => count(thread.rebalances), "number"],
+  ]);
+}
+
+export function stores(status) {
+  const all = status.tasks.flatMap((task) => task.stores);
+  const rows = [...new Set(all.map((store) => store.name))].map((name) => all.filter((store) => store.name === name));
+  return table(rows, "No running task has a store.", [
+    ["Store", ([store]) => store.name, "name"],
+    ["Kind", ([store]) => store.scope],
+    ["Partitions", (parts) => parts.length, "number"],
+    ["Rows (estimate)", (parts) => count(sum(parts, "rows")), "number"],
+    ["Table files", (parts) => bytes(sum(parts, "disk_bytes")), "number"],
+    ["Memtables", (parts) => bytes(sum(parts, "memtable_bytes")), "number"],
+  ]);
+}
