@@ -13,6 +13,8 @@ use streams_testkit::{ChildApp, Exit, Kafka, KafkaOptions, Link, Listener, Seede
 use streams_tests::postgres::{Postgres, postgres};
 use streams_tests::{broker, unique};
 
+use crate::runbooks::{OUTBOX, Shell};
+
 const LIMIT: Duration = Duration::from_secs(60);
 const CHILD: &str = "outbox::relay_process";
 /// SIGABRT.
@@ -278,6 +280,15 @@ fn an_event_that_kafka_refuses_holds_back_its_aggregate_alone_until_somebody_dec
         status.exit_code == 1 && status.out.contains("stuck: wrong for"),
         "{status:?}"
     );
+    let mut shell = Shell::new("no-jars".as_ref());
+    shell.variables = vec![
+        ("STREAMS_OUTBOX_DATABASE", shop.connection.clone()),
+        ("EVENT", "wrong".to_owned()),
+    ];
+    let mut runbook = streams_tests::runbooks::blocks("runbooks.md");
+    runbook.retain(|block| block.section == OUTBOX);
+    assert!(!runbook.is_empty());
+    runbook.iter().for_each(|block| shell.run(block));
     kafka.create_topic(&missing, 1, &[]).unwrap();
     let preview = ask("redrive --event wrong");
     assert!(preview.out.contains("--apply does it"), "{preview:?}");

@@ -36,6 +36,9 @@ const TOOLS: [(&str, &str); 9] = [
 /// The test function that is the program `streams`.
 const STREAMS: &str = "runbooks::streams";
 
+/// The runbook that needs a database; the tests of the outbox run it.
+pub(crate) const OUTBOX: &str = "Stuck outbox";
+
 /// A shell with the tools in `bin` and the variables that the pages speak of.
 pub(crate) struct Shell {
     folder: tempfile::TempDir,
@@ -152,6 +155,7 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
         ("OFFSET", held[0].1.to_string()),
     ];
     let mut told: Vec<Block> = ["runbooks.md", "production.md"].into_iter().flat_map(blocks).collect();
+    told.retain(|block| block.section != OUTBOX);
     // The broker ends the transaction after a minute by itself.
     told.sort_by_key(|block| block.section != "Stuck last stable offset");
     let mut done = BTreeSet::new();
