@@ -8,7 +8,7 @@
 //!
 //! - what runs: [`topology`] (nodes, plan, names of topics), [`processor`] (processors, contexts, handlers), [`stores`]
 //!   (typed stores), [`runtime`] (tasks, epochs, commits, recovery), [`restore`], [`membership`] (streams groups, KIP-1071),
-//!   [`query`] (stores asked from other threads);
+//!   [`query`] (stores asked from other threads), [`calls`] (other systems, asked ahead of processing);
 //! - failures: [`dead_letters`] (what a dead letter says, and which were sent back);
 //! - bytes: [`serde`] (what a type is on a topic), [`codec`] (layouts of Kafka Streams), [`murmur2`] (partitions);
 //! - operators: [`inspect`] (lag, tasks, transactions, and whether everything came through once);
@@ -23,6 +23,7 @@
 //! assert!((0..4).contains(&partition_for_key(b"tenant-1", 4))); // the partition that Java chooses
 //! ```
 
+pub mod calls;
 pub mod codec;
 pub mod config;
 pub mod dead_letters;

@@ -14,6 +14,7 @@ chapters! {
     Windows: "windows.md";
     Joins: "joins.md";
     Tables: "tables.md";
+    Calls: "calls.md";
     Processors: "processors.md";
     Stores: "stores.md";
     Snapshots: "snapshots.md";

@@ -96,9 +96,7 @@ pub use grouped::{
     SessionWindowedCogroupedKStream, SessionWindowedKStream, SpreadKGroupedStream, TimeWindowedCogroupedKStream,
     TimeWindowedKStream, WindowsOf,
 };
-pub use kstream::{
-    AsOf, Attempt, Branched, BranchedKStream, DuplicatesWithin, KStream, NewRecord, RecordMeta, TableKey,
-};
+pub use kstream::{AsOf, Branched, BranchedKStream, DuplicatesWithin, KStream, NewRecord, RecordMeta, TableKey};
 pub use ktable::{GlobalKTable, KTable, ValueTransformer, ValueTransformerContext};
 pub use step::Step;
 pub use stores::{StateStore, Stores};
@@ -108,6 +106,7 @@ pub use windows::{
 };
 
 pub use streams_core::TopicPartition;
+pub use streams_core::calls::{AsyncCalls, Attempt, CallTimedOut, Lookups, PauseInput};
 pub use streams_core::config::{
     GroupProtocol, OAuthBearerToken, OffsetReset, OnError, ProcessingGuarantee, StreamsConfig, env_properties,
 };
@@ -125,9 +124,9 @@ pub use streams_core::kafka::reset;
 pub use streams_core::kafka::upgrade;
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::{
-    Applications, KafkaStreams, LagInfo, LogLevelSetter, Operator, Reprocess, ReprocessPreview, ReprocessWarning,
-    RunReport, RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener, StorePosition,
-    StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler,
+    Applications, AsyncMapper, KafkaStreams, LagInfo, LogLevelSetter, Operator, Reprocess, ReprocessPreview,
+    ReprocessWarning, RunReport, RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener,
+    StorePosition, StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler,
 };
 /// What operators look at and change while an application runs.
 pub use streams_core::operations;

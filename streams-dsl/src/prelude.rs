@@ -36,6 +36,7 @@ pub use crate::queries::{
     QueryDecision, QueryError, ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyVersionedStore, ReadOnlyWindowStore,
 };
 pub use crate::{AsOf, Attempt, Calendar, CalendarWindows, DuplicatesWithin, EventId, FailedRecord, Retries};
-pub use crate::{DriverOptions, TestInput, TestOutput, TestRecord, TopologyTestDriver};
+pub use crate::{AsyncCalls, Lookups, PauseInput};
 #[cfg(feature = "kafka")]
-pub use crate::{KafkaStreams, State};
+pub use crate::{AsyncMapper, KafkaStreams, State};
+pub use crate::{DriverOptions, TestInput, TestOutput, TestRecord, TopologyTestDriver};

@@ -14,6 +14,7 @@ pub mod errors;
 mod ffi;
 pub mod group;
 pub mod inspect;
+mod mapper;
 pub mod producer;
 pub mod properties;
 pub mod redrive;
@@ -29,6 +30,7 @@ pub use crate::restore::{StandbyUpdateListener, StateRestoreListener, StorePosit
 pub use crate::runtime::StreamThreadExceptionResponse;
 pub use crate::runtime::SuspendReason;
 pub use applications::Applications;
+pub use mapper::AsyncMapper;
 pub use reprocess::{InputPart, Reprocess, ReprocessPreview, ReprocessWarning};
 pub use shell::{Health, KafkaStreams, LagInfo, State, StateListener, ThreadMetadata, UncaughtExceptionHandler};
 pub use shell::{LogLevelSetter, Operator, Overview, RunReport, RunUntil, ThreadFailure, ThreadOverview};

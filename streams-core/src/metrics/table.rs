@@ -167,6 +167,14 @@ metrics! {
     CHANGELOG_RECORDS_TOTAL: Task "changelog-records-total" Counter Records Ours => "Records written to changelogs.";
     RETRIED_RECORDS_TOTAL: Task "retried-records-total" Counter Records Ours
         => "Failed records that went to a topic where they wait for another attempt (`map_values_with_retries`).";
+    CALLS_TOTAL: Task "calls-total" Counter Records Ours
+        => "Attempts that `map_async` and `lookup_join` have begun.";
+    FAILED_CALLS_TOTAL: Task "failed-calls-total" Counter Records Ours
+        => "Attempts that ended with an error, a panic or a time-out.";
+    PAUSED_CALLS_TOTAL: Task "paused-calls-total" Counter Records Ours
+        => "Attempts that paused the input, as an open circuit breaker does.";
+    LOOKUP_HITS_TOTAL: Task "lookup-hits-total" Counter Records Ours
+        => "Records of `lookup_join` that needed no call of their own.";
     DEAD_LETTERS_TOTAL: Task "dead-letters-total" Counter Records Ours => "Records written to the dead letter topic.";
 
     NODE_PROCESS_TOTAL: Node "process-total" Counter Records Java => "Records taken by a source node.";

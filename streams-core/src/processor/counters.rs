@@ -58,6 +58,14 @@ pub struct TaskCounters {
     pub dead_letters: u64,
     /// Failed records written to a topic where they wait for another attempt (`retried-records-total`).
     pub retried_records: u64,
+    /// Attempts that `map_async` and `lookup_join` have begun (`calls-total`).
+    pub calls: u64,
+    /// Attempts that ended with an error, a panic or a time-out (`failed-calls-total`).
+    pub failed_calls: u64,
+    /// Attempts that paused the input, as an open circuit breaker does (`paused-calls-total`).
+    pub paused_calls: u64,
+    /// Records of `lookup_join` that needed no call of their own (`lookup-hits-total`).
+    pub lookup_hits: u64,
     /// Changelog records applied by restores that ended (`restore-total`).
     pub restored_records: u64,
 }
@@ -92,6 +100,10 @@ impl TaskCounters {
             record_errors,
             dead_letters,
             retried_records,
+            calls,
+            failed_calls,
+            paused_calls,
+            lookup_hits,
             restored_records,
         } = other;
         self.processed_records += processed_records;
@@ -109,6 +121,10 @@ impl TaskCounters {
         }
         self.dead_letters += dead_letters;
         self.retried_records += retried_records;
+        self.calls += calls;
+        self.failed_calls += failed_calls;
+        self.paused_calls += paused_calls;
+        self.lookup_hits += lookup_hits;
         self.restored_records += restored_records;
     }
 }

@@ -8,8 +8,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::TaskContext;
 use super::rows::RowReader;
+use super::{RecordTimes, TaskContext};
+use crate::calls::CallStep;
 use crate::error::ProcessResult;
 use crate::fetch::FetchedRecord;
 use crate::metrics::meters::NodeMeter;
@@ -167,6 +168,12 @@ pub trait SourceNode {
     fn timestamp(&self, cx: &mut TaskContext, raw: RawRecord<'_>, partition_time_ms: i64)
     -> ProcessResult<Option<i64>>;
 
+    /// The record as `(K, V)` with its event time, ahead of its turn, for [calls](crate::calls). Nothing is counted and no handler is
+    /// asked; `None` = it will not reach the children.
+    fn preview(&self, _raw: RawRecord<'_>, _times: RecordTimes) -> Option<(Box<dyn Any>, i64)> {
+        None
+    }
+
     /// Reads the record and hands it on; `cx` carries its context and event time.
     ///
     /// # Errors
@@ -216,6 +223,7 @@ pub struct NodeBuilder<'a> {
 pub(crate) struct BuiltGraph {
     pub(crate) init: Vec<InitHook>,
     pub(crate) close: Vec<CloseHook>,
+    pub(crate) calls: Vec<Rc<CallStep>>,
 }
 
 impl<'a> NodeBuilder<'a> {
@@ -374,6 +382,10 @@ impl<'a> NodeBuilder<'a> {
     /// The task's context, for what a node sets up once: topics, operator times.
     pub fn context(&mut self) -> &mut TaskContext {
         self.cx
+    }
+
+    pub(crate) fn call_ahead(&mut self, step: Rc<CallStep>) {
+        self.graph.calls.push(step);
     }
 
     /// Runs once, before the first record, when the task's state is restored.

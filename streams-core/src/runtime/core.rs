@@ -411,7 +411,7 @@ impl StreamThreadCore {
     }
 
     /// Records that wait in the queues of all tasks that do not [stand still](Controls), but for those that are not due yet
-    /// (retries).
+    /// (retries) or wait for a call.
     #[must_use]
     pub fn buffered(&self) -> usize {
         self.working().map(Task::workable).sum()

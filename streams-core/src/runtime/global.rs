@@ -139,6 +139,7 @@ impl GlobalCore {
             queries: None,
             ends: None,
             repeats: false,
+            call_runner: None,
         })?;
         let ends = logs
             .iter()

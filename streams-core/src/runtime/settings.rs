@@ -6,6 +6,7 @@ use std::sync::Arc;
 use streams_state::{ChangelogFacts, StateError, StoreSpec, TaskState};
 
 use super::ResetTo;
+use crate::calls::CallRunner;
 use crate::config::ProcessingGuarantee;
 use crate::metrics::meters::Recording;
 use crate::processor::ErrorHandlers;
@@ -55,6 +56,8 @@ pub struct RuntimeSettings {
     /// Reads each of these inputs only below the offset, and commits exactly that; other inputs have no end. `None` = the
     /// application has none.
     pub ends: Option<Arc<BTreeMap<TopicPartition, i64>>>,
+    /// Runs [calls](crate::calls) beside the thread; `None` = they are polled in place.
+    pub call_runner: Option<Arc<dyn CallRunner>>,
 }
 
 impl Default for RuntimeSettings {
@@ -77,6 +80,7 @@ impl Default for RuntimeSettings {
             tracing: None,
             order_seed: 0,
             ends: None,
+            call_runner: None,
         }
     }
 }

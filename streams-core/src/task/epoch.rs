@@ -115,9 +115,17 @@ impl Task {
         })
     }
 
+    /// Whether a claim of up to `most` records of each input would name anything. Nothing is claimed to wait for a call.
+    pub(crate) fn can_claim(&self, most: usize) -> bool {
+        !self.waits_for_answer() && self.queues.iter().any(|queue| queue.claimable(most).is_some())
+    }
+
     /// What a claim of up to `most` waiting records of each input commits (design rule 7). `number` is no other claim's.
     pub(crate) fn claimable(&self, most: usize, number: i64) -> ProcessResult<Vec<(PartitionId, CommittedOffset)>> {
         let mut offsets = Vec::new();
+        if self.waits_for_answer() {
+            return Ok(offsets);
+        }
         for queue in &self.queues {
             if let Some(offset) = queue.claimable(most) {
                 offsets.push((queue.id, self.offset_of(queue, offset, Some(number))?));

@@ -9,6 +9,7 @@ use streams_state::{StoreId, StoreKind, TaskState};
 use super::choice::{IdleClock, Ties};
 use super::queue::PartitionQueue;
 use super::{Task, TaskLimits};
+use crate::calls::CallRunner;
 use crate::codec::CommitMetadata;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
@@ -62,6 +63,7 @@ pub(crate) struct TaskSeed<'a> {
     pub(crate) ends: Option<&'a Ends>,
     /// Whether records may be read again although their rows are written (at least once).
     pub(crate) repeats: bool,
+    pub(crate) call_runner: Option<&'a Arc<dyn CallRunner>>,
 }
 
 impl Task {
@@ -87,6 +89,7 @@ impl Task {
             queries,
             ends,
             repeats,
+            call_runner,
         } = seed;
         let span = tracing::info_span!("task", task_id = %id);
         let entered = span.clone().entered();
@@ -113,6 +116,7 @@ impl Task {
                 queue.end_at(*end);
             }
         }
+        let calls = super::calls::connect(&graph.calls, (topology, plan), &sources, &mut queues, call_runner)?;
         let close_hooks = graph.close;
         for init in graph.init {
             init(&mut cx)?;
@@ -129,6 +133,7 @@ impl Task {
             cx,
             sources,
             queues,
+            calls,
             stores,
             budget,
             changelogs,

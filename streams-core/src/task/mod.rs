@@ -1,6 +1,7 @@
 //! A task: one partition of one sub-topology. It takes records from its queues, runs them through its chain, and tells
 //! what a commit has to name.
 
+mod calls;
 mod choice;
 mod epoch;
 mod instantiate;
@@ -48,6 +49,8 @@ pub(crate) struct Task {
     cx: TaskContext,
     sources: Vec<Rc<dyn SourceNode>>,
     queues: Vec<PartitionQueue>,
+    /// Empty unless a step calls other systems.
+    calls: Vec<calls::QueueCalls>,
     stores: TaskStores,
     budget: Rc<CacheBudget>,
     /// The logged stores and under which number their acknowledged offsets come back.
@@ -110,6 +113,7 @@ impl Task {
         self.cx.tell_dropped(false);
         let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
         self.queues.iter_mut().for_each(|queue| queue.told(now_ms));
+        self.advance_calls();
         let mut done = 0;
         // The budget itself may have become smaller: there is another stream thread.
         if self.budget.is_over() {
@@ -140,6 +144,8 @@ impl Task {
                 break;
             }
         }
+        // What was processed, or dropped by its source, has made room for further calls.
+        self.advance_calls();
         Ok(done)
     }
 
@@ -270,7 +276,7 @@ impl Task {
 
     /// At most once: whether a record waits to be claimed.
     pub(crate) fn has_unclaimed(&self) -> bool {
-        self.queues.iter().any(|queue| queue.workable() > queue.ready())
+        !self.waits_for_answer() && self.queues.iter().any(|queue| queue.workable() > queue.ready())
     }
 
     /// Whether only transaction markers were passed since the last commit: rides along, never asks for a commit itself.
@@ -311,8 +317,11 @@ impl Task {
         self.queues.iter().map(PartitionQueue::buffered).sum()
     }
 
-    /// Those of them that need not wait until they are due.
+    /// Those of them that need not wait until they are due, or for a call.
     pub(crate) fn workable(&self) -> usize {
+        if self.waits_for_answer() {
+            return 0;
+        }
         self.queues.iter().map(PartitionQueue::workable).sum()
     }
 
@@ -337,10 +346,12 @@ impl Task {
         &self.cx.meters
     }
 
-    /// When the wall clock brings it something to do: a punctuation, or a record that waits until it is due.
+    /// When the wall clock brings it something to do: a punctuation, a call, or a record that waits until it is due.
     pub(crate) fn next_wall_clock_ms(&self) -> Option<i64> {
         let held = self.queues.iter().filter_map(PartitionQueue::held_until_ms);
-        held.chain(self.cx.punctuations.next_wall_clock_ms()).min()
+        held.chain(self.calls_due_ms())
+            .chain(self.cx.punctuations.next_wall_clock_ms())
+            .min()
     }
 
     /// Bytes of the open and frozen epochs.

@@ -40,6 +40,8 @@ pub(crate) struct PartitionQueue {
     claimed: Option<usize>,
     /// Its records wait until they are due.
     delay: Option<Delay>,
+    /// How many of the last waiting records are held back for [calls](crate::calls). `None` = no calls are made.
+    unanswered: Option<usize>,
     /// What lies from here on is not for this run.
     end_offset: i64,
 }
@@ -77,6 +79,7 @@ impl PartitionQueue {
             committed: None,
             claimed: None,
             delay: None,
+            unanswered: None,
             end_offset: i64::MAX,
         }
     }
@@ -110,6 +113,29 @@ impl PartitionQueue {
         Some(delay.head_ms)
     }
 
+    /// So many of the first waiting records have their answers. The others, and those that come, are as if not fetched yet.
+    pub(crate) fn answered(&mut self, records: usize) {
+        self.unanswered = Some(self.buffered.saturating_sub(records));
+    }
+
+    /// Whether the next record has no answer yet.
+    pub(crate) fn waits_for_answer(&self) -> bool {
+        self.buffered > 0 && self.unanswered == Some(self.buffered)
+    }
+
+    /// The waiting records but for the first `skipped`.
+    pub(crate) fn records_behind(&self, mut skipped: usize) -> impl Iterator<Item = Head<'_>> {
+        let runs = self.elements.iter().filter_map(|element| match element {
+            Element::Records(batch, index) => Some((batch, *index)),
+            Element::Eof(_) => None,
+        });
+        runs.flat_map(move |(batch, first)| {
+            let here = skipped.min(batch.len() - first);
+            skipped -= here;
+            (first + here..batch.len()).map(move |index| (batch, index))
+        })
+    }
+
     /// Another record is the head.
     fn look_at_head(&mut self) {
         if self.delay.is_none() {
@@ -126,11 +152,7 @@ impl PartitionQueue {
         let Some(Delay { now_ms, .. }) = self.delay else {
             return most;
         };
-        let runs = self.elements.iter().filter_map(|element| match element {
-            Element::Records(batch, index) => Some((batch, *index)),
-            Element::Eof(_) => None,
-        });
-        let dues = runs.flat_map(|(batch, first)| (first..batch.len()).map(move |index| due_ms(batch, index)));
+        let dues = self.records_behind(0).map(|(batch, index)| due_ms(batch, index));
         dues.take(most).take_while(|due_ms| *due_ms <= now_ms).count()
     }
 
@@ -163,6 +185,7 @@ impl PartitionQueue {
         let ends = batch.cut_at(self.end_offset);
         if !batch.is_empty() {
             self.buffered += batch.len();
+            self.unanswered = self.unanswered.map(|records| records + batch.len());
             self.buffered_bytes += batch.heap_bytes();
             self.drained = false;
             let is_head = self.elements.is_empty();
@@ -202,13 +225,16 @@ impl PartitionQueue {
     pub(crate) fn workable(&self) -> usize {
         match self.held_until_ms() {
             Some(_) => 0,
-            None => self.buffered,
+            None => self.buffered - self.unanswered.unwrap_or(0),
         }
     }
 
     /// What a claim of up to `most` waiting records would commit: the position behind them. `None` if that is committed.
     pub(crate) fn claimable(&self, most: usize) -> Option<i64> {
-        let most = self.due(most);
+        let most = match self.unanswered {
+            Some(1..) => self.due(most).min(self.workable()),
+            _ => self.due(most),
+        };
         if most == 0 {
             return None;
         }

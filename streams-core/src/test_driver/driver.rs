@@ -363,6 +363,7 @@ impl TopologyTestDriver {
             let mut fetched = self.shell.fetch(&self.broker, 100);
             let got = !fetched.is_empty();
             self.core.accept(&mut fetched)?;
+            let before = self.core.buffered();
             let done = self
                 .core
                 .process(self.now_ms, if self.commit_each { 1 } else { usize::MAX })?;
@@ -372,7 +373,8 @@ impl TopologyTestDriver {
             }
             self.perform_effects()?;
             // A commit makes records of repartition topics visible: look again.
-            let waits = self.core.has_uncommitted() || self.core.has_claimed();
+            // So does an answer that came at the end of a task's turn.
+            let waits = self.core.has_uncommitted() || self.core.has_claimed() || self.core.buffered() > before;
             if !commits && !got && done == 0 && self.core.status().settled && !waits {
                 return Ok(());
             }

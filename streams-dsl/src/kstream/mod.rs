@@ -14,7 +14,9 @@ mod join_global;
 mod join_grace;
 mod join_node;
 mod join_table;
+mod lookup_join;
 mod map;
+mod map_async;
 mod map_values;
 mod merge;
 mod optional_keys;
@@ -44,7 +46,6 @@ pub use drop_duplicates::DuplicatesWithin;
 pub use join_as_of::AsOf;
 pub use records::{NewRecord, RecordMeta};
 pub(crate) use repartition::RepartitionParts;
-pub use retries::Attempt;
 pub use split::{Branched, BranchedKStream};
 pub use table_key::TableKey;
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use streams_core::calls::Attempt;
 use streams_core::processor::{
     AnyNode, Children, DUE_HEADER, DelayedSource, Downstream, NodeBuilder, NodeFactory, OutputTopic, TaskContext,
     Timestamps, TypedSource, catch_user,
@@ -18,16 +19,6 @@ use crate::graph::{Kind, NodeId, Processor, RetryTier};
 const EVENT_HEADER: &str = "__streams.retry.event";
 /// What the last attempt failed with, for people.
 const ERROR_HEADER: &str = "__streams.retry.error";
-
-/// One attempt at a record.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Attempt {
-    /// What the record is called in all attempts: give it to the other system, so that an attempt whose answer was lost is not
-    /// carried out twice. Several records that were made of one before (`flat_map`) have the same: take their part into account.
-    pub event_id: EventId,
-    /// 1 for the first.
-    pub number: u32,
-}
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// As [`map_values`](Self::map_values), with code that may fail for a while, such as a call of another system. A record on

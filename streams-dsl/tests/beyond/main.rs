@@ -10,6 +10,7 @@
 mod as_of;
 mod bad_records;
 mod calendar;
+mod calls;
 mod count_windows;
 mod drop_duplicates;
 mod event_id;

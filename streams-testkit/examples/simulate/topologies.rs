@@ -2,6 +2,8 @@
 
 #[path = "topologies/beyond.rs"]
 mod beyond;
+#[path = "topologies/calls.rs"]
+mod calls;
 #[path = "topologies/closing.rs"]
 mod closing;
 #[path = "topologies/joins.rs"]
@@ -39,7 +41,7 @@ pub(crate) struct Entry {
 
 /// All of them.
 pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
-    let lists: [&'static [Entry]; 9] = [
+    let lists: [&'static [Entry]; 10] = [
         &SIMPLE,
         &joins::ALL,
         &windowed::ALL,
@@ -49,6 +51,7 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
         &closing::ALL,
         &tables::ALL,
         &kept::ALL,
+        &calls::ALL,
     ];
     lists.into_iter().flatten()
 }

@@ -8,6 +8,7 @@ use std::thread::JoinHandle;
 use streams_state::{MemoryBudget, StateDirectory, StateDirectoryConfig};
 use tokio::sync::watch;
 
+use super::calls::CallRuntime;
 use super::client_queues::ClientQueues;
 use super::clock::Clock;
 use super::cluster::{Cluster, topics_of};
@@ -60,6 +61,7 @@ pub(super) struct Inner {
     pub(super) stores: std::sync::OnceLock<Arc<LocalStores>>,
     /// What operators have changed.
     pub(super) controlled: Arc<Controlled>,
+    pub(super) calls: Arc<CallRuntime>,
     /// Where the inputs end, for an application that ends by itself.
     pub(super) ends: std::sync::OnceLock<Arc<BTreeMap<TopicPartition, i64>>>,
     /// How many records this instance had processed when the ends were reached.

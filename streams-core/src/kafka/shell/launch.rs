@@ -189,7 +189,9 @@ impl Launcher {
         let body = move || {
             // The core and its tasks are made here and never leave this thread.
             let clock = Clock::new();
-            let core = StreamThreadCore::new(inner.parts(&directory, &globals), clock.now_ms());
+            let mut parts = inner.parts(&directory, &globals);
+            parts.settings.call_runner = Some(inner.calls.runner(clients.consumer.wake_handle()));
+            let core = StreamThreadCore::new(parts, clock.now_ms());
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());
             let controlled = Arc::clone(&inner.controlled);

@@ -1,6 +1,7 @@
 //! The shell around the core: one OS thread per stream thread, which turns effects into client calls and results into
 //! outcomes. What should happen is decided in the core; an `if` about that does not belong here.
 
+mod calls;
 mod cleaner;
 mod client_queues;
 mod clock;

@@ -149,6 +149,7 @@ impl KafkaStreams {
             queries: Arc::default(),
             stores: std::sync::OnceLock::new(),
             controlled: Arc::default(),
+            calls: Arc::default(),
             ends: std::sync::OnceLock::new(),
             finished: Mutex::new(None),
         };

@@ -16,7 +16,7 @@ use crate::processor::{DropReason, ErrorStage, TaskCounters};
 use crate::runtime::{RestoreProgress, TaskStatus};
 
 /// Counters of a task and where their totals stand.
-const TOTALS: [(Metric, fn(&TaskCounters) -> u64); 8] = [
+const TOTALS: [(Metric, fn(&TaskCounters) -> u64); 12] = [
     (table::TASK_PROCESS_TOTAL, |counters| counters.processed_records),
     (table::TASK_PUNCTUATE_TOTAL, |counters| counters.punctuations),
     (table::ENFORCED_PROCESSING_TOTAL, |counters| {
@@ -28,6 +28,10 @@ const TOTALS: [(Metric, fn(&TaskCounters) -> u64); 8] = [
     (table::RECORDS_PRODUCED_TOTAL, |counters| counters.produced_records),
     (table::CHANGELOG_RECORDS_TOTAL, |counters| counters.changelog_records),
     (table::RETRIED_RECORDS_TOTAL, |counters| counters.retried_records),
+    (table::CALLS_TOTAL, |counters| counters.calls),
+    (table::FAILED_CALLS_TOTAL, |counters| counters.failed_calls),
+    (table::PAUSED_CALLS_TOTAL, |counters| counters.paused_calls),
+    (table::LOOKUP_HITS_TOTAL, |counters| counters.lookup_hits),
     (table::DEAD_LETTERS_TOTAL, |counters| counters.dead_letters),
 ];
 

@@ -73,7 +73,11 @@ impl StreamThreadCore {
             now_ms - self.last_commit_ms >= self.settings.commit_interval_ms.max(1_000)
                 && self.running().any(Task::has_passed_markers)
         };
-        !touched && (self.working().any(Task::has_unclaimed) || markers())
+        // A claim of nothing has no effect, and would be planned again at once, for ever.
+        let most = self.settings.buffered_records_per_partition;
+        !touched
+            && (self.working().any(Task::has_unclaimed) || markers())
+            && self.working().any(|task| task.can_claim(most))
     }
 
     /// The claim of what waits now, within the bounds of the queues.

@@ -215,6 +215,7 @@ impl StreamThreadCore {
             claims: self.claims(),
             queries: Some(&self.queries),
             ends: self.settings.ends.as_deref(),
+            call_runner: self.settings.call_runner.as_ref(),
             repeats: self.is_at_least_once(),
         })?;
         self.tasks.insert(id, Slot::Running(Box::new(task)));

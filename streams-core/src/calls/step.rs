@@ -1,0 +1,140 @@
+//! A node's side of calls: it says what to call, and finds the answer when the record comes to it.
+
+use std::any::Any;
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::marker::PhantomData;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::running::failed;
+use super::{AsyncCalls, Attempt, Call, Lookups};
+use crate::error::{BoxError, Error, ProcessResult};
+use crate::processor::{NodeBuilder, TaskContext};
+
+/// The bytes of the key that a record looks up; `None` = null.
+type LookupKey = Box<dyn Fn(&dyn Any) -> Result<Option<Vec<u8>>, BoxError>>;
+
+/// What a record's calls came to; `None` = it has nothing to look up.
+pub(super) type Outcome = Result<Option<Rc<dyn Any>>, BoxError>;
+
+/// A step that calls, without its types. Records are `(K, V)`, as the source reads them.
+pub(crate) struct CallStep {
+    pub(crate) node: Arc<str>,
+    pub(super) settings: Lookups,
+    /// `None` = each record has a call of its own.
+    pub(super) lookup_key: Option<LookupKey>,
+    pub(super) call: Box<dyn Fn(Box<dyn Any>, Attempt) -> Call>,
+    /// By topic and offset: a source may read several topics.
+    pub(super) outcomes: RefCell<HashMap<(Arc<str>, i64), Outcome>>,
+}
+
+/// Where a node finds the answers to its calls. The node's one parent has to be a source of keys `K` and values `V`, and its
+/// settings without a [mistake](AsyncCalls::mistake); else its task does not start.
+pub struct Answers<A> {
+    step: Rc<CallStep>,
+    answer: PhantomData<A>,
+}
+
+impl<A: Send + 'static> Answers<A> {
+    /// Has `call` made for each record of the node, those of one key one after the other.
+    pub fn of_calls<K: 'static, V: 'static, E, F>(
+        builder: &mut NodeBuilder<'_>,
+        calls: AsyncCalls,
+        call: impl Fn(K, V, Attempt) -> F + 'static,
+    ) -> Self
+    where
+        E: Into<BoxError>,
+        F: Future<Output = Result<A, E>> + Send + 'static,
+    {
+        Self::new(builder, calls.into(), None, call)
+    }
+
+    /// As [`of_calls`](Self::of_calls), where records share an answer if `key` gives the same bytes for them. For a null key
+    /// (`None`) no call is made.
+    pub fn of_lookups<K: 'static, V: 'static, E, F>(
+        builder: &mut NodeBuilder<'_>,
+        lookups: Lookups,
+        key: impl Fn(&K, &V) -> Result<Option<Vec<u8>>, BoxError> + 'static,
+        call: impl Fn(K, V, Attempt) -> F + 'static,
+    ) -> Self
+    where
+        E: Into<BoxError>,
+        F: Future<Output = Result<A, E>> + Send + 'static,
+    {
+        let key: LookupKey = Box::new(move |record| {
+            let record = record.downcast_ref::<(K, V)>().ok_or(OTHER_TYPES)?;
+            key(&record.0, &record.1)
+        });
+        Self::new(builder, lookups, Some(key), call)
+    }
+
+    fn new<K: 'static, V: 'static, E, F>(
+        builder: &mut NodeBuilder<'_>,
+        settings: Lookups,
+        lookup_key: Option<LookupKey>,
+        call: impl Fn(K, V, Attempt) -> F + 'static,
+    ) -> Self
+    where
+        E: Into<BoxError>,
+        F: Future<Output = Result<A, E>> + Send + 'static,
+    {
+        let call = move |record: Box<dyn Any>, attempt| -> Call {
+            let Ok(record) = record.downcast::<(K, V)>() else {
+                return failed(OTHER_TYPES.into());
+            };
+            let mut typed = Box::pin(call(record.0, record.1, attempt));
+            Box::pin(std::future::poll_fn(move |context| {
+                let polled = typed.as_mut().poll(context).map_err(Into::into);
+                polled.map_ok(|answer| Box::new(answer) as Box<dyn Any + Send>)
+            }))
+        };
+        let step = Rc::new(CallStep {
+            node: builder.name(),
+            settings,
+            lookup_key,
+            call: Box::new(call),
+            outcomes: RefCell::default(),
+        });
+        builder.call_ahead(Rc::clone(&step));
+        Answers {
+            step,
+            answer: PhantomData,
+        }
+    }
+
+    /// Hands the answer for the record in hand to `go_on`: `None` for a lookup of a null key. If the last attempt has failed, the
+    /// processing handler is asked instead.
+    ///
+    /// # Errors
+    /// When the handler answers `Fail`, and what `go_on` fails with.
+    pub fn with(
+        &self,
+        cx: &mut TaskContext,
+        go_on: impl FnOnce(&mut TaskContext, Option<&A>) -> ProcessResult,
+    ) -> ProcessResult {
+        let (node, at) = (&self.step.node, cx.record_context());
+        let outcome = self
+            .step
+            .outcomes
+            .borrow_mut()
+            .remove(&(Arc::clone(&at.topic), at.offset));
+        match outcome {
+            Some(Ok(None)) => go_on(cx, None),
+            Some(Ok(Some(answer))) if answer.is::<A>() => go_on(cx, answer.downcast_ref()),
+            Some(Err(error)) => cx.user_code_failed(node, error),
+            _ => Err(Error::bug(format!(
+                "{}-{} at offset {} came to `{node}` without its answer",
+                at.topic, at.partition, at.offset
+            ))),
+        }
+    }
+}
+
+impl CallStep {
+    pub(crate) fn mistake(&self) -> Option<String> {
+        self.settings.calls.mistake()
+    }
+}
+
+const OTHER_TYPES: &str = "the step calls with other types than its source reads";

@@ -1,0 +1,104 @@
+//! Ties [calls](crate::calls) to the queues whose records they are made for.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use super::Task;
+use super::queue::PartitionQueue;
+use crate::calls::{CallRunner, CallStep, CallsAhead};
+use crate::error::{Error, ProcessResult};
+use crate::processor::SourceNode;
+use crate::topology::{NodeKind, SubtopologyPlan, Topology};
+
+/// The calls for one queue. A record needs the answers of all steps behind its source.
+pub(super) struct QueueCalls {
+    queue: usize,
+    steps: Vec<CallsAhead>,
+}
+
+/// Finds the queues of each step; from now on their records wait for answers.
+pub(super) fn connect(
+    steps: &[Rc<CallStep>],
+    (topology, plan): (&Topology, &SubtopologyPlan),
+    sources: &[Rc<dyn SourceNode>],
+    queues: &mut [PartitionQueue],
+    runner: Option<&Arc<dyn CallRunner>>,
+) -> ProcessResult<Vec<QueueCalls>> {
+    let parents = steps.iter().map(|step| source_of(topology, step));
+    let parents = parents.collect::<ProcessResult<Vec<usize>>>()?;
+    let mut all = Vec::new();
+    for (at, queue) in queues.iter_mut().enumerate() {
+        let (input, source) = (
+            &queue.topic_partition,
+            sources.get(queue.source).ok_or_else(super::no_source)?,
+        );
+        let node = plan.source_topics.get(&input.topic);
+        let behind = steps.iter().zip(&parents).filter(|(_, parent)| Some(*parent) == node);
+        let ahead = |step| {
+            CallsAhead::new(
+                step,
+                Rc::clone(source),
+                input.clone(),
+                queue.partition_time_ms,
+                runner.cloned(),
+            )
+        };
+        let steps: Vec<_> = behind.map(|(step, _)| ahead(Rc::clone(step))).collect();
+        if !steps.is_empty() {
+            queue.answered(0);
+            all.push(QueueCalls { queue: at, steps });
+        }
+    }
+    Ok(all)
+}
+
+/// The step's source, by its place in the topology. Only a hand-made topology can fail here.
+fn source_of(topology: &Topology, step: &CallStep) -> ProcessResult<usize> {
+    let nodes = topology.nodes();
+    let parents = nodes
+        .iter()
+        .find(|node| node.name == step.node)
+        .map(|node| &*node.parents);
+    let source = nodes.iter().position(|node| {
+        matches!(node.kind, NodeKind::Source { .. }) && parents == Some(std::slice::from_ref(&node.name))
+    });
+    let message = match (source, step.mistake()) {
+        (Some(source), None) => return Ok(source),
+        (_, Some(mistake)) => mistake,
+        (None, None) => format!("`{}` makes calls: give it a source as its one parent", step.node),
+    };
+    Err(Box::new(Error::Config { message }))
+}
+
+impl Task {
+    /// Collects answers, starts calls, and tells the queues which records may be processed.
+    pub(super) fn advance_calls(&mut self) {
+        for calls in &mut self.calls {
+            let Some(queue) = self.queues.get_mut(calls.queue) else {
+                continue;
+            };
+            let answered = calls.steps.iter_mut().map(|step| {
+                let known = step.passed(&mut self.cx, queue.position());
+                step.advance(&mut self.cx, queue.records_behind(known))
+            });
+            let answered = answered.min().unwrap_or(0);
+            queue.answered(answered);
+        }
+    }
+
+    /// Whether the whole task waits for a call. Its other inputs must not run ahead in event time, unless `max.task.idle.ms`
+    /// says that no input is waited for.
+    pub(super) fn waits_for_answer(&self) -> bool {
+        !self.calls.is_empty()
+            && self.limits.max_idle_ms >= 0
+            && self.queues.iter().any(PartitionQueue::waits_for_answer)
+    }
+
+    /// When calls have something due by the wall clock (ms since the Unix epoch).
+    pub(super) fn calls_due_ms(&self) -> impl Iterator<Item = i64> {
+        self.calls
+            .iter()
+            .flat_map(|calls| &calls.steps)
+            .filter_map(CallsAhead::next_due_ms)
+    }
+}

@@ -1,0 +1,153 @@
+//! `lookup_join`: a join with rows that another system has.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use streams_core::calls::{Answers, Lookups};
+use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext};
+use streams_core::serde::DefaultSerde;
+use streams_core::{BoxError, ProcessResult, Record};
+
+use super::KStream;
+
+impl<K: 'static, V: 'static> KStream<K, V> {
+    /// Joins each record with the row that `fetch` finds under the key that `key` makes of the record. A record without a row
+    /// gives nothing. One whose lookup key is null is dropped and counted; null keys and values of the record reach `key`.
+    ///
+    /// Lookup keys are compared by their bytes. One call serves all records of its key that wait when it begins, and
+    /// [`Lookups::cache`] keeps its answer for later ones. The row is as it was when it was fetched, whatever the record's event
+    /// time. `key` may run several times for a record. Order, failures, guarantees and the topic in front are those of
+    /// [`map_async`](Self::map_async).
+    ///
+    /// ```
+    /// # use streams_dsl::doctest::*;
+    /// async fn price(product: String) -> Result<Option<i64>, BoxError> {
+    ///     Ok((product == "tea").then_some(350))
+    /// }
+    /// run(|b| {
+    ///     let prices = Lookups::from("prices").cache(10_000, MINUTE);
+    ///     let orders = b.stream::<String, String>("orders");
+    ///     orders.lookup_join(prices, |_customer, product| product.clone(), price, |_, _, cents| *cents).to("priced")
+    /// })
+    /// .pipe("orders", [("ann", "tea", at(0)), ("bob", "luck", at(1))])
+    /// .gives("priced", [("ann", 350, at(0))]);
+    /// ```
+    ///
+    /// Not in Java.
+    pub fn lookup_join<Q, R, V2: 'static, E, F>(
+        &self,
+        lookups: impl Into<Lookups>,
+        key: impl Fn(&K, &V) -> Q + Send + Sync + 'static,
+        fetch: impl Fn(Q) -> F + Send + Sync + 'static,
+        join: impl Fn(&K, &V, &R) -> V2 + Send + Sync + 'static,
+    ) -> KStream<K, V2>
+    where
+        K: DefaultSerde,
+        V: DefaultSerde,
+        Q: DefaultSerde,
+        R: Send + 'static,
+        E: Into<BoxError>,
+        F: Future<Output = Result<Option<R>, E>> + Send + 'static,
+    {
+        self.looking_up(lookups.into(), key, fetch, move |key, value, row| {
+            Some(join(key, value, row?))
+        })
+    }
+
+    /// As [`lookup_join`](Self::lookup_join), with a result for every record: the row is `None` where there is none, or the
+    /// lookup key is null. A lookup that fails is a failure, never a missing row.
+    ///
+    /// ```
+    /// # use streams_dsl::doctest::*;
+    /// async fn discount(customer: String) -> Result<Option<i64>, BoxError> {
+    ///     Ok((customer == "ann").then_some(50))
+    /// }
+    /// run(|b| {
+    ///     b.stream::<String, i64>("orders")
+    ///         .left_lookup_join("discounts", |customer, _| customer.clone(), discount, |_, cents, off| cents - off.unwrap_or(&0))
+    ///         .to("due")
+    /// })
+    /// .pipe("orders", [("ann", 350, at(0)), ("bob", 350, at(1))])
+    /// .gives("due", [("ann", 300, at(0)), ("bob", 350, at(1))]);
+    /// ```
+    pub fn left_lookup_join<Q, R, V2: 'static, E, F>(
+        &self,
+        lookups: impl Into<Lookups>,
+        key: impl Fn(&K, &V) -> Q + Send + Sync + 'static,
+        fetch: impl Fn(Q) -> F + Send + Sync + 'static,
+        join: impl Fn(&K, &V, Option<&R>) -> V2 + Send + Sync + 'static,
+    ) -> KStream<K, V2>
+    where
+        K: DefaultSerde,
+        V: DefaultSerde,
+        Q: DefaultSerde,
+        R: Send + 'static,
+        E: Into<BoxError>,
+        F: Future<Output = Result<Option<R>, E>> + Send + 'static,
+    {
+        self.looking_up(lookups.into(), key, fetch, move |key, value, row| {
+            Some(join(key, value, row))
+        })
+    }
+
+    fn looking_up<Q, R, V2: 'static, E, F>(
+        &self,
+        lookups: Lookups,
+        key_of: impl Fn(&K, &V) -> Q + Send + Sync + 'static,
+        fetch: impl Fn(Q) -> F + Send + Sync + 'static,
+        join: impl Fn(&K, &V, Option<&R>) -> Option<V2> + Send + Sync + 'static,
+    ) -> KStream<K, V2>
+    where
+        K: DefaultSerde,
+        V: DefaultSerde,
+        Q: DefaultSerde,
+        R: Send + 'static,
+        E: Into<BoxError>,
+        F: Future<Output = Result<Option<R>, E>> + Send + 'static,
+    {
+        let (key_of, fetch, join) = (Arc::new(key_of), Arc::new(fetch), Arc::new(join));
+        let calls = lookups.calls().clone();
+        let factory = move |builder: &mut NodeBuilder<'_>| {
+            let (name, serde, of_bytes) = (builder.name(), Q::shared(), Arc::clone(&key_of));
+            let bytes = move |key: &K, value: &V| {
+                let mut bytes = Vec::new();
+                Ok(serde
+                    .serialize(&name, &of_bytes(key, value), &mut bytes)?
+                    .then_some(bytes))
+            };
+            let (key_of, fetch) = (Arc::clone(&key_of), Arc::clone(&fetch));
+            let call = move |key: K, value: V, _| fetch(key_of(&key, &value));
+            Ok(AnyNode::new::<K, V>(Rc::new(LookupJoin {
+                name: builder.name(),
+                rows: Answers::of_lookups(builder, lookups.clone(), bytes, call),
+                join: Arc::clone(&join),
+                children: builder.children::<K, V2>()?,
+            })))
+        };
+        self.calling(&calls, Arc::new(factory))
+    }
+}
+
+struct LookupJoin<K, R, V2, J> {
+    name: Arc<str>,
+    rows: Answers<Option<R>>,
+    join: Arc<J>,
+    children: Children<K, V2>,
+}
+
+impl<K, V, R: Send + 'static, V2, J> Downstream<K, V> for LookupJoin<K, R, V2, J>
+where
+    J: Fn(&K, &V, Option<&R>) -> Option<V2>,
+{
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        self.rows.with(cx, |cx, answer| {
+            let row = answer.and_then(Option::as_ref);
+            match cx.call_user(&self.name, || (self.join)(record.key, record.value, row))? {
+                Some(Some(joined)) => self.children.forward(cx, record.with_value(&joined))?,
+                Some(None) if answer.is_none() => cx.drop_record(DropReason::NullKey),
+                _ => {}
+            }
+            Ok(())
+        })
+    }
+}

@@ -1,0 +1,118 @@
+//! Errors, panics, time-outs and pauses.
+
+use super::*;
+
+#[test]
+fn a_silent_call_is_dropped_tried_again_and_in_the_end_a_dead_letter() {
+    let mut app = App::mapping(
+        with_dead_letters(),
+        calls().concurrency(1).timeout(SECOND).retries([MINUTE]),
+    );
+    app.pipe("in", &["a0", "b1"]);
+    app.wait_ms(999);
+    assert_eq!(app.open(), ["a0"]);
+    app.wait_ms(1);
+    assert_eq!(app.driver.core().next_wall_clock_ms(), Some(61_000));
+    app.wait_ms(59_999);
+    assert_eq!(app.open(), NOTHING, "it keeps its place");
+    app.wait_ms(1);
+    assert_eq!(app.open(), ["a0"]);
+    app.wait_ms(1_000);
+    app.answer(&["b1"]);
+    assert_eq!([app.read("dead"), app.read("out")], [["a0"], ["B1"]]);
+    let counters = app.driver.core().status().counters;
+    assert_eq!(
+        (counters.calls, counters.failed_calls, counters.dropped_records),
+        (3, 2, 1)
+    );
+}
+
+#[test]
+fn a_failure_stops_at_its_own_offset_and_its_key_does_not_overtake_it() {
+    let calls = calls()
+        .retries([SECOND])
+        .retry_only_if(|error| error.to_string() != "invalid card");
+    let mut app = App::mapping(DriverOptions::default(), calls);
+    app.pipe("in", &["a0", "b1", "b2"]);
+    app.end("b1", Err("invalid card".into())).unwrap();
+    assert_eq!(app.open(), ["a0"]);
+    let error = app.end("a0", Ok("A0".into())).unwrap_err().to_string();
+    assert!(
+        ["ask", "in-0", "offset 1", "invalid card"]
+            .iter()
+            .all(|part| error.contains(part)),
+        "{error}"
+    );
+    assert_eq!(app.open(), NOTHING);
+    app.driver.restart().unwrap();
+    app.answer(&["b1", "b2"]);
+    assert_eq!(app.read("out"), ["A0", "B1", "B2"]);
+}
+
+#[test]
+fn panics_before_and_inside_the_future_are_failures_of_their_records() {
+    let mut app = App::new(with_dead_letters(), |b, _| {
+        let ask = |_, value: String, _| {
+            assert_ne!(value, "a0");
+            async move {
+                assert_ne!(value, "a1");
+                Ok::<_, BoxError>(value)
+            }
+        };
+        b.stream::<String, String>("in").map_async("ask", ask).to("out")
+    });
+    app.pipe("in", &["a0", "a1", "a2"]);
+    assert_eq!(app.read("dead"), ["a0", "a1"]);
+    assert_eq!(app.read("out"), ["a2"]);
+}
+
+#[test]
+fn what_the_source_drops_is_not_called_and_is_counted_once() {
+    let mut app = App::new(with_dead_letters(), |b, service| {
+        let consumed =
+            Consumed::<String, String>::named("source").timestamps_by(|key, _, _| if key == "x" { -1 } else { 5 });
+        service
+            .map(&b.stream_with("in", consumed), calls().look_ahead(1))
+            .to("out")
+    });
+    app.pipe("in", &["a0"]);
+    app.driver.pipe("in", Some(b"a"), None, 1, Headers::empty()).unwrap();
+    app.pipe("in", &["x2", "x3", "x4", "a5"]);
+    app.answer(&["a0", "a5"]);
+    assert_eq!(app.read("out"), ["A0", "A5"]);
+    let counters = app.driver.core().status().counters;
+    assert_eq!(
+        (counters.calls, counters.dropped_records, counters.dead_letters),
+        (2, 4, 1)
+    );
+}
+
+#[test]
+fn a_pause_holds_all_new_calls_and_fails_nothing_however_often_it_comes() {
+    for guarantee in GUARANTEES {
+        let mut app = App::mapping(under(guarantee), calls().concurrency(2));
+        app.pipe("in", &["a0", "b1", "c2"]);
+        let open = || Err(PauseInput::new(HOUR, "the breaker is open").into());
+        app.end("b1", open()).unwrap();
+        app.answer(&["a0"]);
+        for _ in 0..3 {
+            app.wait_ms(3_599_999);
+            assert_eq!((app.open().len(), app.committed()), (0, 1));
+            app.wait_ms(1);
+            app.end("b1", open()).unwrap();
+            app.end("c2", open()).unwrap();
+        }
+        app.wait_ms(3_600_000);
+        app.answer(&["b1", "c2"]);
+        assert_eq!(app.read("out"), ["A0", "B1", "C2"]);
+        let status = app.driver.core().status();
+        assert_eq!(
+            (
+                status.counters.paused_calls,
+                status.counters.failed_calls,
+                status.totals.aborts
+            ),
+            (7, 0, 0)
+        );
+    }
+}

@@ -1,0 +1,61 @@
+//! Shared answers and the cache.
+
+use super::*;
+
+/// Looks a record's key up, `n` as null; the empty answer is no row.
+fn joining(lookups: Lookups, is_left: bool) -> App {
+    App::new(with_dead_letters(), |b, service| {
+        let (service, stream) = (service.clone(), b.stream::<String, String>("in"));
+        let key = |key: &String, _: &String| (key != "n").then(|| key.clone());
+        let fetch = move |key: Option<String>| {
+            let call = service.call(key.unwrap());
+            async { call.await.map(|row| Some(row).filter(|row| !row.is_empty())) }
+        };
+        let joined = match is_left {
+            true => stream.left_lookup_join(lookups, key, fetch, |_, value, row| format!("{value} {row:?}")),
+            false => stream.lookup_join(lookups, key, fetch, |_, value, row| format!("{value} {row}")),
+        };
+        joined.to("out")
+    })
+}
+
+#[test]
+fn without_a_cache_an_answer_serves_only_records_that_were_there_before_its_call() {
+    let mut app = joining("rows".into(), false);
+    app.pipe("in", &["a0", "a1"]);
+    app.pipe("in", &["a2"]);
+    app.end("a", Ok("old".into())).unwrap();
+    app.end("a", Ok("new".into())).unwrap();
+    assert_eq!(app.read("out"), ["a0 old", "a1 old", "a2 new"]);
+    assert_eq!(app.driver.core().status().counters.lookup_hits, 1);
+}
+
+#[test]
+fn the_cache_keeps_the_rows_used_last_until_their_time_is_over() {
+    let mut app = joining(Lookups::from("rows").cache(2, SECOND), false);
+    app.pipe("in", &["a0", "b1"]);
+    app.wait_ms(999);
+    app.answer(&["a", "b"]);
+    app.pipe("in", &["a2", "c3"]);
+    app.answer(&["c"]);
+    app.pipe("in", &["a4", "c5", "b6"]);
+    assert_eq!(app.open(), ["b"]);
+    assert_eq!(app.read("out"), ["a0 A", "b1 B", "a2 A", "c3 C", "a4 A", "c5 C"]);
+    app.wait_ms(1);
+    app.pipe("in", &["a7", "c8"]);
+    assert_eq!(app.open(), ["b", "a"]);
+}
+
+#[test]
+fn a_missing_row_is_remembered_an_error_is_not_and_a_null_is_not_asked_for() {
+    for (is_left, out, dropped) in [(true, &["a1 None", "a2 None", "n3 None"][..], 1), (false, &[], 2)] {
+        let mut app = joining(Lookups::from("rows").cache(9, MINUTE), is_left);
+        app.pipe("in", &["a0", "a1"]);
+        app.end("a", Err("down".into())).unwrap();
+        app.end("a", Ok(String::new())).unwrap();
+        app.pipe("in", &["a2", "n3"]);
+        assert_eq!(app.read("dead"), ["a0"]);
+        assert_eq!(app.read("out"), out);
+        assert_eq!((app.committed(), app.driver.dropped_records()), (4, dropped));
+    }
+}
