@@ -60,7 +60,7 @@
 //! | after the note, before the call | an open attempt | the next call with the key looks, and calls |
 //! | the provider has charged, and its answer is lost | an open attempt, and a charge | the next call with the key gets the first answer |
 //! | after the answer, before it is noted | the same | the same |
-//! | the provider fails for longer | calls answer [`CallError::Paused`] at once | the input waits; no transaction fails for it |
+//! | the provider fails for longer | calls answer [`CallError::Paused`] at once | the input waits (`ProviderMapper`); no transaction fails for it |
 //!
 //! # Metrics
 //!
@@ -82,6 +82,8 @@ pub use error::OutboxError;
 pub use event::OutboxEvent;
 pub use inbox::{BlockingInbox, Inbox, InboxError, Once};
 pub use outbox::{Outbox, OutboxStatus, StuckEvent};
+#[cfg(feature = "kafka")]
+pub use provider::ProviderMapper;
 pub use provider::{Breaker, BreakerSettings, BreakerState, CallError, CallSettings, Calls, Provider, ProviderError};
 #[cfg(feature = "kafka")]
 pub use relay::{Relay, RelayConfig, RelayWorker};

@@ -83,7 +83,8 @@ pub enum CallError {
 /// around a call changes nothing about it, because nothing of the call is in it.
 ///
 /// While the provider fails the breaker is open, and calls answer [`CallError::Paused`] at once: [`breaker`](Self::breaker) tells a
-/// loop when to pause its input, [`ready`](Self::ready) when to resume it. Its state is the gauge `kafka_streams_provider_breaker` (0 closed, 1 half open, 2 open).
+/// loop when to pause its input, [`ready`](Self::ready) when to resume it; in a topology `ProviderMapper` does both.
+/// Its state is the gauge `kafka_streams_provider_breaker` (0 closed, 1 half open, 2 open).
 ///
 /// # Example
 /// ```no_run
@@ -107,9 +108,9 @@ pub enum CallError {
 /// # Ok(()) }
 /// ```
 pub struct Calls<P> {
-    name: String,
+    pub(super) name: String,
     provider: P,
-    settings: CallSettings,
+    pub(super) settings: CallSettings,
     permits: Semaphore,
     breaker: Mutex<Breaker>,
     state: watch::Sender<BreakerState>,

@@ -2,9 +2,13 @@
 
 mod breaker;
 mod calls;
+#[cfg(feature = "kafka")]
+mod mapper;
 
 pub use breaker::{Breaker, BreakerSettings, BreakerState};
 pub use calls::{CallError, CallSettings, Calls};
+#[cfg(feature = "kafka")]
+pub use mapper::ProviderMapper;
 
 use async_trait::async_trait;
 use serde::Serialize;

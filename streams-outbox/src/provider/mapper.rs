@@ -1,0 +1,138 @@
+//! A provider as a step of a topology, whose breaker pauses the input.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use streams_core::BoxError;
+use streams_core::calls::{AsyncCalls, Attempt, PauseInput};
+use streams_core::kafka::AsyncMapper;
+use tokio::sync::Mutex;
+use tokio_postgres::Client;
+
+use super::{CallError, Calls, Provider};
+use crate::{Database, OutboxError};
+
+/// How soon a paused input asks again at the latest: the trial of another partition may have closed the breaker.
+const ASK_AGAIN: Duration = Duration::from_secs(1);
+/// What a call may take beside the provider's own time: PostgreSQL, and the wait for its turn.
+const BESIDE: Duration = Duration::from_secs(30);
+
+/// [`Calls`] for `KStream::map_async_with`: a record's value is the request, and its new value the provider's answer, or as `Err`
+/// the reason why it refuses.
+///
+/// While the breaker is open, the end of a call is unknown or PostgreSQL fails, the input is [paused](PauseInput), and it goes on
+/// by itself, with the same idempotency key. No transaction fails for it, and a payment that may have been made never becomes a
+/// dead letter. Only [`CallError::KeyReused`] and [`CallError::Json`] go to the processing handler.
+///
+/// # Example
+/// ```
+/// use streams_outbox::{CallSettings, Calls, Database, Provider, ProviderError, ProviderMapper};
+/// struct Payments;
+/// #[async_trait::async_trait]
+/// impl Provider for Payments {
+///     type Request = i64;
+///     type Answer = String;
+///     async fn call(&self, idempotency_key: &str, cents: &i64) -> Result<String, ProviderError> {
+///         Ok(format!("{cents} for {idempotency_key}"))
+///     }
+/// }
+/// let calls = Calls::new("payments", Payments, CallSettings::default());
+/// let database = Database::new("host=db.internal user=shop")?;
+/// let pay = ProviderMapper::new(calls, database, |order: &String, _cents, _attempt| format!("order-{order}"));
+/// assert_eq!(pay.async_calls().name(), "payments");
+/// // orders.map_async_with(pay.async_calls(), Arc::new(pay))
+/// # Ok::<(), streams_outbox::OutboxError>(())
+/// ```
+pub struct ProviderMapper<K, P: Provider> {
+    calls: Arc<Calls<P>>,
+    database: Database,
+    /// One connection serves all calls: their statements are pipelined.
+    client: Mutex<Option<Arc<Client>>>,
+    idempotency_key: Box<dyn Fn(&K, &P::Request, &Attempt) -> String + Send + Sync>,
+}
+
+impl<K, P: Provider> ProviderMapper<K, P> {
+    /// Notes attempts in `database`, which is [migrated](Database::migrate) and is connected to with the first call.
+    /// `idempotency_key` has to give the same for every attempt at a record.
+    pub fn new(
+        calls: impl Into<Arc<Calls<P>>>,
+        database: Database,
+        idempotency_key: impl Fn(&K, &P::Request, &Attempt) -> String + Send + Sync + 'static,
+    ) -> Self {
+        ProviderMapper {
+            calls: calls.into(),
+            database,
+            client: Mutex::default(),
+            idempotency_key: Box::new(idempotency_key),
+        }
+    }
+
+    /// The settings for its step: the provider's name and concurrency, and a timeout that never comes before the mapper's own.
+    /// With a shorter one a silent provider would fail records instead of opening the breaker.
+    #[must_use]
+    pub fn async_calls(&self) -> AsyncCalls {
+        AsyncCalls::named(&self.calls.name)
+            .concurrency(self.calls.settings.concurrency.max(1))
+            .timeout(self.limit().saturating_add(BESIDE))
+    }
+
+    /// How long a call with all its tries can take: each looks up, calls, and pauses twice as long as the last.
+    fn limit(&self) -> Duration {
+        let (settings, tries) = (&self.calls.settings, self.calls.settings.tries.max(1));
+        let pause = settings.pause.saturating_mul(1 << (tries - 1).min(16));
+        let each = settings.deadline.saturating_mul(2).saturating_add(pause);
+        each.saturating_mul(tries).saturating_add(BESIDE)
+    }
+
+    async fn client(&self) -> Result<Arc<Client>, OutboxError> {
+        let mut kept = self.client.lock().await;
+        if let Some(client) = kept.as_ref().filter(|client| !client.is_closed()) {
+            return Ok(Arc::clone(client));
+        }
+        Ok(Arc::clone(kept.insert(Arc::new(self.database.connect().await?))))
+    }
+
+    /// The connection may be dead without knowing it, or lead to a server that is a standby now.
+    fn connect_anew(&self) {
+        // Whoever holds the lock for longer is connecting already.
+        if let Ok(mut kept) = self.client.try_lock() {
+            *kept = None;
+        }
+    }
+}
+
+#[async_trait]
+impl<K: Send + 'static, P: Provider + 'static> AsyncMapper<K, P::Request> for ProviderMapper<K, P> {
+    type Output = Result<P::Answer, String>;
+
+    async fn map(&self, key: K, request: P::Request, attempt: Attempt) -> Result<Self::Output, BoxError> {
+        let idempotency_key = (self.idempotency_key)(&key, &request, &attempt);
+        let call = async {
+            self.calls
+                .call(&*self.client().await?, &idempotency_key, &request)
+                .await
+        };
+        let error = match tokio::time::timeout(self.limit(), call).await {
+            Ok(Ok(answer)) => return Ok(Ok(answer)),
+            Ok(Err(error)) => error,
+            Err(_) => {
+                self.connect_anew();
+                return Err(
+                    PauseInput::new(ASK_AGAIN, format!("the call had no end within {:?}", self.limit())).into(),
+                );
+            }
+        };
+        let pause = match error {
+            CallError::Refused(reason) => return Ok(Err(reason)),
+            CallError::KeyReused(_) | CallError::Json(_) => return Err(error.into()),
+            CallError::Paused { retry_ms } => Duration::from_millis(retry_ms.unsigned_abs()).min(ASK_AGAIN),
+            CallError::Unknown { .. } => self.calls.settings.pause,
+            CallError::Database(_) => {
+                self.connect_anew();
+                ASK_AGAIN
+            }
+        };
+        Err(PauseInput::new(pause, error.to_string()).into())
+    }
+}
