@@ -15,6 +15,7 @@ mod lint;
 mod mutants;
 mod nightly;
 mod progress;
+mod sbom;
 mod setup;
 mod simulate;
 mod test;

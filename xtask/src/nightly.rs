@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 
 use crate::cargo::{Invocation, Metadata};
 use crate::progress::{self, Stage, Work};
-use crate::{chaos, differential, lint, setup, simulate, test};
+use crate::{chaos, differential, lint, sbom, setup, simulate, test};
 
 /// Runs all long stages, or those named; `--list` lists them.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
@@ -55,6 +55,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.extend(broker.calls().iter().map(browser));
     let differential = ["--topologies", "2000", "--seed", "1000000"].map(str::to_owned);
     stages.push(Stage::cargo("differential", differential::call(&differential)));
+    stages.extend(security());
     stages.push(lint::deny::advisories());
     Ok(stages)
 }
@@ -69,6 +70,19 @@ fn browser(broker: &Invocation) -> Stage {
             work: Work::Absent("there is no chromedriver (Debian: chromium, chromium-driver)".to_owned()),
         },
     }
+}
+
+/// Each permission left out in turn, the unsafe code under the address sanitizer, and the bill of materials.
+fn security() -> [Stage; 3] {
+    let broker = || test::test_binary_call("broker");
+    let wrapper = crate::cargo::root().join("xtask/sanitize.sh").display().to_string();
+    // Every call of the clients, and whole applications with the callback for tokens.
+    let of_ffi = broker().args(["--", "edge::", "security::an_application_runs_with_tokens"]);
+    [
+        Stage::cargo("permissions", broker().args(["permissions::exact", "--", "--ignored"])),
+        Stage::cargo("sanitizer", of_ffi.env("RUSTC_WORKSPACE_WRAPPER", &wrapper)),
+        sbom::stage(),
+    ]
 }
 
 /// Brokers without streams groups: the last of each major version.

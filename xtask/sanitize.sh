@@ -1,0 +1,4 @@
+#!/bin/sh
+# Cargo calls this in place of rustc for the crates of the workspace (`cargo xtask nightly sanitizer`). As RUSTFLAGS, or with
+# RUSTC_BOOTSTRAP in cargo's own environment, the same would compile RocksDB again.
+RUSTC_BOOTSTRAP=1 exec "$@" -Zsanitizer=address

@@ -1,0 +1,50 @@
+//! `cargo xtask nightly sbom`: a software bill of materials for each package, in CycloneDX.
+
+use std::fs;
+use std::process::Command;
+
+use anyhow::{Context, Result, ensure};
+
+use crate::cargo::{self, Metadata};
+use crate::progress::Stage;
+use crate::tools::Tool;
+
+const CARGO_CYCLONEDX: Tool = Tool {
+    name: "cargo-cyclonedx",
+    version: "0.5.10",
+    options: &[],
+};
+
+/// Writes `sbom/PACKAGE.cdx.json` in the target folder.
+pub(crate) fn stage() -> Stage {
+    Stage::check("sbom", write)
+}
+
+fn write() -> Result<()> {
+    let program = CARGO_CYCLONEDX.installed()?;
+    let status = Command::new(&program)
+        .current_dir(cargo::root())
+        .args(["cyclonedx", "--format", "json", "--spec-version", "1.5"])
+        .status()
+        .with_context(|| format!("cannot start {}", program.display()))?;
+    ensure!(status.success(), "{} ended with {status}", program.display());
+    let metadata = Metadata::read()?;
+    let folder = metadata.target_dir().join("sbom");
+    fs::create_dir_all(&folder)?;
+    // The tool writes beside each manifest. The target folder may be on another file system.
+    for package in metadata.packages() {
+        let name = format!("{}.cdx.json", package.name());
+        let written = package.folder().join(&name);
+        fs::copy(&written, folder.join(&name)).with_context(|| format!("cannot copy {}", written.display()))?;
+        fs::remove_file(written)?;
+    }
+    let bill = fs::read_to_string(folder.join("streams-dsl.cdx.json"))?;
+    for native in cargo::CPP_PACKAGES {
+        ensure!(
+            bill.contains(&format!("pkg:cargo/{native}@")),
+            "the bill of streams-dsl lacks {native}"
+        );
+    }
+    eprintln!("    written to {}", folder.display());
+    Ok(())
+}
