@@ -39,6 +39,11 @@ fn topics_are_made_described_and_deleted() {
     let again = admin.create_topics(&[spec(&name, 3)], LIMIT_MS).unwrap();
     assert_eq!(again[0].1.as_ref().unwrap_err().kind, ClientErrorKind::TopicExists);
 
+    // The controller answers before the broker has heard of the topic.
+    streams_testkit::wait_until("the broker knows the topic", std::time::Duration::from_secs(60), || {
+        Ok(admin.describe_topics(&[&name], LIMIT_MS).unwrap()[0].1.is_ok())
+    })
+    .unwrap();
     let described = admin.describe_topics(&[&name, &missing], LIMIT_MS).unwrap();
     let of = |topic: &str| described.iter().find(|(name, _)| name == topic).unwrap().1.clone();
     let first = of(&name).unwrap();
