@@ -75,12 +75,17 @@ fn browser(broker: &Invocation) -> Stage {
 /// Each permission left out in turn, the unsafe code under the address sanitizer, and the bill of materials.
 fn security() -> [Stage; 3] {
     let broker = || test::test_binary_call("broker");
-    let wrapper = crate::cargo::root().join("xtask/sanitize.sh").display().to_string();
+    let file = |name: &str| crate::cargo::root().join("xtask").join(name).display().to_string();
     // Every call of the clients, and whole applications with the callback for tokens.
-    let of_ffi = broker().args(["--", "edge::", "security::an_application_runs_with_tokens"]);
+    let of_ffi = broker()
+        .args(["--", "edge::", "security::an_application_runs_with_tokens"])
+        .env("RUSTC_WORKSPACE_WRAPPER", &file("sanitize.sh"))
+        // librdkafka has no frame pointers: only the slow unwinder sees who called it.
+        .env("ASAN_OPTIONS", "fast_unwind_on_malloc=0:malloc_context_size=8")
+        .env("LSAN_OPTIONS", &format!("suppressions='{}'", file("leaks.supp")));
     [
         Stage::cargo("permissions", broker().args(["permissions::exact", "--", "--ignored"])),
-        Stage::cargo("sanitizer", of_ffi.env("RUSTC_WORKSPACE_WRAPPER", &wrapper)),
+        Stage::cargo("sanitizer", of_ffi),
         sbom::stage(),
     ]
 }
