@@ -8,12 +8,12 @@
 //!
 //! - what runs: [`topology`] (nodes, plan, names of topics), [`processor`] (processors, contexts, handlers), [`stores`]
 //!   (typed stores), [`runtime`] (tasks, epochs, commits, recovery), [`restore`], [`membership`] (streams groups, KIP-1071),
-//!   [`query`] (stores asked from other threads);
+//!   [`query`] (stores asked from other threads), [`calls`] (other systems, asked ahead of processing);
 //! - failures: [`dead_letters`] (what a dead letter says, and which were sent back);
 //! - bytes: [`serde`] (what a type is on a topic), [`codec`] (layouts of Kafka Streams), [`murmur2`] (partitions);
 //! - operators: [`inspect`] (lag, tasks, transactions, and whether everything came through once);
 //! - versions: [`upgrade`] (what becomes of a group, its stores and topics when the topology changes);
-//! - around it: [`config`], [`error`], [`metrics`], [`test_driver`], and with the feature `kafka` the module `kafka`.
+//! - around it: [`config`], [`error`], [`metrics`], [`trace`], [`test_driver`], and with the feature `kafka` the module `kafka`.
 //!
 //! ```
 //! use streams_core::config::StreamsConfig;
@@ -23,6 +23,7 @@
 //! assert!((0..4).contains(&partition_for_key(b"tenant-1", 4))); // the partition that Java chooses
 //! ```
 
+pub mod calls;
 pub mod codec;
 pub mod config;
 pub mod dead_letters;
@@ -56,6 +57,7 @@ mod task;
 pub mod test_driver;
 pub mod topics;
 pub mod topology;
+pub mod trace;
 pub mod upgrade;
 pub mod windowed;
 

@@ -14,6 +14,7 @@ chapters! {
     Windows: "windows.md";
     Joins: "joins.md";
     Tables: "tables.md";
+    Calls: "calls.md";
     Processors: "processors.md";
     Stores: "stores.md";
     Snapshots: "snapshots.md";
@@ -24,9 +25,11 @@ chapters! {
     ErrorHandling: "errors.md";
     Guarantees: "guarantees.md";
     Security: "security.md";
+    Logs: "logs.md";
     Testing: "testing.md";
     Commands: "commands.md";
     BeyondTheLog: "beyond-the-log.md";
+    Watching: "watching.md";
     Production: "production.md";
     Runbooks: "runbooks.md";
     Changes: "changes.md";

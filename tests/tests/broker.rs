@@ -38,6 +38,8 @@ mod moving;
 mod operations;
 #[path = "broker/outages.rs"]
 mod outages;
+#[path = "broker/page.rs"]
+mod page;
 #[path = "broker/permissions.rs"]
 mod permissions;
 #[path = "broker/queries.rs"]
@@ -60,6 +62,8 @@ mod snapshots;
 mod threads;
 #[path = "broker/topics.rs"]
 mod topics;
+#[path = "broker/traces.rs"]
+mod traces;
 #[path = "broker/uncaught.rs"]
 mod uncaught;
 #[path = "broker/until.rs"]

@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 
 use crate::cargo::{Invocation, Metadata};
 use crate::progress::{self, Stage, Work};
-use crate::{chaos, differential, lint, setup, simulate, test};
+use crate::{chaos, differential, lint, sbom, setup, simulate, test};
 
 /// Runs all long stages, or those named; `--list` lists them.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
@@ -58,10 +58,42 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         stages.push(Stage::cargo("coordinators", call.clone().args(one_by_one)));
     }
     stages.extend(older_brokers(broker.calls(), crash.calls()));
+    stages.extend(broker.calls().iter().map(browser));
     let differential = ["--topologies", "2000", "--seed", "1000000"].map(str::to_owned);
     stages.push(Stage::cargo("differential", differential::call(&differential)));
+    stages.extend(security());
     stages.push(lint::deny::advisories());
     Ok(stages)
+}
+
+/// The status page in headless Chromium.
+fn browser(broker: &Invocation) -> Stage {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    match std::env::split_paths(&path).any(|folder| folder.join("chromedriver").is_file()) {
+        true => Stage::cargo("browser", broker.clone().args(["page::browser::", "--", "--ignored"])),
+        false => Stage {
+            name: "browser".to_owned(),
+            work: Work::Absent("there is no chromedriver (Debian: chromium, chromium-driver)".to_owned()),
+        },
+    }
+}
+
+/// Each permission left out in turn, the unsafe code under the address sanitizer, and the bill of materials.
+fn security() -> [Stage; 3] {
+    let broker = || test::test_binary_call("broker");
+    let file = |name: &str| crate::cargo::root().join("xtask").join(name).display().to_string();
+    // Every call of the clients, and whole applications with the callback for tokens.
+    let of_ffi = broker()
+        .args(["--", "edge::", "security::an_application_runs_with_tokens"])
+        .env("RUSTC_WORKSPACE_WRAPPER", &file("sanitize.sh"))
+        // librdkafka has no frame pointers: only the slow unwinder sees who called it.
+        .env("ASAN_OPTIONS", "fast_unwind_on_malloc=0:malloc_context_size=8")
+        .env("LSAN_OPTIONS", &format!("suppressions='{}'", file("leaks.supp")));
+    [
+        Stage::cargo("permissions", broker().args(["permissions::exact", "--", "--ignored"])),
+        Stage::cargo("sanitizer", of_ffi),
+        sbom::stage(),
+    ]
 }
 
 /// Brokers without streams groups: the last of each major version.

@@ -4,11 +4,13 @@
 //! child (about 2 ns a hop).
 
 use std::any::Any;
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::TaskContext;
 use super::rows::RowReader;
+use super::{RecordTimes, TaskContext};
+use crate::calls::CallStep;
 use crate::error::ProcessResult;
 use crate::fetch::FetchedRecord;
 use crate::metrics::meters::NodeMeter;
@@ -28,7 +30,21 @@ pub trait Downstream<K, V> {
 
 /// The children of a node, in wiring order.
 pub struct Children<K, V> {
-    nodes: Box<[Rc<dyn Downstream<K, V>>]>,
+    nodes: Box<[Child<K, V>]>,
+}
+
+/// A node, and how many records have reached it from all its parents.
+struct Child<K, V> {
+    node: Rc<dyn Downstream<K, V>>,
+    reached: Rc<Cell<u64>>,
+}
+
+impl<K, V> Child<K, V> {
+    #[inline]
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        self.reached.set(self.reached.get().wrapping_add(1));
+        self.node.process(cx, record)
+    }
 }
 
 impl<K, V> Children<K, V> {
@@ -70,6 +86,7 @@ impl<K, V> Children<K, V> {
 pub struct AnyNode {
     node: Rc<dyn Any>,
     types: &'static str,
+    pub(crate) reached: Rc<Cell<u64>>,
 }
 
 struct Typed<K, V>(Rc<dyn Downstream<K, V>>);
@@ -80,11 +97,15 @@ impl AnyNode {
         AnyNode {
             node: Rc::new(Typed(node)),
             types: std::any::type_name::<(K, V)>(),
+            reached: Rc::default(),
         }
     }
 
-    fn typed<K: 'static, V: 'static>(&self) -> Option<Rc<dyn Downstream<K, V>>> {
-        self.node.downcast_ref::<Typed<K, V>>().map(|typed| Rc::clone(&typed.0))
+    fn typed<K: 'static, V: 'static>(&self) -> Option<Child<K, V>> {
+        self.node.downcast_ref::<Typed<K, V>>().map(|typed| Child {
+            node: Rc::clone(&typed.0),
+            reached: Rc::clone(&self.reached),
+        })
     }
 }
 
@@ -147,6 +168,12 @@ pub trait SourceNode {
     fn timestamp(&self, cx: &mut TaskContext, raw: RawRecord<'_>, partition_time_ms: i64)
     -> ProcessResult<Option<i64>>;
 
+    /// The record as `(K, V)` with its event time, ahead of its turn, for [calls](crate::calls). Nothing is counted and no handler is
+    /// asked; `None` = it will not reach the children.
+    fn preview(&self, _raw: RawRecord<'_>, _times: RecordTimes) -> Option<(Box<dyn Any>, i64)> {
+        None
+    }
+
     /// Reads the record and hands it on; `cx` carries its context and event time.
     ///
     /// # Errors
@@ -196,6 +223,7 @@ pub struct NodeBuilder<'a> {
 pub(crate) struct BuiltGraph {
     pub(crate) init: Vec<InitHook>,
     pub(crate) close: Vec<CloseHook>,
+    pub(crate) calls: Vec<Rc<CallStep>>,
 }
 
 impl<'a> NodeBuilder<'a> {
@@ -354,6 +382,10 @@ impl<'a> NodeBuilder<'a> {
     /// The task's context, for what a node sets up once: topics, operator times.
     pub fn context(&mut self) -> &mut TaskContext {
         self.cx
+    }
+
+    pub(crate) fn call_ahead(&mut self, step: Rc<CallStep>) {
+        self.graph.calls.push(step);
     }
 
     /// Runs once, before the first record, when the task's state is restored.

@@ -162,7 +162,12 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         record: Record<'_, K, V>,
     ) -> ProcessResult {
         let mut buffers = self.buffers.take();
-        let result = self.write_with(cx, topic, count, record, &mut buffers);
+        let result = match cx.traces.tracing {
+            None => self.write_with(cx, topic, count, record, &mut buffers),
+            Some(_) => cx.send_traced(topic.0, record.headers, |cx, headers| {
+                self.write_with(cx, topic, count, record.with_headers(headers), &mut buffers)
+            }),
+        };
         *self.buffers.borrow_mut() = buffers;
         result
     }
@@ -242,7 +247,7 @@ impl<K: 'static, V: 'static> Sink<K, V> {
 
     #[cold]
     fn unwritable(&self, cx: &mut TaskContext, topic: &str, what: &'static str, source: SerdeError) -> ProcessResult {
-        cx.counters.count_error(ErrorStage::Production);
+        cx.note_failure(ErrorStage::Production, Some(&self.name), &source);
         let handlers = Arc::clone(cx.handlers());
         let context = cx.error_context(Some(&self.name));
         let ask = || handlers.production.handle_serialization(&context, topic, &source);

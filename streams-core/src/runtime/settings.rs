@@ -6,6 +6,7 @@ use std::sync::Arc;
 use streams_state::{ChangelogFacts, StateError, StoreSpec, TaskState};
 
 use super::ResetTo;
+use crate::calls::CallRunner;
 use crate::config::ProcessingGuarantee;
 use crate::metrics::meters::Recording;
 use crate::processor::ErrorHandlers;
@@ -13,6 +14,7 @@ use crate::query::QueryBoard;
 use crate::stores::GlobalStores;
 use crate::topics::Topics;
 use crate::topology::{Topology, TopologyPlan};
+use crate::trace::Tracing;
 use crate::{TaskId, TopicPartition};
 
 /// The settings of a stream thread's core. Times are milliseconds.
@@ -46,12 +48,16 @@ pub struct RuntimeSettings {
     pub reset: Option<ResetTo>,
     /// `metrics.recording.level`, and the clock of latencies.
     pub recording: Recording,
+    /// [`StreamsConfig::tracer`](crate::config::StreamsConfig::tracer).
+    pub tracing: Option<Tracing>,
     /// Where several inputs of a task have records of one event time, any order is right. 0 takes the first input always;
     /// another seed takes another order. For tests: results should not hang on it.
     pub order_seed: u64,
     /// Reads each of these inputs only below the offset, and commits exactly that; other inputs have no end. `None` = the
     /// application has none.
     pub ends: Option<Arc<BTreeMap<TopicPartition, i64>>>,
+    /// Runs [calls](crate::calls) beside the thread; `None` = they are polled in place.
+    pub call_runner: Option<Arc<dyn CallRunner>>,
 }
 
 impl Default for RuntimeSettings {
@@ -71,8 +77,10 @@ impl Default for RuntimeSettings {
             send_bytes: 128 << 10,
             reset: Some(ResetTo::Earliest),
             recording: Recording::default(),
+            tracing: None,
             order_seed: 0,
             ends: None,
+            call_runner: None,
         }
     }
 }

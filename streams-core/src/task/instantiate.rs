@@ -9,6 +9,7 @@ use streams_state::{StoreId, StoreKind, TaskState};
 use super::choice::{IdleClock, Ties};
 use super::queue::PartitionQueue;
 use super::{Task, TaskLimits};
+use crate::calls::CallRunner;
 use crate::codec::CommitMetadata;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
@@ -45,6 +46,7 @@ pub(crate) struct TaskSeed<'a> {
     pub(crate) first_slot: u32,
     pub(crate) budget: Rc<CacheBudget>,
     pub(crate) handlers: Arc<ErrorHandlers>,
+    pub(crate) tracing: Option<crate::trace::Tracing>,
     pub(crate) topics: Arc<Topics>,
     pub(crate) globals: Arc<GlobalStores>,
     pub(crate) limits: TaskLimits,
@@ -61,6 +63,7 @@ pub(crate) struct TaskSeed<'a> {
     pub(crate) ends: Option<&'a Ends>,
     /// Whether records may be read again although their rows are written (at least once).
     pub(crate) repeats: bool,
+    pub(crate) call_runner: Option<&'a Arc<dyn CallRunner>>,
 }
 
 impl Task {
@@ -75,6 +78,7 @@ impl Task {
             first_slot,
             budget,
             handlers,
+            tracing,
             topics,
             globals,
             limits,
@@ -85,10 +89,12 @@ impl Task {
             queries,
             ends,
             repeats,
+            call_runner,
         } = seed;
         let span = tracing::info_span!("task", task_id = %id);
         let entered = span.clone().entered();
         let mut cx = TaskContext::new(id, handlers, topics, globals, state, now_ms);
+        cx.traces.tracing = tracing;
         cx.meters = meters;
         let (partition_times, operator_times) = committed_times(&inputs, &cx.state)?;
         let stream_time_ms = partition_times.iter().copied().max().unwrap_or(-1);
@@ -110,6 +116,7 @@ impl Task {
                 queue.end_at(*end);
             }
         }
+        let calls = super::calls::connect(&graph.calls, (topology, plan), &sources, &mut queues, call_runner)?;
         let close_hooks = graph.close;
         for init in graph.init {
             init(&mut cx)?;
@@ -126,6 +133,7 @@ impl Task {
             cx,
             sources,
             queues,
+            calls,
             stores,
             budget,
             changelogs,
@@ -291,7 +299,8 @@ pub(super) fn make_nodes(
         match &node.kind {
             NodeKind::Source { factory, .. } => sources.push(factory.build(&mut builder).map_err(Error::from)?),
             NodeKind::Processor { factory } | NodeKind::Sink { factory, .. } => {
-                let any = factory.build(&mut builder).map_err(Error::from)?;
+                let mut any = factory.build(&mut builder).map_err(Error::from)?;
+                any.reached = cx.meters.reached(&node.name);
                 made.insert(Arc::clone(&node.name), any);
             }
         }

@@ -1,6 +1,7 @@
 //! A task: one partition of one sub-topology. It takes records from its queues, runs them through its chain, and tells
 //! what a commit has to name.
 
+mod calls;
 mod choice;
 mod epoch;
 mod instantiate;
@@ -48,6 +49,8 @@ pub(crate) struct Task {
     cx: TaskContext,
     sources: Vec<Rc<dyn SourceNode>>,
     queues: Vec<PartitionQueue>,
+    /// Empty unless a step calls other systems.
+    calls: Vec<calls::QueueCalls>,
     stores: TaskStores,
     budget: Rc<CacheBudget>,
     /// The logged stores and under which number their acknowledged offsets come back.
@@ -81,7 +84,11 @@ impl Task {
 
     /// Takes a fetched run. Runs of unknown partitions are refused: they would be lost.
     pub(crate) fn accept(&mut self, batch: PartitionBatch) -> ProcessResult {
+        let tracing = self.cx.traces.tracing.clone();
         let queue = self.queue_mut(batch.partition)?;
+        if let Some(tracing) = tracing {
+            tracing.polled(&queue.topic_partition, &batch);
+        }
         queue.push_records(batch);
         Ok(())
     }
@@ -104,7 +111,9 @@ impl Task {
         let _task = span.enter();
         self.cx.now_ms = now_ms;
         self.cx.tell_dropped(false);
+        let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
         self.queues.iter_mut().for_each(|queue| queue.told(now_ms));
+        self.advance_calls();
         let mut done = 0;
         // The budget itself may have become smaller: there is another stream thread.
         if self.budget.is_over() {
@@ -122,7 +131,7 @@ impl Task {
                 continue;
             };
             let started = self.cx.meters.recording.detailed_ns();
-            self.process_head(at)?;
+            self.process_head(at, is_traced)?;
             if let Some(took_ns) = self.cx.meters.recording.since_ns(started) {
                 self.cx.meters.records_ns.note(took_ns);
             }
@@ -135,6 +144,8 @@ impl Task {
                 break;
             }
         }
+        // What was processed, or dropped by its source, has made room for further calls.
+        self.advance_calls();
         Ok(done)
     }
 
@@ -178,7 +189,7 @@ impl Task {
         Ok(())
     }
 
-    fn process_head(&mut self, at: usize) -> ProcessResult {
+    fn process_head(&mut self, at: usize, is_traced: bool) -> ProcessResult {
         let Task {
             cx, sources, queues, ..
         } = self;
@@ -201,7 +212,11 @@ impl Task {
             record: &record,
             topic_partition: &queue.topic_partition,
         };
-        let processed = source.process(cx, raw).and_then(|()| cx.forward_bad_records());
+        let processed = match is_traced {
+            true => cx.process_traced(|cx| source.process(cx, raw)),
+            false => source.process(cx, raw),
+        };
+        let processed = processed.and_then(|()| cx.forward_bad_records());
         // It wins over whatever user code made of it.
         cx.unlogged()?;
         processed
@@ -261,7 +276,7 @@ impl Task {
 
     /// At most once: whether a record waits to be claimed.
     pub(crate) fn has_unclaimed(&self) -> bool {
-        self.queues.iter().any(|queue| queue.workable() > queue.ready())
+        !self.waits_for_answer() && self.queues.iter().any(|queue| queue.workable() > queue.ready())
     }
 
     /// Whether only transaction markers were passed since the last commit: rides along, never asks for a commit itself.
@@ -302,8 +317,11 @@ impl Task {
         self.queues.iter().map(PartitionQueue::buffered).sum()
     }
 
-    /// Those of them that need not wait until they are due.
+    /// Those of them that need not wait until they are due, or for a call.
     pub(crate) fn workable(&self) -> usize {
+        if self.waits_for_answer() {
+            return 0;
+        }
         self.queues.iter().map(PartitionQueue::workable).sum()
     }
 
@@ -328,10 +346,12 @@ impl Task {
         &self.cx.meters
     }
 
-    /// When the wall clock brings it something to do: a punctuation, or a record that waits until it is due.
+    /// When the wall clock brings it something to do: a punctuation, a call, or a record that waits until it is due.
     pub(crate) fn next_wall_clock_ms(&self) -> Option<i64> {
         let held = self.queues.iter().filter_map(PartitionQueue::held_until_ms);
-        held.chain(self.cx.punctuations.next_wall_clock_ms()).min()
+        held.chain(self.calls_due_ms())
+            .chain(self.cx.punctuations.next_wall_clock_ms())
+            .min()
     }
 
     /// Bytes of the open and frozen epochs.

@@ -54,7 +54,7 @@ impl Default for DriverOptions {
 }
 
 impl DriverOptions {
-    /// As an application with this configuration runs: its id, guarantee, handlers, dead-letter topic and `max.task.idle.ms`. The
+    /// As an application with this configuration runs: its id, guarantee, handlers, tracer, dead-letter topic and `max.task.idle.ms`. The
     /// record cache is off unless `statestore.cache.max.bytes` is set, so that a test sees every update.
     ///
     /// ```
@@ -73,6 +73,7 @@ impl DriverOptions {
             handlers: Arc::new(ErrorHandlers::of(config)),
             settings: RuntimeSettings {
                 guarantee: config.processing_guarantee,
+                tracing: config.tracing(),
                 max_task_idle_ms: config.max_task_idle_ms,
                 cache_bytes: usize::try_from(cache_bytes).unwrap_or(0),
                 ..defaults.settings
@@ -362,6 +363,7 @@ impl TopologyTestDriver {
             let mut fetched = self.shell.fetch(&self.broker, 100);
             let got = !fetched.is_empty();
             self.core.accept(&mut fetched)?;
+            let before = self.core.buffered();
             let done = self
                 .core
                 .process(self.now_ms, if self.commit_each { 1 } else { usize::MAX })?;
@@ -371,7 +373,8 @@ impl TopologyTestDriver {
             }
             self.perform_effects()?;
             // A commit makes records of repartition topics visible: look again.
-            let waits = self.core.has_uncommitted() || self.core.has_claimed();
+            // So does an answer that came at the end of a task's turn.
+            let waits = self.core.has_uncommitted() || self.core.has_claimed() || self.core.buffered() > before;
             if !commits && !got && done == 0 && self.core.status().settled && !waits {
                 return Ok(());
             }

@@ -8,6 +8,7 @@ use std::thread::JoinHandle;
 use streams_state::{MemoryBudget, StateDirectory, StateDirectoryConfig};
 use tokio::sync::watch;
 
+use super::calls::CallRuntime;
 use super::client_queues::ClientQueues;
 use super::clock::Clock;
 use super::cluster::{Cluster, topics_of};
@@ -60,6 +61,7 @@ pub(super) struct Inner {
     pub(super) stores: std::sync::OnceLock<Arc<LocalStores>>,
     /// What operators have changed.
     pub(super) controlled: Arc<Controlled>,
+    pub(super) calls: Arc<CallRuntime>,
     /// Where the inputs end, for an application that ends by itself.
     pub(super) ends: std::sync::OnceLock<Arc<BTreeMap<TopicPartition, i64>>>,
     /// How many records this instance had processed when the ends were reached.
@@ -68,6 +70,8 @@ pub(super) struct Inner {
 
 #[derive(Default)]
 pub(super) struct Running {
+    /// The start has succeeded.
+    pub(super) started: bool,
     /// The stream threads by number, from 1.
     pub(super) threads: BTreeMap<usize, ThreadHandle>,
     /// To the supervisor.
@@ -154,6 +158,7 @@ impl Inner {
         }
         let supervisor = supervisor.spawn(move || Supervisor::new(launcher, metrics).run(&reports));
         lock(&self.running).supervisor = supervisor.ok();
+        lock(&self.running).started = true;
         if *self.state.borrow() == State::PendingShutdown {
             // Closed while it started: the threads did not exist yet when they were told to stop.
             self.stop_threads();
@@ -214,6 +219,7 @@ impl Inner {
         let share = self.shares.of(directory.memory());
         RuntimeSettings {
             guarantee: self.config.processing_guarantee,
+            tracing: self.config.tracing(),
             commit_interval_ms: self.config.effective_commit_interval_ms(),
             commit_adaptive: self.config.commit_adaptive,
             commit_pipelined: self.config.commit_pipelined,

@@ -27,7 +27,8 @@ use crate::kafka::group::{
     ClassicMembership, MembershipConfig, StreamsMembership, TopicKeeper, leave_consumer, leave_surplus,
 };
 use crate::membership::{MembershipError, TaskGate};
-use crate::metrics::publish::ThreadMetrics;
+use crate::metrics::activity::ActivitySampler;
+use crate::metrics::publish::{BufferMetrics, ThreadMetrics};
 use crate::runtime::StreamThreadCore;
 use crate::stores::GlobalStores;
 
@@ -141,6 +142,7 @@ impl Launcher {
             group_id: config.application_id.clone(),
             consumer,
             producer: None,
+            buffer_metrics: BufferMetrics::new(&ids.stream_thread(number)),
             committer,
             pipelined: config.commit_pipelined,
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
@@ -187,7 +189,9 @@ impl Launcher {
         let body = move || {
             // The core and its tasks are made here and never leave this thread.
             let clock = Clock::new();
-            let core = StreamThreadCore::new(inner.parts(&directory, &globals), clock.now_ms());
+            let mut parts = inner.parts(&directory, &globals);
+            parts.settings.call_runner = Some(inner.calls.runner(clients.consumer.wake_handle()));
+            let core = StreamThreadCore::new(parts, clock.now_ms());
             core.confirm_tasks_by(clients.membership.contact(inner.config.session_timeout_ms()));
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());
@@ -218,6 +222,7 @@ impl Launcher {
                 unanswered_since_ms: None,
                 task_timeout_ms: inner_timeout_ms,
                 metrics,
+                activity: ActivitySampler::default(),
                 uncaught,
                 share: shares.of(&memory),
                 shares,

@@ -1,6 +1,7 @@
 //! The shell around the core: one OS thread per stream thread, which turns effects into client calls and results into
 //! outcomes. What should happen is decided in the core; an `if` about that does not belong here.
 
+mod calls;
 mod cleaner;
 mod client_queues;
 mod clock;
@@ -16,6 +17,7 @@ mod lags;
 mod launch;
 mod offsets;
 mod operate;
+mod overview;
 mod queries;
 mod replicas;
 mod restorer;
@@ -39,6 +41,7 @@ pub(super) use until::ranges;
 
 pub use lags::LagInfo;
 pub use operate::{LogLevelSetter, Operator};
+pub use overview::{Overview, ThreadFailure, ThreadOverview};
 pub use state::State;
 pub use streams::{Health, KafkaStreams, StateListener, ThreadMetadata};
 pub use uncaught::UncaughtExceptionHandler;

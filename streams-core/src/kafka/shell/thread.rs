@@ -25,6 +25,7 @@ use crate::fetch::Fetched;
 use crate::kafka::admin::AdminClient;
 use crate::kafka::properties::ClientProperties;
 use crate::membership::{MembershipEvent, TaskGate};
+use crate::metrics::activity::ActivitySampler;
 use crate::metrics::publish::{Phase, ThreadMetrics};
 use crate::runtime::{Effect, Reaction, StreamThreadCore};
 use crate::topology::TopologyPlan;
@@ -89,6 +90,7 @@ pub(super) struct StreamThread {
     pub(super) unanswered_since_ms: Option<i64>,
     pub(super) task_timeout_ms: i64,
     pub(super) metrics: ThreadMetrics,
+    pub(super) activity: ActivitySampler,
     pub(super) uncaught: Arc<Uncaught>,
     /// This thread's part of the memory, as the core knows it.
     pub(super) share: Share,
@@ -105,7 +107,8 @@ impl StreamThread {
         let span = tracing::info_span!(
             "stream_thread",
             application_id = self.clients.group_id,
-            thread = self.number
+            thread = self.number,
+            transactional_id = self.clients.producer_config.get("transactional.id")
         );
         let _entered = span.enter();
         let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| self.work()));
