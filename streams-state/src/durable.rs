@@ -81,6 +81,10 @@ mod absent {
             match self.0 {}
         }
 
+        pub(crate) fn statistics(&self) -> Vec<(&'static str, crate::Statistic)> {
+            Vec::new()
+        }
+
         pub(crate) fn property(&self, _: usize, _: &str) -> Option<u64> {
             match self.0 {}
         }

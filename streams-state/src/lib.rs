@@ -73,7 +73,7 @@ pub use range::{Cursor, Direction, KeyRange, LayerRow, RangeIter};
 pub use rocks::{StoredRow, StoredStore, StoredTask};
 pub use session::{SessionIter, SessionLayout, SessionRow, Sessions};
 pub use snapshot::{StateReader, StateSnapshot};
-pub use spec::{PROPERTY_NAMES, StoreId, StoreKind, StoreSpec};
+pub use spec::{PROPERTY_NAMES, Statistic, StoreId, StoreKind, StoreSpec};
 pub use store::{KeyValueStore, KeyValueStoreExt, SessionStore, WindowStore, WindowStoreExt};
 pub use task::{RestoredRow, StoreView, TaskState};
 pub use versioned::{Version, VersionLayout, VersionPut, VersionRow, Versioned};

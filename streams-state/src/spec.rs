@@ -233,3 +233,19 @@ pub const PROPERTY_NAMES: [&str; 22] = [
     "estimate-table-readers-mem",
     "background-errors",
 ];
+
+/// One of [the statistics of a task's database](crate::TaskState::statistics), since it was opened.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Statistic {
+    /// A count that only grows.
+    Total(u64),
+    /// Lookups in a cache.
+    Hits {
+        /// Those that it answered.
+        hits: u64,
+        /// The others.
+        misses: u64,
+    },
+    /// A duration.
+    Milliseconds(f64),
+}

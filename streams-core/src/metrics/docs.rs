@@ -32,7 +32,7 @@ is not: that of a living task may have no sample for a long time.
 
 A dashboard and alerts over these metrics, tested against a real Prometheus, are in `ops/`.
 
-Not there yet: the statistics of RocksDB (`bytes-written-total`, `memtable-hit-ratio`, …; its properties are).
+RocksDB's statistics (`bytes-written-total`, `memtable-hit-ratio`, …) are per task and have no store's label: a task's stores share one database.
 `idempotent-update-skip` has nothing to count: an update that changes nothing is forwarded, as in Java, whose sensor no class of
 4.3 records.
 

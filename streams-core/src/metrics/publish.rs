@@ -7,6 +7,7 @@
 
 mod client;
 mod clients;
+mod database;
 #[cfg(feature = "kafka")]
 mod global;
 mod standbys;

@@ -41,6 +41,8 @@ pub struct StateDirectoryConfig {
     pub process_id: Option<String>,
     /// How the memory of the process is divided.
     pub memory: MemoryBudget,
+    /// Whether RocksDB keeps [statistics](crate::TaskState::statistics), which costs time at every access. Default: no.
+    pub statistics: bool,
 }
 
 impl StateDirectoryConfig {
@@ -51,6 +53,7 @@ impl StateDirectoryConfig {
             application_id: application_id.into(),
             process_id: None,
             memory: MemoryBudget::detect(),
+            statistics: false,
         }
     }
 }
@@ -109,7 +112,7 @@ impl StateDirectory {
             #[cfg(feature = "rocksdb")]
             filing: Arc::new(crate::task::Filing::new(&config.memory)),
             #[cfg(feature = "rocksdb")]
-            shared: crate::rocks::SharedMemory::new(&config.memory),
+            shared: crate::rocks::SharedMemory::new(&config.memory, config.statistics),
             memory: config.memory,
             warnings,
             identity,

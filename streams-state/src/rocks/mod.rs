@@ -13,6 +13,7 @@ mod iter;
 mod offline;
 mod open;
 mod options;
+mod statistics;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
@@ -58,6 +59,8 @@ pub(crate) struct Database {
     db: OpenDb,
     scope: Scope,
     read_options: ReadOptions,
+    /// The options that it was opened with, if they keep statistics.
+    statistics: Option<rocksdb::Options>,
     /// Snapshots that live.
     snapshots: AtomicUsize,
     /// Released after the database: fields are dropped in this order.

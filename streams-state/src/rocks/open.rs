@@ -49,7 +49,10 @@ pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&str]) -> Resul
 fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&str]) -> Result<Arc<Database>, OpenError> {
     let shared = lease.directory().shared();
     let tasks = lease.directory().open_task_count();
-    let options = shared.database_options(tasks);
+    let mut options = shared.database_options(tasks);
+    if shared.statistics {
+        options.enable_statistics();
+    }
     let mut families: Vec<String> = match state_of(&scope.path)? {
         Folder::Database => {
             remove_left_over(&scope.path).map_err(OpenError::Refused)?;
@@ -83,6 +86,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&str]) -> Result<Ar
         db,
         scope: scope.clone(),
         read_options: ReadOptions::default(),
+        statistics: shared.statistics.then_some(options),
         snapshots: AtomicUsize::new(0),
         lease: Arc::clone(lease),
     }))

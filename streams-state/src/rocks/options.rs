@@ -25,6 +25,8 @@ pub(crate) struct SharedMemory {
     memtables: WriteBufferManager,
     memtable_bytes: u64,
     storage_bytes: u64,
+    /// Whether databases keep statistics.
+    pub(super) statistics: bool,
 }
 
 impl std::fmt::Debug for SharedMemory {
@@ -34,7 +36,7 @@ impl std::fmt::Debug for SharedMemory {
 }
 
 impl SharedMemory {
-    pub(crate) fn new(budget: &MemoryBudget) -> Self {
+    pub(crate) fn new(budget: &MemoryBudget, statistics: bool) -> Self {
         let bytes = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
         // 5 % faster lookups than the LRU cache, and no lock that queries would share with tasks.
         let cache = Cache::new_hyper_clock_cache(bytes(budget.storage()), 0);
@@ -47,6 +49,7 @@ impl SharedMemory {
             memtables,
             memtable_bytes,
             storage_bytes: budget.storage(),
+            statistics,
         }
     }
 

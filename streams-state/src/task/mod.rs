@@ -333,6 +333,16 @@ impl TaskState {
         }
     }
 
+    /// RocksDB's statistics of all stores together, by the names of Kafka Streams' metrics (KIP-471). Empty without a database, and
+    /// unless [the directory](crate::StateDirectoryConfig::statistics) asks for them.
+    #[must_use]
+    pub fn statistics(&self) -> Vec<(&'static str, crate::Statistic)> {
+        self.database
+            .iter()
+            .flat_map(|database| database.statistics())
+            .collect()
+    }
+
     /// Closes the state; writes of epochs that were not applied are gone. Snapshots that are [held](StateReader::hold) are
     /// taken back; others that live on keep the files open.
     ///

@@ -70,6 +70,7 @@ fn a_serving_process_shows_every_metric_and_stops_gracefully() {
             of(&page, "kafka_streams_topic_records_consumed_total", &raw) >= departures as f64
                 && sum(&page, "kafka_streams_thread_commit_latency_count") > 0.0
                 && sum(&page, "kafka_streams_state_estimate_num_keys") > 0.0
+                && sum(&page, "kafka_streams_state_bytes_written_total") > 0.0
                 // librdkafka tells of itself every 5 s, and replicas are looked at after 5 s.
                 && ["task_records_lag", "under_min_isr_partitions"]
                     .iter()

@@ -207,6 +207,7 @@ impl Inner {
         let mut config = StateDirectoryConfig::new(&self.config.state_dir, &self.config.application_id);
         config.process_id.clone_from(&self.config.process_id);
         config.memory = memory;
+        config.statistics = self.config.metrics_recording_level >= crate::metrics::RecordingLevel::Debug;
         let directory = StateDirectory::open(config).map_err(|source| Error::State {
             task: "this process".to_owned(),
             source,

@@ -6,6 +6,7 @@ use ::metrics::{Gauge, Histogram, NoopRecorder};
 use streams_state::TaskState;
 
 use super::clients::InputMetrics;
+use super::database::DatabaseMetrics;
 use super::stores::StoreMetrics;
 use super::thread::MS;
 use super::{Labels, LogEnds, Total, float, float_of, hand_over};
@@ -65,6 +66,7 @@ pub(super) struct TaskMetrics {
     nodes: Vec<NodeMetrics>,
     topics: Vec<TopicMetrics>,
     stores: Vec<StoreMetrics>,
+    database: DatabaseMetrics,
 }
 
 impl TaskMetrics {
@@ -94,6 +96,7 @@ impl TaskMetrics {
             nodes: Vec::new(),
             topics: Vec::new(),
             stores: Vec::new(),
+            database: DatabaseMetrics::default(),
             labels,
         }
     }
@@ -143,6 +146,7 @@ impl TaskMetrics {
             return;
         }
         self.count(counters, 0);
+        self.database.leave();
         for gauge in [
             &self.remaining,
             &self.remaining_seconds,
@@ -253,6 +257,9 @@ impl TaskMetrics {
         }
         if self.away {
             return;
+        }
+        if let Some(sight) = sight.filter(|_| deep) {
+            self.database.publish(labels, sight.state.statistics());
         }
         if busy_ns > 0 {
             self.busy.set((float(spent_ns) / float(busy_ns)).min(1.0));

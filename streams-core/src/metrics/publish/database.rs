@@ -1,0 +1,82 @@
+//! The statistics of a task's database, which all its stores share.
+
+use std::collections::BTreeMap;
+
+use ::metrics::{Counter, Gauge};
+use streams_state::Statistic;
+
+use super::stores::property_metric;
+use super::{Labels, float};
+
+#[derive(Default)]
+pub(super) struct DatabaseMetrics {
+    /// As they were the last time.
+    told: BTreeMap<&'static str, Statistic>,
+    counters: BTreeMap<&'static str, Counter>,
+    gauges: BTreeMap<&'static str, Gauge>,
+}
+
+impl DatabaseMetrics {
+    pub(super) fn publish(&mut self, labels: &Labels, statistics: Vec<(&'static str, Statistic)>) {
+        for (name, now) in statistics {
+            let Some(metric) = property_metric(name) else { continue };
+            let value = match since(self.told.insert(name, now), now) {
+                Statistic::Total(more) => {
+                    self.counters
+                        .entry(name)
+                        .or_insert_with(|| labels.counter(metric))
+                        .increment(more);
+                    continue;
+                }
+                Statistic::Hits { hits, misses } => float(hits) / float((hits + misses).max(1)),
+                Statistic::Milliseconds(time_ms) => time_ms,
+            };
+            self.gauges
+                .entry(name)
+                .or_insert_with(|| labels.gauge(metric))
+                .set(value);
+        }
+    }
+
+    /// Lets go of the series.
+    pub(super) fn leave(&mut self) {
+        self.counters.clear();
+        std::mem::take(&mut self.gauges)
+            .values()
+            .for_each(|gauge| gauge.set(0.0));
+    }
+}
+
+/// What was counted in between. A database that was opened again counts from zero.
+fn since(before: Option<Statistic>, now: Statistic) -> Statistic {
+    let more = |now: u64, before: u64| now.checked_sub(before).unwrap_or(now);
+    match (now, before) {
+        (Statistic::Total(now), Some(Statistic::Total(before))) => Statistic::Total(more(now, before)),
+        (
+            Statistic::Hits { hits, misses },
+            Some(Statistic::Hits {
+                hits: hit,
+                misses: missed,
+            }),
+        ) => Statistic::Hits {
+            hits: more(hits, hit),
+            misses: more(misses, missed),
+        },
+        _ => now,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Statistic::{Hits, Total};
+    use super::since;
+
+    #[test]
+    fn only_what_is_new_counts_also_after_the_database_was_opened_again() {
+        assert_eq!(since(None, Total(7)), Total(7));
+        assert_eq!(since(Some(Total(7)), Total(9)), Total(2));
+        assert_eq!(since(Some(Total(7)), Total(3)), Total(3));
+        let of = |hits, misses| Hits { hits, misses };
+        assert_eq!(since(Some(of(1, 9)), of(4, 10)), of(3, 1));
+    }
+}
