@@ -149,9 +149,27 @@ fn properties(file: &Path) -> Result<Vec<(String, String)>, Failure> {
     lines.map(split).collect()
 }
 
-/// A lockfile.
+/// A lockfile, or that of the instance with this address.
 pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
+    if let Some(url) = file
+        .to_str()
+        .filter(|text| text.starts_with("http://") || text.starts_with("https://"))
+    {
+        return lock_of_instance(url);
+    }
     TopologyLock::parse(&read(file)?).map_err(|error| Failure::of(format!("{}: {error}", file.display())))
+}
+
+fn lock_of_instance(url: &str) -> Result<TopologyLock, Failure> {
+    const LIMIT: std::time::Duration = std::time::Duration::from_secs(15);
+    let mut security = streams_http::Security::default();
+    // No argument, which others could read in the list of processes; no `STREAMS_`, which applications read as settings.
+    if let Ok(token) = std::env::var("INSTANCE_TOKEN") {
+        security = security.bearer_token(&token);
+    }
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let asked = streams_http::topology_lock(url, &security, LIMIT);
+    runtime.map_err(Failure::of)?.block_on(asked).map_err(Failure::of)
 }
 
 fn read(file: &Path) -> Result<String, Failure> {

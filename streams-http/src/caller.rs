@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::body::Bytes;
-use axum::http::{Method, Request, StatusCode, header};
+use axum::http::request::Builder;
+use axum::http::{Request, StatusCode, header};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_openssl::client::legacy::HttpsConnector;
 use hyper_util::client::legacy::Client;
@@ -59,16 +60,26 @@ impl Caller {
         ask: &Ask,
         (hops, timeout): (u32, Duration),
     ) -> Result<Answer, Problem> {
+        let failed = |error: serde_json::Error| Problem::new(503, format!("{host} did not answer: {error}"));
+        let path: String = store.bytes().map(in_path).collect();
+        let request = Request::post(format!("{}://{host}{}/stores/{path}/ask", self.scheme, self.prefix))
+            .header(header::CONTENT_TYPE, "application/json")
+            .header(HOPS, hops)
+            .header(TIMEOUT, u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX));
+        let body = serde_json::to_vec(ask).map_err(failed)?;
+        serde_json::from_slice(&self.send(&host.to_string(), request, body, timeout).await?).map_err(failed)
+    }
+
+    /// Sends a request with the token, and answers the body of a success.
+    pub(crate) async fn send(
+        &self,
+        host: &str,
+        mut request: Builder,
+        body: Vec<u8>,
+        timeout: Duration,
+    ) -> Result<Bytes, Problem> {
         let failed = |reason: String| Problem::new(503, format!("{host} did not answer: {reason}"));
         let exchange = async {
-            let body = serde_json::to_vec(ask).map_err(|error| failed(error.to_string()))?;
-            let path: String = store.bytes().map(in_path).collect();
-            let mut request = Request::builder()
-                .method(Method::POST)
-                .uri(format!("{}://{host}{}/stores/{path}/ask", self.scheme, self.prefix))
-                .header(header::CONTENT_TYPE, "application/json")
-                .header(HOPS, hops)
-                .header(TIMEOUT, u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX));
             if let Some(token) = &self.token {
                 request = request.header(header::AUTHORIZATION, format!("Bearer {token}"));
             }
@@ -80,7 +91,7 @@ impl Caller {
             let body = Limited::new(response.into_body(), MOST_BYTES).collect().await;
             let body = body.map_err(|error| failed(error.to_string()))?.to_bytes();
             if status == StatusCode::OK {
-                return serde_json::from_slice(&body).map_err(|error| failed(error.to_string()));
+                return Ok(body);
             }
             let problem: Result<Problem, _> = serde_json::from_slice(&body);
             let unknown = |_| Problem::new(status.as_u16(), format!("{host} answered {status}"));

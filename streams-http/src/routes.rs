@@ -40,6 +40,7 @@ type Shared = State<Arc<App>>;
 
 pub(crate) fn router(app: App) -> Router {
     Router::new()
+        .route("/topology.lock", get(lock))
         .route("/stores", get(list))
         .route("/stores/{store}", get(rows))
         .route("/stores/{store}/ask", post(ask))
@@ -128,6 +129,11 @@ fn bounds(headers: &HeaderMap) -> (u32, Instant) {
 async fn info(app: &Arc<App>, store: &str) -> Result<StoreInfo, Problem> {
     let store = store.to_owned();
     blocking(app, move |stores| stores.info(&store)).await
+}
+
+async fn lock(State(app): Shared) -> Result<String, Problem> {
+    let lock = streams_core::topology::TopologyLock::of(app.stores.topology());
+    Ok(lock.map_err(|error| Problem::new(500, error.to_string()))?.to_text())
 }
 
 /// A question in bytes.

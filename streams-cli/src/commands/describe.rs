@@ -21,7 +21,7 @@ use crate::table::table;
   billing streams describe --acls --principal User:billing
   billing streams describe --card --owner payments@example.org")]
 pub(crate) struct Args {
-    /// Its lockfile, outside the application's own binary
+    /// Its lockfile, or the address of a running instance (http://HOST:PORT), outside the application's own binary
     #[arg(long, value_name = "FILE")]
     lock: Option<PathBuf>,
     /// Compare with the lockfile of an earlier version. Exits with 1 when something that was kept can't be used

@@ -5,7 +5,7 @@ use streams_state::StoreKind;
 use super::local::Place;
 use super::{HostInfo, KeyQueryMetadata, LocalStores, QueryError};
 use crate::TaskId;
-use crate::topology::StoreDefinition;
+use crate::topology::{StoreDefinition, Topology};
 
 /// What a store is, to be shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +33,12 @@ pub(super) fn kind_name(kind: StoreKind) -> &'static str {
 }
 
 impl LocalStores {
+    /// The topology that has the stores.
+    #[must_use]
+    pub fn topology(&self) -> &Topology {
+        &self.topology
+    }
+
     /// All stores of the topology, sorted by name.
     #[must_use]
     pub fn infos(&self) -> Vec<StoreInfo> {

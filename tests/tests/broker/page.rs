@@ -199,3 +199,18 @@ fn the_files_of_the_page_need_no_token_and_its_data_does() {
         }
     }
 }
+
+#[test]
+fn the_command_line_takes_stores_and_formats_from_an_instance() {
+    let app = app("lock-of-instance");
+    let streams = app.instance_at(app.state.path());
+    let describe = |security: Security| {
+        let server = StateServer::of(&streams).security(security);
+        let server = server.listen("127.0.0.1:0".parse().unwrap()).unwrap();
+        let url = format!("http://{}", server.address());
+        streams_cli::ask(["describe", "--lock", &url, "--application-id", &app.id], None)
+    };
+    let told = describe(Security::default());
+    assert!(told.out.contains(&app.changelog("counts")), "{}{}", told.out, told.err);
+    assert_eq!(describe(Security::default().bearer_token("unknown-to-it")).exit_code, 2);
+}
