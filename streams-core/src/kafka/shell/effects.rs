@@ -520,7 +520,8 @@ fn refused(error: &TxnError) -> Outcome {
 
 fn class_failed(class: TxnErrorClass, code: &str, message: &str) -> Outcome {
     let class = match class {
-        TxnErrorClass::Fatal if code.contains("FENCED") => FailureClass::Fenced,
+        // The second is how the leader of a partition says it.
+        TxnErrorClass::Fatal if code.contains("FENCED") || code == "INVALID_PRODUCER_EPOCH" => FailureClass::Fenced,
         TxnErrorClass::Fatal => FailureClass::Fatal,
         TxnErrorClass::Abortable => FailureClass::Abortable,
         // A send is not repeated as a whole: part of the outbox is taken already.
