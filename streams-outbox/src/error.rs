@@ -24,6 +24,16 @@ pub enum OutboxError {
         /// How long was waited.
         limit: Duration,
     },
+    /// An [`OutboxSource`](crate::OutboxSource) or an [`InboxStore`](crate::InboxStore) of the application's own failed. As after a
+    /// failure of PostgreSQL, the step may have happened, and trying again is safe.
+    #[error("{doing}: {source}")]
+    Store {
+        /// What was being done.
+        doing: &'static str,
+        /// The store's words.
+        #[source]
+        source: streams_core::BoxError,
+    },
     /// A setting is wrong.
     #[error("{0}")]
     Config(String),
@@ -88,7 +98,10 @@ impl OutboxError {
     pub fn needs_a_decision(&self) -> bool {
         !matches!(
             self,
-            OutboxError::Database { .. } | OutboxError::DatabaseSlow { .. } | OutboxError::Kafka { .. }
+            OutboxError::Database { .. }
+                | OutboxError::DatabaseSlow { .. }
+                | OutboxError::Store { .. }
+                | OutboxError::Kafka { .. }
         )
     }
 }

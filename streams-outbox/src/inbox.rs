@@ -1,13 +1,15 @@
 //! Work in a database that is done once for each event, however often the event comes.
 
+mod store;
+
 use std::fmt::Display;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use tokio::runtime::Runtime;
 use tokio_postgres::{Client, Transaction};
 
-use crate::database::{Database, interval_ms};
+pub use self::store::{InboxStore, Seen};
+use crate::blocking::BlockingDatabase;
+use crate::database::interval_ms;
 use crate::error::OutboxError;
 
 /// How many ids are deleted at once.
@@ -77,14 +79,33 @@ impl Inbox {
         event_id: &str,
         work: impl AsyncFnOnce(&Transaction<'_>) -> Result<T, E>,
     ) -> Result<Once<T>, InboxError<E>> {
-        let mut given = None;
-        let (is_first, _) = self
-            .once(client, event_id, async |transaction| {
-                given = Some(work(transaction).await?);
-                Ok(None)
-            })
-            .await?;
-        Ok(given.filter(|_| is_first).map_or(Once::Before, Once::Now))
+        // Not by `process_once_in`: with a closure around `work` the compiler can't prove that this future is `Send`.
+        let mut store = begin(client).await?;
+        if let Seen::Before(_) = store.note(&self.consumer, event_id).await? {
+            return Ok(Once::Before);
+        }
+        let given = work(&store).await.map_err(InboxError::Work)?;
+        store.finish(&self.consumer, event_id, None).await?;
+        Ok(Once::Now(given))
+    }
+
+    /// As [`process_once`](Self::process_once), in a transaction that the caller has begun: one of another isolation level, driver or
+    /// database. [`InboxStore`] has an example.
+    ///
+    /// # Errors
+    /// See [`InboxError`].
+    pub async fn process_once_in<S: InboxStore + ?Sized, T, E>(
+        &self,
+        mut store: Box<S>,
+        event_id: &str,
+        work: impl AsyncFnOnce(&mut S) -> Result<T, E>,
+    ) -> Result<Once<T>, InboxError<E>> {
+        if let Seen::Before(_) = store.note(&self.consumer, event_id).await? {
+            return Ok(Once::Before);
+        }
+        let given = work(&mut store).await.map_err(InboxError::Work)?;
+        store.finish(&self.consumer, event_id, None).await?;
+        Ok(Once::Now(given))
     }
 
     /// Does the work once, and gives what it gave then every time. For a step in the middle of a topology: when its transaction is
@@ -98,37 +119,31 @@ impl Inbox {
         event_id: &str,
         work: impl AsyncFnOnce(&Transaction<'_>) -> Result<Vec<u8>, E>,
     ) -> Result<Vec<u8>, InboxError<E>> {
-        let work = async |transaction: &Transaction<'_>| work(transaction).await.map(Some);
-        let (_, answer) = self.once(client, event_id, work).await?;
-        Ok(answer.unwrap_or_default())
+        let mut store = begin(client).await?;
+        if let Seen::Before(answer) = store.note(&self.consumer, event_id).await? {
+            return Ok(answer.unwrap_or_default());
+        }
+        let answer = work(&store).await.map_err(InboxError::Work)?;
+        store.finish(&self.consumer, event_id, Some(&answer)).await?;
+        Ok(answer)
     }
 
-    async fn once<E>(
+    /// As [`answer_once`](Self::answer_once), in a transaction that the caller has begun.
+    ///
+    /// # Errors
+    /// See [`InboxError`].
+    pub async fn answer_once_in<S: InboxStore + ?Sized, E>(
         &self,
-        client: &mut Client,
+        mut store: Box<S>,
         event_id: &str,
-        work: impl AsyncFnOnce(&Transaction<'_>) -> Result<Option<Vec<u8>>, E>,
-    ) -> Result<(bool, Option<Vec<u8>>), InboxError<E>> {
-        const NOTING: &str = "noting an event in the inbox";
-        let transaction = client.transaction().await.map_err(OutboxError::database(NOTING))?;
-        let note = "insert into streams_inbox (consumer, event_id) values ($1, $2) on conflict do nothing";
-        let noted = transaction.execute(note, &[&self.consumer, &event_id]).await;
-        if noted.map_err(OutboxError::database(NOTING))? == 0 {
-            let answer = "select answer from streams_inbox where consumer = $1 and event_id = $2";
-            let row = transaction.query_opt(answer, &[&self.consumer, &event_id]).await;
-            let row = row.map_err(OutboxError::database(NOTING))?;
-            let answer = row.map(|row| row.try_get(0)).transpose();
-            return Ok((false, answer.map_err(OutboxError::database(NOTING))?.flatten()));
+        work: impl AsyncFnOnce(&mut S) -> Result<Vec<u8>, E>,
+    ) -> Result<Vec<u8>, InboxError<E>> {
+        if let Seen::Before(answer) = store.note(&self.consumer, event_id).await? {
+            return Ok(answer.unwrap_or_default());
         }
-        let answer = work(&transaction).await.map_err(InboxError::Work)?;
-        if answer.is_some() {
-            let keep = "update streams_inbox set answer = $3 where consumer = $1 and event_id = $2";
-            let kept = transaction.execute(keep, &[&self.consumer, &event_id, &answer]).await;
-            kept.map_err(OutboxError::database(NOTING))?;
-        }
-        let committed = transaction.commit().await;
-        committed.map_err(OutboxError::database("committing the work for an event"))?;
-        Ok((true, answer))
+        let answer = work(&mut store).await.map_err(InboxError::Work)?;
+        store.finish(&self.consumer, event_id, Some(&answer)).await?;
+        Ok(answer)
     }
 
     /// Forgets the ids of events that were processed longer ago than `age`, in batches, and says how many. Run it now and then.
@@ -153,6 +168,13 @@ impl Inbox {
     }
 }
 
+async fn begin(client: &mut Client) -> Result<Box<Transaction<'_>>, OutboxError> {
+    let begun = client.transaction().await;
+    begun
+        .map(Box::new)
+        .map_err(OutboxError::database("beginning the work for an event"))
+}
+
 /// An [`Inbox`] for code that is not async, such as the closures of a topology: it has its own connections, one for each thread that
 /// is in it at the same time.
 ///
@@ -175,18 +197,16 @@ impl Inbox {
 #[derive(Debug)]
 pub struct BlockingInbox {
     inbox: Inbox,
-    database: Database,
-    idle: Mutex<Vec<(Client, Runtime)>>,
+    database: BlockingDatabase,
 }
 
 impl BlockingInbox {
-    /// Connects when it is needed.
+    /// Connects when it is needed. An event may take 30 s, or what [`BlockingDatabase::timeout`] says.
     #[must_use]
-    pub fn new(inbox: Inbox, database: Database) -> Self {
+    pub fn new(inbox: Inbox, database: impl Into<BlockingDatabase>) -> Self {
         BlockingInbox {
             inbox,
-            database,
-            idle: Mutex::default(),
+            database: database.into(),
         }
     }
 
@@ -199,10 +219,9 @@ impl BlockingInbox {
         event_id: &impl Display,
         work: impl AsyncFnOnce(&Transaction<'_>) -> Result<T, E>,
     ) -> Result<Once<T>, InboxError<E>> {
-        let (mut client, runtime) = self.session()?;
-        let done = runtime.block_on(self.inbox.process_once(&mut client, &event_id.to_string(), work))?;
-        self.keep(client, runtime);
-        Ok(done)
+        let event_id = event_id.to_string();
+        self.database
+            .run(async |client| self.inbox.process_once(client, &event_id, work).await)
     }
 
     /// As [`Inbox::answer_once`]. Not to be called inside of a tokio runtime.
@@ -214,28 +233,8 @@ impl BlockingInbox {
         event_id: &impl Display,
         work: impl AsyncFnOnce(&Transaction<'_>) -> Result<Vec<u8>, E>,
     ) -> Result<Vec<u8>, InboxError<E>> {
-        let (mut client, runtime) = self.session()?;
-        let answer = runtime.block_on(self.inbox.answer_once(&mut client, &event_id.to_string(), work))?;
-        self.keep(client, runtime);
-        Ok(answer)
-    }
-
-    fn session(&self) -> Result<(Client, Runtime), OutboxError> {
-        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
-        while let Some((client, runtime)) = idle.pop() {
-            if !client.is_closed() {
-                return Ok((client, runtime));
-            }
-        }
-        drop(idle);
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.map_err(|error| OutboxError::Config(format!("no runtime for the inbox: {error}")))?;
-        let client = runtime.block_on(self.database.connect())?;
-        Ok((client, runtime))
-    }
-
-    fn keep(&self, client: Client, runtime: Runtime) {
-        let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
-        idle.push((client, runtime));
+        let event_id = event_id.to_string();
+        self.database
+            .run(async |client| self.inbox.answer_once(client, &event_id, work).await)
     }
 }

@@ -62,12 +62,17 @@
 //! | after the answer, before it is noted | the same | the same |
 //! | the provider fails for longer | calls answer [`CallError::Paused`] at once | the input waits (`ProviderMapper`); no transaction fails for it |
 //!
+//! # Other databases
+//!
+//! The relay reaches its rows through [`OutboxSource`], the inbox its ids through [`InboxStore`]. Both are object-safe, as [`Provider`] is.
+//!
 //! # Metrics
 //!
 //! Through the `metrics` facade, with the label `outbox`: `kafka_streams_outbox_oldest_unsent_age` (seconds; the one to watch),
 //! `kafka_streams_outbox_stuck`, `kafka_streams_outbox_sent_total`, `kafka_streams_outbox_failures_total`. With the label `provider`: `kafka_streams_provider_breaker`
 //! (0 closed, 1 half open, 2 open).
 
+mod blocking;
 mod database;
 mod error;
 mod event;
@@ -77,14 +82,16 @@ mod provider;
 pub mod relay;
 mod sink;
 
+pub use blocking::BlockingDatabase;
 pub use database::{Database, MIGRATIONS};
 pub use error::OutboxError;
 pub use event::OutboxEvent;
-pub use inbox::{BlockingInbox, Inbox, InboxError, Once};
+pub use inbox::{BlockingInbox, Inbox, InboxError, InboxStore, Once, Seen};
 pub use outbox::{Outbox, OutboxStatus, StuckEvent};
 #[cfg(feature = "kafka")]
 pub use provider::ProviderMapper;
 pub use provider::{Breaker, BreakerSettings, BreakerState, CallError, CallSettings, Calls, Provider, ProviderError};
+pub use relay::OutboxSource;
 #[cfg(feature = "kafka")]
 pub use relay::{Relay, RelayConfig, RelayWorker};
 pub use sink::OffsetSink;

@@ -188,13 +188,16 @@ impl<P: Provider> Calls<P> {
             tries += 1;
             // Of an earlier try nobody knows the end: look before it is made again.
             let looked = if is_first {
-                None
+                Ok(None)
             } else {
                 self.look_up(idempotency_key).await
             };
             let answer = match looked {
-                Some(answer) => Ok(answer),
-                None => self.within(self.provider.call(idempotency_key, request)).await,
+                Ok(Some(answer)) => Ok(answer),
+                Err(error) if !self.provider.knows_keys() => {
+                    Err(ProviderError::Unknown(format!("looking it up: {error}")))
+                }
+                Ok(None) | Err(_) => self.within(self.provider.call(idempotency_key, request)).await,
             };
             self.tell(&answer);
             match answer {
@@ -231,14 +234,17 @@ impl<P: Provider> Calls<P> {
     /// # Errors
     /// PostgreSQL refuses.
     pub async fn reconcile(&self, client: &Client, age: Duration) -> Result<usize, CallError> {
-        let open = "select idempotency_key from streams_attempt where provider = $1 and status = 'open' \
-                    and updated_at < now() - $2::bigint * interval '1 millisecond' order by updated_at limit $3";
+        // Those that are looked at go to the back, or calls that never happened would hide all others for ever.
+        let open = "update streams_attempt set updated_at = now() where provider = $1 and idempotency_key in ( \
+                    select idempotency_key from streams_attempt where provider = $1 and status = 'open' \
+                    and updated_at < now() - $2::bigint * interval '1 millisecond' order by updated_at limit $3 \
+                    for update skip locked) returning idempotency_key";
         let age_ms = interval_ms(age);
         let rows = client.query(open, &[&self.name, &age_ms, &MAX_RECONCILED]).await;
         let mut known = 0;
         for row in rows.map_err(OutboxError::database("reading open attempts"))? {
             let key: String = row.try_get(0).map_err(OutboxError::database("reading open attempts"))?;
-            if let Some(answer) = self.look_up(&key).await {
+            if let Ok(Some(answer)) = self.look_up(&key).await {
                 self.end(client, &key, "done", Some(serde_json::to_string(&answer)?), None)
                     .await?;
                 known += 1;
@@ -247,9 +253,8 @@ impl<P: Provider> Calls<P> {
         Ok(known)
     }
 
-    /// What the provider knows of the key; `None`: nothing, or it can't be asked. The key protects the next call then.
-    async fn look_up(&self, idempotency_key: &str) -> Option<P::Answer> {
-        self.within(self.provider.look_up(idempotency_key)).await.ok().flatten()
+    async fn look_up(&self, idempotency_key: &str) -> Result<Option<P::Answer>, ProviderError> {
+        self.within(self.provider.look_up(idempotency_key)).await
     }
 
     async fn within<T>(&self, call: impl Future<Output = Result<T, ProviderError>>) -> Result<T, ProviderError> {
@@ -286,15 +291,16 @@ impl<P: Provider> Calls<P> {
     }
 
     /// Notes that the call is made; whether it is the first with this key.
-    async fn note(&self, client: &Client, key: &str, digest: &[u8]) -> Result<bool, OutboxError> {
+    async fn note(&self, client: &Client, key: &str, digest: &[u8]) -> Result<bool, CallError> {
         const NOTING: &str = "noting an attempt";
         let note = "insert into streams_attempt (provider, idempotency_key, request_digest) values ($1, $2, sha256($3)) \
                     on conflict (provider, idempotency_key) do update set attempts = streams_attempt.attempts + 1, updated_at = now() \
-                    returning attempts";
-        let row = client.query_one(note, &[&self.name, &key, &digest]).await;
-        let attempts: i32 = row
-            .and_then(|row| row.try_get(0))
-            .map_err(OutboxError::database(NOTING))?;
+                    where streams_attempt.request_digest = excluded.request_digest returning attempts";
+        let row = client.query_opt(note, &[&self.name, &key, &digest]).await;
+        let row = row.map_err(OutboxError::database(NOTING))?;
+        // Another request may have taken the key since it was read.
+        let row = row.ok_or_else(|| CallError::KeyReused(key.to_owned()))?;
+        let attempts: i32 = row.try_get(0).map_err(OutboxError::database(NOTING))?;
         Ok(attempts == 1)
     }
 

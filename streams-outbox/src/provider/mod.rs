@@ -30,7 +30,8 @@ pub enum ProviderError {
 
 /// A provider that knows idempotency keys: a second call with a key that it has seen does nothing, and answers as the first.
 ///
-/// One without them can't be called exactly once by anybody, unless it can be [asked](Self::look_up) before each further try.
+/// One without them can't be called exactly once by anybody, unless it can be [asked](Self::look_up) before each further try: it
+/// says so by [`knows_keys`](Self::knows_keys).
 #[async_trait]
 pub trait Provider: Send + Sync {
     /// What is asked for.
@@ -46,5 +47,11 @@ pub trait Provider: Send + Sync {
     async fn look_up(&self, idempotency_key: &str) -> Result<Option<Self::Answer>, ProviderError> {
         let _ = idempotency_key;
         Err(ProviderError::Unknown("this provider can't be asked".to_owned()))
+    }
+
+    /// Whether a second call with one key is harmless (the default). If it is not, a call is made again only after
+    /// [`look_up`](Self::look_up) has answered `None`. That can't protect against a first call that is still on its way.
+    fn knows_keys(&self) -> bool {
+        true
     }
 }

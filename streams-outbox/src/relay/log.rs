@@ -10,7 +10,8 @@ use streams_core::kafka::properties::ClientProperties;
 use streams_core::outbox::{ANY_PARTITION, Outbox};
 
 use super::choose::Refusal;
-use super::rows::{Event, MAX_RELAYS};
+use super::rows::MAX_RELAYS;
+use super::source::ClaimedEvent;
 use super::steps::{Outcome, Receipt, Slot};
 use crate::error::OutboxError;
 
@@ -182,7 +183,7 @@ impl Log {
     }
 
     /// Sends the events and the receipt, and waits until all are delivered; nothing of it is committed.
-    pub(crate) fn send(&mut self, slot: Slot, batch: i64, events: &[Event]) -> Result<Outcome, OutboxError> {
+    pub(crate) fn send(&mut self, slot: Slot, batch: i64, events: &[ClaimedEvent]) -> Result<Outcome, OutboxError> {
         const SENDING: &str = "sending events of the outbox";
         let (receipts, call_ms) = (self.receipts(), self.call_ms);
         let Some(producer) = &mut self.producer else {
@@ -315,7 +316,7 @@ fn last_receipt(
     )))
 }
 
-fn push(records: &mut Outbox, event: &Event, number: u32) -> Result<(), streams_core::outbox::RecordTooLarge> {
+fn push(records: &mut Outbox, event: &ClaimedEvent, number: u32) -> Result<(), streams_core::outbox::RecordTooLarge> {
     let topic = records.topic(&event.topic);
     let headers = event
         .headers
@@ -335,7 +336,7 @@ fn push(records: &mut Outbox, event: &Event, number: u32) -> Result<(), streams_
     )
 }
 
-fn refusal(event: &Event, reason: String, is_exact: bool) -> Refusal {
+fn refusal(event: &ClaimedEvent, reason: String, is_exact: bool) -> Refusal {
     Refusal {
         seq: event.seq,
         reason,
@@ -344,7 +345,7 @@ fn refusal(event: &Event, reason: String, is_exact: bool) -> Refusal {
 }
 
 /// What a delivery report says about an event; `None` when it says something about Kafka.
-fn refused(events: &[Event], failure: &DeliveryFailure) -> Option<Refusal> {
+fn refused(events: &[ClaimedEvent], failure: &DeliveryFailure) -> Option<Refusal> {
     let is_exact = refusal_kind(failure.code)?;
     let event = events.get(usize::try_from(failure.slot).ok()?.checked_sub(1)?)?;
     Some(refusal(event, failure.to_string(), is_exact))
@@ -367,7 +368,7 @@ mod tests {
 
     #[test]
     fn an_outage_is_no_refusal_and_a_refusal_finds_its_event() {
-        let event = |seq| Event {
+        let event = |seq| ClaimedEvent {
             seq,
             event_id: String::new(),
             topic: "t".into(),

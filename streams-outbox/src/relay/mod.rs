@@ -7,19 +7,20 @@ pub mod choose;
 mod log;
 #[cfg(test)]
 mod model;
-#[cfg_attr(not(feature = "kafka"), allow(dead_code, reason = "the relay's worker calls it"))]
 mod rows;
 #[cfg(feature = "kafka")]
 mod settings;
+mod source;
 pub mod steps;
 #[cfg(feature = "kafka")]
 mod worker;
 
 #[cfg(feature = "kafka")]
 pub use log::EVENT_ID_HEADER;
-pub use rows::MAX_RELAYS;
 pub(crate) use rows::delete_sent;
+pub use rows::{MAX_RELAYS, PostgresSource};
 #[cfg(feature = "kafka")]
 pub use settings::RelayConfig;
+pub use source::{ClaimedEvent, Measures, OutboxSource, SourceSettings};
 #[cfg(feature = "kafka")]
 pub use worker::{Relay, RelayWorker};

@@ -5,9 +5,11 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
+use async_trait::async_trait;
 use tokio_postgres::{Client, IsolationLevel, Row, Transaction};
 
 use super::choose::{Candidate, Refusal, Retry, choose};
+use super::source::{ClaimedEvent, Measures, OutboxSource, SourceSettings};
 use super::steps::{Outcome, Receipt, Slot};
 use crate::database::Database;
 use crate::error::OutboxError;
@@ -24,87 +26,25 @@ const MAX_DELETED_ROWS: i64 = 5_000;
 /// How much is kept of the words of a refusal, characters.
 const MAX_REASON_CHARACTERS: usize = 500;
 
-/// A claimed row, as it is sent.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Event {
-    /// Its place in the order.
-    pub seq: i64,
-    /// Its id, sent as a header.
-    pub event_id: String,
-    /// Where it goes.
-    pub topic: String,
-    /// The partition; `None`: by the key.
-    pub partition: Option<i32>,
-    /// The key.
-    pub key: Option<Vec<u8>>,
-    /// The value.
-    pub value: Option<Vec<u8>>,
-    /// The headers.
-    pub headers: Vec<(String, Option<Vec<u8>>)>,
-    /// Event time, milliseconds since the Unix epoch.
-    pub timestamp_ms: i64,
-}
-
-/// What the relay's metrics show.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Measures {
-    pub(crate) oldest_unsent_s: f64,
-    pub(crate) stuck: i64,
-}
-
-/// One connection, made anew when it is gone.
+/// The outbox in PostgreSQL's tables `streams_outbox` and `streams_outbox_slot`, over one connection that is made anew when it is gone.
 #[derive(Debug)]
-pub(crate) struct Rows {
+pub struct PostgresSource {
     database: Database,
     client: Option<Client>,
-    outbox: String,
-    owner: String,
-    lease_ms: i64,
-    retention_ms: i64,
-    retry: Retry,
-    most_bytes: u64,
-    after_restore: bool,
-}
-
-/// What of the relay's settings concerns the database.
-#[derive(Clone, Debug)]
-pub(crate) struct RowSettings {
-    pub(crate) outbox: String,
-    pub(crate) lease_ms: i64,
-    pub(crate) retention_ms: i64,
-    pub(crate) retry: Retry,
-    pub(crate) most_bytes: u64,
-    pub(crate) after_restore: bool,
+    settings: SourceSettings,
 }
 
 type Answer<T> = Result<T, tokio_postgres::Error>;
 
-impl Rows {
-    pub(crate) fn new(database: Database, settings: RowSettings) -> Self {
-        let RowSettings {
-            outbox,
-            lease_ms,
-            retention_ms,
-            retry,
-            most_bytes,
-            after_restore,
-        } = settings;
-        Rows {
+impl PostgresSource {
+    /// Connects when it is needed.
+    #[must_use]
+    pub fn new(database: Database, settings: SourceSettings) -> Self {
+        PostgresSource {
             database,
             client: None,
-            outbox,
-            owner: format!("process {}", std::process::id()),
-            lease_ms,
-            retention_ms,
-            retry,
-            most_bytes,
-            after_restore,
+            settings,
         }
-    }
-
-    /// Drops the connection; the next step makes another.
-    pub(crate) fn disconnect(&mut self) {
-        self.client = None;
     }
 
     async fn client(&mut self) -> Result<&mut Client, OutboxError> {
@@ -122,9 +62,15 @@ impl Rows {
             .as_mut()
             .ok_or_else(|| OutboxError::Config("there is no connection".to_owned()))
     }
+}
 
-    /// Takes a slot whose owner has gone: first one with rows that nobody has settled.
-    pub(crate) async fn take_slot(&mut self) -> Result<Outcome, OutboxError> {
+#[async_trait]
+impl OutboxSource for PostgresSource {
+    fn disconnect(&mut self) {
+        self.client = None;
+    }
+
+    async fn take_slot(&mut self) -> Result<Outcome, OutboxError> {
         const TAKING: &str = "taking a slot of the outbox";
         const TAKE: &str = "
             update streams_outbox_slot set
@@ -135,7 +81,8 @@ impl Rows {
                 order by exists (select from streams_outbox where status = 'claimed' and slot = free.slot) desc, slot
                 limit 1 for update skip locked)
             returning slot, epoch, receipt_batch, receipt_offset";
-        let (outbox, owner, lease_ms) = (self.outbox.clone(), self.owner.clone(), self.lease_ms);
+        let (outbox, lease_ms) = (self.settings.outbox.clone(), self.settings.lease_ms);
+        let owner = format!("process {}", std::process::id());
         let client = self.client().await?;
         let taken = within(TAKING, async {
             let slots = "insert into streams_outbox_slot (slot, outbox) select n, $1 from generate_series(0, $2 - 1) as n on conflict do nothing";
@@ -153,10 +100,9 @@ impl Rows {
         Ok(Outcome::Slot(slot.map_err(OutboxError::database(TAKING))?))
     }
 
-    /// Marks what the receipt is about as sent, and lets go what else the slot has claimed.
-    pub(crate) async fn settle(&mut self, slot: Slot, receipt: Option<Receipt>) -> Result<Outcome, OutboxError> {
+    async fn settle(&mut self, slot: Slot, receipt: Option<Receipt>) -> Result<Outcome, OutboxError> {
         const SETTLING: &str = "settling what a slot had claimed";
-        let (lease_ms, after_restore) = (self.lease_ms, self.after_restore);
+        let (lease_ms, after_restore) = (self.settings.lease_ms, self.settings.after_restore);
         let client = self.client().await?;
         let settled = within(SETTLING, async {
             let Some((transaction, claimed)) = own(client, slot).await? else {
@@ -186,10 +132,9 @@ impl Rows {
             })
     }
 
-    /// Claims rows that are due, for as long as it takes to send them.
-    pub(crate) async fn claim(&mut self, slot: Slot, most: usize) -> Result<(Outcome, Vec<Event>), OutboxError> {
+    async fn claim(&mut self, slot: Slot, most: usize) -> Result<(Outcome, Vec<ClaimedEvent>), OutboxError> {
         const CLAIMING: &str = "claiming rows of the outbox";
-        let most_bytes = self.most_bytes;
+        let most_bytes = self.settings.most_bytes;
         let client = self.client().await?;
         within(CLAIMING, async {
             let Some((transaction, _)) = own(client, slot).await? else {
@@ -209,7 +154,7 @@ impl Rows {
                          returning seq, event_id, topic, partition, record_key, record_value, header_names, header_values, \
                          coalesce(timestamp_ms, (extract(epoch from created_at) * 1000)::bigint)";
             let rows = transaction.query(claim, &[&slot.number, &batch, &chosen]).await?;
-            let mut events = rows.iter().map(event_of).collect::<Answer<Vec<Event>>>()?;
+            let mut events = rows.iter().map(event_of).collect::<Answer<Vec<ClaimedEvent>>>()?;
             events.sort_unstable_by_key(|event| event.seq);
             transaction.commit().await?;
             Ok((Outcome::Claimed(Some((batch, events.len()))), events))
@@ -217,8 +162,7 @@ impl Rows {
         .await
     }
 
-    /// Marks a batch as sent.
-    pub(crate) async fn mark_sent(&mut self, slot: Slot, receipt: Receipt) -> Result<Outcome, OutboxError> {
+    async fn mark_sent(&mut self, slot: Slot, receipt: Receipt) -> Result<Outcome, OutboxError> {
         let client = self.client().await?;
         within("marking rows of the outbox as sent", async {
             let Some((transaction, _)) = own(client, slot).await? else {
@@ -231,14 +175,8 @@ impl Rows {
         .await
     }
 
-    /// Lets a batch go that was not committed, and counts the refusals.
-    pub(crate) async fn release(
-        &mut self,
-        slot: Slot,
-        batch: i64,
-        refusals: &[Refusal],
-    ) -> Result<Outcome, OutboxError> {
-        let retry = self.retry;
+    async fn release(&mut self, slot: Slot, batch: i64, refusals: &[Refusal]) -> Result<Outcome, OutboxError> {
+        let retry = self.settings.retry;
         let client = self.client().await?;
         within("letting go rows of the outbox", async {
             let Some((transaction, _)) = own(client, slot).await? else {
@@ -256,9 +194,8 @@ impl Rows {
         .await
     }
 
-    /// Keeps the slot, deletes sent rows whose time is over, and looks for slots without an owner.
-    pub(crate) async fn keep_house(&mut self, slot: Slot) -> Result<Outcome, OutboxError> {
-        let (lease_ms, retention_ms) = (self.lease_ms, self.retention_ms);
+    async fn keep_house(&mut self, slot: Slot) -> Result<Outcome, OutboxError> {
+        let (lease_ms, retention_ms) = (self.settings.lease_ms, self.settings.retention_ms);
         let client = self.client().await?;
         within("keeping a slot of the outbox", async {
             let Some((transaction, _)) = own(client, slot).await? else {
@@ -277,8 +214,7 @@ impl Rows {
         .await
     }
 
-    /// Gives the slot back.
-    pub(crate) async fn leave(&mut self, slot: Slot) -> Result<Outcome, OutboxError> {
+    async fn leave(&mut self, slot: Slot) -> Result<Outcome, OutboxError> {
         let client = self.client().await?;
         within("giving a slot of the outbox back", async {
             let leave = "update streams_outbox_slot set lease_until = '-infinity', backend = null where slot = $1 and epoch = $2";
@@ -288,7 +224,7 @@ impl Rows {
         .await
     }
 
-    pub(crate) async fn measure(&mut self) -> Result<Measures, OutboxError> {
+    async fn measure(&mut self) -> Result<Measures, OutboxError> {
         let client = self.client().await?;
         within("measuring the outbox", async {
             let measure = "select coalesce(extract(epoch from now() - (select min(created_at) from streams_outbox where status <> 'sent')), 0)::float8, \
@@ -437,9 +373,9 @@ fn slot_of(row: &Row) -> Answer<Slot> {
     })
 }
 
-fn event_of(row: &Row) -> Answer<Event> {
+fn event_of(row: &Row) -> Answer<ClaimedEvent> {
     let (names, values): (Vec<String>, Vec<Option<Vec<u8>>>) = (row.try_get(6)?, row.try_get(7)?);
-    Ok(Event {
+    Ok(ClaimedEvent {
         seq: row.try_get(0)?,
         event_id: row.try_get(1)?,
         topic: row.try_get(2)?,

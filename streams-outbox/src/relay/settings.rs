@@ -1,12 +1,15 @@
 //! Settings of a relay.
 
+use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core::config::OAuthBearerTokenCallback;
 use streams_core::kafka::properties::ClientProperties;
 
 use super::choose::Retry;
-use super::rows::RowSettings;
+use super::rows::PostgresSource;
+use super::source::{OutboxSource, SourceSettings};
 use crate::database::{Database, interval_ms};
 
 /// The most events in one transaction, if nothing else is set.
@@ -34,7 +37,7 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(30);
 #[derive(Clone, Debug)]
 pub struct RelayConfig {
     pub(super) outbox: String,
-    pub(super) database: Database,
+    source: MakeSource,
     pub(super) properties: Vec<(String, String)>,
     pub(super) tokens: Option<OAuthBearerTokenCallback>,
     pub(super) batch_rows: usize,
@@ -46,14 +49,42 @@ pub struct RelayConfig {
     after_restore: bool,
 }
 
+#[derive(Clone)]
+struct MakeSource(Arc<dyn Fn(SourceSettings) -> Box<dyn OutboxSource> + Send + Sync>);
+
+impl fmt::Debug for MakeSource {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("MakeSource").finish_non_exhaustive()
+    }
+}
+
 impl RelayConfig {
     /// For the outbox in `database`, which is called `outbox` in Kafka: its relays have the transactional ids `<outbox>-outbox-<n>`
     /// and the topic `<outbox>-outbox-receipts`, which the first one makes. The name stays for the life of the outbox, and no other
     /// outbox on the cluster may have it.
     pub fn new(outbox: impl Into<String>, database: Database, bootstrap_servers: impl Into<String>) -> Self {
+        let source = move |settings| PostgresSource::new(database.clone(), settings);
+        Self::with_source(outbox, source, bootstrap_servers)
+    }
+
+    /// As [`new`](Self::new), for an outbox behind any [`OutboxSource`]; `source` makes one for each relay.
+    ///
+    /// # Example
+    /// ```
+    /// use streams_outbox::{Database, RelayConfig, relay::PostgresSource};
+    /// let database = Database::new("host=localhost user=shop dbname=shop")?;
+    /// let config = RelayConfig::with_source("shop", move |settings| PostgresSource::new(database.clone(), settings), "localhost:9092");
+    /// # drop(config);
+    /// # Ok::<(), streams_outbox::OutboxError>(())
+    /// ```
+    pub fn with_source<S: OutboxSource + 'static>(
+        outbox: impl Into<String>,
+        source: impl Fn(SourceSettings) -> S + Send + Sync + 'static,
+        bootstrap_servers: impl Into<String>,
+    ) -> Self {
         RelayConfig {
             outbox: outbox.into(),
-            database,
+            source: MakeSource(Arc::new(move |settings| Box::new(source(settings)))),
             properties: vec![("bootstrap.servers".to_owned(), bootstrap_servers.into())],
             tokens: None,
             batch_rows: BATCH_ROWS,
@@ -132,14 +163,14 @@ impl RelayConfig {
         u64::try_from(self.call_timeout.as_millis()).unwrap_or(u64::MAX)
     }
 
-    pub(super) fn rows(&self) -> RowSettings {
-        RowSettings {
+    pub(super) fn source(&self) -> Box<dyn OutboxSource> {
+        (self.source.0)(SourceSettings {
             outbox: self.outbox.clone(),
             lease_ms: interval_ms(self.lease),
             retention_ms: interval_ms(self.retention),
             retry: self.retry,
             most_bytes: self.batch_bytes,
             after_restore: self.after_restore,
-        }
+        })
     }
 }

@@ -5,11 +5,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use streams_core::processor::catch_user;
 use tokio::runtime::Runtime;
 
 use super::log::Log;
-use super::rows::{Event, Rows};
 use super::settings::RelayConfig;
+use super::source::{ClaimedEvent, OutboxSource};
 use super::steps::{Effect, Outcome, RelayCore};
 use crate::error::OutboxError;
 
@@ -21,9 +22,9 @@ const HOUSE: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub struct RelayWorker {
     core: RelayCore,
-    rows: Rows,
+    rows: Box<dyn OutboxSource>,
     log: Log,
-    events: Vec<Event>,
+    events: Vec<ClaimedEvent>,
     runtime: Runtime,
     outbox: String,
     began: Instant,
@@ -49,7 +50,7 @@ impl RelayWorker {
         let house_ms = i64::try_from(HOUSE.min(config.lease / 3).as_millis()).unwrap_or(i64::MAX);
         Ok(RelayWorker {
             core: RelayCore::new(config.batch_rows, house_ms),
-            rows: Rows::new(config.database.clone(), config.rows()),
+            rows: config.source(),
             log: Log::new(config.client(), &config.outbox, config.call_ms()),
             events: Vec::new(),
             runtime,
@@ -66,7 +67,7 @@ impl RelayWorker {
     pub fn step(&mut self) -> Result<Effect, OutboxError> {
         let now_ms = self.now_ms();
         let effect = self.core.next(now_ms);
-        match self.carry_out(&effect) {
+        match guarded(|| self.carry_out(&effect)) {
             Ok(outcome) => self.core.on(self.now_ms(), outcome),
             Err(error) if error.needs_a_decision() => return Err(error),
             Err(error) => {
@@ -128,7 +129,7 @@ impl RelayWorker {
             return;
         }
         self.measured_ms = Some(now_ms);
-        match self.runtime.block_on(self.rows.measure()) {
+        match guarded(|| self.runtime.block_on(self.rows.measure())) {
             Ok(measures) => {
                 let outbox = self.outbox.clone();
                 metrics::gauge!("kafka_streams_outbox_oldest_unsent_age", "outbox" => outbox.clone())
@@ -146,6 +147,12 @@ impl RelayWorker {
     fn now_ms(&self) -> i64 {
         i64::try_from(now().duration_since(self.began).as_millis()).unwrap_or(i64::MAX)
     }
+}
+
+/// The source may be the application's code. Its panic is a failure like any other, not the silent end of the relay.
+fn guarded<T>(step: impl FnOnce() -> Result<T, OutboxError>) -> Result<T, OutboxError> {
+    let doing = "relaying the outbox";
+    catch_user(step).map_err(|source| OutboxError::Store { doing, source })?
 }
 
 #[allow(clippy::disallowed_methods, reason = "the shell tells the core the time")]
