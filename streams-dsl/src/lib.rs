@@ -47,7 +47,7 @@
 //! - **Write**: [`StreamsBuilder`] reads topics as [`KStream`], [`KTable`] and [`GlobalKTable`]; [`KStream::group_by_key`]
 //!   leads to [`KGroupedStream`] and, with [`TimeWindows`], to [`TimeWindowedKStream`]. [`Consumed`], [`Produced`],
 //!   [`Grouped`], [`Joined`] and [`Materialized`] say how; the methods that take them end in `_with`. Operators of one's
-//!   own are a [`Processor`] or [`FixedKeyProcessor`], with [`Stores`].
+//!   own are a [`Processor`] or [`FixedKeyProcessor`], with [`Stores`]. One closure between topics is a [`TransactionalLoop`].
 //! - **Bytes on topics**: [`DefaultSerde`] at the type, [`serdes`] for all others. Nulls are `Option`.
 //! - **Test**: [`TopologyTestDriver`], [`TestInput`], [`TestOutput`]; on a real broker the crate `streams-testkit`.
 //! - **Change**: [`lock`] compares a topology with the one that ran before; [`Topology::to_mermaid`] draws it.
@@ -83,6 +83,7 @@ pub mod prelude;
 pub mod serdes;
 mod step;
 mod stores;
+mod transactional_loop;
 mod windows;
 
 pub use builder::StreamsBuilder;
@@ -100,6 +101,7 @@ pub use kstream::{AsOf, Branched, BranchedKStream, DuplicatesWithin, KStream, Ne
 pub use ktable::{GlobalKTable, KTable, ValueTransformer, ValueTransformerContext};
 pub use step::Step;
 pub use stores::{StateStore, Stores};
+pub use transactional_loop::{LoopBuilder, LoopOutput, LoopTransaction, TransactionalLoop};
 pub use windows::{
     Calendar, CalendarWindows, DAY, HOUR, JoinWindows, MILLISECOND, MINUTE, SECOND, SessionWindows, SlidingWindows,
     TimeWindows, UnlimitedWindows,

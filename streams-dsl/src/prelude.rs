@@ -40,3 +40,4 @@ pub use crate::{AsyncCalls, Lookups, PauseInput};
 #[cfg(feature = "kafka")]
 pub use crate::{AsyncMapper, KafkaStreams, State};
 pub use crate::{DriverOptions, TestInput, TestOutput, TestRecord, TopologyTestDriver};
+pub use crate::{LoopOutput, LoopTransaction, TransactionalLoop};

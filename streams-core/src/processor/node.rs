@@ -269,6 +269,26 @@ impl<'a> NodeBuilder<'a> {
         })
     }
 
+    /// The child of this name alone, for a node whose children take different types.
+    ///
+    /// # Errors
+    /// When there is none, or it takes other types.
+    pub fn child<K: 'static, V: 'static>(&self, name: &str) -> Result<Children<K, V>, TopologyError> {
+        let found = self.children.iter().find(|(child, _)| &**child == name);
+        let (_, child) = found.ok_or_else(|| TopologyError::Unknown {
+            node: self.name.to_string(),
+            what: "child",
+            name: name.to_owned(),
+        })?;
+        let typed = child.typed().ok_or_else(|| TopologyError::Types {
+            parent: self.name.to_string(),
+            child: name.to_owned(),
+            gives: std::any::type_name::<(K, V)>(),
+            takes: child.types,
+        })?;
+        Ok(Children { nodes: [typed].into() })
+    }
+
     /// The children's names, in wiring order.
     #[must_use]
     pub fn child_names(&self) -> Vec<Arc<str>> {

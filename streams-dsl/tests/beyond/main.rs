@@ -19,5 +19,6 @@ mod optional_keys;
 mod page;
 mod retries;
 mod spread;
+mod transactional_loop;
 mod wall_clock;
 mod windowed_join;
