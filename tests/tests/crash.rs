@@ -27,6 +27,8 @@ mod classic;
 mod eos;
 #[path = "crash/exact.rs"]
 mod exact;
+#[path = "crash/examples_beyond.rs"]
+mod examples_beyond;
 #[path = "crash/guarantees.rs"]
 mod guarantees;
 #[path = "crash/harness.rs"]
@@ -38,6 +40,10 @@ mod hooks;
 mod instances;
 #[path = "crash/kills.rs"]
 mod kills;
+#[path = "crash/loops.rs"]
+mod loops;
+#[path = "crash/matrix.rs"]
+mod matrix;
 #[path = "crash/mixed.rs"]
 mod mixed;
 #[path = "crash/moves.rs"]
@@ -46,8 +52,12 @@ mod moves;
 mod ops;
 #[path = "crash/outbox.rs"]
 mod outbox;
+#[path = "crash/outbox_edges.rs"]
+mod outbox_edges;
 #[path = "crash/peers.rs"]
 mod peers;
+#[path = "crash/producers.rs"]
+mod producers;
 #[path = "crash/queries.rs"]
 mod queries;
 #[path = "crash/rebalance.rs"]
@@ -62,6 +72,8 @@ mod restores;
 mod runbooks;
 #[path = "crash/scrape.rs"]
 mod scrape;
+#[path = "crash/shop.rs"]
+mod shop;
 #[path = "crash/smoke.rs"]
 mod smoke;
 #[cfg(feature = "test-hooks")]

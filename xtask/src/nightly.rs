@@ -140,6 +140,11 @@ fn long_crash_tests(calls: &[Invocation]) -> Vec<Stage> {
     vec![
         Stage::cargo("billing-kills", billing),
         Stage::cargo("chaos-minute", of_the_night("chaos::a_minute")),
+        Stage::cargo("crash-matrix", of_the_night("matrix::they_agree")),
+        Stage::cargo(
+            "examples-beyond",
+            one("examples_beyond::").env("STREAMS_CRASH_EXAMPLE_KILLS", "10"),
+        ),
         Stage::cargo("guarantees", copies),
         Stage::cargo(
             "memory",

@@ -9,10 +9,11 @@ use std::time::Duration;
 use streams_outbox::relay::choose::Retry;
 use streams_outbox::relay::steps::Effect;
 use streams_outbox::{Database, Outbox, OutboxError, OutboxEvent, Relay, RelayConfig, RelayWorker};
-use streams_testkit::{ChildApp, Exit, Kafka, KafkaOptions, Link, Listener, Seeded, is_child_of_test, wait_until};
+use streams_testkit::{ChildApp, Exit, Kafka, Link, Seeded, is_child_of_test, wait_until};
 use streams_tests::postgres::{Postgres, postgres};
 use streams_tests::{broker, unique};
 
+use crate::producers::{NET, proxied_broker};
 use crate::runbooks::{OUTBOX, Shell};
 
 const LIMIT: Duration = Duration::from_secs(60);
@@ -218,9 +219,8 @@ fn relays_that_are_killed_at_random_moments_while_others_work_neither_lose_nor_r
 
 #[test]
 fn a_commit_whose_answer_is_lost_is_settled_by_its_receipt() {
-    let options = KafkaOptions::own_broker().listener(Listener::new("NET", "PLAINTEXT").proxied());
-    let kafka = Kafka::start(options).unwrap();
-    let (bootstrap, proxy) = (kafka.listener("NET").unwrap(), kafka.proxy("NET").unwrap());
+    let kafka = proxied_broker();
+    let (bootstrap, proxy) = (kafka.listener(NET).unwrap(), kafka.proxy(NET).unwrap());
     let shop = Shop::new(&kafka);
     shop.write(0..10);
     // Long enough for a busy machine to send the request whose answer is to be lost.
