@@ -24,6 +24,8 @@ chapters! {
     Groups: "groups.md";
     ErrorHandling: "errors.md";
     Guarantees: "guarantees.md";
+    DoINeedIt: "do-i-need-it.md";
+    Transactions: "transactions.md";
     Security: "security.md";
     Logs: "logs.md";
     Testing: "testing.md";
