@@ -80,15 +80,7 @@ fn printed(command: &str, config: &StreamsConfig, folder: &std::path::Path) -> S
     let printed = streams_cli::ask(arguments.iter().map(String::as_str), application);
     println!("$ {command}\n{}{}[{}]", printed.out, printed.err, printed.exit_code);
     assert!(printed.exit_code < 2 && printed.err.is_empty(), "{command}");
-    // A target folder below the temporary one gives a note that the chapter's state directory does not.
-    let findings = printed
-        .out
-        .split("\n\n")
-        .filter(|part| !part.starts_with("NOTE state.dir"));
-    findings
-        .collect::<Vec<_>>()
-        .join("\n\n")
-        .replace(&config.bootstrap_servers, "localhost:9092")
+    printed.out.replace(&config.bootstrap_servers, "localhost:9092")
 }
 
 /// With `GUIDE_COMMANDS=overwrite` the answers are written anew.
