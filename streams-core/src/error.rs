@@ -57,6 +57,16 @@ pub enum Error {
         /// What the serde said.
         source: SerdeError,
     },
+    /// A serde [lacks something](SerdeError::Unavailable), through no fault of the record. No handler was asked.
+    #[error("task {task} cannot go on at {place}, and has skipped nothing: {message}")]
+    SerdeUnavailable {
+        /// The task.
+        task: TaskId,
+        /// Topic, partition and offset of the record in hand, or the store.
+        place: String,
+        /// What the serde lacks, and what to do.
+        message: String,
+    },
     /// User code failed or panicked, and the processing handler answered `Fail`.
     #[error("node {node} of task {task} failed at {place}: {message}")]
     Processing {
@@ -235,6 +245,26 @@ impl Error {
     /// A broken invariant.
     pub(crate) fn bug(what: impl Into<String>) -> Box<Error> {
         Box::new(Error::Bug { what: what.into() })
+    }
+
+    /// What ends the thread if `error`, or a cause of it, is a serde that is unavailable: such a failure must reach no handler.
+    pub(crate) fn if_unavailable(
+        task: TaskId,
+        place: impl std::fmt::Display,
+        error: &(dyn std::error::Error + 'static),
+    ) -> Option<Box<Error>> {
+        let message = std::iter::successors(Some(error), |error| error.source()).find_map(|error| {
+            // User code hands our own errors on with `?`, which puts the box into another one.
+            let ours = error.downcast_ref::<Box<Error>>().map(|boxed| &**boxed);
+            match (error.downcast_ref(), ours.or_else(|| error.downcast_ref())) {
+                (Some(SerdeError::Unavailable { message }), _) | (_, Some(Error::SerdeUnavailable { message, .. })) => {
+                    Some(message.clone())
+                }
+                _ => None,
+            }
+        })?;
+        let place = place.to_string();
+        Some(Box::new(Error::SerdeUnavailable { task, place, message }))
     }
 
     /// A store's failure, with its task.

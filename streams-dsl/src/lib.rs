@@ -113,6 +113,9 @@ pub use streams_core::config::{
 /// Looks at an application and its topics from outside: lag, tasks, transactions, records with what became of them.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::inspect;
+/// Writes the rows of stores in the newest version of their values.
+#[cfg(feature = "kafka")]
+pub use streams_core::kafka::migrate;
 /// Sends dead letters back to the topics that their records failed in.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::redrive;

@@ -399,6 +399,7 @@ pub(crate) fn unmatched_store<K: 'static>(name: &str, key: &SharedSerde<K>, kept
     // Values of both sides, each as its own side writes them.
     let either: Format = Format {
         format: "either side's".to_owned(),
+        older: Vec::new(),
         type_name: "either side's".to_owned(),
     };
     let formats = StoreFormats {

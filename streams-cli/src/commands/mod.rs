@@ -8,6 +8,7 @@ mod dlq;
 mod doctor;
 mod explain;
 mod lag;
+mod migrate;
 mod outbox;
 mod read;
 mod reprocess;
@@ -52,6 +53,7 @@ enum Command {
     Reset(reset::Args),
     Reprocess(reprocess::Args),
     Upgrade(upgrade::Args),
+    Migrate(migrate::Args),
     Completions(completions::Args),
 }
 
@@ -75,6 +77,7 @@ impl Cli {
             Command::Dlq(args) => dlq::run(args, target, application),
             Command::Outbox(args) => outbox::run(args),
             Command::Upgrade(args) => upgrade::run(args, target, application, self.output, console),
+            Command::Migrate(args) => migrate::run(args, target, application),
             Command::Completions(args) => Ok(completions::run(args)),
         };
         console.answer(answer, self.output)

@@ -15,6 +15,7 @@ mod ffi;
 pub mod group;
 pub mod inspect;
 mod mapper;
+pub mod migrate;
 pub mod producer;
 pub mod properties;
 pub mod redrive;

@@ -3,7 +3,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use super::source::{invalid, named, unreadable};
+use super::source::{invalid, named, place_of, unreadable};
 use super::user::{ask_handler, guard_serde, panic_message};
 use super::{Decision, ErrorContext, ErrorHandlers, RecordTimes, Timestamps};
 use crate::error::{Error, FailurePlace, ProcessResult};
@@ -100,6 +100,10 @@ impl<K: 'static, V: 'static> TypedRows<K, V> {
         what: &'static str,
         error: SerdeError,
     ) -> ProcessResult<Option<i64>> {
+        let place = place_of(row.topic_partition, row.record.offset);
+        if let Some(stop) = Error::if_unavailable(row.task, place, &error) {
+            return Err(stop);
+        }
         let source = named(what, error);
         let ask = || {
             handlers

@@ -247,6 +247,9 @@ impl<K: 'static, V: 'static> Sink<K, V> {
 
     #[cold]
     fn unwritable(&self, cx: &mut TaskContext, topic: &str, what: &'static str, source: SerdeError) -> ProcessResult {
+        if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), &source) {
+            return Err(stop);
+        }
         cx.note_failure(ErrorStage::Production, Some(&self.name), &source);
         let handlers = Arc::clone(cx.handlers());
         let context = cx.error_context(Some(&self.name));

@@ -9,7 +9,7 @@ use super::node::{Children, NodeBuilder, RawRecord, SourceFactory, SourceNode};
 use super::rows::{RowReader, TypedRows};
 use super::user::{ask_handler, guard_serde};
 use super::{Decision, DropReason, ErrorStage, TaskContext};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::fetch::FetchedRecord;
 use crate::serde::{SerdeError, SharedSerde};
 use crate::topology::TopologyError;
@@ -240,6 +240,10 @@ impl<K: 'static, V: 'static> Source<K, V> {
         what: &'static str,
         error: SerdeError,
     ) -> ProcessResult {
+        let place = place_of(raw.topic_partition, raw.record.offset);
+        if let Some(stop) = Error::if_unavailable(cx.task(), place, &error) {
+            return Err(stop);
+        }
         let source = named(what, error);
         cx.note_failure(ErrorStage::Deserialization, Some(&self.name), &source);
         if cx.note_bad_record("DeserializationException", &source.to_string()) {
@@ -268,6 +272,14 @@ fn usable(cx: &mut TaskContext, time_ms: Option<i64>) -> Option<i64> {
         cx.drop_record(DropReason::InvalidTimestamp);
     }
     usable
+}
+
+pub(super) fn place_of(at: &TopicPartition, offset: i64) -> FailurePlace {
+    let topic_partition = at.clone();
+    FailurePlace::Record {
+        topic_partition,
+        offset,
+    }
 }
 
 /// The error with the part of the record that it is about.

@@ -50,6 +50,9 @@ impl TaskContext {
     /// When the handler answered `Fail`.
     #[cold]
     pub fn user_code_failed(&mut self, node: &str, error: BoxError) -> ProcessResult {
+        if let Some(stop) = Error::if_unavailable(self.task(), self.place(), &*error) {
+            return Err(stop);
+        }
         self.note_failure(ErrorStage::Processing, Some(node), &error);
         if self.note_bad_record("ProcessingException", &error.to_string()) {
             self.drop_record(DropReason::Failed);

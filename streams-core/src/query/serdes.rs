@@ -11,11 +11,28 @@ use crate::{Window, Windowed};
 /// The serdes of a store as its [factory](crate::stores::StoreFactory) tells them, their types erased.
 #[derive(Clone)]
 pub struct StoreSerdes {
-    typed: Arc<dyn Any + Send + Sync>,
+    typed: Arc<dyn Erased>,
     pub(super) windows: Option<WindowEnds>,
 }
 
 struct Typed<K, V>(SharedSerde<K>, SharedSerde<V>);
+
+/// What can be done with values whose type is not known.
+trait Erased: Any + Send + Sync {
+    fn is_current(&self, value: &[u8]) -> bool;
+    fn rewritten(&self, topic: &str, value: &[u8]) -> Result<Option<Vec<u8>>, SerdeError>;
+}
+
+impl<K: 'static, V: 'static> Erased for Typed<K, V> {
+    fn is_current(&self, value: &[u8]) -> bool {
+        self.1.is_current(value)
+    }
+
+    fn rewritten(&self, topic: &str, value: &[u8]) -> Result<Option<Vec<u8>>, SerdeError> {
+        let (read, mut bytes) = (self.1.deserialize(topic, Some(value))?, Vec::new());
+        Ok(self.1.serialize(topic, &read, &mut bytes)?.then_some(bytes))
+    }
+}
 
 impl StoreSerdes {
     /// Of keys and values; of a window or session store the keys without their windows.
@@ -34,9 +51,24 @@ impl StoreSerdes {
         self
     }
 
+    /// [`Serde::is_current`](crate::Serde::is_current) of a value.
+    #[must_use]
+    pub fn is_current(&self, value: &[u8]) -> bool {
+        self.typed.is_current(value)
+    }
+
+    /// A value of the changelog `topic`, read and written again; `None` = it has become a null.
+    ///
+    /// # Errors
+    /// Those of the serde.
+    pub fn rewritten(&self, topic: &str, value: &[u8]) -> Result<Option<Vec<u8>>, SerdeError> {
+        self.typed.rewritten(topic, value)
+    }
+
     /// The serdes, if the types are these.
     pub(super) fn typed<K: 'static, V: 'static>(&self) -> Option<(SharedSerde<K>, SharedSerde<V>)> {
-        let typed = self.typed.downcast_ref::<Typed<K, V>>()?;
+        let erased: &dyn Any = &*self.typed;
+        let typed = erased.downcast_ref::<Typed<K, V>>()?;
         Some((Arc::clone(&typed.0), Arc::clone(&typed.1)))
     }
 }

@@ -34,6 +34,10 @@ impl<V, S: Serde<V>> Serde<Change<V>> for ChangeSerde<S> {
     fn format(&self) -> String {
         format!("change({})", self.0.format())
     }
+
+    fn older_formats(&self) -> Vec<String> {
+        super::format::each_inside("change", &self.0.older_formats())
+    }
 }
 
 fn to_bytes<V>(serde: &impl Serde<V>, topic: &str, value: Option<&V>) -> Result<Option<Vec<u8>>, SerdeError> {

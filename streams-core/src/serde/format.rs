@@ -12,6 +12,8 @@ pub struct Format {
     pub format: String,
     /// The type, without the paths of its modules.
     pub type_name: String,
+    /// Earlier byte forms that are still read, as [`Serde::older_formats`] tells them.
+    pub older: Vec<String>,
 }
 
 impl Format {
@@ -21,8 +23,14 @@ impl Format {
         Format {
             format: serde.format(),
             type_name: short_type_name::<T>(),
+            older: serde.older_formats(),
         }
     }
+}
+
+/// The names of forms as they are inside another one: `list(json)`.
+pub(super) fn each_inside(outer: &str, formats: &[String]) -> Vec<String> {
+    formats.iter().map(|inner| format!("{outer}({inner})")).collect()
 }
 
 /// The name of a type without the paths of its modules, so that moving a type is no change:

@@ -64,4 +64,8 @@ impl<T, S: Serde<T>> Serde<Vec<T>> for List<S> {
     fn format(&self) -> String {
         format!("list({})", self.0.format())
     }
+
+    fn older_formats(&self) -> Vec<String> {
+        super::format::each_inside("list", &self.0.older_formats())
+    }
 }

@@ -55,6 +55,14 @@ pub enum SerdeError {
         /// What the format said.
         message: String,
     },
+    /// The serde lacks something that it needs, and the record may well be good: a schema registry does not answer, or the bytes are of
+    /// a version that this program does not know. No handler is asked, so that the record is neither skipped nor made a dead letter:
+    /// the thread ends with [`Error::SerdeUnavailable`](crate::Error::SerdeUnavailable).
+    #[error("{message}")]
+    Unavailable {
+        /// What is lacking, and what to do.
+        message: String,
+    },
 }
 
 /// Turns values of `T` into bytes and back. Stateless from the outside and shared by all threads.
@@ -108,6 +116,18 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// a change of the schema shows too; [`Json`] does not, as it can't see the fields.
     fn format(&self) -> String {
         short_type_name::<Self>()
+    }
+
+    /// The names of earlier byte forms that this serde reads and no longer writes. A lockfile calls the change from one of them
+    /// compatible, and warns when one is given up.
+    fn older_formats(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Whether these bytes are known to have the form that this serde writes, without reading them. A migration of a store leaves such
+    /// rows alone; it reads the others, and writes those again whose bytes come out differently.
+    fn is_current(&self, _bytes: &[u8]) -> bool {
+        false
     }
 }
 

@@ -53,6 +53,14 @@ impl<T, S: Serde<T>> Serde<Option<T>> for OptionSerde<S> {
     fn format(&self) -> String {
         self.0.format()
     }
+
+    fn older_formats(&self) -> Vec<String> {
+        self.0.older_formats()
+    }
+
+    fn is_current(&self, bytes: &[u8]) -> bool {
+        self.0.is_current(bytes)
+    }
 }
 
 impl<T: DefaultSerde> DefaultSerde for Option<T> {

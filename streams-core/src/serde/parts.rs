@@ -88,6 +88,10 @@ impl<V, S: Serde<V>> Serde<Part<Option<V>>> for PartOfValue<S> {
     fn format(&self) -> String {
         format!("part({})", self.0.format())
     }
+
+    fn older_formats(&self) -> Vec<String> {
+        super::format::each_inside("part", &self.0.older_formats())
+    }
 }
 
 /// The parts that a thing is put together from, by number.
@@ -138,6 +142,10 @@ impl<V, S: Serde<V>> Serde<Parts<V>> for PartsList<S> {
 
     fn format(&self) -> String {
         format!("parts({})", self.0.format())
+    }
+
+    fn older_formats(&self) -> Vec<String> {
+        super::format::each_inside("parts", &self.0.older_formats())
     }
 }
 

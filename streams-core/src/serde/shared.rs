@@ -32,4 +32,12 @@ impl<T: 'static, S: Serde<T> + ?Sized> Serde<T> for Arc<S> {
     fn format(&self) -> String {
         (**self).format()
     }
+
+    fn older_formats(&self) -> Vec<String> {
+        (**self).older_formats()
+    }
+
+    fn is_current(&self, bytes: &[u8]) -> bool {
+        (**self).is_current(bytes)
+    }
 }

@@ -33,13 +33,7 @@ impl ByteRows {
         let mut out = Vec::new();
         match serde.serialize(&self.base.topic, value, &mut out) {
             Ok(present) => Ok(present.then_some(out)),
-            Err(source) => Err(Box::new(Error::Serialize {
-                what,
-                node: self.base.name.to_string(),
-                task: cx.task(),
-                topic: self.base.topic.to_string(),
-                source,
-            })),
+            Err(source) => Err(self.base.unwritable(cx, what, source)),
         }
     }
 

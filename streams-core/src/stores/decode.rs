@@ -48,6 +48,9 @@ pub(crate) fn read_stored_value<V: 'static>(
 
 /// A stored row that is not of its type.
 pub(super) fn unreadable(task: TaskId, store: &str, source: &SerdeError) -> Box<Error> {
+    if let Some(stop) = Error::if_unavailable(task, format_args!("store {store}"), source) {
+        return stop;
+    }
     let reason = format!(
         "a stored row can't be read ({source}): the serde or the type changed under existing state; go back to the old one, or let the store be rebuilt under another name"
     );

@@ -53,7 +53,11 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
     /// When the row can't be read.
     pub fn get(&self, cx: &TaskContext, key: &K) -> ProcessResult<Option<ValueAndTimestamp<V>>> {
         let task = cx.task();
-        let corrupted = |reason: String| {
+        let corrupted = |error: crate::SerdeError| {
+            if let Some(stop) = Error::if_unavailable(task, cx.place(), &error) {
+                return stop;
+            }
+            let reason = error.to_string();
             Box::new(Error::TaskCorrupted {
                 task,
                 store: self.name.to_string(),
@@ -61,10 +65,7 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
             })
         };
         let mut bytes = Vec::new();
-        let present = self
-            .key
-            .serialize(&self.name, key, &mut bytes)
-            .map_err(|error| corrupted(error.to_string()))?;
+        let present = self.key.serialize(&self.name, key, &mut bytes).map_err(corrupted)?;
         if !present {
             return Ok(None);
         }
@@ -85,7 +86,6 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
         snapshot
             .get(id, &bytes, &mut read)
             .map_err(|source| Error::state(task, source))?;
-        row.transpose()
-            .map_err(|error: crate::SerdeError| corrupted(error.to_string()))
+        row.transpose().map_err(corrupted)
     }
 }

@@ -211,6 +211,9 @@ impl StoreBuilder {
     }
 
     pub(super) fn unwritable(&self, cx: &TaskContext, what: &'static str, source: SerdeError) -> Box<Error> {
+        if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), &source) {
+            return stop;
+        }
         Box::new(Error::Serialize {
             what,
             node: self.name.to_string(),

@@ -225,7 +225,7 @@ impl Found {
             if values.0 == values.1 {
                 continue;
             }
-            let Some((verdict, advice)) = rule(fact, values) else {
+            let Some((verdict, advice)) = rules::of_versions(fact, old, new).or_else(|| rule(fact, values)) else {
                 continue;
             };
             let (was, is) = (values.0.unwrap_or("not set"), values.1.unwrap_or("not set"));

@@ -69,6 +69,13 @@ fn put(facts: &mut Facts, key: &str, value: impl ToString) {
 fn put_format(facts: &mut Facts, what: &str, format: &Format) {
     put(facts, what, &format.format);
     put(facts, &format!("{what}.type"), &format.type_name);
+    if !format.older.is_empty() {
+        put(
+            facts,
+            &format!("{what}.older"),
+            format.older.join(super::rules::BETWEEN_FORMATS),
+        );
+    }
 }
 
 fn put_configs(facts: &mut Facts, prefix: &str, configs: &BTreeMap<String, String>) {

@@ -1,5 +1,6 @@
 //! What each kind of change means.
 
+use super::Facts;
 use super::LockVerdict::{self, Compatible, NeedsReset};
 
 /// What a change of one fact means, and what to do.
@@ -7,6 +8,34 @@ pub(super) type Rule = (LockVerdict, &'static str);
 
 const RESET: &str = "take the change back; or give the store a new name, which begins empty, or reset the application \
                      (docs/guide, \"Naming and upgrades\")";
+
+/// Separates the names in `value.older`.
+pub(super) const BETWEEN_FORMATS: &str = " | ";
+
+/// The rule of a fact about the versions of values, of a store or a repartition topic; `None` = the usual one holds. Keys have no such
+/// rule: rows are found by their bytes.
+pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
+    fn older(facts: &Facts) -> impl Iterator<Item = &str> {
+        let list = facts.get("value.older").into_iter();
+        list.flat_map(|list| list.split(BETWEEN_FORMATS))
+    }
+    let is_read =
+        |format: &str| new.get("value").is_some_and(|now| now == format) || older(new).any(|read| read == format);
+    match fact {
+        "value" if is_read(old.get("value")?) => Some((
+            Compatible,
+            "values of the old form are read, and written in the new one when they change; the old program does not read the \
+             new form, so stop all its instances first",
+        )),
+        "value.older" if older(old).all(is_read) => Some((Compatible, "every form that was read is still read")),
+        "value.older" => Some((
+            NeedsReset,
+            "values of a form that is no longer read may still be there: keep its upcaster until `streams migrate` of the \
+             program that has it finds none, in every deployment; then this change is safe",
+        )),
+        _ => None,
+    }
+}
 
 /// The rule of a fact of a store that has kept its name.
 pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> Rule {

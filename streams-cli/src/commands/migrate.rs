@@ -1,0 +1,41 @@
+//! `streams migrate`: the rows of stores in the newest version of their values.
+
+use serde_json::{Value, json};
+use streams_dsl::migrate::{LeftStore, Migrate, MigratedStore};
+
+use crate::application::{Application, Target, own};
+use crate::report::{Failure, Report};
+
+/// Rewrites the rows of stores whose values are of an older version. Counts them, unless --apply is given
+///
+/// It needs the application's upcasters, so it runs inside the application's own binary. For --apply all instances have to be
+/// stopped. Stopped at any moment, it goes on when it is run again. The exit code is 1 while old rows may be left.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "Example:
+  billing streams migrate --apply")]
+pub(crate) struct Args {
+    /// Do it
+    #[arg(long)]
+    apply: bool,
+}
+
+pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
+    let topology = own(application, "migrate")?.topology().clone();
+    let migrate = Migrate::new(topology, target.config(application)?);
+    let report = if args.apply { migrate.run() } else { migrate.preview() };
+    let report = report.map_err(Failure::of)?;
+    let migrated = |one: &MigratedStore| json!({ "store": one.store, "old_rows": one.old_rows });
+    let left = |one: &LeftStore| json!({ "store": one.store, "reason": one.reason });
+    Ok(Report {
+        text: match args.apply {
+            true => report.to_string(),
+            false => format!("{report}\nNothing was changed: --apply does it."),
+        },
+        json: json!({
+            "applied": report.applied,
+            "stores": report.stores.iter().map(migrated).collect::<Value>(),
+            "left": report.left.iter().map(left).collect::<Value>(),
+        }),
+        is_fine: report.is_complete(),
+    })
+}

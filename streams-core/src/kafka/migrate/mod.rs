@@ -1,0 +1,223 @@
+//! Writes the rows of stores in the newest version of their values, while the application stands still.
+//!
+//! Only changelogs are written. Every local state, standby and snapshot then lies behind its changelog, and the ordinary start-up brings it
+//! up to date.
+
+mod report;
+mod writer;
+
+use std::collections::HashMap;
+
+use streams_state::StoreKind;
+
+use super::admin::{Isolation, OffsetSpec};
+use super::upgrade::Clients;
+use crate::TopicPartition;
+use crate::config::StreamsConfig;
+use crate::fetch::FetchedRecord;
+use crate::query::StoreSerdes;
+use crate::topology::{StoreDefinition, Topology, TopologyLock};
+use writer::Writer;
+
+pub use report::{LeftStore, MigrateError, MigrateReport, MigratedStore};
+
+/// Rewrites the rows whose values have an [older form](crate::Serde::older_formats), so that the code that reads such forms can go. All
+/// instances have to be stopped. Keys, event times and headers stay, deleted rows stay deleted, and nothing is sent downstream.
+///
+/// It may be stopped at any moment and run again. It holds the keys of one partition's old rows in memory.
+///
+/// # Example
+/// ```no_run
+/// use streams_core::config::StreamsConfig;
+/// use streams_core::kafka::migrate::{Migrate, MigrateError};
+/// # fn run(topology: streams_core::topology::Topology) -> Result<(), MigrateError> {
+/// let migrate = Migrate::new(topology, StreamsConfig::new("billing", "localhost:9092"));
+/// println!("{}", migrate.preview()?); // tries the upcasters on every old row, and writes none
+/// println!("{}", migrate.run()?);
+/// # Ok(()) }
+/// ```
+///
+/// Not in Java.
+#[derive(Clone)]
+pub struct Migrate {
+    topology: Topology,
+    config: StreamsConfig,
+    transaction_bytes: usize,
+}
+
+impl Migrate {
+    /// For the application with this topology, whose serdes read the old forms and write the new one.
+    #[must_use]
+    pub fn new(topology: Topology, config: StreamsConfig) -> Self {
+        Migrate {
+            topology,
+            config,
+            transaction_bytes: 8 << 20,
+        }
+    }
+
+    /// A transaction is committed when it has so many bytes; they have to reach the brokers within `transaction.timeout.ms`. Default: 8 MiB.
+    #[must_use]
+    pub fn transaction_bytes(mut self, bytes: usize) -> Self {
+        self.transaction_bytes = bytes;
+        self
+    }
+
+    /// Counts the old rows and converts each, without writing any. The application may be running.
+    ///
+    /// # Errors
+    /// A row that can't be converted; a changelog that is not there; brokers that do not answer or refuse.
+    pub fn preview(&self) -> Result<MigrateReport, MigrateError> {
+        self.stores(&Clients::new(&self.config, "migrate")?, None)
+    }
+
+    /// Does it.
+    ///
+    /// # Errors
+    /// As [`preview`](Self::preview); a group that has members; somebody else who writes to a changelog meanwhile. Every row has its
+    /// value then, in the old form or in the new one.
+    pub fn run(&self) -> Result<MigrateReport, MigrateError> {
+        let clients = Clients::new(&self.config, "migrate")?;
+        // Refuses a group with members, and waits for the transactions of those that are gone.
+        clients.group_now()?;
+        self.stores(&clients, Some(Writer::new(&clients, self.transaction_bytes)?))
+    }
+
+    fn stores(&self, clients: &Clients, mut writer: Option<Writer<'_>>) -> Result<MigrateReport, MigrateError> {
+        let lock = TopologyLock::of(&self.topology)?;
+        let mut report = MigrateReport {
+            applied: writer.is_some(),
+            ..MigrateReport::default()
+        };
+        for definition in self.topology.stores() {
+            if definition
+                .factory
+                .formats()
+                .is_none_or(|formats| formats.value.older.is_empty())
+            {
+                continue;
+            }
+            let store = definition.spec.name.to_string();
+            let (topic, serdes) = match rewritable(definition, &lock) {
+                Ok((topic, serdes)) => (format!("{}-{topic}", self.config.application_id), serdes),
+                Err(reason) => {
+                    report.left.push(LeftStore { store, reason });
+                    continue;
+                }
+            };
+            let partitions = clients.partitions_of(std::iter::once(&*topic))?;
+            if partitions.is_empty() {
+                return Err(MigrateError::MissingTopic(topic));
+            }
+            let mut old_rows = 0;
+            for (partition, start) in clients.offsets(&partitions, OffsetSpec::Earliest)? {
+                let changelog = Changelog {
+                    clients,
+                    partition,
+                    serdes: &serdes,
+                };
+                old_rows += changelog.migrate(start, writer.as_mut())?;
+            }
+            report.stores.push(MigratedStore { store, old_rows });
+        }
+        Ok(report)
+    }
+}
+
+/// The changelog of a store, without the application id, and its serdes; or why its rows can't be written again.
+fn rewritable(store: &StoreDefinition, lock: &TopologyLock) -> Result<(String, StoreSerdes), &'static str> {
+    const WAITING: &str = "it holds records that wait, which leave by themselves when their time is over";
+    let own = lock.changelogs().into_iter().find(|log| *log.store == *store.spec.name);
+    let own = own.ok_or("it has no changelog of its own")?;
+    match store.spec.kind {
+        // Compaction keeps a key's last record, which would no longer be its newest version.
+        StoreKind::Versioned { .. } => Err("it keeps a history, whose order in the changelog must not change"),
+        StoreKind::Window {
+            retain_duplicates: true,
+            ..
+        } => Err(WAITING),
+        _ => Ok((own.topic, store.factory.serdes().ok_or(WAITING)?)),
+    }
+}
+
+/// One partition of a changelog.
+struct Changelog<'a> {
+    clients: &'a Clients,
+    partition: TopicPartition,
+    serdes: &'a StoreSerdes,
+}
+
+impl Changelog<'_> {
+    /// Answers how many rows were old.
+    fn migrate(&self, start: i64, mut writer: Option<&mut Writer<'_>>) -> Result<u64, MigrateError> {
+        let (old, end) = self.old_rows(start)?;
+        let (mut count, mut expected_end) = (0, end);
+        self.read(old.first().copied().unwrap_or(end), end, |record| {
+            let Some(value) = record.value.filter(|_| old.binary_search(&record.offset).is_ok()) else {
+                return Ok(());
+            };
+            let new = self.serdes.rewritten(&self.partition.topic, value);
+            let new = new.map_err(|source| MigrateError::Row {
+                changelog: self.partition.clone(),
+                offset: record.offset,
+                source,
+            })?;
+            if new.as_deref() == Some(value) {
+                return Ok(());
+            }
+            count += 1;
+            match &mut writer {
+                Some(writer) => writer.add(&self.partition, record, new.as_deref(), &mut expected_end),
+                None => Ok(()),
+            }
+        })?;
+        if let Some(writer) = writer {
+            writer.commit(&self.partition, &mut expected_end)?;
+        }
+        Ok(count)
+    }
+
+    /// The offsets, in order, of the records that are the last of their key and may be old; and the end up to which that is so.
+    fn old_rows(&self, start: i64) -> Result<(Vec<i64>, i64), MigrateError> {
+        let mut old: HashMap<Vec<u8>, i64> = HashMap::new();
+        let mut read_to = start;
+        // Twice: the first reading waits for transactions that are open, and their markers lie behind the end that it was given.
+        for _ in 0..2 {
+            let end = end_of(self.clients, &self.partition)?;
+            self.read(read_to, end, |record| {
+                let key = record.key.unwrap_or_default();
+                match record.value {
+                    Some(value) if !self.serdes.is_current(value) => old.insert(key.to_vec(), record.offset),
+                    _ => old.remove(key),
+                };
+                Ok(())
+            })?;
+            read_to = end;
+        }
+        let mut offsets: Vec<i64> = old.into_values().collect();
+        offsets.sort_unstable();
+        Ok((offsets, read_to))
+    }
+
+    fn read(
+        &self,
+        from: i64,
+        to: i64,
+        mut visit: impl FnMut(&FetchedRecord<'_>) -> Result<(), MigrateError>,
+    ) -> Result<(), MigrateError> {
+        let (from, mut visited) = ([(self.partition.clone(), from)], Ok(()));
+        self.clients
+            .read_between(&from, &[to], Isolation::ReadCommitted, |_, record| {
+                visited = visit(&record);
+                Ok(visited.is_ok())
+            })?;
+        visited
+    }
+}
+
+/// The offset that the next record gets.
+fn end_of(clients: &Clients, partition: &TopicPartition) -> Result<i64, MigrateError> {
+    let ends = clients.offsets(std::slice::from_ref(partition), OffsetSpec::Latest)?;
+    let end = ends.first().map(|(_, end)| *end);
+    end.ok_or_else(|| MigrateError::MissingTopic(partition.topic.to_string()))
+}

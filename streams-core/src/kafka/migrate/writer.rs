@@ -1,0 +1,93 @@
+//! Appends rows to a changelog, unless somebody else has.
+//!
+//! Nothing keeps an instance from starting during a migration. What it writes *behind* a rewritten row does no harm: it wins, as it should.
+//! What it writes between our reading and our writing would be undone. So a transaction is committed only if the partition has grown by
+//! exactly our own records.
+
+use super::{MigrateError, end_of};
+use crate::TopicPartition;
+use crate::fetch::FetchedRecord;
+use crate::kafka::producer::TransactionalProducer;
+use crate::kafka::upgrade::Clients;
+use crate::outbox::Outbox;
+
+/// How long a call of a transaction may take, milliseconds.
+const CALL_MS: u64 = 60_000;
+
+pub(super) struct Writer<'a> {
+    clients: &'a Clients,
+    producer: TransactionalProducer,
+    outbox: Outbox,
+    records: i64,
+    transaction_bytes: usize,
+}
+
+impl<'a> Writer<'a> {
+    /// Settles what an earlier run left open, and ends one that still runs.
+    pub(super) fn new(clients: &'a Clients, transaction_bytes: usize) -> Result<Self, MigrateError> {
+        let id = format!("{}-migrate", clients.config.application_id);
+        let producer = TransactionalProducer::new(clients.transactional_properties(&id)).map_err(sending)?;
+        producer.init_transactions(CALL_MS).map_err(sending)?;
+        Ok(Writer {
+            clients,
+            producer,
+            outbox: Outbox::default(),
+            records: 0,
+            transaction_bytes,
+        })
+    }
+
+    /// The record again, with another value. `end` is where the partition ends if nobody else writes.
+    pub(super) fn add(
+        &mut self,
+        to: &TopicPartition,
+        old: &FetchedRecord<'_>,
+        value: Option<&[u8]>,
+        end: &mut i64,
+    ) -> Result<(), MigrateError> {
+        let (topic, headers) = (self.outbox.topic(&to.topic), old.headers.clone());
+        let pushed = self
+            .outbox
+            .push(topic, to.partition, old.timestamp_ms, old.key, value, headers, 0);
+        pushed.map_err(sending)?;
+        self.records += 1;
+        match self.outbox.bytes() >= self.transaction_bytes {
+            true => self.commit(to, end),
+            false => Ok(()),
+        }
+    }
+
+    pub(super) fn commit(&mut self, to: &TopicPartition, end: &mut i64) -> Result<(), MigrateError> {
+        if self.records == 0 {
+            return Ok(());
+        }
+        *end += std::mem::take(&mut self.records);
+        if let Err(error) = self.send(to, *end) {
+            // Should this fail too, the brokers abort at the transaction's time-out.
+            let _ = self.producer.abort(CALL_MS);
+            return Err(error);
+        }
+        self.producer.commit(CALL_MS).map_err(sending)?;
+        // The marker, which the brokers write before they take a record of the next transaction.
+        *end += 1;
+        self.outbox.clear();
+        Ok(())
+    }
+
+    fn send(&mut self, to: &TopicPartition, end: i64) -> Result<(), MigrateError> {
+        let epoch = self.producer.begin().map_err(sending)?;
+        self.producer.send_all(&self.outbox).map_err(sending)?;
+        self.producer.flush(CALL_MS).map_err(sending)?;
+        if let Some(failed) = self.producer.reports(epoch).failed.first() {
+            return Err(sending(failed));
+        }
+        match end_of(self.clients, to)? == end {
+            true => Ok(()),
+            false => Err(MigrateError::Disturbed(to.clone())),
+        }
+    }
+}
+
+fn sending(error: impl ToString) -> MigrateError {
+    MigrateError::Sending(error.to_string())
+}
