@@ -35,11 +35,14 @@ fn chapters() -> BTreeSet<String> {
 #[test]
 fn every_chapter_is_in_the_summary_and_its_examples_are_tests() {
     let doctests = include_str!("../src/guide.rs");
-    let tested: BTreeSet<String> = doctests
+    let mut tested: BTreeSet<String> = doctests
         .split('"')
         .filter(|part| part.ends_with(".md") && !part.contains('/'))
         .map(str::to_owned)
         .collect();
+    // The chapter about a crate above this one is tested there.
+    assert!(include_str!("../../streams-serdes/src/lib.rs").contains("/guide/src/formats.md\")]"));
+    tested.insert("formats.md".to_owned());
     assert_eq!(tested, chapters());
     let summary = chapter("SUMMARY.md");
     let listed = summary.split("](").skip(1).filter_map(|rest| rest.split(')').next());

@@ -18,6 +18,7 @@ pub mod ops;
 pub mod peers;
 pub mod postgres;
 pub mod prometheus;
+pub mod registry;
 pub mod runbooks;
 pub mod scram_users;
 

@@ -48,6 +48,8 @@ mod refusals;
 mod restore;
 #[path = "broker/security.rs"]
 mod security;
+#[path = "broker/serdes.rs"]
+mod serdes;
 #[path = "broker/settings.rs"]
 mod settings;
 #[path = "broker/shared.rs"]

@@ -23,6 +23,8 @@ mod cases;
 mod chaos;
 #[path = "crash/classic.rs"]
 mod classic;
+#[path = "crash/dsl_examples.rs"]
+mod dsl_examples;
 #[path = "crash/eos.rs"]
 mod eos;
 #[path = "crash/exact.rs"]

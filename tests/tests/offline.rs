@@ -15,3 +15,5 @@ mod files;
 mod ops;
 #[path = "offline/runbooks.rs"]
 mod runbooks;
+#[path = "offline/serdes/mod.rs"]
+mod serdes;

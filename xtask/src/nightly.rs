@@ -119,6 +119,7 @@ fn long_crash_tests(calls: &[Invocation]) -> Vec<Stage> {
     let billing = of_the_night("billing::every_total").env("STREAMS_CRASH_ROUNDS", "50");
     let copies = of_the_night("guarantees::a_copy").env("STREAMS_CRASH_ROUNDS", "50");
     vec![
+        Stage::cargo("examples-dsl", of_the_night("dsl_examples::")),
         Stage::cargo("billing-kills", billing),
         Stage::cargo("chaos-minute", of_the_night("chaos::a_minute")),
         Stage::cargo("guarantees", copies),

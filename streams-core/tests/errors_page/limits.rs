@@ -105,6 +105,7 @@ fn the_page_has_every_limit_of_the_code_with_its_value() {
         "streams-state/src",
         "streams-http/src",
         "streams-outbox/src",
+        "streams-serdes/src",
         "streams-snapshots/src",
     ] {
         sources(&root().join(folder), &mut files);

@@ -7,7 +7,7 @@ use super::files::Text;
 use crate::cargo::{Invocation, Metadata, output};
 
 /// What each package of ours may use of ours, tests included. A package that is not here may use all of them.
-const ALLOWED: [(&str, &[&str]); 10] = [
+const ALLOWED: [(&str, &[&str]); 11] = [
     ("streams-state", &[]),
     ("streams-core", &["streams-state"]),
     ("streams-dsl", &["streams-core", "streams-state"]),
@@ -17,6 +17,8 @@ const ALLOWED: [(&str, &[&str]); 10] = [
     ("streams-outbox", &["streams-core", "streams-state"]),
     ("streams-opentelemetry", &["streams-core"]),
     ("streams-snapshots", &["streams-core", "streams-state"]),
+    // Its examples are written in the DSL.
+    ("streams-serdes", &["streams-dsl", "streams-core"]),
     ("streams-cli", &["streams-dsl", "streams-outbox"]),
     // The simulator runs the core; the topologies that it runs by itself are written in the DSL.
     ("streams-testkit", &["streams-dsl", "streams-core", "streams-state"]),

@@ -11,13 +11,14 @@ const LONG: usize = 400;
 const TOO_LONG: usize = 700;
 
 /// The libraries that an application links.
-const LIBRARIES: [&str; 8] = [
+const LIBRARIES: [&str; 9] = [
     "streams-state/src/",
     "streams-core/src/",
     "streams-dsl/src/",
     "streams-http/src/",
     "streams-outbox/src/",
     "streams-opentelemetry/src/",
+    "streams-serdes/src/",
     "streams-snapshots/src/",
     "streams-testkit/src/",
 ];

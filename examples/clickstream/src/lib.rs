@@ -1,0 +1,74 @@
+//! Gathers each user's clicks into visits, which end after half an hour without a click.
+
+pub mod sample;
+
+use serde::{Deserialize, Serialize};
+use streams_dsl::prelude::*;
+
+/// A click; the key is the user. Clicks are ordered by their time.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Click {
+    /// When, milliseconds since the Unix epoch.
+    pub at_ms: i64,
+    /// Where.
+    pub page: String,
+}
+
+impl DefaultSerde for Click {
+    type Serde = Json<Self>;
+}
+
+/// A session of one user.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Visit {
+    /// How it began.
+    pub first: Click,
+    /// How it ended.
+    pub last: Click,
+    /// How many clicks it had.
+    pub clicks: usize,
+}
+
+impl DefaultSerde for Visit {
+    type Serde = Json<Self>;
+}
+
+impl Visit {
+    fn of(click: &Click) -> Self {
+        Visit {
+            first: click.clone(),
+            last: click.clone(),
+            clicks: 1,
+        }
+    }
+
+    /// The same in any order: a late click may come before a visit, or join two.
+    fn merge(self, other: Self) -> Self {
+        Visit {
+            first: self.first.min(other.first),
+            last: self.last.max(other.last),
+            clicks: self.clicks + other.clicks,
+        }
+    }
+}
+
+/// From `NAME.clicks` to `NAME.visits`.
+///
+/// # Errors
+/// When `name` can't be part of a topic's name.
+pub fn topology(name: &str) -> Result<Topology, TopologyError> {
+    let builder = StreamsBuilder::new();
+    let clicked = Consumed::<String, Click>::named("clicks").timestamps_by(|_, click, _| click.at_ms);
+    builder
+        .stream_with(&format!("{name}.clicks"), clicked)
+        .map_values(|_user, click| Visit::of(click))
+        .group_by_key()
+        .windowed_by(SessionWindows::of(30 * MINUTE).grace(10 * MINUTE))
+        .reduce(|_user, more, visit| visit.merge(more.clone()), "visits")
+        .suppress(Suppressed::until_window_closes().with_name("open-visits"))
+        .to_stream()
+        .flat_map_values(|_session, visit| visit.clone())
+        .select_key(|session, _visit| session.key.clone())
+        .to(&format!("{name}.visits"));
+    builder.build()
+}

@@ -1,0 +1,49 @@
+//! Runs the topology on a broker, or on the sample without one.
+
+use std::time::Duration;
+
+use clap::Parser;
+use clickstream::{Visit, sample, topology};
+use streams_dsl::prelude::*;
+
+const NAME: &str = "clickstream";
+
+/// Gathers clicks into visits by session windows, and writes each visit once, when it is over.
+#[derive(Parser)]
+struct Args {
+    /// The broker, host:port; without one the sample goes through the test driver
+    #[arg(long)]
+    bootstrap: Option<String>,
+}
+
+fn main() -> Result<(), BoxError> {
+    Args::parse().bootstrap.map_or_else(show_sample, serve)
+}
+
+fn serve(bootstrap: String) -> Result<(), BoxError> {
+    tracing_subscriber::fmt().init();
+    let config = StreamsConfig::new(NAME, bootstrap).state_dir("clickstream-state");
+    let streams = KafkaStreams::new(topology(NAME)?, config.with_env(std::env::vars())?)?;
+    streams.start()?;
+    streams.wait_for(Duration::MAX, State::is_final);
+    streams.error().map_or(Ok(()), |error| Err(error.to_string().into()))
+}
+
+fn show_sample() -> Result<(), BoxError> {
+    let mut driver = TopologyTestDriver::new(&topology(NAME)?, DriverOptions::default())?;
+    for (topic, key, value) in sample::records(60, 0) {
+        TestInput::<String, String>::of(&format!("{NAME}.{topic}")).pipe(&mut driver, key, value.to_string(), 0)?;
+    }
+    for (user, visit) in
+        TestOutput::<String, Visit>::of(&format!("{NAME}.visits")).read_key_values_to_list(&mut driver)?
+    {
+        let Visit { first, last, clicks } = visit;
+        println!(
+            "{user}: {clicks} clicks in {} s, from {} to {}",
+            (last.at_ms - first.at_ms) / 1_000,
+            first.page,
+            last.page
+        );
+    }
+    Ok(())
+}

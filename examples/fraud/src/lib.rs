@@ -1,0 +1,83 @@
+//! Holds a payment that is made in one country shortly after a login in another.
+
+pub mod sample;
+
+use serde::{Deserialize, Serialize};
+use streams_dsl::prelude::*;
+
+/// A payment; the key is the account.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Payment {
+    /// Given by the terminal, which may send a payment twice.
+    pub id: String,
+    /// The amount.
+    pub cents: u64,
+    /// Where it was made.
+    pub country: String,
+    /// When, milliseconds since the Unix epoch.
+    pub at_ms: i64,
+}
+
+impl DefaultSerde for Payment {
+    type Serde = Json<Self>;
+}
+
+/// A login; the key is the account.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Login {
+    /// Where it came from.
+    pub country: String,
+    /// When, milliseconds since the Unix epoch.
+    pub at_ms: i64,
+}
+
+impl DefaultSerde for Login {
+    type Serde = Json<Self>;
+}
+
+/// A payment is to be held. Nothing in it depends on which login was met first, on an offset or on a clock.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Decision {
+    /// Rule, account and payment: the idempotency key for whoever acts on it.
+    pub id: String,
+    /// The amount.
+    pub cents: u64,
+}
+
+impl DefaultSerde for Decision {
+    type Serde = Json<Self>;
+}
+
+/// From `NAME.payments` and `NAME.logins` to `NAME.decisions`.
+///
+/// # Errors
+/// When `name` can't be part of a topic's name.
+pub fn topology(name: &str) -> Result<Topology, TopologyError> {
+    let builder = StreamsBuilder::new();
+    let paid = Consumed::<String, Payment>::named("payments").timestamps_by(|_, payment, _| payment.at_ms);
+    let logged_in = Consumed::<String, Login>::named("logins").timestamps_by(|_, login, _| login.at_ms);
+    let logins = builder.stream_with(&format!("{name}.logins"), logged_in);
+    let shortly_before = JoinWindows::of(10 * MINUTE)
+        .after(std::time::Duration::ZERO)
+        .grace(5 * MINUTE);
+    builder
+        .stream_with(&format!("{name}.payments"), paid)
+        .join_with(
+            &logins,
+            |account, payment, login| decide(account, payment, login),
+            shortly_before,
+            StreamJoined::named("recent").store_named("recent"),
+        )
+        .flat_map_values(|_account, decision| decision.clone())
+        // The join answers for each pair: two logins, or a payment that was sent twice, make the same decision again.
+        .drop_duplicates_by(HOUR, |_account, decision| decision.id.clone(), "decided")
+        .to(&format!("{name}.decisions"));
+    builder.build()
+}
+
+fn decide(account: &str, payment: &Payment, login: &Login) -> Option<Decision> {
+    (payment.country != login.country).then(|| Decision {
+        id: format!("two-countries/{account}/{}", payment.id),
+        cents: payment.cents,
+    })
+}

@@ -1,0 +1,75 @@
+//! Avro that was written by another schema, which the registry has.
+
+use std::sync::Arc;
+
+use apache_avro::{AvroResult, Schema};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use streams_core::SerdeError;
+
+use super::resolve::Resolver;
+use super::{Avro, Codec, explained};
+use crate::errors::convert;
+use crate::registry::{self, Cache, Registered, SchemaRegistry, SchemaType};
+
+impl SchemaRegistry {
+    /// Avro in the registry's frame. A record is decoded by the schema that wrote it, and resolved to this one by Avro's rules: defaults,
+    /// aliases of fields, promotions. The [module](crate::registry) has an example of the frame, the guide one of this call.
+    ///
+    /// Java counterpart: `SpecificAvroSerde`.
+    #[must_use]
+    pub fn avro<T: Serialize + DeserializeOwned + 'static>(&self, avro: Avro<T>) -> Registered<T> {
+        let schema = registry::Schema::new(SchemaType::Avro, &*avro.text);
+        self.avro_reader(Some(Arc::clone(&avro.codec)))
+            .writing(schema, Vec::new(), avro)
+    }
+
+    /// Reads Avro without a schema of one's own: `T` takes the fields that it names, as an `Option` exactly where the writer has a
+    /// union with null. For inputs whose schemas others generate, such as Debezium's. It can't write, so name another serde where
+    /// these values are stored or repartitioned.
+    ///
+    /// Java counterpart: `GenericAvroDeserializer`.
+    #[must_use]
+    pub fn avro_as_written<T: DeserializeOwned + 'static>(&self) -> Registered<T> {
+        self.avro_reader(None)
+    }
+
+    fn avro_reader<T: DeserializeOwned + 'static>(&self, own: Option<Arc<Codec>>) -> Registered<T> {
+        let (registry, codecs) = (self.clone(), Cache::<u32, Arc<Codec>>::default());
+        Registered::reading(self, "avro", move |_topic, id, bytes| {
+            let codec = codecs.get_or(&id, || registry.codec::<T>(id).map(Arc::new))?;
+            let mut value = codec.decode::<T>(bytes)?;
+            if let Some(own) = &own {
+                let (written, wanted) = (codec.names(), own.names());
+                let resolved = Resolver { written, wanted }.value(value, codec.borrow_owner(), own.borrow_owner());
+                value = resolved.map_err(|error| convert::<T>(format!("from schema {id}: {error}")))?;
+            }
+            apache_avro::from_value(&value).map_err(explained::<T>)
+        })
+    }
+
+    fn codec<T>(&self, id: u32) -> Result<Codec, SerdeError> {
+        let Some(schema) = self.schema(id)? else {
+            return Err(convert::<T>(format!("the registry has no schema {id}")));
+        };
+        if schema.schema_type != SchemaType::Avro {
+            return Err(convert::<T>(format!(
+                "schema {id} is {:?}, not Avro",
+                schema.schema_type
+            )));
+        }
+        // The registry has accepted the schema: if we can't use it, that is no fault of the record.
+        codec_of(&schema, &self.referenced_by(&schema)?).map_err(|error| SerdeError::Unavailable {
+            message: format!("schema {id} of the registry can't be used: {error}"),
+        })
+    }
+}
+
+fn codec_of(schema: &registry::Schema, referenced: &[registry::Schema]) -> AvroResult<Codec> {
+    let texts = referenced.iter().map(|schema| &schema.text);
+    let (mut written, referenced) = Schema::parse_str_with_list(&schema.text, texts)?;
+    if !referenced.is_empty() {
+        written.denormalize(&referenced)?;
+    }
+    Codec::of(written)
+}

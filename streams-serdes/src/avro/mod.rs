@@ -1,0 +1,152 @@
+//! Apache Avro's binary encoding.
+
+#[cfg(feature = "registry")]
+mod evolution;
+mod lengths;
+#[cfg(feature = "registry")]
+mod resolve;
+
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+use apache_avro::error::Details;
+use apache_avro::rabin::Rabin;
+use apache_avro::reader::datum::GenericDatumReader;
+use apache_avro::schema::{NamesRef, ResolvedSchema};
+use apache_avro::types::Value;
+use apache_avro::writer::datum::GenericDatumWriter;
+use apache_avro::{AvroResult, Schema};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use streams_core::{Serde, SerdeError};
+
+use crate::errors::{append, convert, not_null, without_data};
+
+/// A text is no Avro schema.
+#[derive(Debug, thiserror::Error)]
+#[error("this is no Avro schema: {0}")]
+pub struct AvroSchemaError(String);
+
+/// Any type that derives `Serialize` and `Deserialize`, as a bare Avro datum of one schema. Fields are matched by name. A null is refused.
+///
+/// The bytes do not say which schema wrote them, so the lockfile has its fingerprint. For schemas that change, hand this serde to
+/// `SchemaRegistry::avro`, or put it into a [`Versioned`](crate::Versioned).
+///
+/// ```
+/// use serde::{Deserialize, Serialize};
+/// use streams_dsl::Serde;
+/// #[derive(Serialize, Deserialize, PartialEq, Debug)]
+/// struct Usage { bytes: i64 }
+///
+/// let avro = streams_serdes::Avro::<Usage>::schema(r#"{"type":"record","name":"Usage","fields":[{"name":"bytes","type":"long"}]}"#)?;
+/// assert_eq!(avro.deserialize("usage", Some(&[14]))?, Usage { bytes: 7 });
+/// # Ok::<(), streams_dsl::BoxError>(())
+/// ```
+///
+/// Java counterpart: a `DatumWriter` and a `DatumReader` over the binary encoding.
+pub struct Avro<T> {
+    text: Arc<str>,
+    codec: Arc<Codec>,
+    of: PhantomData<fn() -> T>,
+}
+
+impl<T> Avro<T> {
+    /// The serde of this schema, given as JSON with all the types that it names.
+    ///
+    /// # Errors
+    /// When the text is no such schema.
+    pub fn schema(json: &str) -> Result<Self, AvroSchemaError> {
+        let codec = Schema::parse_str(json).and_then(Codec::of);
+        Ok(Avro {
+            text: json.into(),
+            codec: Arc::new(codec.map_err(|error| AvroSchemaError(error.to_string()))?),
+            of: PhantomData,
+        })
+    }
+}
+
+impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
+    fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        let writer = &self.codec.borrow_dependent().writer;
+        append(out, |out| {
+            writer.write_ser(out, value).map(|_| true).map_err(explained::<T>)
+        })
+    }
+
+    fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
+        let value = self.codec.decode::<T>(not_null::<T>(bytes)?)?;
+        apache_avro::from_value(&value).map_err(explained::<T>)
+    }
+
+    fn format(&self) -> String {
+        format!("avro {}", self.codec.borrow_owner().fingerprint::<Rabin>())
+    }
+}
+
+impl<T> Clone for Avro<T> {
+    fn clone(&self) -> Self {
+        Avro {
+            text: Arc::clone(&self.text),
+            codec: Arc::clone(&self.codec),
+            of: PhantomData,
+        }
+    }
+}
+
+impl<T> std::fmt::Debug for Avro<T> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Avro({})", self.text)
+    }
+}
+
+struct Prepared<'s> {
+    names: ResolvedSchema<'s>,
+    reader: GenericDatumReader<'s>,
+    writer: GenericDatumWriter<'s>,
+}
+
+self_cell::self_cell! {
+    /// A schema with its names looked up once, and not for each record.
+    struct Codec {
+        owner: Schema,
+        #[covariant]
+        dependent: Prepared,
+    }
+}
+
+impl Codec {
+    fn of(schema: Schema) -> AvroResult<Self> {
+        Codec::try_new(schema, |schema| {
+            Ok(Prepared {
+                names: ResolvedSchema::new(schema)?,
+                reader: GenericDatumReader::builder(schema).build()?,
+                writer: GenericDatumWriter::builder(schema).build()?,
+            })
+        })
+    }
+
+    fn names(&self) -> &NamesRef<'_> {
+        self.borrow_dependent().names.get_names()
+    }
+
+    /// `T` is named in errors.
+    fn decode<T>(&self, mut bytes: &[u8]) -> Result<Value, SerdeError> {
+        lengths::check(self.borrow_owner(), self.names(), bytes).map_err(convert::<T>)?;
+        self.borrow_dependent()
+            .reader
+            .read_value(&mut bytes)
+            .map_err(explained::<T>)
+    }
+}
+
+/// Most of the library's errors quote the value: those are not passed on.
+fn explained<T>(error: apache_avro::Error) -> SerdeError {
+    convert::<T>(match error.details() {
+        Details::SerializeRecordFieldWithSchema { field_name, .. }
+        | Details::MissingDefaultForSkippedField { field_name, .. } => {
+            format!("the field `{field_name}` does not fit the Avro schema")
+        }
+        Details::DeserializeValue(message) => without_data(message),
+        _ => "the value does not fit the Avro schema".to_owned(),
+    })
+}

@@ -1,0 +1,188 @@
+//! Binary formats that need nothing but the type.
+
+use std::marker::PhantomData;
+
+use streams_core::{Serde, SerdeError};
+
+use crate::errors::{append, convert, not_null};
+
+/// How deep values may lie in each other; JSON has the same limit.
+#[cfg(any(feature = "cbor", feature = "messagepack", feature = "postcard"))]
+const MOST_LEVELS: usize = 128;
+
+/// A serde without settings, over the functions `write` and `read` of its own. `read` leaves what follows the value.
+macro_rules! serde_of {
+    ($(#[$doc:meta])* $name:ident, $format:literal, $($bounds:tt)+) => {
+        $(#[$doc])*
+        pub struct $name<T>(PhantomData<fn() -> T>);
+
+        impl<T> $name<T> {
+            /// The serde of `T`.
+            #[must_use]
+            pub fn new() -> Self {
+                Self(PhantomData)
+            }
+        }
+
+        impl<T> Default for $name<T> {
+            fn default() -> Self {
+                Self::new()
+            }
+        }
+
+        impl<T> Clone for $name<T> {
+            fn clone(&self) -> Self {
+                *self
+            }
+        }
+
+        impl<T> Copy for $name<T> {}
+
+        impl<T> std::fmt::Debug for $name<T> {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(f, "{}<{}>", stringify!($name), std::any::type_name::<T>())
+            }
+        }
+
+        impl<T: 'static + $($bounds)+> Serde<T> for $name<T> {
+            fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+                append(out, |out| Self::write(value, out).map(|()| true))
+            }
+
+            fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
+                let mut rest = not_null::<T>(bytes)?;
+                match (Self::read(&mut rest)?, rest.len()) {
+                    (value, 0) => Ok(value),
+                    (_, left) => Err(convert::<T>(format!("{left} bytes follow the value"))),
+                }
+            }
+
+            fn format(&self) -> String {
+                $format.to_owned()
+            }
+        }
+    };
+}
+
+#[cfg(feature = "messagepack")]
+serde_of! {
+    /// Any type that derives `Serialize` and `Deserialize`, as MessagePack. Structs are maps with the names of their fields, so they can
+    /// change as in JSON. A null is refused. Not in Java.
+    ///
+    /// ```
+    /// use streams_dsl::Serde;
+    /// let pair: (u8, bool) = streams_serdes::MessagePack::new().deserialize("pairs", Some(&[0x92, 7, 0xc3]))?;
+    /// assert_eq!(pair, (7, true));
+    /// # Ok::<(), streams_dsl::SerdeError>(())
+    /// ```
+    MessagePack, "messagepack", serde::Serialize + serde::de::DeserializeOwned
+}
+
+#[cfg(feature = "messagepack")]
+impl<T: serde::Serialize + serde::de::DeserializeOwned> MessagePack<T> {
+    fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
+        rmp_serde::encode::write_named(out, value).map_err(convert::<T>)
+    }
+
+    fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
+        use rmp_serde::decode::Error;
+        crate::depth::read(
+            &mut rmp_serde::Deserializer::new(rest),
+            MOST_LEVELS,
+            |error| match error {
+                Error::InvalidMarkerRead(_) | Error::InvalidDataRead(_) => convert::<T>("the bytes end too early"),
+                Error::Syntax(message) => convert::<T>(crate::errors::without_data(&message)),
+                _ => convert::<T>("the bytes are no MessagePack of this shape"),
+            },
+        )
+    }
+}
+
+#[cfg(feature = "cbor")]
+serde_of! {
+    /// Any type that derives `Serialize` and `Deserialize`, as CBOR (RFC 8949). Structs are maps with the names of their fields, so they
+    /// can change as in JSON. A null is refused. Not in Java.
+    ///
+    /// ```
+    /// use streams_dsl::Serde;
+    /// let pair: (u8, bool) = streams_serdes::Cbor::new().deserialize("pairs", Some(&[0x82, 7, 0xf5]))?;
+    /// assert_eq!(pair, (7, true));
+    /// # Ok::<(), streams_dsl::SerdeError>(())
+    /// ```
+    Cbor, "cbor", serde::Serialize + serde::de::DeserializeOwned
+}
+
+#[cfg(feature = "cbor")]
+impl<T: serde::Serialize + serde::de::DeserializeOwned> Cbor<T> {
+    fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
+        ciborium::into_writer(value, out).map_err(convert::<T>)
+    }
+
+    fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
+        use ciborium::de::Error;
+        ciborium::de::from_reader_with_recursion_limit(rest, MOST_LEVELS).map_err(|error| match error {
+            Error::Io(_) => convert::<T>("the bytes end too early"),
+            Error::Syntax(at) => convert::<T>(format!("no CBOR at byte {at}")),
+            Error::Semantic(_, message) => convert::<T>(crate::errors::without_data(&message)),
+            Error::RecursionLimitExceeded => {
+                convert::<T>(format!("the value is nested deeper than {MOST_LEVELS} levels"))
+            }
+        })
+    }
+}
+
+#[cfg(feature = "postcard")]
+serde_of! {
+    /// Any type that derives `Serialize` and `Deserialize`, as postcard: the fields in their order, without names. Every change of the
+    /// type is a change of the bytes that no lockfile sees, so put it into a [`Versioned`](crate::Versioned) from the first day. Attributes
+    /// that need names (`flatten`, `untagged`, `skip_serializing_if`) do not work. A null is refused. Not in Java.
+    ///
+    /// ```
+    /// use streams_dsl::Serde;
+    /// let pair: (u8, bool) = streams_serdes::Postcard::new().deserialize("pairs", Some(&[7, 1]))?;
+    /// assert_eq!(pair, (7, true));
+    /// # Ok::<(), streams_dsl::SerdeError>(())
+    /// ```
+    Postcard, "postcard", serde::Serialize + serde::de::DeserializeOwned
+}
+
+#[cfg(feature = "postcard")]
+impl<T: serde::Serialize + serde::de::DeserializeOwned> Postcard<T> {
+    fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
+        postcard::to_io(value, out).map(drop).map_err(convert::<T>)
+    }
+
+    fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
+        let mut reader = postcard::Deserializer::from_bytes(rest);
+        let value = crate::depth::read(&mut reader, MOST_LEVELS, convert::<T>)?;
+        *rest = reader.finalize().map_err(convert::<T>)?;
+        Ok(value)
+    }
+}
+
+#[cfg(feature = "protobuf")]
+serde_of! {
+    /// A message that `prost` has generated, as Protocol Buffers, without the Schema Registry's framing. No bytes are the message with all
+    /// its defaults; a null is refused. Fields that the type does not know are left out, also when it is written again. Java: `toByteArray`
+    /// and `parseFrom` of the message.
+    ///
+    /// ```
+    /// use streams_dsl::Serde;
+    /// // For prost a `String` is the message `google.protobuf.StringValue`.
+    /// let name: String = streams_serdes::Protobuf::new().deserialize("names", Some(b"\x0a\x03ann"))?;
+    /// assert_eq!(name, "ann");
+    /// # Ok::<(), streams_dsl::SerdeError>(())
+    /// ```
+    Protobuf, "protobuf", prost::Message + Default
+}
+
+#[cfg(feature = "protobuf")]
+impl<T: prost::Message + Default> Protobuf<T> {
+    fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
+        value.encode(out).map_err(convert::<T>)
+    }
+
+    fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
+        T::decode(rest).map_err(convert::<T>)
+    }
+}

@@ -1,0 +1,166 @@
+//! A limit on nesting, around a deserializer that has none.
+//!
+//! A type that contains itself is read by recursion. postcard counts no levels, and rmp-serde not those of enums: a few kilobytes would
+//! overflow the stack, which no handler can catch, and do so again after every restart.
+
+use std::cell::Cell;
+use std::fmt;
+
+use serde::de::{
+    DeserializeOwned, DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor,
+};
+use streams_core::SerdeError;
+
+use crate::errors::convert;
+
+/// Reads a value of at most so many levels; `explain` gets the errors of the format.
+pub(crate) fn read<'de, T: DeserializeOwned, D: Deserializer<'de>>(
+    from: D,
+    levels: usize,
+    explain: impl FnOnce(D::Error) -> SerdeError,
+) -> Result<T, SerdeError> {
+    let exceeded = &Cell::new(false);
+    T::deserialize(Limited(from, Room { levels, exceeded })).map_err(|error| match exceeded.get() {
+        true => convert::<T>(format!("the value is nested deeper than {levels} levels")),
+        false => explain(error),
+    })
+}
+
+#[derive(Clone, Copy)]
+struct Room<'a> {
+    levels: usize,
+    /// Apart from the error, because postcard's errors carry no message.
+    exceeded: &'a Cell<bool>,
+}
+
+impl Room<'_> {
+    fn below<E: Error>(self) -> Result<Self, E> {
+        let Some(levels) = self.levels.checked_sub(1) else {
+            self.exceeded.set(true);
+            return Err(E::custom("nested too deeply"));
+        };
+        Ok(Room { levels, ..self })
+    }
+}
+
+/// Any party of a deserialization; it wraps the others that it meets.
+struct Limited<'a, X>(X, Room<'a>);
+
+macro_rules! one_level_down {
+    ($($method:ident($($argument:ident: $type:ty),*))*) => {$(
+        fn $method<V: Visitor<'de>>(self, $($argument: $type,)* visitor: V) -> Result<V::Value, Self::Error> {
+            self.0.$method($($argument,)* Limited(visitor, self.1.below::<Self::Error>()?))
+        }
+    )*};
+}
+
+type Names = &'static [&'static str];
+
+impl<'de, X: Deserializer<'de>> Deserializer<'de> for Limited<'_, X> {
+    type Error = X::Error;
+
+    one_level_down! {
+        deserialize_any() deserialize_ignored_any() deserialize_identifier() deserialize_bool() deserialize_char()
+        deserialize_i8() deserialize_i16() deserialize_i32() deserialize_i64() deserialize_i128() deserialize_f32()
+        deserialize_u8() deserialize_u16() deserialize_u32() deserialize_u64() deserialize_u128() deserialize_f64()
+        deserialize_str() deserialize_string() deserialize_bytes() deserialize_byte_buf()
+        deserialize_option() deserialize_unit() deserialize_seq() deserialize_map() deserialize_tuple(length: usize)
+        deserialize_unit_struct(name: &'static str) deserialize_newtype_struct(name: &'static str)
+        deserialize_tuple_struct(name: &'static str, length: usize)
+        deserialize_struct(name: &'static str, fields: Names) deserialize_enum(name: &'static str, variants: Names)
+    }
+
+    fn is_human_readable(&self) -> bool {
+        self.0.is_human_readable()
+    }
+}
+
+macro_rules! leaves {
+    ($($method:ident($($value:ident: $type:ty)?))*) => {$(
+        fn $method<E: Error>(self $(, $value: $type)?) -> Result<X::Value, E> {
+            self.0.$method($($value)?)
+        }
+    )*};
+}
+
+macro_rules! branches {
+    ($($method:ident($access:ident))*) => {$(
+        fn $method<A: $access<'de>>(self, inner: A) -> Result<X::Value, A::Error> {
+            self.0.$method(Limited(inner, self.1))
+        }
+    )*};
+}
+
+impl<'de, X: Visitor<'de>> Visitor<'de> for Limited<'_, X> {
+    type Value = X::Value;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.expecting(f)
+    }
+
+    leaves! {
+        visit_none() visit_unit() visit_bool(v: bool) visit_char(v: char) visit_f32(v: f32) visit_f64(v: f64)
+        visit_i8(v: i8) visit_i16(v: i16) visit_i32(v: i32) visit_i64(v: i64) visit_i128(v: i128)
+        visit_u8(v: u8) visit_u16(v: u16) visit_u32(v: u32) visit_u64(v: u64) visit_u128(v: u128)
+        visit_str(v: &str) visit_borrowed_str(v: &'de str) visit_string(v: String)
+        visit_bytes(v: &[u8]) visit_borrowed_bytes(v: &'de [u8]) visit_byte_buf(v: Vec<u8>)
+    }
+
+    branches! {
+        visit_some(Deserializer) visit_newtype_struct(Deserializer) visit_seq(SeqAccess) visit_map(MapAccess)
+        visit_enum(EnumAccess)
+    }
+}
+
+impl<'de, X: DeserializeSeed<'de>> DeserializeSeed<'de> for Limited<'_, X> {
+    type Value = X::Value;
+
+    fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<X::Value, D::Error> {
+        self.0.deserialize(Limited(from, self.1))
+    }
+}
+
+// Neither this nor the map hands on its `size_hint`: that is what the bytes claim, and collections would reserve for it.
+impl<'de, X: SeqAccess<'de>> SeqAccess<'de> for Limited<'_, X> {
+    type Error = X::Error;
+
+    fn next_element_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>, X::Error> {
+        self.0.next_element_seed(Limited(seed, self.1))
+    }
+}
+
+impl<'de, X: MapAccess<'de>> MapAccess<'de> for Limited<'_, X> {
+    type Error = X::Error;
+
+    fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>, X::Error> {
+        self.0.next_key_seed(Limited(seed, self.1))
+    }
+
+    fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, X::Error> {
+        self.0.next_value_seed(Limited(seed, self.1))
+    }
+}
+
+impl<'a, 'de, X: EnumAccess<'de>> EnumAccess<'de> for Limited<'a, X> {
+    type Error = X::Error;
+    type Variant = Limited<'a, X::Variant>;
+
+    fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<(S::Value, Self::Variant), X::Error> {
+        let (name, variant) = self.0.variant_seed(Limited(seed, self.1))?;
+        Ok((name, Limited(variant, self.1)))
+    }
+}
+
+impl<'de, X: VariantAccess<'de>> VariantAccess<'de> for Limited<'_, X> {
+    type Error = X::Error;
+
+    fn unit_variant(self) -> Result<(), X::Error> {
+        self.0.unit_variant()
+    }
+
+    fn newtype_variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value, X::Error> {
+        self.0.newtype_variant_seed(Limited(seed, self.1))
+    }
+
+    one_level_down! { tuple_variant(length: usize) struct_variant(fields: Names) }
+}

@@ -1,0 +1,259 @@
+//! The REST API of the Schema Registry.
+
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use async_trait::async_trait;
+use base64::Engine as _;
+use http_body_util::{BodyExt as _, Full, Limited};
+use hyper::body::Bytes;
+use hyper::{Method, Request, Uri, header};
+use hyper_openssl::client::legacy::HttpsConnector;
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioExecutor;
+use openssl::ssl::{SslConnector, SslMethod};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use streams_core::BoxError;
+
+use super::blocking::ATTEMPT;
+use super::{RegistryClient, RegistryError, Schema};
+
+const MEDIA_TYPE: &str = "application/vnd.schemaregistry.v1+json";
+/// No answer is read beyond this.
+const MOST_ANSWER_BYTES: usize = 16 << 20;
+/// The registry's codes for no such subject, version and schema.
+const NOT_THERE: [u32; 3] = [40401, 40402, 40403];
+
+/// A registry that speaks Confluent's REST API, over HTTP or HTTPS. A request ends after five seconds.
+///
+/// ```
+/// use streams_serdes::registry::HttpRegistry;
+/// let client = HttpRegistry::new("https://localhost:8081,https://localhost:8082")?.basic_auth("billing", "secret");
+/// assert!(!format!("{client:?}").contains("secret"));
+/// # Ok::<(), streams_dsl::BoxError>(())
+/// ```
+///
+/// Java counterpart: `RestService`.
+pub struct HttpRegistry {
+    client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    urls: Vec<String>,
+    /// Which of them is asked next.
+    turn: AtomicUsize,
+    authorization: Option<String>,
+}
+
+/// What a registry says when it says no.
+#[derive(Deserialize)]
+struct Refusal {
+    error_code: u32,
+    #[serde(default)]
+    message: String,
+}
+
+#[derive(Deserialize)]
+struct Id {
+    id: u32,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Config {
+    compatibility_level: String,
+}
+
+impl HttpRegistry {
+    /// `schema.registry.url`: addresses of one registry, separated by commas. After one has failed the next is asked. Nothing is asked yet.
+    ///
+    /// # Errors
+    /// An address that is not `http` or `https`, or has a login in it, which would end in logs.
+    pub fn new(urls: &str) -> Result<Self, RegistryError> {
+        let urls: Vec<String> = urls
+            .split(',')
+            .map(|url| url.trim().trim_end_matches('/').to_owned())
+            .collect();
+        let is_http = |url: &String| {
+            url.parse::<Uri>()
+                .is_ok_and(|uri| matches!(uri.scheme_str(), Some("http" | "https")))
+        };
+        if !urls.iter().all(|url| is_http(url) && !url.contains('@')) {
+            let rule = "each address has to be http[s]://HOST[:PORT][/PATH]; a login is given by `basic_auth`";
+            return Err(RegistryError::Setup(rule.to_owned()));
+        }
+        Ok(HttpRegistry {
+            client: client(None)?,
+            urls,
+            turn: AtomicUsize::new(0),
+            authorization: None,
+        })
+    }
+
+    /// Logs in with a name and a password (`basic.auth.user.info`).
+    #[must_use]
+    pub fn basic_auth(mut self, user: &str, password: &str) -> Self {
+        let login = base64::engine::general_purpose::STANDARD.encode(format!("{user}:{password}"));
+        self.authorization = Some(format!("Basic {login}"));
+        self
+    }
+
+    /// Logs in with a token (`bearer.auth.token`).
+    #[must_use]
+    pub fn bearer_token(mut self, token: &str) -> Self {
+        self.authorization = Some(format!("Bearer {token}"));
+        self
+    }
+
+    /// Trusts the authorities of this PEM file, beside the system's.
+    ///
+    /// # Errors
+    /// When the file has none.
+    pub fn ssl_ca_location(mut self, file: impl AsRef<Path>) -> Result<Self, RegistryError> {
+        self.client = client(Some(file.as_ref()))?;
+        Ok(self)
+    }
+
+    /// Gets, or posts a schema. The inner error is one that the registry itself has given.
+    async fn ask<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        schema: Option<&Schema>,
+    ) -> Result<Result<T, Refusal>, RegistryError> {
+        // Moved on beforehand and back after an answer, so that a call that is dropped counts as failed.
+        let turn = self.turn.fetch_add(1, Ordering::Relaxed) % self.urls.len();
+        let url = format!("{}{path}", self.urls.get(turn).map_or("", String::as_str));
+        let away = |reason: String| RegistryError::Unreachable(format!("{url}: {reason}"));
+        let exchanged = tokio::time::timeout(ATTEMPT, self.exchange(&url, schema)).await;
+        let exchanged = exchanged.map_err(|_| away(format!("nothing within {} ms", ATTEMPT.as_millis())))?;
+        let (status, body) = exchanged.map_err(|error| away(causes(&*error)))?;
+        // A proxy without a registry behind it answers too, with 404 or with a page of its own.
+        let foreign = |_| away(format!("status {status}, and no answer of a schema registry"));
+        let answer = match status {
+            200 => Ok(serde_json::from_slice(&body).map_err(foreign)?),
+            401 | 403 => {
+                return Err(RegistryError::Refused(format!(
+                    "{url}: status {status}; check the login and its permissions"
+                )));
+            }
+            400 | 404 | 409 | 422 => Err(serde_json::from_slice(&body).map_err(foreign)?),
+            _ => return Err(away(format!("status {status}"))),
+        };
+        self.turn.store(turn, Ordering::Relaxed);
+        Ok(answer)
+    }
+
+    async fn find<T: DeserializeOwned>(&self, path: &str, schema: Option<&Schema>) -> Result<Option<T>, RegistryError> {
+        match self.ask(path, schema).await? {
+            Ok(found) => Ok(Some(found)),
+            Err(refusal) if NOT_THERE.contains(&refusal.error_code) => Ok(None),
+            Err(refusal) => Err(refusal.at(path)),
+        }
+    }
+
+    async fn exchange(&self, url: &str, schema: Option<&Schema>) -> Result<(u16, Bytes), BoxError> {
+        let mut request = Request::builder().uri(url).header(header::ACCEPT, MEDIA_TYPE);
+        let mut body = Vec::new();
+        if let Some(schema) = schema {
+            request = request.method(Method::POST).header(header::CONTENT_TYPE, MEDIA_TYPE);
+            body = serde_json::to_vec(schema)?;
+        }
+        if let Some(authorization) = &self.authorization {
+            request = request.header(header::AUTHORIZATION, authorization);
+        }
+        let response = self.client.request(request.body(Full::from(body))?).await?;
+        let status = response.status().as_u16();
+        let body = Limited::new(response.into_body(), MOST_ANSWER_BYTES).collect().await?;
+        Ok((status, body.to_bytes()))
+    }
+}
+
+#[async_trait]
+impl RegistryClient for HttpRegistry {
+    async fn schema_by_id(&self, id: u32) -> Result<Option<Schema>, RegistryError> {
+        self.find(&format!("/schemas/ids/{id}"), None).await
+    }
+
+    async fn schema_by_version(&self, subject: &str, version: i32) -> Result<Option<Schema>, RegistryError> {
+        // Old records may need a version that was deleted softly since.
+        let version = if version < 0 {
+            "latest".to_owned()
+        } else {
+            format!("{version}?deleted=true")
+        };
+        self.find(&format!("/subjects/{}/versions/{version}", in_path(subject)), None)
+            .await
+    }
+
+    async fn look_up(&self, subject: &str, schema: &Schema) -> Result<Option<u32>, RegistryError> {
+        let path = format!("/subjects/{}", in_path(subject));
+        Ok(self.find(&path, Some(schema)).await?.map(|Id { id }| id))
+    }
+
+    async fn register(&self, subject: &str, schema: &Schema) -> Result<u32, RegistryError> {
+        let path = format!("/subjects/{}/versions", in_path(subject));
+        match self.ask(&path, Some(schema)).await? {
+            Ok(Id { id }) => Ok(id),
+            Err(Refusal {
+                error_code: 409 | 40901,
+                message,
+            }) => {
+                let path = format!("/config/{}?defaultToGlobal=true", in_path(subject));
+                let config = self.find::<Config>(&path, None).await.ok().flatten();
+                Err(RegistryError::Incompatible {
+                    subject: subject.to_owned(),
+                    level: config.map(|config| config.compatibility_level),
+                    reasons: message,
+                })
+            }
+            Err(refusal) => Err(refusal.at(&path)),
+        }
+    }
+
+    async fn subjects(&self) -> Result<Vec<String>, RegistryError> {
+        self.ask("/subjects", None)
+            .await?
+            .map_err(|refusal| refusal.at("/subjects"))
+    }
+}
+
+impl Refusal {
+    fn at(&self, path: &str) -> RegistryError {
+        RegistryError::Refused(format!("{path}: {} (error code {})", self.message, self.error_code))
+    }
+}
+
+impl std::fmt::Debug for HttpRegistry {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "HttpRegistry({})", self.urls.join(","))
+    }
+}
+
+fn client(authorities: Option<&Path>) -> Result<Client<HttpsConnector<HttpConnector>, Full<Bytes>>, RegistryError> {
+    let name = authorities.unwrap_or(Path::new("the system's authorities")).display();
+    let failed = |error| RegistryError::Setup(format!("{name}: {error}"));
+    let mut tls = SslConnector::builder(SslMethod::tls_client()).map_err(failed)?;
+    if let Some(file) = authorities {
+        tls.set_ca_file(file).map_err(failed)?;
+    }
+    let mut http = HttpConnector::new();
+    http.enforce_http(false);
+    let connector = HttpsConnector::with_connector(http, tls).map_err(failed)?;
+    // Questions are rare: a connection that was kept would mostly be dead by the next one.
+    Ok(Client::builder(TokioExecutor::new())
+        .pool_max_idle_per_host(0)
+        .build(connector))
+}
+
+/// Subjects of imported `.proto` files have slashes.
+fn in_path(subject: &str) -> String {
+    let escaped = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    subject.bytes().map(escaped).collect()
+}
+
+fn causes(error: &(dyn std::error::Error + 'static)) -> String {
+    let chain = std::iter::successors(Some(error), |error| error.source());
+    chain.map(ToString::to_string).collect::<Vec<_>>().join(": ")
+}
