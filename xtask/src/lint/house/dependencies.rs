@@ -19,7 +19,7 @@ const ALLOWED: [(&str, &[&str]); 11] = [
     ("streams-snapshots", &["streams-core", "streams-state"]),
     // Its examples are written in the DSL.
     ("streams-serdes", &["streams-dsl", "streams-core"]),
-    ("streams-cli", &["streams-dsl", "streams-outbox"]),
+    ("streams-cli", &["streams-http", "streams-dsl", "streams-outbox"]),
     // The simulator runs the core; the topologies that it runs by itself are written in the DSL.
     ("streams-testkit", &["streams-dsl", "streams-core", "streams-state"]),
     ("xtask", &[]),
