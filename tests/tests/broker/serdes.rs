@@ -214,3 +214,30 @@ fn an_outage_of_the_registry_makes_no_dead_letter_and_the_application_goes_on_af
     assert_eq!(written("out"), [values[0], values[2]]);
     assert_eq!(written("dead"), ["garbage"]);
 }
+
+#[test]
+fn a_migration_commits_nothing_behind_an_instance_that_has_started_meanwhile() {
+    let app = Arc::new(Local::new("migrate-started", &[("in", 1)], |builder, names| {
+        appending(builder, names.of("in"), &Versioned::unmarked(Utf8))
+    }));
+    app.produce("in", &[("a", Some("a"), 1)]);
+    let streams = app.start();
+    app.wait_lag_0(&streams, "in");
+    stop(&streams);
+    let started = Arc::new(std::sync::OnceLock::new());
+    let (starting, instance) = (Arc::clone(&app), Arc::clone(&started));
+    let serde = Versioned::<String>::unmarked(Utf8).then(Utf8, move |text| {
+        instance.get_or_init(|| starting.start_running());
+        text
+    });
+    let builder = StreamsBuilder::new();
+    appending(&builder, app.name("in"), &serde);
+    let migrate = Migrate::new(
+        builder.build().unwrap(),
+        StreamsConfig::new(&app.id, broker().bootstrap()),
+    );
+    let error = migrate.run().unwrap_err().to_string();
+    assert!(error.contains("has members"), "{error}");
+    assert_eq!(rows(&app.changelog("all")), [b"a"]);
+    stop(started.get().unwrap());
+}

@@ -81,6 +81,8 @@ impl<'a> Writer<'a> {
         if let Some(failed) = self.producer.reports(epoch).failed.first() {
             return Err(sending(failed));
         }
+        // An instance that has restored meanwhile would keep the old rows on its disk. One that comes later waits for this transaction.
+        self.clients.group_now()?;
         match end_of(self.clients, to)? == end {
             true => Ok(()),
             false => Err(MigrateError::Disturbed(to.clone())),
