@@ -9,12 +9,16 @@ use super::cache::AnswerCache;
 use super::running::{Running, failed};
 use super::step::{CallStep, Outcome};
 use super::{Attempt, CallRunner, PauseInput};
+use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::fetch::PartitionBatch;
 use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext, catch_user};
 use crate::{BoxError, EventId, TopicPartition};
 
 /// Nobody sees it unless the source reads the record later all the same: mostly its own handler is asked.
 const UNREAD: &str = "the record could not be read, or had no event time, when its call was due";
+
+/// Key and value of a record, and its event time.
+type Read = (Box<dyn Any>, i64);
 
 /// A record that waits in the task's queue.
 struct Waiting {
@@ -116,7 +120,7 @@ impl CallsAhead {
         &mut self,
         cx: &mut TaskContext,
         new: impl Iterator<Item = (&'q Rc<PartitionBatch>, usize)>,
-    ) -> usize {
+    ) -> ProcessResult<usize> {
         let room = self
             .step
             .settings
@@ -124,20 +128,20 @@ impl CallsAhead {
             .look_ahead_records
             .saturating_sub(self.records.len());
         for (batch, index) in new.take(room) {
-            self.take_in(cx, batch, index);
+            self.take_in(cx, batch, index)?;
         }
         self.paused_until_ms = self.paused_until_ms.filter(|until_ms| cx.now_ms < *until_ms);
         for number in self.places.keys().copied().collect::<Vec<_>>() {
             self.collect(cx, number);
         }
         while let Some(number) = self.next_to_call(cx.now_ms) {
-            self.start(cx, number);
+            self.start(cx, number)?;
             self.collect(cx, number);
         }
         while self.records.get(self.answered).is_some_and(|record| record.is_settled) {
             self.answered += 1;
         }
-        self.answered
+        Ok(self.answered)
     }
 
     /// When a call times out, a retry is due or a pause ends (ms since the Unix epoch).
@@ -149,7 +153,7 @@ impl CallsAhead {
         due.min()
     }
 
-    fn take_in(&mut self, cx: &mut TaskContext, batch: &Rc<PartitionBatch>, index: usize) {
+    fn take_in(&mut self, cx: &mut TaskContext, batch: &Rc<PartitionBatch>, index: usize) -> ProcessResult {
         let number = self.first + self.records.len();
         let mut record = Waiting {
             batch: Rc::clone(batch),
@@ -164,7 +168,8 @@ impl CallsAhead {
             failures: 0,
             is_settled: false,
         };
-        let lane = self.find_lane(&mut record);
+        let read = self.read(cx, &record)?;
+        let lane = self.find_lane(&mut record, read);
         self.records.push_back(record);
         match lane {
             Err(error) => self.settle(number, Err(error)),
@@ -180,10 +185,11 @@ impl CallsAhead {
                 }
             }
         }
+        Ok(())
     }
 
-    fn find_lane(&mut self, record: &mut Waiting) -> Result<Option<Rc<[u8]>>, BoxError> {
-        let (typed, time_ms) = self.read(record).ok_or(UNREAD)?;
+    fn find_lane(&mut self, record: &mut Waiting, read: Option<Read>) -> Result<Option<Rc<[u8]>>, BoxError> {
+        let (typed, time_ms) = read.ok_or(UNREAD)?;
         self.partition_time_ms = self.partition_time_ms.max(time_ms);
         record.lane = match &self.step.lookup_key {
             Some(key) => catch_user(|| key(&*typed))??.map(Rc::from),
@@ -193,12 +199,23 @@ impl CallsAhead {
         Ok(record.lane.clone())
     }
 
-    fn read(&self, waiting: &Waiting) -> Option<(Box<dyn Any>, i64)> {
+    /// `None` for a bad record. A serde that is unavailable ends the thread: the record may be good, and would pass for a failed call.
+    fn read(&self, cx: &TaskContext, waiting: &Waiting) -> ProcessResult<Option<Read>> {
+        let Some(record) = &waiting.batch.get(waiting.index) else {
+            return Ok(None);
+        };
         let raw = RawRecord {
-            record: &waiting.batch.get(waiting.index)?,
+            record,
             topic_partition: &self.input,
         };
-        catch_user(|| self.source.preview(raw, waiting.times)).ok()?
+        let read = catch_user(|| self.source.preview(raw, waiting.times)).unwrap_or(Ok(None));
+        read.or_else(|error| {
+            let place = FailurePlace::Record {
+                topic_partition: self.input.clone(),
+                offset: record.offset,
+            };
+            Error::if_unavailable(cx.task(), place, &error).map_or(Ok(None), Err)
+        })
     }
 
     /// The lane has another first record. Those that need no call get their answers: from the cache, or the `fresh` one, which
@@ -247,26 +264,21 @@ impl CallsAhead {
         }
     }
 
-    fn start(&mut self, cx: &mut TaskContext, number: usize) {
+    fn start(&mut self, cx: &mut TaskContext, number: usize) -> ProcessResult {
         let typed = self.record(number).and_then(|record| record.typed.take());
-        let make = || {
-            let record = self.records.get(number - self.first)?;
-            let typed = typed.or_else(|| Some(self.read(record)?.0))?;
-            let offset = record.batch.offset(record.index);
-            let attempt = Attempt {
-                event_id: EventId::of(Arc::clone(&self.input.topic), self.input.partition, offset),
-                number: u32::try_from(record.failures + 1).unwrap_or(u32::MAX),
-            };
-            Some((typed, attempt))
-        };
+        let record = self.records.get(number - self.first);
+        let record = record.ok_or_else(|| Error::bug("a call for a record that does not wait"))?;
         // Serdes may block, so they run before the runner's context is entered.
-        let arguments = make();
-        let call = || {
-            arguments.map_or_else(
-                || failed(UNREAD.into()),
-                |(typed, attempt)| (self.step.call)(typed, attempt),
-            )
+        let typed = match typed {
+            None => self.read(cx, record)?.map(|(typed, _)| typed),
+            typed => typed,
         };
+        let offset = record.batch.offset(record.index);
+        let attempt = Attempt {
+            event_id: EventId::of(Arc::clone(&self.input.topic), self.input.partition, offset),
+            number: u32::try_from(record.failures + 1).unwrap_or(u32::MAX),
+        };
+        let call = || typed.map_or_else(|| failed(UNREAD.into()), |typed| (self.step.call)(typed, attempt));
         let running = Running::start(
             call,
             self.step.settings.calls.timeout,
@@ -276,6 +288,7 @@ impl CallsAhead {
         cx.counters.calls += 1;
         self.places
             .insert(number, Place::Calls(running, self.first + self.records.len()));
+        Ok(())
     }
 
     fn collect(&mut self, cx: &mut TaskContext, number: usize) {

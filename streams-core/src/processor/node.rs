@@ -170,8 +170,15 @@ pub trait SourceNode {
 
     /// The record as `(K, V)` with its event time, ahead of its turn, for [calls](crate::calls). Nothing is counted and no handler is
     /// asked; `None` = it will not reach the children.
-    fn preview(&self, _raw: RawRecord<'_>, _times: RecordTimes) -> Option<(Box<dyn Any>, i64)> {
-        None
+    ///
+    /// # Errors
+    /// What its serdes say.
+    fn preview(
+        &self,
+        _raw: RawRecord<'_>,
+        _times: RecordTimes,
+    ) -> Result<Option<(Box<dyn Any>, i64)>, crate::serde::SerdeError> {
+        Ok(None)
     }
 
     /// Reads the record and hands it on; `cx` carries its context and event time.

@@ -161,17 +161,17 @@ impl<K: 'static, V: 'static> SourceNode for Source<K, V> {
         }
     }
 
-    fn preview(&self, raw: RawRecord<'_>, times: RecordTimes) -> Option<(Box<dyn Any>, i64)> {
+    fn preview(&self, raw: RawRecord<'_>, times: RecordTimes) -> Result<Option<(Box<dyn Any>, i64)>, SerdeError> {
         let topic = &*raw.topic_partition.topic;
-        let key = self.key.deserialize(topic, raw.record.key).ok()?;
-        let value = self.value.deserialize(topic, raw.record.value).ok()?;
+        let key = self.key.deserialize(topic, raw.record.key)?;
+        let value = self.value.deserialize(topic, raw.record.value)?;
         let time_ms = match &self.timestamps {
             Timestamps::PartitionTimeOnInvalid if times.record_ms < 0 => times.partition_ms,
             Timestamps::FailOnInvalid | Timestamps::SkipInvalid | Timestamps::PartitionTimeOnInvalid => times.record_ms,
             Timestamps::WallClock => times.now_ms,
             Timestamps::Extracted(extractor) => extractor(&key, &value, times),
         };
-        (time_ms >= 0).then(|| (Box::new((key, value)) as Box<dyn Any>, time_ms))
+        Ok((time_ms >= 0).then(|| (Box::new((key, value)) as Box<dyn Any>, time_ms)))
     }
 
     fn process(&self, cx: &mut TaskContext, raw: RawRecord<'_>) -> ProcessResult {

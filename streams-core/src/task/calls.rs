@@ -72,18 +72,20 @@ fn source_of(topology: &Topology, step: &CallStep) -> ProcessResult<usize> {
 
 impl Task {
     /// Collects answers, starts calls, and tells the queues which records may be processed.
-    pub(super) fn advance_calls(&mut self) {
+    pub(super) fn advance_calls(&mut self) -> ProcessResult {
         for calls in &mut self.calls {
             let Some(queue) = self.queues.get_mut(calls.queue) else {
                 continue;
             };
-            let answered = calls.steps.iter_mut().map(|step| {
+            // There is at least one step.
+            let mut answered = usize::MAX;
+            for step in &mut calls.steps {
                 let known = step.passed(&mut self.cx, queue.position());
-                step.advance(&mut self.cx, queue.records_behind(known))
-            });
-            let answered = answered.min().unwrap_or(0);
+                answered = answered.min(step.advance(&mut self.cx, queue.records_behind(known))?);
+            }
             queue.answered(answered);
         }
+        Ok(())
     }
 
     /// Whether the whole task waits for a call. Its other inputs must not run ahead in event time, unless `max.task.idle.ms`

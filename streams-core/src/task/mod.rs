@@ -113,7 +113,7 @@ impl Task {
         self.cx.tell_dropped(false);
         let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
         self.queues.iter_mut().for_each(|queue| queue.told(now_ms));
-        self.advance_calls();
+        self.advance_calls()?;
         let mut done = 0;
         // The budget itself may have become smaller: there is another stream thread.
         if self.budget.is_over() {
@@ -145,7 +145,7 @@ impl Task {
             }
         }
         // What was processed, or dropped by its source, has made room for further calls.
-        self.advance_calls();
+        self.advance_calls()?;
         Ok(done)
     }
 

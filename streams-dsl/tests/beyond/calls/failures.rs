@@ -116,3 +116,35 @@ fn a_pause_holds_all_new_calls_and_fails_nothing_however_often_it_comes() {
         );
     }
 }
+
+#[test]
+fn a_serde_that_is_away_when_the_call_is_due_makes_no_dead_letter() {
+    use std::sync::atomic::{AtomicBool, Ordering};
+    use streams_core::serde::{Serde, SerdeError, Utf8};
+
+    struct AwayOnce(AtomicBool);
+    impl Serde<String> for AwayOnce {
+        fn serialize(&self, topic: &str, value: &String, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+            Utf8.serialize(topic, value, out)
+        }
+
+        fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<String, SerdeError> {
+            match self.0.swap(false, Ordering::Relaxed) {
+                true => Err(SerdeError::Unavailable {
+                    message: "no registry".into(),
+                }),
+                false => Utf8.deserialize(topic, bytes),
+            }
+        }
+    }
+    let mut app = App::new(with_dead_letters(), |b, service| {
+        let input = b.stream_with("in", Consumed::with(Utf8, AwayOnce(true.into())));
+        service.map(&input, calls()).to("out")
+    });
+    let piped = TestInput::<String, String>::of("in").pipe(&mut app.driver, "a", "a0".to_owned(), 0);
+    assert!(piped.unwrap_err().to_string().contains("no registry"));
+    app.driver.restart().unwrap();
+    app.answer(&["a0"]);
+    assert_eq!(app.read("out"), ["A0"]);
+    assert_eq!(app.read("dead"), NOTHING);
+}
