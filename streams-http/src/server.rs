@@ -196,8 +196,9 @@ impl StateServer {
     }
 
     fn guard(&self, routes: Router) -> Router {
-        match self.security.token.as_ref().filter(|_| routes.has_routes()) {
-            Some(token) => routes.route_layer(middleware::from_fn_with_state(Arc::clone(token), auth::check)),
+        match &self.security.token {
+            // Not `route_layer`, which leaves out a fallback of the application's.
+            Some(token) => routes.layer(middleware::from_fn_with_state(Arc::clone(token), auth::check)),
             None => routes,
         }
     }

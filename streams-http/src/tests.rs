@@ -275,3 +275,18 @@ fn other_types_are_refused_by_name_and_a_dead_owner_is_to_be_asked_again() {
         assert!(error.message.contains("did not answer"), "{error}");
     });
 }
+
+#[test]
+fn a_fallback_of_the_application_is_behind_the_token_too() {
+    let server = StateServer::new().merge(axum::Router::new().fallback(|| async { "bills" }));
+    let server = server
+        .health(|| true, || true)
+        .security(Security::default().bearer_token("secret"));
+    let server = server.listen_on_loopback(0).unwrap();
+    let status = |path, headers| request(server.address(), path, headers).0;
+    assert_eq!(
+        [status("/any", ""), status("/", ""), status("/live", "")],
+        [401, 401, 200]
+    );
+    assert_eq!(status("/any", "Authorization: Bearer secret\r\n"), 200);
+}
