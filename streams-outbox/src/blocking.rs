@@ -64,7 +64,12 @@ impl BlockingDatabase {
         let work = async {
             let client = match session.client.take().filter(|client| !client.is_closed()) {
                 Some(client) => client,
-                None => self.database.connect().await?,
+                None => {
+                    let client = self.database.connect().await?;
+                    let limited = crate::database::limit_silence(&client, self.timeout).await;
+                    limited.map_err(OutboxError::database("connecting to PostgreSQL"))?;
+                    client
+                }
             };
             let done = work(session.client.insert(client)).await;
             // A transaction that was dropped has only queued its rollback. Unless the connection gets a turn now, the locks stay until
@@ -76,6 +81,10 @@ impl BlockingDatabase {
         let done = session
             .runtime
             .block_on(async { tokio::time::timeout(limit, work).await });
+        if !matches!(done, Ok(Ok(_))) {
+            // After a restart of the server all are dead, and each would find that out by a failure of its own.
+            self.idle.lock().unwrap_or_else(PoisonError::into_inner).clear();
+        }
         let done = done.map_err(|_| OutboxError::DatabaseSlow { doing, limit })??;
         self.idle.lock().unwrap_or_else(PoisonError::into_inner).push(session);
         Ok(done)

@@ -78,8 +78,17 @@ impl Database {
     /// A new connection, served by the tokio runtime that this is called in.
     ///
     /// # Errors
-    /// The server can't be reached, or refuses.
+    /// The server can't be reached, refuses, or is silent for twice the `connect_timeout`.
     pub async fn connect(&self) -> Result<Client, OutboxError> {
+        // The driver's limit is for the socket to each host, not for the login behind it.
+        let each = self.config.get_connect_timeout().copied().unwrap_or_default();
+        let hosts = u32::try_from(self.config.get_hosts().len().max(1)).unwrap_or(u32::MAX);
+        let (doing, limit) = ("connecting to PostgreSQL", each.saturating_mul(hosts.saturating_add(1)));
+        let connected = tokio::time::timeout(limit, self.log_in()).await;
+        connected.map_err(|_| OutboxError::DatabaseSlow { doing, limit })?
+    }
+
+    async fn log_in(&self) -> Result<Client, OutboxError> {
         let failed = OutboxError::database("connecting to PostgreSQL");
         let tls = match (&self.tls, self.config.get_ssl_mode()) {
             (None, SslMode::Require) => {
@@ -130,6 +139,15 @@ async fn migrate(client: &mut Client, name: &str, sql: &str) -> Result<(), tokio
         tracing::info!(migration = name, "migration applied");
     }
     transaction.commit().await
+}
+
+/// Lets the server end a transaction whose client is silent for so long: one that is frozen or cut off would keep its locks, and
+/// whoever takes over its work would wait for them.
+pub(crate) async fn limit_silence(client: &Client, limit: Duration) -> Result<(), tokio_postgres::Error> {
+    let limit_ms = interval_ms(limit).clamp(1, i32::MAX.into());
+    client
+        .batch_execute(&format!("set idle_in_transaction_session_timeout = {limit_ms}"))
+        .await
 }
 
 /// A duration as statements take it, milliseconds. The server can't go back or forward for longer than a few thousand centuries.

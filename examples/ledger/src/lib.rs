@@ -81,7 +81,9 @@ pub fn bookings(
     transfers.process(move |record, transaction| {
         let (id, transfer) = (record.key, record.value);
         let refusal = match transfer.postings() {
-            Ok(postings) => database.run(async |client| book(client, id, transfer, postings, &entries).await)?,
+            Ok(postings) => database
+                .run(async |client| book(client, id, transfer, postings, &entries).await)
+                .or_else(unbookable)?,
             Err(reason) => Some(reason),
         };
         if let Some(reason) = refusal {
@@ -89,6 +91,17 @@ pub fn bookings(
         }
         Ok(())
     })
+}
+
+/// What PostgreSQL refuses because of the data (a balance that overflows, a NUL in a name, an id too long) it refuses every time.
+fn unbookable(error: anyhow::Error) -> Result<Option<&'static str>> {
+    let state = error
+        .chain()
+        .find_map(|cause| cause.downcast_ref::<tokio_postgres::Error>()?.code());
+    match state.is_some_and(|state| state.code().starts_with("22") || state.code() == "54000") {
+        true => Ok(Some("the database does not take its values")),
+        false => Err(error),
+    }
 }
 
 /// Books a transfer unless it is booked already. `Some` says why it is refused.

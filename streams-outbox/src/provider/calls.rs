@@ -14,6 +14,8 @@ use crate::error::OutboxError;
 
 /// How many open calls one reconciliation looks at.
 const MAX_RECONCILED: i64 = 1_000;
+/// Bytes; well within what an index of PostgreSQL takes.
+const LONGEST_KEY: usize = 1_024;
 
 /// How a provider is called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,6 +70,9 @@ pub enum CallError {
         "the idempotency key `{0}` was used for another request: a key is made of what it is about, and of nothing else"
     )]
     KeyReused(String),
+    /// The key can't be noted, so nothing was sent, and nothing ever will be.
+    #[error("an idempotency key has at most {LONGEST_KEY} bytes and no NUL; nothing was sent")]
+    BadKey,
     /// A request or an answer can't be written as JSON.
     #[error("no JSON: {0}")]
     Json(#[from] serde_json::Error),
@@ -169,6 +174,9 @@ impl<P: Provider> Calls<P> {
         idempotency_key: &str,
         request: &P::Request,
     ) -> Result<P::Answer, CallError> {
+        if idempotency_key.len() > LONGEST_KEY || idempotency_key.contains('\0') {
+            return Err(CallError::BadKey);
+        }
         // By way of a value: its maps are sorted, so equal requests have equal bytes.
         let digest = serde_json::to_vec(&serde_json::to_value(request)?)?;
         if let Some(ended) = self.known(client, idempotency_key, &digest).await? {
@@ -213,6 +221,8 @@ impl<P: Provider> Calls<P> {
                     return Ok(answer);
                 }
                 Err(ProviderError::Refused(reason)) => {
+                    // PostgreSQL takes no NUL in a text.
+                    let reason = reason.replace('\0', " ");
                     self.end(client, idempotency_key, "refused", None, Some(&reason))
                         .await?;
                     return Err(CallError::Refused(reason));

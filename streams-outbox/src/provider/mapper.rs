@@ -125,7 +125,7 @@ impl<K: Send + 'static, P: Provider + 'static> AsyncMapper<K, P::Request> for Pr
         };
         let pause = match error {
             CallError::Refused(reason) => return Ok(Err(reason)),
-            CallError::KeyReused(_) | CallError::Json(_) => return Err(error.into()),
+            CallError::KeyReused(_) | CallError::BadKey | CallError::Json(_) => return Err(error.into()),
             CallError::Paused { retry_ms } => Duration::from_millis(retry_ms.unsigned_abs()).min(ASK_AGAIN),
             CallError::Unknown { .. } => self.calls.settings.pause,
             CallError::Database(_) => {

@@ -164,7 +164,12 @@ impl Log {
         const MAKING: &str = "making the topic of the outbox's receipts";
         let given = self.properties.iter().filter(|(name, _)| !is_producers(name)).cloned();
         let admin = AdminClient::new(self.properties.with(given.collect())).map_err(kafka(MAKING))?;
-        let configs = [("cleanup.policy", "compact"), ("segment.bytes", "16777216")];
+        // Dated by the brokers: a receipt carries its last event's time, which may be further off than they take.
+        let configs = [
+            ("cleanup.policy", "compact"),
+            ("message.timestamp.type", "LogAppendTime"),
+            ("segment.bytes", "16777216"),
+        ];
         let spec = TopicSpec {
             name: topic.to_owned(),
             partitions: MAX_RELAYS,

@@ -11,7 +11,7 @@ use tokio_postgres::{Client, IsolationLevel, Row, Transaction};
 use super::choose::{Candidate, Refusal, Retry, choose};
 use super::source::{ClaimedEvent, Measures, OutboxSource, SourceSettings};
 use super::steps::{Outcome, Receipt, Slot};
-use crate::database::Database;
+use crate::database::{Database, limit_silence};
 use crate::error::OutboxError;
 
 /// How many relays an outbox can have; as many partitions has the topic of their receipts.
@@ -52,10 +52,11 @@ impl PostgresSource {
             let client = self.database.connect().await?;
             // What Kafka is told must not be forgotten here: a claim that a crash of the server takes back would be sent twice.
             let setting = "set synchronous_commit = on; set application_name = 'streams-outbox relay'";
-            client
-                .batch_execute(setting)
-                .await
-                .map_err(OutboxError::database("connecting to PostgreSQL"))?;
+            let set = async {
+                client.batch_execute(setting).await?;
+                limit_silence(&client, Duration::from_millis(STEP_LIMIT_MS)).await
+            };
+            within("connecting to PostgreSQL", set).await?;
             self.client = Some(client);
         }
         self.client

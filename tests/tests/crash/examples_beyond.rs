@@ -133,6 +133,13 @@ fn ledger_books_and_publishes_each_transfer_once_although_it_comes_twice() {
         *balances.entry(transfer.to).or_default() += transfer.cents;
     }
     input.push(json("t-1", &transfer(7)));
+    input.push(json(
+        "t-1",
+        &Transfer {
+            from: "a\0".to_owned(),
+            ..transfer(7)
+        },
+    ));
     let running = under_kills(&service, Some(&books), &input, || {
         books.rows("select from transfers").len() as i64
     });
@@ -152,11 +159,17 @@ fn ledger_books_and_publishes_each_transfer_once_although_it_comes_twice() {
     }
     assert_eq!((entries.len() as i64, published), (2 * count, balances));
     let rejected: Vec<_> = service
-        .committed("rejected", 1)
+        .committed("rejected", 2)
         .iter()
         .map(|record| record.value_text())
         .collect();
-    assert_eq!(rejected, ["the id belongs to another transfer"]);
+    assert_eq!(
+        rejected,
+        [
+            "the id belongs to another transfer",
+            "the database does not take its values"
+        ]
+    );
 }
 
 #[test]

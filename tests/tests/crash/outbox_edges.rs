@@ -201,3 +201,44 @@ fn a_relay_shows_the_age_of_what_is_unsent_and_deletes_only_what_was_sent_long_a
     .unwrap();
     assert!(kept().keys().eq(["recent", "unsent"]));
 }
+
+#[test]
+fn a_key_that_cannot_be_noted_is_the_fault_of_its_record_and_no_outage() {
+    let (books, mailer) = (Books::new(), Mailer::default());
+    let calls = Calls::new("mail", mailer.clone(), CallSettings::default());
+    for key in ["a\0".to_owned(), "k".repeat(10_000)] {
+        let called = books.blocking.run(async |client| calls.call(client, &key, &1).await);
+        assert!(matches!(called, Err(CallError::BadKey)), "{called:?}");
+    }
+    assert!(mailer.sent.lock().unwrap().is_empty());
+}
+
+#[test]
+fn a_server_that_accepts_and_says_nothing_is_given_up() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = silent.local_addr().unwrap().port();
+    let database = streams_outbox::Database::new(&format!("host=127.0.0.1 port={port} user=u connect_timeout=1"));
+    let done = BlockingDatabase::new(database.unwrap()).run(async |_| Ok::<_, OutboxError>(()));
+    let error = done.unwrap_err().to_string();
+    assert!(error.contains("connecting"), "{error}");
+}
+
+#[test]
+fn the_server_takes_its_locks_from_a_client_that_is_frozen() {
+    let books = Books::new();
+    let frozen = BlockingDatabase::new(books.database.clone()).timeout(Duration::from_secs(5));
+    let mut freed = false;
+    let _ = frozen.run(async |client| {
+        client.batch_execute("begin; select pg_advisory_xact_lock(7)").await?;
+        let is_free = || Ok(!books.rows("select where pg_try_advisory_xact_lock(7)").is_empty());
+        freed = std::thread::scope(|scope| {
+            scope
+                .spawn(|| wait_until("the lock", LIMIT, is_free))
+                .join()
+                .unwrap()
+                .is_ok()
+        });
+        Ok::<_, BoxError>(())
+    });
+    assert!(freed);
+}
