@@ -136,7 +136,11 @@ pub fn next_step(saved: Option<&SavedGroup>, now: &GroupNow, wanted: Option<&[St
     };
     // The old version has no use for offsets of the new one's topics.
     let begins = if as_saved { &[][..] } else { &saved.begins };
-    let stays = |offset: &&GroupOffset| begins.iter().all(|begin| begin.topic != offset.topic);
+    let stays = |offset: &&GroupOffset| {
+        begins
+            .iter()
+            .all(|begin| (&begin.topic, begin.partition) != (&offset.topic, offset.partition))
+    };
     let found = Comparison::of(saved.offsets.iter().filter(stays).chain(begins), now);
     if found.missing.is_empty() && found.behind.is_empty() {
         return Ok(match now.kind {
