@@ -145,7 +145,8 @@ impl Plan {
     }
 
     /// Whether the new version may simply be started, where the group would take it as it is (`outcome`).
-    pub(crate) fn allows(&self, outcome: Outcome) -> bool {
+    #[must_use]
+    pub fn allows(&self, outcome: Outcome) -> bool {
         match outcome {
             // Topics are as the new version has them; what their rows are like no group knows.
             Outcome::SameTopology => !self
