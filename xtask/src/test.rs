@@ -155,10 +155,10 @@ pub(crate) fn test_binary(name: &str, metadata: &Metadata) -> Result<Stage> {
 /// How one test binary of `streams-tests` is run. Tests with a broker wait for most of their time: more of them run at once
 /// than there are cores.
 pub(crate) fn test_binary_call(name: &str) -> Invocation {
-    whole().args(["--test", name]).env("RUST_TEST_THREADS", TESTS_AT_ONCE)
+    // A crash test is several processes.
+    let at_once = if name == "broker" { "7" } else { "4" };
+    whole().args(["--test", name]).env("RUST_TEST_THREADS", at_once)
 }
-
-const TESTS_AT_ONCE: &str = "4";
 
 /// The integration tests of the packages in the folder `examples`. They need no broker.
 fn example_tests(metadata: &Metadata) -> Vec<&str> {

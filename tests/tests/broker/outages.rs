@@ -13,7 +13,7 @@ use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
 use crate::membership::proxy::Proxy;
 
 /// Brokers that a test may try.
-const BROKERS: usize = 3;
+const BROKERS: usize = 8;
 /// Longer than the transactions' timeout, and than the controller lets a broker be silent (3 s): when it goes on, it leads
 /// nothing and coordinates nothing until the controller has it back.
 const AWAY: Duration = Duration::from_secs(7);
@@ -39,6 +39,18 @@ fn on_own_broker(test: fn(&'static Kafka)) {
         println!("the broker forgot the markers of a transaction: once more");
     }
     panic!("{BROKERS} brokers forgot the markers of transactions, one after the other");
+}
+
+/// Gives up early on a broker that has broken a transaction: nothing is committed there any more.
+fn wait_committed(app: &Local, streams: &KafkaStreams, offset: i64) {
+    let (kafka, input) = (app.kafka(), app.name("in"));
+    let came = wait_until("the commit", LIMIT, || {
+        assert_eq!(kafka.forgotten_markers(), 0);
+        assert!(!streams.state().is_final(), "{:?}", streams.error());
+        let committed = kafka.topics().committed_offsets(&app.id, input);
+        Ok(committed.is_ok_and(|committed| committed.get(&0) >= Some(&offset)))
+    });
+    came.unwrap();
 }
 
 /// Counts on a broker of its own, with transactions, and so commits, of 3 s at most.
@@ -99,7 +111,7 @@ fn a_broker_that_stands_still_for_longer_than_a_transaction_may_ends_no_applicat
             assert!(unanswered.is_err(), "{unanswered:?}");
             std::thread::sleep(AWAY);
             thaw(kafka.pid().unwrap()).unwrap();
-            app.wait_committed(&streams, "in", round * 2);
+            wait_committed(&app, &streams, round * 2);
             wait_running(&streams);
             rows.extend([at, next]);
         }
@@ -130,7 +142,7 @@ fn rule_1_7_a_broker_that_stands_still_in_the_middle_of_a_commit_ends_no_process
             stops.recv_timeout(LIMIT).unwrap();
             std::thread::sleep(Duration::from_millis(away_ms));
             thaw(kafka.pid().unwrap()).unwrap();
-            app.wait_committed(&streams, "in", round * 2);
+            wait_committed(&app, &streams, round * 2);
             wait_running(&streams);
         }
         stop(&streams);
