@@ -185,7 +185,7 @@ pub static TABLE: &[Key] = &[
         "`socket.timeout.ms`. The producer's is at most `transaction.timeout.ms` + 100, by default 9900: librdkafka asks for it.",
     ),
     key("retry.backoff.ms", Long, "100", Translated),
-    key("num.standby.replicas", Int, "0", Honoured).note("In a classic group. In a streams group the group's config on the broker says how many there are: `kafka-configs.sh --alter --entity-type groups --entity-name <application.id> --add-config streams.num.standby.replicas=1`."),
+    key("num.standby.replicas", Int, "0", Honoured).note("In a classic group. In a streams group the group's config on the broker says how many there are: `kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type groups --entity-name <application.id> --add-config streams.num.standby.replicas=1`."),
     key(
         "topology.optimization",
         Text,

@@ -99,8 +99,8 @@ impl Streams {
             warn!(
                 group,
                 "num.standby.replicas asks for standby tasks and this group has none. In a streams group the group's config on the \
-                 broker says how many there are: kafka-configs.sh --alter --entity-type groups --entity-name {group} --add-config \
-                 streams.num.standby.replicas=1"
+                 broker says how many there are: kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type groups \
+                 --entity-name {group} --add-config streams.num.standby.replicas=1"
             );
         }
     }
