@@ -68,8 +68,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
 
 /// The status page in headless Chromium.
 fn browser(broker: &Invocation) -> Stage {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    match std::env::split_paths(&path).any(|folder| folder.join("chromedriver").is_file()) {
+    match setup::on_path("chromedriver").is_some() {
         true => Stage::cargo("browser", broker.clone().args(["page::browser::", "--", "--ignored"])),
         false => Stage {
             name: "browser".to_owned(),
