@@ -15,7 +15,8 @@ pub enum MemorySource {
     Fallback,
 }
 
-/// How the memory of a process is divided. All sizes are bytes; each part is a bound, none is allocated ahead.
+/// How the memory of a process is divided. All sizes are bytes; each part is a bound, none is allocated ahead. The parts
+/// leave room for the program and its allocator, so that the whole is about what the system counts for the process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MemoryBudget {
     total: u64,
@@ -29,6 +30,12 @@ pub struct MemoryBudget {
 
 /// Memory when neither a control group nor the machine tells.
 const FALLBACK_BYTES: u64 = 1 << 30;
+
+/// What a process takes before it holds a record: code, stacks, clients, open databases. Never more than a quarter of the whole.
+const PROGRAM_BYTES: u64 = 64 << 20;
+
+/// What is free and still resident, between the blocks that are in use: measured with glibc's allocator under full load.
+const ALLOCATOR_PERCENT: u64 = 15;
 
 /// The bytes of an overlay are held up to three times while it is applied: overlay, batch, memtable (rule 2.8).
 pub const OVERLAY_COPIES: u64 = 3;
@@ -60,11 +67,12 @@ impl MemoryBudget {
     }
 
     /// Fixes the part of the typed caches (`statestore.cache.max.bytes`); the other parts share the rest in their old
-    /// proportions, and get at least a quarter of the total.
+    /// proportions, and get at least a quarter of what all parts had.
     #[must_use]
     pub fn with_caches(self, caches: u64) -> Self {
-        let rest = self.total.saturating_sub(caches).max(self.total / 4);
-        let others = self.total.saturating_sub(self.caches).max(1);
+        let divided = to_divide(self.total);
+        let rest = divided.saturating_sub(caches).max(divided / 4);
+        let others = divided.saturating_sub(self.caches).max(1);
         let scaled = |part: u64| (u128::from(part) * u128::from(rest) / u128::from(others)) as u64;
         Self {
             caches,
@@ -77,14 +85,14 @@ impl MemoryBudget {
     }
 
     fn divide(total: u64, source: MemorySource) -> Self {
-        let percent = |share: u64| total / 100 * share;
+        let percent = |share: u64| to_divide(total) / 100 * share;
         Self {
             total,
             storage: percent(45),
             caches: percent(20),
             overlays: percent(15),
-            outbox: percent(10),
-            client_queues: percent(10),
+            outbox: percent(5),
+            client_queues: percent(15),
             source,
         }
     }
@@ -125,7 +133,7 @@ impl MemoryBudget {
         self.outbox
     }
 
-    /// Queues of the Kafka clients, fetched and to be sent.
+    /// Queues of the Kafka clients, fetched and to be sent, and what waits in front of the tasks.
     #[must_use]
     pub fn client_queues(&self) -> u64 {
         self.client_queues
@@ -148,6 +156,10 @@ impl MemoryBudget {
             ("client-queues", self.client_queues),
         ]
     }
+}
+
+fn to_divide(total: u64) -> u64 {
+    total - PROGRAM_BYTES.min(total / 4) - total / 100 * ALLOCATOR_PERCENT
 }
 
 impl Default for MemoryBudget {
@@ -291,6 +303,6 @@ mod tests {
             assert!(budget.parts().iter().map(|(_, bytes)| bytes).sum::<u64>() <= budget.total());
         }
         let budget = MemoryBudget::of(1_000_000).with_caches(0);
-        assert_eq!((budget.caches(), budget.storage()), (0, 562_500));
+        assert_eq!((budget.caches(), budget.storage()), (0, 337_500));
     }
 }

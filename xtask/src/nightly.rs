@@ -152,10 +152,7 @@ fn long_crash_tests(calls: &[Invocation]) -> Vec<Stage> {
             one("examples_beyond::").env("STREAMS_CRASH_EXAMPLE_KILLS", "10"),
         ),
         Stage::cargo("guarantees", copies),
-        Stage::cargo(
-            "memory",
-            of_the_night("soak::forty_eight_partitions").env("STREAMS_MEMORY_SECONDS", "120"),
-        ),
+        Stage::cargo("memory", of_the_night("soak::forty_eight_partitions")),
         Stage::cargo("soak", soak.env("STREAMS_SOAK_RESULT", SOAK_RESULT)),
         Stage::cargo("kafka-eos", eos.env("STREAMS_CRASH_EOS_KILLS", "20")),
         Stage::cargo("kafka-smoke", smoke.env("STREAMS_CRASH_SMOKE_KILLS", "12")),

@@ -337,7 +337,12 @@ impl StreamThreadCore {
     /// Partitions that are not to be fetched from now on, because their queues are full, and those that are again. A shell that
     /// fetches while a commit is on its way asks before each fetch: no effect comes then, and the commit may take long.
     pub fn backpressure(&mut self) -> (Vec<PartitionId>, Vec<PartitionId>) {
-        let full: Vec<_> = self.running().flat_map(Task::full_partitions).collect();
+        // A thousand records may be a gigabyte. An empty queue is never full, so every partition gets on.
+        let max_bytes = self.settings.max_uncommitted_bytes / self.partitions.len().max(1);
+        let full: Vec<_> = self
+            .running()
+            .flat_map(|task| task.full_partitions(max_bytes))
+            .collect();
         let (mut pause, mut resume) = (Vec::new(), Vec::new());
         for (id, owned) in &mut self.partitions {
             let is_full = full.contains(id);

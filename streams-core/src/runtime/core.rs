@@ -386,9 +386,11 @@ impl StreamThreadCore {
 
     /// The outboxes were handed to the producer.
     pub fn outboxes_sent(&mut self) {
+        // One task may have filled it all; not each of them can keep that much.
+        let keep_bytes = self.settings.max_uncommitted_bytes / self.tasks.len().max(1);
         for slot in self.tasks.values_mut() {
             if let Slot::Running(task) = slot {
-                task.outbox_sent();
+                task.outbox_sent(keep_bytes);
             }
         }
     }

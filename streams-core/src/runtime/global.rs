@@ -186,7 +186,7 @@ impl GlobalCore {
         if done > 0 || self.task.has_passed_markers() || self.task.is_touched() {
             let epoch = self.task.close_epoch(false)?;
             self.task.apply(&epoch, now_ms, &|_| None, Applied::Committed)?;
-            self.task.outbox_sent();
+            self.task.outbox_sent(0);
         }
         self.serve();
         Ok(done)

@@ -11,8 +11,8 @@ use crate::Headers;
 use crate::processor::RecordContext;
 
 const NONE: u32 = u32::MAX;
-/// What an entry costs besides its key and value: the slot, the index, the key's allocation.
-const ENTRY_OVERHEAD_BYTES: usize = 96;
+/// What an entry costs besides its slot, key and value: its place in the index, and what the allocator adds to key and value.
+const ENTRY_OVERHEAD_BYTES: usize = 48;
 
 /// What a slot holds.
 #[derive(Debug)]
@@ -197,13 +197,14 @@ impl<V> Cache<V> {
         self.charged -= slot.charged;
         slot.charged = 0;
         slot.held = Held::Out;
-        slot.context = None;
+        if slot.context.take().is_some() {
+            self.dirty.retain(|dirty| *dirty != at);
+        }
         slot.unserialized = false;
         slot.old = None;
         if let Ok(entry) = self.index.find_entry(hash(&key), |found| *found == at) {
             entry.remove();
         }
-        self.dirty.retain(|dirty| *dirty != at);
         self.unlink(at);
         self.free.push(at);
     }
@@ -218,6 +219,11 @@ impl<V> Cache<V> {
         }
     }
 
+    /// The entry that was not used for the longest time, unless it is dirty.
+    pub(crate) fn oldest_if_clean(&self) -> Option<u32> {
+        self.slot(self.oldest)?.context.is_none().then_some(self.oldest)
+    }
+
     /// The clean entry that was not used for the longest time.
     pub(crate) fn oldest_clean(&self) -> Option<u32> {
         let mut at = self.oldest;
@@ -230,11 +236,11 @@ impl<V> Cache<V> {
         None
     }
 
-    /// Charges an entry anew after its serialized length became known: length or in-memory size, whichever is more.
+    /// Charges an entry anew after its serialized length became known.
     pub(crate) fn recharge(&mut self, at: u32, value_len: usize) {
         if let Some(slot) = self.slots.get_mut(at as usize) {
             slot.value_len = value_len;
-            let charge = ENTRY_OVERHEAD_BYTES + slot.key.len() + size_of::<V>() + value_len;
+            let charge = ENTRY_OVERHEAD_BYTES + slot.key.len() + size_of::<Slot<V>>() + value_len;
             self.charged = self.charged + charge - slot.charged;
             slot.charged = charge;
         }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use super::cache::Held;
+use super::cache::{Cache, Held};
 use super::layout::Layout;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
@@ -194,6 +194,17 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let result = changelog.log(cx, key, present.then_some(value), timestamp_ms, headers);
         *self.value_buffer.borrow_mut() = buffer;
         result
+    }
+
+    /// Forgets the entries that `next` names until the thread's caches fit their budget.
+    pub(super) fn forget_while_over(&self, next: fn(&Cache<V>) -> Option<u32>) {
+        let mut cache = self.cache.borrow_mut();
+        while self.base.budget.is_over() {
+            let Some(at) = next(&cache) else { break };
+            let before = cache.charged();
+            cache.remove(at);
+            self.base.budget.charge(before, cache.charged());
+        }
     }
 
     pub(super) fn recharge(&self, at: u32, len: usize) {

@@ -363,13 +363,11 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
     }
 
     fn evict(&self, cx: &mut TaskContext) -> ProcessResult {
-        self.flush_dirty(cx)?;
-        let mut cache = self.cache.borrow_mut();
-        while self.base.budget.is_over() {
-            let Some(at) = cache.oldest_clean() else { break };
-            let before = cache.charged();
-            cache.remove(at);
-            self.base.budget.charge(before, cache.charged());
+        // As in Java, only a dirty entry's turn flushes: a full cache goes on gathering the updates of keys in use.
+        self.forget_while_over(Cache::oldest_if_clean);
+        if self.base.budget.is_over() {
+            self.flush_dirty(cx)?;
+            self.forget_while_over(Cache::oldest_clean);
         }
         Ok(())
     }

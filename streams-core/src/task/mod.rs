@@ -290,12 +290,13 @@ impl Task {
         self.cx.commit_requested
     }
 
-    /// Partitions with more waiting records than allowed, to be paused until they have fewer, and those that have ended.
-    pub(crate) fn full_partitions(&self) -> impl Iterator<Item = PartitionId> {
+    /// Partitions with more waiting records than allowed or more than `max_bytes`, to be paused until they have less, and those that
+    /// have ended.
+    pub(crate) fn full_partitions(&self, max_bytes: usize) -> impl Iterator<Item = PartitionId> {
         let limit = self.limits.buffered_per_partition;
         self.queues
             .iter()
-            .filter(move |queue| queue.buffered() > limit || queue.has_ended())
+            .filter(move |queue| queue.buffered() > limit || queue.buffered_bytes() > max_bytes || queue.has_ended())
             .map(|queue| queue.id)
     }
 
@@ -364,9 +365,10 @@ impl Task {
         &self.cx.outbox
     }
 
-    /// The outbox was handed to the client.
-    pub(crate) fn outbox_sent(&mut self) {
+    /// The outbox was handed to the client. It keeps at most `keep_bytes` of its memory for the next records.
+    pub(crate) fn outbox_sent(&mut self, keep_bytes: usize) {
         self.cx.outbox.clear();
+        self.cx.outbox.shrink(keep_bytes);
     }
 
     /// The task's stream time; -1 before its first record.

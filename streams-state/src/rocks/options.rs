@@ -18,6 +18,10 @@ const LARGEST_MEMTABLE: u64 = 32 << 20;
 const SMALLEST_MEMTABLE: u64 = 1 << 20;
 /// RocksDB's own choice is up to a megabyte.
 const ARENA_BLOCK_BYTES: usize = 64 << 10;
+/// The buffer of a database's log stays as large as it has ever been, by default a megabyte.
+const FILE_BUFFER_BYTES: u64 = 128 << 10;
+/// The list of a database's files gets a line for every flush, and opening reads it all. It is begun anew at this size.
+const MANIFEST_BYTES: usize = 4 << 20;
 
 /// Block cache and memtables of all tasks, under one bound.
 pub(crate) struct SharedMemory {
@@ -74,6 +78,8 @@ impl SharedMemory {
         options.set_skip_stats_update_on_db_open(true);
         options.set_max_background_jobs(4);
         options.set_bytes_per_sync(1 << 20);
+        options.set_writable_file_max_buffer_size(FILE_BUFFER_BYTES);
+        options.set_max_manifest_file_size(MANIFEST_BYTES);
         options.set_log_level(LogLevel::Warn);
         options.set_keep_log_file_num(2);
         options.set_max_log_file_size(1 << 20);

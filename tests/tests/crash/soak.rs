@@ -3,8 +3,7 @@
 
 use std::fmt::Write as _;
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use streams_dsl::{KafkaStreams, MINUTE, SECOND, State, StreamsBuilder, StreamsConfig, TimeWindows};
@@ -15,6 +14,8 @@ use tempfile::TempDir;
 const APP: &str = "soak::application";
 const LIMIT: Duration = Duration::from_secs(180);
 const PARTITIONS: i32 = 48;
+/// `memory.max.bytes`, in MiB.
+const MEMORY_MB: i64 = 512;
 /// What a process takes beside `memory.max.bytes`: the library's own promise.
 const BESIDE: f64 = 1.1;
 const VALUE_BYTES: usize = 400;
@@ -25,11 +26,10 @@ struct Load {
     id: String,
     input: String,
     state: TempDir,
-    memory_bytes: u64,
 }
 
 impl Load {
-    fn new(name: &str, memory_bytes: u64) -> Self {
+    fn new(name: &str) -> Self {
         let (id, input) = (unique(name), unique(&format!("{name}-in")));
         // The load of hours must not fill the broker's disk.
         let configs = [("retention.bytes", "33554432"), ("segment.bytes", "16777216")];
@@ -38,13 +38,12 @@ impl Load {
             id,
             input,
             state: TempDir::new().unwrap(),
-            memory_bytes,
         }
     }
 
     fn start(&self) -> RunningApp {
         let state = self.state.path().to_str().unwrap();
-        let orders = format!("{} {} {} {state}", self.id, self.input, self.memory_bytes);
+        let orders = format!("{} {} {state}", self.id, self.input);
         let app = ChildApp::this_test(APP).unwrap().env("SOAK", orders);
         let app = app.env("KAFKA_BOOTSTRAP", broker().bootstrap()).env("RUST_LOG", "warn");
         let mut running = app.start().unwrap();
@@ -53,47 +52,57 @@ impl Load {
     }
 
     /// Writes records until told to stop, at most so many ahead of what is processed: a backlog is what keeps all queues full.
-    fn produce(&self, stop: &AtomicBool) -> u64 {
+    fn produce(&self, stop: &AtomicBool, processed: &AtomicU64) {
         const CHUNK: u64 = 20_000;
-        const AHEAD: i64 = 1_000_000;
+        const AHEAD: u64 = 1_000_000;
         let (mut written, mut seed) = (0, 7_u64);
+        // Text that does not compress away.
+        let noise: String = (0..1 << 17).map(|_| format!("{:08x}", next(&mut seed))).collect();
         while !stop.load(Ordering::Relaxed) {
-            let topics = broker().topics();
-            let sum = |offsets: std::collections::BTreeMap<i32, i64>| offsets.values().sum::<i64>();
-            let processed = topics.committed_offsets(&self.id, &self.input).map(sum).unwrap_or(0);
-            if i64::try_from(written).unwrap() - processed > AHEAD {
+            processed.fetch_max(self.processed(), Ordering::Relaxed);
+            if written > processed.load(Ordering::Relaxed) + AHEAD {
                 let _ = wait_until("the backlog to shrink", Duration::from_millis(500), || {
                     Ok(stop.load(Ordering::Relaxed))
                 });
                 continue;
             }
             let records = (0..CHUNK).map(|_| {
-                seed = seed
-                    .wrapping_mul(6_364_136_223_846_793_005)
-                    .wrapping_add(1_442_695_040_888_963_407);
-                let key = (seed >> 33) % KEYS;
-                // Text that does not compress away.
-                let value = format!("{seed:016x}").repeat(VALUE_BYTES / 16);
+                let key = next(&mut seed) % KEYS;
+                let from = next(&mut seed) as usize % (noise.len() - VALUE_BYTES);
+                let value = &noise[from..from + VALUE_BYTES];
                 NewRecord::new(format!("key-{key:08}"), value)
             });
             broker().produce(&self.input, records).unwrap();
             written += CHUNK;
         }
-        written
     }
+
+    /// Records that are committed; 0 while the broker does not tell.
+    fn processed(&self) -> u64 {
+        let offsets = broker().topics().committed_offsets(&self.id, &self.input);
+        offsets.map_or(0, |offsets| offsets.values().sum::<i64>().unsigned_abs())
+    }
+}
+
+fn next(seed: &mut u64) -> u64 {
+    *seed = seed
+        .wrapping_mul(6_364_136_223_846_793_005)
+        .wrapping_add(1_442_695_040_888_963_407);
+    *seed >> 32
 }
 
 /// What the system says about a process.
 #[derive(Clone, Copy, Debug, Default)]
 struct Sample {
     second: u64,
+    processed: u64,
     resident_mb: f64,
     peak_mb: f64,
     threads: u64,
     handles: u64,
 }
 
-fn sample(pid: i32, second: u64) -> Sample {
+fn sample(pid: i32, second: u64, processed: u64) -> Sample {
     let status = std::fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
     let number = |name: &str| -> u64 {
         let line = status.lines().find_map(|line| line.strip_prefix(name)).unwrap();
@@ -103,6 +112,7 @@ fn sample(pid: i32, second: u64) -> Sample {
     let mb = |name: &str| number(name) as f64 / 1024.0;
     Sample {
         second,
+        processed,
         resident_mb: mb("VmRSS:"),
         peak_mb: mb("VmHWM:"),
         threads: number("Threads:"),
@@ -116,38 +126,43 @@ fn now() -> Instant {
 }
 
 /// Runs the load for so long and looks at the process again and again.
-fn run(load: &Load, length: Duration, every: Duration) -> (Vec<Sample>, u64) {
+fn run(load: &Load, length: Duration, every: Duration) -> Vec<Sample> {
     let mut app = load.start();
-    let (stop, started) = (Arc::new(AtomicBool::new(false)), now());
+    let (stop, processed, started) = (AtomicBool::new(false), AtomicU64::new(0), now());
     let mut samples = Vec::new();
-    let written = std::thread::scope(|scope| {
-        let producing = scope.spawn(|| load.produce(&stop));
+    std::thread::scope(|scope| {
+        scope.spawn(|| load.produce(&stop, &processed));
         while started.elapsed() < length {
-            let _ = wait_until("the next look", every, || Ok(false));
-            assert!(app.exit().unwrap().is_none(), "it ended:\n{}", app.lines().join("\n"));
-            samples.push(sample(app.pid(), started.elapsed().as_secs()));
+            let ended = wait_until("the next look", every, || Ok(app.exit()?.is_some()));
+            if ended.is_ok() {
+                break;
+            }
+            let sample = sample(
+                app.pid(),
+                started.elapsed().as_secs(),
+                processed.load(Ordering::Relaxed),
+            );
+            println!("{sample:.0?}");
+            samples.push(sample);
         }
         stop.store(true, Ordering::Relaxed);
-        producing.join().unwrap()
     });
+    assert!(app.exit().unwrap().is_none(), "it ended:\n{}", app.lines().join("\n"));
     let exit = app.terminate(Duration::from_secs(60)).unwrap();
-    assert_eq!(exit, Exit::Code(0), "{}", app.lines().join("\n"));
-    (samples, written)
+    println!("{}", app.lines().join("\n"));
+    assert_eq!(exit, Exit::Code(0));
+    samples
 }
 
 #[test]
 #[ignore = "run by cargo xtask nightly memory"]
 fn forty_eight_partitions_with_three_stores_each_stay_below_the_memory_number() {
-    let seconds = number_from_env("STREAMS_MEMORY_SECONDS", 0);
-    if seconds == 0 {
-        // `cargo xtask nightly memory` gives it its time.
-        return;
-    }
-    let load = Load::new("memory-number", 512 << 20);
-    let (samples, written) = run(&load, Duration::from_secs(seconds), Duration::from_secs(2));
-    let peak_mb = samples.last().unwrap().peak_mb;
-    println!("{written} records, peak {peak_mb:.0} MB of 512 MB: {samples:?}");
-    assert!(peak_mb <= 512.0 * BESIDE, "{peak_mb} MB at the peak; {samples:?}");
+    let length = Duration::from_secs(number_from_env("STREAMS_MEMORY_SECONDS", 300));
+    let last = *run(&Load::new("memory-number"), length, Duration::from_secs(5))
+        .last()
+        .unwrap();
+    assert!(last.processed > KEYS, "too few records to fill the memory: {last:?}");
+    assert!(last.peak_mb <= MEMORY_MB as f64 * BESIDE, "{last:?}");
 }
 
 fn number_from_env(name: &str, usual: u64) -> u64 {
@@ -158,23 +173,21 @@ fn number_from_env(name: &str, usual: u64) -> u64 {
 #[test]
 #[ignore = "run by cargo xtask nightly soak"]
 fn memory_handles_and_threads_are_flat_once_it_is_warm() {
-    let minutes = number_from_env("STREAMS_SOAK_MINUTES", 0);
-    if minutes == 0 {
-        // `cargo xtask nightly soak` gives it its time; a minute would prove nothing.
-        return;
-    }
-    let load = Load::new("soak", 1 << 30);
+    let minutes = number_from_env("STREAMS_SOAK_MINUTES", 120);
+    let load = Load::new("soak");
     let length = Duration::from_secs(minutes * 60);
     let every = (length / 240).max(Duration::from_secs(2));
-    let (samples, written) = run(&load, length, every);
+    let samples = run(&load, length, every);
     let verdict = flat(&samples);
     if let Ok(file) = std::env::var("STREAMS_SOAK_RESULT") {
-        std::fs::write(Path::new(&file), page(&samples, written, minutes, &verdict)).unwrap();
+        std::fs::write(Path::new(&file), page(&samples, minutes, &verdict)).unwrap();
     }
     assert!(verdict.is_empty(), "{}", verdict.join("; "));
+    assert!(samples.iter().all(|sample| sample.peak_mb <= MEMORY_MB as f64 * BESIDE));
 }
 
-/// What grows: the last third is compared with the second, the first is the warm-up.
+/// What grows: the last third is compared with the second, the first is the warm-up. A process that stands still is flat
+/// too, and proves nothing.
 fn flat(samples: &[Sample]) -> Vec<String> {
     let third = samples.len() / 3;
     let (middle, last) = (&samples[third..2 * third], &samples[2 * third..]);
@@ -189,7 +202,9 @@ fn flat(samples: &[Sample]) -> Vec<String> {
         let (before, after) = (mean(middle, value), mean(last, value));
         (after > before * most).then(|| format!("{name} grew from {before:.0} to {after:.0}"))
     });
-    grown.collect()
+    let stood = samples.windows(10).find(|ten| ten[0].processed == ten[9].processed);
+    let stood = stood.map(|ten| format!("nothing was committed from second {} on", ten[0].second));
+    grown.chain(stood).collect()
 }
 
 #[test]
@@ -197,6 +212,7 @@ fn growth_is_noticed_and_a_warm_up_is_none() {
     let samples = |resident: fn(u64) -> u64| -> Vec<Sample> {
         let at = |second| Sample {
             second,
+            processed: second,
             resident_mb: resident(second) as f64,
             threads: 30,
             handles: 200,
@@ -206,16 +222,18 @@ fn growth_is_noticed_and_a_warm_up_is_none() {
     };
     assert_eq!(flat(&samples(|second| 100 + second.min(70) * 10)), Vec::<String>::new());
     assert_eq!(flat(&samples(|second| 500 + second)).len(), 1);
+    assert_eq!(flat(&[Sample::default(); 240]).len(), 1);
 }
 
 /// A page with the curve as a picture in text and as numbers.
-fn page(samples: &[Sample], written: u64, minutes: u64, verdict: &[String]) -> String {
+fn page(samples: &[Sample], minutes: u64, verdict: &[String]) -> String {
+    let processed = samples.last().map_or(0, |sample| sample.processed);
     let mut page = format!(
         "# Soak: {minutes} minutes at full load\n\n\
          Written by `cargo xtask nightly soak`. {PARTITIONS} partitions with three stores each (a count, the last value, and a count by \
-         minute), exactly-once, values of {VALUE_BYTES} bytes under {KEYS} keys, `memory.max.bytes` 1 GiB, broker and load on the same \
-         machine. {written} records, {} a second.\n\n",
-        written / (minutes * 60)
+         minute), exactly-once, values of {VALUE_BYTES} bytes under {KEYS} keys, `memory.max.bytes` {MEMORY_MB} MiB, broker and load on the same \
+         machine. The input is always ahead. {processed} records, {} a second.\n\n",
+        processed / (minutes * 60)
     );
     let result = match verdict.is_empty() {
         true => "Flat: the last third is what the second was; the first is the warm-up.".to_owned(),
@@ -223,16 +241,16 @@ fn page(samples: &[Sample], written: u64, minutes: u64, verdict: &[String]) -> S
     };
     let peak_mb = samples.last().map_or(0.0, |sample| sample.peak_mb);
     let _ = writeln!(page, "{result} The peak was {peak_mb:.0} MB.\n");
-    page.push_str("| minute | resident MB | threads | handles | |\n|---|---|---|---|---|\n");
+    page.push_str("| minute | records | resident MB | threads | handles | |\n|---|---|---|---|---|---|\n");
     for chunk in samples.chunks((samples.len() / 40).max(1)) {
         let Some(last) = chunk.last() else { continue };
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-        let bar = "█".repeat((last.resident_mb / 40.0) as usize);
+        let bar = "█".repeat((last.resident_mb / 20.0) as usize);
         let minute = last.second as f64 / 60.0;
         let _ = writeln!(
             page,
-            "| {minute:.1} | {:.0} | {} | {} | {bar} |",
-            last.resident_mb, last.threads, last.handles
+            "| {minute:.0} | {} | {:.0} | {} | {} | {bar} |",
+            last.processed, last.resident_mb, last.threads, last.handles
         );
     }
     page
@@ -249,7 +267,7 @@ fn application() {
         .with_ansi(false)
         .try_init();
     let orders = std::env::var("SOAK").unwrap();
-    let [id, input, memory, state] = orders.split(' ').collect::<Vec<_>>()[..] else {
+    let [id, input, state] = orders.split(' ').collect::<Vec<_>>()[..] else {
         panic!("SOAK={orders}")
     };
     let builder = StreamsBuilder::new();
@@ -261,8 +279,11 @@ fn application() {
         .count("minutes");
     let config = StreamsConfig::new(id, std::env::var("KAFKA_BOOTSTRAP").unwrap())
         .state_dir(state)
-        .memory_max_bytes(memory.parse().unwrap())
-        .num_stream_threads(2);
+        .memory_max_bytes(MEMORY_MB << 20)
+        .num_stream_threads(2)
+        // Only closed segments are compacted.
+        .property("topic.segment.bytes", "67108864")
+        .unwrap();
     let streams = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
     streams.set_state_listener(|new, _| println!("{new}"));
     streams.start().unwrap();

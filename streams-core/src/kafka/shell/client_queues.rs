@@ -15,6 +15,9 @@ const USUAL_PARTITIONS: u64 = 64;
 const RECORD_BYTES: u64 = 400;
 /// The bytes that a record is reckoned with.
 const USUAL_RECORD_BYTES: u64 = 100;
+/// How often a partition's limit is held at worst: a queue just below it gets a whole fetch more, and both may wait in front of the
+/// task while librdkafka fills up again.
+const TIMES_HELD: u64 = 4;
 /// Less than this is not given to a partition: a batch has to fit.
 const LEAST_PARTITION_BYTES: u64 = 64 << 10;
 /// The least that a producer may hold: several batches for several topics.
@@ -87,7 +90,7 @@ impl ClientQueues {
 }
 
 fn consumer(bytes: u64, partitions: u64, given: Properties) -> Properties {
-    let of_partition = (bytes / partitions).max(LEAST_PARTITION_BYTES);
+    let of_partition = (bytes / partitions / TIMES_HELD).max(LEAST_PARTITION_BYTES);
     let limits = [
         (
             "queued.min.messages",
@@ -131,7 +134,7 @@ mod tests {
             let queues = ClientQueues::of(&memory, threads, 48, 144);
             let main = queues.main_consumer(Vec::new());
             let held = number(&main, "queued.min.messages").unwrap() * (RECORD_BYTES + USUAL_RECORD_BYTES);
-            assert!(held * 48 <= memory.client_queues(), "{main:?}");
+            assert!(held * 48 * TIMES_HELD <= memory.client_queues(), "{main:?}");
             let restoring = queues.restore_consumer(Vec::new());
             let kibibytes = number(&restoring, "queued.max.messages.kbytes").unwrap() * 144;
             assert!(kibibytes * 1024 <= memory.client_queues());
