@@ -13,13 +13,9 @@ impl ObjectSnapshots {
     pub(crate) async fn collect(&self, place: &Place, id: &str, now: &ObjectMeta) -> Result<(), SnapshotError> {
         self.delete(&place.saving(id)).await?;
         let snapshots = self.newest(&place.snapshots()).await?;
-        // The last of those that are kept says since when there are enough.
-        let enough = snapshots.get(self.retain - 1).map(|last| age(now, last));
-        let outdated = if enough.is_some_and(|since| since >= self.age * 2) {
-            self.retain
-        } else {
-            snapshots.len()
-        };
+        // The newest one of that age may be what an attempt builds upon; those before it can't.
+        let settled = snapshots.iter().position(|one| age(now, one) >= self.age * 2);
+        let outdated = settled.map_or(snapshots.len(), |settled| self.retain.max(settled + 1));
         let best = best_first(snapshots.clone())
             .into_iter()
             .next()

@@ -33,7 +33,7 @@
 //! ([`attempt`](ObjectSnapshots::attempt)):
 //!
 //! - An attempt uses again what the newest snapshot names when it begins, and what was left unfinished less than 2 *a* ago.
-//! - A snapshot is deleted when enough newer ones are there, and the last of these for 2 *a*. The best one stays.
+//! - A snapshot is deleted when enough newer ones are there, and one of these for 2 *a*. The best one stays.
 //! - What is unfinished is deleted after 4 *a*. A file is deleted when nothing names it and it is older than 4 *a*.
 //!
 //! Whoever brings a snapshot writes down that he does, beside what is unfinished, and again every *a*: nothing of it is deleted, and nobody
@@ -130,7 +130,7 @@ impl ObjectSnapshots {
         Self::new(Arc::new(store), "")
     }
 
-    /// Snapshots below a URL: `file:///…`, and those that [`object_store`] knows by its features in this build. Options have its names;
+    /// Snapshots below a URL: `file:///…`, `s3://bucket/prefix` with the feature `s3`, and others that [`object_store`] knows by its features in this build. Options have its names;
     /// all of the environment may be given, what is of no use is left out.
     ///
     /// # Errors
@@ -144,7 +144,7 @@ impl ObjectSnapshots {
         Self::new(Arc::from(store), prefix.as_ref())
     }
 
-    /// How many snapshots of each task are kept, at least 1. Default 2: one that turns out damaged is not the only one.
+    /// How many snapshots of each task are kept however old they are, at least 1. Default 2: one that turns out damaged is not the only one.
     #[must_use]
     pub fn retain(mut self, snapshots: usize) -> Self {
         self.retain = snapshots.max(1);

@@ -244,6 +244,28 @@ fn old_snapshots_and_files_that_none_names_go_and_those_that_stay_are_whole() {
 }
 
 #[test]
+fn a_task_that_is_saved_every_ten_minutes_keeps_the_snapshots_of_an_hour() {
+    let root = TempDir::new().unwrap();
+    let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
+    for position in 1..30 {
+        for path in objects(root.path()) {
+            let file = std::fs::File::options().write(true).open(path).unwrap();
+            let changed = file.metadata().unwrap().modified().unwrap();
+            file.set_modified(changed - Duration::from_secs(601)).unwrap();
+        }
+        let new = format!("{position}.sst");
+        save(&snapshots, &[("0.sst", "stays"), (&new, &new)], mark(1, position)).unwrap();
+    }
+    let objects = objects(root.path());
+    let below = |folder: &str| objects.iter().filter(|path| path.contains(folder)).count();
+    assert_eq!((below("/snapshots/"), below("/files/")), (7, 13), "{objects:#?}");
+    assert_eq!(
+        load(&snapshots, &wanted(1)).1,
+        map(&[("0.sst", "stays"), ("29.sst", "29.sst")])
+    );
+}
+
+#[test]
 fn a_paused_instance_that_saves_an_older_state_takes_nobody_back() {
     let root = TempDir::new().unwrap();
     let mut snapshots = ObjectSnapshots::in_folder(root.path()).unwrap().retain(1);

@@ -20,6 +20,7 @@ pub mod postgres;
 pub mod prometheus;
 pub mod registry;
 pub mod runbooks;
+pub mod s3;
 pub mod scram_users;
 
 use std::hash::{BuildHasher as _, Hasher as _};

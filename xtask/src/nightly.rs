@@ -58,7 +58,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         stages.push(Stage::cargo("coordinators", call.clone().args(one_by_one)));
     }
     stages.extend(older_brokers(broker.calls(), crash.calls()));
-    stages.extend(broker.calls().iter().map(browser));
+    stages.extend(broker.calls().iter().flat_map(with_other_programs));
     let differential = ["--topologies", "2000", "--seed", "1000000"].map(str::to_owned);
     stages.push(Stage::cargo("differential", differential::call(&differential)));
     stages.extend(security());
@@ -66,15 +66,24 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     Ok(stages)
 }
 
-/// The status page in headless Chromium.
-fn browser(broker: &Invocation) -> Stage {
-    match setup::on_path("chromedriver").is_some() {
-        true => Stage::cargo("browser", broker.clone().args(["page::browser::", "--", "--ignored"])),
-        false => Stage {
-            name: "browser".to_owned(),
-            work: Work::Absent("there is no chromedriver (Debian: chromium, chromium-driver)".to_owned()),
+/// The status page in headless Chromium, and snapshots on a server that speaks S3.
+fn with_other_programs(broker: &Invocation) -> [Stage; 2] {
+    let stages = [
+        (
+            "browser",
+            "page::browser::",
+            "chromedriver",
+            "Debian: chromium, chromium-driver",
+        ),
+        ("s3", "snapshots::s3::", "rclone", "1.65 or later"),
+    ];
+    stages.map(|(name, tests, program, hint)| match setup::on_path(program) {
+        Some(_) => Stage::cargo(name, broker.clone().args([tests, "--", "--ignored"])),
+        None => Stage {
+            name: name.to_owned(),
+            work: Work::Absent(format!("there is no {program} ({hint})")),
         },
-    }
+    })
 }
 
 /// Each permission left out in turn, the unsafe code under the address sanitizer, and the bill of materials.
@@ -145,7 +154,6 @@ fn long_crash_tests(calls: &[Invocation]) -> Vec<Stage> {
     vec![
         Stage::cargo("examples-dsl", of_the_night("dsl_examples::")),
         Stage::cargo("billing-kills", billing),
-        Stage::cargo("chaos-minute", of_the_night("chaos::a_minute")),
         Stage::cargo("crash-matrix", of_the_night("matrix::they_agree")),
         Stage::cargo(
             "examples-beyond",

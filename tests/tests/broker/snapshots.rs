@@ -1,6 +1,9 @@
 //! A new machine begins with a snapshot and reads the changelog's end, or all of it when the snapshot is of another topic or its place
 //! is away.
 
+#[path = "snapshots/s3.rs"]
+mod s3;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Mutex, mpsc};
