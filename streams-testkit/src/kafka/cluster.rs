@@ -52,7 +52,7 @@ impl KafkaCluster {
         let mut options = options;
         options.data_dir = None;
         let java = Java::find()?;
-        let jars = Distribution::locate()?;
+        let jars = Distribution::locate(&options.version)?;
         let flags = options
             .profile
             .uses_archive()

@@ -17,11 +17,11 @@ pub(super) const KAFKA_VERSION: &str = "4.4.0";
 /// The variable that names another version of Kafka, for runs against older brokers.
 const VERSION_VARIABLE: &str = "KAFKA_VERSION";
 
-fn wanted_version() -> Result<String> {
+fn wanted_version(usual: &str) -> Result<String> {
     let given = std::env::var(VERSION_VARIABLE)
         .ok()
         .filter(|version| !version.is_empty());
-    let version = given.unwrap_or_else(|| KAFKA_VERSION.to_owned());
+    let version = given.unwrap_or_else(|| usual.to_owned());
     // It becomes a part of a path and of a pom.
     if version
         .bytes()
@@ -53,10 +53,10 @@ pub(super) struct Distribution {
 
 impl Distribution {
     /// `KAFKA_HOME` if set, else the cache, which is filled if need be.
-    pub(super) fn locate() -> Result<Self> {
+    pub(super) fn locate(version: &str) -> Result<Self> {
         match std::env::var_os("KAFKA_HOME").filter(|home| !home.is_empty()) {
             Some(home) => Self::from_home(Path::new(&home)),
-            None => Self::from_folder(&cached_jars(&wanted_version()?)?).map_err(Error::Usage),
+            None => Self::from_folder(&cached_jars(&wanted_version(version)?)?).map_err(Error::Usage),
         }
     }
 

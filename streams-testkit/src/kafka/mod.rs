@@ -43,6 +43,7 @@ pub struct KafkaOptions {
     pub(crate) listeners: Vec<Listener>,
     pub(crate) start_timeout: Duration,
     pub(crate) port: Option<u16>,
+    pub(crate) version: String,
     own: bool,
 }
 
@@ -55,6 +56,7 @@ impl Default for KafkaOptions {
             listeners: Vec::new(),
             start_timeout: START_LIMIT,
             port: None,
+            version: jars::KAFKA_VERSION.to_owned(),
             own: false,
         }
     }
@@ -74,6 +76,13 @@ impl KafkaOptions {
     #[must_use]
     pub fn data_dir(mut self, folder: impl Into<PathBuf>) -> Self {
         self.data_dir = Some(folder.into());
+        self
+    }
+
+    /// Another version of Kafka than 4.4.0, such as `4.2.1`; `KAFKA_VERSION` and `KAFKA_HOME` win.
+    #[must_use]
+    pub fn version(mut self, version: impl Into<String>) -> Self {
+        self.version = version.into();
         self
     }
 
@@ -188,7 +197,7 @@ impl Kafka {
             return Ok(());
         }
         let java = java::Java::find()?;
-        let jars = jars::Distribution::locate()?;
+        let jars = jars::Distribution::locate(jars::KAFKA_VERSION)?;
         archive::find_or_make(&java, &jars);
         Ok(())
     }
@@ -227,7 +236,7 @@ impl Kafka {
         self.own().map(Broker::log_file)
     }
 
-    /// How many transactions the broker has ended without writing all their markers; 0 for an external one. Kafka 4.4.0 does that when it
+    /// How many transactions the broker has ended without writing all their markers; 0 for an external one. Kafka 4.4.0 does that (KAFKA-20734) when it
     /// dies, or stands still for longer than the controller bears, while it ends one: its coordinator, back again, takes partitions
     /// whose leader is not up yet for deleted ones. The transaction then hangs there: nobody who reads committed records, or offsets,
     /// gets past it until an operator ends it. A test that meets this has learned nothing about its application.

@@ -69,7 +69,7 @@ enum Failed {
 impl Broker {
     pub(super) fn start(options: KafkaOptions) -> Result<Self> {
         let java = Java::find()?;
-        let jars = Distribution::locate()?;
+        let jars = Distribution::locate(&options.version)?;
         let archive = options
             .profile
             .uses_archive()
@@ -463,7 +463,7 @@ mod tests {
     #[test]
     fn the_carried_snapshot_is_what_the_format_tool_writes() {
         let java = Java::find().unwrap_or_else(|error| panic!("{error}"));
-        let jars = Distribution::locate().unwrap_or_else(|error| panic!("{error}"));
+        let jars = Distribution::locate(&KafkaOptions::default().version).unwrap_or_else(|error| panic!("{error}"));
         let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
         let snapshots = folders.each_ref().map(|folder| {
             let layout = Layout {

@@ -35,8 +35,6 @@ use crate::system::setting;
 /// Kafka's tests that a round runs beside each other.
 const RELATIONAL: &str = "relational";
 const SMOKE_KEYS: u64 = 20;
-/// Seeds that a round may try, where Kafka breaks transactions.
-const TURNS: u64 = 4;
 /// The rounds of a long run, seconds: what was written is read and compared after each.
 const ROUND: u64 = 300;
 /// Records that were processed before the first instance is killed: its successor has a state to go on from.
@@ -123,37 +121,10 @@ impl Drop for Explained<'_> {
     }
 }
 
-/// Runs a round; `None` = this machine lacks what the drivers need, which is printed. Where Kafka itself has broken transactions
-/// ([`Kafka::forgotten_markers`]) nothing can be verified, and another seed is taken.
-fn run(round: Round) -> Option<String> {
-    for turn in 0..TURNS {
-        let seed = round.seed.wrapping_add(turn * 1_000_000);
-        match run_once(Round { seed, ..round })? {
-            Ended::Verified(report) => return Some(report),
-            Ended::MarkersForgotten => {
-                println!("seed {seed} proves nothing: a restarted broker forgot the markers of transactions")
-            }
-        }
-    }
-    panic!("brokers forgot the markers of transactions in {TURNS} rounds, one after the other");
-}
-
-/// How a round has ended that found no difference.
-enum Ended {
-    Verified(String),
-    MarkersForgotten,
-}
-
-fn run_once(round: Round) -> Option<Ended> {
-    let tests = [round.test, RELATIONAL];
-    let found = tests.map(|test| peers::jars(round.driver_of(test).0));
-    let jars = match found {
-        [Ok(one), Ok(other)] => [one, other],
-        [Err(missing), _] | [_, Err(missing)] => {
-            println!("NOT RUN, because there is no {missing}");
-            return None;
-        }
-    };
+/// Runs a round, and answers what has happened in it.
+fn run(round: Round) -> String {
+    let jars_of = |test| peers::jars(round.driver_of(test).0).unwrap_or_else(|missing| panic!("there is no {missing}"));
+    let jars = [round.test, RELATIONAL].map(jars_of);
     // Kept when it fails.
     let folder = tempfile::Builder::new().prefix("chaos-").tempdir().unwrap().keep();
     let schedule = Schedule::of(
@@ -167,13 +138,13 @@ fn run_once(round: Round) -> Option<Ended> {
         folder: &folder,
     };
     println!("{}; logs: {}", round.command(), folder.display());
-    let ended = suffer(round, &schedule, &jars, &folder);
+    let report = suffer(round, &schedule, &jars, &folder);
     drop(explained);
     std::fs::remove_dir_all(&folder).unwrap();
-    Some(ended)
+    report
 }
 
-fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path) -> Ended {
+fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path) -> String {
     let timeline = Timeline::begin(folder);
     let mut brokers = brokers(round.brokers);
     timeline.tell(format!("{} brokers run", round.brokers));
@@ -184,7 +155,7 @@ fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path)
         let options = [("--seconds", round.seconds), ("--instances", 0)];
         let options: Vec<_> = round.driver_of(test).1.into_iter().chain(options).collect();
         driver(test, jars, &work, brokers.bootstrap(), &options)
-            .args(["--app", test, "--go"])
+            .args(["--app", test, "--group-config", world::GROUP_CONFIG, "--go"])
             .arg(&go)
             .start()
             .unwrap()
@@ -217,11 +188,14 @@ fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path)
     .unwrap();
     let victim = usize::try_from(Seeded::new(round.seed).below(INSTANCES as u64)).unwrap();
     instances.show_takeover(victim, &round.groups(), brokers.bootstrap());
+    assert!(instances.counts.standbys > 0, "no task went on from a standby");
     let met = all_lanes(&mut instances, &mut brokers, &disks, schedule, end);
     timeline.tell("nothing goes wrong any more");
-    if brokers.forgotten_markers() > 0 {
-        return Ended::MarkersForgotten;
-    }
+    assert_eq!(
+        brokers.forgotten_markers(),
+        0,
+        "this Kafka has broken transactions (KAFKA-20734)"
+    );
     verify(&mut instances, main, relational, round.test, &timeline);
     compare(round, &brokers.as_external());
     let counts = &instances.counts;
@@ -230,7 +204,7 @@ fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path)
         timeline.elapsed().as_secs_f64()
     );
     timeline.tell(&report);
-    Ended::Verified(report)
+    report
 }
 
 /// The process of a driver, whose clients are ours to start. `work` gets its logs.
@@ -352,7 +326,7 @@ fn compare(round: Round, kafka: &Kafka) {
 #[ignore = "run by cargo xtask chaos"]
 fn for_as_long_as_it_is_told() {
     let chosen = |name: &str| std::env::var(name).ok().filter(|text| !text.is_empty());
-    let Some(seconds) = chosen("CHAOS_SECONDS") else { return };
+    let seconds = chosen("CHAOS_SECONDS").expect("cargo xtask chaos says for how long");
     let mut left: u64 = seconds.parse().unwrap();
     let only_brokers = chosen("CHAOS_BROKERS").map(|_| setting("CHAOS_BROKERS", 1));
     let only_test = chosen("CHAOS_TEST");
@@ -375,7 +349,7 @@ fn for_as_long_as_it_is_told() {
             brokers: usize::try_from(brokers).unwrap(),
             test,
         };
-        reports.extend(run(round));
+        reports.push(run(round));
         left -= seconds;
         if left == 0 {
             break;
@@ -390,7 +364,6 @@ fn for_as_long_as_it_is_told() {
 
 /// The shortest round that says something.
 #[test]
-#[ignore = "run by cargo xtask nightly chaos-minute"]
 fn a_minute_in_which_everything_goes_wrong_makes_no_difference() {
     // Always the same, so that a failure is the change's; `cargo xtask chaos` looks for new ones.
     let chosen = std::env::var(SEED_VARIABLE).is_ok();
@@ -401,9 +374,7 @@ fn a_minute_in_which_everything_goes_wrong_makes_no_difference() {
         brokers: 1,
         test: "eos",
     };
-    if let Some(report) = run(round) {
-        println!("{report}");
-    }
+    println!("{}", run(round));
 }
 
 #[test]

@@ -15,13 +15,16 @@ pub(crate) const NET: &str = "NET";
 /// Until every replica is in sync again after a broker came back.
 const SYNC_LIMIT: Duration = Duration::from_secs(60);
 
-/// Brokers that give tasks a standby each, and a silent member 6 s.
+/// Each task has a standby, and a silent member 6 s.
+pub(crate) const GROUP_CONFIG: &str = "streams.num.standby.replicas=1,streams.session.timeout.ms=6000,\
+    streams.heartbeat.interval.ms=1000,streams.initial.rebalance.delay.ms=0";
+/// Later brokers lose the markers of a transaction while one of its partitions has no leader (KAFKA-20734), which no client can mend.
+const KAFKA: &str = "4.2.1";
+
 pub(crate) fn brokers(count: usize) -> KafkaCluster {
     let options = KafkaOptions::own_broker()
         .listener(Listener::new(NET, "PLAINTEXT").proxied())
-        .setting("group.streams.num.standby.replicas", "1")
-        .setting("group.streams.session.timeout.ms", "6000")
-        .setting("group.streams.heartbeat.interval.ms", "1000")
+        .version(KAFKA)
         // Outputs are compared record by record.
         .setting("log.cleaner.backoff.ms", "86400000");
     KafkaCluster::start(count, options).unwrap()
