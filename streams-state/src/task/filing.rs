@@ -16,7 +16,7 @@ use crate::overlay::Change;
 /// The rows of one file hold at most so much memory, and at least so much, within the bound of the process. Few large files
 /// are better than many: each lookup asks each of them, and they are merged one day.
 const LARGEST: usize = 64 << 20;
-const SMALLEST: usize = 1 << 20;
+const SMALLEST: usize = 128 << 10;
 /// Below this a file costs more than it saves: the rows go through the log.
 pub(super) const FEW: usize = 1 << 20;
 /// The most threads that write files at once.
