@@ -48,6 +48,7 @@ mod packed_headers;
 pub mod processor;
 pub mod query;
 pub mod record;
+pub mod reshard;
 pub mod restore;
 pub mod runtime;
 pub mod serde;

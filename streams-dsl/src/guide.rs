@@ -36,4 +36,5 @@ chapters! {
     Runbooks: "runbooks.md";
     Changes: "changes.md";
     Reprocess: "reprocess.md";
+    Reshard: "reshard.md";
 }

@@ -124,6 +124,9 @@ pub use streams_core::kafka::redrive;
 /// Lets an application begin anew.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::reset;
+/// Gives an application with state another number of partitions.
+#[cfg(feature = "kafka")]
+pub use streams_core::kafka::reshard;
 /// Gives the group of an application another topology, and keeps its offsets.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::upgrade;

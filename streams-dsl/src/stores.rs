@@ -1,24 +1,26 @@
 //! Stores: those a user adds for processors, and those that operations bring along.
 
+mod of_operators;
+mod partitioned;
 mod special;
 mod timed;
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core::query::StoreSerdes;
-use streams_core::serde::{DefaultSerde, Format, Serde, SharedSerde};
+use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::stores::{
-    JoinWindowOptions, JoinWindowStore, KeyValueLayout, ManagedStore, SessionLayout, StoreBuilder, StoreFactory,
-    StoreFormats, StoreOptions, SuppressBuffer, TypedStore, UnmatchedStore, WindowEnds, WindowLayout,
+    KeyValueLayout, ManagedStore, SessionLayout, StoreBuilder, StoreFactory, StoreFormats, StoreOptions, TypedStore,
+    WindowEnds, WindowLayout,
 };
-use streams_core::topology::{ChangelogDefinition, StoreDefinition};
+use streams_core::topology::{ChangelogDefinition, Placement, StoreDefinition};
 use streams_state::StoreSpec;
 
 use crate::config::{Materialized, StoreSettings, store_settings};
 use crate::windows::millis;
+pub(crate) use of_operators::{join_window_store, suppress_buffer, unmatched_store};
 use special::{Special, SpecialFactory};
 use timed::{Life, TtlFactory, VersionedFactory};
 
@@ -143,6 +145,7 @@ pub struct StateStore<K, V> {
     life: Life,
     timestamped: bool,
     special: Option<Special<K, V>>,
+    placement: Placement,
 }
 
 impl<K: 'static, V: 'static> StateStore<K, V> {
@@ -157,6 +160,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
                 ..StoreSettings::with_caching(false)
             },
             of_operation: false,
+            placement: Placement::Unknown,
             logs_headers: false,
             life: Life::Last,
             timestamped: true,
@@ -174,6 +178,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
     ) -> Self {
         StateStore {
             name: name.to_owned(),
+            placement: Placement::by_key(&key),
             key,
             value,
             shape,
@@ -247,6 +252,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
             global: false,
             headers_of_deletes,
             place_is_open,
+            placement: self.placement,
         }
     }
 }
@@ -308,134 +314,5 @@ impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
             }
         }
         Some(formats)
-    }
-}
-
-/// The topic configs of a changelog (`None`: no changelog), and whether the rows are in memory (`None`: as the topology's
-/// settings say).
-pub(crate) type Kept = (Option<BTreeMap<String, String>>, Option<bool>);
-
-/// Makes plain stores, whose values have no event time in front.
-struct PlainFactory<F> {
-    make: F,
-    formats: StoreFormats,
-    suppresses: bool,
-}
-
-impl<F: Fn(StoreBuilder) -> Rc<dyn ManagedStore> + Send + Sync> StoreFactory for PlainFactory<F> {
-    fn build(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
-        (self.make)(builder)
-    }
-
-    fn is_timestamped(&self) -> bool {
-        false
-    }
-
-    fn formats(&self) -> Option<StoreFormats> {
-        Some(self.formats.clone())
-    }
-
-    fn is_suppress_buffer(&self) -> bool {
-        self.suppresses
-    }
-}
-
-fn plain_store(
-    spec: StoreSpec,
-    (logging, in_memory): &Kept,
-    formats: StoreFormats,
-    make: impl Fn(StoreBuilder) -> Rc<dyn ManagedStore> + Send + Sync + 'static,
-) -> StoreDefinition {
-    let spec = if *in_memory == Some(true) {
-        spec.in_memory()
-    } else {
-        spec
-    };
-    let changelog = logging
-        .clone()
-        .map(|configs| ChangelogDefinition::of(&spec).with_configs(configs));
-    StoreDefinition {
-        spec,
-        changelog,
-        factory: Arc::new(PlainFactory {
-            make,
-            formats,
-            suppresses: false,
-        }),
-        global: false,
-        headers_of_deletes: false,
-        place_is_open: in_memory.is_none(),
-    }
-}
-
-/// The store of one side of a stream–stream join.
-pub(crate) fn join_window_store<K: 'static, V: 'static>(
-    name: &str,
-    key: &SharedSerde<K>,
-    value: &SharedSerde<V>,
-    retention_ms: i64,
-    kept: &Kept,
-) -> StoreDefinition {
-    let (key, value) = (Arc::clone(key), Arc::clone(value));
-    let formats = StoreFormats::of(&*key, &*value);
-    plain_store(
-        StoreSpec::window(name, retention_ms, true),
-        kept,
-        formats,
-        move |builder| {
-            let (key, value) = (Arc::clone(&key), Arc::clone(&value));
-            let options = JoinWindowOptions {
-                retention_ms,
-                exact: !builder.persistent,
-            };
-            Rc::new(JoinWindowStore::new(builder, key, value, options))
-        },
-    )
-}
-
-/// The store of records without a partner, of both sides of a stream–stream join.
-pub(crate) fn unmatched_store<K: 'static>(name: &str, key: &SharedSerde<K>, kept: &Kept) -> StoreDefinition {
-    let key = Arc::clone(key);
-    // Values of both sides, each as its own side writes them.
-    let either: Format = Format {
-        format: "either side's".to_owned(),
-        older: Vec::new(),
-        type_name: "either side's".to_owned(),
-    };
-    let formats = StoreFormats {
-        key: Format::of(&*key),
-        value: either,
-        window_size_ms: None,
-    };
-    plain_store(StoreSpec::key_value(name), kept, formats, move |builder| {
-        Rc::new(UnmatchedStore::new(builder, Arc::clone(&key)))
-    })
-}
-
-/// The buffer of a suppressed table.
-pub(crate) fn suppress_buffer<K: 'static, V: 'static>(
-    name: &str,
-    key: &SharedSerde<K>,
-    value: &SharedSerde<V>,
-    logging: Option<BTreeMap<String, String>>,
-) -> StoreDefinition {
-    let (key, value) = (Arc::clone(key), Arc::clone(value));
-    let formats = StoreFormats::of(&*key, &*value);
-    let make = move |builder| -> Rc<dyn ManagedStore> {
-        Rc::new(SuppressBuffer::new(builder, Arc::clone(&key), Arc::clone(&value)))
-    };
-    let definition = plain_store(
-        StoreSpec::key_value(name),
-        &(logging, Some(false)),
-        formats.clone(),
-        make.clone(),
-    );
-    StoreDefinition {
-        factory: Arc::new(PlainFactory {
-            make,
-            formats,
-            suppresses: true,
-        }),
-        ..definition
     }
 }

@@ -46,6 +46,8 @@ mod permissions;
 mod queries;
 #[path = "broker/refusals.rs"]
 mod refusals;
+#[path = "broker/reshard.rs"]
+mod reshard;
 #[path = "broker/restore.rs"]
 mod restore;
 #[path = "broker/security.rs"]

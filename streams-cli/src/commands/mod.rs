@@ -13,6 +13,7 @@ mod outbox;
 mod read;
 mod reprocess;
 mod reset;
+mod reshard;
 mod state;
 mod tasks;
 mod txn;
@@ -52,6 +53,7 @@ enum Command {
     Outbox(outbox::Args),
     Reset(reset::Args),
     Reprocess(reprocess::Args),
+    Reshard(reshard::Args),
     Upgrade(upgrade::Args),
     Migrate(migrate::Args),
     Completions(completions::Args),
@@ -72,6 +74,7 @@ impl Cli {
             Command::State(args) => state::run(args, target, application),
             Command::Changelog(args) => changelog::run(args, target, application),
             Command::Reprocess(args) => reprocess::run(args, target, application),
+            Command::Reshard(args) => reshard::run(args, target, application, console),
             Command::Reset(args) => reset::run(args, target, application),
             Command::Explain(args) => explain::run(args, target, application),
             Command::Dlq(args) => dlq::run(args, target, application),

@@ -25,7 +25,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     until: Option<i64>,
     /// Write to topic NEW what goes to OLD; may be repeated
-    #[arg(long, value_name = "OLD=NEW", value_parser = output)]
+    #[arg(long, value_name = "OLD=NEW", value_parser = old_and_new)]
     output_topic: Vec<(String, String)>,
     /// Write every other output, and the dead letters, to a topic with this behind its name
     #[arg(long, value_name = "SUFFIX", allow_hyphen_values = true)]
@@ -35,7 +35,7 @@ pub(crate) struct Args {
     apply: bool,
 }
 
-fn output(text: &str) -> Result<(String, String), String> {
+pub(super) fn old_and_new(text: &str) -> Result<(String, String), String> {
     let parts = text.split_once('=').map(|(old, new)| (old.to_owned(), new.to_owned()));
     parts.ok_or_else(|| "it is OLD=NEW".to_owned())
 }

@@ -21,6 +21,7 @@ pub mod properties;
 pub mod redrive;
 mod reprocess;
 pub mod reset;
+pub mod reshard;
 pub mod security;
 mod shell;
 mod statistics;

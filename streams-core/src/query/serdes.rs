@@ -12,7 +12,7 @@ use crate::{Window, Windowed};
 #[derive(Clone)]
 pub struct StoreSerdes {
     typed: Arc<dyn Erased>,
-    pub(super) windows: Option<WindowEnds>,
+    pub(crate) windows: Option<WindowEnds>,
 }
 
 struct Typed<K, V>(SharedSerde<K>, SharedSerde<V>);

@@ -17,6 +17,7 @@ mod options;
 mod outputs;
 mod pattern;
 mod picture;
+mod placement;
 mod plan;
 mod resolve;
 mod topic_config;
@@ -39,6 +40,7 @@ pub use model::{
 };
 pub use options::{DslStore, DslStoreFormat, Optimization, TopologyConfig};
 pub use pattern::TopicPattern;
+pub use placement::{KeyPart, Placement};
 pub use plan::{ChangelogPlan, GlobalPlan, InternalTopic, SubtopologyPlan, TopologyPlan};
 pub use resolve::ResolvedTopics;
 pub use topic_config::InternalTopicDefaults;

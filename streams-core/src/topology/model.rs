@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_state::{StoreKind, StoreSpec};
 
-use super::{TopicPattern, TopologyError};
+use super::{Placement, TopicPattern, TopologyError};
 use crate::processor::{NodeFactory, SourceFactory};
 use crate::stores::StoreFactory;
 
@@ -202,6 +202,8 @@ pub struct StoreDefinition {
     pub headers_of_deletes: bool,
     /// Whether an operation brought it along that does not say where: [`DslStore`](super::DslStore) decides.
     pub place_is_open: bool,
+    /// Which task a row belongs to.
+    pub placement: Placement,
 }
 
 impl StoreDefinition {
@@ -215,6 +217,7 @@ impl StoreDefinition {
             global: false,
             headers_of_deletes: false,
             place_is_open: false,
+            placement: Placement::Unknown,
         }
     }
 

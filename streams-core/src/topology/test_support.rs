@@ -49,6 +49,7 @@ pub(super) fn store(name: &str) -> StoreDefinition {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     }
 }
 

@@ -9,6 +9,7 @@ use streams_core::processor::{
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{Direction, ValueAndTimestamp, WindowEnds, WindowStore};
+use streams_core::topology::Placement;
 use streams_core::{ProcessResult, Record, Window};
 
 use super::{KStream, Keys};
@@ -102,7 +103,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     {
         let mut materialized = materialized.into();
         materialized.key = materialized.key.or_else(|| self.key.clone());
-        self.drop_duplicates_by(within, |key: &K, _| key.clone(), materialized)
+        self.first_of_each(within.into(), |key: &K, _| key.clone(), materialized, Placement::by_key)
     }
 
     /// As [`drop_duplicates`](Self::drop_duplicates), by an id that `id` makes of key and value. Ids are compared within a
@@ -127,7 +128,20 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         K: DefaultSerde,
         V: DefaultSerde,
     {
-        let (within, materialized) = (within.into(), materialized.into());
+        self.first_of_each(within.into(), id, materialized.into(), |_| Placement::Everywhere)
+    }
+
+    fn first_of_each<I: DefaultSerde>(
+        &self,
+        within: DuplicatesWithin,
+        id: impl Fn(&K, &V) -> I + Send + Sync + 'static,
+        materialized: Materialized<I, bool>,
+        placement: fn(&SharedSerde<I>) -> Placement,
+    ) -> KStream<K, V>
+    where
+        K: DefaultSerde,
+        V: DefaultSerde,
+    {
         let store = self.builder.with(|graph| {
             if within.within_ms < 1 {
                 graph.found("duplicates must be looked for within at least 1 ms");
@@ -153,7 +167,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         // Each record asks for a range of times, which a cache has to be written for.
         let materialized = materialized.caching(false);
         let times = (Arc::clone(&parts.serde), materialized.value.resolve(None));
-        let definition = StateStore::of(&store, times.0, times.1, shape, &materialized).definition();
+        let definition = StateStore::of(&store, times.0, times.1, shape, &materialized)
+            .placed(placement(&parts.serde))
+            .definition();
         let clock = Arc::clone(&parts.clock);
         let node = self.builder.with(|graph| {
             let name = graph.names.node(Step::DropDuplicates, None);

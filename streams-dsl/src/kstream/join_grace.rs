@@ -10,7 +10,7 @@ use streams_core::codec::{BufferedValue, RecordContext as BufferedContext};
 use streams_core::processor::{AnyNode, Downstream, NodeBuilder, OperatorTime, RecordContext, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::KeyValueStore;
-use streams_core::topology::{StoreDefinition, TopologyError};
+use streams_core::topology::{Placement, StoreDefinition, TopologyError};
 use streams_core::{BoxError, ProcessResult, Record};
 use streams_state::Direction;
 
@@ -32,8 +32,15 @@ pub(super) fn buffer_name(node: &str) -> String {
 }
 
 /// That store. As in Java its rows carry no time of their own.
-pub(super) fn buffer(name: &str) -> StoreDefinition {
-    Stores::key_value::<Vec<u8>, Vec<u8>>(name).without_times().definition()
+pub(super) fn buffer<K: 'static>(name: &str, key: &SharedSerde<K>) -> StoreDefinition {
+    let store = Stores::key_value::<Vec<u8>, Vec<u8>>(name).without_times();
+    store
+        .placed(Placement::Key(Placement::key_part(key, record_key)))
+        .definition()
+}
+
+fn record_key(row: &[u8]) -> Option<&[u8]> {
+    row.get(9..row.len().checked_sub(4)?)
 }
 
 /// Under which key the highest event time that was buffered is kept; the mark keeps it apart from Java's entries.
@@ -198,9 +205,7 @@ impl<K: 'static, V: 'static, J: Downstream<K, V>> GraceJoin<K, V, J> {
     }
 
     fn decode(&self, key: &[u8], row: &[u8]) -> Result<(K, V, BufferedContext), BoxError> {
-        let inner = key
-            .get(9..key.len().saturating_sub(4))
-            .ok_or("a buffered record has no key")?;
+        let inner = record_key(key).ok_or("a buffered record has no key")?;
         let buffered = BufferedValue::decode_grace(row)?;
         let typed = self.key.deserialize(&self.name, Some(inner))?;
         let value = self.value.deserialize(&self.name, buffered.new.as_deref())?;

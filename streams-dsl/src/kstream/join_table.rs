@@ -192,7 +192,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             graph.copartitions.push(sources.clone());
             let kind = if with_grace {
                 let buffer = join_grace::buffer_name(&name);
-                let (store, clock) = (join_grace::buffer(&buffer), join_grace::clock(&buffer));
+                let (store, clock) = (join_grace::buffer(&buffer, &key_serde), join_grace::clock(&buffer));
                 let factory = move |builder: &mut NodeBuilder<'_>| factory(builder, Some(&buffer));
                 Processor::with_store(Arc::new(factory), store, Some(clock)).using_too(stores)
             } else {

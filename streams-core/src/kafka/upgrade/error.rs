@@ -103,6 +103,16 @@ pub enum UpgradeError {
     },
 }
 
+impl UpgradeError {
+    pub(super) fn copying(from: &str, to: &str, reason: impl ToString) -> Self {
+        Self::Copy {
+            from: from.to_owned(),
+            to: to.to_owned(),
+            reason: reason.to_string(),
+        }
+    }
+}
+
 impl From<TxnError> for UpgradeError {
     fn from(error: TxnError) -> Self {
         Self::Config(error.to_string())

@@ -7,7 +7,8 @@ use crate::TopicPartition;
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::{
-    CommittedOffsets, committed_offsets, describe_classic_group, describe_consumer_group, describe_group,
+    CommittedOffsets, WhenEmpty, committed_offsets, describe_classic_group, describe_consumer_group, describe_group,
+    set_offsets,
 };
 use crate::membership::{GroupTopology, MembershipError};
 use crate::upgrade::{GroupNow, GroupOffset, GroupType, outline, topics};
@@ -16,6 +17,10 @@ use crate::upgrade::{GroupNow, GroupOffset, GroupType, outline, topics};
 const UNDECIDED_LIMIT_MS: u64 = 90_000;
 /// Between two looks at them.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(500);
+/// The most that is committed by one request, in bytes of metadata and names: a coordinator writes it as one batch of records.
+const COMMIT_BYTES: usize = 256 << 10;
+/// What an offset takes beside them.
+const OFFSET_BYTES: usize = 64;
 
 impl Clients {
     /// The group, if nobody is in it.
@@ -115,6 +120,23 @@ impl Clients {
         }
         Ok(partitions)
     }
+
+    /// Gives offsets to the group, if nobody is in it.
+    pub(in crate::kafka) fn commit(&self, offsets: &[GroupOffset]) -> Result<(), UpgradeError> {
+        for part in parts(offsets) {
+            if set_offsets(&self.target, part)? == WhenEmpty::HasMembers {
+                return Err(self.live());
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn live(&self) -> UpgradeError {
+        UpgradeError::Live {
+            group: self.config.application_id.clone(),
+            members: vec!["one that joined just now".to_owned()],
+        }
+    }
 }
 
 /// Adds what is not there.
@@ -128,4 +150,45 @@ fn merge(all: &mut CommittedOffsets, named: CommittedOffsets) {
     all.offsets.extend(named.offsets.into_iter().filter(is_new));
     let undecided: BTreeSet<TopicPartition> = all.undecided.drain(..).chain(named.undecided).collect();
     all.undecided.extend(undecided);
+}
+
+/// Slices that a coordinator takes at once.
+fn parts(offsets: &[GroupOffset]) -> Vec<&[GroupOffset]> {
+    let mut parts = Vec::new();
+    let (mut first, mut bytes) = (0, 0);
+    for (at, offset) in offsets.iter().enumerate() {
+        let size = OFFSET_BYTES + offset.topic.len() + offset.metadata.len();
+        if bytes + size > COMMIT_BYTES && at > first {
+            parts.extend(offsets.get(first..at));
+            (first, bytes) = (at, 0);
+        }
+        bytes += size;
+    }
+    parts.extend(offsets.get(first..).filter(|part| !part.is_empty()));
+    parts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn many_offsets_are_committed_in_parts_of_a_bounded_size() {
+        let offset = |partition| GroupOffset {
+            topic: "t".into(),
+            partition,
+            offset: 1,
+            leader_epoch: -1,
+            metadata: "x".repeat(4_000),
+        };
+        let offsets: Vec<GroupOffset> = (0..200).map(offset).collect();
+        let parts = parts(&offsets);
+        assert_eq!(parts.concat(), offsets);
+        assert!(
+            parts.len() > 2 && parts.iter().all(|part| part.len() < 66),
+            "{}",
+            parts.len()
+        );
+        assert!(super::parts(&[]).is_empty());
+    }
 }

@@ -1,5 +1,6 @@
 //! Carries out what [`crate::upgrade`] decides: gives the group of an application another topology, and keeps its offsets.
 
+mod copier;
 mod error;
 mod file;
 mod group;
@@ -11,7 +12,7 @@ use std::path::PathBuf;
 
 use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
 use crate::kafka::admin::AdminClient;
-use crate::kafka::group::{GroupTarget, WhenEmpty, delete_group, set_offsets};
+use crate::kafka::group::{GroupTarget, WhenEmpty, delete_group};
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::{group_target, with_tokens};
 use crate::topology::TopologyLock;
@@ -22,15 +23,14 @@ use crate::upgrade::{
 
 pub use crate::topology::Fate;
 pub use crate::upgrade::{Disagreement, Obstacle, Outcome, TopicFate};
+pub(super) use copier::Copier;
 pub use error::UpgradeError;
 pub use report::{Event, Preview};
 
 /// The most steps of one run. An upgrade takes five; more when somebody starts the application meanwhile.
 const MAX_STEPS: usize = 20;
-/// The most that is committed by one request, in bytes of metadata and names: a coordinator writes it as one batch of records.
-const COMMIT_BYTES: usize = 256 << 10;
-/// What an offset takes beside them.
-const OFFSET_BYTES: usize = 64;
+/// How long sent records and new topics are waited for, milliseconds.
+const WRITE_LIMIT_MS: u64 = 60_000;
 
 /// Gives the group of an application another topology: saves the committed offsets to a file, deletes the group, and commits
 /// them again for a group that takes the topology of whoever joins next. All instances have to be stopped.
@@ -234,18 +234,14 @@ impl Upgrade {
                 }
                 Step::Delete => match delete_group(&clients.target)? {
                     WhenEmpty::Done => tell(&Event::Deleted),
-                    WhenEmpty::HasMembers => return Err(self.live()),
+                    WhenEmpty::HasMembers => return Err(clients.live()),
                 },
                 Step::Commit(offsets) => {
                     if let Some(mut saved) = saved.filter(|saved| saved.classic_is_old) {
                         saved.classic_is_old = false;
                         file::write(&self.file, &saved)?;
                     }
-                    for part in parts(&offsets) {
-                        if set_offsets(&clients.target, part)? == WhenEmpty::HasMembers {
-                            return Err(self.live());
-                        }
-                    }
+                    clients.commit(&offsets)?;
                     let partitions = offsets.len();
                     tell(&Event::Committed { partitions });
                 }
@@ -372,53 +368,5 @@ impl Upgrade {
         }
         facts.filled = clients.filled(&targets)?.into_iter().collect();
         Ok(Plan::of(versions, &facts))
-    }
-
-    fn live(&self) -> UpgradeError {
-        UpgradeError::Live {
-            group: self.config.application_id.clone(),
-            members: vec!["one that joined just now".to_owned()],
-        }
-    }
-}
-
-/// Slices that a coordinator takes at once.
-fn parts(offsets: &[GroupOffset]) -> Vec<&[GroupOffset]> {
-    let mut parts = Vec::new();
-    let (mut first, mut bytes) = (0, 0);
-    for (at, offset) in offsets.iter().enumerate() {
-        let size = OFFSET_BYTES + offset.topic.len() + offset.metadata.len();
-        if bytes + size > COMMIT_BYTES && at > first {
-            parts.extend(offsets.get(first..at));
-            (first, bytes) = (at, 0);
-        }
-        bytes += size;
-    }
-    parts.extend(offsets.get(first..).filter(|part| !part.is_empty()));
-    parts
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn many_offsets_are_committed_in_parts_of_a_bounded_size() {
-        let offset = |partition| GroupOffset {
-            topic: "t".into(),
-            partition,
-            offset: 1,
-            leader_epoch: -1,
-            metadata: "x".repeat(4_000),
-        };
-        let offsets: Vec<GroupOffset> = (0..200).map(offset).collect();
-        let parts = parts(&offsets);
-        assert_eq!(parts.concat(), offsets);
-        assert!(
-            parts.len() > 2 && parts.iter().all(|part| part.len() < 66),
-            "{}",
-            parts.len()
-        );
-        assert!(super::parts(&[]).is_empty());
     }
 }

@@ -2,31 +2,25 @@
 
 use std::collections::BTreeMap;
 
-use super::{Clients, UpgradeError, admin_of};
+use super::{Clients, Copier, UpgradeError, WRITE_LIMIT_MS, admin_of};
 use crate::TopicPartition;
 use crate::fetch::{FetchErrorKind, Fetched, FetchedRecord, PartitionId};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicSpec, own_settings};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
-use crate::kafka::producer::TransactionalProducer;
-use crate::outbox::Outbox;
 use crate::upgrade::{Begin, GroupOffset};
 
 /// How long a topic may bring nothing before its end, milliseconds.
 const STALLED_MS: u64 = 90_000;
 const FETCH_MS: u64 = 500;
 const FETCH_RECORDS: usize = 4_096;
-/// What is sent at once.
-const COPY_BYTES: usize = 8 << 20;
-/// How long sent records and new topics are waited for, milliseconds.
-const WRITE_LIMIT_MS: u64 = 60_000;
 /// Between two tries to make a topic whose deletion is not through.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(200);
 
 impl Clients {
     /// Committed records of each of the topics that the group has not processed; transaction markers are none.
-    pub(super) fn unread(
+    pub(in crate::kafka) fn unread(
         &self,
         topics: &[&str],
         committed: &[GroupOffset],
@@ -40,7 +34,11 @@ impl Clients {
     }
 
     /// The partitions of the topics, and where the records begin that lie behind these offsets.
-    fn behind(&self, topics: &[&str], committed: &[GroupOffset]) -> Result<Vec<(TopicPartition, i64)>, UpgradeError> {
+    pub(in crate::kafka) fn behind(
+        &self,
+        topics: &[&str],
+        committed: &[GroupOffset],
+    ) -> Result<Vec<(TopicPartition, i64)>, UpgradeError> {
         let partitions = self.partitions_of(topics.iter().copied())?;
         let starts = self.offsets(&partitions, OffsetSpec::Earliest)?;
         let behind = starts.into_iter().map(|(partition, start)| {
@@ -70,15 +68,10 @@ impl Clients {
     /// Makes `to` anew, like `from`, and writes all committed records of `from` there: same partitions, order, timestamps
     /// and headers. Answers how many they were.
     pub(super) fn copy(&self, from: &str, to: &str) -> Result<u64, UpgradeError> {
-        let failed = |reason: String| UpgradeError::Copy {
-            from: from.to_owned(),
-            to: to.to_owned(),
-            reason,
-        };
-        self.make_like(from, to, &failed)?;
-        let partitions = self.partitions_of(std::iter::once(from))?;
-        let starts = self.offsets(&partitions, OffsetSpec::Earliest)?;
-        self.write(&starts, to, &failed)
+        let starts = self.behind(&[from], &[])?;
+        let made = self.make_like(from, to, i32::try_from(starts.len()).unwrap_or(i32::MAX));
+        made.map_err(|error| UpgradeError::copying(from, to, error))?;
+        self.write(from, &starts, to)
     }
 
     /// Writes the records of a repartition topic that the group has not processed to the end of another one, and answers where
@@ -89,66 +82,30 @@ impl Clients {
         to: &Begin,
         offsets: &[GroupOffset],
     ) -> Result<(Vec<GroupOffset>, u64), UpgradeError> {
-        let failed = |reason: String| UpgradeError::Copy {
-            from: from.to_owned(),
-            to: to.topic.clone(),
-            reason,
-        };
         let begins = self.begin(to, offsets)?;
-        let written = self.write(&self.behind(&[from], offsets)?, &to.topic, &failed)?;
+        let written = self.write(from, &self.behind(&[from], offsets)?, &to.topic)?;
         let found = self.unread(&[&to.topic], &begins)?.remove(&to.topic).unwrap_or(0);
         if found != written {
             let reason =
                 format!("{written} records were written and {found} are there: somebody else writes there too");
-            return Err(failed(reason));
+            return Err(UpgradeError::copying(from, &to.topic, reason));
         }
         Ok((begins, written))
     }
 
     /// Writes all committed records from these offsets on to the same partitions of another topic.
-    fn write(
-        &self,
-        from: &[(TopicPartition, i64)],
-        to: &str,
-        failed: &impl Fn(String) -> UpgradeError,
-    ) -> Result<u64, UpgradeError> {
-        let mut properties = self.producer.clone();
-        properties.retain(|(name, _)| name != "transactional.id");
-        let mut producer = TransactionalProducer::new(self.with_tokens(properties))?;
-        let epoch = producer.begin()?;
-        let mut outbox = Outbox::default();
-        let topic = outbox.topic(to);
-        let mut copied = 0;
-        self.read(from, |partition, record| {
-            copied += 1;
-            let FetchedRecord {
-                timestamp_ms,
-                key,
-                value,
-                headers,
-                ..
-            } = record;
-            let pushed = outbox.push(topic, partition.partition, timestamp_ms, key, value, headers, 0);
-            pushed.map_err(|error| failed(error.to_string()))?;
-            if outbox.bytes() > COPY_BYTES {
-                producer.send_all(&outbox).map_err(|error| failed(error.to_string()))?;
-                outbox.clear();
-            }
-            Ok(())
+    fn write(&self, from: &str, starts: &[(TopicPartition, i64)], to: &str) -> Result<u64, UpgradeError> {
+        let mut copier = Copier::new(self, from, to)?;
+        self.read(starts, |at, record| {
+            copier.push(
+                at.partition,
+                record.timestamp_ms,
+                record.key,
+                record.value,
+                record.headers,
+            )
         })?;
-        producer.send_all(&outbox).map_err(|error| failed(error.to_string()))?;
-        producer
-            .flush(WRITE_LIMIT_MS)
-            .map_err(|error| failed(error.to_string()))?;
-        let reports = producer.reports(epoch);
-        if reports.acked != copied {
-            let first = reports.failed.first().map(ToString::to_string).unwrap_or_default();
-            return Err(failed(format!(
-                "{} of {copied} records arrived. {first}",
-                reports.acked
-            )));
-        }
-        Ok(copied)
+        copier.finish()
     }
 
     /// Makes a repartition topic of the new version, if it is not there, and answers where reading it begins: at its end.
@@ -194,12 +151,12 @@ impl Clients {
         Ok(begins.collect())
     }
 
-    fn make_like(&self, from: &str, to: &str, failed: &impl Fn(String) -> UpgradeError) -> Result<(), UpgradeError> {
-        let partitions = self.partitions_of(std::iter::once(from))?.len();
+    /// Makes `to` anew with the settings of `from`, also those that somebody has changed by hand.
+    pub(in crate::kafka) fn make_like(&self, from: &str, to: &str, partitions: i32) -> Result<(), UpgradeError> {
         let configs = self.admin.describe_configs(from, self.timeout_ms)?;
         let spec = TopicSpec {
             name: to.to_owned(),
-            partitions: i32::try_from(partitions).unwrap_or(i32::MAX),
+            partitions,
             replication_factor: self.replication_factor,
             configs: own_settings(configs).collect(),
         };
@@ -215,7 +172,6 @@ impl Clients {
                 .try_for_each(|(_, made)| made)
                 .map_err(UpgradeError::from)
         })
-        .map_err(|error| failed(error.to_string()))
     }
 
     /// Asks again while a topic that was just made or deleted is not known as that everywhere: each time a client that remembers
@@ -254,12 +210,19 @@ impl Clients {
         from: &[(TopicPartition, i64)],
         mut visit: impl FnMut(&TopicPartition, FetchedRecord<'_>) -> Result<(), UpgradeError>,
     ) -> Result<(), UpgradeError> {
+        self.read_while(from, |partition, record| visit(partition, record).map(|()| true))
+    }
+
+    /// As [`read`](Self::read); of a partition only until `visit` answers that it is enough.
+    pub(in crate::kafka) fn read_while(
+        &self,
+        from: &[(TopicPartition, i64)],
+        visit: impl FnMut(&TopicPartition, FetchedRecord<'_>) -> Result<bool, UpgradeError>,
+    ) -> Result<(), UpgradeError> {
         let partitions: Vec<TopicPartition> = from.iter().map(|(partition, _)| partition.clone()).collect();
         let ends = self.offsets(&partitions, OffsetSpec::Latest)?;
         let ends: Vec<i64> = ends.into_iter().map(|(_, end)| end).collect();
-        self.read_between(from, &ends, Isolation::ReadCommitted, |partition, record| {
-            visit(partition, record).map(|()| true)
-        })
+        self.read_between(from, &ends, Isolation::ReadCommitted, visit)
     }
 
     /// Hands out the records from the given offsets to the given ends; of a partition only until `visit` answers that it is

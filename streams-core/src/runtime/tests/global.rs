@@ -32,6 +32,7 @@ fn topology() -> Topology {
         global: true,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     };
     topology.add_global_store(store, "prices", ("source", Arc::new(source)), ("put", Arc::new(put)));
     topology

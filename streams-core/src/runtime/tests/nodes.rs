@@ -203,6 +203,7 @@ pub(super) fn ordering() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     });
     topology.connect_store("count", "counts");
     topology.add_processor("in-order", &["source"], Arc::new(in_order));
@@ -317,6 +318,7 @@ pub(super) fn heedless_counting() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     });
     topology.connect_store("count", "counts");
     topology
@@ -332,6 +334,7 @@ pub(super) fn counting() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     });
     topology.connect_store("count", "counts");
     topology.add_sink(

@@ -79,6 +79,7 @@ fn table(timestamps: Timestamps<String, Option<i64>>) -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     });
     topology.connect_store("table", "table");
     topology

@@ -64,6 +64,7 @@ fn topology() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     });
     topology.connect_store("before", "counts");
     let out = SinkTopic::Static(SourceTopic::external("out"));

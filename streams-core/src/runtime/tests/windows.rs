@@ -83,6 +83,7 @@ pub(super) fn by_minute() -> Topology {
         global: false,
         headers_of_deletes: false,
         place_is_open: false,
+        placement: Default::default(),
     });
     topology.connect_store("count", "counts");
     let out = SinkTopic::Static(SourceTopic::external("out"));

@@ -2,8 +2,10 @@
 
 use std::sync::Arc;
 
+use streams_core::codec::split_combined_key;
 use streams_core::processor::{Partitions, SinkPartitioner, SinkTarget, Timestamps, TypedSink, TypedSource};
 use streams_core::serde::{OptionSerde, SharedSerde};
+use streams_core::topology::Placement;
 use streams_core::topology::SourceTopic;
 
 use super::resolve::{Combine, Resolve};
@@ -114,7 +116,13 @@ fn add_right_side<K: 'static, V, KO: 'static, VO: Clone + 'static>(
     (registration, right_node): (NodeId, NodeId),
 ) -> [NodeId; 2] {
     let topic: Arc<str> = names.registration_topic.as_str().into();
+    let placement = Placement::Subscription {
+        foreign: Placement::key_part(&right.key, |row| Some(split_combined_key(row).ok()?.0)),
+        primary: Placement::key_part(&left.key, |row| Some(split_combined_key(row).ok()?.1)),
+        answers: names.response_topic.as_str().into(),
+    };
     let store = Stores::key_value::<Vec<u8>, Vec<u8>>(&names.store)
+        .placed(placement)
         .logging_headers()
         .definition();
     let receive = receive::receive(&names.store, &topic, &right.key);

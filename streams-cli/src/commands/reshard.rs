@@ -1,0 +1,66 @@
+//! `streams reshard`: another number of partitions for an application with state.
+
+use serde_json::{Value, json};
+use streams_dsl::reshard::{Reshard, ReshardedStore};
+
+use super::reprocess::old_and_new;
+use crate::application::{Application, Target, own};
+use crate::report::{Console, Failure, Report};
+
+/// Moves the state to the partitions that the inputs have now. Checks every row, unless --apply is given
+///
+/// The application goes on under a new id; nothing of the old one is changed. All instances have to be stopped. Only by the
+/// application's own binary. The exit code is 1 while something stands in the way.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "Example, before and after partitions are added to the inputs:
+  billing streams reshard --as billing-24 --partitions 24
+  billing streams reshard --as billing-24 --apply")]
+pub(crate) struct Args {
+    /// The application.id to go on with
+    #[arg(long = "as", value_name = "ID")]
+    id: String,
+    /// Check as if every input had so many partitions
+    #[arg(long, conflicts_with = "apply", value_parser = clap::value_parser!(i32).range(1..=100_000))]
+    partitions: Option<i32>,
+    /// This binary reads topic NEW where the application has read OLD; may be repeated
+    #[arg(long, value_name = "OLD=NEW", value_parser = old_and_new)]
+    input: Vec<(String, String)>,
+    /// Delete the topics that an attempt with this id has left
+    #[arg(long)]
+    replace: bool,
+    /// Do it
+    #[arg(long)]
+    apply: bool,
+}
+
+pub(crate) fn run(
+    args: &Args,
+    target: &Target,
+    application: Option<&Application>,
+    console: &mut Console,
+) -> Result<Report, Failure> {
+    let topology = own(application, "streams reshard")?.topology().clone();
+    let reshard = Reshard::new(topology, target.config(application)?, &args.id);
+    let reshard = args
+        .input
+        .iter()
+        .fold(reshard, |reshard, (old, new)| reshard.input(old, new));
+    let reshard = if args.replace { reshard.replace() } else { reshard };
+    let report = match args.apply {
+        true => reshard.run(|store| console.err(format!("{}: {} records copied", store.store, store.records))),
+        false => reshard.preview(args.partitions),
+    };
+    let report = report.map_err(Failure::of)?;
+    let store = |one: &ReshardedStore| json!({ "store": one.store, "records": one.records, "from": one.partitions.old, "to": one.partitions.new });
+    Ok(Report {
+        text: report.to_string(),
+        json: json!({
+            "applied": report.applied,
+            "application_id": report.application_id,
+            "stores": report.stores.iter().map(store).collect::<Value>(),
+            "warnings": report.warnings,
+            "obstacles": report.obstacles.iter().map(ToString::to_string).collect::<Value>(),
+        }),
+        is_fine: report.obstacles.is_empty(),
+    })
+}

@@ -1,0 +1,102 @@
+//! The records of one changelog, from the old partitions to the new ones.
+
+use super::{ReshardError, ReshardedStore};
+use crate::fetch::FetchedRecord;
+use crate::kafka::admin::OffsetSpec;
+use crate::kafka::upgrade::{Clients, Copier};
+use crate::reshard::{Move, Moved};
+use crate::{Headers, TopicPartition};
+
+/// Records between two words of progress.
+const TELL_EVERY: u64 = 1_000_000;
+
+/// A record that waits for those of other partitions.
+struct Held {
+    order_ms: i64,
+    partition: i32,
+    timestamp_ms: i64,
+    key: Option<Vec<u8>>,
+    value: Option<Vec<u8>>,
+    headers: Headers,
+}
+
+/// Finds a place for every record, and writes none.
+pub(super) fn check(clients: &Clients, moving: &Move) -> Result<ReshardedStore, ReshardError> {
+    each_record(clients, moving, &mut |_| {}, |_, _| Ok(()))
+}
+
+/// Fills the new changelog, which is empty.
+pub(super) fn write(
+    clients: &Clients,
+    moving: &Move,
+    tell: &mut impl FnMut(&ReshardedStore),
+) -> Result<ReshardedStore, ReshardError> {
+    let partitions: Vec<_> = (0..moving.counts.new)
+        .map(|at| TopicPartition::new(&*moving.to, at))
+        .collect();
+    // Waits until the new topic has its leaders.
+    clients.offsets(&partitions, OffsetSpec::Latest)?;
+    let (mut copier, mut held) = (Copier::new(clients, &moving.from, &moving.to)?, Vec::new());
+    let store = each_record(clients, moving, tell, |record, moved| {
+        let (timestamp_ms, value) = (record.timestamp_ms, moved.value.as_deref());
+        for &partition in &moved.partitions {
+            match moved.order_ms {
+                None => copier.push(partition, timestamp_ms, record.key, value, record.headers.clone())?,
+                Some(order_ms) => held.push(Held {
+                    order_ms,
+                    partition,
+                    timestamp_ms,
+                    key: record.key.map(Vec::from),
+                    value: value.map(Vec::from),
+                    headers: record.headers.clone().collect(),
+                }),
+            }
+        }
+        Ok(())
+    })?;
+    held.sort_by_key(|one| one.order_ms);
+    for one in held {
+        let (key, value) = (one.key.as_deref(), one.value.as_deref());
+        let headers = one.headers.iter().map(|header| (&*header.key, header.value.as_deref()));
+        copier.push(one.partition, one.timestamp_ms, key, value, headers)?;
+    }
+    let written = copier.finish()?;
+    let ends = clients.offsets(&partitions, OffsetSpec::Latest)?;
+    if ends.iter().map(|(_, end)| end.unsigned_abs()).sum::<u64>() != written {
+        return Err(ReshardError::Disturbed(moving.to.clone()));
+    }
+    tell(&store);
+    Ok(store)
+}
+
+fn each_record(
+    clients: &Clients,
+    moving: &Move,
+    tell: &mut impl FnMut(&ReshardedStore),
+    mut take: impl FnMut(&FetchedRecord<'_>, Moved<'_>) -> Result<(), ReshardError>,
+) -> Result<ReshardedStore, ReshardError> {
+    let mut store = ReshardedStore {
+        store: moving.store.spec.name.clone(),
+        partitions: moving.counts,
+        records: 0,
+    };
+    let partitions: Vec<_> = (0..moving.counts.old)
+        .map(|at| TopicPartition::new(&*moving.from, at))
+        .collect();
+    let from = clients.offsets(&partitions, OffsetSpec::Earliest)?;
+    let (mut rows, mut result) = (moving.rows(), Ok(()));
+    clients.read_while(&from, |at, record| {
+        if result.is_ok() {
+            let moved = rows
+                .next(at, &record)
+                .map_err(|found| ReshardError::Obstacles(vec![found]));
+            result = moved.and_then(|moved| take(&record, moved));
+            store.records += 1;
+            if store.records.is_multiple_of(TELL_EVERY) {
+                tell(&store);
+            }
+        }
+        Ok(result.is_ok())
+    })?;
+    result.map(|()| store)
+}

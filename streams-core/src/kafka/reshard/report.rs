@@ -1,0 +1,125 @@
+//! What resharding comes to.
+
+use std::fmt;
+
+use super::{Counts, Obstacle};
+use crate::codec::CodecError;
+use crate::kafka::errors::ClientError;
+use crate::kafka::upgrade::UpgradeError;
+use crate::reshard::Plan;
+use crate::topology::TopologyError;
+
+/// What was done, or would be.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ReshardReport {
+    /// The new `application.id`.
+    pub application_id: String,
+    /// Whether that may be started now.
+    pub applied: bool,
+    /// The stores whose rows all have a place.
+    pub stores: Vec<ReshardedStore>,
+    /// What is no obstacle, and has to be known.
+    pub warnings: Vec<String>,
+    /// What has to be settled first.
+    pub obstacles: Vec<Obstacle>,
+}
+
+/// A store's changelog.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReshardedStore {
+    /// The store.
+    pub store: String,
+    /// Its partitions.
+    pub partitions: Counts,
+    /// Records that were read, tombstones among them.
+    pub records: u64,
+}
+
+/// Why the new application is not ready. The old one is as it was.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum ReshardError {
+    /// Something has to be settled first.
+    #[error("it can't be resharded:{}", .0.iter().map(|obstacle| format!("\n- {obstacle}")).collect::<String>())]
+    Obstacles(Vec<Obstacle>),
+    /// This application ran, or this topic was written, while rows were copied.
+    #[error("{0} was in use meanwhile: see to it that nobody starts an instance, and run this again with --replace")]
+    Disturbed(String),
+    /// The topology does not fit the topics.
+    #[error(transparent)]
+    Topology(#[from] TopologyError),
+    /// The clocks of a task do not fit beside an offset.
+    #[error(transparent)]
+    Clocks(#[from] CodecError),
+    /// A group has members, or records can't be read or written.
+    #[error(transparent)]
+    Cluster(#[from] UpgradeError),
+    /// The brokers refuse a question about topics.
+    #[error(transparent)]
+    Topics(#[from] ClientError),
+}
+
+impl ReshardReport {
+    pub(super) fn of(application_id: &str, plan: &Plan) -> Self {
+        let unlogged = plan.unlogged.iter();
+        let mut warnings: Vec<String> = unlogged
+            .map(|store| format!("store {store} has no changelog, and begins empty"))
+            .collect();
+        if plan.clocks_apart_ms > 0 {
+            warnings.push(format!(
+                "tasks are merged whose stream times are {} ms apart, and go on with the latest: records that are further behind it than \
+                 their grace are late",
+                plan.clocks_apart_ms
+            ));
+        }
+        if plan
+            .moves
+            .iter()
+            .any(|moving| moving.counts.old == 1 && moving.counts.differ())
+        {
+            warnings.push(
+                "a single partition does not show how records are partitioned: it has to be by murmur2 of their keys"
+                    .to_owned(),
+            );
+        }
+        ReshardReport {
+            application_id: application_id.to_owned(),
+            applied: false,
+            stores: Vec::new(),
+            warnings,
+            obstacles: plan.obstacles.clone(),
+        }
+    }
+}
+
+impl fmt::Display for ReshardedStore {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Counts { old, new } = self.partitions;
+        write!(
+            f,
+            "{}: {} records, from {old} to {new} partitions",
+            self.store, self.records
+        )
+    }
+}
+
+impl fmt::Display for ReshardReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.stores.iter().try_for_each(|store| writeln!(f, "{store}"))?;
+        self.warnings
+            .iter()
+            .try_for_each(|warning| writeln!(f, "Warning: {warning}."))?;
+        self.obstacles
+            .iter()
+            .try_for_each(|obstacle| writeln!(f, "In the way: {obstacle}."))?;
+        match self.applied {
+            true => write!(
+                f,
+                "Done. Start the application with application.id={}, and never again with the old one.",
+                self.application_id
+            ),
+            false => f.write_str("Nothing was changed."),
+        }
+    }
+}

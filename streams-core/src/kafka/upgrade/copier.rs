@@ -1,0 +1,80 @@
+//! Writes copies of records to a topic, and knows that all have arrived.
+
+use super::{Clients, UpgradeError, WRITE_LIMIT_MS};
+use crate::kafka::producer::TransactionalProducer;
+use crate::outbox::Outbox;
+
+/// What is sent at once.
+const COPY_BYTES: usize = 8 << 20;
+
+pub(in crate::kafka) struct Copier<'a> {
+    from: &'a str,
+    to: &'a str,
+    producer: TransactionalProducer,
+    epoch: u32,
+    outbox: Outbox,
+    records: u64,
+}
+
+impl<'a> Copier<'a> {
+    pub(in crate::kafka) fn new(clients: &Clients, from: &'a str, to: &'a str) -> Result<Self, UpgradeError> {
+        let mut properties = clients.producer.clone();
+        properties.retain(|(name, _)| name != "transactional.id");
+        let producer = TransactionalProducer::new(clients.with_tokens(properties))?;
+        Ok(Copier {
+            from,
+            to,
+            epoch: producer.begin()?,
+            producer,
+            outbox: Outbox::default(),
+            records: 0,
+        })
+    }
+
+    pub(in crate::kafka) fn push<'h>(
+        &mut self,
+        partition: i32,
+        timestamp_ms: i64,
+        key: Option<&[u8]>,
+        value: Option<&[u8]>,
+        headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
+    ) -> Result<(), UpgradeError> {
+        let topic = self.outbox.topic(self.to);
+        let pushed = self.outbox.push(topic, partition, timestamp_ms, key, value, headers, 0);
+        pushed.map_err(|error| self.failed(error))?;
+        self.records += 1;
+        if self.outbox.bytes() > COPY_BYTES {
+            self.send()?;
+        }
+        Ok(())
+    }
+
+    /// Answers how many records were written.
+    pub(in crate::kafka) fn finish(mut self) -> Result<u64, UpgradeError> {
+        self.send()?;
+        self.producer
+            .flush(WRITE_LIMIT_MS)
+            .map_err(|error| self.failed(error))?;
+        let reports = self.producer.reports(self.epoch);
+        if reports.acked != self.records {
+            let first = reports.failed.first().map(ToString::to_string).unwrap_or_default();
+            return Err(self.failed(format!(
+                "{} of {} records arrived. {first}",
+                reports.acked, self.records
+            )));
+        }
+        Ok(self.records)
+    }
+
+    fn send(&mut self) -> Result<(), UpgradeError> {
+        self.producer
+            .send_all(&self.outbox)
+            .map_err(|error| self.failed(error))?;
+        self.outbox.clear();
+        Ok(())
+    }
+
+    fn failed(&self, reason: impl ToString) -> UpgradeError {
+        UpgradeError::copying(self.from, self.to, reason)
+    }
+}

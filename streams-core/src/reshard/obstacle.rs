@@ -1,0 +1,110 @@
+//! What stands in the way, and what to do about it.
+
+use crate::TopicPartition;
+
+/// A reason why the application would not go on correctly with the new number of partitions.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum Obstacle {
+    /// The old application has no offsets.
+    #[error("the group `{0}` has no committed offsets: give the application.id of the application that ran")]
+    NeverRan(String),
+    /// The new id has offsets.
+    #[error(
+        "the group `{0}` has committed offsets: it is done already, or that id is in use. To do it again, choose another id"
+    )]
+    InUse(String),
+    /// Topics of the new id are there.
+    #[error("{} exist already. If an attempt that was stopped has left them, --replace deletes them", .0.join(", "))]
+    TopicsExist(Vec<String>),
+    /// Every topic has the partitions that it had.
+    #[error(
+        "no number of partitions has changed: add partitions to the inputs first, or ask what that would come to with --partitions"
+    )]
+    NothingChanged,
+    /// An internal topic of the old application is missing.
+    #[error("{0} does not exist: reshard with the topology that ran, and change that in a step of its own")]
+    MissingTopic(String),
+    /// An input is not read any more, and another one is.
+    #[error(
+        "the application read {old}, and would now read {new}: if that takes its place, say so with --input {old}={new}"
+    )]
+    UnnamedInput {
+        /// What was read.
+        old: String,
+        /// What was not.
+        new: String,
+    },
+    /// A replacement names a topic that has no part in it.
+    #[error(
+        "--input {old}={new}: {old} has to be a topic that the topology no longer reads, and {new} one that it does"
+    )]
+    WrongInput {
+        /// What is said to be replaced.
+        old: String,
+        /// What is said to replace it.
+        new: String,
+    },
+    /// The topics of a sub-topology with state differ in their partitions.
+    #[error("{} feed the same stores: give them the same number of partitions", .0.join(", "))]
+    UnequalInputs(Vec<String>),
+    /// Nobody has said which task a store's rows belong to.
+    #[error(
+        "store {0} is a processor's, and its keys may be anything: say how they follow from the keys of the records, with \
+         `partitioned_by_key` or `partitioned_by`"
+    )]
+    UnknownKeys(String),
+    /// A store is restored from an input.
+    #[error(
+        "store {0} is restored from its source topic, whose old records stay in their partitions: fill a topic with the new number of \
+         partitions, and reprocess"
+    )]
+    SourceTopic(String),
+    /// A topic that the new application does not read has records left.
+    #[error("{topic} has {records} records that are not processed: let the old application run until its lag is 0")]
+    Unread {
+        /// The topic.
+        topic: String,
+        /// How many.
+        records: u64,
+    },
+    /// A record that is still to be processed would not meet its key's rows.
+    #[error(
+        "the record at offset {offset} of {at} is not processed, and its key belongs to partition {belongs}: what was written for the old \
+         number of partitions has to be processed before partitions are added, and producers have to partition by murmur2. If it is too \
+         late for that, reprocess"
+    )]
+    MisplacedInput {
+        /// Where it lies.
+        at: TopicPartition,
+        /// Its offset.
+        offset: i64,
+        /// Where its key's rows go.
+        belongs: i32,
+    },
+    /// A row does not lie where murmur2 puts its key.
+    #[error(
+        "the row at offset {offset} of {at} does not lie where murmur2 puts its key, so nobody can tell where it has to go: its records \
+         were partitioned in another way (librdkafka's producers take CRC32 unless told), or were processed after partitions were added. \
+         Reprocess instead"
+    )]
+    MisplacedRow {
+        /// Where it lies.
+        at: TopicPartition,
+        /// Its offset.
+        offset: i64,
+    },
+    /// A task would get windows that are emitted, and windows of the same time that are not.
+    #[error(
+        "the window at offset {offset} of {at} ends at {end_ms} and waits for its final result, which tasks that it would be merged with \
+         have emitted for that time: take a multiple of the old number of partitions, or let the old application run until it is closed"
+    )]
+    OpenWindow {
+        /// Where it lies.
+        at: TopicPartition,
+        /// Its offset.
+        offset: i64,
+        /// Its end, milliseconds since the Unix epoch.
+        end_ms: i64,
+    },
+}

@@ -1,0 +1,255 @@
+//! From the topology and what the cluster has: which changelogs move, and with which clocks the new tasks begin.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Counts, Move, Obstacle};
+use crate::codec::CommitMetadata;
+use crate::topology::{Placement, ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
+use crate::upgrade::GroupOffset;
+
+/// What is known of the old application.
+#[derive(Clone, Debug, Default)]
+pub struct Facts {
+    /// Its id.
+    pub application_id: String,
+    /// The partition counts of the cluster's topics; of the inputs, the new ones.
+    pub partitions: BTreeMap<String, i32>,
+    /// What its group has committed.
+    pub offsets: Vec<GroupOffset>,
+    /// For inputs that take the place of another topic, that topic.
+    pub instead_of: BTreeMap<String, String>,
+}
+
+/// A topic that the new application reads.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Input {
+    /// Its name.
+    pub topic: String,
+    /// What the old application read in its place, and has to have read to the end; `None` = the same topic.
+    pub instead_of: Option<String>,
+    /// Whether its records meet rows that move, so that each has to lie where murmur2 puts its key.
+    pub meets_moved_rows: bool,
+    /// The clocks to begin with, one for each partition.
+    pub clocks: Vec<CommitMetadata>,
+}
+
+/// What is to be done.
+#[derive(Clone, Default)]
+pub struct Plan {
+    /// The internal topics of the new application, each with the one that it follows and the partitions of both.
+    pub topics: BTreeMap<String, (String, Counts)>,
+    /// The changelogs.
+    pub moves: Vec<Move>,
+    /// The inputs, repartition topics among them.
+    pub inputs: Vec<Input>,
+    /// Stores without a changelog, which begin empty.
+    pub unlogged: Vec<String>,
+    /// By how much the stream time of a key jumps ahead at most, milliseconds: a task begins with the latest of its parents'.
+    pub clocks_apart_ms: i64,
+    /// What stands in the way, as far as that is known without reading records.
+    pub obstacles: Vec<Obstacle>,
+}
+
+impl Plan {
+    /// `new` is the plan of `topology` under the new application id.
+    ///
+    /// # Errors
+    /// Inputs that are missing, or joined and of different partition counts.
+    pub fn of(topology: &Topology, new: &TopologyPlan, facts: &Facts) -> Result<Plan, TopologyError> {
+        let resolved = new.resolve(|topic| facts.partitions.get(topic).copied())?;
+        let mut planner = Planner {
+            topology,
+            new,
+            facts,
+            plan: Plan::default(),
+        };
+        planner.internal_topics(&resolved);
+        planner.replaced_inputs();
+        new.subtopologies.iter().for_each(|sub| planner.subtopology(sub));
+        Ok(planner.plan)
+    }
+}
+
+struct Planner<'a> {
+    topology: &'a Topology,
+    new: &'a TopologyPlan,
+    facts: &'a Facts,
+    plan: Plan,
+}
+
+impl Planner<'_> {
+    fn internal_topics(&mut self, resolved: &ResolvedTopics) {
+        let Plan { topics, obstacles, .. } = &mut self.plan;
+        if self.facts.offsets.is_empty() {
+            return obstacles.push(Obstacle::NeverRan(self.facts.application_id.clone()));
+        }
+        for (topic, new) in resolved.internal() {
+            let before = topic.replacen(&*self.new.application_id, &self.facts.application_id, 1);
+            match self.facts.partitions.get(&before) {
+                Some(&old) => drop(topics.insert(topic.to_string(), (before, Counts { old, new }))),
+                None => obstacles.push(Obstacle::MissingTopic(before)),
+            }
+        }
+        if obstacles.is_empty() && !topics.values().any(|(_, counts)| counts.differ()) {
+            obstacles.push(Obstacle::NothingChanged);
+        }
+    }
+
+    /// An input that has another name without anybody saying so would lose its last records, and its clocks.
+    fn replaced_inputs(&mut self) {
+        let Facts {
+            offsets,
+            instead_of,
+            application_id,
+            partitions,
+        } = self.facts;
+        let sources = self
+            .new
+            .subtopologies
+            .iter()
+            .flat_map(SubtopologyPlan::external_sources);
+        let mut now: BTreeSet<&str> = sources.map(|topic| &**topic).collect();
+        let mut before: BTreeSet<&str> = offsets.iter().map(|offset| &*offset.topic).collect();
+        for (new, old) in instead_of {
+            if now.contains(&**old) || !now.contains(&**new) || !partitions.contains_key(old) {
+                let (old, new) = (old.clone(), new.clone());
+                self.plan.obstacles.push(Obstacle::WrongInput { old, new });
+            }
+        }
+        for (new, old) in instead_of {
+            now.remove(&**new);
+            now.insert(old);
+        }
+        let is_internal = |topic: &str| {
+            self.plan.topics.values().any(|(old, _)| old == topic)
+                || (topic.starts_with(application_id) && topic.ends_with("-repartition"))
+        };
+        before.retain(|topic| !is_internal(topic));
+        if let (Some(old), Some(new)) = (before.difference(&now).next(), now.difference(&before).next()) {
+            let (old, new) = ((*old).to_owned(), (*new).to_owned());
+            self.plan.obstacles.push(Obstacle::UnnamedInput { old, new });
+        }
+    }
+
+    fn subtopology(&mut self, sub: &SubtopologyPlan) {
+        let counts = sub.changelogs.iter().find_map(|log| self.counts_of(&log.topic.name));
+        let inputs: Vec<Input> = sub
+            .source_topics
+            .keys()
+            .map(|topic| self.input(topic, counts))
+            .collect();
+        if let Some(counts) = counts {
+            if inputs
+                .iter()
+                .any(|input| i32::try_from(input.clocks.len()) != Ok(counts.new))
+            {
+                let topics = inputs.iter().map(|input| input.topic.clone());
+                self.plan.obstacles.push(Obstacle::UnequalInputs(topics.collect()));
+            }
+        }
+        // A task has the latest clocks of its inputs.
+        let of_task = |task| {
+            let topics = inputs
+                .iter()
+                .map(|input| input.instead_of.as_ref().unwrap_or(&input.topic));
+            latest(topics.map(|topic| self.facts.clocks(topic, task)))
+        };
+        let old_clocks: Vec<CommitMetadata> = (0..counts.map_or(0, |counts| counts.old)).map(of_task).collect();
+        if let Some(counts) = counts {
+            self.plan.clocks_apart_ms = self.plan.clocks_apart_ms.max(apart_ms(counts, &old_clocks));
+        }
+        sub.stores.iter().for_each(|store| self.store(sub, store, &old_clocks));
+        self.plan.inputs.extend(inputs);
+    }
+
+    fn counts_of(&self, internal: &str) -> Option<Counts> {
+        self.plan.topics.get(internal).map(|(_, counts)| *counts)
+    }
+
+    /// `tasks` are those of a sub-topology with changelogs.
+    fn input(&self, topic: &str, tasks: Option<Counts>) -> Input {
+        let (instead_of, partitions) = match self.plan.topics.get(topic) {
+            Some((old, counts)) => (Some(old), Some(&counts.new)),
+            None => (self.facts.instead_of.get(topic), self.facts.partitions.get(topic)),
+        };
+        let (old, new) = (instead_of.map_or(topic, |old| old), partitions.copied().unwrap_or(0));
+        let counts = tasks.unwrap_or(Counts { old: new, new });
+        let inherited = |partition| {
+            latest(
+                counts
+                    .parents_of(partition)
+                    .map(|parent| self.facts.clocks(old, parent)),
+            )
+        };
+        Input {
+            topic: topic.to_owned(),
+            instead_of: instead_of.cloned(),
+            meets_moved_rows: counts.differ(),
+            clocks: (0..new).map(inherited).collect(),
+        }
+    }
+
+    fn store(&mut self, sub: &SubtopologyPlan, name: &str, old_clocks: &[CommitMetadata]) {
+        let Some(log) = sub.changelogs.iter().find(|log| &*log.store == name) else {
+            return self.plan.unlogged.push(name.to_owned());
+        };
+        if log.source_topic {
+            return self.plan.obstacles.push(Obstacle::SourceTopic(name.to_owned()));
+        }
+        let (Some(store), Some((from, counts))) =
+            (self.topology.stores.get(name), self.plan.topics.get(&*log.topic.name))
+        else {
+            return; // an obstacle already
+        };
+        let answers = match &store.placement {
+            Placement::Unknown if counts.differ() => {
+                return self.plan.obstacles.push(Obstacle::UnknownKeys(name.to_owned()));
+            }
+            Placement::Subscription { answers, .. } => {
+                self.counts_of(&format!("{}-{answers}", self.new.application_id))
+            }
+            _ => None,
+        };
+        // How far final results are emitted stands under the store's name, as in Java.
+        let emitted = |clocks: &CommitMetadata| clocks.entries.get(name).copied().unwrap_or(-1);
+        self.plan.moves.push(Move {
+            store: store.clone(),
+            from: from.clone(),
+            to: log.topic.name.to_string(),
+            counts: *counts,
+            answers,
+            emitted_ms: old_clocks.iter().map(emitted).collect(),
+        });
+    }
+}
+
+impl Facts {
+    /// What the group has committed for a partition.
+    #[must_use]
+    pub fn committed(&self, topic: &str, partition: i32) -> Option<&GroupOffset> {
+        let mut offsets = self.offsets.iter();
+        offsets.find(|offset| offset.partition == partition && offset.topic == topic)
+    }
+
+    /// Metadata that can't be read means unknown times, as it does to a task.
+    fn clocks(&self, topic: &str, partition: i32) -> CommitMetadata {
+        let text = self.committed(topic, partition).map_or("", |offset| &offset.metadata);
+        CommitMetadata::decode(text).unwrap_or_default()
+    }
+}
+
+/// Any earlier clock would open windows again whose final results are out.
+fn latest(all: impl Iterator<Item = CommitMetadata>) -> CommitMetadata {
+    all.fold(CommitMetadata::default(), |mut latest, one| {
+        latest.merge_entries(&one);
+        latest.partition_time_ms = latest.partition_time_ms.max(one.partition_time_ms);
+        latest
+    })
+}
+
+fn apart_ms(counts: Counts, old_clocks: &[CommitMetadata]) -> i64 {
+    let time_of = |task: i32| old_clocks.get(usize::try_from(task).ok()?)?.partition_time_ms;
+    let times = |task| counts.parents_of(task).filter_map(time_of);
+    let apart = (0..counts.new).filter_map(|task| Some(times(task).max()?.saturating_sub(times(task).min()?)));
+    apart.max().unwrap_or(0)
+}

@@ -1,0 +1,307 @@
+//! Another number of partitions: an application that is resharded in the middle of its input gives what one gives that never was.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
+use std::ops::Range;
+use std::sync::LazyLock;
+use std::time::UNIX_EPOCH;
+
+use rdkafka::admin::{AdminOptions, NewPartitions};
+use streams_core::murmur2::partition_for_key;
+use streams_dsl::reshard::{Obstacle, Reshard, ReshardError};
+use streams_dsl::{
+    BoxError, Connect, EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KafkaStreams, Materialized,
+    Processor, ProcessorContext, Record, RunUntil, SECOND, SessionWindows, SlidingWindows, Stores, StreamsBuilder,
+    StreamsConfig, Suppressed, TimeWindows, Topology,
+};
+use streams_testkit::{NewRecord, latest_by_key, wait_until};
+use streams_tests::local::{LIMIT, count_text, stop, wait_running};
+use streams_tests::{broker, topic, unique};
+use tempfile::TempDir;
+
+use crate::cases::{admin, wait};
+
+const KEYS: i64 = 30;
+/// So far behind all others that it closes every window.
+const LAST_ROUND: i64 = 100;
+
+/// A full hour, not long ago: brokers delete windows and compact versions by event time.
+static BEGIN_MS: LazyLock<i64> =
+    LazyLock::new(|| (UNIX_EPOCH.elapsed().unwrap().as_secs() / 3_600 - 1) as i64 * 3_600_000);
+
+fn topics<const N: usize>(partitions: i32) -> [String; N] {
+    [(); N].map(|()| topic("reshard", partitions))
+}
+
+fn grow(topic: &str, partitions: i32) {
+    let more = NewPartitions::new(topic, partitions.try_into().unwrap());
+    wait(admin().create_partitions([&more], &AdminOptions::new())).unwrap();
+    let are_there = || {
+        broker()
+            .topics()
+            .end_offsets(topic)
+            .is_ok_and(|ends| ends.contains_key(&(partitions - 1)))
+    };
+    wait_until("the new partitions", LIMIT, || Ok(are_there())).unwrap();
+}
+
+struct App {
+    id: String,
+    topology: Topology,
+    state: TempDir,
+}
+
+impl App {
+    fn new(topology: Topology) -> Self {
+        let (id, state) = (unique("reshard"), TempDir::new().unwrap());
+        App { id, topology, state }
+    }
+
+    fn config(&self) -> StreamsConfig {
+        StreamsConfig::new(&self.id, broker().bootstrap()).state_dir(self.state.path())
+    }
+
+    fn streams(&self) -> KafkaStreams {
+        KafkaStreams::new(self.topology.clone(), self.config()).unwrap()
+    }
+
+    fn catch_up(&self) {
+        self.streams().run_until(RunUntil::now()).unwrap();
+    }
+
+    /// `streams reshard` of the binary of `next`.
+    fn assert_reshard(&self, next: &App, options: &str, exit_code: u8, text: &str) {
+        let line = format!("reshard --as {} {options}", next.id);
+        let printed = streams_cli::ask(line.split_whitespace(), Some((&self.config(), &next.topology)));
+        let all = printed.out + &printed.err;
+        assert!(printed.exit_code == exit_code && all.contains(text), "{line}: {all}");
+    }
+}
+
+/// Counts under `key/value`.
+struct ByBoth;
+
+impl Processor<String, String, String, i64> for ByBoth {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, i64>,
+        record: Record<'_, String, String>,
+    ) -> Result<(), BoxError> {
+        let (store, row) = (
+            cx.key_value_store::<String, i64>("own")?,
+            format!("{}/{}", record.key, record.value),
+        );
+        let count = store.get(cx, &row)?.map_or(0, |row| row.value) + 1;
+        store.put(cx, &row, Some(count), record)?;
+        Ok(cx.forward(record.with_value(&count))?)
+    }
+}
+
+fn tell<K: Debug + 'static, V: Debug + 'static>(what: &'static str, stream: &KStream<K, V>, topic: &str) {
+    stream
+        .map(move |key, value| (format!("{what} {key:?}"), format!("{value:?}")))
+        .to(topic);
+}
+
+/// Every kind of store. Of `events` each record counts, of `rows` the last of each key.
+fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Topology {
+    let builder = StreamsBuilder::new();
+    let (left, right) = (
+        builder.stream::<String, String>(left),
+        builder.stream::<String, String>(right),
+    );
+    let (grouped, on_close) = (left.group_by_key(), EmitStrategy::OnWindowClose);
+    let halves = || grouped.windowed_by(TimeWindows::of(30 * SECOND));
+    tell(
+        "window",
+        &halves().emit_strategy(on_close).count("window").to_stream(),
+        events,
+    );
+    let suppressed = halves().count("suppressed").suppress(Suppressed::until_window_closes());
+    tell("suppressed", &suppressed.to_stream(), events);
+    let sessions = grouped
+        .windowed_by(SessionWindows::of(15 * SECOND))
+        .emit_strategy(on_close);
+    tell("session", &sessions.count("session").to_stream(), events);
+    let sliding = grouped.windowed_by(SlidingWindows::of(12 * SECOND).grace(5 * SECOND));
+    tell(
+        "sliding",
+        &sliding.emit_strategy(on_close).count("sliding").to_stream(),
+        events,
+    );
+    let near = JoinWindows::of(12 * SECOND);
+    tell(
+        "outer",
+        &left.outer_join(&right, |_, left, right| format!("{left:?} {right:?}"), near),
+        events,
+    );
+    let prices = right
+        .map_values(|_, value| Some(value.clone()))
+        .to_table(Materialized::named("prices").versioned(8 * SECOND));
+    let waiting = Joined::named("priced").grace(5 * SECOND);
+    tell(
+        "priced",
+        &left.join_table_with(&prices, |_, left, price| format!("{left} {price}"), waiting),
+        events,
+    );
+    tell("first", &left.drop_duplicates(HOUR, "first"), events);
+    tell(
+        "ids",
+        &left.drop_duplicates_by(HOUR, |key, value| format!("{value} of {key}"), "ids"),
+        events,
+    );
+    builder.add_state_store(
+        Stores::key_value::<String, i64>("own").partitioned_by(|row| row.split(|byte| *byte == b'/').next()),
+    );
+    tell("own", &left.process_with(|| ByBoth, Connect::stores(["own"])), events);
+
+    let by_value = left.group_by_with(|_, value| value.clone(), Grouped::named("by-value"));
+    let popularity = by_value.count("popularity");
+    // Rows that never change again: only their old subscriptions bring them news.
+    let favourites = left
+        .drop_duplicates(HOUR, "once")
+        .map_values(|_, value| Some(value.clone()))
+        .to_table(Materialized::named("favourites"));
+    let joined = favourites.join_foreign_key(&popularity, |_, value| Some(value.clone()), |_, _, count| *count);
+    tell("foreign", &joined.to_stream(), rows);
+    builder.build().unwrap()
+}
+
+/// Every ten seconds a record of most keys on the left, and of a few on the right.
+fn feed([left, right]: &[String; 2], rounds: impl Iterator<Item = i64> + Clone) {
+    let all = || rounds.clone().flat_map(|round| (0..KEYS).map(move |key| (round, key)));
+    let record = |(round, key), after_ms| {
+        NewRecord::new(format!("k{key}"), format!("v{}", (round + key) % 7)).at(*BEGIN_MS
+            + 10_000
+            + round * 10_000
+            + after_ms
+            + key)
+    };
+    let most = all().filter(|(round, key)| *round == LAST_ROUND || (round + key) % 4 != 0);
+    broker().produce(left, most.map(|one| record(one, 1_000))).unwrap();
+    let few = all().filter(|(round, key)| (round + key) % 5 == 0);
+    broker().produce(right, few.map(|one| record(one, 2_000))).unwrap();
+}
+
+fn events(topic: &str) -> BTreeMap<(String, String, i64), usize> {
+    let mut counted = BTreeMap::new();
+    for record in broker().collect(topic).unwrap() {
+        *counted
+            .entry((record.key_text(), record.value_text(), record.timestamp))
+            .or_default() += 1;
+    }
+    counted
+}
+
+#[test]
+fn every_store_goes_from_two_partitions_to_four_and_to_three_and_gives_what_a_fresh_run_gives() {
+    let to_the_end = |rounds: Range<i64>| rounds.chain([LAST_ROUND]);
+    let (inputs, expected) = (topics(3), topics(1));
+    feed(&inputs, to_the_end(0..13));
+    App::new(every_store(&inputs, &expected)).catch_up();
+
+    let (inputs, fewer, outputs) = (topics(2), topics(3), topics(1));
+    let [two, four, three] = [&inputs, &inputs, &fewer].map(|inputs| App::new(every_store(inputs, &outputs)));
+    feed(&inputs, 0..4);
+    two.catch_up();
+    inputs.iter().for_each(|topic| grow(topic, 4));
+    // Producers need not wait for the copy.
+    feed(&inputs, 4..9);
+    two.assert_reshard(&four, "--apply", 0, "first: 30 records, from 2 to 4 partitions");
+    four.catch_up();
+    feed(&fewer, to_the_end(9..13));
+    let options = format!(
+        "--apply --input {}={} --input {}={}",
+        inputs[0], fewer[0], inputs[1], fewer[1]
+    );
+    four.assert_reshard(&three, &options, 0, "ms apart");
+    three.catch_up();
+
+    let (found, wanted) = (events(&outputs[0]), events(&expected[0]));
+    let differs = |event: &&_| found.get(*event) != wanted.get(*event);
+    let differences: Vec<_> = found
+        .keys()
+        .chain(wanted.keys())
+        .filter(differs)
+        .map(|event| (event, found.get(event)))
+        .collect();
+    assert_eq!(differences, []);
+    let operators: BTreeSet<_> = wanted.keys().map(|(key, ..)| key.split(' ').next()).collect();
+    assert_eq!(operators.len(), 9, "{operators:?}");
+    let rows = |topic| latest_by_key(&broker().collect(topic).unwrap());
+    assert_eq!(rows(&outputs[1]), rows(&expected[1]));
+    assert_eq!(rows(&expected[1]).len() as i64, KEYS);
+}
+
+fn counting(input: &str) -> App {
+    let builder = StreamsBuilder::new();
+    builder.stream::<String, String>(input).group_by_key().count("counts");
+    App::new(builder.build().unwrap())
+}
+
+fn one_of_each(topic: &str) {
+    broker()
+        .produce(topic, (0..KEYS).map(|key| NewRecord::new(format!("k{key}"), "")))
+        .unwrap();
+}
+
+#[test]
+fn nothing_goes_on_while_records_would_be_left_behind_and_an_attempt_that_failed_is_replaced() {
+    let ([input], [other]) = (topics(2), topics(3));
+    let (old, grown, new) = (counting(&input), counting(&input), counting(&other));
+    one_of_each(&input);
+    old.catch_up();
+    let running = old.streams();
+    running.start().unwrap();
+    wait_running(&running);
+    old.assert_reshard(&grown, "--partitions 4", 2, "has members");
+    stop(&running);
+    old.assert_reshard(&grown, "--partitions 4", 0, "from 2 to 4 partitions");
+
+    // A producer that has not moved yet writes while rows are copied.
+    let reshard = Reshard::new(new.topology.clone(), old.config(), &new.id).input(&input, &other);
+    let failed = reshard.run(|_| one_of_each(&input)).unwrap_err();
+    let unread = Obstacle::Unread {
+        topic: input.clone(),
+        records: 30,
+    };
+    assert!(
+        matches!(&failed, ReshardError::Obstacles(found) if *found == [unread]),
+        "{failed}"
+    );
+    old.assert_reshard(&grown, "--partitions 4", 1, "its key belongs to partition");
+    old.catch_up();
+    let failed = reshard.replace().run(|_| {
+        one_of_each(&input);
+        old.catch_up();
+    });
+    assert!(matches!(failed, Err(ReshardError::Disturbed(_))), "{failed:?}");
+
+    let apply = format!("--apply --input {input}={other}");
+    old.assert_reshard(&new, &apply, 2, "--replace deletes them");
+    old.assert_reshard(&new, &format!("{apply} --replace"), 0, "Done.");
+    one_of_each(&other);
+    new.catch_up();
+    old.assert_reshard(&new, &format!("{apply} --replace"), 2, "it is done already");
+    let changelog = broker().collect(&format!("{}-counts-changelog", new.id)).unwrap();
+    let counts: BTreeMap<_, _> = changelog
+        .iter()
+        .map(|row| (row.key_text(), count_text(row.value.as_deref())))
+        .collect();
+    assert_eq!(counts.into_values().collect::<Vec<_>>(), ["4"; 30]);
+}
+
+#[test]
+fn rows_of_producers_that_partition_in_another_way_are_refused() {
+    let [input] = topics(2);
+    let old = counting(&input);
+    let elsewhere = NewRecord::new("ann", "").partition(1 - partition_for_key(b"ann", 2));
+    broker().produce(&input, [elsewhere]).unwrap();
+    old.catch_up();
+    old.assert_reshard(
+        &counting(&input),
+        "--partitions 4",
+        1,
+        "does not lie where murmur2 puts its key",
+    );
+}
