@@ -86,11 +86,12 @@ impl Round {
                 (peers::CURRENT, options)
             }
             _ => {
-                // Sent one by one, each when the one before is acknowledged.
-                let articles = seconds.min(1_000);
+                // Sent one by one, each when the one before is acknowledged; that time comes on top of the pauses between them.
+                let articles = seconds / 2;
                 (
                     peers::CURRENT,
                     vec![
+                        ("--seconds", seconds * 2 / 3),
                         ("--articles", articles),
                         ("--comments", articles * 10),
                         ("--verify-seconds", 240),
@@ -153,7 +154,7 @@ fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path)
         let work = folder.join(test);
         std::fs::create_dir_all(&work).unwrap();
         let options = [("--seconds", round.seconds), ("--instances", 0)];
-        let options: Vec<_> = round.driver_of(test).1.into_iter().chain(options).collect();
+        let options: Vec<_> = options.into_iter().chain(round.driver_of(test).1).collect();
         driver(test, jars, &work, brokers.bootstrap(), &options)
             .args(["--app", test, "--group-config", world::GROUP_CONFIG, "--go"])
             .arg(&go)
