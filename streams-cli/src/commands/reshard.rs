@@ -25,6 +25,12 @@ pub(crate) struct Args {
     /// This binary reads topic NEW where the application has read OLD; may be repeated
     #[arg(long, value_name = "OLD=NEW", value_parser = old_and_new)]
     input: Vec<(String, String)>,
+    /// By how much NEW may begin before OLD ends; at most the shortest grace
+    #[arg(long, default_value_t = 0, requires = "input")]
+    overlap_ms: i64,
+    /// Go on although dead letters were not sent back, and never can be
+    #[arg(long)]
+    leave_dead_letters: bool,
     /// Delete the topics that an attempt with this id has left
     #[arg(long)]
     replace: bool,
@@ -40,7 +46,12 @@ pub(crate) fn run(
     console: &mut Console,
 ) -> Result<Report, Failure> {
     let topology = own(application, "streams reshard")?.topology().clone();
-    let reshard = Reshard::new(topology, target.config(application)?, &args.id);
+    let reshard = Reshard::new(topology, target.config(application)?, &args.id).overlap_ms(args.overlap_ms);
+    let reshard = if args.leave_dead_letters {
+        reshard.leave_dead_letters()
+    } else {
+        reshard
+    };
     let reshard = args
         .input
         .iter()

@@ -201,6 +201,11 @@ pub trait SourceFactory: Send + Sync {
     fn rows(&self, _node: &Arc<str>) -> Option<Arc<dyn RowReader>> {
         None
     }
+
+    /// [`Serde::partition_bytes`](crate::Serde::partition_bytes) of a key of the topic.
+    fn partition_bytes<'k>(&self, key: &'k [u8]) -> &'k [u8] {
+        key
+    }
 }
 
 impl<F> SourceFactory for F

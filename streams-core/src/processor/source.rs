@@ -77,6 +77,10 @@ impl<K: 'static, V: 'static> SourceFactory for TypedSource<K, V> {
         }))
     }
 
+    fn partition_bytes<'k>(&self, key: &'k [u8]) -> &'k [u8] {
+        self.key.partition_bytes(key)
+    }
+
     fn rows(&self, node: &Arc<str>) -> Option<Arc<dyn RowReader>> {
         Some(Arc::new(TypedRows {
             node: Arc::clone(node),

@@ -14,6 +14,35 @@ pub enum Obstacle {
         "the group `{0}` has committed offsets: it is done already, or that id is in use. To do it again, choose another id"
     )]
     InUse(String),
+    /// The new id has offsets of some partitions only.
+    #[error(
+        "the group `{0}` has offsets of only some of its inputs: an attempt was stopped at its very end, or the application was started too \
+         early. Do not start it; choose another id"
+    )]
+    Incomplete(String),
+    /// An offset comes without the clocks of its task.
+    #[error(
+        "the offset of {0} was set by hand and has no stream time, so closed windows would open again: let the old application process a \
+         record there"
+    )]
+    NoClocks(TopicPartition),
+    /// So many dead letters could still be sent back.
+    #[error(
+        "{0} dead letters name topics and partitions of the old application, and must not be sent back afterwards: redrive them first, \
+         or give them up with --leave-dead-letters"
+    )]
+    DeadLetters(u64),
+    /// An input begins before the one that it replaces ends.
+    #[error(
+        "{topic} has records that are {behind_ms} ms older than the stream time that they would meet: where the grace is shorter they would \
+         be late, and in tables they would overwrite newer rows. If that does no harm, allow it with --overlap-ms"
+    )]
+    Overlap {
+        /// The new input.
+        topic: String,
+        /// By how much, milliseconds of the records' own timestamps.
+        behind_ms: i64,
+    },
     /// Topics of the new id are there.
     #[error("{} exist already. If an attempt that was stopped has left them, --replace deletes them", .0.join(", "))]
     TopicsExist(Vec<String>),

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Counts, Move, Obstacle};
+use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::topology::{Placement, ResolvedTopics, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 use crate::upgrade::GroupOffset;
@@ -25,12 +26,20 @@ pub struct Facts {
 pub struct Input {
     /// Its name.
     pub topic: String,
+    /// The place of the node that reads it, in [`Topology::nodes`].
+    pub source: usize,
     /// What the old application read in its place, and has to have read to the end; `None` = the same topic.
     pub instead_of: Option<String>,
     /// Whether its records meet rows that move, so that each has to lie where murmur2 puts its key.
     pub meets_moved_rows: bool,
     /// The clocks to begin with, one for each partition.
     pub clocks: Vec<CommitMetadata>,
+}
+
+impl Input {
+    fn old_topic(&self) -> &str {
+        self.instead_of.as_ref().unwrap_or(&self.topic)
+    }
 }
 
 /// What is to be done.
@@ -133,12 +142,17 @@ impl Planner<'_> {
 
     fn subtopology(&mut self, sub: &SubtopologyPlan) {
         let counts = sub.changelogs.iter().find_map(|log| self.counts_of(&log.topic.name));
-        let inputs: Vec<Input> = sub
-            .source_topics
-            .keys()
-            .map(|topic| self.input(topic, counts))
+        let sources = sub.source_topics.iter();
+        let inputs: Vec<Input> = sources
+            .map(|(topic, source)| self.input(topic, *source, counts))
             .collect();
-        if let Some(counts) = counts {
+        let stays = !counts.is_some_and(Counts::differ) && inputs.iter().all(|input| self.stays(input));
+        if !sub.operator_clocks.is_empty() {
+            self.plan
+                .obstacles
+                .extend(inputs.iter().find_map(|input| self.facts.without_clocks(input)));
+        }
+        if let Some(counts) = counts.filter(|_| !stays) {
             if inputs
                 .iter()
                 .any(|input| i32::try_from(input.clocks.len()) != Ok(counts.new))
@@ -148,18 +162,26 @@ impl Planner<'_> {
             }
         }
         // A task has the latest clocks of its inputs.
-        let of_task = |task| {
-            let topics = inputs
-                .iter()
-                .map(|input| input.instead_of.as_ref().unwrap_or(&input.topic));
-            latest(topics.map(|topic| self.facts.clocks(topic, task)))
-        };
+        let of_task = |task| latest(inputs.iter().map(|input| self.facts.clocks(input.old_topic(), task)));
         let old_clocks: Vec<CommitMetadata> = (0..counts.map_or(0, |counts| counts.old)).map(of_task).collect();
         if let Some(counts) = counts {
             self.plan.clocks_apart_ms = self.plan.clocks_apart_ms.max(apart_ms(counts, &old_clocks));
         }
+        let of_sources = sub.changelogs.iter().filter(|log| log.source_topic && !stays);
+        self.plan
+            .obstacles
+            .extend(of_sources.map(|log| Obstacle::SourceTopic(log.store.to_string())));
         sub.stores.iter().for_each(|store| self.store(sub, store, &old_clocks));
         self.plan.inputs.extend(inputs);
+    }
+
+    /// Whether an input is known to have the partitions that it had: one that was added has no offset.
+    fn stays(&self, input: &Input) -> bool {
+        let last = self.facts.partitions.get(&input.topic).map_or(0, |count| count - 1);
+        match self.counts_of(&input.topic) {
+            Some(counts) => !counts.differ(),
+            None => input.instead_of.is_none() && self.facts.committed(&input.topic, last).is_some(),
+        }
     }
 
     fn counts_of(&self, internal: &str) -> Option<Counts> {
@@ -167,7 +189,7 @@ impl Planner<'_> {
     }
 
     /// `tasks` are those of a sub-topology with changelogs.
-    fn input(&self, topic: &str, tasks: Option<Counts>) -> Input {
+    fn input(&self, topic: &str, source: usize, tasks: Option<Counts>) -> Input {
         let (instead_of, partitions) = match self.plan.topics.get(topic) {
             Some((old, counts)) => (Some(old), Some(&counts.new)),
             None => (self.facts.instead_of.get(topic), self.facts.partitions.get(topic)),
@@ -183,6 +205,7 @@ impl Planner<'_> {
         };
         Input {
             topic: topic.to_owned(),
+            source,
             instead_of: instead_of.cloned(),
             meets_moved_rows: counts.differ(),
             clocks: (0..new).map(inherited).collect(),
@@ -193,13 +216,10 @@ impl Planner<'_> {
         let Some(log) = sub.changelogs.iter().find(|log| &*log.store == name) else {
             return self.plan.unlogged.push(name.to_owned());
         };
-        if log.source_topic {
-            return self.plan.obstacles.push(Obstacle::SourceTopic(name.to_owned()));
-        }
         let (Some(store), Some((from, counts))) =
             (self.topology.stores.get(name), self.plan.topics.get(&*log.topic.name))
         else {
-            return; // an obstacle already
+            return; // a source topic, or an obstacle already
         };
         let answers = match &store.placement {
             Placement::Unknown if counts.differ() => {
@@ -231,7 +251,23 @@ impl Facts {
         offsets.find(|offset| offset.partition == partition && offset.topic == topic)
     }
 
-    /// Metadata that can't be read means unknown times, as it does to a task.
+    /// The latest event time that was processed of a topic, milliseconds since the Unix epoch.
+    #[must_use]
+    pub fn latest_ms(&self, topic: &str) -> Option<i64> {
+        latest((0..*self.partitions.get(topic)?).map(|partition| self.clocks(topic, partition))).partition_time_ms
+    }
+
+    /// The old task has a copy of its clocks on its disk; the new one would have none.
+    fn without_clocks(&self, input: &Input) -> Option<Obstacle> {
+        let mut offsets = self
+            .offsets
+            .iter()
+            .filter(|offset| offset.topic == input.old_topic() && offset.offset > 0);
+        let bare =
+            offsets.find(|offset| offset.metadata.is_empty() || CommitMetadata::decode(&offset.metadata).is_err())?;
+        Some(Obstacle::NoClocks(TopicPartition::new(&*bare.topic, bare.partition)))
+    }
+
     fn clocks(&self, topic: &str, partition: i32) -> CommitMetadata {
         let text = self.committed(topic, partition).map_or("", |offset| &offset.metadata);
         CommitMetadata::decode(text).unwrap_or_default()

@@ -140,6 +140,16 @@ fn what_can_not_be_known_is_in_the_way() {
         .source_topic = Some("in".into());
     assert!(in_the_way(&reusing, &facts(4)).contains(&Obstacle::SourceTopic("s".into())));
 
+    assert!(!in_the_way(&reusing, &facts(2)).contains(&Obstacle::SourceTopic("s".into())));
+
+    let (mut windowed, mut by_hand) = (known.clone(), facts(4));
+    windowed.declare_operator_clock("node", "s");
+    by_hand.offsets[1].metadata.clear();
+    assert_eq!(
+        in_the_way(&windowed, &by_hand),
+        [Obstacle::NoClocks(TopicPartition::new("in", 1))]
+    );
+
     let mut renamed = facts(4);
     renamed.partitions.insert("before".into(), 2);
     let two = topology(&["source source: in before", "proc node < source [s]"]);

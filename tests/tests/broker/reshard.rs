@@ -305,3 +305,49 @@ fn rows_of_producers_that_partition_in_another_way_are_refused() {
         "does not lie where murmur2 puts its key",
     );
 }
+
+#[test]
+fn dead_letters_and_an_input_that_begins_before_the_old_one_ends_are_in_the_way_until_they_are_allowed() {
+    let ([input, letters], [other]) = (topics(2), topics(3));
+    let (old, new) = (counting(&input), counting(&other));
+    let config = old
+        .config()
+        .property("errors.dead.letter.queue.topic.name", &letters)
+        .unwrap();
+    let config = config
+        .property(
+            "deserialization.exception.handler",
+            "org.apache.kafka.streams.errors.LogAndContinueExceptionHandler",
+        )
+        .unwrap();
+    let records = [NewRecord::new("ann", [0xff]), NewRecord::new("ann", "")];
+    broker()
+        .produce(&input, records.map(|record| record.at(*BEGIN_MS + 500)))
+        .unwrap();
+    broker()
+        .produce(&other, [NewRecord::new("ann", "").at(*BEGIN_MS)])
+        .unwrap();
+    KafkaStreams::new(old.topology, config.clone())
+        .unwrap()
+        .run_until(RunUntil::now())
+        .unwrap();
+
+    let reshard = Reshard::new(new.topology, config, new.id).input(input, &other);
+    let overlap = Obstacle::Overlap {
+        topic: other,
+        behind_ms: 500,
+    };
+    assert_eq!(
+        reshard.preview(None).unwrap().obstacles,
+        [overlap, Obstacle::DeadLetters(1)]
+    );
+    assert_eq!(
+        reshard
+            .overlap_ms(500)
+            .leave_dead_letters()
+            .preview(None)
+            .unwrap()
+            .obstacles,
+        []
+    );
+}

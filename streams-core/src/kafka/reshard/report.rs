@@ -5,6 +5,7 @@ use std::fmt;
 use super::{Counts, Obstacle};
 use crate::codec::CodecError;
 use crate::kafka::errors::ClientError;
+use crate::kafka::redrive::RedriveError;
 use crate::kafka::upgrade::UpgradeError;
 use crate::reshard::Plan;
 use crate::topology::TopologyError;
@@ -55,6 +56,9 @@ pub enum ReshardError {
     /// A group has members, or records can't be read or written.
     #[error(transparent)]
     Cluster(#[from] UpgradeError),
+    /// The dead letters can't be read.
+    #[error(transparent)]
+    DeadLetters(#[from] RedriveError),
     /// The brokers refuse a question about topics.
     #[error(transparent)]
     Topics(#[from] ClientError),

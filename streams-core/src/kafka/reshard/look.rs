@@ -1,0 +1,170 @@
+//! What the cluster holds of the old and the new application.
+
+use super::{Obstacle, Reshard, ReshardError};
+use crate::TopicPartition;
+use crate::kafka::admin::OffsetSpec;
+use crate::kafka::redrive::Redrive;
+use crate::kafka::upgrade::Clients;
+use crate::murmur2::partition_for_key;
+use crate::reshard::{Facts, Input, Plan};
+use crate::topology::{InternalTopicDefaults, NodeKind, SubtopologyPlan};
+use crate::upgrade::GroupOffset;
+
+/// Both applications as they are now, and what follows.
+pub(super) struct Look<'a> {
+    asked: &'a Reshard,
+    facts: Facts,
+    pub(super) old: Clients,
+    pub(super) new: Clients,
+    pub(super) plan: Plan,
+}
+
+impl<'a> Look<'a> {
+    pub(super) fn at(asked: &'a Reshard, partitions: Option<i32>) -> Result<Self, ReshardError> {
+        let planned = asked.topology.plan(&asked.new_id, &InternalTopicDefaults::default())?;
+        let mut config = asked.config.clone();
+        config.application_id.clone_from(&asked.new_id);
+        let (old, new) = (
+            Clients::new(&asked.config, "reshard")?,
+            Clients::new(&config, "reshard")?,
+        );
+        let mut facts = Facts {
+            application_id: asked.config.application_id.clone(),
+            offsets: old.group_now()?.offsets,
+            partitions: old.admin.list_topics(old.timeout_ms)?.into_iter().collect(),
+            instead_of: asked.instead_of.clone(),
+        };
+        let inputs = planned.subtopologies.iter().flat_map(SubtopologyPlan::external_sources);
+        let assumed = inputs.filter_map(|topic| Some((topic.to_string(), partitions?)));
+        facts.partitions.extend(assumed);
+        let plan = Plan::of(&asked.topology, &planned, &facts)?;
+        let mut look = Look {
+            asked,
+            facts,
+            old,
+            new,
+            plan,
+        };
+        let found = look
+            .unread()?
+            .into_iter()
+            .chain(look.new_id_taken()?)
+            .chain(look.dead_letters()?);
+        look.plan.obstacles.extend(found);
+        Ok(look)
+    }
+
+    fn new_id_taken(&self) -> Result<Option<Obstacle>, ReshardError> {
+        let there = self
+            .plan
+            .topics
+            .keys()
+            .filter(|topic| self.facts.partitions.contains_key(*topic));
+        let there: Vec<String> = there.cloned().collect();
+        let partitions: usize = self.plan.inputs.iter().map(|input| input.clocks.len()).sum();
+        Ok(match self.new.group_now()?.offsets.len() {
+            0 if there.is_empty() || self.asked.replace => None,
+            0 => Some(Obstacle::TopicsExist(there)),
+            offsets if offsets < partitions => Some(Obstacle::Incomplete(self.asked.new_id.clone())),
+            _ => Some(Obstacle::InUse(self.asked.new_id.clone())),
+        })
+    }
+
+    fn dead_letters(&self) -> Result<Option<Obstacle>, ReshardError> {
+        let topic = self.asked.config.errors_dead_letter_queue_topic_name.as_ref();
+        if self.asked.leave_dead_letters || !topic.is_some_and(|topic| self.facts.partitions.contains_key(topic)) {
+            return Ok(None);
+        }
+        let waiting = Redrive::new(self.asked.config.clone()).preview()?.sent.values().sum();
+        Ok((waiting > 0).then_some(Obstacle::DeadLetters(waiting)))
+    }
+
+    /// Records that nobody would process, or not with the rows of their key.
+    fn unread(&self) -> Result<Vec<Obstacle>, ReshardError> {
+        let inputs = &self.plan.inputs;
+        let left: Vec<&str> = inputs.iter().filter_map(|input| input.instead_of.as_deref()).collect();
+        let unread = self.old.unread(&left, &self.facts.offsets)?.into_iter();
+        let mut found: Vec<Obstacle> = unread
+            .map(|(topic, records)| Obstacle::Unread { topic, records })
+            .collect();
+        for input in inputs
+            .iter()
+            .filter(|input| !self.plan.topics.contains_key(&input.topic))
+        {
+            if input.meets_moved_rows {
+                found.extend(self.first_misplaced(input)?);
+            }
+            if let Some(old) = &input.instead_of {
+                found.extend(self.overlap(old, &input.topic)?);
+            }
+        }
+        Ok(found)
+    }
+
+    fn first_misplaced(&self, input: &Input) -> Result<Option<Obstacle>, ReshardError> {
+        let count = i32::try_from(input.clocks.len()).unwrap_or(i32::MAX);
+        let partition_of = |key: &[u8]| match self.asked.topology.nodes().get(input.source).map(|node| &node.kind) {
+            Some(NodeKind::Source { factory, .. }) => partition_for_key(factory.partition_bytes(key), count),
+            _ => partition_for_key(key, count),
+        };
+        let (from, mut found) = (self.old.behind(&[&input.topic], &self.facts.offsets)?, None);
+        self.old.read_while(&from, |at, record| {
+            let belongs = record.key.map_or(at.partition, partition_of);
+            if belongs != at.partition && found.is_none() {
+                let (at, offset) = (at.clone(), record.offset);
+                found = Some(Obstacle::MisplacedInput { at, offset, belongs });
+            }
+            Ok(found.is_none())
+        })?;
+        Ok(found)
+    }
+
+    /// Producers that move one after the other write to both topics for a while.
+    fn overlap(&self, old: &str, new: &str) -> Result<Option<Obstacle>, ReshardError> {
+        let mut first_ms = i64::MAX;
+        self.old.read_while(&self.old.behind(&[new], &[])?, |_, record| {
+            first_ms = first_ms.min(record.timestamp_ms);
+            Ok(false)
+        })?;
+        let (topic, behind_ms) = (
+            new.to_owned(),
+            self.facts.latest_ms(old).unwrap_or(0).saturating_sub(first_ms),
+        );
+        Ok((behind_ms > self.asked.overlap_ms).then_some(Obstacle::Overlap { topic, behind_ms }))
+    }
+
+    /// An offset for every partition, so that none is left to `auto.offset.reset`, and each task has its clocks.
+    pub(super) fn first_offsets(&self) -> Result<Vec<GroupOffset>, ReshardError> {
+        let mut offsets = Vec::new();
+        for Input { topic, clocks, .. } in &self.plan.inputs {
+            let partitions = (0..).zip(clocks).map(|(at, _)| TopicPartition::new(&**topic, at));
+            let starts = self
+                .new
+                .offsets(&partitions.collect::<Vec<_>>(), OffsetSpec::Earliest)?;
+            for ((at, start), clocks) in starts.into_iter().zip(clocks) {
+                let committed = self.facts.committed(topic, at.partition);
+                offsets.push(GroupOffset {
+                    topic: topic.clone(),
+                    partition: at.partition,
+                    offset: committed.map_or(start, |committed| committed.offset),
+                    leader_epoch: committed.map_or(-1, |committed| committed.leader_epoch),
+                    metadata: clocks.encode()?,
+                });
+            }
+        }
+        Ok(offsets)
+    }
+
+    /// Nothing keeps an instance or a producer from starting while rows are copied.
+    pub(super) fn is_undisturbed(&self) -> Result<(), ReshardError> {
+        for (clients, expected) in [(&self.old, &self.facts.offsets[..]), (&self.new, &[])] {
+            if clients.group_now()?.offsets != expected {
+                return Err(ReshardError::Disturbed(clients.config.application_id.clone()));
+            }
+        }
+        match self.unread()? {
+            unread if unread.is_empty() => Ok(()),
+            unread => Err(ReshardError::Obstacles(unread)),
+        }
+    }
+}
