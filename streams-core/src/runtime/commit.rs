@@ -1,6 +1,7 @@
 //! The commit: close the epoch, send, flush, name the offsets, commit, apply. Each is one step, so a test can stop
 //! after any of them.
 
+use super::adaptive::{MARKERS_MS, pause_ms};
 use super::core::StreamThreadCore;
 use super::effect::{Effect, Outcome};
 use super::meter::CommitSample;
@@ -54,13 +55,12 @@ impl StreamThreadCore {
         self.last_commit_ms.saturating_add(after_ms)
     }
 
-    /// Adaptive commits keep a distance, so that a trickle of records does not become a flood of transactions: never more than
-    /// a hundred a second, and a broker that is slow gets fewer. A thread that waits for its commits works four fifths of the
-    /// time at least; one that goes on beside them loses nothing by a shorter pause, and its records are committed sooner.
     fn adaptive_pause_ms(&self) -> i64 {
-        const LEAST_MS: i64 = 10;
-        let times_the_last = if self.settings.commit_pipelined { 1 } else { 4 };
-        (self.last_commit_took_ms * times_the_last).max(LEAST_MS)
+        pause_ms(
+            self.commit_before_took_ms,
+            self.last_commit_took_ms,
+            self.settings.commit_pipelined,
+        )
     }
 
     /// Whether all that had arrived is processed. Not whether the log ends here: records that come one by one, each
@@ -146,8 +146,6 @@ impl StreamThreadCore {
         if !self.is_transactional() {
             return self.outbox_bytes() > 0 && !self.has_unclaimed_clocks();
         }
-        /// How long the markers take on a quiet broker.
-        const MARKERS_MS: i64 = 6;
         let begins_too_early = self.transaction_began_ms.is_none() && now_ms - self.last_commit_ms < MARKERS_MS;
         !begins_too_early && self.outbox_bytes() >= self.least_to_send()
     }
@@ -266,6 +264,7 @@ impl StreamThreadCore {
             return; // applied because memory was short; its commit comes when it is due
         }
         self.last_commit_ms = now_ms;
+        self.commit_before_took_ms = self.last_commit_took_ms;
         self.last_commit_took_ms = now_ms - closed.started_ms;
         let records = closed.reports.acknowledged;
         self.commits.note(CommitSample {

@@ -2,6 +2,7 @@
 //! the shell (or the test driver, or a simulator) tells it what happened and carries out the effects it asks for.
 
 mod accept;
+mod adaptive;
 mod commit;
 mod control;
 mod core;
