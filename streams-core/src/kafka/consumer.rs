@@ -200,6 +200,14 @@ impl BatchConsumer {
         self.set_paused(ids, false);
     }
 
+    /// Hands out the records of these partitions without their headers. librdkafka allocates a buffer to look at the headers of a
+    /// record, also where there are none.
+    pub(super) fn leave_out_headers(&mut self, ids: &[PartitionId]) {
+        for slot in self.slots.iter_mut().filter(|slot| ids.contains(&slot.partition.id)) {
+            slot.with_headers = false;
+        }
+    }
+
     fn set_paused(&mut self, ids: &[PartitionId], paused: bool) {
         for slot in self.slots.iter_mut().filter(|slot| ids.contains(&slot.partition.id)) {
             slot.paused = paused;
@@ -262,6 +270,7 @@ impl BatchConsumer {
                 partition: partition.clone(),
                 queue,
                 paused: false,
+                with_headers: true,
             })
         };
         partitions.iter().map(slot).collect()

@@ -61,14 +61,14 @@ fn apply_from(
         .iter()
         .flat_map(PartitionBatch::iter)
         .filter(|record| (from..position).contains(&record.offset) && record.key.is_some());
+    if is_plain(state, changelog) {
+        return apply_as_they_are(state, changelog, records, position);
+    }
     if state.is_versioned(changelog.store) {
         return apply_versions(state, changelog, records, position);
     }
     if let Some(ttl_ms) = state.default_ttl_ms(changelog.store) {
         return apply_expiring(state, changelog, records, (position, ttl_ms));
-    }
-    if changelog.rows.is_none() && changelog.buffered.is_none() {
-        return apply_as_they_are(state, changelog, records, position);
     }
     let mut rows: Vec<(&[u8], Option<Vec<u8>>)> = Vec::new();
     for record in records {
@@ -89,6 +89,12 @@ fn apply_from(
     let applied = state.restore(changelog.store, changes, metadata);
     applied.map_err(|error| failed(state, error))?;
     Ok(rows.len() as u64)
+}
+
+/// Whether each record of a changelog is a row as it is: key, timestamp and value, whatever its headers are.
+pub(crate) fn is_plain(state: &TaskState, changelog: &ChangelogRestore) -> bool {
+    let is_timed = state.is_versioned(changelog.store) || state.default_ttl_ms(changelog.store).is_some();
+    !is_timed && changelog.rows.is_none() && changelog.buffered.is_none()
 }
 
 /// Records of a changelog of our own: each is a row, and nothing is copied but into the store.

@@ -11,6 +11,7 @@ pub(super) struct Slot {
     pub(super) partition: AssignedPartition,
     pub(super) queue: SignalledQueue,
     pub(super) paused: bool,
+    pub(super) with_headers: bool,
 }
 
 impl Slot {
@@ -32,9 +33,9 @@ impl Slot {
             match message.code() {
                 code::NO_ERROR if message.offset() >= self.partition.start_offset => {
                     records += 1;
-                    if !append(&mut run, &message) {
+                    if !append(&mut run, &message, self.with_headers) {
                         hand_out(&mut run, out);
-                        if !append(&mut run, &message) {
+                        if !append(&mut run, &message, self.with_headers) {
                             out.push(Fetched::Error(unreadable(self, &message)));
                         }
                     }
@@ -64,7 +65,7 @@ fn length(bytes: Option<&[u8]>) -> usize {
     bytes.map_or(0, <[u8]>::len)
 }
 
-fn append(run: &mut PartitionBatch, message: &MessageRef<'_>) -> bool {
+fn append(run: &mut PartitionBatch, message: &MessageRef<'_>, with_headers: bool) -> bool {
     let (offset, timestamp_ms, leader_epoch) = (message.offset(), message.timestamp_ms(), message.leader_epoch());
     run.push_named(
         offset,
@@ -72,7 +73,7 @@ fn append(run: &mut PartitionBatch, message: &MessageRef<'_>) -> bool {
         leader_epoch,
         message.key(),
         message.value(),
-        message.headers(),
+        with_headers.then(|| message.headers()).into_iter().flatten(),
     )
 }
 

@@ -11,15 +11,15 @@ use super::super::clock::Clock;
 use super::super::cluster::failure_of;
 use super::super::hooks;
 use super::{Board, Ordered, Wake, Wanted, failed};
-use crate::TaskId;
 use crate::fetch::PartitionId;
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::errors::ClientError;
 use crate::kafka::properties::ClientProperties;
 use crate::metrics::publish::store_restored;
 use crate::query::QueryBoard;
-use crate::restore::{EndedRestore, RestoreListeners, SideBySide, tell_restore_event, tell_standby_event};
+use crate::restore::{EndedRestore, RestoreListeners, SideBySide, is_plain, tell_restore_event, tell_standby_event};
 use crate::runtime::{Assignment, CallFailure, FailureClass, Restored};
+use crate::{TaskId, TopicPartition};
 
 /// Records taken from the client in one round.
 const BATCH_RECORDS: usize = 10_000;
@@ -102,18 +102,27 @@ impl Worker {
         let _task = task_span.entered();
         let lease = (job.task, job.incarnation);
         self.started_ns.insert(lease, Clock::now_ns());
+        let special = job
+            .changelogs
+            .iter()
+            .filter(|changelog| !is_plain(&job.state, changelog));
+        let with_headers: Vec<_> = special.map(|changelog| changelog.topic_partition.clone()).collect();
         let assignments = match self.restores.start(job, self.clock.now_ms()) {
             Ok(assignments) => assignments,
             Err(ended) => return self.end(*ended),
         };
-        if let Err(failure) = self.assign(assignments)
+        if let Err(failure) = self.assign(assignments, &with_headers)
             && let Some(ended) = self.restores.fail(lease.0, lease.1, &failure)
         {
             self.end(ended);
         }
     }
 
-    fn assign(&mut self, assignments: Vec<Assignment>) -> Result<(), CallFailure> {
+    fn assign(&mut self, assignments: Vec<Assignment>, with_headers: &[TopicPartition]) -> Result<(), CallFailure> {
+        let plain = assignments
+            .iter()
+            .filter(|one| !with_headers.contains(&one.topic_partition));
+        let plain: Vec<PartitionId> = plain.map(|one| one.id).collect();
         let assigned = assignments.into_iter().map(|assignment| AssignedPartition {
             topic: assignment.topic_partition.topic.to_string(),
             partition: assignment.topic_partition.partition,
@@ -133,7 +142,9 @@ impl Worker {
         consumer.know(assigned.iter().map(|part| part.topic.as_str()));
         consumer
             .incremental_assign(&assigned)
-            .map_err(|error| failure_of(&error))
+            .map_err(|error| failure_of(&error))?;
+        consumer.leave_out_headers(&plain);
+        Ok(())
     }
 
     fn round(&mut self) {
