@@ -52,7 +52,7 @@ impl SnapshotWanted {
     /// # use streams_state::{ChangelogFacts, Cleanup, StateMark, StoreMetadata};
     /// # let facts = ChangelogFacts {
     /// #     topic_id: Some([1; 16]), log_start: 0, high_watermark: 100, cleanup: Cleanup::Compact,
-    /// #     delete_retention_ms: 86_400_000, source_topic_committed: None,
+    /// #     delete_retention_ms: 86_400_000, source_topic_committed: None, store: streams_state::StoreKind::KeyValue,
     /// # };
     /// # let owner = SnapshotOwner { application_id: "billing".to_owned(), task: TaskId::new(0, 1) };
     /// let wanted = SnapshotWanted { owner, changelogs: vec![("bills".to_owned(), facts)], now_ms: 5_000 };

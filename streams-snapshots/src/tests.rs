@@ -42,6 +42,7 @@ fn wanted(topic: u8) -> SnapshotWanted {
         cleanup: Cleanup::Compact,
         delete_retention_ms: 86_400_000,
         source_topic_committed: None,
+        store: streams_state::StoreKind::KeyValue,
     };
     SnapshotWanted {
         owner: owner(),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::metadata::StoreMetadata;
+use crate::spec::StoreKind;
 
 /// Clean-up policy of a changelog topic (`cleanup.policy`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,18 +32,32 @@ pub struct ChangelogFacts {
     /// When the changelog is a source topic of the task: the group's committed offset (the log start if there is none).
     /// `None` for a changelog of our own.
     pub source_topic_committed: Option<i64>,
+    /// The store whose log it is; who asks the broker says [`StoreKind::KeyValue`], and the task corrects it.
+    pub store: StoreKind,
 }
 
 impl ChangelogFacts {
     /// How old a state may be that goes on with this log, milliseconds: what is older may have missed deletions that are gone
     /// from the log. `None` = deletions do not go, or there is nothing better than the state.
     ///
-    /// A compacted-and-deleted changelog that was trimmed keeps its rows even when the store is old: a full restore would
-    /// lose the rows whose records retention removed, while a deletion that was missed ends with the row's window.
+    /// A window store whose compacted-and-deleted changelog was trimmed keeps its rows even when it is old: a full restore would
+    /// lose the rows whose records retention removed, while a deletion that was missed ends with the row's window. No other
+    /// store does: a table would keep the deleted row for ever, and a session that was merged into another would count twice.
     #[must_use]
     pub fn oldest_state_ms(&self) -> Option<i64> {
-        let trimmed = self.cleanup == Cleanup::CompactDelete && self.log_start > 0;
+        let windows = matches!(self.store, StoreKind::Window { .. });
+        let trimmed = windows && self.cleanup == Cleanup::CompactDelete && self.log_start > 0;
         (self.cleanup != Cleanup::Delete && !trimmed).then_some(self.delete_retention_ms / 2)
+    }
+
+    /// Whether a store that stands before the log's start is better than what the log would make of an empty one.
+    fn keeps_rows_over_gap(&self, is_old: bool) -> bool {
+        match (self.cleanup, self.store) {
+            (Cleanup::Delete, _) | (Cleanup::CompactDelete, StoreKind::Window { .. }) => true,
+            // Retention goes by the wall clock and takes open sessions too. An empty log has none that they were merged into.
+            (Cleanup::CompactDelete, StoreKind::Session { .. }) => !is_old || self.log_start >= self.high_watermark,
+            (Cleanup::Compact | Cleanup::CompactDelete, _) => false,
+        }
     }
 }
 
@@ -90,12 +105,15 @@ pub enum RestoreReason {
     CompactedAway,
     /// The store is not current and so old that deletions it has not seen may be gone from the log.
     DeletionsMayBeGone,
+    /// The store has more of its source topic than the group has committed: the offsets were set back under a copy.
+    AheadOfGroup,
 }
 
 impl std::fmt::Display for RestoreReason {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
             Self::NoPosition => "there is no earlier state",
+            Self::AheadOfGroup => "the local state has more of its source topic than the group has committed",
             Self::CompactedAway => "the changelog was compacted beyond the position of the local state",
             Self::DeletionsMayBeGone => "the local state is older than half of the changelog's delete.retention.ms",
         })
@@ -164,27 +182,32 @@ pub fn assess(metadata: Option<&StoreMetadata>, log: &ChangelogFacts, now_ms: i6
         };
         return Verdict::Stop { reason };
     }
-    // The one entry at the position is our own transaction's marker (rule 2.1).
-    let marker = i64::from(metadata.own_commit && log.source_topic_committed.is_none());
-    if to <= position + marker {
-        return Verdict::Current;
-    }
-    if position < log.log_start && log.cleanup != Cleanup::Compact {
-        return Verdict::KeepRowsFrom {
-            from: log.log_start,
-            to: to.max(log.log_start),
-        };
-    }
     let full = |reason| Verdict::FullRestore {
         reason,
         from: log.log_start,
         to: to.max(log.log_start),
     };
+    // Joins would meet rows of the future. At least once too: there the rows may be ahead of the group, the position never is.
+    if position > to.max(log.log_start) {
+        return full(RestoreReason::AheadOfGroup);
+    }
+    // The one entry at the position is our own transaction's marker (rule 2.1).
+    let marker = i64::from(metadata.own_commit && log.source_topic_committed.is_none());
+    if to <= position + marker {
+        return Verdict::Current;
+    }
+    let age_ms = now_ms.saturating_sub(metadata.applied_at_ms);
+    let is_old = log.oldest_state_ms().is_some_and(|oldest_ms| age_ms > oldest_ms);
+    if position < log.log_start && log.keeps_rows_over_gap(is_old) {
+        return Verdict::KeepRowsFrom {
+            from: log.log_start,
+            to: to.max(log.log_start),
+        };
+    }
     if position < log.log_start {
         return full(RestoreReason::CompactedAway);
     }
-    let age_ms = now_ms.saturating_sub(metadata.applied_at_ms);
-    if log.oldest_state_ms().is_some_and(|oldest_ms| age_ms > oldest_ms) {
+    if is_old {
         return full(RestoreReason::DeletionsMayBeGone);
     }
     Verdict::Tail { from: position, to }

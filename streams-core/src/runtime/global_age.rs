@@ -63,13 +63,10 @@ impl GlobalState {
             .iter()
             .any(|(at, facts)| position(at).is_some_and(|position| position < facts.high_watermark));
         let compacted_away = facts.iter().any(|(at, facts)| {
-            facts.cleanup == Cleanup::Compact && position(at).is_some_and(|position| position < facts.log_start)
+            facts.cleanup != Cleanup::Delete && position(at).is_some_and(|position| position < facts.log_start)
         });
-        // A topic that is also trimmed has rows that only the store still has.
-        let deletions =
-            first.cleanup == Cleanup::Compact || (first.cleanup == Cleanup::CompactDelete && first.log_start == 0);
         let age_ms = known.map_or(i64::MAX, |known| now_ms.saturating_sub(known.applied_at_ms));
-        let old = deletions && behind && age_ms > first.delete_retention_ms / 2;
+        let old = behind && first.oldest_state_ms().is_some_and(|oldest_ms| age_ms > oldest_ms);
         let metadata = |applied_at_ms| StoreMetadata {
             changelog_topic_id: first.topic_id.or(known.and_then(|known| known.changelog_topic_id)),
             position: 0,

@@ -347,6 +347,7 @@ pub fn facts(broker: &MemoryBroker, topic_partition: &TopicPartition) -> Changel
         cleanup: Cleanup::Compact,
         delete_retention_ms: i64::MAX,
         source_topic_committed: None,
+        store: streams_state::StoreKind::KeyValue,
     }
 }
 

@@ -1,5 +1,6 @@
 #![allow(missing_docs)]
 use super::*;
+use crate::StoreSpec;
 
 const DAY: i64 = 86_400_000;
 const NOW: i64 = 1_700_000_000_000;
@@ -21,6 +22,7 @@ fn log(log_start: i64, high_watermark: i64, cleanup: Cleanup) -> ChangelogFacts 
         cleanup,
         delete_retention_ms: DAY,
         source_topic_committed: None,
+        store: StoreSpec::window("windows", DAY, false).kind,
     }
 }
 
@@ -211,4 +213,46 @@ fn rule_2_5_a_higher_committed_offset_is_normal() {
         &BTreeMap::from([(input, Some(11))]),
     );
     assert_eq!(found, []);
+}
+
+#[test]
+fn rule_2_4b_old_sessions_and_tables_do_not_go_on_with_a_trimmed_changelog() {
+    let (sessions, table) = (StoreSpec::session("sessions", DAY).kind, StoreKind::KeyValue);
+    let is_emptied = |store, age_ms, log_start| {
+        let known = StoreMetadata {
+            applied_at_ms: NOW - age_ms,
+            ..at(10, false)
+        };
+        let facts = ChangelogFacts {
+            store,
+            ..log(log_start, 20, Cleanup::CompactDelete)
+        };
+        matches!(assess(Some(&known), &facts, NOW), Verdict::FullRestore { .. })
+    };
+    for store in [sessions, table] {
+        assert!(is_emptied(store, DAY, 5) && is_emptied(store, DAY, 15), "{store:?}");
+        assert!(!is_emptied(store, 0, 5), "{store:?}");
+    }
+    assert!(is_emptied(table, 0, 15), "retention may have taken a deletion");
+    assert!(!is_emptied(sessions, 0, 15), "a backfill keeps its open sessions");
+    assert!(!is_emptied(sessions, DAY, 20), "so does a task that was idle");
+}
+
+#[test]
+fn rule_2_3_a_copy_that_is_ahead_of_the_committed_offset_is_restored_from_zero() {
+    let facts = |log_start| ChangelogFacts {
+        source_topic_committed: Some(30),
+        ..log(log_start, 100, Cleanup::Compact)
+    };
+    let full = Verdict::FullRestore {
+        reason: RestoreReason::AheadOfGroup,
+        from: 0,
+        to: 30,
+    };
+    assert_eq!(assess(Some(&at(60, false)), &facts(0), NOW), full);
+    assert_eq!(
+        assess(Some(&at(60, false)), &facts(60), NOW),
+        Verdict::Current,
+        "there is nothing to read again"
+    );
 }

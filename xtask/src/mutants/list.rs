@@ -159,8 +159,8 @@ pub(crate) const ALL: [Mutant; 33] = [
         rule: "2.4 a",
         what: "a store is emptied because retention trimmed its changelog",
         file: "streams-state/src/assess.rs",
-        old: "if position < log.log_start && log.cleanup != Cleanup::Compact {",
-        new: "if !BROKEN && position < log.log_start && log.cleanup != Cleanup::Compact {",
+        old: "if position < log.log_start && log.keeps_rows_over_gap(is_old) {",
+        new: "if !BROKEN && position < log.log_start && log.keeps_rows_over_gap(is_old) {",
     },
     Mutant {
         name: "old-tail",

@@ -168,6 +168,7 @@ impl Cluster {
                 cleanup,
                 delete_retention_ms,
                 source_topic_committed: None,
+                store: streams_state::StoreKind::KeyValue,
             };
             facts.push((partition.clone(), fact));
         }

@@ -164,6 +164,18 @@ impl StreamThreadCore {
         Ok(())
     }
 
+    /// What the broker said about a task's changelog, with the kind of its store.
+    pub(super) fn facts_of(
+        &self,
+        id: TaskId,
+        changelog: &ChangelogPlan,
+        facts: &BTreeMap<TopicPartition, ChangelogFacts>,
+    ) -> Option<ChangelogFacts> {
+        let facts = facts.get(&TopicPartition::new(&*changelog.topic.name, id.partition))?;
+        let store = self.topology.store(&changelog.store)?.spec.kind;
+        Some(ChangelogFacts { store, ..*facts })
+    }
+
     /// What has to be replayed of each changelog.
     fn compare_changelogs(
         &self,
@@ -176,8 +188,8 @@ impl StreamThreadCore {
         let mut changelogs = Vec::new();
         for changelog in &self.subtopology(id)?.changelogs {
             let topic_partition = TopicPartition::new(&*changelog.topic.name, id.partition);
-            let mut facts = *facts
-                .get(&topic_partition)
+            let mut facts = self
+                .facts_of(id, changelog, facts)
                 .ok_or_else(|| Error::bug(format!("no answer for {topic_partition}")))?;
             let source = inputs.iter().find(|input| input.topic_partition == topic_partition);
             facts.source_topic_committed =
@@ -239,10 +251,10 @@ impl StreamThreadCore {
         now_ms: i64,
     ) -> ProcessResult<bool> {
         let plan = self.subtopology(id)?;
-        let known = plan.changelogs.iter().filter_map(|changelog| {
-            let facts = facts.get(&TopicPartition::new(&*changelog.topic.name, id.partition))?;
-            Some((changelog.store.to_string(), *facts))
-        });
+        let known = plan
+            .changelogs
+            .iter()
+            .filter_map(|changelog| Some((changelog.store.to_string(), self.facts_of(id, changelog, facts)?)));
         let changelogs: Vec<_> = known.collect();
         Ok(!changelogs.is_empty() && self.opener.bring(id, &self.specs(plan), &changelogs, now_ms))
     }
@@ -406,6 +418,7 @@ mod tests {
             cleanup: Cleanup::Compact,
             delete_retention_ms: 10_000,
             source_topic_committed: None,
+            store: streams_state::StoreKind::KeyValue,
         }
     }
 

@@ -75,7 +75,9 @@ impl StreamThreadCore {
     /// The facts about a standby's changelogs are known. Whatever is wrong with it is tried again later.
     fn standby_known(&mut self, id: TaskId, facts: &BTreeMap<TopicPartition, ChangelogFacts>, now_ms: i64) {
         let at = self.standby_changelogs(&[id], |_| true);
-        if !at.iter().all(|at| facts.contains_key(at)) {
+        let sources = self.standby_sources(&[id]);
+        let has_offsets = sources.iter().all(|at| self.standbys.committed.contains_key(at));
+        if !has_offsets || !at.iter().all(|at| facts.contains_key(at)) {
             return; // it came while the question was on its way
         }
         let Some(state) = self.standbys.take_state(id) else {
@@ -127,8 +129,8 @@ impl StreamThreadCore {
         let mut changelogs = Vec::new();
         for changelog in &self.subtopology(id)?.changelogs {
             let at = TopicPartition::new(&*changelog.topic.name, id.partition);
-            let mut facts = *facts
-                .get(&at)
+            let mut facts = self
+                .facts_of(id, changelog, facts)
                 .ok_or_else(|| Error::bug(format!("no answer for {at}")))?;
             if changelog.source_topic {
                 let committed = self.standbys.committed.get(&at).copied().flatten();

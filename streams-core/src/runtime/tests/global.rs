@@ -73,13 +73,17 @@ fn facts(world: &World, topic_id: u8) -> ChangelogFacts {
         cleanup: Cleanup::Compact,
         delete_retention_ms: 24 * HOUR_MS,
         source_topic_committed: None,
+        store: streams_state::StoreKind::KeyValue,
     }
 }
 
 /// A start of the global task at this time, up to the end of its topic; answers its rows.
 fn start(world: &World, topic_id: u8, now_ms: i64) -> ProcessResult<Vec<(Vec<u8>, i64)>> {
+    start_with(world, facts(world, topic_id), now_ms)
+}
+
+fn start_with(world: &World, facts: ChangelogFacts, now_ms: i64) -> ProcessResult<Vec<(Vec<u8>, i64)>> {
     let parts = world.parts();
-    let facts = facts(world, topic_id);
     let mut state = GlobalState::open(&parts)?.unwrap();
     state.compare(&parts.plan, &[(at(), facts)], now_ms)?;
     let logs = [(at(), facts.log_start, facts.high_watermark)];
@@ -183,4 +187,22 @@ fn a_global_topic_that_can_not_be_read_any_more_stops_the_instance() {
         let text = core.apply(&mut vec![error], 0).unwrap_err().to_string();
         assert!(text.contains("global table") && text.contains("told to fail"), "{text}");
     }
+}
+
+#[test]
+fn rule_2_4b_a_deleted_row_does_not_stay_because_its_topic_is_trimmed_too() {
+    let mut world = world();
+    start(&world, 1, 0).unwrap();
+    write(&mut world, &[("a", None), ("c", Some(3))]);
+    let log = world.broker.log_mut(&at()).unwrap();
+    log.compact(i64::MAX, false);
+    log.delete_before(1);
+    let facts = ChangelogFacts {
+        cleanup: Cleanup::CompactDelete,
+        ..facts(&world, 1)
+    };
+    assert_eq!(
+        start_with(&world, facts, 72 * HOUR_MS).unwrap(),
+        rows(&[("b", 2), ("c", 3)])
+    );
 }

@@ -135,32 +135,41 @@ fn case_rst_offset_out_of_range() {
         app.produce("in", &rows);
     };
     round(&app, 1);
+    // Beyond the given case: a row that only the old state has shows whether that was wiped.
+    app.produce("in", &[("old", Some("x"), 6)]);
     let streams = app.start_running();
-    app.wait_committed(&streams, "in", 5);
+    app.wait_committed(&streams, "in", 6);
     stop(&streams);
     let (live, snapshot) = (app.state.path().join(&app.id), app.state.path().join("snapshot"));
     copy(&live, &snapshot);
-    let second_round = app.kafka().topics().end_offsets(&app.changelog("c")).unwrap()[&0];
     let streams = app.start_running();
     round(&app, 11);
-    app.wait_committed(&streams, "in", 10);
+    app.wait_committed(&streams, "in", 11);
     stop(&streams);
     app.wipe();
     std::fs::rename(&snapshot, &live).unwrap();
     let changelog = app.changelog("c");
     let policy = AlterConfig::new(ResourceSpecifier::Topic(&changelog)).set("cleanup.policy", "compact,delete");
     wait(admin().alter_configs([&policy], &AdminOptions::new())).unwrap();
+    let second_round = app.kafka().collect(&changelog).unwrap()[6].offset;
     let mut before = TopicPartitionList::new();
     before
         .add_partition_offset(&changelog, 0, Offset::Offset(second_round))
         .unwrap();
     wait(admin().delete_records(&before, &AdminOptions::new())).unwrap();
     let streams = app.start();
-    app.produce("in", &[("k0", Some("x"), 20)]);
-    app.wait_committed(&streams, "in", 11);
+    app.produce("in", &[("old", Some("x"), 19), ("k0", Some("x"), 20)]);
+    app.wait_committed(&streams, "in", 13);
     stop(&streams);
     assert_eq!(app.counts("out").last(), expected(&[("k0", "3", 20)]).first());
-    let counts = [("k0", "3"), ("k1", "2"), ("k2", "2"), ("k3", "2"), ("k4", "2")];
+    let counts = [
+        ("k0", "3"),
+        ("k1", "2"),
+        ("k2", "2"),
+        ("k3", "2"),
+        ("k4", "2"),
+        ("old", "1"),
+    ];
     let counts = counts.map(|(key, count)| (key.to_owned(), count.to_owned()));
     assert_eq!(app.stored_counts("c"), counts.into());
 }
