@@ -12,8 +12,8 @@ use std::time::Duration;
 use streams_core::query::StoreSerdes;
 use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::stores::{
-    KeyValueLayout, ManagedStore, SessionLayout, StoreBuilder, StoreFactory, StoreFormats, StoreOptions, TypedStore,
-    WindowEnds, WindowLayout,
+    KeyValueLayout, Layout, ManagedStore, SessionLayout, StoreBuilder, StoreFactory, StoreFormats, StoreOptions,
+    TypedStore, WindowEnds, WindowLayout,
 };
 use streams_core::topology::{ChangelogDefinition, Placement, StoreDefinition};
 use streams_state::StoreSpec;
@@ -65,8 +65,8 @@ impl Stores {
         StateStore::new(name, Arc::new(key), Arc::new(value), Shape::KeyValue)
     }
 
-    /// Rows by key and window start, for windows of `size`; rows are kept for `retention` after their window's start.
-    /// Java: `timestampedWindowStoreBuilder`.
+    /// Rows by key and window start, for windows of `size`; rows are kept for `retention` after their window's start,
+    /// counted up to the latest start that was written, and go with their time bucket at a commit. Java: `timestampedWindowStoreBuilder`.
     #[must_use]
     pub fn window<K: DefaultSerde, V: DefaultSerde>(
         name: &str,
@@ -81,7 +81,8 @@ impl Stores {
         StateStore::new(name, K::shared(), V::shared(), shape)
     }
 
-    /// Rows by key and session; rows are kept for `retention` after their session's end. Java: `sessionStoreBuilder`.
+    /// Rows by key and session; rows are kept for `retention` after their session's end, counted up to the latest end that
+    /// was written, and go with their time bucket at a commit. Java: `sessionStoreBuilder`.
     #[must_use]
     pub fn session<K: DefaultSerde, V: DefaultSerde>(name: &str, retention: Duration) -> StateStore<K, V> {
         let shape = Shape::Session {
@@ -242,6 +243,8 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
                 value,
                 options,
                 logs_headers: self.logs_headers,
+                clock_key: (!self.of_operation && !matches!(shape, Shape::KeyValue))
+                    .then(|| format!("~{}", self.name).into()),
                 shape,
             }),
         };
@@ -268,6 +271,18 @@ struct TypedFactory<K, V> {
     options: StoreOptions,
     logs_headers: bool,
     shape: Shape,
+    /// Of a processor's windows or sessions, which expire by a clock of the store.
+    clock_key: Option<Arc<str>>,
+}
+
+impl<K, V: 'static> TypedFactory<K, V> {
+    fn timed(&self, builder: StoreBuilder, layout: impl Layout, retention_ms: i64) -> Rc<dyn ManagedStore> {
+        let store = TypedStore::new(builder, layout, Arc::clone(&self.value), self.options);
+        Rc::new(match &self.clock_key {
+            Some(key) => store.expiring(retention_ms, Arc::clone(key)),
+            None => store,
+        })
+    }
 }
 
 impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
@@ -282,14 +297,15 @@ impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
                     store
                 })
             }
-            Shape::Window { ends, .. } => Rc::new(TypedStore::new(
-                builder,
-                WindowLayout::with_ends(key, ends),
-                value,
-                options,
-            )),
-            Shape::Session { .. } => Rc::new(TypedStore::new(builder, SessionLayout::new(key), value, options)),
+            Shape::Window { ends, retention_ms, .. } => {
+                self.timed(builder, WindowLayout::with_ends(key, ends), retention_ms)
+            }
+            Shape::Session { retention_ms } => self.timed(builder, SessionLayout::new(key), retention_ms),
         }
+    }
+
+    fn clock_key(&self) -> Option<&str> {
+        self.clock_key.as_deref()
     }
 
     fn is_timestamped(&self) -> bool {

@@ -26,6 +26,9 @@ pub struct ValueAndTimestamp<V> {
 
 /// A typed store as the task manages it. What is here already is that of a store without a cache.
 pub trait ManagedStore {
+    /// Called once when the store is made, before any node is.
+    fn open(&self, _cx: &mut TaskContext) {}
+
     /// Writes every dirty entry to the task's bytes and the changelog, and forwards what is not yet forwarded, in the
     /// order in which the entries became dirty. May write to stores further down.
     ///
@@ -232,6 +235,11 @@ pub trait StoreFactory: Send + Sync {
     /// Whether stored values carry their event time in front, which a restore takes from the changelog record.
     fn is_timestamped(&self) -> bool {
         true
+    }
+
+    /// The key of the clock that the store itself keeps in the offset-commit metadata, if it keeps one.
+    fn clock_key(&self) -> Option<&str> {
+        None
     }
 
     /// Whether the rows are entries of a suppress buffer, whose changelog records may be of an older version.

@@ -9,7 +9,7 @@ use super::cache::{Cache, Held};
 use super::decode::{Decoder, read_stored_value, unreadable};
 use super::layout::Layout;
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
-use super::window::LiveFrom;
+use super::window::{LiveFrom, Retention};
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
 use crate::processor::TaskContext;
@@ -50,6 +50,7 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) listener: RefCell<Option<Rc<dyn FlushListener<L::Key, V>>>>,
     pub(super) send_old: Cell<bool>,
     pub(super) users: RefCell<Vec<LiveFrom>>,
+    pub(super) retention: Option<Retention>,
     pub(super) key_buffer: RefCell<Vec<u8>>,
     pub(super) value_buffer: RefCell<Vec<u8>>,
 }
@@ -68,6 +69,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             listener: RefCell::default(),
             send_old: Cell::new(false),
             users: RefCell::default(),
+            retention: None,
             key_buffer: RefCell::default(),
             value_buffer: RefCell::default(),
         }
@@ -136,6 +138,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Option<ValueAndTimestamp<V>>,
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
+        self.observe_row(cx, &key);
         let result = match self.options.caching {
             true => self.update_cached(cx, &key, record, change),
             false => self.update_through(cx, &key, record, change),
@@ -342,6 +345,10 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 }
 
 impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
+    fn open(&self, cx: &mut TaskContext) {
+        self.open_retention(cx);
+    }
+
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         let meter = &self.base.meter;
         let started = meter.start().filter(|_| self.is_dirty());

@@ -1,17 +1,27 @@
 //! What window and session stores have besides: updates by parts of the key, so that no windowed key is made for them,
 //! rows by time, and expiry.
 
+use std::cell::Cell;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::layout::{Layout, WindowLayout};
 use super::managed::ValueAndTimestamp;
 use super::typed::{TypedStore, Update};
 use crate::error::{Error, ProcessResult};
-use crate::processor::TaskContext;
+use crate::processor::{OperatorTime, TaskContext};
 use crate::{Record, Window};
 
 /// The time from which on a user needs rows.
 pub(super) type LiveFrom = Rc<dyn Fn(&TaskContext) -> Option<i64>>;
+
+/// How long a store keeps rows after which no operator looks.
+pub(super) struct Retention {
+    retention_ms: i64,
+    clock_key: Arc<str>,
+    /// The latest window start or session end that was written. The task's stream time may be far ahead of it.
+    clock: Cell<Option<OperatorTime>>,
+}
 
 impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
     /// As [`update`](Self::update), for `key` in the window that starts at `window.start_ms`.
@@ -40,6 +50,34 @@ impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
 }
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
+    /// The same store; rows expire `retention_ms` behind the latest window start or session end that was written to it. That time
+    /// is committed under `clock_key`, as an operator's. Java: `observedStreamTime` of the segmented stores.
+    #[must_use]
+    pub fn expiring(mut self, retention_ms: i64, clock_key: Arc<str>) -> Self {
+        self.retention = Some(Retention {
+            retention_ms,
+            clock_key,
+            clock: Cell::new(None),
+        });
+        self
+    }
+
+    pub(super) fn open_retention(&self, cx: &mut TaskContext) {
+        let Some(retention) = &self.retention else { return };
+        let (clock, retention_ms) = (cx.operator_time(&retention.clock_key), retention.retention_ms);
+        retention.clock.set(Some(clock));
+        self.keep_from(move |cx| Some(cx.observed(clock).saturating_sub(retention_ms)));
+    }
+
+    /// The row of this identity is written.
+    pub(super) fn observe_row(&self, cx: &mut TaskContext, key: &[u8]) {
+        if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
+            && let Some(time_ms) = self.layout.bucket_time_ms(key)
+        {
+            cx.observe(clock, time_ms);
+        }
+    }
+
     /// Drops the rows of whole time buckets in which no window starts (no session ends) at or after `live_from_ms` (ms since the Unix
     /// epoch), as part of the open epoch; answers how many held rows. Call it when nothing of these windows is dirty,
     /// that is after a flush; [`keep_from`](Self::keep_from) does so. Costs nothing while no further bucket has died.

@@ -252,7 +252,9 @@ pub(super) fn make_stores(
             budget: Rc::clone(budget),
             meter: cx.meters.store(name, scope_of(&cx.state, id)),
         };
-        stores.push((Arc::clone(name), definition.factory.build(builder)));
+        let store = definition.factory.build(builder);
+        store.open(cx);
+        stores.push((Arc::clone(name), store));
     }
     Ok((TaskStores::new(stores), changelogs, source_changelogs))
 }

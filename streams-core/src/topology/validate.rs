@@ -265,7 +265,12 @@ impl Topology {
             .map(|node| &*node.name)
             .collect();
         let clocks = self.operator_clocks.iter().filter(|clock| names.contains(&*clock.node));
-        clocks.map(|clock| &*clock.key).collect()
+        let stores = nodes
+            .iter()
+            .filter_map(|node| self.nodes.get(*node))
+            .flat_map(|node| &node.stores);
+        let of_stores = stores.filter_map(|store| self.stores.get(store)?.factory.clock_key());
+        clocks.map(|clock| &*clock.key).chain(of_stores).collect()
     }
 }
 

@@ -213,3 +213,37 @@ fn a_global_table_is_read_in_the_test_driver() {
         .to_string();
     assert!(missing.contains("rates-store"), "{missing}");
 }
+
+#[test]
+fn windows_and_sessions_of_a_processor_expire_by_what_was_written_to_their_store() {
+    const HOUR_MS: i64 = 3_600_000;
+    let mut driver = driver(|b| {
+        b.add_state_store(Stores::key_value::<String, i64>("kv"));
+        b.add_state_store(Stores::window::<String, i64>("window", HOUR, 10 * MILLISECOND));
+        b.add_state_store(Stores::session::<String, i64>("session", HOUR));
+        b.add_state_store(Stores::versioned::<String, i64>("versioned", HOUR));
+        b.add_state_store(Stores::ttl::<String, i64>("ttl", HOUR));
+        b.add_state_store(Stores::lru::<String, i64>("lru", 1));
+        let all = Connect::stores(["kv", "window", "session", "versioned", "ttl", "lru"]);
+        b.stream::<String, i64>("in")
+            .filter(|_, value| *value > 0)
+            .process_with(|| Everywhere, all);
+    });
+    let kept = |driver: &mut TopologyTestDriver| {
+        let windows = driver.window_values::<String, i64>("window", 0, 9 * HOUR_MS).unwrap();
+        let sessions = driver
+            .session_values::<String, i64>("session", &"a".to_owned())
+            .unwrap();
+        let values: Vec<i64> = windows.iter().map(|(_, row)| row.value).collect();
+        assert_eq!(values, sessions.iter().map(|(_, value)| *value).collect::<Vec<_>>());
+        values
+    };
+    pipe(&mut driver, "in", "a", 1, 5);
+    pipe(&mut driver, "in", "a", 0, 100 * HOUR_MS);
+    pipe(&mut driver, "in", "a", 2, HOUR_MS);
+    assert_eq!(kept(&mut driver), [1, 2], "stream time is not the store's");
+    pipe(&mut driver, "in", "a", 3, 2 * HOUR_MS);
+    assert_eq!(kept(&mut driver), [2, 3]);
+    driver.restart().unwrap();
+    assert_eq!(kept(&mut driver), [2, 3]);
+}
