@@ -53,7 +53,11 @@ impl BufferedRows {
     ) -> ProcessResult<Option<Vec<u8>>> {
         let mut priors = self.priors.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(value) = record.value else {
-            priors.insert(key.into(), None);
+            // From zero, every entry of an old version that there is to hide went through here.
+            let has_seen_all = changelog.from_zero && !changelog.resumed && is_gathering(state, changelog);
+            if !has_seen_all || priors.contains_key(key) {
+                priors.insert(key.into(), None);
+            }
             return Ok(None);
         };
         let versions = record
@@ -86,6 +90,13 @@ impl BufferedRows {
         Ok(Some(stored))
     }
 
+    /// The rows so far are applied: what can be looked up now is forgotten. A standby's replay never ends.
+    pub(super) fn applied(&self, state: &TaskState, changelog: &ChangelogRestore) {
+        if !is_gathering(state, changelog) {
+            self.priors.lock().unwrap_or_else(PoisonError::into_inner).clear();
+        }
+    }
+
     #[cold]
     fn corrupted(&self, changelog: &ChangelogRestore, offset: i64, reason: &str) -> Box<Error> {
         Box::new(Error::TaskCorrupted {
@@ -98,6 +109,11 @@ impl BufferedRows {
             ),
         })
     }
+}
+
+/// Whether rows that were applied may still be on their way to disk.
+fn is_gathering(state: &TaskState, changelog: &ChangelogRestore) -> bool {
+    state.is_restoring_from_zero(changelog.store).unwrap_or(true)
 }
 
 /// What was emitted before the entry that the state has already.
@@ -119,8 +135,8 @@ mod tests {
 
     type Record<'a> = (&'a [u8], Option<&'a [u8]>, Option<&'a [u8]>);
 
-    /// Replays records of key, value and version.
-    fn replay(state: &mut TaskState, from: i64, records: &[Record<'_>]) -> ProcessResult {
+    /// Replays records of key, value and version; answers how many keys are remembered then.
+    fn replay(state: &mut TaskState, from: i64, records: &[Record<'_>]) -> ProcessResult<usize> {
         let store = state.store_id("buffer").unwrap();
         let to = from + i64::try_from(records.len()).unwrap();
         let changelog = ChangelogRestore {
@@ -152,7 +168,8 @@ mod tests {
             }
             (batch, to)
         };
-        replay_all(state, &changelog, fetch).map(|_| ())
+        replay_all(state, &changelog, fetch)?;
+        Ok(changelog.buffered.unwrap().priors.lock().unwrap().len())
     }
 
     fn state() -> TaskState {
@@ -221,5 +238,20 @@ mod tests {
             "{text}"
         );
         assert!(text.contains("version [9]"), "{text}");
+    }
+
+    #[test]
+    fn keys_that_have_left_the_buffer_are_not_remembered() {
+        let mut state = state();
+        let passing: [Record<'_>; 2] = [
+            (b"a", Some(b"entry"), Some(&SUPPRESS_VERSION_VALUE)),
+            (b"a", None, None),
+        ];
+        assert_eq!(replay(&mut state, 0, &passing).unwrap(), 0, "from zero");
+        assert_eq!(
+            replay(&mut state, 2, &passing).unwrap(),
+            0,
+            "a tail, as a standby reads"
+        );
     }
 }

@@ -88,6 +88,9 @@ fn apply_from(
     let changes = rows.iter().map(|(key, value)| (*key, value.as_deref()));
     let applied = state.restore(changelog.store, changes, metadata);
     applied.map_err(|error| failed(state, error))?;
+    if let Some(buffered) = &changelog.buffered {
+        buffered.applied(state, changelog);
+    }
     Ok(rows.len() as u64)
 }
 
