@@ -17,6 +17,10 @@ use crate::{BoxError, TopicPartition};
 /// a record of its own, with another identity: name an event before its key changes. A topic that is deleted and made again
 /// gives its identities out a second time.
 ///
+/// Results that come out because a record has closed their window are the parts 1, 2 … of that record. With several inputs
+/// another record may close it in a replay, and rows behind a cache or `suppress` are called after their last update, which
+/// several may share: the key and window of a result are the safer name for it.
+///
 /// Its text is `<topic>-<partition>@<offset>`, followed by `#<part>` for every part but the first; that is also its byte
 /// form on topics (UTF-8).
 ///
@@ -51,7 +55,10 @@ impl EventId {
     #[must_use]
     pub fn of_record(context: &RecordContext) -> Option<Self> {
         let is_record = context.partition >= 0 && context.offset >= 0;
-        is_record.then(|| EventId::of(Arc::clone(&context.topic), context.partition, context.offset))
+        is_record.then(|| EventId {
+            part: context.part,
+            ..EventId::of(Arc::clone(&context.topic), context.partition, context.offset)
+        })
     }
 
     /// The identity of one of several events that are made of the same record, by their number. Part 0 is the record's.

@@ -18,7 +18,7 @@ pub enum LetterFate {
     Sent,
     /// The filter leaves it out.
     LeftOut,
-    /// Nothing can go back: a punctuation failed, or what wrote a cached row, and no record was in hand.
+    /// Nothing can go back: a punctuation failed, or a result of a cache, a buffer or a closed window: no record was in hand.
     NoRecord,
     /// Its topic does not exist.
     NoTopic,

@@ -133,6 +133,18 @@ impl TaskContext {
         result
     }
 
+    /// Runs `work` for a result that the record in hand has only released, by closing its window. A failure has that record's
+    /// place but not its bytes: sent back from a dead letter it would count twice. Each result is the next
+    /// [part](crate::EventId::part) of the record's identity.
+    pub fn for_released<R>(&mut self, work: impl FnOnce(&mut Self) -> R) -> R {
+        let outer = (self.current.raw.take(), self.current.part);
+        self.current.released = self.current.released.saturating_add(1);
+        self.current.part = self.current.released;
+        let result = work(self);
+        (self.current.raw, self.current.part) = outer;
+        result
+    }
+
     /// The highest event time (ms since the Unix epoch) taken from the task's inputs; -1 before the first record.
     /// Java: `currentStreamTimeMs`.
     #[must_use]

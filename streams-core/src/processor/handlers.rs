@@ -64,8 +64,8 @@ impl<D> From<D> for HandlerResponse<D> {
     }
 }
 
-/// Where a failure happened. Raw bytes are those of the source record; none in a punctuation. `Debug` shows key, value and
-/// headers only under `log.record.content`.
+/// Where a failure happened. Raw bytes are those of the source record; none in a punctuation, behind a cache or a
+/// buffer, and for the result of a window that closed. `Debug` shows key, value and headers only under `log.record.content`.
 #[derive(Clone)]
 pub struct ErrorContext {
     /// The source topic; empty in a punctuation.

@@ -20,6 +20,10 @@ pub struct RecordContext {
     /// The headers of the source record.
     pub headers: Headers,
     pub(super) raw: Option<(Rc<PartitionBatch>, usize)>,
+    /// Which of the results that the record has released is in hand; 0 = the record itself.
+    pub(crate) part: u32,
+    /// How many it has released so far.
+    pub(super) released: u32,
 }
 
 impl RecordContext {
@@ -37,6 +41,7 @@ impl RecordContext {
         }
         self.partition = at.partition;
         self.offset = batch.offset(index);
+        (self.part, self.released) = (0, 0);
         self.timestamp_ms = timestamp_ms;
         let headers = batch.headers(index);
         if !(self.headers.is_empty() && headers.is_empty()) {
@@ -66,6 +71,7 @@ impl RecordContext {
         }
         self.partition = newer.partition;
         self.offset = newer.offset;
+        (self.part, self.released) = (newer.part, newer.released);
         self.timestamp_ms = timestamp_ms;
         if !(self.headers.is_empty() && headers.is_empty()) {
             self.headers = headers.clone();
@@ -82,6 +88,8 @@ impl RecordContext {
             timestamp_ms,
             headers,
             raw: None,
+            part: 0,
+            released: 0,
         }
     }
 
@@ -94,6 +102,8 @@ impl RecordContext {
             timestamp_ms,
             headers,
             raw: None,
+            part: 0,
+            released: 0,
         }
     }
 }

@@ -189,7 +189,7 @@ impl<K: Clone + 'static, V, A: 'static, F, M> EmitsClosed for SessionAggregate<K
             while let Some((key, row)) = self.pending.take_first(cx, last)? {
                 let change = Change::new(Some(row.value), None);
                 let record = Record::new(&key, &change, key.window.end_ms).with_headers(headers);
-                self.children.forward(cx, record)?;
+                cx.for_released(|cx| self.children.forward(cx, record))?;
                 emitted += 1;
             }
             Ok(emitted)

@@ -314,7 +314,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F> EmitsClosed for SlidingAggre
             while let Some((key, row)) = self.pending.take_first(cx, last)? {
                 let change = Change::new(Some(row.value), None);
                 let record = Record::new(&key, &change, row.timestamp_ms).with_headers(headers);
-                self.children.forward(cx, record)?;
+                cx.for_released(|cx| self.children.forward(cx, record))?;
                 emitted += 1;
             }
             Ok(emitted)

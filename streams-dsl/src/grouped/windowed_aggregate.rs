@@ -249,7 +249,7 @@ impl<K: Clone + 'static, V, A: 'static, F, W: Enumerable> EmitsClosed for Window
             while let Some((key, row)) = self.store.next_row(cx, &mut rows)? {
                 let change = Change::new(Some(row.value), None);
                 let record = Record::new(&key, &change, row.timestamp_ms).with_headers(headers);
-                self.children.forward(cx, record)?;
+                cx.for_released(|cx| self.children.forward(cx, record))?;
                 emitted += 1;
             }
             Ok(emitted)

@@ -236,12 +236,12 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         record: Record<'_, K, V>,
     ) -> ProcessResult {
         for value in &unmatched.values {
-            let joined = cx.try_user(&self.name, || (waiting.emit)(&unmatched.key, unmatched.side, value))?;
-            if let Some(Some(joined)) = joined {
+            cx.for_released(|cx| {
+                let joined = cx.try_user(&self.name, || (waiting.emit)(&unmatched.key, unmatched.side, value))?;
+                let Some(Some(joined)) = joined else { return Ok(()) };
                 let record = record.with_key(&unmatched.key).with_value(&joined);
-                self.children
-                    .forward(cx, record.with_timestamp(unmatched.timestamp_ms))?;
-            }
+                self.children.forward(cx, record.with_timestamp(unmatched.timestamp_ms))
+            })?;
         }
         Ok(())
     }

@@ -17,6 +17,7 @@ mod event_id;
 mod late;
 mod optional_keys;
 mod page;
+mod released;
 mod retries;
 mod spread;
 mod transactional_loop;
