@@ -8,6 +8,7 @@ use std::sync::Arc;
 pub struct Topics {
     partitions: BTreeMap<Arc<str>, i32>,
     max_message_bytes: BTreeMap<Arc<str>, usize>,
+    max_request_bytes: Option<usize>,
     prefix: String,
 }
 
@@ -18,6 +19,7 @@ impl Topics {
         Topics {
             partitions: BTreeMap::new(),
             max_message_bytes: BTreeMap::new(),
+            max_request_bytes: None,
             prefix: format!("{application_id}-"),
         }
     }
@@ -43,6 +45,16 @@ impl Topics {
     #[must_use]
     pub fn max_message_bytes(&self, topic: &str) -> Option<usize> {
         self.max_message_bytes.get(topic).copied()
+    }
+
+    /// Notes how many bytes the client itself takes of a record for any topic, before compression (`max.request.size`).
+    pub fn set_max_request_bytes(&mut self, bytes: usize) {
+        self.max_request_bytes = Some(bytes);
+    }
+
+    /// What the client takes; `usize::MAX` where there is none.
+    pub(crate) fn max_request_bytes(&self) -> usize {
+        self.max_request_bytes.unwrap_or(usize::MAX)
     }
 
     /// All topics with their partition counts.

@@ -18,7 +18,6 @@ pub(crate) enum Bound {
     /// The topic's own.
     Topic,
     /// This client's.
-    #[cfg_attr(not(feature = "kafka"), allow(dead_code, reason = "only a shell has a client"))]
     Client,
 }
 
@@ -54,13 +53,14 @@ impl TooLarge {
     pub(crate) fn as_row(&self) -> Error {
         self.error(
             "; a row must be in its changelog, so no handler can let it pass: raise max.message.bytes of that topic (kafka-configs.sh \
-             --alter, or the store's logging configs before the topic is made), or keep rows smaller",
+             --alter, or the store's logging configs before the topic is made) and, above 1 MB, producer.max.request.size, or keep rows smaller",
         )
     }
 
     /// As the error of a dead letter.
     pub(crate) fn as_dead_letter(&self) -> Error {
-        self.error("; it is a dead letter, the last copy of its record: raise max.message.bytes of that topic")
+        self.error("; it is a dead letter, the last copy of its record: raise max.message.bytes of that topic and, above 1 MB, \
+             producer.max.request.size")
     }
 
     fn as_output(&self) -> Error {

@@ -386,10 +386,17 @@ impl StreamThreadCore {
         retriable: bool,
     ) -> ProductionDecision {
         let handler = &self.handlers.production;
-        ask_handler(
-            || handler.handle_send(topic, code, message, retriable),
-            ProductionDecision::Fail,
-        )
+        let ask = || handler.handle_send(topic, code, message, retriable);
+        match ask_handler(ask, ProductionDecision::Fail) {
+            // A dead letter is the last copy of its record.
+            ProductionDecision::Resume if self.handlers.dead_letter_topic.as_deref() == Some(topic) => {
+                match retriable {
+                    true => ProductionDecision::Retry,
+                    false => ProductionDecision::Fail,
+                }
+            }
+            decision => decision,
+        }
     }
 
     /// Counts records that were let pass by the production handler (`refused-records-total`), and tells them.

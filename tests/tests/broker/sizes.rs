@@ -150,3 +150,24 @@ fn rule_4_4_a_row_that_its_changelog_does_not_take_stops_the_application_and_nam
     }
     assert!(app.kafka().collect(&changelog).unwrap().len() <= 2);
 }
+
+/// The topic for dead letters is the configuration's, the handlers are given in code.
+#[test]
+fn rule_4_4_a_record_above_the_limit_of_a_client_that_compresses_is_kept_as_a_dead_letter() {
+    let mut app = copying("client-size", 1_000_000, |builder, names| {
+        let stream = builder.stream::<String, String>(names.of("in"));
+        stream.map_values(|_, value| value.repeat(100)).to(names.of("out"));
+    });
+    app.topic("dead", 1, &[]);
+    let dead = app.name("dead").to_owned();
+    let app = app
+        .with("errors.dead.letter.queue.topic.name", &dead)
+        .with("producer.compression.type", "lz4")
+        .with("producer.max.request.size", "10000");
+    produce(&app, [99, 100]);
+    let streams = start_resuming(&app);
+    app.wait_committed(&streams, "in", 2);
+    stop(&streams);
+    let lengths = |topic| app.rows(topic).iter().map(|row| row.1.len()).collect::<Vec<_>>();
+    assert_eq!((lengths("out"), lengths("dead")), (vec![9_900], vec![100]));
+}

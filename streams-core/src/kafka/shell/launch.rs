@@ -138,6 +138,7 @@ impl Launcher {
             consumer.wake_handle(),
             config.transaction_timeout_ms(),
         )?;
+        let dead_letters = lock(&inner.handlers).dead_letter_topic.clone();
         let clients = Clients {
             group_id: config.application_id.clone(),
             consumer,
@@ -148,7 +149,7 @@ impl Launcher {
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
             sizes: Sizes::new(
                 &inner.plan,
-                config.errors_dead_letter_queue_topic_name.as_deref(),
+                dead_letters.as_deref(),
                 &config.producer_properties(ids, number),
             ),
             producer_config: with_tokens(config, queues.producer(config.producer_properties(ids, number))),

@@ -94,6 +94,7 @@ impl Sizes {
     }
 
     fn note(&self, cluster: &Cluster, topics: &mut Topics) {
+        topics.set_max_request_bytes(self.client_bytes);
         if self.compressed {
             return;
         }

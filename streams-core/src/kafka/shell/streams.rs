@@ -161,13 +161,22 @@ impl KafkaStreams {
         Ok(KafkaStreams { inner: Arc::new(inner) })
     }
 
+    /// The settings that it runs with; in [`Applications`](crate::kafka::Applications), with its part of the memory.
+    #[must_use]
+    pub fn config(&self) -> &StreamsConfig {
+        &self.inner.config
+    }
+
     /// Sets the listener of state changes; before [`start`](Self::start).
     pub fn set_state_listener(&self, listener: impl Fn(State, State) + Send + Sync + 'static) {
         *lock(&self.inner.listener) = Some(Box::new(listener));
     }
 
     /// Sets handlers of one's own instead of those that the configuration names; before [`start`](Self::start).
+    /// Where they name no dead-letter topic, that of `errors.dead.letter.queue.topic.name` stays.
     pub fn set_error_handlers(&self, mut handlers: ErrorHandlers) {
+        let configured = self.inner.config.errors_dead_letter_queue_topic_name.as_deref();
+        handlers.dead_letter_topic = handlers.dead_letter_topic.or_else(|| configured.map(Arc::from));
         handlers.log_record_content |= self.inner.config.log_record_content;
         *lock(&self.inner.handlers) = Arc::new(handlers);
         self.inner.controlled.handlers_of_code();

@@ -69,7 +69,8 @@ impl TaskContext {
         if self.max_message_bytes.len() <= number as usize {
             self.max_message_bytes.resize(number as usize + 1, usize::MAX);
             if let Some(slot) = self.max_message_bytes.last_mut() {
-                *slot = self.topics.max_message_bytes(topic).unwrap_or(usize::MAX);
+                let of_topic = self.topics.max_message_bytes(topic).unwrap_or(usize::MAX);
+                *slot = of_topic.min(self.topics.max_request_bytes());
             }
         }
         OutputTopic(number)
@@ -170,7 +171,10 @@ impl TaskContext {
             },
             bytes: pushed.then_some(bytes),
             max_bytes,
-            bound: Bound::Topic,
+            bound: match max_bytes < self.topics.max_request_bytes() {
+                true => Bound::Topic,
+                false => Bound::Client,
+            },
             key: TooLarge::digest(key),
         }))
     }

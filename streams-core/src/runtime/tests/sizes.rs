@@ -156,3 +156,18 @@ fn a_producer_with_new_settings_takes_the_place_of_the_old_one_between_transacti
     assert_eq!((totals.producers, totals.aborts), (1, 0));
     assert_eq!(world.all("out").len(), 30);
 }
+
+#[test]
+fn rule_4_4_no_handler_lets_a_dead_letter_pass_that_could_not_be_sent() {
+    let mut world = world(copy(), &[], 0);
+    world.handlers = resume(Some("dead"));
+    world.start();
+    for (topic, may) in [("out", true), ("dead", false)] {
+        let at = crate::TopicPartition::new(topic, 0);
+        assert_eq!(
+            world.core().may_drop(&at, "MSG_SIZE_TOO_LARGE", "").is_ok(),
+            may,
+            "{topic}"
+        );
+    }
+}
