@@ -24,6 +24,11 @@ impl StreamThreadCore {
         }
         let touched = self.running().any(Task::is_touched) || self.transaction_began_ms.is_some();
         if !touched {
+            // Whoever came after a crash would start at a later end. Tasks that start together share the commit.
+            let is_next = |slot: &Slot| matches!(slot, Slot::Restored { .. });
+            if self.running().any(Task::has_uncommitted_start) && !self.tasks.values().any(is_next) {
+                return true;
+            }
             // Positions that only passed markers ride along at the interval, so that the lag reaches 0.
             let markers = self.running().any(Task::has_passed_markers);
             // An application that ends is waited for.

@@ -86,6 +86,8 @@ pub struct StreamThreadCore {
     pub(super) given_up: u32,
     pub(super) fenced_at_ms: Option<i64>,
     pub(super) reset_next: BTreeMap<TopicPartition, i64>,
+    /// Kept over aborts and lost memberships until they are committed: the log's end moves on.
+    pub(super) latest_starts: BTreeMap<TopicPartition, super::startup::LatestStart>,
     pub(super) fetched_records: usize,
     /// The task that took the last of the records that were to be processed: the others go before it the next time.
     last_served: Option<TaskId>,
@@ -169,6 +171,7 @@ impl StreamThreadCore {
             given_up: 0,
             fenced_at_ms: None,
             reset_next: BTreeMap::new(),
+            latest_starts: BTreeMap::new(),
             fetched_records: usize::MAX,
             last_served: None,
             totals: CoreTotals::default(),
@@ -298,6 +301,7 @@ impl StreamThreadCore {
         if self.in_flight.is_some() {
             return Ok(None);
         }
+        self.forget_committed_starts();
         self.ask_after_stillness(now_ms);
         loop {
             if self.steps.is_empty() {

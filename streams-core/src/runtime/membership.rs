@@ -174,8 +174,10 @@ impl StreamThreadCore {
         let Some(plan) = self.plan.subtopology(task.subtopology) else {
             return;
         };
-        self.reset_next
-            .retain(|tp, _| tp.partition != task.partition || !plan.source_topics.contains_key(&tp.topic));
+        let stays =
+            |at: &crate::TopicPartition| at.partition != task.partition || !plan.source_topics.contains_key(&at.topic);
+        self.reset_next.retain(|at, _| stays(at));
+        self.latest_starts.retain(|at, _| stays(at));
     }
 
     pub(super) fn forget_partitions(&mut self, task: TaskId) {

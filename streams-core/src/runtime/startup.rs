@@ -24,6 +24,15 @@ const RETRY_MS: i64 = 100;
 /// How often it is looked whether state that is being brought from elsewhere has come, milliseconds.
 pub(super) const BRING_MS: i64 = 500;
 
+/// Where `auto.offset.reset=latest` has put an input.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct LatestStart {
+    task: crate::TaskId,
+    offset: i64,
+    /// What the group had then. With anything else somebody has gone on since.
+    committed: Option<i64>,
+}
+
 impl StreamThreadCore {
     /// The topics' partition counts, or how large their records may be, changed or became known. Tasks that run already go on
     /// with what they know.

@@ -164,8 +164,21 @@ impl Task {
         for offset in &epoch.offsets {
             if let Some(queue) = self.queue_of(&offset.topic_partition) {
                 queue.committed = Some(offset.offset);
+                queue.start_is_uncommitted = false;
             }
         }
+    }
+
+    /// The next commit names where this input starts, whether records come or not.
+    pub(crate) fn commit_start_of(&mut self, input: &TopicPartition) {
+        if let Some(queue) = self.queue_of(input) {
+            queue.start_is_uncommitted = true;
+        }
+    }
+
+    /// Whether there is such a start that is not committed yet.
+    pub(crate) fn has_uncommitted_start(&self) -> bool {
+        self.queues.iter().any(|queue| queue.start_is_uncommitted)
     }
 
     fn queue_of(&mut self, topic_partition: &TopicPartition) -> Option<&mut PartitionQueue> {

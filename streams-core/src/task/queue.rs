@@ -36,6 +36,8 @@ pub(crate) struct PartitionQueue {
     pub(crate) partition_time_ms: i64,
     /// What the group holds: the offset of the last commit known to have succeeded, with its metadata.
     pub(crate) committed: Option<i64>,
+    /// It starts where the log happened to end (`auto.offset.reset=latest`), and the group does not know that yet.
+    pub(crate) start_is_uncommitted: bool,
     /// At most once: how many of the waiting records are claimed. `None` = no claim is needed.
     claimed: Option<usize>,
     /// Its records wait until they are due.
@@ -77,6 +79,7 @@ impl PartitionQueue {
             head_timestamp_ms: None,
             partition_time_ms: -1,
             committed: None,
+            start_is_uncommitted: false,
             claimed: None,
             delay: None,
             unanswered: None,
@@ -328,6 +331,7 @@ impl PartitionQueue {
     /// there is nothing to say, unless every position `has_to_be_named`.
     pub(crate) fn has_passed_markers(&self, has_to_be_named: bool) -> bool {
         match self.committed {
+            _ if self.start_is_uncommitted => true,
             Some(offset) => self.position() > offset,
             None => has_to_be_named,
         }

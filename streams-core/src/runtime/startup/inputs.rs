@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::UNRESOLVED;
+use super::{LatestStart, UNRESOLVED};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::runtime::core::StreamThreadCore;
@@ -51,10 +51,8 @@ impl StreamThreadCore {
                     let beyond = |(offset, _): &(i64, String)| refused >= 0 && *offset > refused;
                     !committed.as_ref().is_some_and(beyond)
                 });
-                let start_offset = committed
-                    .as_ref()
-                    .filter(|_| !reset)
-                    .map_or(UNRESOLVED, |(offset, _)| *offset);
+                let offset = committed.as_ref().map(|(offset, _)| *offset);
+                let start_offset = self.start_of(&topic_partition, offset, reset);
                 inputs.push(TaskInput {
                     topic_partition,
                     id: self.new_partition_id(),
@@ -73,6 +71,26 @@ impl StreamThreadCore {
             }
         }
         Ok(())
+    }
+
+    /// Where an input starts, as far as that is known without its log.
+    fn start_of(&mut self, input: &TopicPartition, committed: Option<i64>, reset: bool) -> i64 {
+        if let Some(start) = self
+            .latest_starts
+            .get(input)
+            .filter(|start| !reset && start.committed == committed)
+        {
+            return start.offset;
+        }
+        self.latest_starts.remove(input);
+        committed.filter(|_| !reset).unwrap_or(UNRESOLVED)
+    }
+
+    pub(in crate::runtime) fn forget_committed_starts(&mut self) {
+        self.latest_starts.retain(|_, start| match self.tasks.get(&start.task) {
+            Some(Slot::Running(task)) => task.has_uncommitted_start(),
+            _ => true,
+        });
     }
 
     /// An epoch of the task was given up without knowing whether it was committed. If the group has its offsets, it was: its
@@ -145,6 +163,8 @@ impl StreamThreadCore {
     /// An input of a task with state would be read again from before what the state contains: its log ends below the
     /// committed offset, so it was truncated or made anew (design rule 2.5).
     pub(super) fn starts_known(&mut self, offsets: &[(TopicPartition, i64)]) -> ProcessResult {
+        // At most once nothing is processed before it is committed.
+        let remembers = !self.claims();
         let earliest: Vec<bool> = offsets
             .iter()
             .map(|(at, _)| self.reset_to(&at.topic) == Some(ResetTo::Earliest))
@@ -161,6 +181,18 @@ impl StreamThreadCore {
                     continue;
                 };
                 input.start_offset = *offset;
+                let committed = input.committed.as_ref().map(|(offset, _)| *offset);
+                if remembers && !*earliest && committed != Some(*offset) {
+                    let (task, offset) = (*id, *offset);
+                    self.latest_starts.insert(
+                        at.clone(),
+                        LatestStart {
+                            task,
+                            offset,
+                            committed,
+                        },
+                    );
+                }
                 let Some((committed, _)) = input.committed.as_ref().filter(|(committed, _)| offset < committed) else {
                     continue;
                 };

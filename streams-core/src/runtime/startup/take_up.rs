@@ -196,7 +196,7 @@ impl StreamThreadCore {
             order_seed: self.settings.order_seed,
             ends: self.settings.ends.is_some(),
         };
-        let task = Task::new(TaskSeed {
+        let mut task = Task::new(TaskSeed {
             id,
             tracing: self.settings.tracing.clone(),
             topology: &self.topology,
@@ -218,6 +218,10 @@ impl StreamThreadCore {
             call_runner: self.settings.call_runner.as_ref(),
             repeats: self.is_at_least_once(),
         })?;
+        for (input, _) in self.latest_starts.iter().filter(|(_, start)| start.task == id) {
+            task.commit_start_of(input);
+            self.commit_now = true;
+        }
         self.tasks.insert(id, Slot::Running(Box::new(task)));
         self.totals.tasks_created += 1;
         tracing::info!(task_id = %id, "the task runs");
