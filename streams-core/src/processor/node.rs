@@ -122,6 +122,11 @@ pub trait NodeFactory: Send + Sync {
         None
     }
 
+    /// Whether the node takes its records as the rows of a table.
+    fn makes_table(&self) -> bool {
+        false
+    }
+
     /// The same sink for another topic; `None` = it is no sink, or its topic can't be changed.
     fn writing_to(&self, _topic: &SourceTopic) -> Option<Arc<dyn NodeFactory>> {
         None

@@ -19,6 +19,43 @@ impl Topology {
         sinks.collect()
     }
 
+    /// The names of the sinks that choose a topic for each record.
+    pub fn dynamic_sinks(&self) -> impl Iterator<Item = &str> {
+        self.nodes.iter().filter_map(|node| match &node.kind {
+            NodeKind::Sink {
+                topic: SinkTopic::Dynamic(_),
+                ..
+            } => Some(&*node.name),
+            _ => None,
+        })
+    }
+
+    /// The topics of others that are read as tables, and as nothing else.
+    #[must_use]
+    pub fn table_inputs(&self) -> BTreeSet<Arc<str>> {
+        let mut tables = BTreeSet::new();
+        for source in &self.nodes {
+            let NodeKind::Source { topics, .. } = &source.kind else {
+                continue;
+            };
+            let mut children = self
+                .nodes
+                .iter()
+                .filter(|node| node.parents.contains(&source.name))
+                .peekable();
+            let is_table = |kind: &NodeKind| matches!(kind, NodeKind::Processor { factory } if factory.makes_table());
+            if children.peek().is_some() && children.all(|child| is_table(&child.kind)) {
+                tables.extend(
+                    topics
+                        .iter()
+                        .filter(|topic| !topic.internal)
+                        .map(|topic| Arc::clone(&topic.name)),
+                );
+            }
+        }
+        tables
+    }
+
     /// The same topology, whose sinks write to other topics: old name, then new one. Names of nodes, stores and internal topics
     /// stay.
     ///

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{TableStore, Update};
+use streams_core::topology::TopologyError;
 use streams_core::{Change, ProcessResult, Record};
 
 use crate::node::ForwardChanges;
@@ -34,7 +35,7 @@ pub(crate) fn source_factory<K: 'static, V: Clone + 'static>(
     key: SharedSerde<K>,
     flags: Arc<TableFlags>,
 ) -> Arc<dyn NodeFactory> {
-    Arc::new(move |builder: &mut NodeBuilder<'_>| {
+    Arc::new(TableFactory(move |builder: &mut NodeBuilder<'_>| {
         let children = Rc::new(builder.children::<K, Change<V>>()?);
         let key = Arc::clone(&key);
         if !builder.store_names().contains(&store) {
@@ -43,7 +44,19 @@ pub(crate) fn source_factory<K: 'static, V: Clone + 'static>(
         let store = builder.table_store::<K, V>(&store)?;
         store.set_listener(Rc::new(ForwardChanges(Rc::clone(&children))), flags.sends_old());
         Ok(AnyNode::new(Rc::new(StoredTable { store, children })))
-    })
+    }))
+}
+
+struct TableFactory<F>(F);
+
+impl<F: NodeFactory> NodeFactory for TableFactory<F> {
+    fn build(&self, builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
+        self.0.build(builder)
+    }
+
+    fn makes_table(&self) -> bool {
+        true
+    }
 }
 
 /// A table whose rows nobody looks up.

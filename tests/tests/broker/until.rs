@@ -1,14 +1,21 @@
 //! Applications that read up to an end, commit exactly that, and stop: alone, several at once, and again.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use rdkafka::admin::AdminOptions;
+use rdkafka::{Offset, TopicPartitionList};
+use streams_core::kafka::StreamThreadExceptionResponse;
+use streams_core::serde::{Serde, SerdeError, Utf8};
 use streams_dsl::{
-    Error, Grouped, KafkaStreams, ProcessingGuarantee, Reprocess, RunUntil, StreamsBuilder, StreamsConfig,
-    TopicPartition,
+    Consumed, Error, Grouped, KafkaStreams, ProcessingGuarantee, Reprocess, ReprocessWarning, RunUntil, StreamsBuilder,
+    StreamsConfig, TopicPartition,
 };
 use streams_testkit::{NewRecord, wait_until};
-use streams_tests::local::{LIMIT, Local, Names, count_text, stop, wait_running};
+use streams_tests::local::{LIMIT, Local, Names, count_text, stop, wait_error, wait_running};
 use streams_tests::{broker, unique};
+
+use crate::cases::{admin, wait};
 
 /// Its records are old, and brokers delete by event time.
 fn with_topics(case: &str, topology: impl Fn(&StreamsBuilder, &Names) + Send + Sync + 'static) -> Local {
@@ -121,6 +128,19 @@ fn a_run_that_is_closed_or_stands_still_says_so() {
     wait_running(&streams);
     stop(&streams);
     assert!(matches!(*streams.run_report().unwrap_err(), Error::Unfinished));
+    let beyond = || RunUntil::offsets([(TopicPartition::new(app.name("in"), 0), 500)]);
+    let refused = app.instance_at(app.state.path()).run_until(beyond()).unwrap_err();
+    assert!(
+        refused.to_string().contains("until now, not until offset 500"),
+        "{refused}"
+    );
+
+    let streams = app.instance_at(app.state.path());
+    streams
+        .start_until(beyond().named("never").stall_limit(Duration::from_millis(200)))
+        .unwrap();
+    let error = wait_error(&streams);
+    assert!(error.contains("RunUntil::stall_limit"), "{error}");
 
     let at_most_once =
         counting("claims").configured(|config| config.processing_guarantee(ProcessingGuarantee::AtMostOnce));
@@ -206,4 +226,125 @@ fn old_input_is_processed_again_beside_the_application_that_runs() {
     });
     goes_on.unwrap();
     stop(&running.streams);
+}
+
+/// Fails as an outage does, which may end any number of threads.
+struct Away;
+
+impl Serde<String> for Away {
+    fn serialize(&self, _: &str, _: &String, _: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        Ok(false)
+    }
+
+    fn deserialize(&self, _: &str, _: Option<&[u8]>) -> Result<String, SerdeError> {
+        Err(SerdeError::Unavailable {
+            message: "the registry is away".to_owned(),
+        })
+    }
+}
+
+#[test]
+fn a_run_whose_threads_are_replaced_for_ever_ends() {
+    let app = with_topics("replaced", |builder, names| {
+        builder
+            .stream_with::<String, String>(names.of("in"), Consumed::with(Utf8, Away))
+            .to(names.of("out"));
+    });
+    feed(&app, 1);
+    let streams = app.instance_at(app.state.path());
+    streams
+        .set_uncaught_exception_handler(|_| StreamThreadExceptionResponse::ReplaceThread)
+        .unwrap();
+    streams
+        .start_until(RunUntil::now().stall_limit(Duration::from_secs(2)))
+        .unwrap();
+    let error = wait_error(&streams);
+    assert!(error.contains("RunUntil::stall_limit"), "{error}");
+}
+
+#[test]
+fn a_run_under_the_id_of_an_earlier_one_reads_what_it_asks_for_or_is_refused() {
+    let app = with_topics("rerun", |builder, names| {
+        builder
+            .stream::<String, String>(names.of("in"))
+            .group_by_key()
+            .count("counts")
+            .to_stream()
+            .to(names.of("out"));
+    });
+    feed(&app, 10);
+    let run = |from_ms, until_ms| {
+        let state = tempfile::tempdir().unwrap();
+        let done = app
+            .instance_at(state.path())
+            .run_until(RunUntil::time_ms(until_ms).from_time_ms(from_ms));
+        done.map_err(|error| error.to_string())
+    };
+    run(1_002, 1_004).unwrap();
+    let refused = run(1_002, 1_006).unwrap_err();
+    assert!(
+        refused.contains("until time 1004, not from time 1002 until time 1006"),
+        "{refused}"
+    );
+    let is_deleted = || Ok(wait(admin().delete_groups(&[&app.id], &AdminOptions::new())).unwrap()[0].is_ok());
+    wait_until("the group to be empty and deleted", LIMIT, is_deleted).unwrap();
+    let refused = run(1_005, 1_008).unwrap_err();
+    assert!(refused.contains("has rows of an earlier run"), "{refused}");
+    app.kafka().topics().delete(&app.changelog("counts")).unwrap();
+    run(1_005, 1_008).unwrap();
+    assert_eq!(
+        last_counts(&app).into_keys().collect::<Vec<_>>(),
+        ["2", "3", "5", "6", "7"]
+    );
+}
+
+#[test]
+fn a_preview_reads_tables_whole_warns_of_retention_and_refuses_chosen_topics() {
+    let mut app = with_topics("preview", |_, _| {});
+    app.topic("table", 2, &[("retention.ms", "-1")]);
+    app.topic("compacted", 1, &[("cleanup.policy", "compact")]);
+    app.topic("brief", 1, &[("retention.ms", "60000")]);
+    feed(&app, 10);
+    app.produce_to("table", 0, &[("a", Some("old row"), 1)]);
+    let mut before = TopicPartitionList::new();
+    before
+        .add_partition_offset(app.name("in"), 0, Offset::Offset(5))
+        .unwrap();
+    wait(admin().delete_records(&before, &AdminOptions::new())).unwrap();
+    let builder = StreamsBuilder::new();
+    let table = builder.table::<String, String>(app.name("table"));
+    let stream = builder.stream::<String, String>(app.name("in"));
+    stream
+        .join_table(&table, |_, _, row: &String| row.clone())
+        .to(app.name("out"));
+    builder
+        .stream::<String, String>(app.name("compacted"))
+        .to_dynamic(|key, _, _| key.clone());
+    let config = StreamsConfig::new(&app.id, broker().bootstrap());
+    let until = RunUntil::now().from_time_ms(1_002);
+    let again = Reprocess::new(&builder.build().unwrap(), &config, &unique("again"), until)
+        .output(app.name("out"), app.name("brief"));
+    let refused = again.run().unwrap_err().to_string();
+    assert!(refused.contains("chooses a topic for each record"), "{refused}");
+
+    let preview = again.allow_dynamic_sinks().preview().unwrap();
+    let at = |topic, partition| TopicPartition::new(app.name(topic), partition);
+    assert_eq!(
+        [at("table", 0), at("in", 1)].map(|at| preview.inputs[&at].begin),
+        [0, 2]
+    );
+    let expected = [
+        ReprocessWarning::InputCompacted {
+            topic: app.name("compacted").to_owned(),
+        },
+        ReprocessWarning::InputGone {
+            partition: at("in", 0),
+            oldest: 5,
+        },
+        ReprocessWarning::OutputDeleted {
+            topic: app.name("brief").to_owned(),
+            retention_ms: 60_000,
+        },
+    ];
+    assert_eq!(preview.warnings, expected);
 }

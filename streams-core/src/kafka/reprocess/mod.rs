@@ -45,13 +45,14 @@ pub struct Reprocess {
     until: RunUntil,
     outputs: BTreeMap<String, String>,
     suffix: Option<String>,
+    allows_dynamic_sinks: bool,
 }
 
 impl Reprocess {
     /// Processes what lies between the two places of `until` by the topology and settings of the application that runs, as the
     /// application `application_id`.
     ///
-    /// Inputs that are compacted, as tables are, are read from their beginning all the same: they hold the newest row of each key.
+    /// Tables and compacted inputs are read from their beginning all the same: a row may be older than the records that meet it.
     #[must_use]
     pub fn new(topology: &Topology, running: &StreamsConfig, application_id: &str, until: RunUntil) -> Self {
         // Whatever `auto.offset.reset` says to a new application.
@@ -70,6 +71,7 @@ impl Reprocess {
             until,
             outputs: BTreeMap::new(),
             suffix: None,
+            allows_dynamic_sinks: false,
         }
     }
 
@@ -88,6 +90,14 @@ impl Reprocess {
         self
     }
 
+    /// Lets sinks that choose a topic for each record (`to_dynamic`) write to what they choose. Without this they are refused: they
+    /// get no other names, so the topology has to be one whose closures choose topics for this run.
+    #[must_use]
+    pub fn allow_dynamic_sinks(mut self) -> Self {
+        self.allows_dynamic_sinks = true;
+        self
+    }
+
     /// Looks at the inputs and outputs, and changes nothing.
     ///
     /// # Errors
@@ -99,7 +109,7 @@ impl Reprocess {
     fn preview_of(&self, topology: &Topology, admin: &AdminClient) -> ProcessResult<ReprocessPreview> {
         let plan = topology.plan(&self.config.application_id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
-        let ranges = ranges(admin, &EndingInputs::of(&plan), &self.until)?;
+        let ranges = ranges(admin, topology, &EndingInputs::of(&plan), &self.until)?;
         let parts: BTreeMap<TopicPartition, InputPart> = ranges
             .iter()
             .map(|(partition, range)| {
@@ -187,6 +197,17 @@ impl Reprocess {
             return refused(
                 "what may lose records is no base for processing them again: use exactly_once_v2".to_owned(),
             );
+        }
+        if let Some(sink) = self
+            .topology
+            .dynamic_sinks()
+            .next()
+            .filter(|_| !self.allows_dynamic_sinks)
+        {
+            return refused(format!(
+                "sink `{sink}` chooses a topic for each record, and would write to those of the application that runs: build a \
+                 topology that chooses others, and say so by Reprocess::allow_dynamic_sinks"
+            ));
         }
         let (mut outputs, written) = (self.renamed(), self.topology.outputs());
         let is_letters = |old: &String| Some(old) == self.config.errors_dead_letter_queue_topic_name.as_ref();

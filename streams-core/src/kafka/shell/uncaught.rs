@@ -1,6 +1,7 @@
 //! The application's answer to the end of a stream thread, asked on the dying thread, as in Java.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use super::overview::RecentFailures;
@@ -16,11 +17,17 @@ pub(super) struct Uncaught {
     handler: Mutex<Option<UncaughtExceptionHandler>>,
     log: Mutex<FailureLog>,
     pub(super) recent: RecentFailures,
+    replacements: AtomicU64,
 }
 
 impl Uncaught {
     pub(super) fn set(&self, handler: UncaughtExceptionHandler) {
         *self.handler.lock().unwrap_or_else(PoisonError::into_inner) = Some(handler);
+    }
+
+    /// How many threads have failed and were to be replaced.
+    pub(super) fn replacements(&self) -> u64 {
+        self.replacements.load(Ordering::Relaxed)
     }
 
     /// What has to be done about the end of a thread; without a handler the client stops.
@@ -42,6 +49,7 @@ impl Uncaught {
         let reaction = log.react(thread, error, answer, now_ms);
         match &reaction {
             Reaction::Replace { after_ms, error } => {
+                self.replacements.fetch_add(1, Ordering::Relaxed);
                 tracing::error!(%error, after_ms, "the stream thread ends; another takes its place");
             }
             Reaction::ShutdownClient(error) => {

@@ -10,7 +10,7 @@ use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
 use crate::kafka::deadline::Deadline;
-use crate::kafka::errors::{ClientError, TxnError};
+use crate::kafka::errors::{ClientError, ClientErrorKind, TxnError};
 use crate::kafka::group::{GroupTarget, committed_offsets};
 use crate::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use crate::kafka::reprocess::{configs_of, is_compacted};
@@ -18,6 +18,7 @@ use crate::kafka::shell::target::{group_target, with_tokens};
 use crate::kafka::shell::thread::admin;
 use crate::kafka::upgrade::Clients;
 use crate::runtime::EndingInputs;
+use crate::topology::{Topology, TopologyPlan};
 
 /// How long one question may take, milliseconds.
 const QUESTION_MS: u64 = 30_000;
@@ -48,10 +49,12 @@ pub(super) struct Agreement {
     group: GroupTarget,
     /// Whether ends that were reached are still the ends.
     for_ever: bool,
+    /// The application's own changelog topics.
+    changelogs: Vec<String>,
 }
 
 impl Agreement {
-    pub(super) fn new(config: &StreamsConfig, until: &RunUntil) -> ProcessResult<Self> {
+    pub(super) fn new(config: &StreamsConfig, plan: &TopologyPlan, until: &RunUntil) -> ProcessResult<Self> {
         let ids = ClientIds::new(config, "until");
         let application = group_target(config, &ids, 1)?;
         let mut group = application.clone();
@@ -60,7 +63,10 @@ impl Agreement {
             group.group_id.push('-');
             group.group_id.push_str(name);
         }
+        let changelogs = plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);
+        let own = changelogs.filter(|changelog| !changelog.source_topic);
         Ok(Agreement {
+            changelogs: own.map(|changelog| changelog.topic.name.to_string()).collect(),
             config: config.clone(),
             admin: admin(with_tokens(config, config.admin_properties(&ids)))?,
             application,
@@ -71,12 +77,12 @@ impl Agreement {
 
     /// The ends that hold for every instance.
     #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
-    pub(super) fn reach(&self, inputs: &EndingInputs, until: &RunUntil) -> ProcessResult<Ends> {
+    pub(super) fn reach(&self, topology: &Topology, inputs: &EndingInputs, until: &RunUntil) -> ProcessResult<Ends> {
         let deadline = Deadline::after_ms(AGREE_MS);
         let mut pause_ms = PAUSE_MS + u64::from(std::process::id() % 16) * 10;
         loop {
-            let ranges = ranges(&self.admin, inputs, until)?;
-            if let Some(ends) = self.kept(&ranges)? {
+            let ranges = ranges(&self.admin, topology, inputs, until)?;
+            if let Some(ends) = self.kept(&ranges, until)? {
                 return Ok(ends);
             }
             match self.decide(&ranges, until)? {
@@ -91,29 +97,48 @@ impl Agreement {
     }
 
     /// The ends that somebody has kept, if they hold.
-    fn kept(&self, ranges: &BTreeMap<TopicPartition, InputRange>) -> ProcessResult<Option<Ends>> {
+    fn kept(&self, ranges: &BTreeMap<TopicPartition, InputRange>, until: &RunUntil) -> ProcessResult<Option<Ends>> {
+        // In this order: with begins that somebody has just set, the ends are the new ones too.
+        let committed = offsets_of(&self.application)?;
         let kept = offsets_of(&self.group)?;
         if kept.is_empty() {
             return Ok(None);
         }
-        let is_same = kept.keys().eq(ranges.keys());
-        let reached = || -> ProcessResult<bool> {
-            let committed = offsets_of(&self.application)?;
-            Ok(kept
-                .iter()
-                .all(|(partition, end)| committed.get(partition).is_some_and(|at| at >= end)))
-        };
-        match (is_same, self.for_ever) {
-            (true, true) => Ok(Some(kept)),
-            (false, true) => Err(Box::new(Error::Config {
-                message: format!(
-                    "a run that was begun with other inputs is kept by the group {}: give this one another name, or delete the group",
-                    self.group.group_id
-                ),
-            })),
-            (true, false) if !reached()? => Ok(Some(kept)),
-            (_, false) => Ok(None),
+        // Begins are committed with the ends: without them the application's group was deleted, and that run is no more.
+        if until.begin.is_some() && committed.is_empty() {
+            return Ok(None);
         }
+        let is_same = kept.keys().eq(ranges.keys());
+        let reached = kept
+            .iter()
+            .all(|(partition, (end, _))| committed.get(partition).is_some_and(|(at, _)| at >= end));
+        if !self.for_ever && (reached || !is_same) {
+            return Ok(None);
+        }
+        if !is_same {
+            return Err(self.other_run(until, "with other inputs"));
+        }
+        for (partition, (_, request)) in &kept {
+            let wanted = until.request(partition);
+            // Ends that were set by hand say nothing.
+            if !request.is_empty() && *request != wanted {
+                return Err(self.other_run(until, &format!("to read {partition} {request}, not {wanted},")));
+            }
+        }
+        Ok(Some(
+            kept.into_iter().map(|(partition, (end, _))| (partition, end)).collect(),
+        ))
+    }
+
+    fn other_run(&self, until: &RunUntil, how: &str) -> Box<Error> {
+        let advice = match until.begin {
+            Some(_) => "give this one another application.id, or remove all that the other has left",
+            None => "give this one another name, or delete the group",
+        };
+        let group = &self.group.group_id;
+        Box::new(Error::Config {
+            message: format!("a run that was begun {how} is kept by the group {group}: ask for the same, {advice}"),
+        })
     }
 
     /// Keeps these ends, and sets where to begin, in one transaction. Whoever was about to do the same is fenced by the
@@ -129,7 +154,7 @@ impl Agreement {
         if let Err(error) = producer.init_transactions(QUESTION_MS) {
             return Ok(Err(error));
         }
-        if let Some(ends) = self.kept(ranges)? {
+        if let Some(ends) = self.kept(ranges, until)? {
             return Ok(Ok(ends));
         }
         let ends: Ends = ranges
@@ -145,10 +170,10 @@ impl Agreement {
         }
         let committed = producer
             .begin()
-            .and_then(|_| commit(&producer, &self.group, &ends))
+            .and_then(|_| commit(&producer, &self.group, &ends, |at| until.request(at)))
             .and_then(|()| match begins.is_empty() {
                 true => Ok(()),
-                false => commit(&producer, &self.application, &begins),
+                false => commit(&producer, &self.application, &begins, |_| String::new()),
             })
             .and_then(|()| producer.commit(QUESTION_MS));
         Ok(committed.map(|()| ends))
@@ -157,7 +182,7 @@ impl Agreement {
     /// Offsets of an application that has worked are not set: its state contains what it has read.
     fn check_unused(&self) -> ProcessResult {
         if offsets_of(&self.application)?.is_empty() {
-            return Ok(());
+            return self.check_no_rows();
         }
         let group = &self.application.group_id;
         Err(Box::new(Error::Config {
@@ -167,15 +192,51 @@ impl Agreement {
             ),
         }))
     }
+
+    /// Nor those of one whose group is gone and whose changelogs are not.
+    fn check_no_rows(&self) -> ProcessResult {
+        let client = |error: ClientError| failed("looking for what an earlier run has left", &error);
+        for topic in &self.changelogs {
+            let count = match self
+                .admin
+                .describe_topics(&[topic], QUESTION_MS)
+                .map_err(client)?
+                .into_iter()
+                .next()
+            {
+                Some((_, Ok(described))) => described.partitions,
+                Some((_, Err(error))) if error.kind != ClientErrorKind::UnknownTopic => return Err(client(error)),
+                _ => continue,
+            };
+            let partitions: Vec<_> = (0..count).map(|at| TopicPartition::new(&**topic, at)).collect();
+            let ends =
+                self.admin
+                    .list_offsets(&partitions, OffsetSpec::Latest, Isolation::ReadUncommitted, QUESTION_MS);
+            if ends.map_err(client)?.into_iter().any(|(_, end)| end.offset > 0) {
+                return Err(Box::new(Error::Config {
+                    message: format!(
+                        "{topic} has rows of an earlier run, over which the input would be counted again: delete that run's \
+                         topics and local state, or give this one another application.id"
+                    ),
+                }));
+            }
+        }
+        Ok(())
+    }
 }
 
-fn commit(producer: &TransactionalProducer, group: &GroupTarget, offsets: &Ends) -> Result<(), TxnError> {
+fn commit(
+    producer: &TransactionalProducer,
+    group: &GroupTarget,
+    offsets: &Ends,
+    metadata: impl Fn(&TopicPartition) -> String,
+) -> Result<(), TxnError> {
     let commit = |(partition, offset): (&TopicPartition, &i64)| OffsetCommit {
         topic: partition.topic.to_string(),
         partition: partition.partition,
         offset: *offset,
         leader_epoch: -1,
-        metadata: String::new(),
+        metadata: metadata(partition),
     };
     let offsets: Vec<OffsetCommit> = offsets.iter().map(commit).collect();
     let nobody = GroupIdentity {
@@ -187,9 +248,9 @@ fn commit(producer: &TransactionalProducer, group: &GroupTarget, offsets: &Ends)
     producer.send_offsets(&offsets, &nobody, QUESTION_MS)
 }
 
-/// The committed offsets of a group, when no transaction is about to change them.
+/// The committed offsets of a group with their metadata, when no transaction is about to change them.
 #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
-fn offsets_of(group: &GroupTarget) -> ProcessResult<Ends> {
+fn offsets_of(group: &GroupTarget) -> ProcessResult<BTreeMap<TopicPartition, (i64, String)>> {
     let deadline = Deadline::after_ms(AGREE_MS);
     loop {
         let found = committed_offsets(group, None).map_err(|error| Error::Membership {
@@ -198,7 +259,12 @@ fn offsets_of(group: &GroupTarget) -> ProcessResult<Ends> {
         if found.undecided.is_empty() {
             let offsets = found.offsets.into_iter();
             return Ok(offsets
-                .map(|offset| (TopicPartition::new(&*offset.topic, offset.partition), offset.offset))
+                .map(|offset| {
+                    (
+                        TopicPartition::new(&*offset.topic, offset.partition),
+                        (offset.offset, offset.metadata),
+                    )
+                })
                 .collect());
         }
         if deadline.has_passed() {
@@ -215,6 +281,7 @@ fn offsets_of(group: &GroupTarget) -> ProcessResult<Ends> {
 /// What a run would read, partition by partition.
 pub(in crate::kafka) fn ranges(
     admin: &AdminClient,
+    topology: &Topology,
     inputs: &EndingInputs,
     until: &RunUntil,
 ) -> ProcessResult<BTreeMap<TopicPartition, InputRange>> {
@@ -257,8 +324,9 @@ pub(in crate::kafka) fn ranges(
     let mut begins = until.begin.as_ref().map(|begin| place(begin, &oldest)).transpose()?;
     if let (Some(begins), Some(Place::TimeMs(_))) = (&mut begins, &until.begin) {
         // A row of a table may be older than the records that meet it.
+        let tables = topology.table_inputs();
         for (topic, configs) in configs_of(admin, names.iter().copied())? {
-            if configs.is_some_and(|configs| is_compacted(&configs)) {
+            if tables.contains(&*topic) || configs.is_some_and(|configs| is_compacted(&configs)) {
                 let whole = oldest.iter().filter(|(partition, _)| *partition.topic == *topic);
                 begins.extend(whole.map(|(partition, oldest)| (partition.clone(), *oldest)));
             }

@@ -38,7 +38,7 @@ pub(in crate::kafka) enum Place {
 ///
 /// The ends are looked up once, at the first start, and kept with the group (as offsets of the group `<application.id>-until`). Every
 /// instance of the application, and one that is started again after a crash, ends at the same offsets. When they were
-/// reached, the next run without a name looks up new ones.
+/// reached, the next run without a name looks up new ones. While they hold, a run that asks for other places is refused.
 ///
 /// ```
 /// use streams_core::TopicPartition;
@@ -110,6 +110,22 @@ impl RunUntil {
         }
     }
 
+    /// What is asked for in a partition, in words. It is kept with the end, and compared by whoever finds that.
+    fn request(&self, partition: &TopicPartition) -> String {
+        let words = |place: &Place, usual: &str| match place {
+            Place::Latest => usual.to_owned(),
+            Place::TimeMs(time_ms) => format!("time {time_ms}"),
+            Place::Offsets(offsets) => offsets
+                .get(partition)
+                .map_or_else(|| usual.to_owned(), |offset| format!("offset {offset}")),
+        };
+        let end = words(&self.end, "now");
+        match &self.begin {
+            Some(begin) => format!("from {} until {end}", words(begin, "the oldest")),
+            None => format!("until {end}"),
+        }
+    }
+
     /// A name for this run. A run of the same name ends at the same offsets for ever: one that is started again after its end
     /// has nothing to do, and says so.
     #[must_use]
@@ -119,7 +135,8 @@ impl RunUntil {
     }
 
     /// How long nothing may be committed, while all tasks run and something is left, before the run fails; 5 minutes if nothing
-    /// else is said. Records that wait for their next try count as left: with retries later than that, give more time.
+    /// else is said. Records that wait for their next try count as left: with retries later than that, give more time. Threads
+    /// that fail and are replaced again and again have as long to commit something.
     #[must_use]
     pub fn stall_limit(mut self, limit: Duration) -> Self {
         self.stall_limit = limit;
@@ -185,7 +202,8 @@ impl KafkaStreams {
             }));
         }
         let inputs = EndingInputs::of(&inner.plan);
-        let ends = Arc::new(Agreement::new(&inner.config, &until)?.reach(&inputs, &until)?);
+        let ends =
+            Arc::new(Agreement::new(&inner.config, &inner.plan, &until)?.reach(&inner.topology, &inputs, &until)?);
         tracing::info!(partitions = ends.len(), "the application ends by itself");
         for (partition, end) in &*ends {
             tracing::debug!(%partition, end, "this input ends here");

@@ -30,6 +30,22 @@ struct Watch {
     stall_limit: Duration,
 }
 
+/// Offsets that no instance has committed yet.
+#[derive(Clone, Copy)]
+struct Left {
+    given: u64,
+    /// Of the application's own topics, where every abort adds some.
+    own: u64,
+}
+
+/// Threads that fail. Their replacements rebalance and process again, which looks like progress: only commits count.
+#[derive(Default)]
+struct Failing {
+    seen: u64,
+    /// What was left at the first failure since the last progress, and until when there has to be more.
+    since: Option<(Left, Deadline)>,
+}
+
 /// Watches on a thread of its own, which ends with the instance.
 pub(super) fn start(
     inner: &Arc<Inner>,
@@ -64,8 +80,12 @@ impl Watch {
     fn run(self) {
         let limit_ms = u64::try_from(self.stall_limit.as_millis()).unwrap_or(u64::MAX);
         let (mut left_before, mut deadline) = (u64::MAX, Deadline::after_ms(limit_ms));
+        let mut failing = Failing::default();
         while self.inner.is_open() {
             std::thread::park_timeout(PAUSE);
+            if self.keeps_failing(&mut failing, limit_ms) {
+                return self.give_up("threads kept failing (see the log) and nothing was committed", limit_ms);
+            }
             if *self.inner.state.borrow() != State::Running || self.inner.is_paused() {
                 // Restores and rebalances take their time.
                 deadline = Deadline::after_ms(limit_ms);
@@ -78,7 +98,7 @@ impl Watch {
                     (left_before, deadline) = (records, Deadline::after_ms(limit_ms));
                 }
             } else {
-                match self.left() {
+                match self.left().map(|left| left.given + left.own) {
                     Ok(0) => return self.finish(),
                     Ok(left) if left != left_before => (left_before, deadline) = (left, Deadline::after_ms(limit_ms)),
                     Ok(_) => {}
@@ -89,17 +109,40 @@ impl Watch {
                 }
             }
             if deadline.has_passed() {
-                return self.inner.fail(Error::Timeout {
-                    what: "the way to the end of the inputs, on which nothing was committed any more,".to_owned(),
-                    waited_ms: i64::try_from(limit_ms).unwrap_or(i64::MAX),
-                    setting: "RunUntil::stall_limit",
-                });
+                return self.give_up("nothing was committed any more", limit_ms);
             }
         }
     }
 
+    /// Whether another thread has failed, and nothing was committed since one did more than `limit_ms` ago.
+    fn keeps_failing(&self, failing: &mut Failing, limit_ms: u64) -> bool {
+        let replacements = self.inner.uncaught.replacements();
+        if std::mem::replace(&mut failing.seen, replacements) == replacements {
+            return false;
+        }
+        let left = self.left().unwrap_or(Left {
+            given: u64::MAX,
+            own: u64::MAX,
+        });
+        match failing.since {
+            Some((before, deadline)) if (left.given, left.own) >= (before.given, before.own) => deadline.has_passed(),
+            _ => {
+                failing.since = Some((left, Deadline::after_ms(limit_ms)));
+                false
+            }
+        }
+    }
+
+    fn give_up(&self, why: &str, limit_ms: u64) {
+        self.inner.fail(Error::Timeout {
+            what: format!("the way to the end of the inputs, on which {why},"),
+            waited_ms: i64::try_from(limit_ms).unwrap_or(i64::MAX),
+            setting: "RunUntil::stall_limit",
+        });
+    }
+
     /// What no instance has committed yet. The committed offsets come first: see [`offsets_left`].
-    fn left(&self) -> Result<u64, ClientError> {
+    fn left(&self) -> Result<Left, ClientError> {
         let names: Vec<&str> = self.drained.iter().map(String::as_str).collect();
         let mut own = Vec::new();
         for (name, described) in self.consumer.metadata(&names, QUESTION_MS)? {
@@ -118,7 +161,10 @@ impl Watch {
         let own = written
             .into_iter()
             .map(|(partition, listed)| (partition, listed.offset));
-        Ok(offsets_left(given.chain(own), &committed))
+        Ok(Left {
+            given: offsets_left(given, &committed),
+            own: offsets_left(own, &committed),
+        })
     }
 
     fn finish(&self) {
