@@ -168,6 +168,7 @@ fn two_applications_of_one_process_share_memory_and_port() {
     applications.start().unwrap();
     let mut server = StateServer::new().security(Security::default().bearer_token("secret"));
     for (id, streams) in applications.iter() {
+        assert_eq!(streams.config().memory_max_bytes, Some(128 << 20));
         wait_running(streams);
         server = server.application(id, StateServer::of(streams));
     }
@@ -188,4 +189,35 @@ fn two_applications_of_one_process_share_memory_and_port() {
         assert!(get(&format!("/{id}/operations")).contains("\"paused\":true"));
     }
     assert!(applications.close(LIMIT));
+}
+
+#[test]
+fn who_changed_what_is_logged_also_where_only_warnings_are() {
+    let builder = StreamsBuilder::new();
+    builder.stream::<String, i64>("in").to("out");
+    let streams = KafkaStreams::new(builder.build().unwrap(), StreamsConfig::new("audited", "localhost:1")).unwrap();
+    // With one subscriber alone, a line that another test's thread reaches first would be switched off for this one.
+    let _second = tracing::Dispatch::new(tracing::subscriber::NoSubscriber::new());
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let log = tracing_subscriber::fmt()
+        .with_ansi(false)
+        .with_max_level(tracing::Level::WARN);
+    tracing::subscriber::with_default(log.with_writer(file.reopen().unwrap()).finish(), || {
+        streams
+            .operator()
+            .change("ann", &Change::RecordsPerSecond(Some(7)))
+            .unwrap();
+        streams
+            .operator()
+            .change("bob", &Change::RecordsPerSecond(Some(0)))
+            .unwrap_err();
+    });
+    let log = std::fs::read_to_string(file.path()).unwrap();
+    for words in [
+        r#"an operator changed the application application_id="audited" who="ann""#,
+        r#"old="unlimited" new="7""#,
+        r#"change was refused application_id="audited" who="bob""#,
+    ] {
+        assert!(log.contains(words), "{words}: {log}");
+    }
 }

@@ -94,12 +94,13 @@ impl Inner {
         let (application_id, what) = (&*self.config.application_id, change.to_string());
         if let Change::LogLevel(new) = change {
             // Afterwards the line below may be one of those that are not logged any more.
-            tracing::info!(application_id, who, new, "an operator changes what is logged");
+            tracing::warn!(application_id, who, new, "an operator changes what is logged");
         }
         let (old, new) = self.carry_out(change).inspect_err(|error| {
             tracing::warn!(application_id, who, what, %error, "an operator's change was refused");
         })?;
-        tracing::info!(
+        // A warning, so that the usual quiet level keeps the record of who did what.
+        tracing::warn!(
             application_id,
             who,
             what,
