@@ -217,3 +217,13 @@ fn each_step_of_a_restore_is_told_to_who_wants_to_know() {
     assert_eq!(steps(true), ["start 0", "4 to 4", "6 to 10", "end 10"]);
     assert_eq!(steps(false), [""; 0]);
 }
+
+#[test]
+fn the_time_that_is_left_follows_from_the_speed() {
+    let (mut restores, ids) = started(&[1_000]);
+    assert_eq!(restores.progress().next().unwrap().1.left_ms, None);
+    restores.take(rows(ids[0], 0..200));
+    assert!(restores.round(2_000, |_, _| true, || {}).is_empty());
+    let (_, progress) = restores.progress().next().unwrap();
+    assert_eq!((progress.per_second, progress.left_ms), (100, Some(8_000)));
+}

@@ -195,3 +195,20 @@ fn an_abort_is_logged_with_its_reason_and_fails_the_span_of_its_commit_alone() {
     told.dedup();
     assert_eq!(told, ["begun", "unconfirmed", "begun"]);
 }
+
+#[test]
+fn a_transaction_that_took_too_long_is_logged_with_the_setting_to_raise() {
+    let recorded = recorded(|| {
+        let mut world = World::new(counting(), 1 << 20);
+        world.feed([("a", 1)]);
+        world.start();
+        world.run_to(|effect| matches!(effect, Effect::CommitTransaction { .. }));
+        let late_ms = world.now_ms + world.settings.transaction_timeout_ms;
+        world
+            .core()
+            .on_outcome(super::failure(FailureClass::Abortable), late_ms)
+            .unwrap();
+    });
+    let names_it = |(_, text): &(String, String)| text.contains("raise transaction.timeout.ms");
+    assert!(recorded.events.iter().any(names_it), "{:?}", recorded.events);
+}

@@ -163,3 +163,24 @@ fn a_standby_does_not_keep_windows_for_ever() {
         "{starts:?}"
     );
 }
+
+#[test]
+fn rule_2_9_a_restore_from_zero_leaves_out_windows_that_are_over_for_their_operator() {
+    let mut world = World::new(by_minute(), 0);
+    world.tasks.truncate(1);
+    world.feed((0..10).map(|minute| ("b", minute * SIZE_MS)));
+    world.start();
+    world.run_to_end();
+    assert_eq!(world.all("app-counts-changelog").len(), 10);
+    world.kill();
+    world.start();
+    // Before the first flush, which would drop them too.
+    world.run_to(|effect| matches!(effect, crate::runtime::Effect::Assign { .. }));
+    let state = world.core().task_parts(crate::TaskId::new(0, 0)).unwrap().1.state();
+    let store = state.store_id("counts").unwrap();
+    let mut rows = state
+        .window_fetch_all(store, 0, i64::MAX - 1, Direction::Forward)
+        .unwrap();
+    let minutes = std::iter::from_fn(|| rows.next_row().unwrap().map(|(row, _)| row.start_ms / SIZE_MS));
+    assert_eq!(minutes.collect::<Vec<_>>(), [8, 9]);
+}

@@ -15,7 +15,9 @@ fn case_top_partitions_increased() {
     wait(admin().create_partitions([&more], &AdminOptions::new())).unwrap();
     let error = wait_error(&streams);
     assert!(error.contains(&app.changelog("c")), "{error}");
-    assert!(error.contains('2') && error.contains('4'), "{error}");
+    // The names have digits too.
+    let words: Vec<&str> = error.split([' ', ',', '.', ':', ';']).collect();
+    assert!(words.contains(&"2") && words.contains(&"4"), "{error}");
     assert_eq!(app.counts("out").len(), 1);
 }
 
