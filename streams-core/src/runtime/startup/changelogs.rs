@@ -157,7 +157,9 @@ impl StreamThreadCore {
         };
         let needed = lifetimes.needed_from(state)?;
         for changelog in changelogs {
-            let from_ms = needed.get(&*changelog.name).copied().unwrap_or(0);
+            // One that goes on may have rows of windows that were open then: without their updates they would be stale.
+            let from_ms = needed.get(&*changelog.name).filter(|_| !changelog.resumed);
+            let from_ms = from_ms.copied().unwrap_or(0);
             let told = state.restore_from(changelog.store, from_ms);
             told.map_err(|error| Error::state(id, error))?;
         }
