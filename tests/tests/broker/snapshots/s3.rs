@@ -5,7 +5,7 @@ use std::time::Duration;
 use streams_core::TaskId;
 use streams_core::snapshots::{SnapshotOwner, SnapshotStore, SnapshotWanted, TaskSnapshot, Transfer};
 use streams_snapshots::ObjectSnapshots;
-use streams_state::{ChangelogFacts, Cleanup, StateMark, StoreMetadata};
+use streams_state::{ChangelogFacts, Cleanup, StateMark, StoreKind, StoreMetadata};
 use streams_testkit::wait_until;
 use streams_tests::s3::{BUCKET, S3, SECRET};
 use tempfile::TempDir;
@@ -68,6 +68,7 @@ fn a_large_file_goes_up_once_in_parts_comes_back_and_is_deleted_when_nothing_nam
         cleanup: Cleanup::Compact,
         delete_retention_ms: 86_400_000,
         source_topic_committed: None,
+        store: StoreKind::KeyValue,
     };
     let wanted = SnapshotWanted {
         owner: owner.clone(),
