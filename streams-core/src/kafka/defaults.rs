@@ -10,7 +10,9 @@ pub const CONSUMER: &[(&str, &str)] = &[
     ("queued.min.messages", "20000"),
     ("queued.max.messages.kbytes", "8192"),
     ("fetch.queue.backoff.ms", "5"),
-    ("fetch.wait.max.ms", "500"),
+    // One fetch a broker is under way. One that was sent while the busy partitions were full waits for the quiet ones, and keeps
+    // the busy ones waiting too.
+    ("fetch.wait.max.ms", "100"),
     ("fetch.min.bytes", "1"),
     ("fetch.message.max.bytes", "1048576"),
     // As Java: what was damaged on a disk or on its way must not be taken for a record.
