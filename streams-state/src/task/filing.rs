@@ -45,7 +45,11 @@ impl Drop for Counted {
 
 /// A store that gathers rows.
 #[derive(Debug)]
-pub(super) struct Gathering(Counted);
+pub(super) struct Gathering {
+    counted: Counted,
+    /// How many gathered before it.
+    turn: usize,
+}
 
 /// For tasks that have no files: nothing is written beside them.
 impl Default for Filing {
@@ -74,8 +78,10 @@ impl Filing {
 
     /// One more store gathers rows.
     pub(super) fn gather(self: &Arc<Self>) -> Gathering {
-        self.stores.fetch_add(1, Ordering::AcqRel);
-        Gathering(Counted(Arc::clone(self), |filing| &filing.stores))
+        Gathering {
+            turn: self.stores.fetch_add(1, Ordering::AcqRel),
+            counted: Counted(Arc::clone(self), |filing| &filing.stores),
+        }
     }
 
     /// A place among the threads that write, if there is one.
@@ -91,15 +97,17 @@ impl Filing {
 
 impl Gathering {
     /// With so much memory the rows of one file are enough: as many are being written meanwhile.
-    pub(super) fn file_bytes(&self) -> usize {
-        let filing = &self.0.0;
+    /// First files differ in size, or stores that began together would all write at once, and nobody would read.
+    pub(super) fn file_bytes(&self, is_first: bool) -> usize {
+        let filing = &self.counted.0;
         let stores = filing.stores.load(Ordering::Acquire).max(1);
-        (filing.bytes / stores / 2).clamp(SMALLEST, LARGEST)
+        let quarters = if is_first { 4 - self.turn % 4 } else { 4 };
+        (filing.bytes / stores / 2).clamp(SMALLEST, LARGEST) / 4 * quarters
     }
 
     /// Writes a file beside the caller, behind the one `before`; when all threads are busy the caller writes it itself.
     pub(super) fn write(&self, file: File, before: Option<Writing>) -> Result<Option<Writing>, Box<Unwritten>> {
-        let Some(place) = self.0.0.place() else {
+        let Some(place) = self.counted.0.place() else {
             return file.write(before).map(|()| None);
         };
         // Kept here too until the thread has it: it may not start.

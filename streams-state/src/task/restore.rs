@@ -149,7 +149,10 @@ impl TaskState {
         }
         let filing = std::sync::Arc::clone(&self.filing);
         let store = self.store_mut(id)?;
-        Ok(store.gathering.get_or_insert_with(|| filing.gather()).file_bytes())
+        Ok(store
+            .gathering
+            .get_or_insert_with(|| filing.gather())
+            .file_bytes(store.files == 0))
     }
 
     /// The rows gathered go to disk, and behind them how far they go; that may go on when this returns. What could not be

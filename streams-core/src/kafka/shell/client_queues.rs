@@ -20,6 +20,9 @@ const USUAL_RECORD_BYTES: u64 = 100;
 const TIMES_HELD: u64 = 4;
 /// Less than this is not given to a partition: a batch has to fit.
 const LEAST_PARTITION_BYTES: u64 = 64 << 10;
+/// Records that wait for a restore, where memory allows. Rows are small: one fetch would fill the usual queue, and fetching and
+/// restoring would take turns.
+const RESTORE_RECORDS: u64 = 70_000;
 /// The least that a producer may hold: several batches for several topics.
 const LEAST_PRODUCER_BYTES: u64 = 8 << 20;
 
@@ -79,7 +82,13 @@ impl ClientQueues {
 
     /// For the consumer that restores. It has its own part while it runs: tasks that restore have no inputs yet.
     pub(super) fn restore_consumer(&self, given: Properties) -> Properties {
-        consumer(self.consumer, self.changelogs, given)
+        let records = records_in(of_partition(self.consumer, self.changelogs)).min(RESTORE_RECORDS);
+        let deeper = ("queued.min.messages".to_owned(), records.to_string());
+        consumer(
+            self.consumer,
+            self.changelogs,
+            [deeper].into_iter().chain(given).collect(),
+        )
     }
 
     /// For the producer.
@@ -89,13 +98,18 @@ impl ClientQueues {
     }
 }
 
+fn of_partition(bytes: u64, partitions: u64) -> u64 {
+    (bytes / partitions / TIMES_HELD).max(LEAST_PARTITION_BYTES)
+}
+
+fn records_in(bytes: u64) -> u64 {
+    bytes / (RECORD_BYTES + USUAL_RECORD_BYTES)
+}
+
 fn consumer(bytes: u64, partitions: u64, given: Properties) -> Properties {
-    let of_partition = (bytes / partitions / TIMES_HELD).max(LEAST_PARTITION_BYTES);
+    let of_partition = of_partition(bytes, partitions);
     let limits = [
-        (
-            "queued.min.messages",
-            of_partition / (RECORD_BYTES + USUAL_RECORD_BYTES),
-        ),
+        ("queued.min.messages", records_in(of_partition)),
         ("queued.max.messages.kbytes", of_partition >> 10),
         ("fetch.message.max.bytes", of_partition),
     ];
@@ -145,6 +159,10 @@ mod tests {
     fn few_partitions_have_the_usual_queues_and_a_given_value_wins() {
         let queues = ClientQueues::of(&MemoryBudget::of(8 << 30), 1, 4, 4);
         assert_eq!(queues.main_consumer(Vec::new()), []);
+        assert_eq!(
+            number(&queues.restore_consumer(Vec::new()), "queued.min.messages"),
+            Some(RESTORE_RECORDS)
+        );
         let small = ClientQueues::of(&MemoryBudget::of(64 << 20), 1, 48, 0);
         let given = vec![("queued.min.messages".to_owned(), "7".to_owned())];
         assert_eq!(number(&small.main_consumer(given), "queued.min.messages"), Some(7));
