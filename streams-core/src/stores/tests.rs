@@ -114,6 +114,18 @@ fn eviction_keeps_the_budget_and_loses_nothing() {
 }
 
 #[test]
+fn a_full_cache_flushes_only_when_it_is_the_turn_of_a_dirty_entry() {
+    let (store, mut cx) = store(20_000);
+    let mut flushes = 0;
+    for n in 0..1_000 {
+        put(&store, &mut cx, &format!("key-{n}"), Some(n));
+        store.evict(&mut cx).unwrap();
+        flushes += usize::from(!store.is_dirty());
+    }
+    assert!((5..20).contains(&flushes), "{flushes}");
+}
+
+#[test]
 fn a_delete_is_logged_although_a_scan_has_already_written_it() {
     let changelog = Changelog {
         topic: crate::processor::OutputTopic::numbered(0),

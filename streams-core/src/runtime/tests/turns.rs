@@ -38,15 +38,21 @@ fn a_backlog_of_one_task_does_not_keep_the_others_from_their_records() {
 /// The coordinator may be away for half a minute. The thread fetches on, for tasks that have nothing left.
 #[test]
 fn queues_stay_bounded_however_long_a_commit_takes() {
-    const MOST: usize = 20;
+    assert!(most_buffered(|settings| settings.buffered_records_per_partition = 20) <= 30);
+    assert!(most_buffered(|settings| settings.max_uncommitted_bytes = 16_000) <= 400);
+    assert!(most_buffered(|_| {}) > 800);
+}
+
+/// How many records wait at most during a long commit.
+fn most_buffered(limit: fn(&mut crate::runtime::RuntimeSettings)) -> usize {
     let mut world = World::new(copy(), 0);
-    world.settings.buffered_records_per_partition = MOST;
+    limit(&mut world.settings);
     world.settings.send_bytes = 1_000;
     world.feed((0..2_000).map(|at| ("b", at)));
     world.start();
     world.run_to(|effect| matches!(effect, Effect::CommitTransaction { .. }));
     let now_ms = world.now_ms;
-    let mut ahead = 0;
+    let (mut ahead, mut most) = (0, 0);
     for _ in 0..100 {
         let process = world.process.as_mut().unwrap();
         assert!(!process.core.waits_for_commit());
@@ -55,7 +61,8 @@ fn queues_stay_bounded_however_long_a_commit_takes() {
         let mut fetched = process.shell.fetch(&world.broker, 10);
         process.core.accept(&mut fetched).unwrap();
         ahead += process.core.process(now_ms, 1).unwrap();
-        assert!(process.core.buffered() <= MOST + 10, "{}", process.core.buffered());
+        most = most.max(process.core.buffered());
     }
     assert_eq!(ahead, 100);
+    most
 }
