@@ -9,6 +9,9 @@ pub enum Obstacle {
     /// The old application has no offsets.
     #[error("the group `{0}` has no committed offsets: give the application.id of the application that ran")]
     NeverRan(String),
+    /// The new id is the old one.
+    #[error("the application has to go on under another id than it has: give --as a new one")]
+    SameId,
     /// The new id has offsets.
     #[error(
         "the group `{0}` has committed offsets: it is done already, or that id is in use. To do it again, choose another id"
@@ -99,9 +102,8 @@ pub enum Obstacle {
     },
     /// A record that is still to be processed would not meet its key's rows.
     #[error(
-        "the record at offset {offset} of {at} is not processed, and its key belongs to partition {belongs}: what was written for the old \
-         number of partitions has to be processed before partitions are added, and producers have to partition by murmur2. If it is too \
-         late for that, reprocess"
+        "the record at offset {offset} of {at} is not processed, and its key belongs to partition {belongs}: let the old application run \
+         until its lag is 0, before partitions are added. If it is too late for that, or producers do not partition by murmur2, reprocess"
     )]
     MisplacedInput {
         /// Where it lies.

@@ -256,6 +256,7 @@ fn nothing_goes_on_while_records_would_be_left_behind_and_an_attempt_that_failed
     wait_running(&running);
     old.assert_reshard(&grown, "--partitions 4", 2, "has members");
     stop(&running);
+    old.assert_reshard(&old, "--apply --replace", 2, "give --as a new one");
     old.assert_reshard(&grown, "--partitions 4", 0, "from 2 to 4 partitions");
 
     // A producer that has not moved yet writes while rows are copied.

@@ -59,8 +59,8 @@ pub(super) fn versions(facts: &Facts) -> Vec<Finding> {
 
 pub(super) fn partition_counts(facts: &Facts) -> Vec<Finding> {
     let found = facts.partition_mismatch.iter().map(|reason| {
-        let remedy = "give joined topics equal counts or repartition() one side; where an input has grown, `streams reset` makes the internal topics anew";
-        finding("partition-counts", Severity::Error, &facts.application_id, reason, remedy, "changes.md")
+        let remedy = "give joined topics equal counts or repartition() one side; where an input has grown, `streams reshard` moves the state, and `streams reset` gives it up";
+        finding("partition-counts", Severity::Error, &facts.application_id, reason, remedy, "reshard.md")
     });
     found.collect()
 }

@@ -280,7 +280,7 @@ fn split_keys(facts: &Facts) -> Vec<Finding> {
         let reason = format!(
             "the same key lies in several partitions ({keys}): different tasks have it, each with a part of its events, in no order"
         );
-        let remedy = "write it with one partitioner (murmur2, Java's default), and move what is there to a new topic after partitions were added";
+        let remedy = "write it with one partitioner (murmur2, Java's default). After `streams reshard` the old records do no harm unless they are processed again";
         finding("split-keys", Severity::Error, &topic.name, reason, remedy, "stateless.md")
     });
     found.collect()

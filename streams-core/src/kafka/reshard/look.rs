@@ -63,6 +63,7 @@ impl<'a> Look<'a> {
         let there: Vec<String> = there.cloned().collect();
         let partitions: usize = self.plan.inputs.iter().map(|input| input.clocks.len()).sum();
         Ok(match self.new.group_now()?.offsets.len() {
+            _ if self.asked.new_id == self.facts.application_id => Some(Obstacle::SameId),
             0 if there.is_empty() || self.asked.replace => None,
             0 => Some(Obstacle::TopicsExist(there)),
             offsets if offsets < partitions => Some(Obstacle::Incomplete(self.asked.new_id.clone())),

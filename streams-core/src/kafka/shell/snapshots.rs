@@ -218,7 +218,11 @@ impl Snapshots {
                 let took_ms = (Clock::now_ns() - started_ns) / 1_000_000;
                 let accepted = incoming.accept();
                 if accepted.is_ok() {
-                    tracing::info!(task_id = %task, bytes, fetched_bytes, took_ms, ?stores, "the task begins with a snapshot");
+                    let positions: Vec<_> = stores
+                        .iter()
+                        .map(|mark| (&mark.store, mark.metadata.position))
+                        .collect();
+                    tracing::info!(task_id = %task, bytes, fetched_bytes, took_ms, ?positions, "the task begins with a snapshot");
                 }
                 accepted
             }

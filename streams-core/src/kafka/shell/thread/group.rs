@@ -191,10 +191,11 @@ impl StreamThread {
             }
             StatusCode::IncorrectlyPartitionedTopics => Err(Box::new(Error::Topics {
                 message: format!(
-                    "topics of the application have unfit partition counts: {} Give topics that are joined equal counts; an \
+                    "topics of the application have unfit partition counts: {}. Give topics that are joined equal counts; an \
                      internal topic ({}-…) with another count than its inputs have is from before they grew: stop all \
-                     instances and reset the application, or go on under a new application.id",
-                    status.detail, self.clients.group_id
+                     instances and move the state with `streams reshard`, or give it up and reset the application",
+                    status.detail.trim_end_matches('.'),
+                    self.clients.group_id
                 ),
             })),
             // The group would say so for ever (`KafkaApis`: "Unauthorized to CREATE on topics").
