@@ -162,6 +162,17 @@ fn counters_are_told_the_difference_since_the_last_round() {
 }
 
 #[test]
+fn a_producer_may_be_fenced_before_any_is_made_anew() {
+    let mut status = status(0, 0, TaskPhase::Starting);
+    status.totals.producers_fenced = 1;
+    let seen = published(|metrics| publish(metrics, &status));
+    assert_eq!(
+        seen.counter("kafka_streams_thread_producer_replaced_total{thread_id=t-1,reason=fenced}"),
+        1
+    );
+}
+
+#[test]
 fn each_commit_is_one_sample_of_latency_and_records() {
     let seen = published(|metrics| {
         let commits = [

@@ -241,11 +241,12 @@ impl ThreadMetrics {
         for (total, reason) in &mut self.aborts {
             total.reach(status.totals.aborts_by(*reason));
         }
+        // A producer counts as fenced before the next one is made.
         let fenced = status.totals.producers_fenced;
         for (total, count) in self
             .producers
             .iter_mut()
-            .zip([fenced, status.totals.producers - fenced])
+            .zip([fenced, status.totals.producers.saturating_sub(fenced)])
         {
             total.reach(count);
         }
