@@ -220,6 +220,7 @@ impl BatchConsumer {
     /// # Errors
     /// Only that the client can't go on; errors of partitions are elements of `out`.
     pub fn fetch(&mut self, max: usize, timeout_ms: u64, out: &mut Vec<Fetched>) -> Result<usize, ClientError> {
+        self.client.keep_a_broker();
         let before = out.len();
         let deadline = Deadline::after_ms(timeout_ms);
         loop {

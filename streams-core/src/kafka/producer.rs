@@ -99,9 +99,9 @@ impl TransactionalProducer {
         let client = Arc::new(Client::new(Kind::Producer, &merged, config.tokens()).map_err(failed)?);
         let events = Arc::new(EventQueue::of_producer(&client).map_err(failed)?);
         let shared = Arc::new(Shared::default());
-        let for_thread = (Arc::clone(&events), Arc::clone(&shared));
+        let for_thread = (Arc::clone(&client), Arc::clone(&events), Arc::clone(&shared));
         let thread = thread::Builder::new().name("kafka-events".to_owned());
-        let thread = thread.spawn(move || serve(&for_thread.0, &for_thread.1));
+        let thread = thread.spawn(move || serve(&for_thread.0, &for_thread.1, &for_thread.2));
         let thread = thread.map_err(|error| failed(NativeError::new(code::FAIL, error.to_string())))?;
         Ok(TransactionalProducer {
             topics: HashMap::new(),
@@ -366,8 +366,9 @@ impl Drop for TransactionalProducer {
 }
 
 /// The event thread: counts delivery reports, and serves callbacks on the way.
-fn serve(queue: &EventQueue, shared: &Shared) {
+fn serve(client: &Client, queue: &EventQueue, shared: &Shared) {
     while !shared.stop.load(Ordering::Acquire) {
+        client.keep_a_broker();
         let Some(mut event) = queue.poll(EVENT_WAIT_MS) else {
             continue;
         };

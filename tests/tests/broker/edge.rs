@@ -4,6 +4,8 @@
 mod admin;
 #[path = "edge/consume.rs"]
 mod consume;
+#[path = "edge/fenced.rs"]
+mod fenced;
 #[path = "edge/produce.rs"]
 mod produce;
 

@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use super::bootstrap::Bootstrap;
 use super::error::{NativeError, check, code, text};
 use super::list::{PartitionList, c_string};
 use super::sys::{self, b};
@@ -54,6 +55,7 @@ pub(crate) struct Client {
     rk: NonNull<b::rd_kafka_t>,
     kind: Kind,
     shared: *mut Shared,
+    pub(super) bootstrap: Bootstrap,
 }
 
 // SAFETY: librdkafka documents its handles as completely thread-safe; `shared` is only reached through `&` and has its
@@ -105,7 +107,12 @@ impl Client {
             return Err(NativeError::new(unsafe { sys::rd_kafka_last_error() }, errstr.text()));
         };
         std::mem::forget(conf); // rd_kafka_new took it over
-        let client = Client { rk, kind, shared };
+        let client = Client {
+            rk,
+            kind,
+            shared,
+            bootstrap: Bootstrap::of(config),
+        };
         if tokens.is_some() {
             // SAFETY: the instance was just made.
             unsafe { token::in_background(client.as_ptr()) }?;
@@ -178,12 +185,14 @@ impl Client {
 
     /// Fills in the committed offsets of the client's group; stable ones if its isolation level is read-committed.
     pub(crate) fn committed(&self, partitions: &mut PartitionList, timeout_ms: i32) -> Result<(), NativeError> {
+        self.keep_a_broker();
         // SAFETY: handle and list are alive, and the list is ours alone during the call.
         check(unsafe { sys::rd_kafka_committed(self.as_ptr(), partitions.as_ptr(), timeout_ms) })
     }
 
     /// Names and partition counts of all topics this client may see.
     pub(crate) fn list_topics(&self, timeout_ms: i32) -> Result<Vec<(String, i32)>, NativeError> {
+        self.keep_a_broker();
         let mut metadata = ptr::null();
         // SAFETY: the handle is alive; on success `metadata` is ours to read and to free.
         unsafe {

@@ -9,6 +9,7 @@
 #![allow(unsafe_code)]
 
 pub(crate) mod admin;
+mod bootstrap;
 pub(crate) mod client;
 pub(crate) mod consume;
 pub(crate) mod error;
