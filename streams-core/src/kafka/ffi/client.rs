@@ -71,6 +71,9 @@ impl Client {
         config: &[(String, String)],
         tokens: Option<&OAuthBearerTokenCallback>,
     ) -> Result<Self, NativeError> {
+        // Every thread of librdkafka has a random generator of OpenSSL's. Set up by this call, OpenSSL does not free them when the
+        // process exits, under a client that is still closing.
+        openssl::init();
         let conf = Conf::new(config)?;
         let errors = (kind == Kind::Consumer).then(Mutex::default);
         let shared = Box::into_raw(Box::new(Shared {

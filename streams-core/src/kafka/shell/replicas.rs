@@ -1,7 +1,7 @@
 //! Looks once a minute whether the application's topics have all their replicas: without them nothing can be written, and
 //! that shows first as aborted transactions.
 
-use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
 use super::cluster::QUESTION_MS;
@@ -13,14 +13,20 @@ use crate::metrics::publish::{ReplicaMetrics, TopicReplicas};
 const FIRST_LOOK: Duration = Duration::from_secs(5);
 /// Between two looks.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
+/// How long the thread's end is waited for. A question that is on its way ends by its own bound.
+const END_WAIT: Duration = Duration::from_secs(1);
 
-/// Ends the looking when it is dropped; a question that is on its way ends by its own bound.
-pub(super) struct ReplicaWatch(#[allow(dead_code, reason = "the thread ends when this is gone")] Sender<()>);
+/// Ends the looking when it is dropped.
+pub(super) struct ReplicaWatch {
+    alive: Sender<()>,
+    ended: Receiver<()>,
+}
 
 impl ReplicaWatch {
     /// Looks after these topics from now on, in a thread of its own, because questions may take seconds.
     pub(super) fn start(name: String, admin: AdminClient, topics: Vec<String>, metrics: ReplicaMetrics) -> Self {
         let (alive, gone) = channel::<()>();
+        let (ending, ended) = channel::<()>();
         let look = move || {
             let mut wait = FIRST_LOOK;
             while gone.recv_timeout(wait) == Err(RecvTimeoutError::Timeout) {
@@ -29,11 +35,18 @@ impl ReplicaWatch {
                     tracing::debug!(%error, "whether the topics have their replicas is asked again in a minute");
                 }
             }
+            drop((admin, ending));
         };
         if let Err(error) = std::thread::Builder::new().name(name).spawn(look) {
             tracing::warn!(%error, "nobody looks whether the topics have their replicas");
         }
-        ReplicaWatch(alive)
+        ReplicaWatch { alive, ended }
+    }
+
+    /// Waits until its client is closed: the process may exit next, and the libraries below it must not be in use then.
+    pub(super) fn end(self) {
+        drop(self.alive);
+        let _ = self.ended.recv_timeout(END_WAIT);
     }
 }
 

@@ -167,10 +167,13 @@ impl Supervisor {
         let mut running = lock(&inner.running);
         let (global, directory) = (running.global.take(), running.directory.take());
         let snapshots = running.snapshots.take();
-        running.replicas = None;
+        let replicas = running.replicas.take();
         running.orders = None;
         drop(running);
         drop((global, directory, launcher));
+        if let Some(replicas) = replicas {
+            replicas.end();
+        }
         if let Some((threads, end)) = snapshots {
             drop(threads);
             end.end();
