@@ -34,8 +34,8 @@ const FALLBACK_BYTES: u64 = 1 << 30;
 /// What a process takes before it holds a record: code, stacks, clients, open databases. Never more than a quarter of the whole.
 const PROGRAM_BYTES: u64 = 64 << 20;
 
-/// What is free and still resident, between the blocks that are in use: measured with glibc's allocator under full load.
-const ALLOCATOR_PERCENT: u64 = 15;
+/// What is free and still resident, between the blocks that are in use: measured with glibc's allocator after an hour at full load.
+const ALLOCATOR_PERCENT: u64 = 25;
 
 /// The bytes of an overlay are held up to three times while it is applied: overlay, batch, memtable (rule 2.8).
 pub const OVERLAY_COPIES: u64 = 3;
@@ -303,6 +303,6 @@ mod tests {
             assert!(budget.parts().iter().map(|(_, bytes)| bytes).sum::<u64>() <= budget.total());
         }
         let budget = MemoryBudget::of(1_000_000).with_caches(0);
-        assert_eq!((budget.caches(), budget.storage()), (0, 337_500));
+        assert_eq!((budget.caches(), budget.storage()), (0, 281_250));
     }
 }
