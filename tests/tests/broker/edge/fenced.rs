@@ -54,10 +54,16 @@ fn a_consumer_that_had_no_partitions_then_reads_afterwards() {
             BatchConsumer::new(config(&[("bootstrap.servers", &proxy.address()), ("group.id", topic)])).unwrap();
         fence(proxy, || consumer.metadata(&[topic], 2_000).is_ok());
         consumer.assign(&[assigned(topic, 0, 0, 0, 0)]).unwrap();
+        let mut fetched = Vec::new();
         wait_until("the record", LIMIT, || {
-            Ok(consumer.fetch(1, 500, &mut Vec::new()).unwrap() == 1)
+            Ok(consumer.fetch(1, 500, &mut fetched).unwrap() == 1)
         })
         .unwrap();
+        assert!(
+            fetched
+                .iter()
+                .any(|one| matches!(one, Fetched::Records(run) if run.offset(0) == 0))
+        );
     });
 }
 
@@ -65,8 +71,13 @@ fn a_consumer_that_had_no_partitions_then_reads_afterwards() {
 fn an_admin_client_is_answered_again() {
     many(|proxy, topic| {
         let admin = AdminClient::new(config(&[("bootstrap.servers", &proxy.address())])).unwrap();
-        let ask = || admin.describe_topics(&[topic], 2_000).is_ok();
-        fence(proxy, ask);
-        wait_until("an answer", LIMIT, || Ok(ask())).unwrap();
+        let ask = || admin.describe_topics(&[topic], 2_000).ok()?.pop()?.1.ok();
+        fence(proxy, || ask().is_some());
+        let mut described = None;
+        let answered = wait_until("an answer", LIMIT, || {
+            described = ask();
+            Ok(described.is_some())
+        });
+        assert_eq!(described.map(|topic| topic.partitions), Some(1), "{answered:?}");
     });
 }
