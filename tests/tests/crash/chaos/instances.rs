@@ -305,7 +305,7 @@ impl<'a> Instances<'a> {
                 let told = format!("{} {task} on instance {instance}", takeover.group);
                 let runs = wait_until(&told, START_LIMIT, || Ok(since("the task runs").contains(task)));
                 runs.unwrap();
-                let from_zero = since("the store is restored from zero").contains(task);
+                let from_zero = is_rebuilt(&running.lines()[seen[*instance]..], &takeover.group, task);
                 assert!(!from_zero, "{told} had a warm standby and was restored from zero");
                 from_standby += 1;
             }
@@ -367,6 +367,33 @@ fn named(lines: &[String], group: &str, text: &str) -> BTreeSet<String> {
         Some(rest[..end.unwrap_or(rest.len())].to_owned())
     };
     lines.filter_map(task).collect()
+}
+
+/// Whether records of one of the task's stores were restored from zero. A standby of a changelog without any has nothing to go on from.
+fn is_rebuilt(lines: &[String], group: &str, task: &str) -> bool {
+    let application = format!("application_id=\"{group}\"");
+    let stores = |text: &str| -> BTreeSet<&str> {
+        let text = format!("{text} task_id={task} store=");
+        let lines = lines
+            .iter()
+            .filter(|line| line.contains(&application) && !line.contains(" restored=0 "));
+        lines
+            .filter_map(|line| line.split_once(&text)?.1.split(' ').next())
+            .collect()
+    };
+    !stores("restored from zero").is_disjoint(&stores("store is restored"))
+}
+
+#[test]
+fn a_store_is_rebuilt_only_if_it_had_records() {
+    let line = |text: &str, rest: &str| format!("application_id=\"a\": {text} task_id=0_1 store=\"s\" {rest} to=2");
+    let log = |restored| {
+        [
+            line("the store is restored from zero", "from=0"),
+            line("store is restored", restored),
+        ]
+    };
+    assert!(is_rebuilt(&log("restored=1"), "a", "0_1") && !is_rebuilt(&log("restored=0"), "a", "0_1"));
 }
 
 /// The application that a line tells to run.
