@@ -25,6 +25,9 @@ pub(crate) fn brokers(count: usize) -> KafkaCluster {
     let options = KafkaOptions::own_broker()
         .listener(Listener::new(NET, "PLAINTEXT").proxied())
         .version(KAFKA)
+        // The smoke driver's records are two days old. A broker that starts again would take its producer for expired, and write
+        // what that sends once more into the input twice.
+        .setting("producer.id.expiration.ms", "2000000000")
         // Outputs are compared record by record.
         .setting("log.cleaner.backoff.ms", "86400000");
     KafkaCluster::start(count, options).unwrap()
