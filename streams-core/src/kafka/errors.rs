@@ -55,6 +55,9 @@ impl ClientErrorKind {
             | code::WAIT_COORD
             | code::TRANSPORT
             | code::ALL_BROKERS_DOWN
+            | code::DESTROY
+            | code::DESTROY_BROKER
+            | code::PARTIAL
             | code::UNSTABLE_OFFSET_COMMIT
             | code::LEADER_NOT_AVAILABLE
             | code::NOT_LEADER
@@ -362,7 +365,9 @@ pub(crate) fn fetch_error_kind(error_code: i32, offset: i64) -> FetchErrorKind {
             FetchErrorKind::UnknownTopic
         }
         code::AUTHENTICATION | code::SASL_AUTHENTICATION | code::SSL => FetchErrorKind::Authentication,
-        code::TRANSPORT | code::ALL_BROKERS_DOWN | code::RESOLVE | code::TIMED_OUT => FetchErrorKind::Transport,
+        code::TRANSPORT | code::ALL_BROKERS_DOWN | code::DESTROY_BROKER | code::RESOLVE | code::TIMED_OUT => {
+            FetchErrorKind::Transport
+        }
         code::FATAL | code::FENCED => FetchErrorKind::Fatal,
         // librdkafka tells of these and then, for some, goes on behind what it could not read.
         code::BAD_MSG
@@ -474,5 +479,13 @@ mod tests {
                 && text.ends_with("--operation Create --topic app-sums-changelog"),
             "{text}"
         );
+    }
+
+    #[test]
+    fn a_question_to_a_broker_that_the_client_has_let_go_of_is_asked_again() {
+        for lost in [code::DESTROY, code::DESTROY_BROKER, code::PARTIAL] {
+            assert_eq!(ClientErrorKind::of(lost, "describing topic"), ClientErrorKind::TimedOut);
+        }
+        assert_eq!(fetch_error_kind(code::DESTROY_BROKER, -1), FetchErrorKind::Transport);
     }
 }

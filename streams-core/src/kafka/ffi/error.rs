@@ -15,6 +15,9 @@ pub(crate) mod code {
     pub(crate) const NOT_IMPLEMENTED: i32 = E::RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED as i32;
     pub(crate) const TRANSPORT: i32 = E::RD_KAFKA_RESP_ERR__TRANSPORT as i32;
     pub(crate) const ALL_BROKERS_DOWN: i32 = E::RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN as i32;
+    pub(crate) const DESTROY: i32 = E::RD_KAFKA_RESP_ERR__DESTROY as i32;
+    pub(crate) const DESTROY_BROKER: i32 = E::RD_KAFKA_RESP_ERR__DESTROY_BROKER as i32;
+    pub(crate) const PARTIAL: i32 = E::RD_KAFKA_RESP_ERR__PARTIAL as i32;
     pub(crate) const RESOLVE: i32 = E::RD_KAFKA_RESP_ERR__RESOLVE as i32;
     pub(crate) const TIMED_OUT: i32 = E::RD_KAFKA_RESP_ERR__TIMED_OUT as i32;
     #[cfg(test)]
