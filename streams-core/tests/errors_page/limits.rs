@@ -11,7 +11,7 @@ const OTHERS: [&str; 17] = [
     "streams-core/src/codec/commit_metadata.rs MAX_CHARACTERS",
     "streams-core/src/membership/classic/leader.rs MOST_ANSWER_MS",
     "streams-core/src/kafka/upgrade/group.rs UNDECIDED_LIMIT_MS",
-    "streams-core/src/kafka/upgrade/records.rs WRITE_LIMIT_MS",
+    "streams-core/src/kafka/upgrade/mod.rs WRITE_LIMIT_MS",
     "streams-core/src/kafka/upgrade/mod.rs MAX_STEPS",
     "streams-http/src/operations.rs MOST_NAME",
     "streams-core/src/kafka/security/scram.rs MAX_ITERATIONS",

@@ -115,7 +115,7 @@ fn an_input_of_a_store_that_grows_while_the_application_runs_is_named_with_both_
     app.wait_committed(&streams, "in", 1);
     grow(app.name("in"), 4);
     let error = wait_error(&streams);
-    for words in [&*app.changelog("c"), "2", "4", "new application.id"] {
+    for words in [&*app.changelog("c"), "2", "4", "streams reshard"] {
         assert!(error.contains(words), "{words}: {error}");
     }
     assert_eq!(app.counts("out").len(), 1);
