@@ -93,17 +93,22 @@ impl Caller {
             if status == StatusCode::OK {
                 return Ok(body);
             }
-            let problem: Result<Problem, _> = serde_json::from_slice(&body);
-            let unknown = |_| Problem::new(status.as_u16(), format!("{host} answered {status}"));
-            let mut problem = problem.unwrap_or_else(unknown);
-            problem.status = status.as_u16();
-            Err(problem)
+            Err(problem_of(host, status, &body))
         };
         match tokio::time::timeout(timeout, exchange).await {
             Ok(answered) => answered,
             Err(_) => Err(failed(format!("nothing within {} ms", timeout.as_millis()))),
         }
     }
+}
+
+/// What the body of a failure says. A proxy answers with a page of its own: then the status decides.
+pub(crate) fn problem_of(host: &str, status: StatusCode, body: &[u8]) -> Problem {
+    let problem: Result<Problem, _> = serde_json::from_slice(body);
+    let unknown = |_| Problem::new(status.as_u16(), format!("{host} answered {status}"));
+    let mut problem = problem.unwrap_or_else(unknown);
+    problem.status = status.as_u16();
+    problem
 }
 
 /// A byte of a store's name in an address.

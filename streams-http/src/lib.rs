@@ -55,6 +55,9 @@ mod auth;
 mod caller;
 mod client;
 mod error;
+#[cfg(feature = "fuzzing")]
+#[doc(hidden)]
+pub mod fuzzing;
 mod health;
 mod json;
 mod lock;

@@ -35,7 +35,7 @@ pub(crate) fn router(operations: Arc<dyn Operations>, guarded: bool) -> Router {
 /// The changes that are wanted, all of them optional. They are made in this order, up to the first that is refused.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-struct Wanted {
+pub(crate) struct Wanted {
     log_level: Option<String>,
     handlers: BTreeMap<String, String>,
     /// 0 = no limit.
@@ -46,7 +46,7 @@ struct Wanted {
 }
 
 impl Wanted {
-    fn changes(self) -> Vec<Change> {
+    pub(crate) fn changes(self) -> Vec<Change> {
         let handlers = self.handlers.into_iter();
         let subtopologies = self.paused_subtopologies.into_iter();
         let rate = |rate: u32| Change::RecordsPerSecond(Some(rate).filter(|rate| *rate > 0));

@@ -179,7 +179,7 @@ impl<K: 'static, V: 'static, T> RemoteRows<'_, K, V, T> {
                 && self
                     .client
                     .partitions(&request.store)
-                    .is_some_and(|count| at + 1 < count);
+                    .is_some_and(|count| at.saturating_add(1) < count);
             match answer.next {
                 Some(next) => request.page.after = Some(next),
                 None if more => {

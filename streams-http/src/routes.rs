@@ -26,7 +26,7 @@ const MOST_HOPS: u32 = 2;
 /// How long an answer may take if the asker does not say it.
 const USUAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// No page has more rows, whatever is asked.
-const MOST_ROWS: usize = 10_000;
+pub(crate) const MOST_ROWS: usize = 10_000;
 /// Rows of a page if the asker does not say it.
 const USUAL_ROWS: usize = 100;
 
@@ -177,7 +177,7 @@ async fn list(State(app): Shared) -> Result<Json<Value>, Problem> {
 /// What stands behind the `?`.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Wanted {
+pub(crate) struct Wanted {
     key: Option<String>,
     from: Option<String>,
     to: Option<String>,
@@ -193,6 +193,32 @@ struct Wanted {
 }
 
 impl Wanted {
+    pub(crate) fn request(&self, store: String, info: &StoreInfo) -> Result<StoreRequest, String> {
+        let query = self.query(info)?;
+        let lists = query.key().is_none();
+        let (partition, after) = match self.after.as_deref() {
+            Some(text) => {
+                let place = place(text).ok_or("`after` is the `next` of the answer before")?;
+                (Some(place.0), place.1)
+            }
+            None => (self.partition.or(lists.then_some(0)), None),
+        };
+        Ok(StoreRequest {
+            partition,
+            page: PageOf {
+                after,
+                rows: self.limit.unwrap_or(USUAL_ROWS).clamp(1, MOST_ROWS),
+                ..PageOf::default()
+            },
+            freshness: Freshness {
+                max_staleness_ms: self.max_staleness_ms,
+                max_lag: self.max_lag,
+                ..Freshness::default()
+            },
+            ..StoreRequest::new(store, query)
+        })
+    }
+
     fn query(&self, info: &StoreInfo) -> Result<StoreQuery, String> {
         let format = info.formats.as_ref().map_or("", |(key, _)| key);
         let bytes = |text: &Option<String>| text.as_deref().map(|text| key_bytes(format, text)).transpose();
@@ -259,42 +285,24 @@ async fn rows(
     let refuse = |text: String| Problem::new(400, text);
     let Query(wanted) = wanted.map_err(|error| refuse(error.body_text()))?;
     let info = info(&app, &store).await?;
-    let query = wanted.query(&info).map_err(refuse)?;
-    let lists = query.key().is_none();
-    let (partition, after) = match wanted.after.as_deref() {
-        Some(text) => {
-            let place = place(text).ok_or_else(|| refuse("`after` is the `next` of the answer before".to_owned()))?;
-            (Some(place.0), place.1)
-        }
-        None => (wanted.partition.or(lists.then_some(0)), None),
-    };
-    let request = StoreRequest {
-        partition,
-        page: PageOf {
-            after,
-            rows: wanted.limit.unwrap_or(USUAL_ROWS).clamp(1, MOST_ROWS),
-            ..PageOf::default()
-        },
-        freshness: Freshness {
-            max_staleness_ms: wanted.max_staleness_ms,
-            max_lag: wanted.max_lag,
-            ..Freshness::default()
-        },
-        ..StoreRequest::new(store, query)
-    };
+    let request = wanted.request(store, &info).map_err(refuse)?;
+    let all_partitions = request.query.key().is_none() && wanted.partition.is_none();
     let answer = answer(&app, request, (None, info.partitions), bounds(&headers)).await?;
+    Ok(Json(page(&info, answer, all_partitions)))
+}
+
+/// An answer, which another instance may have given, as JSON.
+pub(crate) fn page(info: &StoreInfo, answer: Answer, all_partitions: bool) -> Value {
     let source = serde_json::to_value(&answer.source).unwrap_or_default();
     let (answer, _) = answer.into_parts();
     let at = answer.source.partition;
     let next = match &answer.next {
         Some(next) => Some(format!("{at}:{}", Bytes::text(next))),
         // The next partition, unless one alone was asked for.
-        None => (lists && wanted.partition.is_none() && info.partitions.is_some_and(|count| at + 1 < count))
+        None => (all_partitions && info.partitions.is_some_and(|count| at.saturating_add(1) < count))
             .then(|| format!("{}:", at + 1)),
     };
-    Ok(Json(
-        json!({ "rows": json_rows(&info, answer), "next": next, "source": source }),
-    ))
+    json!({ "rows": json_rows(info, answer), "next": next, "source": source })
 }
 
 fn json_rows(info: &StoreInfo, answer: StoreAnswer) -> Vec<Value> {

@@ -120,7 +120,9 @@ impl<T: serde::Serialize + serde::de::DeserializeOwned> Cbor<T> {
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         use ciborium::de::Error;
-        ciborium::de::from_reader_with_recursion_limit(rest, MOST_LEVELS).map_err(|error| match error {
+        let read = ciborium::de::from_reader_with_recursion_limit(rest, MOST_LEVELS);
+        let read = read.map(|crate::depth::Unreserved(value)| value);
+        read.map_err(|error| match error {
             Error::Io(_) => convert::<T>("the bytes end too early"),
             Error::Syntax(at) => convert::<T>(format!("no CBOR at byte {at}")),
             Error::Semantic(_, message) => convert::<T>(crate::errors::without_data(&message)),

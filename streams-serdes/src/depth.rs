@@ -7,14 +7,14 @@ use std::cell::Cell;
 use std::fmt;
 
 use serde::de::{
-    DeserializeOwned, DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor,
+    Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor,
 };
-use streams_core::SerdeError;
-
-use crate::errors::convert;
+#[cfg(any(feature = "messagepack", feature = "postcard"))]
+use {crate::errors::convert, streams_core::SerdeError};
 
 /// Reads a value of at most so many levels; `explain` gets the errors of the format.
-pub(crate) fn read<'de, T: DeserializeOwned, D: Deserializer<'de>>(
+#[cfg(any(feature = "messagepack", feature = "postcard"))]
+pub(crate) fn read<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     from: D,
     levels: usize,
     explain: impl FnOnce(D::Error) -> SerdeError,
@@ -24,6 +24,19 @@ pub(crate) fn read<'de, T: DeserializeOwned, D: Deserializer<'de>>(
         true => convert::<T>(format!("the value is nested deeper than {levels} levels")),
         false => explain(error),
     })
+}
+
+/// A value whose collections reserve nothing for the lengths that the bytes claim, which would be 1 MiB on each level. For
+/// ciborium, which counts the levels itself and does not hand out its deserializer.
+#[cfg(feature = "cbor")]
+pub(crate) struct Unreserved<T>(pub(crate) T);
+
+#[cfg(feature = "cbor")]
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for Unreserved<T> {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let (levels, exceeded) = (usize::MAX, &Cell::new(false));
+        T::deserialize(Limited(from, Room { levels, exceeded })).map(Unreserved)
+    }
 }
 
 #[derive(Clone, Copy)]

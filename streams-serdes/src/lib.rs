@@ -22,9 +22,12 @@ mod avro;
 ))]
 mod binary;
 pub mod debezium;
-#[cfg(any(feature = "messagepack", feature = "postcard"))]
+#[cfg(any(feature = "cbor", feature = "messagepack", feature = "postcard"))]
 mod depth;
 mod errors;
+#[cfg(feature = "fuzzing")]
+#[doc(hidden)]
+pub mod fuzzing;
 #[cfg(feature = "registry")]
 pub mod registry;
 mod versioned;

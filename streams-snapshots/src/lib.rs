@@ -42,6 +42,9 @@
 mod collect;
 mod error;
 mod files;
+#[cfg(feature = "fuzzing")]
+#[doc(hidden)]
+pub mod fuzzing;
 mod load;
 mod manifest;
 mod place;

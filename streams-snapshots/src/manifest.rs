@@ -102,7 +102,7 @@ impl Manifest {
     }
 
     pub(crate) fn bytes(&self) -> u64 {
-        self.files.iter().map(|file| file.bytes).sum()
+        self.files.iter().fold(0, |sum, file| sum.saturating_add(file.bytes))
     }
 
     /// The folder of the snapshots that follow each other: the changelog's id, of several a digest of all.

@@ -9,6 +9,9 @@
 
 #[path = "offline/cases.rs"]
 mod cases;
+#[cfg(feature = "fuzzing")]
+#[path = "offline/decoders.rs"]
+mod decoders;
 #[path = "offline/files.rs"]
 mod files;
 #[path = "offline/ops.rs"]

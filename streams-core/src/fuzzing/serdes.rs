@@ -124,7 +124,10 @@ fn changes() -> [Change<String>; 3] {
 
 /// What is written of a value that was read is read and written to the same bytes. Reading into a value that is there
 /// gives the same value.
-fn stable<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>, bytes: &[u8]) -> Result<(), String> {
+///
+/// # Errors
+/// The law that does not hold.
+pub fn stable<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>, bytes: &[u8]) -> Result<(), String> {
     let read = |bytes: &[u8]| serde.deserialize("topic", Some(bytes)).ok();
     let written = |value: &T| {
         let mut out = Vec::new();
@@ -149,7 +152,8 @@ fn stable<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>, bytes: 
     )
 }
 
-fn seeds<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>) -> Vec<Vec<u8>> {
+/// The bytes of these values.
+pub fn seeds<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>) -> Vec<Vec<u8>> {
     let written = |value: T| {
         let mut out = Vec::new();
         let present = serde.serialize("topic", &value, &mut out);

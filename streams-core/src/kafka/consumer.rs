@@ -259,7 +259,7 @@ impl BatchConsumer {
 
     /// What is in the latest [statistics](Self::take_statistics) for the metrics.
     pub(super) fn take_report(&self) -> Option<ClientReport> {
-        super::statistics::read(&self.take_statistics()?)
+        crate::metrics::statistics::read(&self.take_statistics()?)
     }
 
     fn new_slots(&self, partitions: &[AssignedPartition]) -> Result<Vec<Slot>, ClientError> {

@@ -24,7 +24,6 @@ pub mod reset;
 pub mod reshard;
 pub mod security;
 mod shell;
-mod statistics;
 mod tally;
 pub mod upgrade;
 

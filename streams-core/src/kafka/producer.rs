@@ -232,7 +232,7 @@ impl TransactionalProducer {
 
     /// What is in the latest [statistics](Self::take_statistics) for the metrics.
     pub(super) fn take_report(&self) -> Option<ClientReport> {
-        super::statistics::read(&self.take_statistics()?)
+        crate::metrics::statistics::read(&self.take_statistics()?)
     }
 
     fn open_topics(&mut self, outbox: &Outbox) -> Result<(), SendError> {

@@ -20,6 +20,8 @@ pub mod meters;
 )]
 pub(crate) mod publish;
 mod samples;
+#[cfg(any(feature = "kafka", feature = "fuzzing", test))]
+pub(crate) mod statistics;
 mod table;
 
 #[cfg(test)]

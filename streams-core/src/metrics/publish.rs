@@ -22,11 +22,11 @@ use ::metrics::{Counter, Gauge, Histogram, Label};
 
 use super::{Metric, RecordingLevel, Samples};
 
+pub(crate) use super::statistics::{ClientReport, LogEnds};
 #[cfg(feature = "kafka")]
 pub(crate) use client::{ClientMetrics, ReplicaMetrics, TopicReplicas};
 #[cfg(feature = "kafka")]
 pub(crate) use clients::BufferMetrics;
-pub(crate) use clients::{ClientReport, LogEnds};
 #[cfg(feature = "kafka")]
 pub(crate) use global::GlobalMetrics;
 pub(crate) use start_up::Phase;

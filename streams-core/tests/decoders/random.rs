@@ -17,6 +17,17 @@ const LENGTHS: [&[u8]; 10] = [
     &[0xff; 8],
 ];
 
+/// The edges of the types that numbers in texts are read into.
+const NUMBERS: [i128; 7] = [
+    0,
+    -1,
+    i32::MAX as i128,
+    u32::MAX as i128,
+    i64::MIN as i128,
+    i64::MAX as i128,
+    u64::MAX as i128,
+];
+
 /// SplitMix64.
 pub(crate) struct Random(u64);
 
@@ -80,6 +91,21 @@ impl Random {
         let replaced = if self.below(2) == 0 { 0 } else { length.len() };
         let end = (at + replaced).min(input.len());
         input.splice(at..end, length.iter().copied());
+        input
+    }
+
+    /// A valid input with an extreme number in the place of one in decimal digits; where there is none, bits are flipped.
+    pub(crate) fn renumbered(&mut self, valid: &[Vec<u8>]) -> Vec<u8> {
+        let mut input = self.one_of(valid);
+        let is_digit = |at: &usize| input.get(*at).is_some_and(u8::is_ascii_digit);
+        let begins = |at: &usize| is_digit(at) && !is_digit(&at.wrapping_sub(1));
+        let starts: Vec<usize> = (0..input.len()).filter(begins).collect();
+        let Some(&start) = starts.get(self.below(starts.len())) else {
+            return self.flipped(valid);
+        };
+        let digits = (start..input.len()).take_while(is_digit).count();
+        let number = NUMBERS.get(self.below(NUMBERS.len())).copied().unwrap_or_default();
+        input.splice(start..start + digits, number.to_string().into_bytes());
         input
     }
 

@@ -14,7 +14,7 @@ const OTHERS: [&str; 17] = [
     "streams-core/src/kafka/upgrade/mod.rs WRITE_LIMIT_MS",
     "streams-core/src/kafka/upgrade/mod.rs MAX_STEPS",
     "streams-http/src/operations.rs MOST_NAME",
-    "streams-core/src/kafka/security/scram.rs MAX_ITERATIONS",
+    "streams-core/src/membership/codec/scram.rs MAX_ITERATIONS",
     "streams-core/src/topology/validate.rs MAX_NAME_CHARACTERS",
     "streams-core/src/restore/side_by_side/follow.rs KEPT_LONGER_MS",
     "streams-state/src/codec/window_key.rs MAX_SEQUENCE",

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use apache_avro::{AvroResult, Schema};
+use apache_avro::Schema;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use streams_core::SerdeError;
+use streams_core::{BoxError, SerdeError};
 
 use super::resolve::Resolver;
 use super::{Avro, Codec, explained};
@@ -65,11 +65,18 @@ impl SchemaRegistry {
     }
 }
 
-fn codec_of(schema: &registry::Schema, referenced: &[registry::Schema]) -> AvroResult<Codec> {
+pub(crate) fn codec_of(schema: &registry::Schema, referenced: &[registry::Schema]) -> Result<Codec, BoxError> {
+    for used in referenced {
+        // The library files such a schema under the inner name, looks for it under the outer one, and panics.
+        let json: serde_json::Value = serde_json::from_str(&used.text)?;
+        if json.pointer("/type/name").is_some() {
+            return Err("a schema that it uses has a named type in place of its `type`".into());
+        }
+    }
     let texts = referenced.iter().map(|schema| &schema.text);
     let (mut written, referenced) = Schema::parse_str_with_list(&schema.text, texts)?;
     if !referenced.is_empty() {
         written.denormalize(&referenced)?;
     }
-    Codec::of(written)
+    Ok(Codec::of(written)?)
 }

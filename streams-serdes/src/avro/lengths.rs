@@ -8,7 +8,7 @@ use apache_avro::schema::{InnerDecimalSchema, NamesRef, UuidSchema};
 
 /// How deep values may lie in each other; the library's own default.
 const MOST_LEVELS: usize = 32;
-/// Items of arrays that take no bytes, such as nulls, in one datum.
+/// Items of arrays that take no bytes, such as nulls, and fields of records that take none, in one datum.
 const MOST_EMPTY_ITEMS: usize = 4_096;
 
 const SHORT: &str = "the bytes end too early";
@@ -66,10 +66,12 @@ impl Walk<'_> {
             }
             Schema::Record(record) => {
                 let namespace = record.name.namespace().or(namespace);
-                record
-                    .fields
-                    .iter()
-                    .try_for_each(|field| self.value(&field.schema, namespace, levels))
+                let before = self.rest.len();
+                for field in &record.fields {
+                    self.value(&field.schema, namespace, levels)?;
+                }
+                // Records of records of nulls multiply with each level of the schema.
+                self.count_if_empty(before, record.fields.len())
             }
             Schema::Ref { name } => {
                 let name = name.fully_qualified_name(namespace);
@@ -104,12 +106,20 @@ impl Walk<'_> {
             for _ in 0..count.unsigned_abs() {
                 let before = self.rest.len();
                 item(self)?;
-                self.empty_items += usize::from(self.rest.len() == before);
-                if self.empty_items > MOST_EMPTY_ITEMS {
-                    return Err("arrays have too many items without bytes");
-                }
+                self.count_if_empty(before, 1)?;
             }
         }
+    }
+
+    /// Counts `items` if as many bytes are left as `before` them.
+    fn count_if_empty(&mut self, before: usize, items: usize) -> Walked {
+        if self.rest.len() == before {
+            self.empty_items += items;
+        }
+        if self.empty_items > MOST_EMPTY_ITEMS {
+            return Err("the value has too many items without bytes");
+        }
+        Ok(())
     }
 
     fn long(&mut self) -> Walked<i64> {

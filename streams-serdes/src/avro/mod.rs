@@ -1,7 +1,7 @@
 //! Apache Avro's binary encoding.
 
 #[cfg(feature = "registry")]
-mod evolution;
+pub(crate) mod evolution;
 mod lengths;
 #[cfg(feature = "registry")]
 mod resolve;
@@ -107,7 +107,7 @@ struct Prepared<'s> {
 
 self_cell::self_cell! {
     /// A schema with its names looked up once, and not for each record.
-    struct Codec {
+    pub(crate) struct Codec {
         owner: Schema,
         #[covariant]
         dependent: Prepared,

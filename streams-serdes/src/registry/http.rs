@@ -46,20 +46,20 @@ pub struct HttpRegistry {
 
 /// What a registry says when it says no.
 #[derive(Deserialize)]
-struct Refusal {
+pub(crate) struct Refusal {
     error_code: u32,
     #[serde(default)]
     message: String,
 }
 
 #[derive(Deserialize)]
-struct Id {
+pub(crate) struct Id {
     id: u32,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Config {
+pub(crate) struct Config {
     compatibility_level: String,
 }
 
@@ -126,18 +126,7 @@ impl HttpRegistry {
         let exchanged = tokio::time::timeout(ATTEMPT, self.exchange(&url, schema)).await;
         let exchanged = exchanged.map_err(|_| away(format!("nothing within {} ms", ATTEMPT.as_millis())))?;
         let (status, body) = exchanged.map_err(|error| away(causes(&*error)))?;
-        // A proxy without a registry behind it answers too, with 404 or with a page of its own.
-        let foreign = |_| away(format!("status {status}, and no answer of a schema registry"));
-        let answer = match status {
-            200 => Ok(serde_json::from_slice(&body).map_err(foreign)?),
-            401 | 403 => {
-                return Err(RegistryError::Refused(format!(
-                    "{url}: status {status}; check the login and its permissions"
-                )));
-            }
-            400 | 404 | 409 | 422 => Err(serde_json::from_slice(&body).map_err(foreign)?),
-            _ => return Err(away(format!("status {status}"))),
-        };
+        let answer = answer_of(&url, status, &body)?;
         self.turn.store(turn, Ordering::Relaxed);
         Ok(answer)
     }
@@ -225,6 +214,25 @@ impl Refusal {
 impl std::fmt::Debug for HttpRegistry {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "HttpRegistry({})", self.urls.join(","))
+    }
+}
+
+/// Reads an answer. The inner error is one that the registry itself has given.
+pub(crate) fn answer_of<T: DeserializeOwned>(
+    url: &str,
+    status: u16,
+    body: &[u8],
+) -> Result<Result<T, Refusal>, RegistryError> {
+    let away = |reason: String| RegistryError::Unreachable(format!("{url}: {reason}"));
+    // A proxy without a registry behind it answers too, with 404 or with a page of its own.
+    let foreign = |_| away(format!("status {status}, and no answer of a schema registry"));
+    match status {
+        200 => serde_json::from_slice(body).map(Ok).map_err(foreign),
+        401 | 403 => Err(RegistryError::Refused(format!(
+            "{url}: status {status}; check the login and its permissions"
+        ))),
+        400 | 404 | 409 | 422 => serde_json::from_slice(body).map(Err).map_err(foreign),
+        _ => Err(away(format!("status {status}"))),
     }
 }
 

@@ -17,7 +17,7 @@ mod blocking;
 mod cache;
 mod client;
 mod framed;
-mod http;
+pub(crate) mod http;
 
 pub use blocking::SchemaRegistry;
 pub(crate) use cache::Cache;

@@ -10,11 +10,7 @@ use openssl::pkey::PKey;
 use openssl::sign::Signer;
 
 use super::settings::ScramHash;
-
-/// Fewer make a captured login cheap to guess from; Kafka's own minimum.
-const MIN_ITERATIONS: u32 = 4_096;
-/// More would only keep this process busy; Kafka's own maximum is 16,384.
-const MAX_ITERATIONS: u32 = 1_000_000;
+use crate::membership::codec::scram::{ServerFirst, server_signature};
 
 /// A login under way. No `Debug`: it holds the password.
 pub(super) struct Scram<'c> {
@@ -49,20 +45,12 @@ impl<'c> Scram<'c> {
     /// # Errors
     /// What is wrong with the server's message.
     pub(super) fn last(&mut self, server_first: &[u8]) -> Result<Vec<u8>, String> {
-        let text = std::str::from_utf8(server_first).map_err(|_| "its first message is not text".to_owned())?;
-        let nonce = field(text, "r=").ok_or("its first message has no nonce")?;
-        if !nonce.starts_with(&self.nonce) || nonce.len() == self.nonce.len() {
-            return Err("its nonce does not go on from ours: somebody may stand between".to_owned());
-        }
-        let salt = field(text, "s=").and_then(|salt| STANDARD.decode(salt).ok());
-        let salt = salt.ok_or("its first message has no salt")?;
-        let iterations = field(text, "i=").and_then(|count| count.parse::<u32>().ok());
-        let iterations = iterations.ok_or("its first message has no number of iterations")?;
-        if !(MIN_ITERATIONS..=MAX_ITERATIONS).contains(&iterations) {
-            return Err(format!(
-                "it asks for {iterations} iterations; between {MIN_ITERATIONS} and {MAX_ITERATIONS} are taken"
-            ));
-        }
+        let ServerFirst {
+            text,
+            nonce,
+            salt,
+            iterations,
+        } = ServerFirst::read(server_first, &self.nonce)?;
         let without_proof = format!("c=biws,r={nonce}");
         let message = format!("{},{text},{without_proof}", self.first_bare);
         let proof = self.prove(&salt, iterations, message.as_bytes());
@@ -75,12 +63,7 @@ impl<'c> Scram<'c> {
     /// # Errors
     /// That it does not, or the server's own refusal.
     pub(super) fn check(&self, server_last: &[u8]) -> Result<(), String> {
-        let text = std::str::from_utf8(server_last).map_err(|_| "its last message is not text".to_owned())?;
-        if let Some(error) = field(text, "e=") {
-            return Err(format!("it answers {error}"));
-        }
-        let signature = field(text, "v=").and_then(|signature| STANDARD.decode(signature).ok());
-        match (signature, &self.server_signature) {
+        match (server_signature(server_last)?, &self.server_signature) {
             (Some(theirs), Some(ours)) if theirs.len() == ours.len() && openssl::memcmp::eq(&theirs, ours) => Ok(()),
             _ => Err("it cannot prove that it knows this user: somebody may stand between".to_owned()),
         }
@@ -110,11 +93,6 @@ impl<'c> Scram<'c> {
             ScramHash::Sha512 => MessageDigest::sha512(),
         }
     }
-}
-
-/// The value of a field of a message.
-fn field<'m>(message: &'m str, name: &str) -> Option<&'m str> {
-    message.split(',').find_map(|field| field.strip_prefix(name))
 }
 
 #[cfg(test)]

@@ -45,6 +45,8 @@ pub mod offset_commit;
 pub mod offset_fetch;
 mod reader;
 pub mod sasl;
+#[cfg(any(feature = "kafka", feature = "fuzzing"))]
+pub(crate) mod scram;
 pub mod structs;
 pub mod transactions;
 pub mod wire;

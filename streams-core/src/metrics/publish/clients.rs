@@ -1,21 +1,9 @@
 //! What librdkafka tells of itself every few seconds: how far the logs of the inputs reach, and how the brokers answer.
 
-use std::collections::BTreeMap;
-
 use ::metrics::{Counter, Gauge};
 
-use super::{Labels, float, millis};
-use crate::TopicPartition;
+use super::{ClientReport, Labels, LogEnds, float, millis};
 use crate::metrics::{Metric, RecordingLevel, table};
-
-/// How far an input reaches, as of the last fetch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct LogEnds {
-    /// Behind the last record that may be read: under read-committed the last stable offset.
-    pub(crate) readable: i64,
-    /// Behind the last record.
-    pub(crate) end: i64,
-}
 
 impl LogEnds {
     /// Offsets behind `position` that could be read, and offsets that an open transaction holds back.
@@ -23,30 +11,6 @@ impl LogEnds {
         let offsets = |from: i64, to: i64| u64::try_from(to.saturating_sub(from)).unwrap_or(0);
         (offsets(position, self.readable), offsets(self.readable, self.end))
     }
-}
-
-/// What a client told of itself.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct ClientReport {
-    /// librdkafka's name for it, which no other client of the process has.
-    pub(crate) client: String,
-    /// The ends of the partitions that it reads.
-    pub(crate) ends: BTreeMap<TopicPartition, LogEnds>,
-    /// Mean time of the last requests to the slowest broker, milliseconds; `None` = there was none.
-    pub(crate) request_ms: Option<f64>,
-    /// Requests without an answer since the client was made.
-    pub(crate) timeouts: u64,
-    /// Like the next five, since the client was made.
-    pub(crate) requests: u64,
-    pub(crate) retries: u64,
-    pub(crate) network_errors: u64,
-    pub(crate) connection_attempts: u64,
-    pub(crate) outgoing_bytes: u64,
-    pub(crate) incoming_bytes: u64,
-    /// The longest delay by a quota since the last report.
-    pub(crate) throttle_ms: i64,
-    /// What a producer holds now.
-    pub(crate) buffered_bytes: u64,
 }
 
 /// Counters of a client and where their totals stand.

@@ -194,4 +194,11 @@ fn endless_nesting_and_endless_nothing_are_bad_records() {
     let nulls = Avro::<Vec<()>>::schema(r#"{"type":"array","items":"null"}"#).unwrap();
     assert_eq!(read(&nulls, b"\x03\0\0").unwrap().len(), 2, "a block with its size");
     assert!(bad(read(&nulls, b"\x80\x80\x80\x01\0")).contains("too many"));
+    // Each level has ten of the one below: 10^12 records in no bytes.
+    let tower = (0..12).fold(record("r0", ""), |below, level| {
+        let more = (1..10).map(|field| format!(r#",{{"name":"f{field}","type":"r{level}"}}"#));
+        let fields = format!(r#"{{"name":"f0","type":{below}}}{}"#, more.collect::<String>());
+        record(&format!("r{}", level + 1), &fields)
+    });
+    assert!(bad(read(&Avro::<()>::schema(&tower).unwrap(), b"")).contains("too many"));
 }

@@ -5,7 +5,39 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use crate::TopicPartition;
-use crate::metrics::publish::{ClientReport, LogEnds};
+
+/// How far an input reaches, as of the last fetch.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct LogEnds {
+    /// Behind the last record that may be read: under read-committed the last stable offset.
+    pub(crate) readable: i64,
+    /// Behind the last record.
+    pub(crate) end: i64,
+}
+
+/// What a client told of itself.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct ClientReport {
+    /// librdkafka's name for it, which no other client of the process has.
+    pub(crate) client: String,
+    /// The ends of the partitions that it reads.
+    pub(crate) ends: BTreeMap<TopicPartition, LogEnds>,
+    /// Mean time of the last requests to the slowest broker, milliseconds; `None` = there was none.
+    pub(crate) request_ms: Option<f64>,
+    /// Requests without an answer since the client was made.
+    pub(crate) timeouts: u64,
+    /// Like the next five, since the client was made.
+    pub(crate) requests: u64,
+    pub(crate) retries: u64,
+    pub(crate) network_errors: u64,
+    pub(crate) connection_attempts: u64,
+    pub(crate) outgoing_bytes: u64,
+    pub(crate) incoming_bytes: u64,
+    /// The longest delay by a quota since the last report.
+    pub(crate) throttle_ms: i64,
+    /// What a producer holds now.
+    pub(crate) buffered_bytes: u64,
+}
 
 /// STATISTICS.md of librdkafka lists every field.
 #[derive(Deserialize)]
@@ -66,7 +98,7 @@ fn unknown() -> i64 {
 }
 
 /// Reads a client's statistics; `None` if they are not what librdkafka 2 writes.
-pub(super) fn read(json: &str) -> Option<ClientReport> {
+pub(crate) fn read(json: &str) -> Option<ClientReport> {
     let statistics: Statistics = match serde_json::from_str(json) {
         Ok(statistics) => statistics,
         Err(error) => {
@@ -80,13 +112,17 @@ pub(super) fn read(json: &str) -> Option<ClientReport> {
         ..ClientReport::default()
     };
     for broker in statistics.brokers.values() {
-        report.timeouts += broker.req_timeouts;
-        report.requests += broker.tx;
-        report.retries += broker.txretries;
-        report.network_errors += broker.txerrs + broker.rxerrs;
-        report.connection_attempts += broker.connects;
-        report.outgoing_bytes += broker.txbytes;
-        report.incoming_bytes += broker.rxbytes;
+        for (total, more) in [
+            (&mut report.timeouts, broker.req_timeouts),
+            (&mut report.requests, broker.tx),
+            (&mut report.retries, broker.txretries),
+            (&mut report.network_errors, broker.txerrs.saturating_add(broker.rxerrs)),
+            (&mut report.connection_attempts, broker.connects),
+            (&mut report.outgoing_bytes, broker.txbytes),
+            (&mut report.incoming_bytes, broker.rxbytes),
+        ] {
+            *total = total.saturating_add(more);
+        }
         report.throttle_ms = report.throttle_ms.max(broker.throttle.max);
         if broker.rtt.cnt > 0 {
             let mean_ms = f64::from(i32::try_from(broker.rtt.avg).unwrap_or(i32::MAX)) / 1_000.0;

@@ -1,0 +1,2 @@
+#![no_main]
+streams_fuzz::decoder!("registry_avro");

@@ -1,0 +1,84 @@
+//! Records that tools read: dead letters, notes of those that were sent back, ids of events.
+
+use super::{Target, law, read_back, valid};
+use crate::Headers;
+use crate::dead_letters::{FailedRecord, REDRIVEN_HEADER, Redriven};
+use crate::inspect::IdField;
+use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER};
+
+pub(super) const TARGETS: &[Target] = &[
+    Target {
+        name: "dead_letter",
+        check: dead_letter,
+        seeds: || valid(&[LETTER], |seed| letter(seed).is_some()),
+    },
+    Target {
+        name: "redriven_notes",
+        check: redriven_notes,
+        seeds: || valid(&[NOTES], |seed| !redriven(seed).is_empty()),
+    },
+    Target {
+        name: "id_field",
+        check: |bytes| {
+            let _ = ids(bytes);
+            Ok(())
+        },
+        seeds: || valid(&IDS, |seed| ids(seed).is_some_and(|ids| !ids.is_empty())),
+    },
+];
+
+const LETTER: &str = "ProcessingException\nno such account\n\norders\n3\n17\ne-1\n7f";
+const NOTES: &str = "orders-3@17-19,25\na-b-0@0\norders-3@18-24,30";
+const IDS: [&str; 4] = [
+    "key\nann",
+    "value\n7",
+    "header:id\ne-1",
+    "items.id\n{\"items\":[{\"id\":7},[{\"id\":\"b\"}],null]}",
+];
+
+fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
+    bytes.split(|byte| *byte == b'\n')
+}
+
+/// Each line is the value of a header, an empty one a null. The names are given, so that damage falls on the values.
+fn letter(bytes: &[u8]) -> Option<FailedRecord> {
+    let names = DEAD_LETTER_HEADERS.into_iter().chain([EVENT_ID_HEADER, "own"]).cycle();
+    let values = lines(bytes).map(|line| (!line.is_empty()).then_some(line));
+    let headers: Headers = names.zip(values).collect();
+    FailedRecord::of(None, None, 0, &headers)
+}
+
+fn dead_letter(bytes: &[u8]) -> Result<(), String> {
+    let Some(letter) = letter(bytes) else { return Ok(()) };
+    let _ = letter.origin().to_string();
+    let mut sent = Redriven::default();
+    sent.insert(&letter.place, letter.offset);
+    law(sent.holds_letter(&letter), "a letter that was sent back is known")?;
+    law(
+        letter.headers.iter().all(|header| &*header.key == "own"),
+        "the record keeps its own headers alone",
+    )
+}
+
+/// Each line is a note.
+fn redriven(bytes: &[u8]) -> Redriven {
+    let headers: Headers = lines(bytes).map(|note| (REDRIVEN_HEADER, Some(note))).collect();
+    let mut sent = Redriven::default();
+    sent.read(&headers);
+    sent
+}
+
+fn redriven_notes(bytes: &[u8]) -> Result<(), String> {
+    read_back(Some(redriven(bytes)), |sent| {
+        let notes: Vec<String> = sent.notes().collect();
+        Some(redriven(notes.join("\n").as_bytes()))
+    })
+}
+
+/// The first line names the field; the rest is the record's key, value and header at once.
+fn ids(bytes: &[u8]) -> Option<Vec<String>> {
+    let name = lines(bytes).next()?;
+    let field: IdField = String::from_utf8_lossy(name).parse().ok()?;
+    let rest = bytes.get(name.len() + 1..);
+    Some(field.ids_in(rest, rest, [("id", rest)]))
+}

@@ -1,0 +1,107 @@
+//! What a Schema Registry answers, and one without a server for the serdes that ask.
+
+use async_trait::async_trait;
+use streams_core::fuzzing::{Target, read_back, valid};
+
+use super::ORDER;
+use crate::avro::evolution::codec_of;
+use crate::registry::http::{Config, Id, answer_of};
+use crate::registry::{RegistryClient, RegistryError, Schema, SchemaRegistry, SchemaType};
+
+pub(super) const ANSWER: Target = Target {
+    name: "registry_answer",
+    check: |bytes| {
+        let _ = is_answer(bytes);
+        read_back(schema_of(bytes), |schema| schema_of(&serde_json::to_vec(schema).ok()?))
+    },
+    seeds: || valid(&ANSWERS, is_answer),
+};
+
+pub(super) const AVRO_SCHEMA: Target = Target {
+    name: "registry_avro_schema",
+    check: |bytes| {
+        let _ = is_avro(bytes);
+        Ok(())
+    },
+    seeds: || valid(&[ORDER, OLD_ORDER, WITH_REFERENCE], is_avro),
+};
+
+const ANSWERS: [&str; 5] = [
+    r#"{"schemaType":"AVRO","schema":"[\"null\",\"Id\"]","references":[{"name":"Id","subject":"ids","version":1}]}"#,
+    r#"{"id":7}"#,
+    r#"{"compatibilityLevel":"BACKWARD"}"#,
+    r#"["orders-value","ids"]"#,
+    r#"{"error_code":40403,"message":"Schema not found"}"#,
+];
+const WITH_REFERENCE: &str = r#"["null","shop.Id"]|{"type":"fixed","name":"Id","namespace":"shop","size":16}"#;
+
+/// Schema 2. It resolves to [`ORDER`] by an alias, promotions and defaults, and has fields that are left out.
+const OLD_ORDER: &str = r#"{"type":"record","name":"Order","fields":[
+{"name":"text","type":"string"},{"name":"weight","type":"float"},{"name":"counts","type":{"type":"map","values":"int"}},
+{"name":"price","type":{"type":"bytes","logicalType":"decimal","precision":4,"scale":2}},
+{"name":"tax","type":{"type":"bytes","logicalType":"big-decimal"}},
+{"name":"code","type":{"type":"fixed","name":"Code","size":2}}]}"#;
+pub(super) const OLD_RECORD: &[u8] = b"\0\0\0\0\x02\x04hi\0\0\0\x3f\x02\x02a\x0e\0\x04\x01\x2c\x06\x02\x07\x02ab";
+
+fn schema_of(body: &[u8]) -> Option<Schema> {
+    answer_of("url", 200, body).ok()?.ok()
+}
+
+/// Reads a body as the answer to each question, and as a refusal.
+fn is_answer(body: &[u8]) -> bool {
+    let read = [
+        schema_of(body).is_some(),
+        answer_of::<Id>("url", 200, body).is_ok(),
+        answer_of::<Config>("url", 200, body).is_ok(),
+        answer_of::<Vec<String>>("url", 200, body).is_ok(),
+        answer_of::<Id>("url", 404, body).is_ok(),
+    ];
+    read.contains(&true)
+}
+
+/// Reads a schema and, each behind a `|`, those that it uses.
+fn is_avro(bytes: &[u8]) -> bool {
+    let texts = String::from_utf8_lossy(bytes);
+    let schemas: Vec<Schema> = texts
+        .split('|')
+        .map(|text| Schema::new(SchemaType::Avro, text))
+        .collect();
+    schemas
+        .split_first()
+        .is_some_and(|(schema, used)| codec_of(schema, used).is_ok())
+}
+
+/// A registry that has the schemas 1 and 2, and takes whatever is written for 1.
+pub(super) fn fixed() -> Result<SchemaRegistry, RegistryError> {
+    SchemaRegistry::new(Fixed)
+}
+
+struct Fixed;
+
+#[async_trait]
+impl RegistryClient for Fixed {
+    async fn schema_by_id(&self, id: u32) -> Result<Option<Schema>, RegistryError> {
+        Ok(Some(match id {
+            1 => Schema::new(SchemaType::Avro, ORDER),
+            2 => Schema::new(SchemaType::Avro, OLD_ORDER),
+            // Not `None`, after which a serde waits and asks again.
+            _ => Schema::new(SchemaType::Json, "{}"),
+        }))
+    }
+
+    async fn schema_by_version(&self, _subject: &str, _version: i32) -> Result<Option<Schema>, RegistryError> {
+        Ok(None)
+    }
+
+    async fn look_up(&self, _subject: &str, _schema: &Schema) -> Result<Option<u32>, RegistryError> {
+        Ok(Some(1))
+    }
+
+    async fn register(&self, _subject: &str, _schema: &Schema) -> Result<u32, RegistryError> {
+        Ok(1)
+    }
+
+    async fn subjects(&self) -> Result<Vec<String>, RegistryError> {
+        Ok(Vec::new())
+    }
+}
