@@ -56,7 +56,7 @@ pub fn client() -> anyhow::Result<()> {
     system_client()?.run()
 }
 
-/// Java's client also asks for two standbys; of a streams group the brokers decide about those.
+/// With the settings of Java's client.
 pub(crate) fn system_client() -> Result<Client, TopologyError> {
     Ok(Client {
         id: "EosTest",
@@ -66,6 +66,8 @@ pub(crate) fn system_client() -> Result<Client, TopologyError> {
             ("statestore.cache.max.bytes", "0"),
             ("commit.interval.ms", COMMIT_INTERVAL_MS),
             ("commit.adaptive", "false"),
+            // In a streams group the brokers decide: there this is ignored, and logged if the group has none.
+            ("num.standby.replicas", "2"),
         ],
     })
 }

@@ -142,7 +142,7 @@ fn null_values_count_in_windows_and_are_dropped_without() {
 }
 
 #[test]
-fn rows_of_open_windows_outlive_a_jump_of_time_and_rows_of_closed_ones_go() {
+fn rule_9_rows_of_open_windows_outlive_a_jump_of_time_and_rows_of_closed_ones_go() {
     let builder = StreamsBuilder::new();
     let windows = TimeWindows::of(100 * MILLISECOND).grace(1_000_000 * MILLISECOND);
     builder

@@ -12,9 +12,11 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use streams_core::processor::{ErrorHandlers, LogAndContinue, PunctuationType, PunctuatorId};
 use streams_core::runtime::RuntimeSettings;
+use streams_core::serde::{DefaultSerde, Serde, SerdeError};
 use streams_dsl::{
-    BoxError, Connect, DriverOptions, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, Headers, Record, SECOND,
-    Stores, StreamsBuilder, TopologyTestDriver,
+    BoxError, Connect, Consumed, DriverOptions, EmitStrategy, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, HOUR,
+    Headers, JoinWindows, Materialized, Record, SECOND, SessionWindows, SlidingWindows, Stores, StreamsBuilder,
+    Suppressed, TableJoined, TimeWindows, TopologyTestDriver,
 };
 
 fn resuming() -> Arc<ErrorHandlers> {
@@ -37,6 +39,153 @@ fn cached(handlers: Arc<ErrorHandlers>) -> DriverOptions {
         commit_each: false,
         ..DriverOptions::default()
     }
+}
+
+/// Values of one key with their times, in one commit.
+fn pipe_together(driver: &mut TopologyTestDriver, topic: &str, records: &[(i64, i64)]) {
+    let records: Vec<_> = records.iter().map(|(value, at)| (value.to_be_bytes(), *at)).collect();
+    let records = records
+        .iter()
+        .map(|(value, at)| (Some(&b"a"[..]), Some(&value[..]), *at));
+    driver.pipe_all(topic, records).unwrap();
+}
+
+fn numbers(driver: &TopologyTestDriver, topic: &str) -> Vec<Option<i64>> {
+    let number = |bytes: Vec<u8>| i64::from_be_bytes(bytes.try_into().unwrap());
+    driver
+        .read_all(topic)
+        .into_iter()
+        .map(|r| r.value.map(number))
+        .collect()
+}
+
+/// A number whose serde loses its last digit.
+#[derive(Clone, Debug)]
+struct Rough(i64);
+
+#[derive(Clone, Debug, Default)]
+struct Tens;
+
+impl Serde<Rough> for Tens {
+    fn serialize(&self, topic: &str, value: &Rough, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        i64::shared().serialize(topic, &(value.0 / 10 * 10), out)
+    }
+
+    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Rough, SerdeError> {
+        i64::shared().deserialize(topic, bytes).map(Rough)
+    }
+}
+
+impl DefaultSerde for Rough {
+    type Serde = Tens;
+}
+
+#[test]
+fn rule_3_9_the_test_driver_shows_what_a_serde_loses_as_an_eviction_does() {
+    let sums = |options: DriverOptions| {
+        let builder = StreamsBuilder::new();
+        let grouped = builder.stream::<String, i64>("in").group_by_key();
+        let sums = grouped.aggregate(|| Rough(0), |_, new, sum: Rough| Rough(sum.0 + new), "sum");
+        sums.to_stream().to("out");
+        let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
+        pipe_together(&mut driver, "in", &[(17, 5); 3]);
+        numbers(&driver, "app-sum-changelog")
+    };
+    assert_eq!(sums(DriverOptions::default()), [10, 20, 30].map(Some));
+    let mut evicting = cached(Arc::default());
+    evicting.settings.cache_bytes = 1;
+    assert_eq!(sums(evicting), [10, 20, 30].map(Some));
+    // What the guide warns of: a row that stays in the cache does not pass its serde.
+    assert_eq!(sums(cached(Arc::default())), [Some(50)]);
+}
+
+/// Three updates of one key at one time, with the cache on.
+fn updated_thrice(builder: &StreamsBuilder) -> TopologyTestDriver {
+    let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), cached(Arc::default())).unwrap();
+    pipe_together(&mut driver, "in", &[(1, 5_000), (2, 5_000), (3, 5_000)]);
+    driver
+}
+
+#[test]
+fn rule_3_10_versions_and_windows_that_emit_on_close_are_not_cached() {
+    let builder = StreamsBuilder::new();
+    let grouped = builder.stream::<String, i64>("in").group_by_key();
+    let store = |name: &str| Materialized::named(name).caching(true);
+    let _ = grouped.count(store("rows"));
+    let _ = grouped.count(store("versions").versioned(HOUR));
+    for (emit, name) in [
+        (EmitStrategy::OnWindowUpdate, "updated"),
+        (EmitStrategy::OnWindowClose, "closed"),
+    ] {
+        let windows = grouped.windowed_by(TimeWindows::of(SECOND).grace(SECOND));
+        let _ = windows.emit_strategy(emit).count(store(&format!("{name}-windows")));
+        let sliding = grouped.windowed_by(SlidingWindows::of(SECOND).grace(SECOND));
+        let _ = sliding.emit_strategy(emit).count(store(&format!("{name}-sliding")));
+        let sessions = grouped.windowed_by(SessionWindows::of(SECOND).grace(SECOND));
+        let _ = sessions.emit_strategy(emit).count(store(&format!("{name}-sessions")));
+    }
+    let driver = updated_thrice(&builder);
+    let logged = |store: &str| -> Vec<i64> {
+        numbers(&driver, &format!("app-{store}-changelog"))
+            .into_iter()
+            .flatten()
+            .collect()
+    };
+    for store in ["rows", "updated-windows", "updated-sliding", "updated-sessions"] {
+        assert_eq!(logged(store), [3], "{store}");
+    }
+    for store in ["versions", "closed-windows", "closed-sliding", "closed-sessions"] {
+        assert_eq!(logged(store), [1, 2, 3], "{store}");
+    }
+}
+
+#[test]
+fn rule_3_10_a_join_of_streams_keeps_every_record_with_the_cache_on() {
+    let builder = StreamsBuilder::new();
+    let (left, right) = (
+        builder.stream::<String, i64>("in"),
+        builder.stream::<String, i64>("right"),
+    );
+    let windows = JoinWindows::of(SECOND).grace(SECOND);
+    left.join(&right, |_, left, right| left + right, windows).to("out");
+    let mut driver = updated_thrice(&builder);
+    pipe_together(&mut driver, "right", &[(10, 5_000)]);
+    assert_eq!(numbers(&driver, "out"), [11, 12, 13].map(Some));
+}
+
+#[test]
+fn rule_3_10_subscriptions_and_what_suppress_lets_go_are_not_cached() {
+    let builder = StreamsBuilder::new();
+    let table = |name: &str| {
+        builder.table_with::<String, i64>(name, Consumed::default(), Materialized::named(name).caching(false))
+    };
+    let (rows, others) = (table("in"), table("others"));
+    let at_once = Suppressed::until_time_limit(std::time::Duration::ZERO);
+    rows.suppress(at_once).to_stream().to("out");
+    let other = |key: &String, _: &i64| Some(key.clone());
+    let sum = |_: &String, row: &i64, other: &i64| row + other;
+    rows.join_foreign_key_with(&others, other, sum, TableJoined::named("fk"), Materialized::unnamed())
+        .to_stream()
+        .to("joined");
+    let driver = updated_thrice(&builder);
+    assert_eq!(numbers(&driver, "out"), [1, 2, 3].map(Some));
+    assert_eq!(driver.read_all("app-fk-subscription-store-changelog").len(), 3);
+}
+
+#[test]
+fn rule_3_10_a_merge_finds_cached_sessions_and_tells_the_tombstone_first() {
+    let builder = StreamsBuilder::new();
+    let grouped = builder.stream::<String, i64>("in").group_by_key();
+    let sessions = grouped.windowed_by(SessionWindows::of(SECOND).grace(HOUR));
+    sessions
+        .count("s")
+        .to_stream()
+        .map(|key, count| (key.key.clone(), *count))
+        .to("out");
+    let mut driver = updated_thrice(&builder);
+    // The second record joins the stored session and one that only the cache has.
+    pipe_together(&mut driver, "in", &[(4, 7_000), (5, 6_000)]);
+    assert_eq!(numbers(&driver, "out"), [Some(3), None, Some(5)]);
 }
 
 /// Sums, and a step behind the sum that can't take 13. `a` comes to 13, then `b` to 2.

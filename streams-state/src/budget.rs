@@ -295,6 +295,14 @@ mod tests {
     }
 
     #[test]
+    fn rule_2_8_overlays_may_fill_a_third_of_their_part() {
+        let budget = MemoryBudget::of(1_000_000);
+        assert_eq!((budget.overlays(), budget.overlay_limit()), (75_000, 25_000));
+        let budget = budget.with_caches(0);
+        assert_eq!((budget.overlays(), budget.overlay_limit()), (93_750, 31_250));
+    }
+
+    #[test]
     fn the_parts_never_exceed_the_whole() {
         for budget in [
             MemoryBudget::of(1_000_003),

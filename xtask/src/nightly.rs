@@ -52,6 +52,9 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         chaos::call(&["--minutes", "30"].map(str::to_owned))?,
     ));
     stages.extend(long_crash_tests(crash.calls()));
+    // It starts its broker, kills its processes, and fails if a guarantee is broken.
+    let example = Invocation::new(["run", "-p", "guarantees"]);
+    stages.push(Stage::cargo("example-guarantees", example));
     let broker = test::test_binary("broker", metadata)?;
     if let [call] = broker.calls() {
         let one_by_one = ["cluster::", "--", "--ignored", "--test-threads=1"];
@@ -148,7 +151,8 @@ fn long_crash_tests(calls: &[Invocation]) -> Vec<Stage> {
     let mixed = one("mixed::java_and_rust").env("STREAMS_CRASH_MODES", "all");
     let scale = one("rebalance::case_reb_scale_1_2_1").env("STREAMS_CRASH_SCALE_ROUNDS", "2000");
     let keys = one("kills::cached_counts_of_many_keys").env("STREAMS_CRASH_KEYS", "1000000");
-    let year = one("billing_instances::two_processes_bill_every_cent_once_under_sigkills");
+    // Under SIGKILLs, and with a death inside each step.
+    let year = one("billing_instances::").args(["--", "--test-threads=1"]);
     let billing = of_the_night("billing::every_total").env("STREAMS_CRASH_ROUNDS", "50");
     let copies = of_the_night("guarantees::a_copy").env("STREAMS_CRASH_ROUNDS", "50");
     vec![

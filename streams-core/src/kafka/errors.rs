@@ -444,6 +444,16 @@ mod tests {
         assert_eq!(delivery_reaction(code::MSG_TIMED_OUT), Reaction::AbortAndRewind);
     }
 
+    #[test]
+    fn a_record_refused_for_its_sequence_producer_id_or_transaction_rewinds_and_a_fenced_one_needs_a_new_producer() {
+        for number in [45, 49, 59, 120] {
+            assert_eq!(delivery_reaction(number), Reaction::AbortAndRewind, "{number}");
+        }
+        for number in [47, 48, 90, code::FENCED, code::FATAL] {
+            assert_eq!(delivery_reaction(number), Reaction::ReplaceProducer, "{number}");
+        }
+    }
+
     /// What Kafka marks as retriable (`org.apache.kafka.common.protocol.Errors`), as far as a question can get it, and what
     /// librdkafka says of brokers that it can't reach.
     #[test]

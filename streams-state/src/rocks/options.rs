@@ -135,3 +135,53 @@ pub(super) fn write_options() -> WriteOptions {
     options.set_memtable_insert_hint_per_batch(true);
     options
 }
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use std::path::Path;
+
+    use crate::{EpochMetadata, MemoryBudget, StateDirectory, StateDirectoryConfig, StoreSpec, TaskState};
+
+    /// RocksDB removes old logs meanwhile.
+    fn longest_log(folder: &Path) -> u64 {
+        let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+        let lengths = paths.map(|path| match path.metadata() {
+            Ok(file) if file.is_dir() => longest_log(&path),
+            Ok(file) if path.extension().is_some_and(|end| end == "log") => file.len(),
+            _ => 0,
+        });
+        lengths.max().unwrap_or(0)
+    }
+
+    #[test]
+    fn rule_2_8_the_log_of_a_task_ends_at_its_share() {
+        const EPOCH_BYTES: u64 = 64 << 10;
+        for (tasks, share) in [(4, 8_u64 << 20), (16, 4 << 20)] {
+            let root = tempfile::tempdir().unwrap();
+            let config = StateDirectoryConfig {
+                // So much that no full memtable ends the log.
+                memory: MemoryBudget::of(1 << 30),
+                ..StateDirectoryConfig::new(root.path(), "app")
+            };
+            let directory = StateDirectory::open(config).unwrap();
+            let _others: Vec<_> = (1..tasks)
+                .map(|n| directory.lease(&format!("0_{n}")).unwrap())
+                .collect();
+            let mut state = TaskState::open(&directory, "0_0", vec![StoreSpec::key_value("s")]).unwrap();
+            let id = state.store_id("s").unwrap();
+            let value = vec![7; usize::try_from(EPOCH_BYTES).unwrap()];
+            let mut longest = 0;
+            for epoch in 0..share / EPOCH_BYTES + 16 {
+                state.put(id, &epoch.to_be_bytes(), Some(&value)).unwrap();
+                state.freeze().unwrap();
+                state.apply(&EpochMetadata::default()).unwrap();
+                longest = longest.max(longest_log(root.path()));
+            }
+            assert!(
+                longest.abs_diff(share) < 2 * EPOCH_BYTES,
+                "{tasks} tasks: {longest} bytes"
+            );
+        }
+    }
+}

@@ -1,5 +1,5 @@
 //! What a coordinator can answer to the calls of a transaction, as librdkafka takes it: each code once, to a request that was not
-//! carried out and to one that was. The application goes on, and its output is exact.
+//! carried out and to one that was. And what a leader can answer to its records. The application goes on, and its output is exact.
 
 use streams_testkit::{Isolation, Kafka, KafkaOptions, Record, wait_until};
 use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
@@ -34,11 +34,16 @@ fn with_code(code: i16) -> impl FnOnce(&mut Vec<u8>) + Send {
     move |answer| answer[8..10].copy_from_slice(&code.to_be_bytes())
 }
 
-/// Puts the code into an answer to TxnOffsetCommit, version 3, that names one partition.
-fn with_code_of_partition(code: i16) -> impl FnOnce(&mut Vec<u8>) + Send {
+/// Where the topics begin in an answer to Produce, versions 9 to 12: behind correlation id and tags.
+const TOPICS_OF_PRODUCE: usize = 4 + 1;
+/// The same for TxnOffsetCommit, version 3, which has a throttle time before them.
+const TOPICS_OF_COMMIT: usize = 4 + 1 + 4;
+
+/// Puts the code into an answer that names one partition.
+fn with_code_of_partition(topics_at: usize, code: i16) -> impl FnOnce(&mut Vec<u8>) + Send {
     move |answer| {
-        // Correlation id, tags, throttle time; number of topics; name; number of partitions, partition.
-        let name_at = 4 + 1 + 4 + 1;
+        // Number of topics; name; number of partitions, partition.
+        let name_at = topics_at + 1;
         let code_at = name_at + usize::from(answer[name_at]) + 1 + 4;
         assert_eq!(answer[code_at..code_at + 2], [0, 0], "{answer:?}");
         answer[code_at..code_at + 2].copy_from_slice(&code.to_be_bytes());
@@ -122,19 +127,52 @@ fn whatever_a_group_answers_to_offsets_of_a_transaction_the_output_is_exact() {
         ("TRANSACTION_ABORTABLE", 120),
     ];
     for (at, (name, code)) in (1..).zip(codes) {
-        proxy.misreport(TXN_OFFSET_COMMIT, with_code_of_partition(code));
+        proxy.misreport(TXN_OFFSET_COMMIT, with_code_of_partition(TOPICS_OF_COMMIT, code));
         app.produce("in", &[("a", Some("x"), at)]);
         app.wait_committed(&streams, "in", at);
         assert!(!proxy.is_armed(), "{name} was not met");
         assert_eq!(app.counts("out").len() as i64, at, "{name}");
     }
     // Another process has this one's identity: nothing helps.
-    proxy.misreport(TXN_OFFSET_COMMIT, with_code_of_partition(82));
+    proxy.misreport(TXN_OFFSET_COMMIT, with_code_of_partition(TOPICS_OF_COMMIT, 82));
     app.produce("in", &[("a", Some("x"), 9)]);
     wait_until("the end", LIMIT, || Ok(streams.state().is_final())).unwrap();
     let error = streams.error().unwrap().to_string();
     assert!(error.contains("FENCED_INSTANCE_ID"), "{error}");
     assert_eq!(app.counts("out").len(), codes.len(), "nothing of it is committed");
+}
+
+/// The refused record is in the log all the same: without an abort it would count twice.
+#[test]
+fn a_record_that_its_leader_refuses_is_aborted_and_made_again_once() {
+    const PRODUCE: i16 = 0;
+    let proxy = Proxy::start(streams_tests::broker().bootstrap());
+    let app = counting(&proxy, "refused-by-leader");
+    let streams = app.start_running();
+    // Aborts and new producers so far.
+    let reactions = || {
+        let totals = streams.threads().into_iter().next()?.status?.totals;
+        Some((totals.aborts, totals.producers))
+    };
+    let codes = [
+        ("INVALID_PRODUCER_ID_MAPPING", 49, (1, 0)),
+        ("UNKNOWN_PRODUCER_ID", 59, (2, 0)),
+        ("TRANSACTION_ABORTABLE", 120, (3, 0)),
+        // Fatal for librdkafka when no batch before it is missing: the new producer ends the transaction.
+        ("OUT_OF_ORDER_SEQUENCE_NUMBER", 45, (3, 1)),
+    ];
+    for (at, (name, code, so_far)) in (1..).zip(codes) {
+        proxy.misreport(PRODUCE, with_code_of_partition(TOPICS_OF_PRODUCE, code));
+        app.produce("in", &[("a", Some("x"), at)]);
+        app.wait_committed(&streams, "in", at);
+        assert!(!proxy.is_armed(), "{name} was not met");
+        let counted = wait_until(name, LIMIT, || Ok(reactions() == Some(so_far)));
+        assert!(counted.is_ok(), "{name}: {:?}", reactions());
+    }
+    stop(&streams);
+    let counts = [("a", "1", 1), ("a", "2", 2), ("a", "3", 3), ("a", "4", 4)];
+    assert_eq!(app.counts("out"), expected(&counts));
+    assert_eq!(app.kafka().collect(&app.changelog("c")).unwrap().len(), counts.len());
 }
 
 /// The coordinator forgets transactional ids that were not used for long (a week, by default), and brokers what they know of a

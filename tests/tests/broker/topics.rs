@@ -4,7 +4,7 @@ use rdkafka::admin::{AdminOptions, NewPartitions};
 use streams_dsl::{Consumed, Materialized};
 use streams_testkit::wait_until;
 use streams_tests::broker;
-use streams_tests::local::{LIMIT, Local, stop, wait_error};
+use streams_tests::local::{LIMIT, Local, expected, stop, wait_error};
 
 use crate::cases::{admin, wait};
 
@@ -20,11 +20,20 @@ pub(crate) fn join(case: &str, left: i32, right: i32) -> Local {
     })
 }
 
+/// The numbers that are words of their own, sorted: names have digits too.
+fn numbers(text: &str) -> Vec<u32> {
+    let words = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_'));
+    let mut numbers: Vec<u32> = words.filter_map(|word| word.parse().ok()).collect();
+    numbers.sort_unstable();
+    numbers
+}
+
 #[test]
 fn joined_topics_with_different_counts_are_named_with_their_counts() {
     let app = join("copartition", 2, 3);
     let error = wait_error(&app.start());
-    for words in [app.name("L"), app.name("R"), "2", "3", "equal counts"] {
+    let (left, right) = (format!("{}=2", app.name("L")), format!("{}=3", app.name("R")));
+    for words in [&*left, &*right, "equal counts"] {
         assert!(error.contains(words), "{words}: {error}");
     }
 }
@@ -42,9 +51,8 @@ fn an_internal_topic_with_another_count_than_its_inputs_is_named_with_both() {
         .create_topic(&changelog, 5, &[("cleanup.policy", "compact")])
         .unwrap();
     let error = wait_error(&app.start());
-    for words in [&*changelog, "2", "5"] {
-        assert!(error.contains(words), "{words}: {error}");
-    }
+    assert!(error.contains(&changelog), "{error}");
+    assert_eq!(numbers(&error), [2, 5], "{error}");
 }
 
 #[test]
@@ -70,6 +78,28 @@ fn a_source_topic_that_is_made_in_time_is_read() {
     app.produce("in", &[("a", Some("x"), 1)]);
     app.wait_committed(&streams, "in", 1);
     stop(&streams);
+}
+
+#[test]
+fn an_input_that_is_deleted_while_the_application_runs_is_named() {
+    let app = join("vanishing", 1, 1);
+    let streams = app.start_running();
+    app.produce("R", &[("a", Some("y"), 1)]);
+    app.wait_committed(&streams, "R", 1);
+    app.produce("L", &[("a", Some("x"), 2)]);
+    app.wait_committed(&streams, "L", 1);
+    broker().topics().delete(app.name("L")).unwrap();
+    let error = wait_error(&streams);
+    assert!(
+        error.contains(app.name("L")) && !error.contains(app.name("R")),
+        "{error}"
+    );
+    // The consumer or the group notices first.
+    assert!(
+        error.contains("create it again") || error.contains("Make them"),
+        "{error}"
+    );
+    assert_eq!(app.rows("out"), expected(&[("a", "xy", 2)]));
 }
 
 /// Not the transaction's time is blamed, which the missing topic uses up.
@@ -115,7 +145,8 @@ fn an_input_of_a_store_that_grows_while_the_application_runs_is_named_with_both_
     app.wait_committed(&streams, "in", 1);
     grow(app.name("in"), 4);
     let error = wait_error(&streams);
-    for words in [&*app.changelog("c"), "2", "4", "streams reshard"] {
+    assert_eq!(numbers(&error), [2, 4], "{error}");
+    for words in [&*app.changelog("c"), "streams reshard"] {
         assert!(error.contains(words), "{words}: {error}");
     }
     assert_eq!(app.counts("out").len(), 1);

@@ -18,6 +18,7 @@ use usage_billing::sample_dir;
 use usage_billing::topics::Names;
 
 const APP: &str = "billing_instances::app";
+const DATA: &str = "STREAMS_CRASH_BILLING_DATA";
 const LIMIT: Duration = Duration::from_secs(120);
 /// For everything to be billed when nobody is killed any more: a year takes longer than a month.
 const END_LIMIT: Duration = Duration::from_secs(900);
@@ -104,7 +105,7 @@ fn wait_running(running: &mut RunningApp) {
 fn two_processes_bill_every_cent_once_under_sigkills() {
     let started = Instant::now();
     let kills: usize = std::env::var("STREAMS_CRASH_BILLING_KILLS").map_or(4, |kills| kills.parse().unwrap());
-    let data = DataDir::new(std::env::var_os("STREAMS_CRASH_BILLING_DATA").map_or_else(sample_dir, PathBuf::from));
+    let data = DataDir::new(std::env::var_os(DATA).map_or_else(sample_dir, PathBuf::from));
     let feed = Feed::read(&data, |_| true).unwrap();
     let billing = Billing::new("two", &feed);
     let mut seeded = Seeded::from_env().unwrap();
@@ -154,8 +155,11 @@ mod hooked {
 
     #[test]
     fn two_processes_bill_every_cent_once_when_one_dies_inside_each_step() {
-        let data = DataDir::new(sample_dir());
-        let feed = Feed::read(&data, |row| row % 4 == 0).unwrap();
+        let given = std::env::var_os(DATA);
+        // Data that is given is taken whole; of the sample a quarter is enough.
+        let take: fn(usize) -> bool = if given.is_some() { |_| true } else { |row| row % 4 == 0 };
+        let data = DataDir::new(given.map_or_else(sample_dir, PathBuf::from));
+        let feed = Feed::read(&data, take).unwrap();
         let billing = Billing::new("steps", &feed);
         let mut slices = feed
             .departures
@@ -195,7 +199,7 @@ mod hooked {
         let victim = billing.start("A", "");
         slices.for_each(|departures| billing.feed(departures));
         billing.finish(vec![victim, other], "a death at each step");
-        billing.assert_right(&data, |row| row % 4 == 0, &feed, "a death at each step");
+        billing.assert_right(&data, take, &feed, "a death at each step");
     }
 
     /// The folder with the tasks' state of the victim.

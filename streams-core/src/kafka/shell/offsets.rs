@@ -206,6 +206,19 @@ mod tests {
     }
 
     #[test]
+    fn a_rebalance_is_waited_for_and_an_old_generation_or_unknown_member_is_stale() {
+        for (code, name, class) in [
+            (27, "REBALANCE_IN_PROGRESS", FailureClass::Retriable),
+            (22, "ILLEGAL_GENERATION", FailureClass::StaleMember),
+            (25, "UNKNOWN_MEMBER_ID", FailureClass::StaleMember),
+        ] {
+            let failure = result_of(answer(&[0, code])).unwrap_err();
+            assert_eq!((failure.class, failure.code.as_str()), (class, name));
+            assert!(failure.message.contains("in-1"), "{}", failure.message);
+        }
+    }
+
+    #[test]
     fn what_was_not_sent_is_known_not_to_be_carried_out() {
         let class = |failure| result_of(Err(failure)).unwrap_err().class;
         assert_eq!(

@@ -101,14 +101,16 @@ fn start_with(world: &World, facts: ChangelogFacts, now_ms: i64) -> ProcessResul
     )?;
     assert!(core.is_restored());
     drop(core);
-    let mut state = GlobalState::open(&parts)?.unwrap();
+    Ok(rows_of(&mut GlobalState::open(&parts)?.unwrap()))
+}
+
+fn rows_of(state: &mut GlobalState) -> Vec<(Vec<u8>, i64)> {
     let id = state.state.store_id("table").unwrap();
     let rows = state.state.prefix(id, b"", Direction::Forward).unwrap();
     let row = |(key, value): (Vec<u8>, Vec<u8>)| (key, i64::from_be_bytes(value[8..].try_into().unwrap()));
-    Ok(rows
-        .map(|row| row.unwrap())
+    rows.map(|row| row.unwrap())
         .map(|(key, value)| row((key.to_vec(), value.to_vec())))
-        .collect())
+        .collect()
 }
 
 fn rows(rows: &[(&str, i64)]) -> Vec<(Vec<u8>, i64)> {
@@ -117,12 +119,35 @@ fn rows(rows: &[(&str, i64)]) -> Vec<(Vec<u8>, i64)> {
         .collect()
 }
 
+/// The rows that a start finds, and the offset from which it reads.
+fn found_at_start(world: &World) -> (Vec<(Vec<u8>, i64)>, i64) {
+    let (parts, facts) = (world.parts(), facts(world, 1));
+    let mut state = GlobalState::open(&parts).unwrap().unwrap();
+    state.compare(&parts.plan, &[(at(), facts)], HOUR_MS).unwrap();
+    let rows = rows_of(&mut state);
+    let logs = [(at(), facts.log_start, facts.high_watermark)];
+    let core = GlobalCore::new(&parts, state, &logs, HOUR_MS).unwrap();
+    (rows, core.assignments()[0].start_offset)
+}
+
+#[test]
+fn rule_5_6_rows_and_their_position_are_lost_together() {
+    let mut world = world();
+    start(&world, 1, 0).unwrap();
+    write(&mut world, &[("a", None), ("c", Some(3))]);
+    start(&world, 1, HOUR_MS).unwrap();
+    world.disk.as_ref().unwrap().lose_power(1);
+    assert_eq!(found_at_start(&world), (rows(&[("a", 1), ("b", 2)]), 2));
+}
+
 #[test]
 fn rule_5_6_a_restart_goes_on_behind_what_was_applied() {
     let mut world = world();
     assert_eq!(start(&world, 1, 0).unwrap(), rows(&[("a", 1), ("b", 2)]));
     write(&mut world, &[("a", None), ("c", Some(3))]);
-    assert_eq!(start(&world, 1, HOUR_MS).unwrap(), rows(&[("b", 2), ("c", 3)]));
+    assert_eq!(found_at_start(&world), (rows(&[("a", 1), ("b", 2)]), 2));
+    start(&world, 1, HOUR_MS).unwrap();
+    assert_eq!(found_at_start(&world), (rows(&[("b", 2), ("c", 3)]), 4));
 }
 
 #[test]
