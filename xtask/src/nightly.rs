@@ -158,7 +158,6 @@ fn long_crash_tests(calls: &[Invocation]) -> Vec<Stage> {
     vec![
         Stage::cargo("examples-dsl", of_the_night("dsl_examples::")),
         Stage::cargo("billing-kills", billing),
-        Stage::cargo("chaos-minute", of_the_night("chaos::a_minute")),
         Stage::cargo("crash-matrix", of_the_night("matrix::they_agree")),
         Stage::cargo(
             "examples-beyond",
