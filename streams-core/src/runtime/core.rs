@@ -211,13 +211,17 @@ impl StreamThreadCore {
         if closing || held || self.commit_blocks_processing() || self.waits_for_commit() || self.is_rejoining() {
             return Ok(0);
         }
-        let budget = budget.min(self.epoch_size.room()).min(self.throttle_room(now_ms));
+        let unthrottled = budget.min(self.epoch_size.room());
+        let budget = unthrottled.min(self.throttle_room(now_ms));
         let (mut done, last_served) = (0, self.last_served);
         for id in self.turns() {
             if self.stands_still(id) {
                 continue;
             }
+            let last_chance = self.is_last_chance(id);
+            let budget = if last_chance { unthrottled } else { budget };
             if let Some(Slot::Running(task)) = self.tasks.get_mut(&id) {
+                task.enforce_processing(last_chance);
                 let started = self.settings.recording.now_ns();
                 done += guarded(task, |task| {
                     let done = task.process(now_ms, budget.saturating_sub(done))?;

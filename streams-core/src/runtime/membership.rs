@@ -11,6 +11,7 @@ use super::slot::{Failing, Slot};
 use super::step::Step;
 use crate::TaskId;
 use crate::error::ProcessResult;
+use crate::task::Task;
 
 /// The epoch of a classic group is about to move, and the coordinator takes commits of the present one only: none begins
 /// until the next epoch is told.
@@ -123,6 +124,11 @@ impl StreamThreadCore {
 
     /// Gives away the tasks that are no longer wanted and takes up the new ones.
     pub(super) fn release_and_take_up(&mut self) -> ProcessResult {
+        // Of an assignment that came after this step was planned; it is planned again.
+        let is_unfinished = |task: &Task| self.is_last_chance(task.id()) && (task.has_claimed() || task.is_touched());
+        if self.running().any(is_unfinished) {
+            return Ok(());
+        }
         let Some(wanted) = self.wanted.take() else {
             return Ok(());
         };

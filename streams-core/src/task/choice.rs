@@ -22,6 +22,8 @@ pub(crate) enum Readiness {
 #[derive(Debug, Default)]
 pub(crate) struct IdleClock {
     idle_since_ms: Option<i64>,
+    /// Nothing is waited for.
+    pub(crate) enforced: bool,
 }
 
 impl IdleClock {
@@ -38,6 +40,9 @@ impl IdleClock {
         }
         if max_idle_ms < 0 {
             return Readiness::Ready;
+        }
+        if self.enforced {
+            return Readiness::Enforced;
         }
         if !empty().all(PartitionQueue::is_drained) {
             return Readiness::Waiting(None);

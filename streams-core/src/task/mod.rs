@@ -105,6 +105,11 @@ impl Task {
         queue.ok_or_else(|| Error::bug(format!("task {task} got records of a partition that it does not own")))
     }
 
+    /// Whether it goes on without the inputs that it would wait for.
+    pub(crate) fn enforce_processing(&mut self, enforced: bool) {
+        self.idle.enforced = enforced;
+    }
+
     /// Processes up to `budget` records; answers how many. `now_ms` is the wall clock, milliseconds since the Unix epoch.
     pub(crate) fn process(&mut self, now_ms: i64, budget: usize) -> ProcessResult<usize> {
         let span = self.span.clone();

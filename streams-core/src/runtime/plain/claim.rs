@@ -15,7 +15,6 @@
 
 use super::PAUSE_MS;
 use super::offsets::wait;
-use crate::TopicPartition;
 use crate::error::ProcessResult;
 use crate::fetch::PartitionId;
 use crate::runtime::core::StreamThreadCore;
@@ -25,6 +24,7 @@ use crate::runtime::recovery::stop;
 use crate::runtime::slot::Slot;
 use crate::runtime::step::Step;
 use crate::task::{CommittedOffset, Task};
+use crate::{TaskId, TopicPartition};
 
 /// Offsets on their way to the group.
 #[derive(Debug)]
@@ -36,7 +36,14 @@ impl StreamThreadCore {
     /// At most once: whether claimed records wait to be processed. A thread that gives its tasks away processes them first.
     #[must_use]
     pub fn has_claimed(&self) -> bool {
-        self.claims() && !self.plain.stalled && self.running().any(Task::has_claimed)
+        let gets_on = |task: &Task| task.has_claimed() && (!self.plain.stalled || self.is_last_chance(task.id()));
+        self.claims() && self.running().any(gets_on)
+    }
+
+    /// Whether what a task has claimed is processed now or never: it is given away. It waits neither for the throttle nor for
+    /// its other inputs then, of which no more is claimed.
+    pub(in crate::runtime) fn is_last_chance(&self, task: TaskId) -> bool {
+        self.claims() && self.wanted.as_ref().is_some_and(|wanted| !wanted.contains(&task))
     }
 
     /// Whether nothing may be processed now: a claim of the member that we are no more may still be on its way.
