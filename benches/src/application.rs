@@ -99,10 +99,12 @@ fn run_one(told: &str, topology: Topology, config: StreamsConfig) -> anyhow::Res
                 }
             }
         }
-        if let Some(error) = streams.error() {
+        let error = streams.error();
+        let closed = streams.close_async(CLOSE_LIMIT).await;
+        if let Some(error) = error {
             bail!("{error}");
         }
-        if !streams.close_async(CLOSE_LIMIT).await {
+        if !closed {
             bail!("not closed within {} s", CLOSE_LIMIT.as_secs());
         }
         Ok(())

@@ -16,6 +16,7 @@ use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::properties::ClientProperties;
 use crate::metrics::publish::GlobalMetrics;
+use crate::processor::catch_user;
 use crate::runtime::{CoreParts, GlobalCore, GlobalState};
 use crate::topology::TopologyPlan;
 
@@ -65,7 +66,8 @@ pub(super) fn start(
     let stopped = Arc::clone(&stop);
     let mut metrics = GlobalMetrics::new(&name);
     let worker = move || {
-        let result = run(&parts, state, &logs, &consumer, &stopped, (&ready, &mut metrics));
+        let result = catch_user(|| run(&parts, state, &logs, &consumer, &stopped, (&ready, &mut metrics)));
+        let result = result.unwrap_or_else(|panic| Err(Error::bug(format!("the global thread: {panic}"))));
         if let Err(error) = result {
             tracing::error!(%error, "the global thread stops");
             // Whoever still waits for the stores hears it first.

@@ -1,7 +1,7 @@
 //! What runs behind a handle: the state directory, the global thread, the stream threads, and who follows them.
 
 use std::collections::BTreeMap;
-use std::sync::mpsc::{Sender, channel};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
@@ -46,7 +46,7 @@ pub(super) struct Inner {
     pub(super) plan: Arc<TopologyPlan>,
     pub(super) config: StreamsConfig,
     pub(super) handlers: Mutex<Arc<ErrorHandlers>>,
-    pub(super) listener: Mutex<Option<StateListener>>,
+    pub(super) listener: Mutex<Option<Arc<StateListener>>>,
     pub(super) restore_listeners: Mutex<RestoreListeners>,
     pub(super) snapshot_store: Mutex<Option<Arc<dyn SnapshotStore>>>,
     pub(super) snapshot_totals: Arc<SnapshotTotals>,
@@ -80,6 +80,8 @@ pub(super) struct Running {
     pub(super) directory: Option<Arc<StateDirectory>>,
     pub(super) supervisor: Option<JoinHandle<()>>,
     pub(super) replicas: Option<ReplicaWatch>,
+    /// Is disconnected when the thread that looks for the end of the inputs has closed its client.
+    pub(super) end_watch: Option<Receiver<()>>,
     pub(super) snapshots: Option<(Arc<Snapshots>, SnapshotsEnd)>,
 }
 
@@ -113,7 +115,9 @@ impl Inner {
         });
         if let Some(old) = old {
             tracing::info!(from = %old, to = %next, "state changed");
-            if let Some(listener) = &*lock(&self.listener) {
+            // Not under the lock: the listener may close the instance.
+            let listener = lock(&self.listener).clone();
+            if let Some(listener) = listener {
                 // On the threads that start, supervise and close: a panic there would leave the others without anybody.
                 if let Err(panic) = catch_user(|| listener(next, old)) {
                     let message = panic.to_string();
@@ -157,7 +161,8 @@ impl Inner {
             lock(&self.running).threads.insert(number, handle);
         }
         let supervisor = supervisor.spawn(move || Supervisor::new(launcher, metrics).run(&reports));
-        lock(&self.running).supervisor = supervisor.ok();
+        let supervisor = supervisor.map_err(|error| Error::bug(format!("no supervisor thread: {error}")))?;
+        lock(&self.running).supervisor = Some(supervisor);
         lock(&self.running).started = true;
         if *self.state.borrow() == State::PendingShutdown {
             // Closed while it started: the threads did not exist yet when they were told to stop.

@@ -13,8 +13,8 @@ use crate::metrics::publish::{ReplicaMetrics, TopicReplicas};
 const FIRST_LOOK: Duration = Duration::from_secs(5);
 /// Between two looks.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// How long the thread's end is waited for. A question that is on its way ends by its own bound.
-const END_WAIT: Duration = Duration::from_secs(1);
+/// How long a watching thread's end is waited for. A question that is on its way ends by its own bound.
+pub(super) const END_WAIT: Duration = Duration::from_secs(1);
 
 /// Ends the looking when it is dropped.
 pub(super) struct ReplicaWatch {

@@ -169,7 +169,7 @@ impl KafkaStreams {
 
     /// Sets the listener of state changes; before [`start`](Self::start).
     pub fn set_state_listener(&self, listener: impl Fn(State, State) + Send + Sync + 'static) {
-        *lock(&self.inner.listener) = Some(Box::new(listener));
+        *lock(&self.inner.listener) = Some(Arc::new(Box::new(listener)));
     }
 
     /// Sets handlers of one's own instead of those that the configuration names; before [`start`](Self::start).
@@ -222,12 +222,7 @@ impl KafkaStreams {
                 message: format!("an instance starts once; this one is {}", self.state()),
             }));
         }
-        self.inner.start().inspect_err(|_| {
-            // Threads that run already would be nobody's.
-            self.inner.stop_threads();
-            self.inner.become_state(State::PendingError);
-            self.inner.become_state(State::Error);
-        })
+        self.inner.start().inspect_err(|_| self.inner.undo_start())
     }
 
     /// What the instance is doing.
@@ -328,7 +323,7 @@ impl KafkaStreams {
     }
 
     /// Finishes the records in hand, commits, leaves the group and stops. Answers whether all that was done within
-    /// `timeout`; if not it goes on in the background.
+    /// `timeout`; if not it goes on in the background, as it does when a state listener calls this.
     pub fn close(&self, timeout: Duration) -> bool {
         let state = self.state();
         if state.is_final() {
@@ -340,7 +335,7 @@ impl KafkaStreams {
             self.inner.become_state(State::NotRunning);
             return true;
         }
-        self.wait_for(timeout, State::is_final)
+        !self.inner.is_in_listener() && self.wait_for(timeout, State::is_final)
     }
 
     /// As [`close`](Self::close), from async code: no worker is blocked.
@@ -365,6 +360,9 @@ fn milliseconds(timeout: Duration) -> u64 {
 impl Drop for KafkaStreams {
     /// An instance that nobody closed is told to stop, as by [`close`](KafkaStreams::close) without waiting.
     fn drop(&mut self) {
+        if self.inner.is_open() {
+            self.inner.become_state(State::PendingShutdown);
+        }
         self.inner.stop_threads();
     }
 }

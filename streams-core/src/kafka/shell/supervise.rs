@@ -11,6 +11,7 @@ use super::cleaner::Cleaner;
 use super::clock::Clock;
 use super::instance::{Inner, ThreadHandle, lock};
 use super::launch::Launcher;
+use super::replicas::END_WAIT;
 use super::state::State;
 use super::thread::{Removal, ThreadEvent};
 use crate::error::Error;
@@ -164,28 +165,48 @@ impl Supervisor {
             failed,
             ..
         } = self;
-        let mut running = lock(&inner.running);
-        let (global, directory) = (running.global.take(), running.directory.take());
-        let snapshots = running.snapshots.take();
-        let replicas = running.replicas.take();
-        running.orders = None;
-        drop(running);
-        drop((global, directory, launcher));
-        if let Some(replicas) = replicas {
-            replicas.end();
-        }
-        if let Some((threads, end)) = snapshots {
-            drop(threads);
-            end.end();
-        }
-        if !inner.become_state(State::NotRunning) {
-            inner.become_state(State::Error);
-        }
+        drop(launcher);
+        inner.end();
         inner.publish(&mut metrics, failed);
     }
 }
 
 impl Inner {
+    /// Ends what a start that failed has begun: there is no supervisor to do it.
+    pub(super) fn undo_start(&self) {
+        self.become_state(State::PendingError);
+        self.stop_threads();
+        let numbers: Vec<usize> = lock(&self.running).threads.keys().copied().collect();
+        for number in numbers {
+            self.thread_ended(number, false);
+        }
+        self.end();
+    }
+
+    /// Lets go of all that ran beside the stream threads, and only then takes the last state: the process may exit next.
+    fn end(&self) {
+        let mut running = lock(&self.running);
+        let (global, directory) = (running.global.take(), running.directory.take());
+        let snapshots = running.snapshots.take();
+        let (replicas, end_watch) = (running.replicas.take(), running.end_watch.take());
+        running.orders = None;
+        drop(running);
+        drop((global, directory));
+        if let Some(replicas) = replicas {
+            replicas.end();
+        }
+        if let Some(ended) = end_watch {
+            let _ = ended.recv_timeout(END_WAIT);
+        }
+        if let Some((threads, end)) = snapshots {
+            drop(threads);
+            end.end();
+        }
+        if !self.become_state(State::NotRunning) {
+            self.become_state(State::Error);
+        }
+    }
+
     /// Whether it neither stops nor has stopped.
     pub(super) fn is_open(&self) -> bool {
         matches!(*self.state.borrow(), State::Rebalancing | State::Running)

@@ -53,10 +53,14 @@ impl Inner {
     }
 
     /// The supervisor calls the state listener, and can't carry out an order while it is in there.
-    fn refuse_in_listener(&self) -> ProcessResult {
+    pub(super) fn is_in_listener(&self) -> bool {
         let running = lock(&self.running);
         let supervisor = running.supervisor.as_ref().map(|handle| handle.thread().id());
-        if supervisor == Some(std::thread::current().id()) {
+        supervisor == Some(std::thread::current().id())
+    }
+
+    fn refuse_in_listener(&self) -> ProcessResult {
+        if self.is_in_listener() {
             return Err(Box::new(Error::Config {
                 message: "a state listener can't add or remove stream threads, because the instance waits for its \
                           return: do it on another thread"

@@ -70,7 +70,12 @@ pub(super) fn start(
         stall_limit,
     };
     let thread = std::thread::Builder::new().name(format!("{}-until", ids.client_id()));
-    let thread = thread.spawn(move || watch.run());
+    let (ending, ended) = std::sync::mpsc::channel();
+    lock(&inner.running).end_watch = Some(ended);
+    let thread = thread.spawn(move || {
+        watch.run();
+        drop(ending);
+    });
     thread
         .map(drop)
         .map_err(|error| Error::bug(format!("no thread that looks for the end: {error}")))
