@@ -30,6 +30,10 @@ mod global;
 mod groups_tool;
 #[path = "broker/identity.rs"]
 mod identity;
+#[path = "broker/invalid.rs"]
+mod invalid;
+#[path = "broker/lifecycle.rs"]
+mod lifecycle;
 #[path = "broker/membership.rs"]
 mod membership;
 #[path = "broker/moving.rs"]

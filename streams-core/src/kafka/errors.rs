@@ -332,6 +332,11 @@ fn after_abort(code: i32) -> Reaction {
         | code::MSG_SIZE_TOO_LARGE
         | code::RECORD_LIST_TOO_LARGE
         | code::INVALID_RECORD
+        | code::INVALID_TIMESTAMP
+        | code::INVALID_REQUIRED_ACKS
+        | code::INVALID_COMMIT_OFFSET_SIZE
+        | code::UNSUPPORTED_COMPRESSION
+        | code::UNSUPPORTED_FOR_MESSAGE_FORMAT
         | code::POLICY_VIOLATION
         | code::TOPIC_EXCEPTION => Reaction::AbortAndStop,
         // A broker that comes back from a long pause says so too. Whether it did what it was asked for is not known.

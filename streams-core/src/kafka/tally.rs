@@ -9,7 +9,7 @@ use super::errors::{Reaction, delivery_reaction};
 use super::ffi::error::name;
 use super::ffi::produce::Delivery;
 
-/// How many failures of an epoch are kept with their texts; further ones are only counted.
+/// How many failures of an epoch are kept with their texts; further ones only when they are the first of their kind.
 pub const MAX_FAILURES_KEPT: usize = 64;
 
 /// Slots are small dense numbers; a larger one would make a table of this many entries per epoch.
@@ -25,7 +25,7 @@ pub struct Reports {
     pub acked: u64,
     /// How many were refused or gave up.
     pub failed_total: u64,
-    /// The first [`MAX_FAILURES_KEPT`] of them.
+    /// The first [`MAX_FAILURES_KEPT`] of them, and the first of each further kind (topic, code, with a slot or not).
     pub failed: Vec<DeliveryFailure>,
     highest: Vec<i64>,
     /// Keys and values of the acknowledged records.
@@ -60,9 +60,25 @@ impl DeliveryFailure {
     pub fn reaction(&self) -> Reaction {
         delivery_reaction(self.code)
     }
+
+    /// Whether nothing is wrong with this record: the broker refused its batch because of another.
+    pub(super) fn is_bystander(&self) -> bool {
+        // Such a record is reported with the code of its batch; only librdkafka's words differ.
+        self.message.contains("it was part of a batch")
+    }
+
+    fn kind(&self) -> (i32, &str, bool, bool) {
+        (self.code, &self.topic, self.slot > 0, self.is_bystander())
+    }
 }
 
 impl Reports {
+    /// The first failure that is not owed to another record of the same batch.
+    pub(super) fn cause(&self) -> Option<&DeliveryFailure> {
+        let own = self.failed.iter().find(|failure| !failure.is_bystander());
+        own.or(self.failed.first())
+    }
+
     /// The highest acknowledged offset of a slot; `None` when nothing of it was acknowledged, or only without an offset
     /// (an idempotent retry that the broker had already).
     #[must_use]
@@ -91,15 +107,17 @@ impl Reports {
             }
             _ => {
                 self.failed_total += 1;
-                if self.failed.len() < MAX_FAILURES_KEPT {
-                    self.failed.push(DeliveryFailure {
-                        topic: delivery.topic(),
-                        partition: delivery.partition,
-                        code: delivery.code,
-                        name: name(delivery.code),
-                        message: delivery.error_text(),
-                        slot,
-                    });
+                let failure = DeliveryFailure {
+                    topic: delivery.topic(),
+                    partition: delivery.partition,
+                    code: delivery.code,
+                    name: name(delivery.code),
+                    message: delivery.error_text(),
+                    slot,
+                };
+                let kind = failure.kind();
+                if self.failed.len() < MAX_FAILURES_KEPT || !self.failed.iter().rev().any(|kept| kept.kind() == kind) {
+                    self.failed.push(failure);
                 }
             }
         }

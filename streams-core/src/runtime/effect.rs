@@ -341,6 +341,8 @@ pub struct Undelivered {
     pub retriable: bool,
     /// Whether it is a record of a changelog.
     pub changelog: bool,
+    /// Whether it was refused only because of another record in its batch.
+    pub bystander: bool,
 }
 
 /// How an effect ended.
@@ -362,7 +364,7 @@ pub enum Outcome {
     PartlyFlushed {
         /// What was acknowledged.
         reports: Reports,
-        /// The first of those that were not delivered.
+        /// Of those that were not delivered, at least one of each kind (topic, code, changelog or not).
         undelivered: Vec<Undelivered>,
         /// How many there are in all.
         total: u64,

@@ -349,5 +349,6 @@ fn undelivered(queued: Queued) -> Undelivered {
         message: SIMULATED.to_owned(),
         retriable: true,
         changelog: queued.slot > 0,
+        bystander: false,
     }
 }

@@ -78,7 +78,7 @@ impl<'a> Writer<'a> {
         let epoch = self.producer.begin().map_err(sending)?;
         self.producer.send_all(&self.outbox).map_err(sending)?;
         self.producer.flush(CALL_MS).map_err(sending)?;
-        if let Some(failed) = self.producer.reports(epoch).failed.first() {
+        if let Some(failed) = self.producer.reports(epoch).cause() {
             return Err(sending(failed));
         }
         // An instance that has restored meanwhile would keep the old rows on its disk. One that comes later waits for this transaction.

@@ -250,7 +250,7 @@ impl Sender {
         let taken = self.producer.send_all(&self.outbox);
         taken.map_err(|error| RedriveError::Sending(error.to_string()))?;
         self.producer.flush(CALL_MS).map_err(sending)?;
-        if let Some(failed) = self.producer.reports(epoch).failed.first() {
+        if let Some(failed) = self.producer.reports(epoch).cause() {
             return Err(RedriveError::Sending(failed.to_string()));
         }
         self.producer.commit(CALL_MS).map_err(sending)?;

@@ -357,8 +357,8 @@ impl Clients {
             tracing::debug!(%error, "records of a failed transaction are still on their way");
         }
         let reports = producer.reports(self.producer_epoch);
-        if let Some(failure) = reports.failed.into_iter().next() {
-            return self.undelivered(core, &failure);
+        if let Some(failure) = reports.cause() {
+            return self.undelivered(core, failure);
         }
         // Not a record: a partition that may not be written to, for example.
         let error = self.producer()?.why_not();
@@ -417,7 +417,7 @@ impl Clients {
                 None => hooked("after-flush-before-offsets", offsets::flushed(&reports)),
             }));
         }
-        if let Some(failure) = reports.failed.first() {
+        if let Some(failure) = reports.cause() {
             return self.undelivered(core, failure);
         }
         if self.producer()?.unreported(&reports) > 0 {

@@ -97,6 +97,7 @@ pub(super) fn flushed(reports: &DeliveryReports) -> Outcome {
         message: failure.message.clone(),
         retriable: is_retriable(failure.reaction()),
         changelog: failure.slot > 0,
+        bystander: failure.is_bystander(),
     };
     Outcome::PartlyFlushed {
         reports: acknowledged,

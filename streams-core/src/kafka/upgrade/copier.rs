@@ -57,7 +57,7 @@ impl<'a> Copier<'a> {
             .map_err(|error| self.failed(error))?;
         let reports = self.producer.reports(self.epoch);
         if reports.acked != self.records {
-            let first = reports.failed.first().map(ToString::to_string).unwrap_or_default();
+            let first = reports.cause().map(ToString::to_string).unwrap_or_default();
             return Err(self.failed(format!(
                 "{} of {} records arrived. {first}",
                 reports.acked, self.records

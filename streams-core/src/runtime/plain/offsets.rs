@@ -119,7 +119,9 @@ impl StreamThreadCore {
             return Ok(()); // of an epoch that was given up
         }
         let (mut again, mut fails) = (false, None);
-        for failed in undelivered {
+        let causes = || undelivered.iter().filter(|failed| !failed.bystander);
+        let bystanders = || undelivered.iter().filter(|failed| failed.bystander);
+        for failed in causes().chain(bystanders()) {
             let topic = &failed.topic_partition.topic;
             let decision = self.production_decision(topic, &failed.code, &failed.message, failed.retriable);
             match decision {
@@ -130,14 +132,16 @@ impl StreamThreadCore {
                 _ => fails = fails.or(Some(failed)),
             }
         }
-        // Not all of them are known, and there may be changelog records among the others.
-        again |= total > undelivered.len() as u64;
         if let Some(failed) = fails {
-            return Err(Box::new(Error::Produce {
-                topic_partition: failed.topic_partition.clone(),
-                code: failed.code.clone(),
-                message: failed.message.clone(),
-            }));
+            return Err(not_produced(failed, ""));
+        }
+        // Good records may not be left out, and would be in one batch with the bad one at every try.
+        if let Some(good) = bystanders().next().filter(|_| !self.claims()) {
+            let is_bad =
+                |failed: &&Undelivered| !failed.retriable && failed.topic_partition.topic == good.topic_partition.topic;
+            let failed = causes().find(is_bad).unwrap_or(good);
+            let hint = " (it can't be dropped: the broker refused good records with it; filter it out before the sink)";
+            return Err(not_produced(failed, hint));
         }
         if self.claims() || !again {
             self.count_dropped(total);
@@ -148,6 +152,14 @@ impl StreamThreadCore {
         }
         self.commit_step_done(&Step::Flush, Outcome::Flushed(reports), now_ms)
     }
+}
+
+fn not_produced(failed: &Undelivered, hint: &str) -> Box<Error> {
+    Box::new(Error::Produce {
+        topic_partition: failed.topic_partition.clone(),
+        code: failed.code.clone(),
+        message: format!("{}{hint}", failed.message),
+    })
 }
 
 pub(super) fn wait(until_ms: i64, member_epoch: Option<i32>) -> Step {

@@ -446,6 +446,7 @@ fn undelivered(changelog: bool, retriable: bool) -> Outcome {
             message: "told to fail".to_owned(),
             retriable,
             changelog,
+            bystander: false,
         }],
         total: 1,
     }

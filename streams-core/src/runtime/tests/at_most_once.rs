@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use super::World;
 use super::at_least_once::is_of_a_transaction;
-use super::nodes::{copy, counting};
+use super::nodes::{copy, counting, merge};
 use crate::config::ProcessingGuarantee;
 use crate::error::{Error, ProcessResult};
 use crate::processor::{ErrorHandlers, LogAndContinue};
 use crate::runtime::{
-    CallFailure, CommittedOffset, CoreTotals, Effect, FailureClass, GroupIdentity, Outcome, Reports, Undelivered,
+    CallFailure, CommittedOffset, Controls, CoreTotals, Effect, FailureClass, GroupIdentity, Outcome, Reports,
+    Undelivered,
 };
 use crate::topology::Topology;
 use crate::{TaskId, TopicPartition};
@@ -403,6 +404,36 @@ fn rule_7_what_is_claimed_is_processed_before_a_task_is_given_away() {
     assert_eq!(copies(&world), [1; RECORDS]);
 }
 
+#[test]
+fn rule_7_a_task_that_is_given_away_waits_for_nothing_with_what_it_has_claimed() {
+    for (records_per_second, idle_ms) in [(Some(10), 0), (None, 60_000)] {
+        let mut world = world(&merge(), 0);
+        world.broker.create_topic("other", 2);
+        world.settings.max_task_idle_ms = idle_ms;
+        world.start();
+        world.core().control(Controls {
+            records_per_second,
+            ..Controls::default()
+        });
+        let claim = run_to_claim(&mut world, 0);
+        carry_out(&mut world, &claim);
+        answer(&mut world, Outcome::Done).unwrap();
+        let (group, now_ms) = (world.new_member(), world.now_ms);
+        while world.core().process(now_ms, 1).unwrap() > 0 {}
+        assert!(
+            world.core().running().any(crate::task::Task::has_claimed),
+            "nothing waits"
+        );
+        world.core().on_assigned(group, []);
+        world.run_to(|effect| matches!(effect, Effect::Acknowledge { .. }));
+        world.kill();
+        world.settings.max_task_idle_ms = 0;
+        world.start();
+        run_to_end(&mut world);
+        assert_eq!(lost(&world), 0, "{records_per_second:?}, {idle_ms}");
+    }
+}
+
 fn undelivered(changelog: bool) -> Outcome {
     Outcome::PartlyFlushed {
         reports: Reports::default(),
@@ -412,6 +443,7 @@ fn undelivered(changelog: bool) -> Outcome {
             message: "told to fail".to_owned(),
             retriable: true,
             changelog,
+            bystander: false,
         }],
         total: 1,
     }

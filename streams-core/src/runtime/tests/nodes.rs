@@ -284,6 +284,16 @@ pub(super) fn copy_from(reset: AutoOffsetReset) -> Topology {
     topology
 }
 
+/// As `copy`, with a second input `other`.
+pub(super) fn merge() -> Topology {
+    let mut topology = base();
+    let other = vec![SourceTopic::external("other")];
+    topology.add_source("second", other, AutoOffsetReset::Configured, Arc::new(source));
+    let out = SinkTopic::Static(SourceTopic::external("out"));
+    topology.add_sink("sink", &["source", "second"], out, Arc::new(sink));
+    topology
+}
+
 /// As `counting`, with an hourly bill of each task.
 pub(super) fn billing() -> Topology {
     let mut topology = counting();
