@@ -6,9 +6,8 @@ use std::sync::Arc;
 use streams_state::{StateDirectory, StateDirectoryConfig};
 
 use super::admin::OffsetSpec;
-use super::errors::ClientErrorKind;
 use super::group::{WhenEmpty, delete_group, set_offsets};
-use super::upgrade::{Clients, UpgradeError};
+use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::config::StreamsConfig;
 use crate::topology::TopologyLock;
 use crate::upgrade::{GroupOffset, GroupType};
@@ -157,15 +156,8 @@ impl Reset {
     /// The changelogs first: local state that is left over by a crash does not fit new ones, and an instance that starts too early
     /// stops and says so.
     fn carry_out(&self, clients: &Clients, plan: &ResetPlan) -> Result<(), ResetError> {
-        let names: Vec<&str> = plan.deleted_topics.iter().map(String::as_str).collect();
-        let deleted = clients.admin.delete_topics(&names, clients.timeout_ms);
-        for (_, deleted) in deleted.map_err(UpgradeError::from)? {
-            match deleted {
-                Err(error) if error.kind != ClientErrorKind::UnknownTopic => {
-                    return Err(UpgradeError::from(error).into());
-                }
-                _ => {}
-            }
+        for topic in &plan.deleted_topics {
+            clients.delete_everywhere(topic)?;
         }
         // A streams group keeps its topology, and what was committed for its own topics.
         let live = || UpgradeError::Live {

@@ -86,6 +86,24 @@ fn metadata_of(target: &GroupTarget, topics: &[&str], operations: bool) -> Resul
     Session::any(target)?.ask(&request, metadata::VERSION)
 }
 
+/// The id of each broker, and whether it has the topic: each hears from the controller in its own time.
+pub(crate) fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i32, bool)>, MembershipError> {
+    let request = MetadataRequest {
+        topics: vec![topic.to_owned()],
+        operations: false,
+    };
+    let ask = |broker: &Broker| {
+        let told = Session::to(&address(&broker.host, broker.port), target)?.ask(&request, metadata::VERSION)?;
+        Ok((
+            broker.id,
+            told.topics.iter().any(|topic| topic.error_code != UNKNOWN_TOPIC),
+        ))
+    };
+    repeat(target, || {
+        metadata_of(target, &[], false)?.brokers.iter().map(ask).collect()
+    })
+}
+
 /// The requests and features of one broker.
 pub(crate) fn offers_of(target: &GroupTarget, broker: &Broker) -> Result<ApiVersionsResponse, MembershipError> {
     repeat(target, || {

@@ -45,7 +45,7 @@ use crate::record::TaskId;
 pub use self::broker::{
     batch_heads, cluster_metadata, describe_transactions, list_transactions, producers_of, write_abort_marker,
 };
-pub(crate) use self::broker::{may_read_group, may_write_transactions, offers_of};
+pub(crate) use self::broker::{known_by_each_broker, may_read_group, may_write_transactions, offers_of};
 pub use self::classic::TopicKeeper;
 pub use self::once::{describe_group, leave_classic, leave_consumer, leave_surplus};
 pub use self::whole::{

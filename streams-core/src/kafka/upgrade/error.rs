@@ -84,6 +84,16 @@ pub enum UpgradeError {
         /// What went wrong.
         reason: String,
     },
+    /// A topic was made or deleted, and the brokers do not show it.
+    #[error(
+        "topic {topic}: {reason}. See to it that no client uses it and that all brokers follow the controller, and run this again"
+    )]
+    Unsettled {
+        /// The topic.
+        topic: String,
+        /// What they show.
+        reason: String,
+    },
     /// A topic can't be read to its end.
     #[error("reading {topic} to its end: {reason}")]
     Read {

@@ -1,5 +1,6 @@
 //! Carries out what [`crate::upgrade`] decides: gives the group of an application another topology, and keeps its offsets.
 
+mod anew;
 mod copier;
 mod error;
 mod file;
@@ -23,6 +24,7 @@ use crate::upgrade::{
 
 pub use crate::topology::Fate;
 pub use crate::upgrade::{Disagreement, Obstacle, Outcome, TopicFate};
+pub(super) use anew::Topics;
 pub(super) use copier::Copier;
 pub use error::UpgradeError;
 pub use report::{Event, Preview};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::{Clients, Copier, UpgradeError, WRITE_LIMIT_MS, admin_of};
+use super::{Clients, Copier, Topics, UpgradeError, WRITE_LIMIT_MS, admin_of};
 use crate::TopicPartition;
 use crate::fetch::{FetchErrorKind, Fetched, FetchedRecord, PartitionId};
-use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicSpec, own_settings};
+use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicSpec};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
@@ -15,7 +15,7 @@ use crate::upgrade::{Begin, GroupOffset};
 const STALLED_MS: u64 = 90_000;
 const FETCH_MS: u64 = 500;
 const FETCH_RECORDS: usize = 4_096;
-/// Between two tries to make a topic whose deletion is not through.
+/// Between two questions about a topic that has no leaders yet.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(200);
 
 impl Clients {
@@ -117,12 +117,7 @@ impl Clients {
             replication_factor: self.replication_factor,
             configs: begin.configs.clone(),
         };
-        for (_, made) in self.admin.create_topics(&[spec], self.timeout_ms)? {
-            match made {
-                Err(error) if error.kind != ClientErrorKind::TopicExists => return Err(error.into()),
-                _ => {}
-            }
-        }
+        self.create(&spec)?;
         let partitions: Vec<TopicPartition> = (0..begin.partitions)
             .map(|partition| TopicPartition::new(&*begin.topic, partition))
             .collect();
@@ -151,38 +146,15 @@ impl Clients {
         Ok(begins.collect())
     }
 
-    /// Makes `to` anew with the settings of `from`, also those that somebody has changed by hand.
-    pub(in crate::kafka) fn make_like(&self, from: &str, to: &str, partitions: i32) -> Result<(), UpgradeError> {
-        let configs = self.admin.describe_configs(from, self.timeout_ms)?;
-        let spec = TopicSpec {
-            name: to.to_owned(),
-            partitions,
-            replication_factor: self.replication_factor,
-            configs: own_settings(configs).collect(),
-        };
-        for (_, deleted) in self.admin.delete_topics(&[to], self.timeout_ms)? {
-            match deleted {
-                Err(error) if error.kind != ClientErrorKind::UnknownTopic => return Err(error.into()),
-                _ => {}
-            }
-        }
-        self.settled(|admin| {
-            let made = admin.create_topics(std::slice::from_ref(&spec), self.timeout_ms)?;
-            made.into_iter()
-                .try_for_each(|(_, made)| made)
-                .map_err(UpgradeError::from)
-        })
-    }
-
-    /// Asks again while a topic that was just made or deleted is not known as that everywhere: each time a client that remembers
+    /// Asks again while a topic that was just made is not known everywhere: each time a client that remembers
     /// nothing of topics, because one that has asked for a topic before it was there does not hear of it for a minute and more.
     #[allow(clippy::disallowed_methods, reason = "a pause between tries at another machine")]
     fn settled<T>(&self, ask: impl Fn(&AdminClient) -> Result<T, UpgradeError>) -> Result<T, UpgradeError> {
-        use ClientErrorKind::{TimedOut, TopicExists, UnknownTopic};
+        use ClientErrorKind::{TimedOut, UnknownTopic};
         let deadline = Deadline::after_ms(WRITE_LIMIT_MS);
         let mut answer = ask(&self.admin);
         while let Err(UpgradeError::Topics(error)) = &answer
-            && matches!(error.kind, TimedOut | TopicExists | UnknownTopic)
+            && matches!(error.kind, TimedOut | UnknownTopic)
             && !deadline.has_passed()
         {
             std::thread::sleep(PAUSE);
