@@ -184,7 +184,8 @@ impl Topics {
                 .flat_map(|topic| topic.partitions())
                 .filter(|partition| partition.error().is_none() && partition.leader() >= 0)
                 .count();
-            Ok((i32::try_from(led) == Ok(partitions)).then_some(()))
+            // A broker names itself the leader before it has made the logs.
+            Ok((i32::try_from(led) == Ok(partitions) && ends(&reader, topic).is_ok()).then_some(()))
         })?;
         ready.ok_or_else(|| Error::Timeout {
             waiting_for: format!("a leader for each partition of {topic}"),

@@ -178,13 +178,10 @@ impl Log {
                 .map(|(name, value)| (name.to_owned(), value.to_owned()))
                 .to_vec(),
         };
-        for (_, made) in admin.create_topics(&[spec], self.call_ms).map_err(kafka(MAKING))? {
-            match made {
-                Err(error) if error.kind != ClientErrorKind::TopicExists => return Err(kafka(MAKING)(error)),
-                _ => {}
-            }
-        }
-        Ok(())
+        // Also that it exists is a failure, after which the relay begins anew: the broker that was asked is behind, and there may be
+        // receipts to read.
+        let made = admin.create_topics(&[spec], self.call_ms).map_err(kafka(MAKING))?;
+        made.into_iter().try_for_each(|(_, made)| made).map_err(kafka(MAKING))
     }
 
     /// Sends the events and the receipt, and waits until all are delivered; nothing of it is committed.

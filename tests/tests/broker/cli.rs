@@ -7,6 +7,7 @@ use serde_json::Value;
 use streams_cli::Printed;
 use streams_core::TopicPartition;
 use streams_core::kafka::group::{GroupTarget, producers_of, write_abort_marker};
+use streams_core::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use streams_state::{EpochMetadata, StateDirectory, StateDirectoryConfig, StoreSpec, TaskState};
 use streams_testkit::{NewRecord, Transaction, wait_until};
 use streams_tests::local::{LIMIT, Local, stop};
@@ -52,6 +53,10 @@ fn each_record_is_told_with_its_fate_and_the_one_that_holds_a_topic_can_be_ended
     send(&aborted, "b");
     committed.commit().unwrap();
     aborted.abort().unwrap();
+    wait_until("the markers", LIMIT, || {
+        Ok(broker().topics().end_offsets(&input)?[&0] == 4)
+    })
+    .unwrap();
     let id = unique("holder");
     let holder = Transaction::begin(broker().bootstrap(), &id).unwrap();
     send(&holder, "c");
@@ -114,6 +119,33 @@ fn a_marker_past_the_coordinator_frees_the_partition() {
     assert_eq!(ends[&0], 2);
 }
 
+/// Offsets of both input partitions in a transaction that is open, as they are much of the time while an application runs.
+fn commit_under_way(app: &Local) -> TransactionalProducer {
+    let config = [
+        ("bootstrap.servers", broker().bootstrap()),
+        ("transactional.id", &app.id),
+    ];
+    let producer =
+        TransactionalProducer::new(config.map(|(name, value)| (name.to_owned(), value.to_owned())).to_vec()).unwrap();
+    let offsets = [0, 1].map(|partition| OffsetCommit {
+        topic: app.name("in").to_owned(),
+        partition,
+        offset: 100,
+        leader_epoch: -1,
+        metadata: String::new(),
+    });
+    let nobody = GroupIdentity {
+        group_id: app.id.clone(),
+        member_id: String::new(),
+        member_epoch: -1,
+        instance_id: None,
+    };
+    producer.init_transactions(60_000).unwrap();
+    producer.begin().unwrap();
+    producer.send_offsets(&offsets, &nobody, 60_000).unwrap();
+    producer
+}
+
 #[test]
 fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_through_it() {
     let app = Local::new("cli", &[("in", 2), ("out", 2)], |builder, names| {
@@ -145,6 +177,7 @@ fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_throug
     stop(&streams);
 
     app.produce("in", &[("d", Some("4"), 4_000)]);
+    let open = commit_under_way(&app);
     let lag = json(&of_app("lag --max 0"), 1);
     assert_eq!(
         (&lag["lag"], &lag["partitions"][0]["oldest_waiting_ms"]),
@@ -157,6 +190,7 @@ fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_throug
     assert!(found.contains("events not processed yet: 1"), "{found}");
     broker().produce(app.name("out"), [NewRecord::new("a", "1")]).unwrap();
     assert!(ask(&audit, 1).contains("TOO MANY: 1\n  1 (in 1, out 2)"));
+    open.abort(30_000).unwrap();
 }
 
 #[test]

@@ -91,6 +91,10 @@ fn rule_4_4_a_limit_that_shrinks_while_the_application_runs_is_learned_by_the_re
     wait(admin().alter_configs([&smaller], &AdminOptions::new())).unwrap();
     let is_told = || Ok(app.kafka().topics().configs(app.name("out"))?["max.message.bytes"] == "1000");
     wait_until("the broker to have the new limit", LIMIT, is_told).unwrap();
+    // It tells of a change before its logs follow it, and of the next one behind that.
+    app.kafka()
+        .create_topic(&streams_tests::unique("behind"), 1, &[])
+        .unwrap();
     produce(&app, [500, 2_000, 600]);
     app.wait_committed(&streams, "in", 4);
     assert_eq!(counts(&streams), (1, 1), "one record dropped, one producer replaced");

@@ -38,10 +38,8 @@ fn case_eos_wall_punctuator_only() {
     wait_running(&mut again, LIMIT);
     stop(&mut again);
     let topics = group.kafka.topics();
-    assert_eq!(
-        topics.last_stable_offsets(&group.output).unwrap(),
-        topics.end_offsets(&group.output).unwrap()
-    );
+    let is_decided = || Ok(topics.last_stable_offsets(&group.output)? == topics.end_offsets(&group.output)?);
+    wait_until("the last markers", LIMIT, is_decided).unwrap();
 }
 
 /// The case's 600 windows, with fewer keys. Windows have no folder and no file of their own here, so neither files on

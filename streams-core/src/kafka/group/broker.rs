@@ -5,6 +5,7 @@ use super::connection::Connection;
 use super::coordinator::{address, connect, servers};
 use super::once::{Failed, repeat};
 use super::session::SessionError;
+use super::whole::refused_topic;
 use crate::TopicPartition;
 use crate::kafka::deadline::Deadline;
 use crate::membership::MembershipError;
@@ -23,6 +24,7 @@ use crate::membership::codec::transactions::{
 const FETCH_BYTES: i32 = 4 << 20;
 
 const UNKNOWN_TOPIC: i16 = 3;
+const INVALID_TOPIC: i16 = 17;
 const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
 const GROUP_AUTHORIZATION_FAILED: i16 = 30;
 const CLUSTER_AUTHORIZATION_FAILED: i16 = 31;
@@ -94,13 +96,16 @@ pub(crate) fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<
     };
     let ask = |broker: &Broker| {
         let told = Session::to(&address(&broker.host, broker.port), target)?.ask(&request, metadata::VERSION)?;
-        Ok((
-            broker.id,
-            told.topics.iter().any(|topic| topic.error_code != UNKNOWN_TOPIC),
-        ))
+        match told.topics.first().map_or(UNKNOWN_TOPIC, |topic| topic.error_code) {
+            0 => Ok((broker.id, true)),
+            // What is wrong with a name is told by the attempt to make it.
+            UNKNOWN_TOPIC | INVALID_TOPIC => Ok((broker.id, false)),
+            code => Err(refused_topic(target, topic, code)),
+        }
     };
-    repeat(target, || {
-        metadata_of(target, &[], false)?.brokers.iter().map(ask).collect()
+    repeat(target, || match &metadata_of(target, &[], false)?.brokers[..] {
+        [] => Err(Failed::Retry("the answer names no broker".to_owned())),
+        brokers => brokers.iter().map(ask).collect(),
     })
 }
 

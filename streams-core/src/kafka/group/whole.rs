@@ -103,9 +103,24 @@ pub fn committed_offsets(
     let request = OffsetFetchRequest {
         group_id: target.group_id.clone(),
         topics,
+        require_stable: true,
     };
+    fetch_offsets(target, &request)
+}
+
+/// All offsets of a group that may be running: where a transaction is open, the one before it. To look at, never to go on from.
+pub(crate) fn offsets_so_far(target: &GroupTarget) -> Result<Vec<GroupOffset>, MembershipError> {
+    let request = OffsetFetchRequest {
+        group_id: target.group_id.clone(),
+        topics: None,
+        require_stable: false,
+    };
+    Ok(fetch_offsets(target, &request)?.offsets)
+}
+
+fn fetch_offsets(target: &GroupTarget, request: &OffsetFetchRequest) -> Result<CommittedOffsets, MembershipError> {
     repeat(target, || {
-        let groups = Session::open(target, Speaks::OfGroups)?.ask(&request, offset_fetch::VERSION)?;
+        let groups = Session::open(target, Speaks::OfGroups)?.ask(request, offset_fetch::VERSION)?;
         let group = groups.into_iter().next().ok_or_else(|| no_answer("OffsetFetch"))?;
         if group.error_code != 0 {
             return Err(refusal(target, group.error_code, None));
@@ -213,7 +228,7 @@ fn by_topic<'a, T, P>(items: &'a [T], split: impl Fn(&'a T) -> (&'a str, P)) -> 
     owned.collect()
 }
 
-fn refused_topic(target: &GroupTarget, topic: &str, code: i16) -> Failed {
+pub(super) fn refused_topic(target: &GroupTarget, topic: &str, code: i16) -> Failed {
     if code == TOPIC_AUTHORIZATION_FAILED {
         return Failed::Fatal(MembershipError::TopicAuthorization {
             group: target.group_id.clone(),

@@ -8,7 +8,7 @@ use crate::TopicPartition;
 use crate::config::ProcessingGuarantee;
 use crate::inspect::IdField;
 use crate::inspect::doctor::{Facts, ReaderFacts, Role, Sample, TopicFacts};
-use crate::kafka::group::{batch_heads, cluster_metadata, committed_offsets};
+use crate::kafka::group::{batch_heads, cluster_metadata, offsets_so_far};
 use crate::kafka::shell::Clock;
 use crate::membership::codec::fetch::BatchKind;
 use crate::membership::codec::metadata::{Metadata, TopicMetadata};
@@ -126,7 +126,7 @@ impl Inspector {
             let read = outline.iter().filter_map(|line| line.split_once(" reads "));
             roles.extend(read.map(|(_, topic)| (topic.to_owned(), Role::Input)));
         } else {
-            let committed = committed_offsets(&self.clients.target, None)?.offsets;
+            let committed = offsets_so_far(&self.clients.target)?;
             roles.extend(committed.into_iter().map(|offset| (offset.topic, Role::Input)));
         }
         let letters = config.errors_dead_letter_queue_topic_name.iter();
@@ -251,7 +251,7 @@ impl Inspector {
         for group in &examination.readers {
             let mut target = self.clients.target.clone();
             target.group_id.clone_from(group);
-            let mut committed = committed_offsets(&target, None)?.offsets;
+            let mut committed = offsets_so_far(&target)?;
             committed.retain(|offset| roles.get(&offset.topic) == Some(&Role::Output));
             let partitions = committed
                 .iter()

@@ -9,7 +9,7 @@ mod transactions;
 use std::collections::BTreeMap;
 
 use super::admin::{Isolation, OffsetSpec};
-use super::group::{batch_heads, committed_offsets, describe_classic_group, describe_consumer_group, describe_group};
+use super::group::{batch_heads, describe_classic_group, describe_consumer_group, describe_group, offsets_so_far};
 use super::upgrade::Clients;
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
@@ -84,7 +84,7 @@ impl Inspector {
     pub fn lag(&self) -> Result<LagReport, InspectError> {
         let application_id = &self.clients.target.group_id;
         // First: whatever is committed now is below the ends that are asked for afterwards.
-        let committed = committed_offsets(&self.clients.target, None)?.offsets;
+        let committed = offsets_so_far(&self.clients.target)?;
         let mut names: Vec<String> = match self.streams_group()? {
             Some(group) => sources(&group),
             None => committed.iter().map(|offset| offset.topic.clone()).collect(),

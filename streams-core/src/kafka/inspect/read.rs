@@ -7,7 +7,7 @@ use crate::TopicPartition;
 use crate::fetch::FetchedRecord;
 use crate::inspect::{Audit, Holder, IdField, Ledger, LogEnds, RecordState};
 use crate::kafka::admin::{Isolation, OffsetSpec};
-use crate::kafka::group::{batch_heads, committed_offsets, producers_of};
+use crate::kafka::group::{batch_heads, offsets_so_far, producers_of};
 
 /// Where reading begins in each partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -181,7 +181,7 @@ impl Inspector {
         };
         // In this order: what is committed now has gone out below the ends that are asked for next, and what went out by then had
         // come in below those that are asked for last.
-        let committed = committed_offsets(&self.clients.target, None)?.offsets;
+        let committed = offsets_so_far(&self.clients.target)?;
         let outputs = (&*topics.outputs, &topics.output_id, Isolation::ReadUncommitted);
         self.each_id(outputs, topics, |_, _, id| match id {
             Some(id) => audit.output(id),

@@ -22,6 +22,12 @@ pub(in crate::kafka) trait Topics {
     /// The id of each broker, and whether it has the topic.
     fn known(&self, topic: &str) -> Result<Vec<(i32, bool)>, UpgradeError>;
 
+    /// As [`create`](Self::create), and returns when every broker has the topic.
+    fn create_everywhere(&self, spec: &TopicSpec) -> Result<bool, UpgradeError> {
+        let is_new = self.create(spec)?;
+        wait_for_brokers(self, &spec.name, Some(true)).map(|_| is_new)
+    }
+
     /// Deletes a topic, and returns when no broker has it any more.
     fn delete_everywhere(&self, topic: &str) -> Result<(), UpgradeError> {
         self.delete(topic)?;
@@ -36,9 +42,7 @@ pub(in crate::kafka) trait Topics {
             if wait_for_brokers(self, &spec.name, None)? {
                 self.delete_everywhere(&spec.name)?;
             }
-            let is_ours = self.create(spec)?;
-            wait_for_brokers(self, &spec.name, Some(true))?;
-            if is_ours {
+            if self.create_everywhere(spec)? {
                 return Ok(());
             }
         }

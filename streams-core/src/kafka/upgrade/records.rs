@@ -71,7 +71,9 @@ impl Clients {
         let starts = self.behind(&[from], &[])?;
         let made = self.make_like(from, to, i32::try_from(starts.len()).unwrap_or(i32::MAX));
         made.map_err(|error| UpgradeError::copying(from, to, error))?;
-        self.write(from, &starts, to)
+        let written = self.write(from, &starts, to)?;
+        let ends = self.offsets(&self.partitions_of([to].into_iter())?, OffsetSpec::Latest)?;
+        all_arrived(from, to, written, ends.iter().map(|(_, end)| end.unsigned_abs()).sum())
     }
 
     /// Writes the records of a repartition topic that the group has not processed to the end of another one, and answers where
@@ -85,12 +87,7 @@ impl Clients {
         let begins = self.begin(to, offsets)?;
         let written = self.write(from, &self.behind(&[from], offsets)?, &to.topic)?;
         let found = self.unread(&[&to.topic], &begins)?.remove(&to.topic).unwrap_or(0);
-        if found != written {
-            let reason =
-                format!("{written} records were written and {found} are there: somebody else writes there too");
-            return Err(UpgradeError::copying(from, &to.topic, reason));
-        }
-        Ok((begins, written))
+        Ok((begins, all_arrived(from, &to.topic, written, found)?))
     }
 
     /// Writes all committed records from these offsets on to the same partitions of another topic.
@@ -117,7 +114,7 @@ impl Clients {
             replication_factor: self.replication_factor,
             configs: begin.configs.clone(),
         };
-        self.create(&spec)?;
+        self.create_everywhere(&spec)?;
         let partitions: Vec<TopicPartition> = (0..begin.partitions)
             .map(|partition| TopicPartition::new(&*begin.topic, partition))
             .collect();
@@ -279,4 +276,12 @@ impl Clients {
         }
         Ok(())
     }
+}
+
+fn all_arrived(from: &str, to: &str, written: u64, found: u64) -> Result<u64, UpgradeError> {
+    if found == written {
+        return Ok(written);
+    }
+    let reason = format!("{written} records were written and {found} are there: somebody else writes there too");
+    Err(UpgradeError::copying(from, to, reason))
 }

@@ -11,13 +11,15 @@ use super::wire::{Reader, Wire, WireError, Writer};
 /// The only version of this codec.
 pub const VERSION: i16 = 8;
 
-/// Asks for the offsets of one group, without those of open transactions: where there is one, the partition has an error.
+/// Asks for the offsets of one group, without those of open transactions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OffsetFetchRequest {
     /// The group.
     pub group_id: String,
     /// The partitions; `None` = all that have an offset.
     pub topics: Option<Vec<FetchTopic>>,
+    /// A partition whose offset an open transaction is about to change has an error, not the offset before it (KIP-447).
+    pub require_stable: bool,
 }
 
 /// Partitions of a topic.
@@ -59,8 +61,7 @@ impl Request for OffsetFetchRequest {
 
     fn write(&self, _version: i16, out: &mut Writer) {
         out.list(std::slice::from_ref(self));
-        // Stable offsets only.
-        out.bool(true);
+        out.bool(self.require_stable);
         out.no_tags();
     }
 
@@ -84,6 +85,8 @@ impl Wire for OffsetFetchRequest {
         let group = Self {
             group_id: bytes.string()?,
             topics: bytes.opt_list()?,
+            // It stands behind the groups.
+            require_stable: true,
         };
         bytes.skip_tags()?;
         Ok(group)

@@ -333,6 +333,7 @@ fn an_offset_commit_carries_member_and_epoch() {
 #[test]
 fn requests_about_a_group_as_a_whole_are_written_and_read_as_the_definitions_say() {
     let some = OffsetFetchRequest {
+        require_stable: true,
         group_id: "g".into(),
         topics: Some(vec![FetchTopic {
             name: "t".into(),

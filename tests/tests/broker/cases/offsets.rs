@@ -56,8 +56,8 @@ fn case_offs_aborted_tail_lag() {
     let rows = [("z", Some("x"), 5), ("z", Some("x"), 6)];
     aborted.send(app.name("in"), rows.iter().map(record)).unwrap();
     aborted.abort().unwrap();
-    assert_eq!(app.kafka().topics().end_offsets(app.name("in")).unwrap()[&0], 7);
     app.wait_committed(&streams, "in", 7);
+    assert_eq!(app.kafka().topics().end_offsets(app.name("in")).unwrap()[&0], 7);
     stop(&streams);
     let streams = app.start_running();
     stop(&streams);

@@ -6,8 +6,8 @@ use std::time::Duration;
 use rdkafka::admin::{AdminOptions, AlterConfig, ResourceSpecifier};
 use rdkafka::{Offset, TopicPartitionList};
 use streams_dsl::{Consumed, Materialized, TimeWindows};
-use streams_testkit::{NewRecord, Transaction};
-use streams_tests::local::{Local, expected, restored, stop};
+use streams_testkit::{NewRecord, Transaction, wait_until};
+use streams_tests::local::{LIMIT, Local, expected, restored, stop};
 
 use super::{THREE, THREE_COUNTED, admin, counting, wait};
 
@@ -156,7 +156,12 @@ fn case_rst_offset_out_of_range() {
     before
         .add_partition_offset(&changelog, 0, Offset::Offset(second_round))
         .unwrap();
-    wait(admin().delete_records(&before, &AdminOptions::new())).unwrap();
+    // Refused until the broker has heard of the policy.
+    wait_until("the records to be deleted", LIMIT, || {
+        let deleted = wait(admin().delete_records(&before, &AdminOptions::new()));
+        Ok(deleted.is_ok_and(|deleted| deleted.elements()[0].error().is_ok()))
+    })
+    .unwrap();
     let streams = app.start();
     app.produce("in", &[("old", Some("x"), 19), ("k0", Some("x"), 20)]);
     app.wait_committed(&streams, "in", 13);

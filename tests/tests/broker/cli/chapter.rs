@@ -123,6 +123,12 @@ fn the_chapter_shows_what_the_commands_print() {
     let aborted = Transaction::begin(kafka.bootstrap(), "meter-3").unwrap();
     aborted.send("usage", [usage("e-5", "web", 100, 5_000)]).unwrap();
     aborted.abort().unwrap();
+    wait_until(
+        "the marker",
+        LIMIT,
+        || Ok(kafka.topics().end_offsets("usage")?[&0] == 5),
+    )
+    .unwrap();
     let meter = Transaction::begin(kafka.bootstrap(), "meter-7").unwrap();
     meter.send("usage", [usage("e-6", "web", 3, 6_000)]).unwrap();
     wait_until("the last stable offset", LIMIT, || {

@@ -278,6 +278,22 @@ fn offsets_of(group: &GroupTarget) -> ProcessResult<BTreeMap<TopicPartition, (i6
     }
 }
 
+/// A commit is answered before its markers are written, and until then its records look like those of an open transaction: a run
+/// that starts right behind the one that feeds it would end before them. One that stays open is not waited out.
+#[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
+fn wait_for_markers(admin: &AdminClient, partitions: &[TopicPartition]) -> Result<(), ClientError> {
+    const MARKERS_MS: u64 = 2_000;
+    let ends = |isolation| admin.list_offsets(partitions, OffsetSpec::Latest, isolation, QUESTION_MS);
+    let (written, deadline) = (ends(Isolation::ReadUncommitted)?, Deadline::after_ms(MARKERS_MS));
+    loop {
+        let mut both = ends(Isolation::ReadCommitted)?.into_iter().zip(&written);
+        if both.all(|((_, stable), (_, written))| stable.offset >= written.offset) || deadline.has_passed() {
+            return Ok(());
+        }
+        std::thread::sleep(Duration::from_millis(PAUSE_MS));
+    }
+}
+
 /// What a run would read, partition by partition.
 pub(in crate::kafka) fn ranges(
     admin: &AdminClient,
@@ -301,6 +317,7 @@ pub(in crate::kafka) fn ranges(
                 .collect::<Ends>(),
         )
     };
+    wait_for_markers(admin, &partitions).map_err(client)?;
     let (oldest, latest) = (list(OffsetSpec::Earliest)?, list(OffsetSpec::Latest)?);
     let place = |place: &Place, usual: &Ends| -> ProcessResult<Ends> {
         match place {
