@@ -1,8 +1,8 @@
 //! Kafka's own exactly-once system test (`EosTestDriver` of its 4.2.0 test jar) against our client, with SIGKILLs.
 //!
 //! The driver generates, kills, and compares every output record by record with a replay of the input, in order.
-//! `STREAMS_CRASH_EOS_SECONDS` says for how long it generates (12 s unless set) and `STREAMS_CRASH_EOS_KILLS` how often
-//! it kills (2). Its jars come through Maven, once.
+//! `STREAMS_CRASH_EOS_SECONDS` says for how long it generates at least (12 s unless set) and `STREAMS_CRASH_EOS_KILLS` how often
+//! it kills (4). Its jars come through Maven, once.
 
 use streams_testkit::is_child_of_test;
 
@@ -17,7 +17,7 @@ fn kafkas_own_exactly_once_test_passes_with_two_instances_and_kills() {
         client: APP,
         version: "4.2.0",
         seconds: setting("STREAMS_CRASH_EOS_SECONDS", 12),
-        kills: setting("STREAMS_CRASH_EOS_KILLS", 2),
+        kills: setting("STREAMS_CRASH_EOS_KILLS", 4),
         second: Second::Rust,
         options: vec![("--progress", 20)],
     };
