@@ -158,7 +158,7 @@ fn an_offset_outside_the_log_and_an_unknown_topic_are_errors_of_the_partition() 
     kinds.dedup();
     let (id, incarnation, kind) = kinds[0];
     assert_eq!((id, incarnation), (PartitionId(3), 9));
-    assert!(matches!(kind, FetchErrorKind::OutOfRange { .. }), "{kind:?}");
+    assert_eq!(kind, FetchErrorKind::OutOfRange { offset: 1_000 });
     assert_eq!(kinds[1], (PartitionId(4), 9, FetchErrorKind::UnknownTopic));
 }
 
