@@ -139,7 +139,7 @@ pub static TABLE: &[Key] = &[
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
         .note("Deprecated name of `production.exception.handler`, which wins."),
-    ours("commit.adaptive", Boolean, "true", "Commit as soon as all that has arrived is processed, not only at the interval: at most a hundred times a second, and with a pause as long as the last commit took (four times that without `commit.pipelined`)."),
+    ours("commit.adaptive", Boolean, "true", "Commit as soon as all that has arrived is processed, not only at the interval: at most a hundred times a second, and with a pause half as long as a commit takes (four times as long without `commit.pipelined`)."),
     ours("commit.pipelined", Boolean, "true", "Process the next records while the last commit is on its way."),
     ours(
         "memory.max.bytes",

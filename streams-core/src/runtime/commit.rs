@@ -1,7 +1,7 @@
 //! The commit: close the epoch, send, flush, name the offsets, commit, apply. Each is one step, so a test can stop
 //! after any of them.
 
-use super::adaptive::{MARKERS_MS, pause_ms};
+use super::adaptive::{BUSY_MARKERS_MS, markers_ms, pause_ms};
 use super::core::StreamThreadCore;
 use super::effect::{Effect, Outcome};
 use super::meter::CommitSample;
@@ -142,26 +142,27 @@ impl StreamThreadCore {
         span.unwrap_or_else(tracing::Span::none)
     }
 
-    /// Whether enough waits to be sent before the epoch closes. Not right behind a commit: the broker answers a commit
-    /// before it has written the markers, refuses a transaction that begins until then (`CONCURRENT_TRANSACTIONS`), and
-    /// librdkafka asks again only after 20 ms.
+    /// Whether enough waits to be sent before the epoch closes. Not right behind a commit, whose markers are on their way.
     ///
     /// Without transactions nothing has to be begun, and the client itself makes batches (`linger.ms`): nothing waits.
     pub(super) fn is_send_due(&self, now_ms: i64) -> bool {
         if !self.is_transactional() {
             return self.outbox_bytes() > 0 && !self.has_unclaimed_clocks();
         }
-        let begins_too_early = self.transaction_began_ms.is_none() && now_ms - self.last_commit_ms < MARKERS_MS;
-        !begins_too_early && self.outbox_bytes() >= self.least_to_send()
+        let (after_ms, least_bytes) = match self.is_commit_near() {
+            true => (markers_ms(self.commit_before_took_ms, self.last_commit_took_ms), 1),
+            false => (BUSY_MARKERS_MS, self.settings.send_bytes),
+        };
+        let begins_too_early = self.transaction_began_ms.is_none() && now_ms - self.last_commit_ms < after_ms;
+        !begins_too_early && self.outbox_bytes() >= least_bytes
     }
 
-    /// Where the next commit is near, whatever there is: the broker learns of the transaction and its partitions while the
+    /// Then every record is sent at once: the broker learns of the transaction and its partitions while the
     /// commit is waited for, which makes it shorter (measured at 5,000 records a second: p50 from record to reader 24 instead
     /// of 32 ms, for the same processor time). Not where slow user code made a transaction run out of its time: it would run
     /// inside of one again (design rule 1.11).
-    fn least_to_send(&self) -> usize {
-        let is_near = self.settings.commit_adaptive && self.is_caught_up() && self.epoch_size.limit().is_none();
-        if is_near { 1 } else { self.settings.send_bytes }
+    fn is_commit_near(&self) -> bool {
+        self.settings.commit_adaptive && self.is_caught_up() && self.epoch_size.limit().is_none()
     }
 
     /// Plans sending the outboxes. The transaction, if there are any, begins when something is first sent, so that slow user

@@ -352,11 +352,7 @@ impl StreamThreadCore {
         } else {
             ""
         };
-        Err(Box::new(Error::Produce {
-            topic_partition: topic_partition.clone(),
-            code: code.to_owned(),
-            message: format!("{message}{hint}"),
-        }))
+        Err(not_produced(topic_partition, code, format!("{message}{hint}")))
     }
 
     /// A record that the client refused before it was sent: the production handler decides, and may let it pass.
@@ -367,12 +363,7 @@ impl StreamThreadCore {
         match self.production_decision(&topic_partition.topic, code, message, false) {
             ProductionDecision::Resume => Ok(()),
             ProductionDecision::Fail | ProductionDecision::Retry => {
-                let (topic_partition, code, message) = (topic_partition.clone(), code.to_owned(), message.to_owned());
-                Err(Box::new(Error::Produce {
-                    topic_partition,
-                    code,
-                    message,
-                }))
+                Err(not_produced(topic_partition, code, message.to_owned()))
             }
         }
     }
@@ -430,5 +421,13 @@ pub(super) fn stop(step: &Step, failure: CallFailure) -> Box<Error> {
         what: format!("{step:?}"),
         code: failure.code,
         message: failure.message,
+    })
+}
+
+pub(super) fn not_produced(topic_partition: &crate::TopicPartition, code: &str, message: String) -> Box<Error> {
+    Box::new(Error::Produce {
+        topic_partition: topic_partition.clone(),
+        code: code.to_owned(),
+        message,
     })
 }

@@ -6,7 +6,7 @@ use crate::processor::ProductionDecision;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{CallFailure, FailureClass, Outcome, Reports, Undelivered};
 use crate::runtime::meter::AbortReason;
-use crate::runtime::recovery::stop;
+use crate::runtime::recovery::{not_produced, stop};
 use crate::runtime::slot::Slot;
 use crate::runtime::step::Step;
 
@@ -133,7 +133,7 @@ impl StreamThreadCore {
             }
         }
         if let Some(failed) = fails {
-            return Err(not_produced(failed, ""));
+            return Err(undelivered_error(failed, ""));
         }
         // Good records may not be left out, and would be in one batch with the bad one at every try.
         if let Some(good) = bystanders().next().filter(|_| !self.claims()) {
@@ -141,7 +141,7 @@ impl StreamThreadCore {
                 |failed: &&Undelivered| !failed.retriable && failed.topic_partition.topic == good.topic_partition.topic;
             let failed = causes().find(is_bad).unwrap_or(good);
             let hint = " (it can't be dropped: the broker refused good records with it; filter it out before the sink)";
-            return Err(not_produced(failed, hint));
+            return Err(undelivered_error(failed, hint));
         }
         if self.claims() || !again {
             self.count_dropped(total);
@@ -154,12 +154,12 @@ impl StreamThreadCore {
     }
 }
 
-fn not_produced(failed: &Undelivered, hint: &str) -> Box<Error> {
-    Box::new(Error::Produce {
-        topic_partition: failed.topic_partition.clone(),
-        code: failed.code.clone(),
-        message: format!("{}{hint}", failed.message),
-    })
+fn undelivered_error(failed: &Undelivered, hint: &str) -> Box<Error> {
+    not_produced(
+        &failed.topic_partition,
+        &failed.code,
+        format!("{}{hint}", failed.message),
+    )
 }
 
 pub(super) fn wait(until_ms: i64, member_epoch: Option<i32>) -> Step {

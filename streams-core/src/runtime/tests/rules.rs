@@ -443,17 +443,17 @@ fn rule_10_transaction_markers_alone_begin_no_transaction() {
 
 #[test]
 fn rule_10_commits_of_a_trickle_keep_a_distance() {
-    // The second round of each record finds the input drained. A commit takes 7 ms: with a pause of 28 ms, or of the least, 10.
-    for (pipelined, range) in [(false, 5..=20), (true, 21..=50)] {
+    // The second round of each record finds the input drained. A commit takes 7 ms: with a pause of 28 ms, or of 4.
+    for (pipelined, range) in [(false, 6..=8), (true, 45..=50)] {
         let commits = commits_of_a_trickle(2, pipelined);
-        assert!(range.contains(&commits), "{commits} commits of 100 records in 0.7 s");
+        assert!(range.contains(&commits), "{commits} commits of 100 records");
     }
 }
 
 #[test]
 fn rule_10_a_stream_that_never_pauses_is_committed_before_the_interval_too() {
     let commits = commits_of_a_trickle(1, false);
-    assert!((5..=30).contains(&commits), "{commits} commits of 100 records in 0.5 s");
+    assert!((5..=30).contains(&commits), "{commits} commits of 100 records");
 }
 
 #[test]
@@ -475,7 +475,7 @@ fn rule_10_after_a_burst_the_thread_wakes_before_the_interval_to_see_whether_the
     assert!(due_ms - now_ms < 1_000, "{} ms", due_ms - now_ms);
 }
 
-/// A record every 5 ms, with so many rounds for each.
+/// A record every 2 ms outside of commits, with so many rounds for each.
 fn commits_of_a_trickle(rounds: usize, pipelined: bool) -> u64 {
     let mut world = World::new(copy(), 0);
     world.settings.commit_interval_ms = 1_000;
@@ -502,7 +502,7 @@ fn commits_of_a_trickle(rounds: usize, pipelined: bool) -> u64 {
                     .unwrap();
             }
         }
-        world.now_ms += 5;
+        world.now_ms += 2;
     }
     world.core().status().totals.commits - before
 }
