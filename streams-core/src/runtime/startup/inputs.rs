@@ -45,7 +45,14 @@ impl StreamThreadCore {
                     .get(&topic_partition)
                     .ok_or_else(|| Error::bug(format!("no answer for {topic_partition}")))?
                     .clone();
-                let start_offset = self.start_of(&topic_partition, committed.as_ref().map(|(offset, _)| *offset));
+                // Where somebody has committed beyond the refused offset meanwhile, that is where to go on.
+                let refused = self.reset_next.remove(&topic_partition);
+                let reset = refused.is_some_and(|refused| {
+                    let beyond = |(offset, _): &(i64, String)| refused >= 0 && *offset > refused;
+                    !committed.as_ref().is_some_and(beyond)
+                });
+                let offset = committed.as_ref().map(|(offset, _)| *offset);
+                let start_offset = self.start_of(&topic_partition, offset, reset);
                 inputs.push(TaskInput {
                     topic_partition,
                     id: self.new_partition_id(),
@@ -67,23 +74,16 @@ impl StreamThreadCore {
     }
 
     /// Where an input starts, as far as that is known without its log.
-    fn start_of(&mut self, input: &TopicPartition, committed: Option<i64>) -> i64 {
-        let chosen = self
+    fn start_of(&mut self, input: &TopicPartition, committed: Option<i64>, reset: bool) -> i64 {
+        if let Some(start) = self
             .latest_starts
             .get(input)
-            .filter(|start| start.committed == committed);
-        let chosen = chosen.map(|start| start.offset);
-        // The policy repeats or skips records, so it is for a start that was refused itself. Any other may lie in the log: somebody
-        // has committed beyond the refused offset meanwhile, or the log was cut between the start and that offset.
-        let refused = self.reset_next.remove(input);
-        let is_refused = |start: i64| refused.is_some_and(|refused| refused < 0 || refused == start);
-        if chosen.is_none_or(is_refused) {
-            self.latest_starts.remove(input);
+            .filter(|start| !reset && start.committed == committed)
+        {
+            return start.offset;
         }
-        chosen
-            .or(committed)
-            .filter(|start| !is_refused(*start))
-            .unwrap_or(UNRESOLVED)
+        self.latest_starts.remove(input);
+        committed.filter(|_| !reset).unwrap_or(UNRESOLVED)
     }
 
     pub(in crate::runtime) fn forget_committed_starts(&mut self) {

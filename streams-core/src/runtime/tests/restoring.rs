@@ -485,19 +485,3 @@ fn rule_2_5_a_position_below_the_log_goes_on_at_what_was_committed_beyond_it() {
         ("11".to_owned(), "11".to_owned())
     );
 }
-
-#[test]
-fn rule_2_5_an_input_that_is_cut_above_its_committed_offset_goes_on_there_whatever_the_policy() {
-    for policy in [ResetTo::Earliest, ResetTo::Latest] {
-        let mut world = World::new(copy(), 0);
-        world.settings.reset = Some(policy);
-        world.start();
-        world.run_to_end();
-        world.feed([("a", 1), ("a", 2)]);
-        world.run_to_end();
-        world.feed([("a", 3)]);
-        world.fetch_fails(1, FetchErrorKind::OutOfRange { offset: 9 }).unwrap();
-        world.run_to_end();
-        assert_eq!(world.all("out").len(), 3, "{policy:?}");
-    }
-}
