@@ -1,8 +1,10 @@
 //! The relay's side of Kafka: one transaction a batch, with the receipt in it.
 
+use std::collections::BTreeSet;
+
 use streams_core::TopicPartition;
 use streams_core::fetch::{Fetched, PartitionId};
-use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicSpec};
+use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation, TopicSpec};
 use streams_core::kafka::consumer::{AssignedPartition, BatchConsumer};
 use streams_core::kafka::errors::{ClientError, ClientErrorKind};
 use streams_core::kafka::producer::{DeliveryFailure, TransactionalProducer};
@@ -21,6 +23,8 @@ pub const EVENT_ID_HEADER: &str = "event-id";
 /// How long the receipts may bring nothing before their end, milliseconds.
 const RECEIPTS_LIMIT_MS: u64 = 30_000;
 const FETCH_MS: u64 = 500;
+/// Of a name that Kafka takes for a topic (`Topic.MAX_NAME_LENGTH`).
+const TOPIC_BYTES: usize = 249;
 
 /// Settings of the relay's producer that a user may change.
 const DEFAULTS: [(&str, &str); 2] = [("transaction.timeout.ms", "30000"), ("linger.ms", "5")];
@@ -160,10 +164,14 @@ impl Log {
         }
     }
 
+    fn admin(&self) -> Result<AdminClient, ClientError> {
+        let given = self.properties.iter().filter(|(name, _)| !is_producers(name)).cloned();
+        AdminClient::new(self.properties.with(given.collect()))
+    }
+
     fn make_receipts(&self, topic: &str) -> Result<(), OutboxError> {
         const MAKING: &str = "making the topic of the outbox's receipts";
-        let given = self.properties.iter().filter(|(name, _)| !is_producers(name)).cloned();
-        let admin = AdminClient::new(self.properties.with(given.collect())).map_err(kafka(MAKING))?;
+        let admin = self.admin().map_err(kafka(MAKING))?;
         // Dated by the brokers: a receipt carries its last event's time, which may be further off than they take.
         let configs = [
             ("cleanup.policy", "compact"),
@@ -194,7 +202,7 @@ impl Log {
         self.records.clear();
         for (event, number) in events.iter().zip(1..) {
             if let Err(error) = push(&mut self.records, event, number) {
-                return Ok(Outcome::Refused(vec![refusal(event, error.to_string(), true)]));
+                return Ok(Outcome::Refused(vec![refusal(event, error, true)]));
             }
         }
         let topic = self.records.topic(&receipts);
@@ -212,12 +220,13 @@ impl Log {
         );
         pushed.map_err(kafka(SENDING))?;
         self.epoch = producer.begin().map_err(kafka(SENDING))?;
-        if let Err(error) = producer.send_all(&self.records) {
-            return match (events.get(error.index), refusal_kind(error.code)) {
-                (Some(event), Some(_)) => Ok(Outcome::Refused(vec![refusal(event, error.to_string(), true)])),
-                _ => Err(kafka(SENDING)(error)),
-            };
+        let sent = producer.send_all(&self.records);
+        if let Err(error) = &sent
+            && let (Some(event), Some(_)) = (events.get(error.index), refusal_kind(error.code))
+        {
+            return Ok(Outcome::Refused(vec![refusal(event, error.to_string(), true)]));
         }
+        // Also when not all were taken: the refusal of an earlier one ends the transaction.
         let flushed = producer.flush(call_ms);
         let reports = producer.reports(self.epoch);
         let refused = reports.failed.iter().filter_map(|failure| refused(events, failure));
@@ -229,10 +238,24 @@ impl Log {
         if let Some(failure) = reports.failed.first() {
             return Err(kafka(SENDING)(failure));
         }
-        match producer.unreported(&reports) {
-            0 => Ok(Outcome::Done),
-            missing => Err(kafka(SENDING)(format!("{missing} records were given up"))),
+        let reason = match (sent, producer.unreported(&reports)) {
+            (Ok(_), 0) => return Ok(Outcome::Done),
+            (Ok(_), missing) => format!("{missing} records were given up"),
+            (Err(error), _) => error.to_string(),
+        };
+        match self.forbidden(events) {
+            Ok(refused) if !refused.is_empty() => Ok(Outcome::Refused(refused)),
+            _ => Err(kafka(SENDING)(reason)),
         }
+    }
+
+    /// Events for topics that may not be written. That is refused when a partition joins the transaction, and no record is told.
+    fn forbidden(&self, events: &[ClaimedEvent]) -> Result<Vec<Refusal>, ClientError> {
+        let topics = Vec::from_iter(events.iter().map(|event| &*event.topic).collect::<BTreeSet<_>>());
+        let forbidden = self.admin()?.forbidden(TopicOperation::Write, &topics, self.call_ms)?;
+        let events = events.iter().filter(|event| forbidden.contains(&event.topic));
+        let reason = |topic| format!("the permission Write on topic {topic} is missing (TOPIC_AUTHORIZATION_FAILED)");
+        Ok(events.map(|event| refusal(event, reason(&event.topic), true)).collect())
     }
 
     /// Commits what was sent.
@@ -318,7 +341,13 @@ fn last_receipt(
     )))
 }
 
-fn push(records: &mut Outbox, event: &ClaimedEvent, number: u32) -> Result<(), streams_core::outbox::RecordTooLarge> {
+fn push(records: &mut Outbox, event: &ClaimedEvent, number: u32) -> Result<(), String> {
+    // The client would refuse this batch as a whole, and every later one: `records` keeps its names.
+    if !(1..=TOPIC_BYTES).contains(&event.topic.len()) || event.topic.contains('\0') {
+        return Err(format!(
+            "the name of a topic has 1 to {TOPIC_BYTES} of a-z A-Z 0-9 . _ -"
+        ));
+    }
     let topic = records.topic(&event.topic);
     let headers = event
         .headers
@@ -327,15 +356,17 @@ fn push(records: &mut Outbox, event: &ClaimedEvent, number: u32) -> Result<(), s
     let id = std::iter::once((EVENT_ID_HEADER, Some(event.event_id.as_bytes())));
     let partition = event.partition.unwrap_or(ANY_PARTITION);
     let (key, value) = (event.key.as_deref(), event.value.as_deref());
-    records.push(
-        topic,
-        partition,
-        event.timestamp_ms,
-        key,
-        value,
-        headers.chain(id),
-        number,
-    )
+    records
+        .push(
+            topic,
+            partition,
+            event.timestamp_ms,
+            key,
+            value,
+            headers.chain(id),
+            number,
+        )
+        .map_err(|error| error.to_string())
 }
 
 fn refusal(event: &ClaimedEvent, reason: String, is_exact: bool) -> Refusal {

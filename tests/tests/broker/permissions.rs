@@ -2,6 +2,8 @@
 
 #[path = "permissions/exact.rs"]
 mod exact;
+#[path = "permissions/outbox.rs"]
+mod outbox;
 
 use std::sync::OnceLock;
 
