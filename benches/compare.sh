@@ -7,7 +7,8 @@
 # RATE=5000 measures latency instead: that many records of BYTES a second for SECONDS_EACH (30) through copy, from the due time
 # of a record to a read_committed reader; no application at all, ours with adaptive commits, without, and without pipelining, then Java.
 # WHO picks among them ("alone adaptive interval depth-0 java"). The broker first gets WARM_S (180) seconds of that load: until it has
-# compiled its transactions' code, one measures its compiler. BROKER_JVM has flags for it, such as another garbage collector.
+# compiled its transactions' code, one measures its compiler. BROKER_JVM has flags for it, such as another garbage collector,
+# and HEAP its most memory (1g).
 # GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under exactly-once, at-least-once and
 # exactly-once without pipelining, in turn, the order changing with each round, all with COMMIT_MS (100) between commits. The
 # last lines are the medians of the rates behind the first commit, and of each as a part of at-least-once's in the same round.

@@ -22,6 +22,7 @@ chapters! {
     Upgrades: "upgrades.md";
     Moving: "moving.md";
     Groups: "groups.md";
+    Scaling: "scaling.md";
     ErrorHandling: "errors.md";
     Guarantees: "guarantees.md";
     DoINeedIt: "do-i-need-it.md";

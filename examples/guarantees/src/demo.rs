@@ -49,9 +49,11 @@ pub fn run(kafka: &Kafka, prefix: &str) -> Result<()> {
 }
 
 fn meaning() -> &'static str {
-    "exactly_once_v2 lost nothing and doubled nothing; at_least_once doubled what it had sent since its last commit;
-at_most_once lost what it had claimed and not sent. Counts are cached and written when a commit or a claim ends: at least
-once they are at most as far off as the doubled orders, and at most once each kill loses those of the claim in hand."
+    "Lost and doubled are orders in the output topic; counted and off by are the sum of the counts in the store.
+at_least_once doubled what it had sent since its last commit. Its counts may be right here, by luck: a kill while
+the cache is being written leaves them too high.
+at_most_once commits the offsets of a batch before it works on it. Each kill lost the orders of that batch that were
+not sent yet, and the counts of the whole batch, which were still in the cache."
 }
 
 /// One guarantee: the processes one after the other, then what they left.

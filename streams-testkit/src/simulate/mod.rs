@@ -49,6 +49,7 @@ mod disruption;
 mod drive;
 mod effects;
 mod ends;
+mod failure;
 mod fates;
 mod foreign;
 mod group;
@@ -74,7 +75,6 @@ mod world;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -84,14 +84,12 @@ use streams_core::topology::Topology;
 
 use self::laws::Law;
 
+pub use self::failure::SimulationFailure;
 pub use self::laws::Logs;
 pub use self::scenario::{Compare, InputRecord, Phases};
 pub use self::user_faults::UserFaults;
 pub use self::weather::FaultCounts;
 pub use self::world::START_MS;
-
-/// Lines of a trace that a failure shows.
-const SHOWN_LINES: usize = 120;
 
 /// A topology to be simulated.
 #[derive(Clone)]
@@ -141,40 +139,10 @@ impl SimulationReport {
     }
 }
 
-/// A run that did not end as it must. Its text has the seed and the end of the trace.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SimulationFailure {
-    /// The seed: the same one fails in the same way.
-    pub seed: u64,
-    /// What is wrong.
-    pub what: String,
-    /// What happened, in order; times are virtual milliseconds since the start.
-    pub trace: Vec<String>,
-}
-
-impl fmt::Display for SimulationFailure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "seed {} fails: {}", self.seed, self.what)?;
-        let first = self.trace.len().saturating_sub(SHOWN_LINES);
-        writeln!(
-            f,
-            "the last {} of {} lines of its trace:",
-            self.trace.len() - first,
-            self.trace.len()
-        )?;
-        for line in self.trace.get(first..).unwrap_or_default() {
-            writeln!(f, "{line}")?;
-        }
-        Ok(())
-    }
-}
-
-impl std::error::Error for SimulationFailure {}
-
 /// Runs a topology under faults, once for each seed, and compares what comes out with a run without faults.
 ///
 /// The input is one phase, topics have two partitions, and outputs are compared by the last value of each key; for
-/// anything else use [`Simulation`]. A seed takes some tens of milliseconds, so that a test runs hundreds.
+/// anything else use [`Simulation`]. A seed takes some tens of milliseconds when optimized, so that a test runs hundreds.
 ///
 /// # Errors
 /// The first run that does not end as it must: its text has the seed and what happened, in order.
@@ -363,6 +331,7 @@ impl Simulation {
         let failed = |seed, what: String| SimulationFailure {
             seed,
             what,
+            faults: FaultCounts::new(),
             trace: Vec::new(),
         };
         let scenario = self.scenario().map_err(|error| failed(first, error.to_string()))?;
@@ -371,12 +340,7 @@ impl Simulation {
         for seed in seeds {
             let run = self.run_one(&scenario, &expected, seed, false);
             if let Err(what) = run.result {
-                let again = self.run_one(&scenario, &expected, seed, true);
-                return Err(SimulationFailure {
-                    seed,
-                    what,
-                    trace: again.trace,
-                });
+                return Err(self.explain(&scenario, &expected, seed, what, run.faults));
             }
             report.add(&SimulationReport {
                 seeds: 1,

@@ -26,7 +26,7 @@ impl Simulation {
         Ok(Scenario { is_classic, ..scenario })
     }
 
-    fn comparison(&self, topic: &str) -> Compare {
+    pub(super) fn comparison(&self, topic: &str) -> Compare {
         self.compare_of.get(topic).copied().unwrap_or(self.compare)
     }
 

@@ -188,6 +188,7 @@ fn other_seeds_give_other_runs() {
 fn a_failure_tells_its_seed_and_what_happened() {
     let (seed, _) = found_within(Mutation::Duplicates, &["copy"], 50).expect("a seed finds it");
     let failure = super::SimulationFailure {
+        faults: [("crash", 2)].into(),
         seed,
         what: "a record is there twice".to_owned(),
         trace: entry("copy", seed).trace(seed).expect("a trace"),
@@ -198,6 +199,7 @@ fn a_failure_tells_its_seed_and_what_happened() {
         "{text}"
     );
     assert!(text.contains("CommitTransaction"), "{text}");
+    assert!(text.contains("its faults: crash (2)"), "{text}");
 }
 
 const COUNTS: &[&str] = &["count", "copy", "outbox"];

@@ -1,0 +1,110 @@
+//! What is told of a run that did not end as it must.
+
+use std::fmt;
+
+use super::oracle::Written;
+use super::scenario::Scenario;
+use super::{FaultCounts, Simulation};
+
+/// Lines of a trace that a failure shows.
+const SHOWN_LINES: usize = 120;
+
+/// A run that did not end as it must. Its text has the seed, the faults and the end of the trace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SimulationFailure {
+    /// The seed: the same one fails in the same way.
+    pub seed: u64,
+    /// What is wrong.
+    pub what: String,
+    /// What went wrong on purpose in this run, by kind.
+    pub faults: FaultCounts,
+    /// What happened, in order; times are virtual milliseconds since the start. Empty when the run can't be repeated.
+    pub trace: Vec<String>,
+}
+
+impl fmt::Display for SimulationFailure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (seed, lines) = (self.seed, self.trace.len());
+        writeln!(f, "seed {seed} fails: {}", self.what)?;
+        if !self.faults.is_empty() {
+            let faults: Vec<_> = self
+                .faults
+                .iter()
+                .map(|(what, count)| format!("{what} ({count})"))
+                .collect();
+            writeln!(f, "its faults: {}", faults.join(", "))?;
+        }
+        if lines == 0 {
+            return Ok(());
+        }
+        let shown = lines.min(SHOWN_LINES);
+        writeln!(
+            f,
+            "the last {shown} of {lines} lines of its trace (i1t0.3 is instance 1, thread 0, life 3):"
+        )?;
+        self.trace
+            .iter()
+            .skip(lines - shown)
+            .try_for_each(|line| writeln!(f, "{line}"))?;
+        writeln!(
+            f,
+            "again: seeds {seed}..{}; more lines: Simulation::trace({seed})",
+            seed.saturating_add(1)
+        )
+    }
+}
+
+impl std::error::Error for SimulationFailure {}
+
+impl Simulation {
+    /// Runs the seed again, for its trace. The trace of a run that went another way would explain nothing.
+    pub(super) fn explain(
+        &self,
+        scenario: &Scenario,
+        expected: &Written,
+        seed: u64,
+        mut what: String,
+        faults: FaultCounts,
+    ) -> SimulationFailure {
+        let mut again = self.run_one(scenario, expected, seed, true);
+        let is_same = |calm: Written| calm.difference(expected, |topic| self.comparison(topic)).is_none();
+        if again.result.as_ref() != Err(&what) || !self.expected(scenario).is_ok_and(is_same) {
+            what += "\nthe same run gives another result the second time: the topology keeps state outside its stores (in what a closure \
+                     has captured, in a static), or reads a clock or random numbers. No abort takes that back: keep it in a store";
+            again.trace.clear();
+        }
+        SimulationFailure {
+            seed,
+            what,
+            faults,
+            trace: again.trace,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicU64, Ordering};
+
+    use streams_dsl::StreamsBuilder;
+
+    use crate::simulate::{InputRecord, simulate};
+
+    #[test]
+    fn state_outside_the_stores_is_named_whether_it_grows_or_comes_to_rest() {
+        for most in [1, u64::MAX] {
+            let (builder, seen) = (StreamsBuilder::new(), Arc::new(AtomicU64::new(0)));
+            let stream = builder.stream::<String, String>("in");
+            stream
+                .map_values(move |_, _| seen.fetch_add(1, Ordering::Relaxed).min(most).to_string())
+                .to("out");
+            let inputs = vec![InputRecord::new("in", "key", "value", 1_000)];
+            let failure = simulate(&builder.build().unwrap(), inputs, 0..1).unwrap_err();
+            assert!(
+                failure.what.contains("outside its stores") && failure.trace.is_empty(),
+                "{failure}"
+            );
+        }
+    }
+}
