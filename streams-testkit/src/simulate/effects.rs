@@ -254,6 +254,7 @@ impl World<'_> {
         let there_ms = self.weather.latency_ms(&mut self.rng, self.now_ms);
         let until_ms = self.now_ms + request.slice_ms();
         thread.call = Some(number);
+        thread.called_at_ms = self.now_ms;
         let is_commit = matches!(request.kind(), RequestKind::SendOffsets | RequestKind::Commit);
         let on_the_wire = self.rng.below(2) == 0;
         self.calls.insert(

@@ -196,6 +196,7 @@ impl World<'_> {
             round_token: 0,
             wakes_at_ms: self.now_ms,
             call: None,
+            called_at_ms: 0,
             blocked: false,
             answered: None,
             restorer: Default::default(),

@@ -146,6 +146,7 @@ pub(super) struct Thread {
     pub(super) round_token: u64,
     pub(super) wakes_at_ms: i64,
     pub(super) call: Option<u64>,
+    pub(super) called_at_ms: i64,
     /// It waits for the answer and does nothing else.
     pub(super) blocked: bool,
     /// The call of a commit that has ended while the thread went on.

@@ -178,6 +178,13 @@ fn the_same_seed_gives_the_same_trace() {
     }
 }
 
+/// The answer to the last commit of a thread is lost just before the faults end, and a punctuation has a row to send behind it.
+#[test]
+fn a_run_does_not_end_while_a_thread_waits_for_an_answer() {
+    let run = entry("outbox", 5267).run(5267..5268);
+    run.unwrap_or_else(|failure| panic!("{failure}"));
+}
+
 #[test]
 fn other_seeds_give_other_runs() {
     let simulation = entry("count", 1);

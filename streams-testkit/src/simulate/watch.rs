@@ -150,6 +150,11 @@ impl World<'_> {
                 if !status.settled || thread.wakes_at_ms > self.now_ms + 500 {
                     return false;
                 }
+                // It can commit nothing until it has the answer, or has given up on it.
+                let waits = thread.call.is_some() && thread.answered.is_none();
+                if waits && self.now_ms - thread.called_at_ms > 250 {
+                    return false;
+                }
                 // At most once the offsets are committed before the work: what it writes may still have to be sent.
                 if self.scenario.claims() && thread.core.has_uncommitted() {
                     return false;
