@@ -84,10 +84,10 @@ impl Application {
     /// behind old records would roll the segment, and the broker would compact the changelog that is compared.
     pub(crate) fn produce(&self, keys: impl IntoIterator<Item = u32>) {
         let mut produced = self.produced.borrow_mut();
-        let first = produced.len();
-        produced.extend(keys);
-        let records = produced[first..].iter().zip(first..);
-        let records = records.map(|(key, place)| NewRecord::new(format!("k{key:07}"), format!("{place:08}")));
+        let records = keys.into_iter().map(|key| {
+            produced.push(key);
+            NewRecord::new(format!("k{key:07}"), format!("{:08}", produced.len() - 1))
+        });
         broker().produce(&self.input, records).unwrap();
     }
 

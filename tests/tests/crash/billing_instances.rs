@@ -17,13 +17,15 @@ use usage_billing::run::{RunOptions, run};
 use usage_billing::sample_dir;
 use usage_billing::topics::Names;
 
+use crate::kills::kill_at_work;
+
 const APP: &str = "billing_instances::app";
 const DATA: &str = "STREAMS_CRASH_BILLING_DATA";
 const LIMIT: Duration = Duration::from_secs(120);
 /// For everything to be billed when nobody is killed any more: a year takes longer than a month.
 const END_LIMIT: Duration = Duration::from_secs(900);
-/// From the moment that its tasks run to its kill.
-const LIFE: std::ops::RangeInclusive<Duration> = Duration::ZERO..=Duration::from_millis(800);
+/// From the first record that a slice of the input has given to the kill: the slice has three repartition topics before it.
+const LIFE: std::ops::RangeInclusive<Duration> = Duration::ZERO..=Duration::from_millis(200);
 const INSTANCES: [&str; 2] = ["A", "B"];
 
 struct Billing {
@@ -113,12 +115,12 @@ fn two_processes_bill_every_cent_once_under_sigkills() {
     let mut slices = feed.departures.chunks(feed.departures.len().div_ceil(kills + 1));
     let mut running: Vec<RunningApp> = INSTANCES.iter().map(|name| billing.start(name, "")).collect();
     running.iter_mut().for_each(wait_running);
+    let first_output = format!("{}-by-tail-repartition", billing.names.application_id());
     for _ in 0..kills {
-        billing.feed(slices.next().unwrap_or_default());
         let victim = usize::try_from(seeded.below(2)).unwrap();
-        let alive = running[victim].wait(seeded.duration(&LIFE)).is_err();
-        assert!(alive, "it ended by itself:\n{}", running[victim].lines().join("\n"));
-        running[victim].kill().unwrap();
+        kill_at_work(&mut running[victim], &first_output, seeded.duration(&LIFE), |_| {
+            billing.feed(slices.next().unwrap_or_default());
+        });
         running[victim] = billing.start(INSTANCES[victim], "");
         wait_running(&mut running[victim]);
     }

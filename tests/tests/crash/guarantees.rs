@@ -2,7 +2,7 @@
 
 use crate::application::{Application, Kind, LIMIT, PARTITIONS, wait_running};
 use crate::exact::{copies, counts};
-use crate::kills::under_kills;
+use crate::kills::{assert_kills_hit, under_kills};
 use streams_testkit::Exit;
 
 /// `buffered.records.per.partition`, which bounds a claim of at-most-once.
@@ -12,11 +12,11 @@ const CLAIM: usize = 1_000;
 #[ignore = "run by cargo xtask nightly guarantees"]
 fn a_copy_at_least_once_loses_nothing_under_kills() {
     let app = Application::under(Kind::Copy, "at_least_once");
-    under_kills(&app, 100);
+    let lives = under_kills(&app, 100);
     let copies = copies(&app);
     let lost = copies.iter().filter(|times| **times == 0).count();
     let repeated = copies.iter().filter(|times| **times > 1).count();
-    println!("at least once: {} records, {repeated} repeated", copies.len());
+    assert_kills_hit(&lives, repeated, "repeated");
     assert_eq!(lost, 0);
 }
 
@@ -36,10 +36,11 @@ fn counts_at_least_once_are_never_too_low_under_kills() {
 #[ignore = "run by cargo xtask nightly guarantees"]
 fn a_copy_at_most_once_repeats_nothing_under_kills_and_loses_a_claim_a_kill_at_most() {
     let app = Application::under(Kind::Copy, "at_most_once");
-    let kills = under_kills(&app, 100).len() - 1;
+    let lives = under_kills(&app, 100);
+    let kills = lives.len() - 1;
     let copies = copies(&app);
     let lost = copies.iter().filter(|times| **times == 0).count();
-    println!("at most once: {} records, {lost} lost", copies.len());
+    assert_kills_hit(&lives, lost, "lost");
     assert!(copies.iter().all(|times| *times <= 1), "repeated");
     assert!(
         lost <= kills * CLAIM * PARTITIONS as usize,

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use streams_testkit::{Exit, RunningApp, Seeded};
+use streams_testkit::{Exit, Isolation, RunningApp, Seeded};
 use streams_tests::broker;
 
 use crate::application::{Application, Kind, LIMIT, number, wait_running};
@@ -31,6 +31,37 @@ fn now() -> Instant {
     Instant::now()
 }
 
+#[allow(
+    clippy::disallowed_methods,
+    reason = "the pace of a load and the moment of a kill; nothing is waited for"
+)]
+fn pause(time: Duration) {
+    std::thread::sleep(time);
+}
+
+/// Kills a process while `feed` runs, `delay` after a record has come to `output`; `feed` may ask whether it is dead. A kill behind
+/// the feeding would meet it idle: a producer takes longer to end than an application to commit.
+pub(crate) fn kill_at_work(
+    running: &mut RunningApp,
+    output: &str,
+    delay: Duration,
+    feed: impl FnOnce(&dyn Fn() -> bool),
+) {
+    let mut written = broker()
+        .collector()
+        .isolation(Isolation::ReadUncommitted)
+        .follow(output)
+        .unwrap();
+    std::thread::scope(|scope| {
+        let killer = scope.spawn(|| {
+            assert!(written.next(LIMIT).unwrap().is_some(), "{:#?}", running.lines());
+            pause(delay);
+            assert_eq!(running.kill().unwrap(), Exit::Signal(9), "{:#?}", running.lines());
+        });
+        feed(&|| killer.is_finished());
+    });
+}
+
 fn live_and_die(app: &Application, keys: u32, seeded: &mut Seeded) -> Life {
     let started = now();
     // Something to do from the first moment on.
@@ -42,11 +73,14 @@ fn live_and_die(app: &Application, keys: u32, seeded: &mut Seeded) -> Life {
         .wait_for_line(LIMIT, |line| line.contains("FIRST RECORD"))
         .unwrap();
     let first_record_ms = started.elapsed().as_millis();
-    for _ in 0..=seeded.below(12) {
-        let records = 1 + seeded.below(2_000);
-        app.produce(some_keys(keys, records, seeded));
-    }
-    running.kill().unwrap();
+    let delay = seeded.duration(&(Duration::ZERO..=Duration::from_millis(150)));
+    kill_at_work(&mut running, &app.output, delay, |is_dead| {
+        let trickle = std::iter::from_fn(|| {
+            pause(Duration::from_millis(1));
+            (!is_dead()).then(|| some_keys(keys, 10, seeded))
+        });
+        app.produce(trickle.flatten());
+    });
     let ends = if app.kind == Kind::Copy {
         BTreeMap::new()
     } else {
@@ -86,6 +120,16 @@ pub(crate) fn under_kills(app: &Application, keys: u32) -> Vec<Life> {
     lives
 }
 
+/// Kills that leave no trace prove nothing. A few may all fall between two commits; those of a night do not.
+pub(crate) fn assert_kills_hit(lives: &[Life], records: usize, fate: &str) {
+    let kills = lives.len() - 1;
+    println!("{kills} kills, {records} records {fate}");
+    assert!(
+        records > 0 || kills < 50,
+        "no record was {fate}: the kills miss the work"
+    );
+}
+
 fn stop(running: &mut RunningApp) {
     let exit = running.terminate(LIMIT).unwrap();
     assert_eq!(exit, Exit::Code(0), "{}", running.lines().join("\n"));
@@ -110,7 +154,18 @@ fn report(name: &str, lives: &[Life]) {
 #[test]
 fn a_copy_is_exact_after_kills() {
     let app = Application::new(Kind::Copy);
-    report("copy", &under_kills(&app, 100));
+    let lives = under_kills(&app, 100);
+    report("copy", &lives);
+    let written = broker()
+        .collector()
+        .isolation(Isolation::ReadUncommitted)
+        .collect(&app.output)
+        .unwrap();
+    assert_kills_hit(
+        &lives,
+        written.len().saturating_sub(app.produced.borrow().len()),
+        "aborted",
+    );
     assert_exact(&app);
 }
 
