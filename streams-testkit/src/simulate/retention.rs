@@ -3,9 +3,11 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use streams_core::TopicPartition;
+use streams_core::codec::SessionKey;
 use streams_core::test_driver::Log;
 use streams_state::Cleanup;
 
+use super::scenario::ChangelogTopic;
 use super::world::World;
 
 /// `delete.retention.ms` of the changelogs: so long a deletion stays at least.
@@ -80,13 +82,12 @@ impl World<'_> {
             if changelog.keeps_versions {
                 continue;
             }
-            let (cleanup, keep_ms) = (changelog.cleanup, changelog.keep_ms);
             let Some(log) = self.broker.log_mut(&topic_partition) else {
                 continue;
             };
-            let most = match cleanup {
+            let most = match changelog.cleanup {
                 Cleanup::Compact => first_needed(log),
-                Cleanup::Delete | Cleanup::CompactDelete => first_kept(log, keep_ms),
+                Cleanup::Delete | Cleanup::CompactDelete => first_kept(log, changelog),
             };
             let before = log.log_start();
             if most > before {
@@ -131,9 +132,18 @@ fn first_needed(log: &Log) -> i64 {
 }
 
 /// The first record that is not older than the last one by more than the retention.
-fn first_kept(log: &Log, keep_ms: i64) -> i64 {
+///
+/// Brokers keep a day more, which no run lasts. That day also covers a session whose row bears the time of a late record, so here a
+/// session is as old as its end.
+fn first_kept(log: &Log, changelog: &ChangelogTopic) -> i64 {
     let (records, end) = log.read_committed(log.log_start(), usize::MAX);
     let newest_ms = records.iter().map(|record| record.timestamp_ms).max().unwrap_or(0);
-    let kept = records.iter().find(|record| record.timestamp_ms + keep_ms >= newest_ms);
+    let kept = records.iter().find(|record| {
+        let key = record.key.as_deref().filter(|_| changelog.has_sessions);
+        let end_ms = key
+            .and_then(SessionKey::from_changelog_key)
+            .map_or(0, |session| session.end_ms);
+        record.timestamp_ms.max(end_ms) + changelog.keep_ms >= newest_ms
+    });
     kept.map_or(end, |record| record.offset)
 }

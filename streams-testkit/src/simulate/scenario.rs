@@ -9,7 +9,7 @@ use streams_core::processor::ErrorHandlers;
 use streams_core::topics::Topics;
 use streams_core::topology::{InternalTopicDefaults, Topology, TopologyPlan};
 use streams_core::{Error, Headers, TaskId};
-use streams_state::Cleanup;
+use streams_state::{Cleanup, StoreKind};
 
 /// One record of the input.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -108,6 +108,7 @@ pub(super) struct ChangelogTopic {
     pub(super) cleanup: Cleanup,
     /// How long windows are kept, ms of event time, where the topic is trimmed by that.
     pub(super) keep_ms: i64,
+    pub(super) has_sessions: bool,
     /// Whether it keeps the versions of each key for longer than a run takes (`min.compaction.lag.ms`).
     pub(super) keeps_versions: bool,
 }
@@ -164,7 +165,7 @@ impl Scenario {
             topology: Arc::new(topology.clone()),
             tasks: resolved.task_ids().collect(),
             layout: TaskLayout::new(&plan, &resolved, |topic| Some((topics.partitions(topic)?, [0; 16]))),
-            changelogs: changelogs_of(&plan),
+            changelogs: changelogs_of(topology, &plan),
             plan: Arc::new(plan),
             topics: Arc::new(topics),
             sources,
@@ -187,12 +188,13 @@ impl Scenario {
     }
 }
 
-fn changelogs_of(plan: &TopologyPlan) -> Vec<ChangelogTopic> {
+fn changelogs_of(topology: &Topology, plan: &TopologyPlan) -> Vec<ChangelogTopic> {
     let each = plan.subtopologies.iter().flat_map(|sub| {
         let own = sub.changelogs.iter().filter(|changelog| !changelog.source_topic);
         own.map(|changelog| {
             let config = |key: &str| changelog.topic.configs.get(key).map(String::as_str);
             let retention_ms: i64 = config("retention.ms").and_then(|ms| ms.parse().ok()).unwrap_or(0);
+            let spec = topology.store_spec(&changelog.store);
             ChangelogTopic {
                 topic: changelog.topic.name.to_string(),
                 store: changelog.store.to_string(),
@@ -202,6 +204,7 @@ fn changelogs_of(plan: &TopologyPlan) -> Vec<ChangelogTopic> {
                     Some("compact,delete") => Cleanup::CompactDelete,
                     _ => Cleanup::Compact,
                 },
+                has_sessions: spec.is_some_and(|spec| matches!(spec.kind, StoreKind::Session { .. })),
                 keeps_versions: config("min.compaction.lag.ms").is_some_and(|ms| ms != "0"),
                 keep_ms: retention_ms - InternalTopicDefaults::default().window_store_additional_retention_ms,
             }

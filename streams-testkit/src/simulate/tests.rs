@@ -186,6 +186,12 @@ fn a_run_does_not_end_while_a_thread_waits_for_an_answer() {
 }
 
 #[test]
+fn retention_leaves_an_open_session_whose_last_record_came_late() {
+    let run = entry("sessions", 7784).run(7784..7785);
+    run.unwrap_or_else(|failure| panic!("{failure}"));
+}
+
+#[test]
 fn other_seeds_give_other_runs() {
     let simulation = entry("count", 1);
     assert_ne!(simulation.trace(1), simulation.trace(2));
