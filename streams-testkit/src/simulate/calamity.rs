@@ -327,7 +327,15 @@ impl World<'_> {
 
     /// The thread that reads the input must tell of it, then somebody aborts it.
     fn watch_hanging(&mut self) {
-        if !self.healed || self.now_ms - self.weather.until_ms < HANGS_MS {
+        // Slow user code that began among the faults may end minutes behind them.
+        let threads = self
+            .instances
+            .iter()
+            .flat_map(|machine| machine.threads.iter().flatten());
+        let since_ms = threads
+            .map(|thread| thread.busy_until_ms)
+            .fold(self.weather.until_ms, i64::max);
+        if !self.healed || self.now_ms - since_ms < HANGS_MS {
             return;
         }
         let Some(topic_partition) = self.hung_input.take() else {

@@ -178,17 +178,34 @@ fn the_same_seed_gives_the_same_trace() {
     }
 }
 
-/// The answer to the last commit of a thread is lost just before the faults end, and a punctuation has a row to send behind it.
 #[test]
-fn a_run_does_not_end_while_a_thread_waits_for_an_answer() {
-    let run = entry("outbox", 5267).run(5267..5268);
-    run.unwrap_or_else(|failure| panic!("{failure}"));
-}
-
-#[test]
-fn retention_leaves_an_open_session_whose_last_record_came_late() {
-    let run = entry("sessions", 7784).run(7784..7785);
-    run.unwrap_or_else(|failure| panic!("{failure}"));
+fn runs_that_the_simulator_once_took_for_failures_hold() {
+    for (name, seed, what) in [
+        ("outbox", 5_267, "a thread waits for a lost answer when the faults end"),
+        (
+            "sessions",
+            7_784,
+            "retention meets an open session whose last record came late",
+        ),
+        (
+            "wall-clock",
+            14_933,
+            "a standby was restored by the committed operator time",
+        ),
+        (
+            "cached-count",
+            18_253,
+            "the reader of a hanging transaction gets its task late",
+        ),
+        (
+            "bad-records",
+            22_939,
+            "slow user code comes late to a hanging transaction",
+        ),
+    ] {
+        let run = entry(name, seed).run(seed..seed + 1);
+        run.unwrap_or_else(|failure| panic!("{what}: {failure}"));
+    }
 }
 
 #[test]

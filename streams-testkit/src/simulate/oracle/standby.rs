@@ -54,7 +54,7 @@ fn compare(state: &mut TaskState, at: &StorePosition, log: &Log, world: &World<'
         &at.store,
     )?;
     let complete = log.is_whole();
-    let dead = dead_buckets(state, &at.store, world);
+    let dead = dead_buckets(state, &at.store, at.topic_partition.partition, world);
     let lives = |key: &str| bucket_of(key).is_none_or(|bucket| bucket >= dead);
     let is_over = rows_over(state, &at.store, log);
     let differs = |key: &&String| {

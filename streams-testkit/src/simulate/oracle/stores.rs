@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
+use streams_core::codec::CommitMetadata;
 use streams_core::error::ProcessResult;
 use streams_core::fetch::PartitionId;
 use streams_core::restore::{BufferedRows, replay_all};
@@ -62,7 +63,7 @@ fn compare_store(
 ) -> ProcessResult<Option<String>> {
     let found = rows(state, store)?;
     let mut expected = rows(&mut replayed(state, store, topic_partition, log, world)?, store)?;
-    let dead = dead_buckets(state, store, world);
+    let dead = dead_buckets(state, store, topic_partition.partition, world);
     expected.retain(|key, _| found.contains_key(key) || bucket_of(key).is_none_or(|bucket| bucket >= dead));
     let changelogs = &world.scenario.changelogs;
     let changelog = changelogs
@@ -103,7 +104,7 @@ pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log) -> impl Fn(&s
 
 /// The first bucket that a store of windows or sessions must still have: rows die by event time, and nothing of that is
 /// in the changelog. 0 = it must have all.
-pub(super) fn dead_buckets(state: &TaskState, store: &str, world: &World<'_>) -> u64 {
+pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world: &World<'_>) -> u64 {
     let spec = state.specs().find(|(_, spec)| spec.name == store);
     let Some((
         StoreKind::Window {
@@ -120,9 +121,16 @@ pub(super) fn dead_buckets(state: &TaskState, store: &str, world: &World<'_>) ->
     else {
         return 0;
     };
-    // A wall clock may have moved the operator's time beyond all records.
-    let time_ms = state.operator_times().get(&format!("~{store}")).copied();
-    let newest_ms = newest_ms.max(time_ms.unwrap_or(0));
+    // A wall clock may have moved the operator's time beyond all records. A restore goes by the committed one, which the state has
+    // only after a commit of its own.
+    let name = format!("~{store}");
+    let committed_ms = world.scenario.sources.iter().filter_map(|topic| {
+        let (_, metadata) = world.broker.committed(&TopicPartition::new(&**topic, partition))?;
+        CommitMetadata::decode(metadata).ok()?.entries.get(&*name).copied()
+    });
+    let newest_ms = committed_ms
+        .chain(state.operator_times().get(&name).copied())
+        .fold(newest_ms, i64::max);
     let live_from_ms = newest_ms.saturating_sub(retention_ms).max(0);
     u64::try_from(live_from_ms / segment_interval_ms.max(1)).unwrap_or(0)
 }
