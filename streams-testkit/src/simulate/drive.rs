@@ -218,6 +218,10 @@ impl World<'_> {
 
     /// Applies what the group says, in order, each event whole before the next.
     fn membership(&mut self, thread: &mut Thread) -> ProcessResult {
+        #[cfg(test)]
+        if self.hears_late(thread) {
+            return Ok(());
+        }
         loop {
             let event = match thread.waiting.take() {
                 Some((event, at_ms)) if self.now_ms < at_ms => {

@@ -23,7 +23,9 @@ use crate::Seeded;
 /// A shell or broker that breaks one rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mutation {
-    /// Rule 1.1: commits use the member epoch as it is now, not that of the last event applied.
+    /// The thread hears what the group says only behind its commit. Alone that must do no harm.
+    HearsLate,
+    /// Rule 1.1: it hears late, and commits use the member epoch as it is now, not that of the last event applied.
     NewestEpoch,
     /// Rule 1.2: transactions that move no offset commit without any, so that the group does not fence them.
     NoOffsets,
@@ -92,6 +94,10 @@ impl World<'_> {
             (Some(Mutation::NoOffsets), Err(TransactionError::NotOpen)) => Ok(()),
             (_, result) => result,
         }
+    }
+
+    pub(super) fn hears_late(&self, thread: &Thread) -> bool {
+        matches!(self.mutation, Some(Mutation::HearsLate | Mutation::NewestEpoch)) && thread.core.has_uncommitted()
     }
 
     /// The epoch as it is when the request is made.
@@ -259,7 +265,8 @@ fn adapters_with_wrong_positions_are_found() {
 
 #[test]
 fn an_adapter_that_commits_as_the_newest_member_is_found() {
-    assert_found(&[(Mutation::NewestEpoch, &["copy"], 3_000)]);
+    assert_found(&[(Mutation::NewestEpoch, &["copy"], 100)]);
+    assert_eq!(found_within(Mutation::HearsLate, &["copy"], 100), None);
 }
 
 fn assert_found(mutations: &[(Mutation, &[&str], u64)]) {
