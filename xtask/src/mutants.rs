@@ -16,7 +16,7 @@ use crate::cargo::{self, Invocation, Metadata};
 use crate::{setup, simulate};
 
 /// So many seeds are tried for a mutant, unless told otherwise.
-const MOST_SEEDS: &str = "3000";
+const MOST_SEEDS: &str = "10000";
 /// Names the mutant that is switched on.
 const SWITCH: &str = "STREAMS_MUTANT";
 /// What asks whether a mutant is on; appended to the crate that all others know.
@@ -149,9 +149,16 @@ impl Copy {
         Ok(Some((format!("seed {seed} ({topology})"), how.replace('|', "/"))))
     }
 
-    /// Answers the first unit test of the mutant's crate that fails with it.
+    /// Answers the first unit test that fails with the mutant: of its crate, else of the runtime, which uses the state.
     fn test(&self, mutant: &Mutant) -> Result<Option<String>> {
         let package = mutant.file.split('/').next().unwrap_or_default();
+        match self.test_of(mutant, package)? {
+            None if package == "streams-state" => self.test_of(mutant, "streams-core"),
+            found => Ok(found),
+        }
+    }
+
+    fn test_of(&self, mutant: &Mutant, package: &str) -> Result<Option<String>> {
         let call = Invocation::new([
             "test",
             "-p",

@@ -66,7 +66,7 @@ fn open_row(world: &mut World, key: &str, count: i64) -> ProducerSession {
 }
 
 /// Takes the next restore out of the core, without carrying it out.
-fn next_restore(world: &mut World) -> RestoreJob {
+pub(super) fn next_restore(world: &mut World) -> RestoreJob {
     for _ in 0..1_000 {
         let process = world.process.as_mut().unwrap();
         while let Some(effect) = process.core.next_effect(world.now_ms).unwrap() {

@@ -142,16 +142,25 @@ fn rule_1_6_offsets_that_were_read_before_the_producer_was_fenced_are_read_again
     let mut world = world(true);
     world.run_to_end();
     world.kill();
-    // Task 0_1 restores for as long as somebody's transaction is open; task 0_0 has work, and its commit is fenced.
-    let other = leave_open(&mut world, "app-counts-changelog");
+    // Task 0_1 is in one long restore; task 0_0 has work, and its commit is fenced.
     world.feed([("b", 100), ("a", 102)]);
     world.start();
+    let finish = |world: &mut World, job| {
+        let process = world.process.as_mut().unwrap();
+        let done = process
+            .shell
+            .perform(Effect::Restore(job), &mut process.core, &mut world.broker, world.now_ms);
+        done.unwrap();
+    };
+    let [short, long] = [(); 2].map(|()| super::restoring::next_restore(&mut world));
+    assert_eq!([short.task, long.task], tasks());
+    finish(&mut world, short);
     world.answer_at(is_commit, failure(FailureClass::Fenced)).unwrap();
     // Whoever did that has processed the record of the task that restores.
     let input = TopicPartition::new("in", 1);
     let end = world.broker.log(&input).unwrap().high_watermark();
     world.broker.set_committed(&input, Some((end, String::new())));
-    world.broker.end_transaction(&other, false).unwrap();
+    finish(&mut world, long);
     world.run_to_end();
     assert_eq!(world.latest("out")[&b"b"[..]].as_deref(), Some(&b"11"[..]));
     assert_eq!(
