@@ -85,8 +85,9 @@ These cannot be changed; another value is overruled with a warning.
 Set unless given: `linger.ms` 100, `transaction.timeout.ms` 10000 or, without transactions, `delivery.timeout.ms` 30000, `max.poll.records` 1000, `auto.offset.reset` earliest. The
 producer's `message.timeout.ms` and `socket.timeout.ms` are kept within the transaction timeout, as librdkafka asks for.
 
-`auto.offset.reset` is `earliest`, `latest` or `none`. Java's `by_duration:…` (KIP-1106) is not built: the setting is refused, and a source
-has no such policy. To begin at a time, set the group's offsets before the start.
+`auto.offset.reset` is `earliest`, `latest`, `none` or `by_duration:` with a duration of ISO 8601, such as `by_duration:P7D` (KIP-1106): the first
+record that is no older by the wall clock, or the end if all are. A source may have its own (`Consumed::reset`). A start at the end or at a time is
+looked up once and committed at once, so that a restart does not skip what came meanwhile.
 ";
 
 fn section(page: &mut String, title: &str, lead: &str, takes: impl Fn(&Key) -> bool) {

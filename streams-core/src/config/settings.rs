@@ -1,6 +1,10 @@
 //! Values of settings: how they read from text and print.
 
 use std::path::PathBuf;
+use std::time::Duration;
+
+use jiff::SpanRelativeTo;
+use jiff::fmt::temporal::{SpanParser, SpanPrinter};
 
 use crate::metrics::RecordingLevel;
 use crate::topology::{DslStore, DslStoreFormat, Optimization};
@@ -50,6 +54,9 @@ pub enum OffsetReset {
     Earliest,
     /// Behind the newest record.
     Latest,
+    /// At the first record whose timestamp is no older than this by the wall clock, or behind the newest record if all are older.
+    /// As text `by_duration:PT1H`, in ISO 8601 (KIP-1106).
+    ByDuration(Duration),
     /// Nowhere: stop and say so.
     None,
 }
@@ -166,7 +173,40 @@ named! {
         ("consumer", GroupProtocol::Consumer),
     ];
     DslStoreFormat: [("DEFAULT", DslStoreFormat::Default), ("HEADERS", DslStoreFormat::Headers)];
-    OffsetReset: [("earliest", OffsetReset::Earliest), ("latest", OffsetReset::Latest), ("none", OffsetReset::None)];
+}
+
+impl OffsetReset {
+    const NAMED: [(&str, Self); 3] = [
+        ("earliest", Self::Earliest),
+        ("latest", Self::Latest),
+        ("none", Self::None),
+    ];
+}
+
+impl Setting for OffsetReset {
+    fn from_text(text: &str) -> Result<Self, String> {
+        let Some(duration) = text.strip_prefix("by_duration:") else {
+            return one_of(text, &Self::NAMED)
+                .map_err(|message| message + ", by_duration:PT1H (any duration of ISO 8601)");
+        };
+        // A month or a year has no length by itself, and is refused.
+        SpanParser::new()
+            .parse_span(duration)
+            .and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()))
+            .and_then(Duration::try_from)
+            .map(Self::ByDuration)
+            .map_err(|_| format!("`{duration}` is no duration of ISO 8601 in days, hours, minutes and seconds without a minus: write PT30M or P7D"))
+    }
+
+    fn to_text(&self) -> String {
+        match self {
+            Self::ByDuration(duration) => format!(
+                "by_duration:{}",
+                SpanPrinter::new().unsigned_duration_to_string(duration)
+            ),
+            named => name_of(named, &Self::NAMED),
+        }
+    }
 }
 
 impl Setting for Optimization {

@@ -338,8 +338,36 @@ fn what_the_library_reads_itself_is_read() {
     assert_eq!((config.max_poll_records(), config.max_poll_interval_ms()), (7, 8));
     assert_eq!(config.offset_reset(), OffsetReset::Latest);
     assert_eq!(config.processing_exception_handler, OnError::Continue);
-    assert!(parsed(&[("consumer.auto.offset.reset", "by_duration:PT1H")]).is_err());
     assert!(parsed(&[("production.exception.handler", "com.example.Mine")]).is_err());
+}
+
+#[test]
+fn a_reset_by_duration_takes_the_durations_that_java_takes() {
+    let reset = |text| parsed(&[("consumer.auto.offset.reset", text)]).map(|config| config.offset_reset());
+    for (text, ms) in [
+        ("by_duration:PT1H", 3_600_000),
+        ("by_duration:P2DT3M", 172_980_000),
+        ("by_duration:pt0.25s", 250),
+        ("by_duration:PT0S", 0),
+    ] {
+        let expected = OffsetReset::ByDuration(std::time::Duration::from_millis(ms));
+        assert_eq!(reset(text).unwrap(), expected, "{text}");
+        assert_eq!(OffsetReset::from_text(&expected.to_text()), Ok(expected));
+    }
+    for text in [
+        "by_duration",
+        "by_duration:",
+        "by_duration:1h",
+        "by_duration:-PT1H",
+        "by_duration:P1M",
+        "oldest",
+    ] {
+        let message = reset(text).unwrap_err().to_string();
+        assert!(
+            message.contains("auto.offset.reset") && message.contains("ISO 8601"),
+            "{message}"
+        );
+    }
 }
 
 #[test]

@@ -39,6 +39,34 @@ pub enum ResetTo {
     Earliest,
     /// At the end.
     Latest,
+    /// At the first record that is no older than this, or at the end if all are older.
+    ByDuration(std::time::Duration),
+}
+
+impl ResetTo {
+    /// What the log is asked for at `now_ms` (wall clock, milliseconds since the Unix epoch).
+    pub(super) fn start_at(self, now_ms: i64) -> StartAt {
+        match self {
+            Self::Earliest => StartAt::Beginning,
+            Self::Latest => StartAt::End,
+            Self::ByDuration(duration) => {
+                let back_ms = i64::try_from(duration.as_millis()).unwrap_or(i64::MAX);
+                // To a broker, negative times are names of other offsets: -1 is the end.
+                StartAt::Time(now_ms.saturating_sub(back_ms).max(0))
+            }
+        }
+    }
+}
+
+/// A place in a log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum StartAt {
+    /// The oldest record.
+    Beginning,
+    /// Behind the newest record.
+    End,
+    /// The first record with at least this timestamp (milliseconds since the Unix epoch); the end if there is none.
+    Time(i64),
 }
 
 /// One changelog partition to be replayed into a store.
@@ -155,7 +183,7 @@ pub enum Effect {
     /// Find where partitions without a committed offset start.
     ResolveReset {
         /// The partitions and where they start.
-        partitions: Vec<(TopicPartition, ResetTo)>,
+        partitions: Vec<(TopicPartition, StartAt)>,
     },
     /// List the changelogs' starts and (uncommitted) ends, topic ids and policies.
     ListChangelogs {

@@ -35,7 +35,7 @@ pub use crate::task::CommittedOffset;
 pub use control::Controls;
 pub use effect::{
     Assignment, CallFailure, ChangelogRestore, Effect, FailureClass, GroupIdentity, Outcome, Reports, ResetTo,
-    RestoreFailure, RestoreJob, Restored, Undelivered,
+    RestoreFailure, RestoreJob, Restored, StartAt, Undelivered,
 };
 pub use ends::{EndingInputs, offsets_left};
 pub use global::{GlobalCore, GlobalState};

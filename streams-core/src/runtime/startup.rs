@@ -24,7 +24,7 @@ const RETRY_MS: i64 = 100;
 /// How often it is looked whether state that is being brought from elsewhere has come, milliseconds.
 pub(super) const BRING_MS: i64 = 500;
 
-/// Where `auto.offset.reset=latest` has put an input.
+/// Where `auto.offset.reset` has put an input, if asking again would give a later place: `latest` and `by_duration`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LatestStart {
     task: crate::TaskId,
@@ -83,7 +83,7 @@ impl StreamThreadCore {
                 }
                 Ok(Some(Effect::FetchCommitted { partitions }))
             }
-            Step::ResolveReset => self.resolve_effect().map(Some),
+            Step::ResolveReset => self.resolve_effect(now_ms).map(Some),
             Step::ListChangelogs => {
                 let partitions = self.changelogs_of_starting()?;
                 if partitions.is_empty() {

@@ -36,7 +36,7 @@ pub(crate) struct PartitionQueue {
     pub(crate) partition_time_ms: i64,
     /// What the group holds: the offset of the last commit known to have succeeded, with its metadata.
     pub(crate) committed: Option<i64>,
-    /// It starts where the log happened to end (`auto.offset.reset=latest`), and the group does not know that yet.
+    /// It starts at a place that moves with time (`auto.offset.reset`: `latest`, `by_duration`), and the group does not know that yet.
     pub(crate) start_is_uncommitted: bool,
     /// At most once: how many of the waiting records are claimed. `None` = no claim is needed.
     claimed: Option<usize>,

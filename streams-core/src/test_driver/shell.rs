@@ -13,7 +13,7 @@ use crate::murmur2::partition_for_key;
 use crate::outbox::{ANY_PARTITION, OutRecord};
 use crate::restore::SideBySide;
 use crate::runtime::{
-    CallFailure, Effect, FailureClass, Outcome, Reports, ResetTo, RestoreFailure, RestoreJob, Restored,
+    CallFailure, Effect, FailureClass, Outcome, Reports, RestoreFailure, RestoreJob, Restored, StartAt,
     StreamThreadCore,
 };
 use crate::{Headers, TopicPartition};
@@ -327,11 +327,12 @@ pub fn log_record(record: &OutRecord<'_>) -> LogRecord {
 
 /// Where a partition without a committed offset starts.
 #[must_use]
-pub fn start_of(broker: &MemoryBroker, topic_partition: TopicPartition, reset: ResetTo) -> (TopicPartition, i64) {
+pub fn start_of(broker: &MemoryBroker, topic_partition: TopicPartition, place: StartAt) -> (TopicPartition, i64) {
     let log = broker.log(&topic_partition);
-    let offset = match reset {
-        ResetTo::Earliest => log.map_or(0, super::log::Log::log_start),
-        ResetTo::Latest => log.map_or(0, super::log::Log::high_watermark),
+    let offset = match place {
+        StartAt::Beginning => log.map_or(0, super::log::Log::log_start),
+        StartAt::End => log.map_or(0, super::log::Log::high_watermark),
+        StartAt::Time(time_ms) => log.map_or(0, |log| log.offset_of_time(time_ms)),
     };
     (topic_partition, offset)
 }

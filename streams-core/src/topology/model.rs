@@ -19,6 +19,8 @@ pub enum AutoOffsetReset {
     Earliest,
     /// At the end.
     Latest,
+    /// At the first record whose timestamp is no older than this by the wall clock, or at the end if all are older (KIP-1106).
+    ByDuration(std::time::Duration),
     /// Fail and say so.
     None,
 }

@@ -81,7 +81,17 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
         self.timestamps(Timestamps::Extracted(Arc::new(extractor)))
     }
 
-    /// Where to start when the group has no offset. Default: as configured.
+    /// Where to start when the group has no offset, or one outside the log. Default: as configured. Java: `withOffsetResetPolicy`.
+    ///
+    /// # Example
+    /// ```
+    /// # use streams_dsl::prelude::*;
+    /// let last_day = Consumed::<String, i64>::default().reset(AutoOffsetReset::ByDuration(24 * HOUR));
+    /// let builder = StreamsBuilder::new();
+    /// builder.stream_with("usage", last_day).to("copy");
+    /// builder.build()?;
+    /// # Ok::<(), TopologyError>(())
+    /// ```
     #[must_use]
     pub fn reset(mut self, reset: AutoOffsetReset) -> Self {
         self.reset = reset;

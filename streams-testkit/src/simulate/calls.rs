@@ -1,7 +1,7 @@
 //! Requests to the brokers on their way: when they arrive, what they do there, when the answer comes.
 
 use streams_core::TopicPartition;
-use streams_core::runtime::{CallFailure, CommittedOffset, FailureClass, GroupIdentity, Outcome, Reports, ResetTo};
+use streams_core::runtime::{CallFailure, CommittedOffset, FailureClass, GroupIdentity, Outcome, Reports, StartAt};
 use streams_core::test_driver::{ProducerSession, TransactionError};
 
 use super::fates::{Fate, RequestKind};
@@ -14,7 +14,7 @@ pub(super) enum Request {
         transactional_id: String,
     },
     Committed(Vec<TopicPartition>),
-    Resolve(Vec<(TopicPartition, ResetTo)>),
+    Resolve(Vec<(TopicPartition, StartAt)>),
     Changelogs(Vec<TopicPartition>),
     Ends(Vec<TopicPartition>),
     Flush {

@@ -8,7 +8,7 @@ use crate::TopicPartition;
 use crate::error::grant_text;
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
-use crate::runtime::{CallFailure, FailureClass};
+use crate::runtime::{CallFailure, FailureClass, StartAt};
 use crate::topics::Topics;
 use crate::topology::TopologyPlan;
 
@@ -237,6 +237,33 @@ impl Cluster {
             .into_iter()
             .map(|(partition, listed)| (partition, listed.offset))
             .collect())
+    }
+
+    /// The offsets of these places, for a reader of committed records.
+    pub(super) fn starts(
+        &self,
+        places: Vec<(TopicPartition, StartAt)>,
+    ) -> Result<Vec<(TopicPartition, i64)>, ClientError> {
+        let mut by_place = BTreeMap::<StartAt, Vec<TopicPartition>>::new();
+        for (partition, place) in places {
+            by_place.entry(place).or_default().push(partition);
+        }
+        let mut starts = Vec::new();
+        for (place, partitions) in by_place {
+            let list = |which| self.offsets(&partitions, which, Isolation::ReadCommitted);
+            starts.extend(match place {
+                StartAt::Beginning => list(OffsetSpec::Earliest)?,
+                StartAt::End => list(OffsetSpec::Latest)?,
+                StartAt::Time(time_ms) => {
+                    // The ends first: a record that comes between the two questions must not lie in front of the start.
+                    let mut starts = list(OffsetSpec::Latest)?;
+                    let found = list(OffsetSpec::Timestamp(time_ms))?;
+                    starts.extend(found.into_iter().filter(|(_, offset)| *offset >= 0));
+                    starts
+                }
+            });
+        }
+        Ok(starts)
     }
 
     fn policy(&self, topic: &str) -> Result<(Cleanup, i64), ClientError> {

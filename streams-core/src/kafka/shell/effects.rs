@@ -22,7 +22,7 @@ use crate::kafka::producer::{
 use crate::kafka::properties::ClientProperties;
 use crate::membership::MembershipCommand;
 use crate::metrics::publish::BufferMetrics;
-use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, ResetTo, StreamThreadCore};
+use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, StreamThreadCore};
 
 /// How librdkafka refuses a record in a transaction that has to be aborted.
 const WRONG_STATE: &str = "_STATE";
@@ -98,7 +98,10 @@ impl Clients {
                 Outcome::Done
             }
             Effect::FetchCommitted { partitions } => self.committed(&partitions),
-            Effect::ResolveReset { partitions } => self.resolve(&partitions),
+            Effect::ResolveReset { partitions } => self
+                .cluster
+                .starts(partitions)
+                .map_or_else(|error| failed(&error), Outcome::Started),
             Effect::ListChangelogs { partitions } => self
                 .cluster
                 .changelogs(&partitions)
@@ -279,28 +282,6 @@ impl Clients {
     fn committed(&mut self, partitions: &[TopicPartition]) -> Outcome {
         let offsets = self.committed.read(&self.consumer, partitions);
         offsets.map_or_else(|error| failed(&error), Outcome::Committed)
-    }
-
-    fn resolve(&self, partitions: &[(TopicPartition, ResetTo)]) -> Outcome {
-        let mut starts = Vec::new();
-        for (reset, which) in [
-            (ResetTo::Earliest, OffsetSpec::Earliest),
-            (ResetTo::Latest, OffsetSpec::Latest),
-        ] {
-            let wanted: Vec<TopicPartition> = partitions
-                .iter()
-                .filter(|(_, to)| *to == reset)
-                .map(|(tp, _)| tp.clone())
-                .collect();
-            if wanted.is_empty() {
-                continue;
-            }
-            match self.cluster.offsets(&wanted, which, Isolation::ReadCommitted) {
-                Ok(offsets) => starts.extend(offsets),
-                Err(error) => return failed(&error),
-            }
-        }
-        Outcome::Started(starts)
     }
 
     /// Sends every outbox. A record that the client itself refuses (too large) never reached the broker, so the production

@@ -244,6 +244,7 @@ impl Inner {
             reset: match self.config.offset_reset() {
                 OffsetReset::Earliest => Some(ResetTo::Earliest),
                 OffsetReset::Latest => Some(ResetTo::Latest),
+                OffsetReset::ByDuration(duration) => Some(ResetTo::ByDuration(duration)),
                 OffsetReset::None => None,
             },
             ends: self.ends.get().cloned(),

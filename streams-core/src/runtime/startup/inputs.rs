@@ -113,16 +113,16 @@ impl StreamThreadCore {
         PartitionId(self.next_partition)
     }
 
-    pub(super) fn resolve_effect(&self) -> ProcessResult<Effect> {
+    pub(super) fn resolve_effect(&self, now_ms: i64) -> ProcessResult<Effect> {
         let mut partitions = Vec::new();
         for slot in self.tasks.values() {
             let Slot::Starting { inputs, .. } = slot else { continue };
             for input in inputs.iter().filter(|input| input.start_offset == UNRESOLVED) {
                 let reset = self.reset_to(&input.topic_partition.topic);
                 let reset = reset.ok_or_else(|| Box::new(Error::Topics {
-                    message: format!("{} has no committed offset and auto.offset.reset is none: set it to earliest or latest, or set the group's offset", input.topic_partition),
+                    message: format!("{} has no committed offset and auto.offset.reset is none: set it to earliest, latest or by_duration, or set the group's offset", input.topic_partition),
                 }))?;
-                partitions.push((input.topic_partition.clone(), reset));
+                partitions.push((input.topic_partition.clone(), reset.start_at(now_ms)));
             }
         }
         Ok(Effect::ResolveReset { partitions })
@@ -138,6 +138,7 @@ impl StreamThreadCore {
             AutoOffsetReset::Configured => self.settings.reset,
             AutoOffsetReset::Earliest => Some(ResetTo::Earliest),
             AutoOffsetReset::Latest => Some(ResetTo::Latest),
+            AutoOffsetReset::ByDuration(duration) => Some(ResetTo::ByDuration(duration)),
             AutoOffsetReset::None => None,
         }
     }
@@ -165,10 +166,7 @@ impl StreamThreadCore {
     pub(super) fn starts_known(&mut self, offsets: &[(TopicPartition, i64)]) -> ProcessResult {
         // At most once nothing is processed before it is committed.
         let remembers = !self.claims();
-        let earliest: Vec<bool> = offsets
-            .iter()
-            .map(|(at, _)| self.reset_to(&at.topic) == Some(ResetTo::Earliest))
-            .collect();
+        let policies: Vec<_> = offsets.iter().map(|(at, _)| self.reset_to(&at.topic)).collect();
         for (id, slot) in &mut self.tasks {
             let Slot::Starting { inputs, .. } = slot else { continue };
             let stateful = self
@@ -176,13 +174,13 @@ impl StreamThreadCore {
                 .subtopology(id.subtopology)
                 .is_some_and(|plan| !plan.stores.is_empty());
             for input in inputs.iter_mut().filter(|input| input.start_offset == UNRESOLVED) {
-                let mut known = offsets.iter().zip(&earliest);
-                let Some(((at, offset), earliest)) = known.find(|((tp, _), _)| *tp == input.topic_partition) else {
+                let mut known = offsets.iter().zip(&policies);
+                let Some(((at, offset), policy)) = known.find(|((tp, _), _)| *tp == input.topic_partition) else {
                     continue;
                 };
                 input.start_offset = *offset;
                 let committed = input.committed.as_ref().map(|(offset, _)| *offset);
-                if remembers && !*earliest && committed != Some(*offset) {
+                if remembers && *policy != Some(ResetTo::Earliest) && committed != Some(*offset) {
                     let (task, offset) = (*id, *offset);
                     self.latest_starts.insert(
                         at.clone(),
@@ -196,7 +194,7 @@ impl StreamThreadCore {
                 let Some((committed, _)) = input.committed.as_ref().filter(|(committed, _)| offset < committed) else {
                     continue;
                 };
-                if *earliest && stateful {
+                if *policy != Some(ResetTo::Latest) && stateful {
                     return Err(read_again(*id, at, *committed));
                 }
                 tracing::warn!(task_id = %id, topic_partition = %at, committed, offset, "the input was truncated or made anew: it is read from here, below what was committed");
@@ -208,7 +206,7 @@ impl StreamThreadCore {
 
 fn read_again(task: TaskId, at: &TopicPartition, committed: i64) -> Box<Error> {
     let reason = format!(
-        "{at} ends below the committed offset {committed}: it was truncated or made anew, and auto.offset.reset=earliest would count its records twice; if it was truncated, go on at its end with auto.offset.reset=latest; if it was made anew, reset the application (delete the task's state and changelogs and the group's offsets)"
+        "{at} ends below the committed offset {committed}: it was truncated or made anew, and auto.offset.reset=earliest or by_duration would count its records twice; if it was truncated, go on at its end with auto.offset.reset=latest; if it was made anew, reset the application (delete the task's state and changelogs and the group's offsets)"
     );
     Box::new(Error::TaskCorrupted {
         task,

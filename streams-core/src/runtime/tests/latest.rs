@@ -1,4 +1,6 @@
-//! `auto.offset.reset=latest`: the end is looked up once, and what comes behind it is not skipped.
+//! `auto.offset.reset=latest` and `by_duration`: the place is looked up once, and what comes behind it is not skipped.
+
+use std::time::Duration;
 
 use super::nodes::copy;
 use super::{World, failure};
@@ -42,4 +44,45 @@ fn the_start_is_committed_before_any_record_comes() {
         world.start();
         assert_eq!(copied_times(&mut world), [2, 3], "{guarantee:?}");
     }
+}
+
+/// At 10 s by the wall clock, with records of 1 s, 9.5 s and 2 s in one partition and an old one in the other.
+fn by_duration(duration: Duration) -> World {
+    let mut world = World::new(copy(), 0);
+    world.settings.reset = Some(ResetTo::ByDuration(duration));
+    world.now_ms = 10_000;
+    world.feed([("a", 1_000), ("a", 9_500), ("a", 2_000), ("b", 3_000)]);
+    world.start();
+    world
+}
+
+#[test]
+fn a_reset_by_duration_starts_at_the_first_young_record_and_leaves_out_nothing_behind_it() {
+    let times = |duration| {
+        let mut times = copied_times(&mut by_duration(duration));
+        times.sort_unstable();
+        times
+    };
+    assert_eq!(times(Duration::from_secs(1)), [2_000, 9_500]);
+    assert_eq!(times(Duration::ZERO), [0_i64; 0]);
+    for before_the_epoch in [Duration::from_millis(10_001), Duration::MAX] {
+        assert_eq!(times(before_the_epoch), [1_000, 2_000, 3_000, 9_500]);
+    }
+}
+
+#[test]
+fn a_start_by_duration_does_not_move_with_the_clock() {
+    let is_commit = |effect: &Effect| matches!(effect, Effect::CommitTransaction { .. });
+    let mut aborted = by_duration(Duration::from_secs(1));
+    aborted.answer_at(is_commit, failure(FailureClass::Abortable)).unwrap();
+    aborted.now_ms += 5_000;
+    assert_eq!(copied_times(&mut aborted), [9_500, 2_000]);
+
+    let mut killed = by_duration(Duration::ZERO);
+    killed.run_to_end();
+    killed.kill();
+    killed.feed([("b", 10_500)]);
+    killed.now_ms += 5_000;
+    killed.start();
+    assert_eq!(copied_times(&mut killed), [10_500]);
 }

@@ -206,7 +206,6 @@ fn connection_trouble_while_fetching_is_the_clients_own_business() {
 /// Where a partition goes on whose position is outside the log, by the thread's policy and the topic's own.
 fn reset(thread: Option<ResetTo>, topic: AutoOffsetReset) -> Result<usize, String> {
     let mut world = World::new(copy_from(topic), 0);
-    world.settings.reset = Some(ResetTo::Earliest);
     // Two records before the first start, so that every policy has a committed offset to lose.
     world.settings.reset = thread;
     world.feed([("a", 1), ("b", 1)]);
@@ -229,13 +228,17 @@ fn reset(thread: Option<ResetTo>, topic: AutoOffsetReset) -> Result<usize, Strin
 
 #[test]
 fn an_offset_outside_the_log_is_reset_by_the_policy_of_its_topic() {
-    use AutoOffsetReset::{Configured, Earliest, Latest, None as Nowhere};
+    use AutoOffsetReset::{ByDuration, Configured, Earliest, Latest, None as Nowhere};
     let (earliest, latest) = (Some(ResetTo::Earliest), Some(ResetTo::Latest));
     assert_eq!(reset(earliest, Configured), Ok(2));
     assert_eq!(reset(latest, Configured), Ok(0));
     assert_eq!(reset(None, Earliest), Ok(2));
     assert_eq!(reset(None, Latest), Ok(0));
     assert_eq!(reset(latest, Earliest), Ok(2));
+    let (minute, instant) = (std::time::Duration::from_secs(60), std::time::Duration::ZERO);
+    assert_eq!(reset(Some(ResetTo::ByDuration(minute)), Configured), Ok(2));
+    assert_eq!(reset(latest, ByDuration(minute)), Ok(2));
+    assert_eq!(reset(earliest, ByDuration(instant)), Ok(0));
     for (thread, topic) in [(None, Configured), (earliest, Nowhere), (latest, Nowhere)] {
         let text = reset(thread, topic).unwrap_err();
         assert!(text.contains("in-1") && text.contains("auto.offset.reset"), "{text}");

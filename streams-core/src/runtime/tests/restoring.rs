@@ -300,17 +300,23 @@ fn rule_2_5_what_an_aborted_first_transaction_left_in_a_changelog_stops_nothing(
 
 #[test]
 fn rule_2_5_an_input_that_ends_below_its_committed_offset_is_not_counted_twice() {
-    let mut world = counted();
-    // The client says that the position is outside the log, and the log begins below it: it was truncated.
-    world.fetch_fails(1, FetchErrorKind::OutOfRange { offset: 20 }).unwrap();
-    let error = world.run(|_, _| false).unwrap_err();
-    let text = error.to_string();
-    assert!(matches!(*error, Error::TaskCorrupted { .. }), "{text}");
-    assert!(
-        text.contains("in-1") && text.contains("auto.offset.reset=latest"),
-        "{text}"
-    );
-    assert_eq!(count(&world, "a"), "10");
+    for policy in [ResetTo::Earliest, ResetTo::ByDuration(std::time::Duration::MAX)] {
+        let mut world = counted();
+        world.kill();
+        world.settings.reset = Some(policy);
+        world.start();
+        world.run_to_end();
+        // The client says that the position is outside the log, and the log begins below it: it was truncated.
+        world.fetch_fails(1, FetchErrorKind::OutOfRange { offset: 20 }).unwrap();
+        let error = world.run(|_, _| false).unwrap_err();
+        let text = error.to_string();
+        assert!(matches!(*error, Error::TaskCorrupted { .. }), "{text}");
+        assert!(
+            text.contains("in-1") && text.contains("auto.offset.reset=latest"),
+            "{text}"
+        );
+        assert_eq!(count(&world, "a"), "10");
+    }
 }
 
 #[test]
