@@ -11,7 +11,8 @@
 # and HEAP its most memory (1g).
 # GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under exactly-once, at-least-once and
 # exactly-once without pipelining, in turn, the order changing with each round, all with COMMIT_MS (100) between commits. The
-# last lines are the medians of the rates behind the first commit, and of each as a part of at-least-once's in the same round.
+# last lines are the medians of the rates behind the first commit, and of each as a part of at-least-once's in the same round. The broker
+# first gets WARM_S (120) seconds of commits, half under each guarantee: a run has 30, too few for its compiler, which would run beside it.
 # RESTORE=1 measures restores instead: of KEYS (10,000,000) keys from nothing, and after SIGKILL with the store; see restore.sh.
 # Wants Java 17, Maven and the tools of `cargo xtask setup`; builds `peer` and `rawloop` as a release build has them.
 # Each line is the harness's own; `latest=` of the two digests must be equal, or the script fails. Nothing else should run
@@ -94,6 +95,12 @@ if [ -n "${RATE:-}" ]; then
         done
     done
     exit 0
+fi
+
+if [ -n "${GUARANTEES:-}" ]; then
+    for guarantee in at_least_once exactly_once_v2; do
+        GUARANTEE=$guarantee RATE=5000 ADAPTIVE=true SECONDS_EACH=$((${WARM_S:-120} / 2)) latency "warm-up-${guarantee//_/-}" "$work/peer"
+    done
 fi
 
 harness gentable plans 4 10000 >/dev/null

@@ -282,10 +282,11 @@ impl StreamThreadCore {
     /// for the outcome then.
     #[must_use]
     pub fn waits_for_commit(&self) -> bool {
-        /// How much may wait to be sent behind a commit, in sendings. A copy at full speed is bound by the broker: more
-        /// would only be held in memory (measured: three times the memory, half as much CPU again, no faster).
-        const SENDINGS: usize = 8;
-        let much = || self.outbox_bytes() >= self.settings.send_bytes.saturating_mul(SENDINGS);
+        /// How much may wait to be sent behind a commit, in sendings: what a copy at full speed writes during one commit of
+        /// 30 ms. Measured: with a quarter of it the thread waits in every commit and is 8 % slower; without a bound a slow
+        /// broker costs three times the memory and nothing gets faster.
+        const MOST_SENDINGS: usize = 32;
+        let much = || self.outbox_bytes() >= self.settings.send_bytes.saturating_mul(MOST_SENDINGS);
         // The thread would hear of the call's end only after a slow record, and the transaction would be open for so long
         // (design rule 1.11).
         let slow = !self.pipelining.may(self.settings.transaction_timeout_ms) || self.epoch_size.limit().is_some();
