@@ -11,6 +11,9 @@ use crate::{Headers, TopicPartition};
 /// `orders-3@17-19,25`. Such a record has no key and no value; who reads the topic leaves it out.
 pub const REDRIVEN_HEADER: &str = "__streams.redriven";
 
+/// A note is a record, and a topic has to take it: so many runs are 40 kB at most.
+const RUNS_PER_NOTE: usize = 1_000;
+
 /// A set of records, by their places. Offsets that follow each other cost as much as one.
 ///
 /// ```
@@ -58,18 +61,22 @@ impl Redriven {
         self.runs.is_empty()
     }
 
-    /// One text for each partition, for the header [`REDRIVEN_HEADER`].
+    /// Texts for the header [`REDRIVEN_HEADER`], each for a record of its own: one for each partition, more where that would be long.
     pub fn notes(&self) -> impl Iterator<Item = String> {
-        self.runs.iter().map(|(place, runs)| {
-            let mut note = format!("{}-{}@", place.topic, place.partition);
-            for (at, (first, last)) in runs.iter().enumerate() {
-                let comma = if at == 0 { "" } else { "," };
-                let _ = match first == last {
-                    true => write!(note, "{comma}{first}"),
-                    false => write!(note, "{comma}{first}-{last}"),
-                };
-            }
-            note
+        self.runs.iter().flat_map(|(place, runs)| {
+            let mut runs = runs.iter().peekable();
+            std::iter::from_fn(move || {
+                runs.peek()?;
+                let mut note = format!("{}-{}@", place.topic, place.partition);
+                for (at, (first, last)) in runs.by_ref().take(RUNS_PER_NOTE).enumerate() {
+                    let comma = if at == 0 { "" } else { "," };
+                    let _ = match first == last {
+                        true => write!(note, "{comma}{first}"),
+                        false => write!(note, "{comma}{first}-{last}"),
+                    };
+                }
+                Some(note)
+            })
         })
     }
 
@@ -157,6 +164,20 @@ mod tests {
         let mut again = Redriven::default();
         assert!(runs.notes().all(|note| again.read(&header(&note))));
         assert_eq!(again, runs);
+    }
+
+    #[test]
+    fn notes_about_many_scattered_records_are_small_enough_for_any_topic() {
+        let (place, mut sent) = (TopicPartition::new("orders", 0), Redriven::default());
+        for at in 0..100_000 {
+            sent.insert(&place, 5_000_000_000 + 2 * at);
+        }
+        let mut again = Redriven::default();
+        for note in sent.notes() {
+            assert!(note.len() < 50_000, "{} bytes", note.len());
+            assert!(again.read(&header(&note)));
+        }
+        assert!(again == sent);
     }
 
     #[test]
