@@ -83,7 +83,7 @@ pub struct FailureLog {
 
 impl FailureLog {
     /// Notes that thread `thread` ended with `error` and says what has to be done, given the handler's answer. `now_ms` is
-    /// the wall clock, milliseconds since the Unix epoch.
+    /// the wall clock, milliseconds since the Unix epoch. Thread 0 is the global one, which is not replaced, as in Java.
     pub fn react(
         &mut self,
         thread: usize,
@@ -95,6 +95,7 @@ impl FailureLog {
         match answer {
             StreamThreadExceptionResponse::ShutdownClient => Reaction::ShutdownClient(error),
             StreamThreadExceptionResponse::ShutdownApplication => Reaction::ShutdownApplication(error),
+            StreamThreadExceptionResponse::ReplaceThread if thread == 0 => Reaction::ShutdownClient(error),
             StreamThreadExceptionResponse::ReplaceThread if times >= MOST_FAILURES => {
                 Reaction::ShutdownClient(Box::new(Error::Repeated { times, source: error }))
             }
@@ -117,6 +118,7 @@ impl FailureLog {
                 Error::Processing { .. }
                 | Error::Serialize { .. }
                 | Error::Produce { .. }
+                | Error::TaskCorrupted { .. }
                 | Error::TaskMigrated { .. }
                 | Error::Bug { .. },
             ) => Place::Text(error.to_string()),
@@ -209,6 +211,29 @@ mod tests {
         };
         let text = error.to_string();
         assert!(text.contains("in-3 at offset 17") && text.contains('5'), "{text}");
+    }
+
+    #[test]
+    fn rule_4_3_a_stored_row_that_can_not_be_read_is_not_tried_for_ever() {
+        let unreadable = || {
+            Box::new(Error::TaskCorrupted {
+                task: TaskId::new(0, 0),
+                store: "counts".to_owned(),
+                reason: "a stored row can't be read".to_owned(),
+            })
+        };
+        let mut log = FailureLog::default();
+        for at in 0..4 {
+            pause(&log.react(1, unreadable(), ReplaceThread, at * 1_000));
+        }
+        let reaction = log.react(1, unreadable(), ReplaceThread, 5_000);
+        assert!(matches!(reaction, Reaction::ShutdownClient(_)), "{reaction:?}");
+    }
+
+    #[test]
+    fn nobody_is_told_that_the_global_thread_is_replaced() {
+        let reaction = FailureLog::default().react(0, failure_at(1), ReplaceThread, 0);
+        assert!(matches!(reaction, Reaction::ShutdownClient(_)), "{reaction:?}");
     }
 
     #[test]
