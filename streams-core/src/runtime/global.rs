@@ -164,6 +164,12 @@ impl GlobalCore {
         }
     }
 
+    /// Takes other handlers from now on.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn set_handlers(&mut self, handlers: &Arc<crate::processor::ErrorHandlers>) {
+        self.task.parts().1.set_handlers(handlers);
+    }
+
     /// What to fetch.
     #[must_use]
     pub fn assignments(&self) -> &[Assignment] {

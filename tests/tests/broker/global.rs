@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use streams_core::Error;
+use streams_core::operations::Change;
 use streams_dsl::{KafkaStreams, State, StreamsBuilder, StreamsConfig};
-use streams_testkit::NewRecord;
+use streams_testkit::{NewRecord, wait_until};
 use streams_tests::{broker, topic, topic_with, unique};
 use tempfile::TempDir;
 
@@ -110,4 +111,25 @@ fn rule_2_4c_a_global_topic_made_anew_is_refused_and_named() {
     let error = streams.start().unwrap_err();
     assert!(matches!(*error, Error::TaskCorrupted { .. }), "{error}");
     assert!(error.to_string().contains(&app.prices), "{error}");
+}
+
+#[test]
+fn a_handler_that_an_operator_changes_decides_about_the_rows_of_global_tables_too() {
+    let app = Application::new("global-handler", &[]);
+    let streams = app.streams();
+    streams.start().unwrap();
+    let change = Change::Handler {
+        key: "deserialization.exception.handler".to_owned(),
+        value: "LogAndContinueExceptionHandler".to_owned(),
+    };
+    streams.change(&change).unwrap();
+    let rows = [NewRecord::new("no text", [0xff]), NewRecord::new("c", "new")];
+    broker().produce(&app.prices, rows).unwrap();
+    let is_priced = || {
+        assert!(streams.error().is_none(), "{:?}", streams.error());
+        broker().produce(&app.input, [NewRecord::new("c", "?")])?;
+        Ok(!broker().collect(&app.output)?.is_empty())
+    };
+    wait_until("the row behind the bad one", LIMIT, is_priced).unwrap();
+    assert!(streams.close(LIMIT));
 }

@@ -9,6 +9,7 @@ use streams_state::ChangelogFacts;
 
 use super::clock::Clock;
 use super::cluster::Cluster;
+use super::operate::Controlled;
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{Isolation, OffsetSpec};
@@ -51,7 +52,7 @@ fn client(error: ClientError) -> Box<Error> {
 /// Starts the global thread and waits until its stores have what was in the topics, at most `timeout_ms` without
 /// progress. `failed` is called if it dies later.
 pub(super) fn start(
-    parts: CoreParts,
+    (parts, controlled): (CoreParts, Arc<Controlled>),
     mut state: GlobalState,
     cluster: &mut Cluster,
     consumer: ClientProperties,
@@ -66,7 +67,16 @@ pub(super) fn start(
     let stopped = Arc::clone(&stop);
     let mut metrics = GlobalMetrics::new(&name);
     let worker = move || {
-        let result = catch_user(|| run(&parts, state, &logs, &consumer, &stopped, (&ready, &mut metrics)));
+        let result = catch_user(|| {
+            run(
+                (&parts, &controlled),
+                state,
+                &logs,
+                &consumer,
+                &stopped,
+                (&ready, &mut metrics),
+            )
+        });
         let result = result.unwrap_or_else(|panic| Err(Error::bug(format!("the global thread: {panic}"))));
         if let Err(error) = result {
             tracing::error!(%error, "the global thread stops");
@@ -149,7 +159,7 @@ fn logs(
 }
 
 fn run(
-    parts: &CoreParts,
+    (parts, controlled): (&CoreParts, &Controlled),
     state: GlobalState,
     logs: &[(TopicPartition, i64, i64)],
     config: &ClientProperties,
@@ -175,6 +185,9 @@ fn run(
             let _ = progress.send(Progress::Ready);
         }
         consumer.fetch(BATCH_RECORDS, WAIT_MS, &mut fetched).map_err(client)?;
+        if let Some(handlers) = controlled.handlers() {
+            core.set_handlers(&handlers);
+        }
         let applied = core.apply(&mut fetched, clock.now_ms())?;
         metrics.publish(&core.counters());
         if waited_for && applied > 0 {

@@ -291,7 +291,7 @@ impl Inner {
             let _ = report.send(ThreadEvent::Ended { thread: 0, reaction });
         };
         let thread = global::start(
-            parts,
+            (parts, Arc::clone(&self.controlled)),
             state,
             cluster,
             consumer,

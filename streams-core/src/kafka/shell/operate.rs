@@ -66,15 +66,23 @@ impl Controlled {
         Some((controls, wanted.handlers))
     }
 
+    /// The handlers, if they are not those of the configuration any more.
+    pub(super) fn handlers(&self) -> Option<Arc<ErrorHandlers>> {
+        lock(&self.wanted).handlers.clone()
+    }
+
     fn is_paused(&self) -> bool {
         let wanted = lock(&self.wanted);
         wanted.controls.paused || !wanted.controls.paused_subtopologies.is_empty()
     }
 
     /// Handlers were given in code: they have no name.
-    pub(super) fn handlers_of_code(&self) {
+    pub(super) fn handlers_of_code(&self, handlers: &Arc<ErrorHandlers>) {
         let named = HANDLERS.map(|key| (key.to_owned(), "given in code".to_owned()));
-        lock(&self.wanted).named.extend(named);
+        self.change(|wanted| {
+            wanted.handlers = Some(Arc::clone(handlers));
+            wanted.named.extend(named);
+        });
     }
 
     fn change<T>(&self, change: impl FnOnce(&mut Wanted) -> T) -> T {
@@ -217,21 +225,19 @@ impl Inner {
             })?;
         let given = ErrorHandlers::of(&config);
         let old = self.handler_names().remove(key).unwrap_or_default();
-        let handlers = {
-            let mut all = lock(&self.handlers);
-            let mut handlers = ErrorHandlers::clone(&all);
-            match key {
-                "deserialization.exception.handler" => handlers.deserialization = given.deserialization,
-                "processing.exception.handler" => handlers.processing = given.processing,
-                _ => handlers.production = given.production,
-            }
-            // For threads that come later.
-            *all = Arc::new(handlers);
-            Arc::clone(&all)
-        };
+        // Held to the end: of two changes at the same time the threads get both.
+        let mut all = lock(&self.handlers);
+        let mut handlers = ErrorHandlers::clone(&all);
+        match key {
+            "deserialization.exception.handler" => handlers.deserialization = given.deserialization,
+            "processing.exception.handler" => handlers.processing = given.processing,
+            _ => handlers.production = given.production,
+        }
+        // For threads that come later.
+        *all = Arc::new(handlers);
         let new = name_of(&config, key).to_owned();
         self.controlled.change(|wanted| {
-            wanted.handlers = Some(handlers);
+            wanted.handlers = Some(Arc::clone(&all));
             wanted.named.insert(key.to_owned(), new.clone());
         });
         Ok((old, new))

@@ -178,8 +178,9 @@ impl KafkaStreams {
         let configured = self.inner.config.errors_dead_letter_queue_topic_name.as_deref();
         handlers.dead_letter_topic = handlers.dead_letter_topic.or_else(|| configured.map(Arc::from));
         handlers.log_record_content |= self.inner.config.log_record_content;
-        *lock(&self.inner.handlers) = Arc::new(handlers);
-        self.inner.controlled.handlers_of_code();
+        let mut all = lock(&self.inner.handlers);
+        *all = Arc::new(handlers);
+        self.inner.controlled.handlers_of_code(&all);
     }
 
     /// Sets who answers errors that end a stream thread; before [`start`](Self::start). Without one the client stops, as in
