@@ -1,5 +1,8 @@
 //! Another number of partitions: an application that is resharded in the middle of its input gives what one gives that never was.
 
+#[path = "reshard/own.rs"]
+mod own;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::ops::Range;
@@ -10,9 +13,8 @@ use rdkafka::admin::{AdminOptions, NewPartitions};
 use streams_core::murmur2::partition_for_key;
 use streams_dsl::reshard::{Obstacle, Reshard, ReshardError};
 use streams_dsl::{
-    BoxError, Connect, EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KafkaStreams, Materialized,
-    Processor, ProcessorContext, Record, RunUntil, SECOND, SessionWindows, SlidingWindows, Stores, StreamsBuilder,
-    StreamsConfig, Suppressed, TimeWindows, Topology,
+    Connect, EmitStrategy, Grouped, HOUR, JoinWindows, Joined, KStream, KafkaStreams, Materialized, RunUntil, SECOND,
+    SessionWindows, SlidingWindows, Stores, StreamsBuilder, StreamsConfig, Suppressed, TimeWindows, Topology,
 };
 use streams_testkit::{NewRecord, latest_by_key, wait_until};
 use streams_tests::local::{LIMIT, count_text, stop, wait_running};
@@ -20,6 +22,7 @@ use streams_tests::{broker, topic, unique};
 use tempfile::TempDir;
 
 use crate::cases::{admin, wait};
+use own::{ByBoth, OwnStores};
 
 const KEYS: i64 = 30;
 /// So far behind all others that it closes every window.
@@ -75,25 +78,6 @@ impl App {
         let printed = streams_cli::ask(line.split_whitespace(), Some((&self.config(), &next.topology)));
         let all = printed.out + &printed.err;
         assert!(printed.exit_code == exit_code && all.contains(text), "{line}: {all}");
-    }
-}
-
-/// Counts under `key/value`.
-struct ByBoth;
-
-impl Processor<String, String, String, i64> for ByBoth {
-    fn process(
-        &mut self,
-        cx: &mut ProcessorContext<'_, String, i64>,
-        record: Record<'_, String, String>,
-    ) -> Result<(), BoxError> {
-        let (store, row) = (
-            cx.key_value_store::<String, i64>("own")?,
-            format!("{}/{}", record.key, record.value),
-        );
-        let count = store.get(cx, &row)?.map_or(0, |row| row.value) + 1;
-        store.put(cx, &row, Some(count), record)?;
-        Ok(cx.forward(record.with_value(&count))?)
     }
 }
 
@@ -154,6 +138,21 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
         Stores::key_value::<String, i64>("own").partitioned_by(|row| row.split(|byte| *byte == b'/').next()),
     );
     tell("own", &left.process_with(|| ByBoth, Connect::stores(["own"])), events);
+    let own = [
+        Stores::ttl::<String, i64>("own-ttl", HOUR),
+        Stores::lru("own-lru", 1_000),
+        Stores::window("own-windows", HOUR, 60 * SECOND).in_memory(),
+        Stores::session("own-sessions", HOUR),
+        Stores::versioned("own-versions", HOUR),
+    ];
+    for store in own {
+        builder.add_state_store(store.partitioned_by_key());
+    }
+    let own = Connect::stores(["own-ttl", "own-lru", "own-windows", "own-sessions", "own-versions"]);
+    tell("others", &left.process_with(|| OwnStores, own), events);
+    let threes = grouped.count_windowed(3);
+    tell("threes", &threes.reduce(|_, value, all| all + value, "threes"), events);
+    tell("spread", &grouped.spread_over(2).count("spread").to_stream(), rows);
 
     let by_value = left.group_by_with(|_, value| value.clone(), Grouped::named("by-value"));
     let popularity = by_value.count("popularity");
@@ -227,10 +226,10 @@ fn every_store_goes_from_two_partitions_to_four_and_to_three_and_gives_what_a_fr
         .collect();
     assert_eq!(differences, []);
     let operators: BTreeSet<_> = wanted.keys().map(|(key, ..)| key.split(' ').next()).collect();
-    assert_eq!(operators.len(), 9, "{operators:?}");
+    assert_eq!(operators.len(), 11, "{operators:?}");
     let rows = |topic| latest_by_key(&broker().collect(topic).unwrap());
     assert_eq!(rows(&outputs[1]), rows(&expected[1]));
-    assert_eq!(rows(&expected[1]).len() as i64, KEYS);
+    assert_eq!(rows(&expected[1]).len() as i64, 2 * KEYS);
 }
 
 fn counting(input: &str) -> App {
