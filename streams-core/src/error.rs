@@ -44,7 +44,10 @@ pub enum Error {
         source: SerdeError,
     },
     /// A key or value can't be written and the production handler answered `Fail`.
-    #[error("node {node} of task {task} cannot write the {what} for topic {topic}: {source}")]
+    #[error(
+        "node {node} of task {task} cannot write the {what} for topic {topic}{}: {source}",
+        place.as_ref().map(|place| format!(" at {place}")).unwrap_or_default()
+    )]
     Serialize {
         /// `key` or `value`.
         what: &'static str,
@@ -54,6 +57,8 @@ pub enum Error {
         task: TaskId,
         /// The topic.
         topic: String,
+        /// What was in hand; `None` for the input of a test.
+        place: Option<FailurePlace>,
         /// What the serde said.
         source: SerdeError,
     },
@@ -236,6 +241,14 @@ impl Error {
                         offset,
                     },
                 ..
+            }
+            | Error::Serialize {
+                place:
+                    Some(FailurePlace::Record {
+                        topic_partition,
+                        offset,
+                    }),
+                ..
             } => Some((topic_partition, *offset)),
             Error::Repeated { source, .. } => source.record(),
             _ => None,
@@ -254,9 +267,7 @@ impl Error {
         error: &(dyn std::error::Error + 'static),
     ) -> Option<Box<Error>> {
         let message = std::iter::successors(Some(error), |error| error.source()).find_map(|error| {
-            // User code hands our own errors on with `?`, which puts the box into another one.
-            let ours = error.downcast_ref::<Box<Error>>().map(|boxed| &**boxed);
-            match (error.downcast_ref(), ours.or_else(|| error.downcast_ref())) {
+            match (error.downcast_ref(), Error::handed_on(error)) {
                 (Some(SerdeError::Unavailable { message }), _) | (_, Some(Error::SerdeUnavailable { message, .. })) => {
                     Some(message.clone())
                 }
@@ -265,6 +276,24 @@ impl Error {
         })?;
         let place = place.to_string();
         Some(Box::new(Error::SerdeUnavailable { task, place, message }))
+    }
+
+    /// Whether user code hands on the failure of a store: of its disk, or of its serde. The next record would meet it too.
+    pub(crate) fn is_of_a_store(error: &(dyn std::error::Error + 'static)) -> bool {
+        let causes = std::iter::successors(Some(error), |error| error.source());
+        causes.filter_map(Error::handed_on).any(|error| {
+            // What a sink can't write does not come this way: `forward` keeps it.
+            matches!(
+                error,
+                Error::State { .. } | Error::TaskCorrupted { .. } | Error::Serialize { .. } | Error::Bug { .. }
+            )
+        })
+    }
+
+    /// User code hands our own errors on with `?`, which puts the box into another one.
+    fn handed_on<'e>(error: &'e (dyn std::error::Error + 'static)) -> Option<&'e Error> {
+        let boxed = error.downcast_ref::<Box<Error>>().map(|boxed| &**boxed);
+        boxed.or_else(|| error.downcast_ref())
     }
 
     /// A store's failure, with its task.

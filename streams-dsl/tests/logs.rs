@@ -13,6 +13,8 @@ mod drops;
 mod failures;
 #[path = "logs/fields.rs"]
 mod fields;
+#[path = "logs/no_records_fault.rs"]
+mod no_records_fault;
 
 use std::fmt::Write as _;
 use std::sync::{Arc, Mutex};

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::node::{AnyNode, Children, Downstream, NodeBuilder};
 use super::{PunctuationType, PunctuatorId, TaskContext};
-use crate::error::{BoxError, Error, FailurePlace, ProcessResult};
+use crate::error::{BoxError, Error, ProcessResult};
 use crate::stores::{GlobalStore, KeyValueStore, SessionStore, TaskStores, TtlStore, VersionedStore, WindowStore};
 use crate::topology::TopologyError;
 use crate::{DefaultSerde, Record, TaskId};
@@ -26,7 +26,7 @@ pub trait Processor<KIn, VIn, KOut, VOut>: 'static {
     /// Called once before the first record, with the stores restored: look up stores, schedule punctuations.
     ///
     /// # Errors
-    /// An error stops the thread.
+    /// An error, as a panic, stops the thread.
     fn init(&mut self, _cx: &mut ProcessorContext<'_, KOut, VOut>) -> Result<(), BoxError> {
         Ok(())
     }
@@ -34,7 +34,7 @@ pub trait Processor<KIn, VIn, KOut, VOut>: 'static {
     /// Works on one record.
     ///
     /// # Errors
-    /// An error, as a panic, goes to the processing handler.
+    /// An error, as a panic, goes to the processing handler; that of a store, handed on with `?`, stops the thread.
     fn process(
         &mut self,
         cx: &mut ProcessorContext<'_, KOut, VOut>,
@@ -319,6 +319,20 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         Ok(AnyNode::new::<KIn, VIn>(node))
     }
 
+    fn context<'a>(
+        &'a self,
+        cx: &'a mut TaskContext,
+        failure: &'a mut Option<Box<Error>>,
+    ) -> ProcessorContext<'a, KOut, VOut> {
+        ProcessorContext {
+            cx,
+            children: &self.children,
+            node: &self.parts,
+            me: &self.me,
+            failure,
+        }
+    }
+
     /// Calls the processor with a context; a failed child's error wins over whatever the processor made of it.
     fn call(
         &self,
@@ -327,14 +341,7 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
     ) -> ProcessResult {
         let mut failure = None;
         let caught = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
-            let mut context = ProcessorContext {
-                cx,
-                children: &self.children,
-                node: &self.parts,
-                me: &self.me,
-                failure: &mut failure,
-            };
-            code(&mut self.processor.borrow_mut(), &mut context)
+            code(&mut self.processor.borrow_mut(), &mut self.context(cx, &mut failure))
         }));
         if let Some(failure) = failure {
             return Err(failure);
@@ -357,21 +364,11 @@ where
     P: Processor<KIn, VIn, KOut, VOut>,
 {
     fn init(&self, cx: &mut TaskContext) -> ProcessResult {
-        let (task, node) = (cx.task(), self.node.parts.name.to_string());
-        let mut result = Ok(());
-        self.node.call(cx, |processor, context| {
-            result = processor.init(context).map_err(|error| {
-                let (place, message) = (FailurePlace::Init, error.to_string());
-                Box::new(Error::Processing {
-                    node,
-                    task,
-                    place,
-                    message,
-                })
-            });
-            Ok(())
-        })?;
-        result
+        let (node, mut failure) = (&self.node, None);
+        let begun = cx.init_user(&node.parts.name, |cx| {
+            node.processor.borrow_mut().init(&mut node.context(cx, &mut failure))
+        });
+        failure.map_or(begun, Err)
     }
 }
 

@@ -97,7 +97,7 @@ pub trait FixedKeyProcessor<K, V, VOut>: 'static {
     /// Called once before the first record, with the stores restored: look up stores, schedule punctuations.
     ///
     /// # Errors
-    /// An error stops the thread.
+    /// An error, as a panic, stops the thread.
     fn init(&mut self, _cx: &mut FixedKeyContext<'_, K, VOut>) -> Result<(), BoxError> {
         Ok(())
     }

@@ -313,6 +313,16 @@ impl TaskContext {
                 }
             },
         };
+        if self.task() == TaskId::GLOBAL && !letters.is_empty() {
+            let place = &self.current;
+            tracing::warn!(
+                topic = &*place.topic,
+                partition = place.partition,
+                offset = place.offset,
+                "a record of a global store gets no dead letter: every instance reads it, and it stays in its topic"
+            );
+            return Ok(());
+        }
         for letter in letters {
             self.emit_dead_letter(letter)?;
             self.counters.produced_records += 1;

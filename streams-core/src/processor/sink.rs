@@ -201,7 +201,8 @@ impl<K: 'static, V: 'static> Sink<K, V> {
                     None => return Ok(()),
                 }
             }
-            _ => Partitions::Default,
+            (Some(_), None) => return Err(self.without_count(cx, topic)),
+            (None, _) => Partitions::Default,
         };
         let headers = || {
             record
@@ -245,6 +246,20 @@ impl<K: 'static, V: 'static> Sink<K, V> {
             .note(u64::try_from(cx.now_ms - timestamp_ms).unwrap_or(0));
     }
 
+    /// Left to the client, the record would go to another partition than the one that its readers look at.
+    #[cold]
+    fn without_count(&self, cx: &TaskContext, topic: &str) -> Box<Error> {
+        Box::new(Error::Topics {
+            message: format!(
+                "sink {} of task {} has a partitioner, and at {} the partitions of topic {topic} are not known: create the topic before \
+                 the start, and name it in the topology (`split` and `to_with` instead of a topic that is chosen for each record)",
+                self.name,
+                cx.task(),
+                cx.place()
+            ),
+        })
+    }
+
     #[cold]
     fn unwritable(&self, cx: &mut TaskContext, topic: &str, what: &'static str, source: SerdeError) -> ProcessResult {
         if let Some(stop) = Error::if_unavailable(cx.task(), cx.place(), &source) {
@@ -268,6 +283,7 @@ impl<K: 'static, V: 'static> Sink<K, V> {
                     node,
                     task: cx.task(),
                     topic,
+                    place: Some(cx.place()),
                     source,
                 }))
             }

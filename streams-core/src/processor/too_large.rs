@@ -6,7 +6,7 @@ use std::fmt;
 use super::user::ask_handler;
 use super::{Decision, DropReason, ErrorStage, HandlerResponse, ProductionDecision, TaskContext};
 use crate::TopicPartition;
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, FailurePlace, ProcessResult};
 use crate::murmur2::murmur2;
 
 /// librdkafka's name of the refusal.
@@ -41,30 +41,32 @@ impl TooLarge {
         key.map(|key| (key.len(), murmur2(key)))
     }
 
-    fn error(&self, remedy: &str) -> Error {
+    fn error(&self, place: &FailurePlace, remedy: &str) -> Error {
         Error::Produce {
             topic_partition: self.topic_partition.clone(),
             code: TOO_LARGE.to_owned(),
-            message: format!("{self}{remedy}"),
+            message: format!("{self}; it was made of {place}{remedy}"),
         }
     }
 
     /// As the error of a changelog record.
-    pub(crate) fn as_row(&self) -> Error {
+    pub(crate) fn as_row(&self, place: &FailurePlace) -> Error {
         self.error(
+            place,
             "; a row must be in its changelog, so no handler can let it pass: raise max.message.bytes of that topic (kafka-configs.sh \
              --alter, or the store's logging configs before the topic is made) and, above 1 MB, producer.max.request.size, or keep rows smaller",
         )
     }
 
     /// As the error of a dead letter.
-    pub(crate) fn as_dead_letter(&self) -> Error {
-        self.error("; it is a dead letter, the last copy of its record: raise max.message.bytes of that topic and, above 1 MB, \
+    pub(crate) fn as_dead_letter(&self, place: &FailurePlace) -> Error {
+        self.error(place, "; it is a dead letter, the last copy of its record: raise max.message.bytes of that topic and, above 1 MB, \
              producer.max.request.size")
     }
 
-    fn as_output(&self) -> Error {
+    fn as_output(&self, place: &FailurePlace) -> Error {
         self.error(
+            place,
             "; raise max.message.bytes of that topic (kafka-configs.sh --alter) and, above 1 MB, producer.max.request.size, make \
              the record smaller, or let it pass by a production handler",
         )
@@ -95,7 +97,7 @@ impl TaskContext {
     #[cold]
     pub(super) fn output_refused(&mut self, refused: &TooLarge) -> ProcessResult {
         self.note_failure(ErrorStage::Production, None, refused);
-        let error = refused.as_output();
+        let error = refused.as_output(&self.place());
         let handlers = std::sync::Arc::clone(self.handlers());
         let topic = &refused.topic_partition.topic;
         let ask = || {

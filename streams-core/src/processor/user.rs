@@ -4,8 +4,8 @@ use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::{Decision, DropReason, ErrorStage, TaskContext};
-use crate::error::{BoxError, Error, ProcessResult};
-use crate::serde::SerdeError;
+use crate::error::{BoxError, Error, FailurePlace, ProcessResult};
+use crate::serde::{Serde, SerdeError};
 
 impl TaskContext {
     /// Calls user code of the node `node`. `Ok(None)` means: it failed and the processing handler answered `Resume`,
@@ -47,11 +47,14 @@ impl TaskContext {
     /// Asks the processing handler what a failure of a node means; `Ok` = go on without the record.
     ///
     /// # Errors
-    /// When the handler answered `Fail`.
+    /// When the handler answered `Fail`. It is not asked when the failure is that of a store, or of a serde that lacks something.
     #[cold]
     pub fn user_code_failed(&mut self, node: &str, error: BoxError) -> ProcessResult {
         if let Some(stop) = Error::if_unavailable(self.task(), self.place(), &*error) {
             return Err(stop);
+        }
+        if Error::is_of_a_store(&*error) {
+            return Err(self.failed_for_good(node, &error));
         }
         self.note_failure(ErrorStage::Processing, Some(node), &error);
         if self.note_bad_record("ProcessingException", &error.to_string()) {
@@ -75,6 +78,47 @@ impl TaskContext {
             })),
         }
     }
+
+    /// The error for a failure of a node that leaving out the record in hand does not mend, so that no handler is asked.
+    ///
+    /// ```
+    /// use streams_core::{ProcessResult, processor::TaskContext};
+    /// fn has_room(cx: &mut TaskContext, rows: usize) -> ProcessResult {
+    ///     if rows > 1_000 { Err(cx.failed_for_good("buffer", &"it is full")) } else { Ok(()) }
+    /// }
+    /// ```
+    #[cold]
+    pub fn failed_for_good(&mut self, node: &str, error: &dyn std::fmt::Display) -> Box<Error> {
+        self.note_failure(ErrorStage::Processing, Some(node), error);
+        Box::new(Error::Processing {
+            node: node.to_owned(),
+            task: self.task(),
+            place: self.place(),
+            message: format!("{error}; no handler can let that pass"),
+        })
+    }
+
+    /// Calls the `init` of the node `node`. No handler is asked about a failure: code that is half set up must get no record.
+    ///
+    /// ```
+    /// use streams_core::processor::NodeBuilder;
+    /// fn connect(builder: &mut NodeBuilder<'_>) {
+    ///     builder.on_init(|cx| cx.init_user("rates", |_cx| Err("the file of rates is missing".into())));
+    /// }
+    /// ```
+    ///
+    /// # Errors
+    /// When it fails or panics.
+    pub fn init_user(&mut self, node: &str, init: impl FnOnce(&mut Self) -> Result<(), BoxError>) -> ProcessResult {
+        catch_user(|| init(self)).and_then(|result| result).map_err(|error| {
+            Box::new(Error::Processing {
+                node: node.to_owned(),
+                task: self.task(),
+                place: FailurePlace::Init,
+                message: error.to_string(),
+            })
+        })
+    }
 }
 
 /// Calls user code where no context is at hand (inside a store's read); give the result to
@@ -86,7 +130,7 @@ pub fn catch_user<R>(code: impl FnOnce() -> R) -> Result<R, BoxError> {
     catch_unwind(AssertUnwindSafe(code)).map_err(|panic| panic_message(&*panic).into())
 }
 
-/// Calls a serde. One that panics has failed for this record, and its handler can let that pass as any other failure.
+/// Calls a serde. One that panics has failed, as if it had answered an error.
 pub(super) fn guard_serde<T, R>(code: impl FnOnce() -> Result<R, SerdeError>) -> Result<R, SerdeError> {
     catch_unwind(AssertUnwindSafe(code)).unwrap_or_else(|panic| {
         Err(SerdeError::Convert {
@@ -94,6 +138,19 @@ pub(super) fn guard_serde<T, R>(code: impl FnOnce() -> Result<R, SerdeError>) ->
             message: panic_message(&*panic),
         })
     })
+}
+
+/// For stores. A panic of their serde must not fly into the processor that uses them, where it would be the record's failure.
+impl<T: 'static> dyn Serde<T> {
+    #[inline]
+    pub(crate) fn serialize_guarded(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        guard_serde::<T, _>(|| self.serialize(topic, value, out))
+    }
+
+    #[inline]
+    pub(crate) fn deserialize_guarded(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
+        guard_serde::<T, _>(|| self.deserialize(topic, bytes))
+    }
 }
 
 /// Asks an error handler. One that panics has not let the record pass: that would lose it without anybody's decision.

@@ -31,7 +31,7 @@ impl ByteRows {
         value: &T,
     ) -> ProcessResult<Option<Vec<u8>>> {
         let mut out = Vec::new();
-        match serde.serialize(&self.base.topic, value, &mut out) {
+        match serde.serialize_guarded(&self.base.topic, value, &mut out) {
             Ok(present) => Ok(present.then_some(out)),
             Err(source) => Err(self.base.unwritable(cx, what, source)),
         }
@@ -39,7 +39,7 @@ impl ByteRows {
 
     pub(super) fn decode<T: 'static>(&self, cx: &TaskContext, serde: &dyn Serde<T>, bytes: &[u8]) -> ProcessResult<T> {
         serde
-            .deserialize(&self.base.topic, Some(bytes))
+            .deserialize_guarded(&self.base.topic, Some(bytes))
             .map_err(|source| self.unreadable(cx, &source))
     }
 

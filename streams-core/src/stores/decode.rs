@@ -42,7 +42,7 @@ pub(crate) fn read_stored_value<V: 'static>(
         (true, None) => (-1, bytes),
         (false, _) => (context_ms, bytes),
     };
-    let value = serde.deserialize(topic, Some(bytes))?;
+    let value = serde.deserialize_guarded(topic, Some(bytes))?;
     Ok(ValueAndTimestamp { value, timestamp_ms })
 }
 

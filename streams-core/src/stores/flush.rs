@@ -179,7 +179,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let present = match value {
             Some(value) => self
                 .value_serde
-                .serialize(&self.base.topic, value, &mut buffer)
+                .serialize_guarded(&self.base.topic, value, &mut buffer)
                 .map_err(|e| self.base.unwritable(cx, "value", e))?,
             None => false,
         };

@@ -65,7 +65,10 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
             })
         };
         let mut bytes = Vec::new();
-        let present = self.key.serialize(&self.name, key, &mut bytes).map_err(corrupted)?;
+        let present = self
+            .key
+            .serialize_guarded(&self.name, key, &mut bytes)
+            .map_err(corrupted)?;
         if !present {
             return Ok(None);
         }
@@ -76,7 +79,7 @@ impl<K: 'static, V: 'static> GlobalStore<K, V> {
         let mut row = None;
         let mut read = |stored: Option<&[u8]>| {
             row = stored.and_then(<[u8]>::split_first_chunk::<8>).map(|(time, value)| {
-                let value = self.value.deserialize(&self.name, Some(value))?;
+                let value = self.value.deserialize_guarded(&self.name, Some(value))?;
                 Ok(ValueAndTimestamp {
                     value,
                     timestamp_ms: i64::from_be_bytes(*time),

@@ -75,11 +75,11 @@ impl<K: 'static> Layout for KeyValueLayout<K> {
     type Key = K;
 
     fn encode(&self, topic: &str, key: &K, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        self.serde.serialize(topic, key, out)
+        self.serde.serialize_guarded(topic, key, out)
     }
 
     fn decode(&self, topic: &str, bytes: &[u8]) -> Result<K, SerdeError> {
-        self.serde.deserialize(topic, Some(bytes))
+        self.serde.deserialize_guarded(topic, Some(bytes))
     }
 
     fn read(
@@ -138,7 +138,7 @@ impl<K: 'static> WindowLayout<K> {
         start_ms: i64,
         out: &mut Vec<u8>,
     ) -> Result<bool, SerdeError> {
-        let present = self.serde.serialize(topic, key, out)?;
+        let present = self.serde.serialize_guarded(topic, key, out)?;
         out.extend_from_slice(&start_ms.to_be_bytes());
         Ok(present)
     }
@@ -170,7 +170,7 @@ impl<K: 'static> Layout for WindowLayout<K> {
     fn decode(&self, topic: &str, bytes: &[u8]) -> Result<Windowed<K>, SerdeError> {
         let (key, start_ms) = split(bytes)?;
         Ok(Windowed {
-            key: self.serde.deserialize(topic, Some(key))?,
+            key: self.serde.deserialize_guarded(topic, Some(key))?,
             window: self.window(start_ms),
         })
     }
@@ -221,7 +221,7 @@ impl<K: 'static> Layout for SessionLayout<K> {
     type Key = Windowed<K>;
 
     fn encode(&self, topic: &str, key: &Windowed<K>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        let present = self.serde.serialize(topic, &key.key, out)?;
+        let present = self.serde.serialize_guarded(topic, &key.key, out)?;
         out.extend_from_slice(&key.window.end_ms.to_be_bytes());
         out.extend_from_slice(&key.window.start_ms.to_be_bytes());
         Ok(present)
@@ -234,7 +234,7 @@ impl<K: 'static> Layout for SessionLayout<K> {
             actual: bytes.len(),
         })?;
         Ok(Windowed {
-            key: self.serde.deserialize(topic, Some(parts.key))?,
+            key: self.serde.deserialize_guarded(topic, Some(parts.key))?,
             window: Window {
                 start_ms: parts.start_ms,
                 end_ms: parts.end_ms,

@@ -208,9 +208,23 @@ impl StoreBuilder {
     ) -> ProcessResult<Option<Vec<u8>>> {
         let mut bytes = Vec::new();
         let present = serde
-            .serialize(&self.topic, key, &mut bytes)
+            .serialize_guarded(&self.topic, key, &mut bytes)
             .map_err(|source| self.unwritable(cx, "key", source))?;
         Ok(present.then_some(bytes))
+    }
+
+    /// The only copy of a cached row went into an update, and did not come out.
+    #[cold]
+    pub(super) fn not_given_back(&self, cx: &TaskContext) -> Box<Error> {
+        Box::new(Error::TaskCorrupted {
+            task: cx.task(),
+            store: self.name.to_string(),
+            reason: format!(
+                "at {} a cached row is gone, because an `update` did not give it back; nothing of that is committed: to leave a row \
+                 alone, answer the row as it came",
+                cx.place()
+            ),
+        })
     }
 
     pub(super) fn unwritable(&self, cx: &TaskContext, what: &'static str, source: SerdeError) -> Box<Error> {
@@ -222,6 +236,7 @@ impl StoreBuilder {
             node: self.name.to_string(),
             task: cx.task(),
             topic: self.topic.to_string(),
+            place: Some(cx.place()),
             source,
         })
     }

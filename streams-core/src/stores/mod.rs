@@ -20,6 +20,7 @@ mod table;
 mod tests;
 mod ttl;
 mod typed;
+mod undo;
 mod versioned;
 mod window;
 mod window_ends;

@@ -79,6 +79,10 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 meter.hits.set(meter.hits.get() + 1);
                 return Ok(at);
             }
+            // The task's bytes are older than what was lent out.
+            if self.cache.borrow().slot(at).is_some_and(|slot| slot.context.is_some()) {
+                return Err(self.base.not_given_back(cx));
+            }
         }
         let mut len = 0;
         let row = self.read_stored(cx, key, |this, cx, bytes| {
@@ -204,7 +208,7 @@ impl<K: 'static, V: 'static> Iterator for Rows<K, V> {
         Some(
             row.map_err(|source| Error::state(self.decoder.task, source))
                 .and_then(|(key, value)| {
-                    let key = self.key.deserialize(&self.decoder.topic, Some(&key));
+                    let key = self.key.deserialize_guarded(&self.decoder.topic, Some(&key));
                     let key = key.map_err(|source| self.decoder.unreadable(&source))?;
                     Ok((key, self.decoder.decode(&value)?))
                 }),

@@ -22,7 +22,9 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
     ) -> ProcessResult<Vec<(Window, V)>> {
         let started = self.base.meter.start();
         self.serialize_dirty(cx)?;
-        let encoded = self.encode_with(cx, |topic, out| self.layout.key_serde().serialize(topic, key, out))?;
+        let encoded = self.encode_with(cx, |topic, out| {
+            self.layout.key_serde().serialize_guarded(topic, key, out)
+        })?;
         let Some(bytes) = encoded else { return Ok(Vec::new()) };
         let task = cx.task();
         let rows = cx

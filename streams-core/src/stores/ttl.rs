@@ -97,7 +97,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         let present = match value {
             Some(value) => self
                 .value
-                .serialize(&self.base.topic, value, &mut row)
+                .serialize_guarded(&self.base.topic, value, &mut row)
                 .map_err(|source| self.base.unwritable(cx, "value", source))?,
             None => false,
         };
@@ -246,7 +246,7 @@ impl<K: 'static, V: 'static> Iterator for LivingRows<K, V> {
             if dies_at_ms <= self.now_ms {
                 continue;
             }
-            let key = self.key.deserialize(&self.topic, Some(&key));
+            let key = self.key.deserialize_guarded(&self.topic, Some(&key));
             let row = key.and_then(|key| Ok((key, decode(&self.value, &self.topic, &row)?)));
             return Some(row.map_err(|source| unreadable(self.task, &self.store, &source)));
         }

@@ -2,6 +2,7 @@
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -107,7 +108,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 
     /// Replaces a row by what `change` makes of it. `change` gets the row (`None`: there is none) and answers the new
     /// one (`None`: delete it), or `Ok(None)` when it failed and its handler let that pass. It must not use this store.
-    /// `record` gives the event time and headers of the update.
+    /// `record` gives the event time and headers of the update. To leave a row alone, answer it as it came: a cache gives its only
+    /// copy away, and keeps another one only while a handler may let a failure pass.
     ///
     /// # Errors
     /// When the row can't be read or written, or `change` failed for good.
@@ -183,8 +185,9 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Held::Value(value, timestamp_ms) => Some(ValueAndTimestamp { value, timestamp_ms }),
             Held::Absent | Held::Out => None,
         };
-        match change(cx, before)? {
-            Some(after) => {
+        let had_row = before.is_some();
+        match catch_unwind(AssertUnwindSafe(|| change(cx, before))) {
+            Ok(Ok(Some(after))) => {
                 let started = meter.start();
                 let timestamp_ms = after.as_ref().map_or(record.timestamp_ms, |after| after.timestamp_ms);
                 let mut cache = self.cache.borrow_mut();
@@ -195,7 +198,12 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 meter.done(StoreOp::Put, started);
                 Ok(Update::Deferred)
             }
-            None => self.undo(cx, at, undo).map(|()| Update::Skipped),
+            failed => {
+                // Whoever called may let an error or a panic pass, too.
+                let undone = self.undo(cx, at, undo, had_row);
+                failed.unwrap_or_else(|panic| resume_unwind(panic))?;
+                undone.map(|()| Update::Skipped)
+            }
         }
     }
 
@@ -234,50 +242,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         ))
     }
 
-    /// Takes the value out of its slot for an update in place. What is needed to undo or to tell the old value is kept
-    /// first: the old bytes when old values are asked for, and the dirty value's bytes while a handler could resume.
-    fn take_for_update(&self, cx: &TaskContext, at: u32) -> ProcessResult<(Held<V>, Option<Vec<u8>>)> {
-        let mut cache = self.cache.borrow_mut();
-        let Some(slot) = cache.slot_mut(at) else {
-            return Err(Error::bug("a cache slot is gone"));
-        };
-        let dirty = slot.context.is_some();
-        if !dirty {
-            slot.existed = matches!(slot.held, Held::Value(..));
-        }
-        let keep_old = self.send_old.get() && !dirty;
-        let keep_undo = dirty && cx.may_resume();
-        let mut bytes = None;
-        if let (Held::Value(value, timestamp_ms), true) = (&slot.held, keep_old || keep_undo) {
-            let mut out = Vec::new();
-            self.encode_value(cx, value, *timestamp_ms, &mut out)?;
-            bytes = Some(out);
-        }
-        if keep_old {
-            slot.old = bytes.clone().map(Vec::into_boxed_slice);
-        }
-        Ok((slot.held.take(), bytes.filter(|_| keep_undo)))
-    }
-
-    fn undo(&self, cx: &TaskContext, at: u32, undo: Option<Vec<u8>>) -> ProcessResult {
-        let mut cache = self.cache.borrow_mut();
-        let Some(slot) = cache.slot_mut(at) else { return Ok(()) };
-        match undo {
-            Some(bytes) => {
-                let before = self.decode_value(cx, &bytes)?;
-                slot.held = Held::Value(before.value, before.timestamp_ms);
-            }
-            // A dirty row without kept bytes was absent; a clean one is read again from the task's bytes.
-            None if slot.context.is_some() => slot.held = Held::Absent,
-            None => {
-                let before = cache.charged();
-                cache.remove(at);
-                self.base.budget.charge(before, cache.charged());
-            }
-        }
-        Ok(())
-    }
-
     /// The identity of a key, in the store's buffer (give it back when done); `None` for a null key.
     pub(super) fn encode(&self, cx: &TaskContext, key: &L::Key) -> ProcessResult<Option<Vec<u8>>> {
         self.encode_with(cx, |topic, out| self.layout.encode(topic, key, out))
@@ -311,7 +275,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             out.extend_from_slice(&timestamp_ms.to_be_bytes());
         }
         self.value_serde
-            .serialize(&self.base.topic, value, out)
+            .serialize_guarded(&self.base.topic, value, out)
             .map_err(|source| self.base.unwritable(cx, "value", source))
     }
 

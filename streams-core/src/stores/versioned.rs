@@ -161,7 +161,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         let present = match value {
             Some(value) => self
                 .value
-                .serialize(&self.base.topic, value, &mut buffer)
+                .serialize_guarded(&self.base.topic, value, &mut buffer)
                 .map_err(|source| self.base.unwritable(cx, "value", source))?,
             None => false,
         };
@@ -278,7 +278,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         let (mut row, mut second) = (None, None);
         cx.state()
             .version_get(id, key, &mut |version| {
-                let read = |version: &Version<'_>| self.value.deserialize(topic, version.value);
+                let read = |version: &Version<'_>| self.value.deserialize_guarded(topic, version.value);
                 second = twin.is_some().then(|| version.as_ref().map(read)).flatten();
                 row = version.map(|version| {
                     read(&version).map(|value| ValueAndTimestamp {
@@ -296,7 +296,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     }
 
     fn decode(&self, cx: &TaskContext, row: &VersionRow) -> ProcessResult<VersionedValue<V>> {
-        let value = self.value.deserialize(&self.base.topic, Some(&row.value));
+        let value = self.value.deserialize_guarded(&self.base.topic, Some(&row.value));
         Ok(VersionedValue {
             value: value.map_err(|source| unreadable(cx.task(), &self.base.name, &source))?,
             from_ms: row.from_ms,

@@ -38,7 +38,9 @@ impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
     ) -> ProcessResult<Vec<StoredWindow>> {
         let started = self.base.meter.start();
         self.serialize_dirty(cx)?;
-        let encoded = self.encode_with(cx, |topic, out| self.layout.key_serde().serialize(topic, key, out))?;
+        let encoded = self.encode_with(cx, |topic, out| {
+            self.layout.key_serde().serialize_guarded(topic, key, out)
+        })?;
         let Some(bytes) = encoded else { return Ok(Vec::new()) };
         let task = cx.task();
         let rows = cx
@@ -106,7 +108,10 @@ impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
     ) -> ProcessResult<Option<(Windowed<K>, ValueAndTimestamp<V>)>> {
         let row = rows.rows.next_row().map_err(|source| Error::state(cx.task(), source))?;
         let Some((parts, value)) = row else { return Ok(None) };
-        let key = self.layout.key_serde().deserialize(&self.base.topic, Some(parts.key));
+        let key = self
+            .layout
+            .key_serde()
+            .deserialize_guarded(&self.base.topic, Some(parts.key));
         let key = key.map_err(|source| self.unreadable(cx, &source))?;
         let window = self.layout.window(parts.start_ms);
         Ok(Some((Windowed::new(key, window), self.decode_value(cx, value)?)))

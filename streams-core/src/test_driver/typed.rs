@@ -132,6 +132,7 @@ impl<K: 'static, V: 'static> TestInput<K, V> {
             node: "the test input".to_owned(),
             task: TaskId::new(0, 0),
             topic: self.topic.clone(),
+            place: None,
             source,
         })?;
         Ok(present.then_some(bytes))

@@ -83,7 +83,7 @@ impl<K> Suppressed<K> {
         self
     }
 
-    /// A full buffer is a failure, which goes to the processing handler.
+    /// A full buffer ends the thread. No handler is asked: the update is in the buffer, which would grow on.
     #[must_use]
     pub fn shut_down_when_full(mut self) -> Self {
         self.full = Some(WhenFull::ShutDown);

@@ -7,7 +7,7 @@ use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::stores::{Released, SuppressBuffer};
-use streams_core::{BoxError, Change, ProcessResult, Record};
+use streams_core::{Change, ProcessResult, Record};
 
 use super::view::{TableView, View};
 use super::{AskOld, KTable};
@@ -229,13 +229,12 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
             return Ok(());
         }
         if self.full == WhenFull::ShutDown {
-            let error: BoxError = format!(
+            let error = format!(
                 "the buffer holds {} keys and {} bytes, more than it may: give it a greater bound, or let it emit early",
                 self.buffer.len(),
                 self.buffer.bytes()
-            )
-            .into();
-            return cx.user_code_failed(&self.name, error);
+            );
+            return Err(cx.failed_for_good(&self.name, &error));
         }
         while self.is_over_full() {
             self.emit_first(cx)?;

@@ -29,7 +29,7 @@ pub trait ValueTransformer<K, V, V2>: 'static {
     /// Called once before the first row, with the stores restored.
     ///
     /// # Errors
-    /// An error, as a panic, goes to the processing handler.
+    /// An error, as a panic, stops the thread.
     fn init(&mut self, _cx: &mut ValueTransformerContext<'_>) -> Result<(), BoxError> {
         Ok(())
     }
@@ -216,7 +216,7 @@ impl<T: 'static> Transformer<T> {
             code: RefCell::new(supplier()),
         });
         let (init, close) = (Rc::clone(&transformer), Rc::clone(&transformer));
-        builder.on_init(move |cx| init.call(cx, |code, context| code.init(context)).map(|_| ()));
+        builder.on_init(move |cx| cx.init_user(&init.name, |cx| init.code.borrow_mut().init(&mut init.context(cx))));
         builder.on_close(move |_| close.code.borrow_mut().close());
         transformer
     }
@@ -227,16 +227,17 @@ impl<T: 'static> Transformer<T> {
         cx: &mut TaskContext,
         call: impl FnOnce(&mut T, &mut ValueTransformerContext<'_>) -> Result<R, BoxError>,
     ) -> ProcessResult<Option<R>> {
-        let called = catch_user(|| {
-            let mut context = ValueTransformerContext {
-                cx,
-                name: &self.name,
-                names: &self.names,
-                stores: &self.stores,
-            };
-            call(&mut self.code.borrow_mut(), &mut context)
-        });
+        let called = catch_user(|| call(&mut self.code.borrow_mut(), &mut self.context(cx)));
         cx.try_user(&self.name, || called?)
+    }
+
+    fn context<'a>(&'a self, cx: &'a mut TaskContext) -> ValueTransformerContext<'a> {
+        ValueTransformerContext {
+            cx,
+            name: &self.name,
+            names: &self.names,
+            stores: &self.stores,
+        }
     }
 }
 

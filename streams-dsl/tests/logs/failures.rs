@@ -182,6 +182,26 @@ const STAGES: &[Stage] = &[
         out: ALL_BUT_IT,
     },
     Stage {
+        name: "serializer of keys",
+        stage: ErrorStage::Production,
+        build: |b| {
+            let produced = Produced::with(Panics { reading: false }, Panics { reading: true });
+            let by_value = b.stream::<String, i64>("in").select_key(|_, value| *value);
+            by_value.to_with("out", produced);
+        },
+        out: ALL_BUT_IT,
+    },
+    Stage {
+        name: "closure in the flush of a cache",
+        stage: ErrorStage::Processing,
+        build: |b| {
+            let grouped = b.stream::<String, i64>("in").group_by_key();
+            let last = grouped.reduce(|_, value, _| *value, "last").to_stream();
+            last.map_values(|_, value| value.map(unlucky)).to("out");
+        },
+        out: ALL_BUT_IT,
+    },
+    Stage {
         name: "partitioner",
         stage: ErrorStage::Processing,
         build: |b| {
@@ -210,15 +230,18 @@ const STAGES: &[Stage] = &[
 fn driver(stage: &Stage, handlers: ErrorHandlers) -> TopologyTestDriver {
     let builder = StreamsBuilder::new();
     (stage.build)(&builder);
-    let options = DriverOptions {
+    let mut options = DriverOptions {
         handlers: Arc::new(handlers),
         partitions: [("out".to_owned(), 1)].into(),
         ..DriverOptions::default()
     };
+    if stage.name.ends_with("cache") {
+        options.settings.cache_bytes = 1 << 20;
+    }
     TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap()
 }
 
-fn pipe(driver: &mut TopologyTestDriver, value: i64) -> Result<(), Box<streams_dsl::Error>> {
+pub(super) fn pipe(driver: &mut TopologyTestDriver, value: i64) -> Result<(), Box<streams_dsl::Error>> {
     driver.pipe(
         "in",
         Some(b"a"),
@@ -228,7 +251,7 @@ fn pipe(driver: &mut TopologyTestDriver, value: i64) -> Result<(), Box<streams_d
     )
 }
 
-fn going_on() -> ErrorHandlers {
+pub(super) fn going_on() -> ErrorHandlers {
     ErrorHandlers {
         deserialization: Arc::new(LogAndContinue),
         processing: Arc::new(LogAndContinue),
@@ -279,10 +302,13 @@ fn where_handlers_stop_the_error_names_the_record_and_nothing_of_it_is_visible()
         assert!(error.contains("unlucky"), "{}: {error}", stage.name);
         let at = match stage.name {
             "punctuation" => "punctuation",
-            "serializer" => "topic out",
             _ => "in-0 at offset 1",
         };
         assert!(error.contains(at), "{}: {error}", stage.name);
+        assert!(
+            stage.stage != ErrorStage::Production || error.contains("topic out"),
+            "{error}"
+        );
         assert_eq!(driver.read_all("out").len(), 1, "{}", stage.name);
     }
 }

@@ -43,7 +43,7 @@ impl TaskContext {
         let headers = headers.map(|header| (&*header.key, header.value.as_deref()));
         let (key, value) = (letter.key.as_deref(), letter.value.as_deref());
         let pushed = self.push(output.0, partition, letter.timestamp_ms, key, value, headers, 0);
-        pushed.map_err(|refused| Box::new(refused.as_dead_letter()))
+        pushed.map_err(|refused| Box::new(refused.as_dead_letter(&self.place())))
     }
 
     /// Writes a record for one partition of a topic.
@@ -111,8 +111,9 @@ impl TaskContext {
     ) -> ProcessResult {
         let pushed = self.push(topic.0, partition, timestamp_ms, Some(key), value, headers, slot);
         pushed.map_err(|refused| {
-            self.unlogged.get_or_insert_with(|| Box::new(refused.as_row()));
-            Box::new(refused.as_row())
+            let place = self.place();
+            self.unlogged.get_or_insert_with(|| Box::new(refused.as_row(&place)));
+            Box::new(refused.as_row(&place))
         })
     }
 

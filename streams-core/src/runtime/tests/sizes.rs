@@ -45,6 +45,7 @@ fn rule_4_4_a_record_above_the_limit_of_its_topic_is_refused_before_it_is_sent_a
         "its key has 1 bytes, murmur2 ",
         "producer.max.request.size",
         "production handler",
+        "it was made of in-",
     ] {
         assert!(text.contains(words), "{words}: {text}");
     }
