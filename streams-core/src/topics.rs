@@ -57,6 +57,16 @@ impl Topics {
         self.max_request_bytes.unwrap_or(usize::MAX)
     }
 
+    /// Whether the counts can be those that the group went by when it made this task: all its inputs exist, and one has its
+    /// partition.
+    #[cfg(any(feature = "kafka", test))]
+    pub(crate) fn explain(&self, plan: &crate::topology::TopologyPlan, task: crate::TaskId) -> bool {
+        let inputs = plan.subtopology(task.subtopology).into_iter();
+        let inputs = inputs.flat_map(|plan| plan.source_topics.keys());
+        let counts: Option<Vec<i32>> = inputs.map(|topic| self.partitions(topic)).collect();
+        counts.is_some_and(|counts| counts.iter().any(|count| task.partition < *count))
+    }
+
     /// All topics with their partition counts.
     pub fn iter(&self) -> impl Iterator<Item = (&str, i32)> {
         self.partitions.iter().map(|(topic, count)| (&**topic, *count))

@@ -54,6 +54,8 @@ pub struct StreamThreadCore {
     /// How often the group has said something.
     pub(super) heard: u64,
     pub(super) wanted: Option<BTreeSet<TaskId>>,
+    /// The running tasks were made when a topic had another number of partitions.
+    pub(super) outdated: bool,
     pub(super) hold: Hold,
     pub(super) standbys: Standbys,
     pub(super) steps: VecDeque<Step>,
@@ -146,6 +148,7 @@ impl StreamThreadCore {
             group: GroupIdentity::default(),
             heard: 0,
             wanted: None,
+            outdated: false,
             hold: Hold::default(),
             standbys: Standbys::default(),
             steps: VecDeque::new(),
@@ -268,7 +271,7 @@ impl StreamThreadCore {
 
     /// A task whose revocation is on its way gets no new work; what it has claimed it finishes.
     fn commit_blocks_processing(&self) -> bool {
-        self.wanted.is_some() && !self.has_claimed()
+        self.changes_tasks() && !self.has_claimed()
     }
 
     /// Whether a closed epoch, all of it sent, is on its way through the broker. The next one is processed meanwhile, on top
@@ -290,7 +293,7 @@ impl StreamThreadCore {
         // The thread would hear of the call's end only after a slow record, and the transaction would be open for so long
         // (design rule 1.11).
         let slow = !self.pipelining.may(self.settings.transaction_timeout_ms) || self.epoch_size.limit().is_some();
-        let waits = self.wanted.is_some() || self.claims() || (self.is_transactional() && slow);
+        let waits = self.changes_tasks() || self.claims() || (self.is_transactional() && slow);
         self.is_committing() && (waits || self.is_full() || much())
     }
 
@@ -369,6 +372,8 @@ impl StreamThreadCore {
             }
         } else if std::mem::take(&mut self.hold.unanswered) {
             self.steps.push_back(Step::Acknowledge);
+        } else if self.outdated {
+            self.plan_fresh_tasks(now_ms)?;
         } else if self.is_commit_due(now_ms) {
             self.plan_commit(now_ms, self.offsets_due(now_ms))?;
         } else if let Some(step) = self.next_start_up_step(now_ms) {
@@ -466,7 +471,7 @@ impl StreamThreadCore {
     /// Whether every wanted task runs and no change of tasks is on its way.
     #[must_use]
     pub fn status_settled(&self) -> bool {
-        self.wanted.is_none() && self.tasks.values().all(|slot| matches!(slot, Slot::Running(_)))
+        !self.changes_tasks() && self.tasks.values().all(|slot| matches!(slot, Slot::Running(_)))
     }
 
     /// Whether no step is planned or in flight.

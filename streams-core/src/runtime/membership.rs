@@ -83,6 +83,7 @@ impl StreamThreadCore {
         self.totals.memberships_lost += 1;
         self.hold = Hold::default();
         self.wanted = None;
+        self.outdated = false;
         self.standbys.lost();
         let kept = self.clear_steps();
         self.closed = None;
@@ -125,7 +126,8 @@ impl StreamThreadCore {
     /// Gives away the tasks that are no longer wanted and takes up the new ones.
     pub(super) fn release_and_take_up(&mut self) -> ProcessResult {
         // Of an assignment that came after this step was planned; it is planned again.
-        let is_unfinished = |task: &Task| self.is_last_chance(task.id()) && (task.has_claimed() || task.is_touched());
+        let leaves = |task: &Task| self.wanted.as_ref().is_some_and(|wanted| !wanted.contains(&task.id()));
+        let is_unfinished = |task: &Task| self.claims() && leaves(task) && (task.has_claimed() || task.is_touched());
         if self.running().any(is_unfinished) {
             return Ok(());
         }

@@ -14,6 +14,7 @@ mod global_age;
 mod hanging;
 mod membership;
 mod meter;
+mod outdated;
 mod pipelining;
 mod plain;
 mod query;

@@ -41,6 +41,7 @@ impl StreamThreadCore {
             .extend(closed.into_iter().flat_map(|closed| closed.tasks));
         self.plain_dropped();
         self.commit_now = false;
+        self.outdated = false;
         self.epoch_size.dropped();
         self.transaction_overran = false;
         self.incarnation += 1;

@@ -34,13 +34,6 @@ pub(super) struct LatestStart {
 }
 
 impl StreamThreadCore {
-    /// The topics' partition counts, or how large their records may be, changed or became known. Tasks that run already go on
-    /// with what they know.
-    pub fn set_topics(&mut self, topics: std::sync::Arc<crate::topics::Topics>) {
-        self.queries.know_topics(&self.plan, &topics);
-        self.topics = topics;
-    }
-
     /// The topics as they were told last.
     #[must_use]
     pub fn topics(&self) -> &std::sync::Arc<crate::topics::Topics> {

@@ -133,7 +133,7 @@ impl StreamThreadCore {
             }
         };
         let tasks: Vec<_> = self.tasks.iter().map(task).collect();
-        let settled = self.wanted.is_none() && tasks.iter().all(|task| task.phase == TaskPhase::Running);
+        let settled = self.status_settled();
         let counters = self.all_counters();
         CoreStatus {
             tasks,

@@ -11,6 +11,7 @@ use super::clock::Clock;
 use super::cluster::Cluster;
 use super::committed::CommittedReader;
 use super::committer::Committer;
+use super::counts::Counts;
 use super::effects::Clients;
 use super::instance::{Inner, ThreadHandle, lock};
 use super::internal_topics::InternalTopics;
@@ -202,6 +203,7 @@ impl Launcher {
             let thread = StreamThread {
                 number,
                 core,
+                counts: Counts::new(&clients.producer_config),
                 clients,
                 events,
                 plan,

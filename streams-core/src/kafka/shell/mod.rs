@@ -8,6 +8,7 @@ mod clock;
 mod cluster;
 mod committed;
 mod committer;
+mod counts;
 mod effects;
 mod global;
 mod hooks;

@@ -13,6 +13,7 @@ use std::time::Duration;
 use streams_state::MemoryBudget;
 
 use super::clock::Clock;
+use super::counts::Counts;
 use super::effects::Clients;
 use super::operate::{Controlled, Seen};
 use super::shares::{Share, Shares};
@@ -88,6 +89,7 @@ pub(super) struct StreamThread {
     pub(super) behind: VecDeque<MembershipEvent>,
     /// Since when the cluster does not answer.
     pub(super) unanswered_since_ms: Option<i64>,
+    pub(super) counts: Counts,
     pub(super) task_timeout_ms: i64,
     pub(super) metrics: ThreadMetrics,
     pub(super) activity: ActivitySampler,
@@ -148,6 +150,8 @@ impl StreamThread {
     fn round(&mut self) -> ProcessResult {
         let now_ms = self.now_and_alive();
         self.membership()?;
+        self.counts
+            .look(&self.clients.cluster, &self.plan, &mut self.core, now_ms);
         self.shared.asks.answer(&mut self.core);
         self.look_at_controls();
         while let Some(restored) = self.clients.restorer.try_result() {

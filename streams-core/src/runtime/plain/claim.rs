@@ -40,10 +40,10 @@ impl StreamThreadCore {
         self.claims() && self.running().any(gets_on)
     }
 
-    /// Whether what a task has claimed is processed now or never: it is given away. It waits neither for the throttle nor for
-    /// its other inputs then, of which no more is claimed.
+    /// Whether what a task has claimed is processed now or never: it is given away or made anew. It waits neither for the
+    /// throttle nor for its other inputs then, of which no more is claimed.
     pub(in crate::runtime) fn is_last_chance(&self, task: TaskId) -> bool {
-        self.claims() && self.wanted.as_ref().is_some_and(|wanted| !wanted.contains(&task))
+        self.claims() && (self.outdated || self.wanted.as_ref().is_some_and(|wanted| !wanted.contains(&task)))
     }
 
     /// Whether nothing may be processed now: a claim of the member that we are no more may still be on its way.

@@ -9,6 +9,7 @@ mod crash;
 mod ends;
 mod faults;
 mod global;
+mod growing;
 mod latest;
 mod meters;
 mod nodes;

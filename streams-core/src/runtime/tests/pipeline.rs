@@ -17,7 +17,7 @@ fn world(topology: &Topology) -> World {
     world
 }
 
-fn is_of_a_commit(effect: &Effect) -> bool {
+pub(super) fn is_of_a_commit(effect: &Effect) -> bool {
     matches!(
         effect,
         Effect::Flush { .. }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::mpsc::TryRecvError;
 
 use super::{StreamThread, ThreadEvent};
+use crate::TaskId;
 use crate::error::{Error, ProcessResult, grant_text};
 use crate::kafka::admin::TopicOperation;
 use crate::kafka::shell::clock::Clock;
@@ -19,6 +20,8 @@ use crate::runtime::{FailureClass, GroupIdentity};
 
 /// How long an event waits for an answer of the cluster before it is tried again, milliseconds.
 const RETRY_MS: i64 = 200;
+/// How long the broker that is asked may know less of the inputs than the group's coordinator, milliseconds.
+const BEHIND_MS: i64 = 10_000;
 
 impl StreamThread {
     /// Applies what the group says, in order, each event whole before the next.
@@ -70,7 +73,7 @@ impl StreamThread {
                     ready,
                     "the group assigned tasks"
                 );
-                if ready && !active.is_empty() && !self.closing && !self.refresh_topics()? {
+                if ready && !active.is_empty() && !self.closing && !self.refresh_topics(&active)? {
                     // The cluster does not answer now. The events behind this one wait too: they are applied in order.
                     let event = MembershipEvent::Assigned {
                         assignment,
@@ -103,6 +106,9 @@ impl StreamThread {
                 self.core.on_rebalancing(self.clock.now_ms());
             }
             MembershipEvent::Epoch { member } => {
+                if member.epoch != self.core.group().member_epoch {
+                    self.counts.doubt();
+                }
                 self.core.on_epoch(GroupIdentity {
                     member_id: member.member_id,
                     member_epoch: member.epoch,
@@ -112,6 +118,7 @@ impl StreamThread {
                 tracing::warn!(%reason, "every task is lost; uncommitted work is dropped");
                 self.clients.assignment = assignment;
                 self.gate.lost();
+                self.unanswered_since_ms = None;
                 self.core.on_lost()?;
                 self.tell(State::Rebalancing);
             }
@@ -225,11 +232,19 @@ impl StreamThread {
         }
     }
 
-    /// Learns the partition counts; false = the cluster does not answer now.
-    fn refresh_topics(&mut self) -> ProcessResult<bool> {
-        let error = match self.clients.cluster.topics(&self.plan) {
+    /// Learns the partition counts; false = the cluster does not answer now, or does not know the inputs of these tasks yet.
+    fn refresh_topics(&mut self, tasks: &[TaskId]) -> ProcessResult<bool> {
+        let answer = self.clients.cluster.topics(&self.plan);
+        let now_ms = self.clock.now_ms();
+        let waited_ms = now_ms - *self.unanswered_since_ms.get_or_insert(now_ms);
+        let error = match answer {
+            Ok(topics) if waited_ms < BEHIND_MS && !tasks.iter().all(|task| topics.explain(&self.plan, *task)) => {
+                tracing::info!("a broker does not know all inputs of the tasks yet; the assignment waits");
+                return Ok(false);
+            }
             Ok(mut topics) => {
                 self.unanswered_since_ms = None;
+                self.counts.asked(now_ms);
                 let Clients { sizes, cluster, .. } = &mut self.clients;
                 sizes.learn(cluster, &mut topics);
                 if sizes.are_batches_too_large(cluster) {
@@ -240,8 +255,6 @@ impl StreamThread {
             }
             Err(error) => error,
         };
-        let now_ms = self.clock.now_ms();
-        let waited_ms = now_ms - *self.unanswered_since_ms.get_or_insert(now_ms);
         let failure = cluster::failure_of(&error);
         if failure.class == FailureClass::Retriable && waited_ms < self.task_timeout_ms {
             tracing::warn!(%error, "topics can't be described now; the assignment waits");
