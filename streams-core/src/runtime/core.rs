@@ -75,6 +75,8 @@ pub struct StreamThreadCore {
     /// What the guarantees without transactions need to know.
     pub(super) plain: Plain,
     pub(super) commit_now: bool,
+    /// What was planned last is a commit.
+    commit_had_turn: bool,
     pub(super) last_commit_ms: i64,
     pub(super) last_commit_took_ms: i64,
     pub(super) commit_before_took_ms: i64,
@@ -163,6 +165,7 @@ impl StreamThreadCore {
             without_offsets: BTreeSet::new(),
             plain: Plain::default(),
             commit_now: false,
+            commit_had_turn: false,
             last_commit_ms: now_ms,
             last_commit_took_ms: 0,
             commit_before_took_ms: 0,
@@ -374,16 +377,22 @@ impl StreamThreadCore {
             self.steps.push_back(Step::Acknowledge);
         } else if self.outdated {
             self.plan_fresh_tasks(now_ms)?;
-        } else if self.is_commit_due(now_ms) {
+        } else {
+            return self.plan_work(now_ms);
+        }
+        Ok(())
+    }
+
+    /// A commit goes first, but not twice in a row: what is processed beside one may make the next due at once, for as long as
+    /// records come (design rule 1.15).
+    fn plan_work(&mut self, now_ms: i64) -> ProcessResult {
+        let commit_is_due = self.is_commit_due(now_ms);
+        let others_may = std::mem::take(&mut self.commit_had_turn) || !commit_is_due;
+        if let Some(step) = others_may.then(|| self.next_chore(now_ms)).flatten() {
+            self.steps.push_back(step);
+        } else if commit_is_due {
+            self.commit_had_turn = true;
             self.plan_commit(now_ms, self.offsets_due(now_ms))?;
-        } else if let Some(step) = self.next_start_up_step(now_ms) {
-            self.steps.push_back(step);
-        } else if let Some(step) = self.next_standby_step(now_ms) {
-            self.steps.push_back(step);
-        } else if self.is_purge_due(now_ms) {
-            self.steps.push_back(Step::Purge);
-        } else if self.is_look_due(now_ms) {
-            self.steps.push_back(Step::ListEnds);
         } else if self.is_send_due(now_ms) {
             self.plan_send();
         } else if self.is_claim_due(now_ms) {
@@ -392,6 +401,14 @@ impl StreamThreadCore {
             self.plan_backpressure();
         }
         Ok(())
+    }
+
+    /// The next step that has nothing to do with the records in hand.
+    fn next_chore(&mut self, now_ms: i64) -> Option<Step> {
+        self.next_start_up_step(now_ms)
+            .or_else(|| self.next_standby_step(now_ms))
+            .or_else(|| self.is_purge_due(now_ms).then_some(Step::Purge))
+            .or_else(|| self.is_look_due(now_ms).then_some(Step::ListEnds))
     }
 
     /// Every non-empty outbox, with the epoch that delivery reports must carry. The shell sends them and then calls

@@ -1,8 +1,10 @@
 //! What a thread takes in, and whose turn it is.
 
 use super::World;
-use super::nodes::copy;
+use super::nodes::{copy, copy_through};
+use super::pipeline::is_of_a_commit;
 use crate::TaskId;
+use crate::config::ProcessingGuarantee;
 use crate::runtime::Effect;
 
 fn processed(world: &mut World, partition: i32) -> u64 {
@@ -65,4 +67,55 @@ fn most_buffered(limit: fn(&mut crate::runtime::RuntimeSettings)) -> usize {
     }
     assert_eq!(ahead, 100);
     most
+}
+
+/// Works on a backlog for so many rounds. A record is processed beside every call of a commit; with `asks`, each of them asks for
+/// a commit. Answers the names of the effects.
+fn work_beside_commits(world: &mut World, rounds: usize, asks: bool) -> Vec<&'static str> {
+    let process = world.process.as_mut().unwrap();
+    let (shell, core) = (&mut process.shell, &mut process.core);
+    let mut names = Vec::new();
+    for _ in 0..rounds {
+        let effect = core.next_effect(world.now_ms).unwrap();
+        if effect.as_ref().is_none_or(is_of_a_commit) {
+            core.accept(&mut shell.fetch(&world.broker, 3)).unwrap();
+            if core.process(world.now_ms, 1).unwrap() > 0 && asks {
+                core.request_commit();
+            }
+            world.now_ms += 1;
+        }
+        if let Some(effect) = effect {
+            names.push(effect.name());
+            shell.perform(effect, core, &mut world.broker, world.now_ms).unwrap();
+        }
+    }
+    names
+}
+
+/// What is processed beside one commit makes the next one due, with `commit.interval.ms=0` or a processor that always asks.
+#[test]
+fn rule_1_15_commits_that_follow_each_other_keep_no_task_from_starting_and_no_topic_from_being_purged() {
+    for guarantee in [ProcessingGuarantee::ExactlyOnceV2, ProcessingGuarantee::AtLeastOnce] {
+        for (commit_interval_ms, asks) in [(0, false), (100, true)] {
+            let what = format!("{guarantee:?}, every {commit_interval_ms} ms");
+            let mut world = World::new(copy_through(), 0);
+            world.broker.create_topic("app-through", 2);
+            world.settings.guarantee = guarantee;
+            world.settings.commit_interval_ms = commit_interval_ms;
+            world.settings.purge_interval_ms = 50;
+            world.feed((0..2_000).map(|at| ("b", at)));
+            world.feed([("a", 1)]);
+            world.tasks = vec![TaskId::new(0, 0), TaskId::new(1, 0)];
+            world.start();
+            work_beside_commits(&mut world, 100, asks);
+            let (group, tasks) = (world.core().group().clone(), world.tasks.clone());
+            world
+                .core()
+                .on_assigned(group, tasks.into_iter().chain([TaskId::new(0, 1)]));
+            let effects = work_beside_commits(&mut world, 400, asks);
+            assert!(world.core().buffered() > 0, "{what}: the backlog is gone");
+            assert_eq!(processed(&mut world, 1), 1, "{what}");
+            assert!(effects.contains(&"purge"), "{what}");
+        }
+    }
 }
