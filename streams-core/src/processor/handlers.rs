@@ -119,7 +119,8 @@ pub trait ProductionHandler: Send + Sync {
     /// Decides about a key or value that has no byte form, or is too large.
     fn handle_serialization(&self, context: &ErrorContext, topic: &str, error: &SerdeError) -> HandlerResponse;
 
-    /// Decides about a send that failed; `retriable` tells whether it may pass.
+    /// Decides about a send that failed; `retriable` tells whether it may pass. It is not asked about a missing permission or a
+    /// name that no topic can have: these end the thread.
     fn handle_send(&self, topic: &str, code: &str, message: &str, retriable: bool) -> ProductionDecision;
 }
 

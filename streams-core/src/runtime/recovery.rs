@@ -368,7 +368,8 @@ impl StreamThreadCore {
         }
     }
 
-    /// What the production handler says about a record that could not be sent.
+    /// What the production handler says about a record that could not be sent. It is not asked where the refusal is not the
+    /// record's: it would drop all of them. Java: `RecordCollectorImpl.isFatalException`.
     pub(super) fn production_decision(
         &self,
         topic: &str,
@@ -376,6 +377,9 @@ impl StreamThreadCore {
         message: &str,
         retriable: bool,
     ) -> ProductionDecision {
+        if code.ends_with("AUTHORIZATION_FAILED") || code == "TOPIC_EXCEPTION" {
+            return ProductionDecision::Fail;
+        }
         let handler = &self.handlers.production;
         let ask = || handler.handle_send(topic, code, message, retriable);
         match ask_handler(ask, ProductionDecision::Fail) {

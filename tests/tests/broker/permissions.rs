@@ -99,6 +99,17 @@ fn an_output_that_may_not_be_written_stops_the_application_and_is_named() {
 }
 
 #[test]
+fn without_transactions_no_handler_drops_what_may_not_be_written() {
+    let app = without(Resource::Topic, |id| format!("{id}.out"), Operation::Write)
+        .with("processing.guarantee", "at_least_once")
+        .with("production.exception.handler", "LogAndContinueExceptionHandler");
+    let error = fails(&app);
+    assert_names(&error, &[app.name("out"), "Write"]);
+    let committed = app.kafka().topics().committed_offsets(&app.id, app.name("in")).unwrap();
+    assert!(committed.get(&0) < Some(&1), "{committed:?}");
+}
+
+#[test]
 fn a_changelog_that_may_not_be_written_stops_the_application_and_is_named() {
     let app = without(Resource::Topic, |id| format!("{id}-c-changelog"), Operation::Write);
     let error = fails(&app);

@@ -490,3 +490,31 @@ fn an_undelivered_output_is_left_out_repeated_or_fatal_as_the_production_handler
         assert!(matches!(*error, Error::Produce { .. }), "{error}");
     }
 }
+
+/// Every record would meet the same refusal, and each start would drop some more.
+#[test]
+fn no_handler_can_drop_records_for_a_topic_that_may_not_be_written_or_can_not_exist() {
+    for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {
+        for code in [
+            "TOPIC_AUTHORIZATION_FAILED",
+            "CLUSTER_AUTHORIZATION_FAILED",
+            "TOPIC_EXCEPTION",
+        ] {
+            let mut world = world(&copy(), 0);
+            world.settings.guarantee = guarantee;
+            world.handlers = Arc::new(ErrorHandlers {
+                production: Arc::new(LogAndContinue),
+                ..ErrorHandlers::default()
+            });
+            world.start();
+            let mut refused = undelivered(false, false);
+            if let Outcome::PartlyFlushed { undelivered, .. } = &mut refused {
+                undelivered[0].code = code.to_owned();
+            }
+            let answered = world.answer_at(|effect| matches!(effect, Effect::Flush { .. }), refused);
+            let error = answered.expect_err(code).to_string();
+            assert!(error.contains(code) && error.contains("out-0"), "{error}");
+            assert_eq!(totals(&world).dropped_at_send, 0);
+        }
+    }
+}
