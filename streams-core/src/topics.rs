@@ -3,6 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::error::ProcessResult;
+
+/// Finds the partition counts of topics that the topology does not name, or that did not exist when the others were told.
+pub(crate) trait PartitionSource: std::fmt::Debug + Send + Sync {
+    /// `None`: there is no such topic.
+    fn partitions(&self, topic: &str) -> ProcessResult<Option<i32>>;
+}
+
 /// Partition counts, and how large a record may be, by full topic name. Immutable: a change makes a new one.
 #[derive(Clone, Debug, Default)]
 pub struct Topics {
@@ -10,6 +18,7 @@ pub struct Topics {
     max_message_bytes: BTreeMap<Arc<str>, usize>,
     max_request_bytes: Option<usize>,
     prefix: String,
+    others: Option<Arc<dyn PartitionSource>>,
 }
 
 impl Topics {
@@ -21,6 +30,7 @@ impl Topics {
             max_message_bytes: BTreeMap::new(),
             max_request_bytes: None,
             prefix: format!("{application_id}-"),
+            others: None,
         }
     }
 
@@ -33,6 +43,17 @@ impl Topics {
     #[must_use]
     pub fn partitions(&self, topic: &str) -> Option<i32> {
         self.partitions.get(topic).copied()
+    }
+
+    /// Notes who is asked for other counts.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn set_source(&mut self, others: Arc<dyn PartitionSource>) {
+        self.others = Some(others);
+    }
+
+    /// Asks for a count that is not known, which may take as long as a broker does; `None`: there is no such topic.
+    pub(crate) fn ask_for_partitions(&self, topic: &str) -> ProcessResult<Option<i32>> {
+        self.others.as_ref().map_or(Ok(None), |others| others.partitions(topic))
     }
 
     /// Notes the topic's own `max.message.bytes`: bytes that a batch may have, and so a record alone in one. What is not

@@ -190,6 +190,10 @@ impl<K: 'static, V: 'static> Sink<K, V> {
             Ok(present) => present.then_some(&*buffers.value),
             Err(error) => return self.unwritable(cx, topic, "value", error),
         };
+        let count = match count {
+            None => self.ask_for_count(cx, topic, key)?,
+            known => known,
+        };
         let by_key = match (key, count) {
             (Some(key), Some(count)) => partition_for_key(self.key.partition_bytes(key), count),
             _ => ANY_PARTITION,
@@ -201,8 +205,7 @@ impl<K: 'static, V: 'static> Sink<K, V> {
                     None => return Ok(()),
                 }
             }
-            (Some(_), None) => return Err(self.without_count(cx, topic)),
-            (None, _) => Partitions::Default,
+            _ => Partitions::Default,
         };
         let headers = || {
             record
@@ -229,6 +232,25 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         }
     }
 
+    /// The client knows the count of every topic and places a record by its whole key. For anything else it has to be known here.
+    fn ask_for_count(&self, cx: &TaskContext, topic: &str, key: Option<&[u8]>) -> ProcessResult<Option<i32>> {
+        let by_part = key.is_some_and(|key| self.key.partition_bytes(key).len() != key.len());
+        if self.partitioner.is_none() && !by_part {
+            return Ok(None);
+        }
+        match cx.topics().ask_for_partitions(topic)? {
+            None if self.partitioner.is_some() => Err(Box::new(Error::Topics {
+                message: format!(
+                    "the partitioner of node {} in task {} needs the partitions of topic {topic}, which does not exist: create it, \
+                     or correct its name in the topology",
+                    self.name,
+                    cx.task()
+                ),
+            })),
+            count => Ok(count),
+        }
+    }
+
     fn count(&self, cx: &TaskContext, topic: &str, copies: u64, payload: usize, timestamp_ms: i64) {
         if copies == 0 {
             return;
@@ -244,20 +266,6 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         self.meter
             .e2e_ms
             .note(u64::try_from(cx.now_ms - timestamp_ms).unwrap_or(0));
-    }
-
-    /// Left to the client, the record would go to another partition than the one that its readers look at.
-    #[cold]
-    fn without_count(&self, cx: &TaskContext, topic: &str) -> Box<Error> {
-        Box::new(Error::Topics {
-            message: format!(
-                "sink {} of task {} has a partitioner, and at {} the partitions of topic {topic} are not known: create the topic before \
-                 the start, and name it in the topology (`split` and `to_with` instead of a topic that is chosen for each record)",
-                self.name,
-                cx.task(),
-                cx.place()
-            ),
-        })
     }
 
     #[cold]

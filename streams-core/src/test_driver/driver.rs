@@ -416,6 +416,7 @@ fn make_topics(plan: &TopologyPlan, options: &DriverOptions, broker: &mut Memory
     // Topics that records choose as they come are known to the test alone.
     for (topic, count) in &options.partitions {
         broker.create_topic(topic, *count);
+        topics.set_partitions(topic, topics.partitions(topic).unwrap_or(*count));
     }
     if let Some(topic) = &options.handlers.dead_letter_topic {
         broker.create_topic(topic, 1);

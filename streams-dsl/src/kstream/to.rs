@@ -58,8 +58,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         self.to_dynamic_with(choose, Produced::default())
     }
 
-    /// As [`to_dynamic`](Self::to_dynamic), in a given way. The partitions of a topic that the topology names nowhere are not known:
-    /// the client places its records by murmur2 of the whole key, and a partitioner ends the thread with an error.
+    /// As [`to_dynamic`](Self::to_dynamic), in a given way. With a partitioner the first record for each topic waits until a broker
+    /// has told its partitions, a minute at most.
     pub fn to_dynamic_with(
         &self,
         choose: impl Fn(&K, &V, &RecordContext) -> String + Send + Sync + 'static,

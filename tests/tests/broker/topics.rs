@@ -1,7 +1,7 @@
 //! Topics that do not fit: what the application says.
 
 use rdkafka::admin::{AdminOptions, NewPartitions};
-use streams_dsl::{Consumed, Materialized};
+use streams_dsl::{Consumed, Materialized, Partitions, Produced, Window, Windowed};
 use streams_testkit::wait_until;
 use streams_tests::broker;
 use streams_tests::local::{LIMIT, Local, expected, stop, wait_error};
@@ -165,4 +165,89 @@ fn an_input_without_state_that_grows_while_the_application_runs_is_read_whole() 
     app.wait_committed_of(&streams, "in", 2, 1);
     stop(&streams);
     assert_eq!(app.rows("out").len(), 2);
+}
+
+/// There is no new task, so the group assigns nothing.
+#[test]
+fn the_smaller_of_two_inputs_that_grows_while_the_application_runs_is_read_whole() {
+    let app = Local::new("growing-merge", &[("L", 2), ("R", 1), ("out", 1)], |builder, names| {
+        let right = builder.stream::<String, String>(names.of("R"));
+        let left = builder.stream::<String, String>(names.of("L"));
+        left.merge(&right).to(names.of("out"));
+    });
+    let streams = app.start_running();
+    app.produce("R", &[("a", Some("x"), 1)]);
+    app.wait_committed(&streams, "R", 1);
+    grow(app.name("R"), 2);
+    app.produce_to("R", 1, &[("b", Some("y"), 2)]);
+    app.wait_committed_of(&streams, "R", 1, 1);
+    stop(&streams);
+    assert_eq!(app.rows("out"), expected(&[("a", "x", 1), ("b", "y", 2)]));
+}
+
+fn to_the_last() -> Produced<String, String> {
+    Produced::default().partitioned_by(|_, _, _, count| Partitions::One(count - 1))
+}
+
+/// Whoever reads it finds a key where other producers put it.
+#[test]
+fn an_output_that_grows_while_the_application_runs_is_partitioned_by_its_new_count() {
+    let topics = [("in", 1), ("named", 1), ("chosen", 1)];
+    let app = Local::new("growing-output", &topics, |builder, names| {
+        let stream = builder.stream::<String, String>(names.of("in"));
+        stream.to_with(names.of("named"), to_the_last());
+        let chosen = names.of("chosen").to_owned();
+        stream.to_dynamic_with(move |_, _, _| chosen.clone(), to_the_last());
+    })
+    .with("metadata.max.age.ms", "500");
+    let streams = app.start_running();
+    let mut sent = 0;
+    let mut send = || {
+        app.produce("in", &[("a", Some("x"), 1)]);
+        sent += 1;
+        app.wait_committed(&streams, "in", sent);
+        usize::try_from(sent).unwrap()
+    };
+    let mut records = send();
+    for output in ["named", "chosen"] {
+        grow(app.name(output), 3);
+        wait_until("a record in the new last partition", LIMIT, || {
+            records = send();
+            Ok(app.records(output).iter().any(|record| record.partition == 2))
+        })
+        .unwrap();
+    }
+    stop(&streams);
+    assert_eq!(app.records("named").len(), records);
+    assert_eq!(app.records("chosen").len(), records);
+}
+
+#[test]
+fn a_topic_that_records_choose_is_partitioned_like_one_that_the_topology_names() {
+    let outputs = ["named", "chosen", "named-windows", "chosen-windows"];
+    let topics: Vec<_> = outputs.iter().map(|topic| (*topic, 5)).chain([("in", 1)]).collect();
+    let app = Local::new("chosen", &topics, |builder, names| {
+        let stream = builder.stream::<String, String>(names.of("in"));
+        stream.to_with(names.of("named"), to_the_last());
+        let chosen = names.of("chosen").to_owned();
+        stream.to_dynamic_with(move |_, _, _| chosen.clone(), to_the_last());
+        let windows = stream.select_key(|key, _| Windowed::new(key.clone(), Window::new(0, 10)));
+        windows.to(names.of("named-windows"));
+        let chosen = names.of("chosen-windows").to_owned();
+        windows.to_dynamic(move |_, _, _| chosen.clone());
+    });
+    let rows = ["a", "b", "c", "d", "e", "f", "g", "h"].map(|key| (key, Some("x"), 1));
+    app.produce("in", &rows);
+    let streams = app.start();
+    app.wait_committed(&streams, "in", 8);
+    stop(&streams);
+    let [named, chosen, named_windows, chosen_windows] = outputs.map(|output| {
+        let records = app.records(output).into_iter();
+        let mut places: Vec<_> = records.map(|record| (record.key, record.partition)).collect();
+        places.sort_unstable();
+        places
+    });
+    assert_eq!((named.len(), named_windows.len()), (8, 8));
+    assert_eq!(chosen, named);
+    assert_eq!(chosen_windows, named_windows);
 }

@@ -1,11 +1,19 @@
-//! Partition counts between two assignments: the group says nothing when an output grows, or an input whose tasks exist.
+//! Partition counts between two assignments: the group says nothing when an output grows, or an input whose tasks exist, and
+//! knows nothing of the topics that records choose.
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 
+use super::clock::Clock;
 use super::cluster::{Cluster, topics_of};
+use super::instance::lock;
+use crate::error::{Error, ProcessResult};
+use crate::kafka::admin::AdminClient;
+use crate::kafka::errors::{ClientError, ClientErrorKind};
+use crate::kafka::producer::DEFAULT_SEND_WAIT_MS;
 use crate::kafka::properties::ClientProperties;
 use crate::runtime::StreamThreadCore;
-use crate::topics::Topics;
+use crate::topics::{PartitionSource, Topics};
 use crate::topology::TopologyPlan;
 
 /// The default of `metadata.max.age.ms`.
@@ -30,6 +38,16 @@ impl Counts {
         }
     }
 
+    /// Who finds the counts that the plan does not give.
+    pub(super) fn source(&self, cluster: &Cluster) -> Arc<dyn PartitionSource> {
+        Arc::new(OtherTopics {
+            admin: cluster.admin().clone(),
+            clock: Clock::new(),
+            max_age_ms: self.max_age_ms,
+            known: Mutex::default(),
+        })
+    }
+
     /// The counts were asked for now.
     pub(super) fn asked(&mut self, now_ms: i64) {
         self.next_ms = now_ms.saturating_add(self.max_age_ms);
@@ -52,5 +70,44 @@ impl Counts {
             topics.set_partitions(&topic, count.max(topics.partitions(&topic).unwrap_or(0)));
         }
         core.set_topics(Arc::new(topics));
+    }
+}
+
+/// Asks for a topic when the first record needs its count, as Java's `KafkaProducer.partitionsFor` does.
+#[derive(Debug)]
+struct OtherTopics {
+    admin: AdminClient,
+    clock: Clock,
+    max_age_ms: i64,
+    /// Counts, with when they were asked for.
+    known: Mutex<BTreeMap<String, (i32, i64)>>,
+}
+
+impl OtherTopics {
+    fn ask(&self, topic: &str, timeout_ms: u64) -> Result<Option<i32>, ClientError> {
+        match self.admin.describe_topics(&[topic], timeout_ms)?.pop() {
+            Some((_, Ok(described))) => Ok(Some(described.partitions)),
+            Some((_, Err(error))) if error.kind != ClientErrorKind::UnknownTopic => Err(error.of_output()),
+            _ => Ok(None),
+        }
+    }
+}
+
+impl PartitionSource for OtherTopics {
+    fn partitions(&self, topic: &str) -> ProcessResult<Option<i32>> {
+        let (known, now_ms) = (lock(&self.known).get(topic).copied(), self.clock.now_ms());
+        let count = match known {
+            Some((count, asked_ms)) if now_ms - asked_ms < self.max_age_ms => return Ok(Some(count)),
+            Some((count, _)) => self.ask(topic, LOOK_MS).ok().flatten().or(Some(count)),
+            None => self.ask(topic, DEFAULT_SEND_WAIT_MS).map_err(|error| Error::Kafka {
+                what: format!("finding the partitions of topic {topic}"),
+                code: error.name.clone(),
+                message: error.to_string(),
+            })?,
+        };
+        if let Some(count) = count {
+            lock(&self.known).insert(topic.to_owned(), (count, self.clock.now_ms()));
+        }
+        Ok(count)
     }
 }

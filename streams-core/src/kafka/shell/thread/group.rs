@@ -246,6 +246,7 @@ impl StreamThread {
                 self.unanswered_since_ms = None;
                 self.counts.asked(now_ms);
                 let Clients { sizes, cluster, .. } = &mut self.clients;
+                topics.set_source(self.counts.source(cluster));
                 sizes.learn(cluster, &mut topics);
                 if sizes.are_batches_too_large(cluster) {
                     self.core.renew_producer();
