@@ -80,6 +80,16 @@ impl StreamThreadCore {
         (missing > 0).then(|| (missing + rate - 1) / rate)
     }
 
+    /// How long all records that wait do so for another input of their task (`max.task.idle.ms`) unless something is fetched,
+    /// milliseconds; `None` = some need not, or none waits.
+    #[cfg(any(feature = "kafka", test))]
+    pub(crate) fn idle_ms(&self, now_ms: i64) -> Option<i64> {
+        let with_records = self.working().filter(|task| task.workable() > 0);
+        // A task that does not wait is less than any that does.
+        let until_ms = with_records.map(|task| task.idles_until_ms(now_ms)).min()??;
+        Some(until_ms.saturating_sub(now_ms))
+    }
+
     /// How many records may be processed now.
     pub(super) fn throttle_room(&mut self, now_ms: i64) -> usize {
         self.throttle.room(self.controls.records_per_second, now_ms)

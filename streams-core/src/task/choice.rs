@@ -19,7 +19,7 @@ pub(crate) enum Readiness {
 
 /// Decides by `max.task.idle.ms`: -1 never waits; otherwise an empty input whose broker may still hold records is waited
 /// for without limit, and a drained one for `max_idle_ms` after it was first seen drained.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct IdleClock {
     idle_since_ms: Option<i64>,
     /// Nothing is waited for.

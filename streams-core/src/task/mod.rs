@@ -331,6 +331,19 @@ impl Task {
         self.queues.iter().map(PartitionQueue::workable).sum()
     }
 
+    /// Until when its records wait for those of another input, if they do (ms since the Unix epoch).
+    #[cfg(any(feature = "kafka", test))]
+    pub(crate) fn idles_until_ms(&self, now_ms: i64) -> Option<i64> {
+        match self
+            .idle
+            .clone()
+            .readiness(&self.queues, self.limits.max_idle_ms, now_ms)
+        {
+            Readiness::Waiting(until_ms) => Some(until_ms.unwrap_or(i64::MAX)),
+            Readiness::Ready | Readiness::Enforced | Readiness::Empty => None,
+        }
+    }
+
     /// Bytes of the fetched batches that wait in its queues.
     pub(crate) fn queue_bytes(&self) -> usize {
         self.queues.iter().map(PartitionQueue::buffered_bytes).sum()

@@ -293,9 +293,9 @@ impl StreamThread {
         let now_ms = self.clock.now_ms();
         let mut most_ms = self.poll_ms;
         if self.core.buffered() > 0 && self.core.waits_until_ms(now_ms).is_none() {
-            match self.core.throttled_ms() {
+            match self.core.idle_ms(now_ms).or_else(|| self.core.throttled_ms()) {
                 None => return 0,
-                Some(throttled_ms) => most_ms = most_ms.min(throttled_ms),
+                Some(held_ms) => most_ms = most_ms.min(held_ms),
             }
         }
         let due_ms = self.core.next_deadline_ms(now_ms).unwrap_or(i64::MAX);

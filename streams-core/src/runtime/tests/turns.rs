@@ -1,7 +1,7 @@
 //! What a thread takes in, and whose turn it is.
 
 use super::World;
-use super::nodes::{copy, copy_through};
+use super::nodes::{copy, copy_through, merge};
 use super::pipeline::is_of_a_commit;
 use crate::TaskId;
 use crate::config::ProcessingGuarantee;
@@ -118,4 +118,31 @@ fn rule_1_15_commits_that_follow_each_other_keep_no_task_from_starting_and_no_to
             assert!(effects.contains(&"purge"), "{what}");
         }
     }
+}
+
+/// A thread that took them for work would look for records again at once, and keep a processor busy.
+#[test]
+fn records_that_wait_for_another_input_let_the_thread_wait_too() {
+    let mut world = World::new(merge(), 0);
+    world.broker.create_topic("other", 2);
+    world.settings.max_task_idle_ms = 5_000;
+    world.start();
+    world.run_to_end();
+    let began_ms = world.now_ms;
+    assert_eq!(world.core().idle_ms(began_ms), None);
+    let arrives = |world: &mut World, key, now_ms| {
+        world.feed([(key, 1)]);
+        let process = world.process.as_mut().unwrap();
+        let mut fetched = process.shell.fetch(&world.broker, 3);
+        process.core.accept(&mut fetched).unwrap();
+        assert_eq!(process.core.process(now_ms, 10).unwrap(), 0);
+    };
+    arrives(&mut world, "a", began_ms);
+    arrives(&mut world, "b", began_ms + 1_000);
+    assert_eq!(world.core().idle_ms(began_ms + 2_000), Some(3_000));
+    assert_eq!(
+        world.core().idle_ms(began_ms + 5_000),
+        None,
+        "one of the tasks may go on"
+    );
 }
