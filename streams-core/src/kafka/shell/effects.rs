@@ -2,7 +2,7 @@
 
 use streams_state::StateDirectory;
 
-use super::clock::Watch;
+use super::clock::{Clock, Watch};
 use super::cluster::{Cluster, failure_of};
 use super::committed::CommittedReader;
 use super::committer::{CallError, CommitCall, Committer, Finished, SLICE_MS};
@@ -61,7 +61,7 @@ pub(super) struct Clients {
 
 impl Clients {
     /// Carries out one effect and tells the core how it ended.
-    pub(super) fn perform(&mut self, effect: Effect, core: &mut StreamThreadCore, now_ms: i64) -> ProcessResult {
+    pub(super) fn perform(&mut self, effect: Effect, core: &mut StreamThreadCore, clock: Clock) -> ProcessResult {
         if let Effect::Restore(job) = effect {
             tracing::trace!(effect = "restore", task_id = %job.task, "handed over");
             self.restorer.submit(job);
@@ -69,15 +69,18 @@ impl Clients {
         }
         // What a slow commit is made of, for those who look.
         let traced = tracing::enabled!(tracing::Level::TRACE).then(|| (effect.name(), Watch::start()));
+        let now_ms = clock.now_ms();
         let outcome = self.outcome_of(effect, core, now_ms)?;
         if let Some((effect, watch)) = traced {
             tracing::trace!(effect, took_us = watch.elapsed_us(), "carried out");
         }
         if let Some(outcome) = outcome {
-            return core.on_outcome(outcome, now_ms);
+            // A call that fails has often waited. The pause before the next try, and a transaction's age, go by its end.
+            let has_failed = matches!(outcome, Outcome::Failed(_));
+            return core.on_outcome(outcome, if has_failed { clock.now_ms() } else { now_ms });
         }
         if !self.pipelined && self.committer.is_busy() {
-            self.look_at_commit(core, self.committer.bound_ms(), || now_ms)?;
+            self.look_at_commit(core, self.committer.bound_ms(), || clock.now_ms())?;
         }
         Ok(())
     }

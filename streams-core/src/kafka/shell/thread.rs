@@ -265,7 +265,7 @@ impl StreamThread {
                 self.shared.set_status(self.core.status());
             }
             let (step, step_ns) = (effect.name(), Clock::now_ns());
-            self.clients.perform(effect, &mut self.core, self.clock.now_ms())?;
+            self.clients.perform(effect, &mut self.core, self.clock)?;
             if !HANDED_OVER.contains(&step) {
                 self.metrics.step(step, Clock::now_ns() - step_ns);
             }
