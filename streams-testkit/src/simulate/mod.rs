@@ -191,7 +191,8 @@ impl Simulation {
         }
     }
 
-    /// The number of partitions of an external topic; the default is 2.
+    /// The number of partitions of an external topic; the default is 2. Topics that `to_dynamic` chooses have to be named here, and
+    /// are compared like every output.
     #[must_use]
     pub fn partitions(mut self, topic: &str, count: i32) -> Self {
         self.partitions.insert(topic.to_owned(), count);

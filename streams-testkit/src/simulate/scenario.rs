@@ -140,6 +140,7 @@ impl Scenario {
         for (topic, count) in resolved.internal() {
             topics.set_partitions(topic, count);
         }
+        let chosen = add_chosen(&mut topics, partitions);
         let sources: BTreeSet<Arc<str>> = plan
             .subtopologies
             .iter()
@@ -149,7 +150,7 @@ impl Scenario {
             .subtopologies
             .iter()
             .flat_map(|sub| sub.sink_topics.iter().cloned());
-        let outputs = written.filter(|topic| !sources.contains(topic)).collect();
+        let outputs = written.filter(|topic| !sources.contains(topic)).chain(chosen).collect();
         let as_changelogs: BTreeSet<&str> = plan
             .subtopologies
             .iter()
@@ -186,6 +187,18 @@ impl Scenario {
     pub(super) fn is_transactional(&self) -> bool {
         self.guarantee == ProcessingGuarantee::ExactlyOnceV2
     }
+}
+
+/// Adds the topics that the test names and the topology does not, and answers them: records choose them.
+fn add_chosen(topics: &mut Topics, partitions: &BTreeMap<String, i32>) -> Vec<Arc<str>> {
+    let mut chosen = Vec::new();
+    for (topic, count) in partitions {
+        if topics.partitions(topic).is_none() {
+            topics.set_partitions(topic, *count);
+            chosen.push(topic.as_str().into());
+        }
+    }
+    chosen
 }
 
 fn changelogs_of(topology: &Topology, plan: &TopologyPlan) -> Vec<ChangelogTopic> {

@@ -12,12 +12,12 @@ use streams_core::test_driver::TransactionError;
 use streams_core::{Error, TopicPartition};
 use streams_state::ChangelogFacts;
 
-use super::Simulation;
 use super::disruption::Disruption;
 use super::process::{Queued, Thread};
 use super::run::Run;
 use super::weather::Weather;
 use super::world::World;
+use super::{Compare, InputRecord, Simulation};
 use crate::Seeded;
 
 /// A shell or broker that breaks one rule.
@@ -212,6 +212,22 @@ fn runs_that_the_simulator_once_took_for_failures_hold() {
         let run = entry(name, seed).run(seed..seed + 1);
         run.unwrap_or_else(|failure| panic!("{what}: {failure}"));
     }
+}
+
+#[test]
+fn topics_that_records_choose_are_outputs_like_any_other() {
+    let builder = streams_dsl::StreamsBuilder::new();
+    let stream = builder.stream::<String, String>("in");
+    stream.to_dynamic(|tenant, _, _| format!("out-{tenant}"));
+    let inputs = (0..20).map(|at| InputRecord::new("in", if at % 2 == 0 { "a" } else { "b" }, at.to_string(), at));
+    let simulation = Simulation::new(builder.build().expect("a topology"), vec![inputs.collect()])
+        .partitions("out-a", 1)
+        .partitions("out-b", 3)
+        .compare(Compare::Exact);
+    let report = simulation.run(0..3).unwrap_or_else(|failure| panic!("{failure}"));
+    assert_eq!(report.records, 3 * 20);
+    let run = run_mutated(&simulation, 0, Mutation::Losses).expect("a topology that can be planned");
+    assert!(run.result.is_err_and(|what| what.starts_with("out-")));
 }
 
 #[test]
