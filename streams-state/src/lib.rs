@@ -75,6 +75,6 @@ pub use session::{SessionIter, SessionLayout, SessionRow, Sessions};
 pub use snapshot::{StateReader, StateSnapshot};
 pub use spec::{PROPERTY_NAMES, Statistic, StoreId, StoreKind, StoreSpec};
 pub use store::{KeyValueStore, KeyValueStoreExt, SessionStore, WindowStore, WindowStoreExt};
-pub use task::{RestoredRow, StoreView, TaskState};
+pub use task::{MemoryStores, RestoredRow, StoreView, TaskState};
 pub use versioned::{Version, VersionLayout, VersionPut, VersionRow, Versioned};
 pub use window::{WindowIter, WindowLayout, WindowRow, Windowed};

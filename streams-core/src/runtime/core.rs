@@ -127,6 +127,7 @@ impl StreamThreadCore {
             handlers,
             globals,
             opener,
+            kept,
             queries,
         } = parts;
         queries.know_topics(&plan, &topics);
@@ -152,7 +153,7 @@ impl StreamThreadCore {
             wanted: None,
             outdated: false,
             hold: Hold::default(),
-            standbys: Standbys::default(),
+            standbys: Standbys::new(kept),
             steps: VecDeque::new(),
             in_flight: None,
             producer_ready: false,
@@ -309,6 +310,7 @@ impl StreamThreadCore {
     pub fn next_effect(&mut self, now_ms: i64) -> ProcessResult<Option<Effect>> {
         self.pipelining.told(now_ms);
         self.notice_stillness(now_ms);
+        self.standbys.kept.expire(now_ms);
         if self.in_flight.is_some() {
             return Ok(None);
         }

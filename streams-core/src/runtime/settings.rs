@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_state::{ChangelogFacts, StateError, StoreSpec, TaskState};
 
-use super::ResetTo;
+use super::{KeptStores, ResetTo};
 use crate::calls::CallRunner;
 use crate::config::ProcessingGuarantee;
 use crate::metrics::meters::Recording;
@@ -132,6 +132,8 @@ pub struct CoreParts {
     pub globals: Arc<GlobalStores>,
     /// Opens tasks' state.
     pub opener: Box<dyn StateOpener>,
+    /// Where the threads of a process keep the stores in memory of standbys that were taken away.
+    pub kept: Arc<KeptStores>,
     /// Where tasks are shown to those who ask stores from other threads.
     pub queries: Arc<QueryBoard>,
 }

@@ -4,12 +4,14 @@
 //! Java counterpart: `StandbyTask`, and `TaskManager.handleAssignment` where tasks are recycled.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use streams_state::{StateError, TaskState};
 
 use super::RestoreJob;
 use super::core::StreamThreadCore;
 use super::effect::{CallFailure, Effect, RestoreFailure, Restored};
+use super::kept::KeptStores;
 use super::slot::Slot;
 use super::startup::BRING_MS;
 use super::step::Step;
@@ -59,7 +61,6 @@ pub struct SuspendedStandby {
 }
 
 /// The standbys of one stream thread.
-#[derive(Default)]
 pub(super) struct Standbys {
     slots: BTreeMap<TaskId, StandbySlot>,
     /// What the last assignment said; in force once the thread has applied it.
@@ -69,9 +70,21 @@ pub(super) struct Standbys {
     /// Committed offsets of source topics that are changelogs, until they are used; `None` = nothing is committed.
     pub(super) committed: BTreeMap<TopicPartition, Option<i64>>,
     suspended: Vec<SuspendedStandby>,
+    pub(super) kept: Arc<KeptStores>,
 }
 
 impl Standbys {
+    pub(super) fn new(kept: Arc<KeptStores>) -> Self {
+        Standbys {
+            slots: BTreeMap::new(),
+            wanted: BTreeSet::new(),
+            after_ms: 0,
+            committed: BTreeMap::new(),
+            suspended: Vec::new(),
+            kept,
+        }
+    }
+
     pub(super) fn tasks(&self) -> impl Iterator<Item = TaskId> {
         self.slots.keys().copied()
     }
@@ -116,8 +129,8 @@ impl Standbys {
         for id in leaving {
             tracing::info!(task_id = %id, "the standby is given away");
             match self.slots.remove(&id) {
-                Some(StandbySlot::Waiting { state: Some(state), .. }) => close(id, state),
-                Some(StandbySlot::Ready(Some(job))) => close(id, job.state),
+                Some(StandbySlot::Waiting { state: Some(state), .. }) => self.give_away(id, state),
+                Some(StandbySlot::Ready(Some(job))) => self.give_away(id, job.state),
                 // The restorer sees that nobody waits for it, and gives the state back.
                 _ => {}
             }
@@ -128,6 +141,12 @@ impl Standbys {
                 after_ms: 0,
             });
         }
+    }
+
+    /// Closes a state whose task may come to this process next.
+    fn give_away(&self, id: TaskId, state: TaskState) {
+        self.kept.keep(id, &state);
+        close(id, state);
     }
 
     /// The member lost everything.
@@ -243,7 +262,10 @@ impl StreamThreadCore {
             _ if self.waits_for_restore(id, lease) => return Some(restored),
             _ => {
                 self.suspended(&restored, SuspendReason::Migrated);
-                close(id, restored.state);
+                match restored.failure {
+                    Some(RestoreFailure::Fatal(_)) => close(id, restored.state),
+                    _ => self.standbys.give_away(id, restored.state),
+                }
             }
         }
         None

@@ -40,6 +40,7 @@ impl ProcessSeed {
             handlers: Arc::clone(&self.handlers),
             globals: Arc::clone(&self.globals),
             opener: Box::new(opener),
+            kept: Arc::default(),
             queries: Arc::clone(&self.queries),
         }
     }

@@ -5,6 +5,7 @@ mod epoch;
 mod expiring;
 mod filing;
 mod gathered;
+mod memory_stores;
 mod on_disk;
 mod open;
 mod restore;
@@ -33,6 +34,7 @@ use crate::store::KeyValueStore;
 
 pub(crate) use bulk::BulkRows;
 pub(crate) use filing::Filing;
+pub use memory_stores::MemoryStores;
 pub use restore::RestoredRow;
 pub use view::StoreView;
 

@@ -55,6 +55,7 @@ impl World<'_> {
             handlers: Arc::clone(&self.scenario.handlers),
             globals: Arc::clone(&machine.globals),
             opener: Box::new(move |task: TaskId, specs: Vec<StoreSpec>| open(&disk, task, specs)),
+            kept: Arc::clone(&machine.kept),
             queries: Arc::default(),
         }
     }
@@ -82,6 +83,7 @@ impl World<'_> {
         machine.paused_until_ms = 0;
         machine.threads_stalled_until_ms = 0;
         machine.globals = Arc::default();
+        machine.kept = Arc::default();
         self.note(|| format!("instance {instance} starts"));
         match self.start_global(instance) {
             Ok(true) => {}

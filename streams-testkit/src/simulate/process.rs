@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::TopicPartition;
 use streams_core::membership::{MembershipCommand, MembershipEvent, TaskGate};
 use streams_core::outbox::ANY_PARTITION;
-use streams_core::runtime::{FailureLog, GlobalCore, Reports, StreamThreadCore, Undelivered};
+use streams_core::runtime::{FailureLog, GlobalCore, KeptStores, Reports, StreamThreadCore, Undelivered};
 use streams_core::stores::GlobalStores;
 use streams_core::test_driver::{
     LogRecord, MemoryBroker, MemoryConsumer, ProducerSession, TransactionError, any_partition, log_record,
@@ -65,6 +65,7 @@ pub(super) struct Instance {
     pub(super) disk_slow_until_ms: i64,
     pub(super) global: Option<GlobalRun>,
     pub(super) globals: Arc<GlobalStores>,
+    pub(super) kept: Arc<KeptStores>,
     /// `None` while a thread is being driven, and after its end.
     pub(super) threads: Vec<Option<Box<Thread>>>,
     /// Threads that have ended and will be replaced.
@@ -94,6 +95,7 @@ impl Instance {
             disk_slow_until_ms: 0,
             global: None,
             globals: Arc::default(),
+            kept: Arc::default(),
             threads: Vec::new(),
             replacing: BTreeSet::new(),
             failures: FailureLog::default(),

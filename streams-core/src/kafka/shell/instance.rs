@@ -148,6 +148,7 @@ impl Inner {
         let queues = ClientQueues::ask(directory.memory(), threads, &self.plan, &cluster);
         let launcher = Launcher {
             queues,
+            kept: Arc::default(),
             topics: Arc::new(InternalTopics::new(Arc::clone(&self.plan), admin_properties)),
             inner: Arc::clone(self),
             directory,
@@ -268,6 +269,7 @@ impl Inner {
             handlers: Arc::clone(&lock(&self.handlers)),
             globals: Arc::clone(globals),
             opener: Box::new(opener),
+            kept: Arc::default(),
             queries: Arc::clone(&self.queries),
         }
     }

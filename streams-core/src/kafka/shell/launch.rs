@@ -30,7 +30,7 @@ use crate::kafka::group::{
 use crate::membership::{MembershipError, TaskGate};
 use crate::metrics::activity::ActivitySampler;
 use crate::metrics::publish::{BufferMetrics, ThreadMetrics};
-use crate::runtime::StreamThreadCore;
+use crate::runtime::{KeptStores, StreamThreadCore};
 use crate::stores::GlobalStores;
 
 /// What every stream thread of an instance is started with.
@@ -41,6 +41,7 @@ pub(super) struct Launcher {
     pub(super) globals: Arc<GlobalStores>,
     pub(super) topics: Arc<InternalTopics>,
     pub(super) queues: ClientQueues,
+    pub(super) kept: Arc<KeptStores>,
     pub(super) report: Sender<ThreadEvent>,
 }
 
@@ -86,6 +87,7 @@ impl Launcher {
             globals,
             topics,
             queues,
+            kept,
             report,
         } = self;
         let config = &inner.config;
@@ -182,7 +184,7 @@ impl Launcher {
             Arc::clone(directory),
             Arc::clone(globals),
         );
-        let report = report.clone();
+        let (kept, report) = (Arc::clone(kept), report.clone());
         let poll_ms = config.poll_ms.max(1);
         let level = config.metrics_recording_level;
         let inner_timeout_ms = config.task_timeout_ms;
@@ -192,6 +194,7 @@ impl Launcher {
             // The core and its tasks are made here and never leave this thread.
             let clock = Clock::new();
             let mut parts = inner.parts(&directory, &globals);
+            parts.kept = kept;
             parts.settings.call_runner = Some(inner.calls.runner(clients.consumer.wake_handle()));
             let core = StreamThreadCore::new(parts, clock.now_ms());
             core.confirm_tasks_by(clients.membership.contact(inner.config.session_timeout_ms()));

@@ -270,8 +270,9 @@ impl StreamThreadCore {
     pub(super) fn open_state(&mut self, id: TaskId) -> ProcessResult<Option<TaskState>> {
         let specs = self.specs(self.subtopology(id)?);
         match self.opener.open(id, specs) {
-            Ok(state) => {
+            Ok(mut state) => {
                 self.totals.states_opened += 1;
+                self.standbys.kept.give(id, &mut state);
                 if let Some(path) = state.was_set_aside() {
                     tracing::warn!(task_id = %id, path = %path.display(), "state that could not be opened was set aside; the task is restored from its changelogs");
                 }

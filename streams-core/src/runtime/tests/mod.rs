@@ -10,6 +10,7 @@ mod ends;
 mod faults;
 mod global;
 mod growing;
+mod kept;
 mod latest;
 mod meters;
 mod nodes;
@@ -74,6 +75,8 @@ pub(super) struct World {
     pub(super) pause_after: Option<usize>,
     pub(super) trace: Vec<String>,
     pub(super) queries: Arc<QueryBoard>,
+    /// Of the process; another world with the same one and the same disk is another thread of it.
+    pub(super) kept: Arc<super::KeptStores>,
 }
 
 pub(super) struct Process {
@@ -120,6 +123,7 @@ impl World {
             pause_after: None,
             trace: Vec::new(),
             queries: Arc::default(),
+            kept: Arc::default(),
         }
     }
 
@@ -167,6 +171,7 @@ impl World {
                 Some(elsewhere) => Box::new(elsewhere.clone()),
                 None => Box::new(opener),
             },
+            kept: Arc::clone(&self.kept),
             queries: Arc::clone(&self.queries),
         }
     }
@@ -195,6 +200,7 @@ impl World {
     /// The process is gone at once: nothing of it is left but what the broker has.
     pub(super) fn kill(&mut self) {
         self.process = None;
+        self.kept = Arc::default();
     }
 
     /// Runs until nothing is left to do, or `stop` says so before an effect is carried out (`true`), and answers whether it

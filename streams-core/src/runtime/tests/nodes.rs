@@ -335,11 +335,15 @@ pub(super) fn heedless_counting() -> Topology {
 }
 
 pub(super) fn counting() -> Topology {
+    counting_in(StoreSpec::key_value("counts"))
+}
+
+pub(super) fn counting_in(spec: StoreSpec) -> Topology {
     let mut topology = base();
     topology.add_processor("count", &["source"], Arc::new(count));
     topology.add_store(StoreDefinition {
-        spec: StoreSpec::key_value("counts"),
-        changelog: Some(ChangelogDefinition::of(&StoreSpec::key_value("counts"))),
+        changelog: Some(ChangelogDefinition::of(&spec)),
+        spec,
         factory: Arc::new(CountStore),
         global: false,
         headers_of_deletes: false,

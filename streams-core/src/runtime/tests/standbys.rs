@@ -15,7 +15,7 @@ use crate::topology::Topology;
 use crate::{Headers, TaskId, TopicPartition};
 
 const CHANGELOG: &str = "app-counts-changelog";
-const TASKS: [TaskId; 2] = [
+pub(super) const TASKS: [TaskId; 2] = [
     TaskId {
         subtopology: 0,
         partition: 0,
@@ -27,9 +27,9 @@ const TASKS: [TaskId; 2] = [
 ];
 
 /// Two instances on one broker: what `active` processes, `warm` copies.
-struct Pair {
-    active: World,
-    warm: World,
+pub(super) struct Pair {
+    pub(super) active: World,
+    pub(super) warm: World,
 }
 
 type Rows = BTreeMap<Vec<u8>, Vec<u8>>;
@@ -50,7 +50,7 @@ impl Pair {
     }
 
     /// Processes until all is committed.
-    fn process(&mut self) {
+    pub(super) fn process(&mut self) {
         self.active.run_to_end();
     }
 
@@ -60,7 +60,7 @@ impl Pair {
     }
 
     /// The other instance's turn on the broker.
-    fn with_warm<T>(&mut self, turn: impl FnOnce(&mut World) -> T) -> T {
+    pub(super) fn with_warm<T>(&mut self, turn: impl FnOnce(&mut World) -> T) -> T {
         let Pair { active, warm } = self;
         std::mem::swap(&mut active.broker, &mut warm.broker);
         warm.now_ms = warm.now_ms.max(active.now_ms);
@@ -71,7 +71,11 @@ impl Pair {
     }
 
     fn counted() -> Self {
-        let mut pair = Pair::new(counting);
+        Pair::counted_by(counting)
+    }
+
+    pub(super) fn counted_by(topology: fn() -> Topology) -> Self {
+        let mut pair = Pair::new(topology);
         pair.active
             .feed((0..30).map(|at| (["a", "b", "c"][at as usize % 3], i64::from(at))));
         pair.process();
@@ -87,7 +91,7 @@ fn copy(world: &mut World) {
     }
 }
 
-fn assign(world: &mut World, epoch: i32, tasks: &[TaskId], standbys: &[TaskId]) {
+pub(super) fn assign(world: &mut World, epoch: i32, tasks: &[TaskId], standbys: &[TaskId]) {
     let group = GroupIdentity {
         member_id: "m".to_owned(),
         member_epoch: epoch,
@@ -115,7 +119,7 @@ fn copies(world: &mut World, store: &str) -> BTreeMap<i32, (Rows, StorePosition)
     standbys.map(copy).collect()
 }
 
-fn count(world: &World, key: &str) -> String {
+pub(super) fn count(world: &World, key: &str) -> String {
     String::from_utf8(world.latest("out")[key.as_bytes()].clone().unwrap()).unwrap()
 }
 

@@ -306,14 +306,8 @@ impl<'a> Instances<'a> {
                 let runs = wait_until(&told, START_LIMIT, || Ok(since("the task runs").contains(task)));
                 runs.unwrap();
                 let from_zero = is_rebuilt(&running.lines()[seen[*instance]..], &takeover.group, task);
-                // The smoke test's `cntByCnt` is in memory: it goes with a standby that the group takes away before it gives the task.
-                let in_memory = takeover.group == "smoke" && task.starts_with("3_");
-                let was_dropped = in_memory && since("the standby is given away").contains(task);
-                assert!(
-                    !from_zero || was_dropped,
-                    "{told} had a warm standby and was restored from zero"
-                );
-                from_standby += usize::from(!from_zero);
+                assert!(!from_zero, "{told} had a warm standby and was restored from zero");
+                from_standby += 1;
             }
         }
         let all = takeover.tasks.len();

@@ -1,0 +1,83 @@
+//! A standby is taken away shortly before its task comes: its stores in memory are not read again.
+
+use std::sync::Arc;
+
+use streams_state::StoreSpec;
+
+use super::World;
+use super::nodes::counting_in;
+use super::standbys::{Pair, TASKS, assign, count};
+use crate::runtime::Effect;
+use crate::runtime::kept::KEPT_MS;
+use crate::topology::Topology;
+
+fn in_memory() -> Topology {
+    counting_in(StoreSpec::key_value("counts").in_memory())
+}
+
+/// Warm standbys of ten of each key; their owner has counted one more and is gone.
+fn behind_by_one() -> Pair {
+    let mut pair = Pair::counted_by(in_memory);
+    pair.active.feed([("a", 100)]);
+    pair.process();
+    pair.active.kill();
+    pair
+}
+
+/// Takes the tasks up and counts on; answers how many records were restored.
+fn take_over(world: &mut World) -> u64 {
+    assign(world, 9, &TASKS, &[]);
+    world.feed([("a", 200), ("b", 201)]);
+    world.run_to_end();
+    assert_eq!(["a", "b"].map(|key| count(world, key)), ["12", "11"]);
+    world.core().status().totals.restored_records
+}
+
+#[test]
+fn a_store_in_memory_goes_on_when_its_task_comes_soon_after_its_standby_went() {
+    let taken_away: [fn(&mut World); 2] = [|warm| assign(warm, 2, &[], &[]), |warm| warm.core().on_lost().unwrap()];
+    for take_away in taken_away {
+        // The task may come before the restorer has given the state back.
+        for is_back in [true, false] {
+            behind_by_one().with_warm(|warm| {
+                take_away(warm);
+                if is_back {
+                    warm.run_to_end();
+                    warm.now_ms += KEPT_MS / 2;
+                } else {
+                    let now_ms = warm.now_ms;
+                    warm.run_to(|effect| matches!(effect, Effect::Acknowledge { .. }));
+                    warm.core().on_outcome(crate::runtime::Outcome::Done, now_ms).unwrap();
+                }
+                assert_eq!(take_over(warm), 1, "more than the tail was replayed");
+            });
+        }
+    }
+}
+
+#[test]
+fn another_thread_of_the_process_goes_on_with_it_too() {
+    let mut pair = behind_by_one();
+    pair.with_warm(|warm| {
+        assign(warm, 2, &[], &[]);
+        warm.run_to_end();
+    });
+    let (other, warm) = (&mut pair.active, &pair.warm);
+    (other.disk, other.kept, other.tasks) = (warm.disk.clone(), Arc::clone(&warm.kept), Vec::new());
+    other.start();
+    assert_eq!(take_over(other), 1);
+}
+
+#[test]
+fn what_nobody_asks_for_in_time_is_let_go_and_read_again() {
+    let mut pair = behind_by_one();
+    let logged = pair.active.all("app-counts-changelog").len() as u64;
+    pair.with_warm(|warm| {
+        assign(warm, 2, &[], &[]);
+        for _ in 0..3 {
+            warm.run_to_end();
+            warm.now_ms += KEPT_MS;
+        }
+        assert_eq!(take_over(warm), logged);
+    });
+}
