@@ -69,7 +69,7 @@ mod absent {
             match self.0 {}
         }
 
-        pub(crate) fn checkpoint(&self, _: &Path) -> Result<Option<Vec<StateMark>>, StateError> {
+        pub(crate) fn checkpoint(&self, _: &Path, _: &[&str]) -> Result<Option<Vec<StateMark>>, StateError> {
             match self.0 {}
         }
 

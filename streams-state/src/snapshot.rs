@@ -199,7 +199,9 @@ impl StateReader {
         let database = open.ok_or_else(|| StateError::Closed {
             task: self.shape.task.clone(),
         })?;
-        let marks = database.checkpoint(folder);
+        let on_disk = self.shape.stores.iter().filter(|(spec, _)| spec.persistent);
+        let on_disk: Vec<&str> = on_disk.map(|(spec, _)| spec.name.as_str()).collect();
+        let marks = database.checkpoint(folder, &on_disk);
         if !matches!(marks, Ok(Some(_))) {
             // Best effort: it goes with the next copy.
             let _ = std::fs::remove_dir_all(folder);

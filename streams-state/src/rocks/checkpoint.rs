@@ -12,8 +12,9 @@ use crate::metadata::StateMark;
 
 impl Database {
     /// Copies the database as it is now into a folder that must not exist, on the same file system: files of rows are hard links.
-    /// Answers how far its stores are; `None` when one of them is in the middle of a restore, so that the copy is worth nothing.
-    pub(crate) fn checkpoint(&self, folder: &Path) -> Result<Option<Vec<StateMark>>, StateError> {
+    /// Answers how far its stores are; `None` when one of `stores` is in the middle of a restore, so that the copy is worth nothing.
+    /// A store that the task has no more bears the same mark for ever, and does not count.
+    pub(crate) fn checkpoint(&self, folder: &Path, stores: &[&str]) -> Result<Option<Vec<StateMark>>, StateError> {
         let failed = |error| self.scope.error("copy", error);
         let checkpoint = Checkpoint::new(self.db()).map_err(failed)?;
         checkpoint.create_checkpoint(folder).map_err(failed)?;
@@ -29,7 +30,7 @@ impl Database {
                     store: store.to_owned(),
                     metadata,
                 }),
-                Some(MetadataRow::FromZero(..)) => return Ok(None),
+                Some(MetadataRow::FromZero(store, _)) if stores.contains(&store) => return Ok(None),
                 _ => {}
             }
             rows.next();

@@ -103,6 +103,22 @@ fn a_state_that_is_being_restored_is_not_copied() {
 }
 
 #[test]
+fn a_state_is_still_copied_after_a_store_has_left_its_disk() {
+    let one = || StoreSpec::key_value("one");
+    for now in [vec![one()], vec![one(), StoreSpec::key_value("two").in_memory()]] {
+        let root = tempfile::tempdir().unwrap();
+        let here = directory(root.path());
+        let mut state = TaskState::open(&here, "0_0", specs()).unwrap();
+        commit(&mut state, 1);
+        state.close().unwrap();
+        let state = TaskState::open(&here, "0_0", now).unwrap();
+        let marks = state.reader().copy_files(&here.place_for_copy("0_0").unwrap());
+        let marks = marks.unwrap().unwrap();
+        assert_eq!(marks.iter().map(|mark| &*mark.store).collect::<Vec<_>>(), ["one"]);
+    }
+}
+
+#[test]
 fn state_comes_from_elsewhere_only_where_there_is_none() {
     let root = tempfile::tempdir().unwrap();
     let here = directory(root.path());
