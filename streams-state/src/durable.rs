@@ -49,7 +49,7 @@ mod absent {
             match self.0 {}
         }
 
-        pub(crate) fn clear(&self, _: &mut Batch, _: usize) -> Result<(), StateError> {
+        pub(crate) fn clear(&self, _: &mut Batch, _: usize) -> Result<Option<Vec<u8>>, StateError> {
             match self.0 {}
         }
 
@@ -57,7 +57,7 @@ mod absent {
             match self.0 {}
         }
 
-        pub(crate) fn reclaim(self: &Arc<Self>, _: usize) {
+        pub(crate) fn reclaim(self: &Arc<Self>, _: usize, _: &[u8]) {
             match self.0 {}
         }
 

@@ -250,3 +250,44 @@ fn rule_2_9_windows_that_are_over_are_not_restored() {
     state.restore(id, [(keys[7].as_slice(), None)], at(11)).unwrap();
     assert_eq!(starts(&mut state), [6_500, 8_500, 9_500]);
 }
+
+/// A file that is being merged stays when the others are dropped. Here one stays because it reaches beyond every range.
+#[test]
+fn rule_2_9_no_deleted_row_comes_back_when_the_files_of_an_emptied_store_are_dropped() {
+    let (large, far) = (vec![7; 5_000], [0xff; 65]);
+    for has_a_row in [true, false] {
+        let root = tempfile::tempdir().unwrap();
+        let here = super::tests::directory(root.path());
+        let mut state = TaskState::open(&here, "0_0", vec![StoreSpec::key_value("s")]).unwrap();
+        let (id, database) = (state.store_id("s").unwrap(), state.database().unwrap());
+        // So small that the deletions get a level of their own above the rows.
+        let levels = [
+            ("disable_auto_compactions", "true"),
+            ("max_bytes_for_level_base", "1024"),
+        ];
+        database
+            .db()
+            .set_options_cf(database.family(0).unwrap(), &levels)
+            .unwrap();
+        let rows: &[(&[u8], Option<&[u8]>)] = &[(b"a", Some(&large)), (b"z", Some(b"old")), (&far, Some(b"old"))];
+        for (name, rows) in [("rows.sst", rows), ("deletions.sst", &[(b"z", None)])] {
+            let (file, options) = (root.path().join(name), rocksdb::Options::default());
+            let mut writer = rocksdb::SstFileWriter::create(&options);
+            writer.open(&file).unwrap();
+            for (key, value) in rows {
+                match value {
+                    Some(value) => writer.put(key, value).unwrap(),
+                    None => writer.delete(key).unwrap(),
+                }
+            }
+            writer.finish().unwrap();
+            database.ingest(0, &file).unwrap();
+        }
+        state.put(id, &far, None).unwrap();
+        state.put(id, b"a", has_a_row.then_some(b"1")).unwrap();
+        state.freeze().unwrap();
+        state.apply(&crate::EpochMetadata::default()).unwrap();
+        state.begin_full_restore(id).unwrap();
+        assert_eq!([b"a", b"z"].map(|key| state.get_vec(id, key).unwrap()), [None, None]);
+    }
+}

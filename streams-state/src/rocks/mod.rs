@@ -126,20 +126,22 @@ impl Database {
         batch.0.delete_cf(self.metadata(), row.key());
     }
 
-    /// Adds the removal of every row of a store.
-    pub(crate) fn clear(&self, batch: &mut Batch, family: usize) -> Result<(), StateError> {
-        if let Some(end) = self.end_of(family)? {
+    /// Adds the removal of every row of a store; answers its last key, for [`reclaim`](Self::reclaim).
+    pub(crate) fn clear(&self, batch: &mut Batch, family: usize) -> Result<Option<Vec<u8>>, StateError> {
+        let last = self.last_key(family)?;
+        if let Some(last) = &last {
+            let end = [last, &[0][..]].concat();
             batch.0.delete_range_cf(self.family(family)?, &[][..], &end);
         }
-        Ok(())
+        Ok(last)
     }
 
-    /// A key above every key of a store; `None` if it has none.
-    fn end_of(&self, family: usize) -> Result<Option<Vec<u8>>, StateError> {
+    /// `None` if the store has no row.
+    fn last_key(&self, family: usize) -> Result<Option<Vec<u8>>, StateError> {
         let mut iterator = self.db().raw_iterator_cf(self.family(family)?);
         iterator.seek_to_last();
         iterator.status().map_err(|error| self.scope.error("read", error))?;
-        Ok(iterator.key().map(|last| [last, &[0]].concat()))
+        Ok(iterator.key().map(<[u8]>::to_vec))
     }
 
     /// Writes a batch: all or nothing, into the log of the operating system, without fsync.
@@ -151,7 +153,10 @@ impl Database {
     }
 
     /// Gives the disk space of a cleared store back at once, if nobody can be reading it. Best effort.
-    pub(crate) fn reclaim(self: &Arc<Self>, family: usize) {
+    ///
+    /// Only up to the `last` key that was cleared. Behind it a file may hold the deletion of a row in another one, and RocksDB
+    /// leaves files alone that it is merging: the row would be back.
+    pub(crate) fn reclaim(self: &Arc<Self>, family: usize, last: &[u8]) {
         if self.snapshots.load(Ordering::Acquire) > 0 {
             return;
         }
@@ -162,10 +167,8 @@ impl Database {
             .map_err(|error| self.scope.error("sync", error))
             .and_then(|()| {
                 let family = self.family(family)?;
-                // Above every key: keys of Kafka's records are far shorter than this.
-                let end = [0xff_u8; 64];
                 self.db()
-                    .delete_file_in_range_cf(family, &[][..], &end[..])
+                    .delete_file_in_range_cf(family, &[][..], last)
                     .map_err(|error| self.scope.error("reclaim", error))
             });
         if let Err(error) = reclaimed {

@@ -183,9 +183,8 @@ impl Known {
                 continue;
             }
             if self.from_zero.contains_key(&spec.name) {
-                database.clear(&mut batch, family)?;
+                emptied.extend(database.clear(&mut batch, family)?.map(|last| (family, last)));
                 database.remove_row(&mut batch, &MetadataRow::FromZero(&spec.name, None));
-                emptied.push(family);
                 continue;
             }
             metadata.set_store(StoreId(id), position.map(|position| self.with_task_time(position)));
@@ -201,7 +200,9 @@ impl Known {
             database.remove_row(&mut batch, &MetadataRow::Store(store, NO_METADATA));
         }
         database.write(batch)?;
-        emptied.into_iter().for_each(|family| database.reclaim(family));
+        for (family, last) in emptied {
+            database.reclaim(family, &last);
+        }
         metadata.input_offsets = self.input_offsets;
         metadata.operator_times = self.operator_times;
         Ok(metadata)

@@ -286,9 +286,11 @@ impl TaskState {
             let mut batch = database.batch();
             database.add_row(&mut batch, &MetadataRow::FromZero(&spec.name, None));
             database.remove_row(&mut batch, &MetadataRow::Store(&spec.name, NO_METADATA));
-            database.clear(&mut batch, *family)?;
+            let last = database.clear(&mut batch, *family)?;
             database.write(batch)?;
-            database.reclaim(*family);
+            if let Some(last) = last {
+                database.reclaim(*family, &last);
+            }
         }
         self.change_memory(*place, crate::memory::MemoryStore::clear);
         self.metadata.set_store(id, None);
