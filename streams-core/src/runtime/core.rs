@@ -212,6 +212,28 @@ impl StreamThreadCore {
     /// # Errors
     /// When user code failed for good, or state can't be used.
     pub fn process(&mut self, now_ms: i64, budget: usize) -> ProcessResult<usize> {
+        self.process_while(now_ms, budget, &mut || true)
+    }
+
+    /// As [`process`](Self::process), and `goes_on` is asked after each record: its `false` ends the call as if the budget were used
+    /// up. The core has no clock, and user code may turn slow at any record.
+    ///
+    /// ```
+    /// # use std::sync::atomic::{AtomicBool, Ordering};
+    /// # use streams_core::{error::ProcessResult, runtime::StreamThreadCore};
+    /// fn turn(core: &mut StreamThreadCore, now_ms: i64, stop: &AtomicBool) -> ProcessResult<usize> {
+    ///     core.process_while(now_ms, 4_000, &mut || !stop.load(Ordering::Relaxed))
+    /// }
+    /// ```
+    ///
+    /// # Errors
+    /// As [`process`](Self::process).
+    pub fn process_while(
+        &mut self,
+        now_ms: i64,
+        budget: usize,
+        goes_on: &mut dyn FnMut() -> bool,
+    ) -> ProcessResult<usize> {
         self.pipelining.told(now_ms);
         let closing = self.closed.is_some() && !self.is_committing();
         let held = self.hold.holds(now_ms) && self.is_full();
@@ -220,7 +242,7 @@ impl StreamThreadCore {
         }
         let unthrottled = budget.min(self.epoch_size.room());
         let budget = unthrottled.min(self.throttle_room(now_ms));
-        let (mut done, last_served) = (0, self.last_served);
+        let (mut done, mut is_cut, last_served) = (0, false, self.last_served);
         for id in self.turns() {
             if self.stands_still(id) {
                 continue;
@@ -230,8 +252,12 @@ impl StreamThreadCore {
             if let Some(Slot::Running(task)) = self.tasks.get_mut(&id) {
                 task.enforce_processing(last_chance);
                 let started = self.settings.recording.now_ns();
+                let room = if is_cut { 0 } else { budget.saturating_sub(done) };
                 done += guarded(task, |task| {
-                    let done = task.process(now_ms, budget.saturating_sub(done))?;
+                    let done = task.process(now_ms, room, &mut || {
+                        is_cut = !goes_on();
+                        !is_cut
+                    })?;
                     task.punctuate_wall_clock(now_ms)?;
                     Ok(done)
                 })?;
@@ -242,7 +268,7 @@ impl StreamThreadCore {
                 if task.commit_requested() {
                     self.commit_now = true;
                 }
-                if done >= budget && self.last_served.is_none() {
+                if (is_cut || done >= budget) && self.last_served.is_none() {
                     self.last_served = Some(id);
                 }
             }

@@ -188,7 +188,7 @@ impl GlobalCore {
                 Fetched::Error(error) => fetch_failed(&error)?,
             }
         }
-        let done = self.task.process(now_ms, usize::MAX)?;
+        let done = self.task.process(now_ms, usize::MAX, &mut || true)?;
         if done > 0 || self.task.has_passed_markers() || self.task.is_touched() {
             let epoch = self.task.close_epoch(false)?;
             self.task.apply(&epoch, now_ms, &|_| None, Applied::Committed)?;

@@ -111,7 +111,13 @@ impl Task {
     }
 
     /// Processes up to `budget` records; answers how many. `now_ms` is the wall clock, milliseconds since the Unix epoch.
-    pub(crate) fn process(&mut self, now_ms: i64, budget: usize) -> ProcessResult<usize> {
+    /// `goes_on` is asked after each record.
+    pub(crate) fn process(
+        &mut self,
+        now_ms: i64,
+        budget: usize,
+        goes_on: &mut dyn FnMut() -> bool,
+    ) -> ProcessResult<usize> {
         let span = self.span.clone();
         let _task = span.enter();
         self.cx.now_ms = now_ms;
@@ -145,7 +151,7 @@ impl Task {
                 self.stores.evict(&mut self.cx, &self.budget)?;
             }
             self.punctuate_stream_time()?;
-            if self.cx.commit_requested {
+            if !goes_on() || self.cx.commit_requested {
                 break;
             }
         }

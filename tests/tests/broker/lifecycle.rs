@@ -1,7 +1,9 @@
 //! However an instance comes to its end, it gets there, and lets go of its state directory.
 
-use std::sync::Arc;
-use std::sync::mpsc::channel;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc::{Sender, channel};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use streams_dsl::State;
 use streams_testkit::wait_until;
@@ -11,6 +13,56 @@ fn copying(case: &str) -> Local {
     Local::new(case, &[("in", 1), ("out", 1)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     })
+}
+
+/// Records that wait for an application whose user code is slow.
+const WAITING: usize = 100;
+
+/// Copies, and counts the records that it begins. Each takes so long, until the sender is dropped.
+fn slow(case: &str, each: Duration) -> (Local, Arc<AtomicUsize>, Sender<()>) {
+    let (slow, released) = channel::<()>();
+    let (begun, released) = (Arc::new(AtomicUsize::new(0)), Arc::new(Mutex::new(released)));
+    let counts = Arc::clone(&begun);
+    let app = Local::new(case, &[("in", 1), ("out", 1)], move |builder, names| {
+        let (counts, released) = (Arc::clone(&counts), Arc::clone(&released));
+        let stream = builder.stream::<String, String>(names.of("in")).filter(move |_, _| {
+            counts.fetch_add(1, Ordering::Relaxed);
+            released.lock().unwrap().recv_timeout(each).is_err()
+        });
+        stream.to(names.of("out"));
+    });
+    app.produce("in", &[("k", Some("v"), 1); WAITING]);
+    (app, begun, slow)
+}
+
+#[test]
+fn a_close_ends_with_the_record_in_hand_however_many_wait() {
+    let (app, begun, slow) = slow("close-slow", LIMIT);
+    let streams = app.start();
+    wait_until("the first record", LIMIT, || Ok(begun.load(Ordering::Relaxed) > 0)).unwrap();
+    // As a close, and without waiting for the record.
+    let state = streams.state_changes();
+    drop(streams);
+    drop(slow);
+    wait_until("the end", LIMIT, || Ok(state.borrow().is_final())).unwrap();
+    assert_eq!((*state.borrow(), begun.load(Ordering::Relaxed)), (State::NotRunning, 1));
+    let streams = app.start_running();
+    app.wait_committed(&streams, "in", WAITING.try_into().unwrap());
+    stop(&streams);
+    assert_eq!(
+        (begun.load(Ordering::Relaxed), app.rows("out").len()),
+        (WAITING, WAITING)
+    );
+}
+
+#[test]
+fn slow_records_are_committed_as_they_go_and_not_when_all_that_waited_are_done() {
+    let (app, begun, slow) = slow("commit-slow", Duration::from_millis(300));
+    let streams = app.start();
+    app.wait_committed(&streams, "in", 1);
+    assert!(begun.load(Ordering::Relaxed) < WAITING);
+    drop(slow);
+    stop(&streams);
 }
 
 #[test]

@@ -39,6 +39,8 @@ const ROUND_MS: i64 = 50;
 const FAST_MS: i64 = 5;
 /// A chunk that took longer than this shrinks.
 const SLOW_MS: i64 = 20;
+/// Within a chunk the clock is looked at after the first record and then after so many: user code may turn slow at any of them.
+const LOOK_RECORDS: usize = 16;
 /// How long effects may take, one after the other, before the thread looks whether it is to end, milliseconds: a start-up
 /// without a broker asks again and again.
 const EFFECTS_MS: u64 = 1_000;
@@ -208,24 +210,32 @@ impl StreamThread {
     }
 
     /// Processes for a bounded time, in chunks that shrink while user code is slow, so that the group, the commit interval
-    /// and the transaction's timer are looked at in between (design rules 1.11 and 1.12).
+    /// and the transaction's timer are looked at in between (design rules 1.11 and 1.12). A thread that is told to stop
+    /// ends with the record in hand.
     fn process(&mut self, started_ms: i64) -> ProcessResult<usize> {
         let mut records = 0;
         loop {
             let before_ms = self.now_and_alive();
             let before_ns = Clock::now_ns();
-            let done = self.core.process(before_ms, self.chunk)?;
+            let (clock, stop, mut seen, mut is_overdue) = (self.clock, &self.shared.stop, 0, false);
+            let done = self.core.process_while(before_ms, self.chunk, &mut || {
+                seen += 1;
+                is_overdue = seen % LOOK_RECORDS == 1 && clock.now_ms() - before_ms >= ROUND_MS;
+                !is_overdue && !stop.load(Ordering::Relaxed)
+            })?;
             records += done;
             self.measure_chunk(before_ns, done);
             let after_ms = self.clock.now_ms();
             let drained = done < self.chunk;
             match after_ms - before_ms {
+                _ if is_overdue => self.chunk = 1,
                 0..=FAST_MS if !drained => self.chunk = (self.chunk * 2).min(ROUND_RECORDS),
                 took_ms if took_ms > SLOW_MS => self.chunk = (self.chunk / 2).max(1),
                 _ => {}
             }
             // A commit whose next call is due must not wait for the rest of the round.
-            if drained || after_ms - started_ms >= ROUND_MS || self.look_at_commit(0)? {
+            let stops = self.shared.stop.load(Ordering::Relaxed);
+            if drained || stops || after_ms - started_ms >= ROUND_MS || self.look_at_commit(0)? {
                 return Ok(records);
             }
         }

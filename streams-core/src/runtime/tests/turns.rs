@@ -37,6 +37,25 @@ fn a_backlog_of_one_task_does_not_keep_the_others_from_their_records() {
     }
 }
 
+/// The shell ends a turn when its time is over or the thread is to stop.
+#[test]
+fn a_turn_that_is_cut_short_ends_with_the_record_in_hand_and_the_other_task_is_next() {
+    let mut world = World::new(copy(), 0);
+    world.start();
+    world.run_to_end();
+    world.feed((0..20).map(|at| (["a", "b"][at as usize % 2], at)));
+    let now_ms = world.now_ms;
+    let process = world.process.as_mut().unwrap();
+    let mut fetched = process.shell.fetch(&world.broker, 20);
+    process.core.accept(&mut fetched).unwrap();
+    for _ in 0..4 {
+        assert_eq!(process.core.process_while(now_ms, 100, &mut || false).unwrap(), 1);
+    }
+    assert_eq!([0, 1].map(|partition| processed(&mut world, partition)), [2, 2]);
+    world.run_to_end();
+    assert_eq!(world.all("out").len(), 20);
+}
+
 /// The coordinator may be away for half a minute. The thread fetches on, for tasks that have nothing left.
 #[test]
 fn queues_stay_bounded_however_long_a_commit_takes() {
