@@ -44,6 +44,8 @@ struct Running {
     span: Span,
     parts: Vec<Part>,
     standstill: Standstill,
+    /// As of the last round, one of its changelogs has no more to give below its target.
+    is_held: bool,
     speed: Speed,
     /// What a fetch met; it ends with the next round.
     failure: Option<RestoreFailure>,
@@ -141,6 +143,7 @@ impl SideBySide {
             job,
             span: Span::current(),
             standstill: Standstill::since(now_ms),
+            is_held: false,
             speed: Speed::since(now_ms),
             failure: None,
             served: None,
@@ -354,8 +357,14 @@ impl Running {
     }
 
     /// The high watermark is known, the last stable offset stands still: somebody's transaction is open (design rule 5.1),
-    /// or hangs (rule 5.2).
+    /// or hangs (rule 5.2). The consumer says so by an end mark below the target; without one it is the broker that does not answer.
     fn look_at_standstill(&mut self, now_ms: i64) {
+        let mut parts = self.parts.iter().zip(&self.job.changelogs);
+        let is_held = parts.any(|(part, changelog)| part.position < changelog.to && part.following.at_end);
+        if std::mem::replace(&mut self.is_held, is_held) != is_held {
+            // What is waited for now is told anew.
+            self.standstill.moved(now_ms);
+        }
         let Some(news) = self.standstill.look(now_ms) else {
             return;
         };
@@ -366,7 +375,12 @@ impl Running {
             }
             let (task, changelog_name, at) = (self.job.task, &changelog.name, &changelog.topic_partition);
             let (offset, target) = (part.position, changelog.to);
-            if news == StandstillNews::Hangs {
+            if !part.following.at_end {
+                tracing::warn!(
+                    task_id = %task, store = changelog_name, topic = &*at.topic, partition = at.partition, offset, target, waited_ms,
+                    "the restore gets no answer from the leader of its changelog; it goes on when that broker can be reached"
+                );
+            } else if news == StandstillNews::Hangs {
                 tracing::error!(
                     task_id = %task, store = changelog_name, topic = &*at.topic, partition = at.partition, offset, target, waited_ms,
                     "the restore waits for an open transaction of another producer, and no broker keeps one open for so long: `streams txn list --topic` names the producer, `streams txn abort` ends it"
@@ -384,16 +398,16 @@ impl Running {
         let parts = self.parts.iter().zip(&self.job.changelogs);
         let remaining = parts.map(|(part, changelog)| changelog.to.saturating_sub(part.position));
         let remaining: u64 = remaining.map(|offsets| u64::try_from(offsets).unwrap_or(0)).sum();
-        let (per_second, waiting) = (self.speed.per_second(), self.standstill.is_waiting());
+        let (per_second, stands) = (self.speed.per_second(), self.standstill.is_waiting());
         RestoreProgress {
             restored: self.parts.iter().map(|part| part.records).sum(),
             remaining,
             per_second,
-            left_ms: (!waiting)
+            left_ms: (!stands)
                 .then(|| remaining.saturating_mul(1_000).checked_div(per_second))
                 .flatten(),
-            waiting,
-            hanging: self.standstill.is_hanging(),
+            waiting: stands && self.is_held,
+            hanging: self.is_held && self.standstill.is_hanging(),
         }
     }
 

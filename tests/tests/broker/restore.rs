@@ -222,6 +222,12 @@ fn a_restore_of_a_task_that_was_given_away_ends_before_its_target() {
     })
     .unwrap();
 
+    wait_until("the restore to say what it waits for", LIMIT, || {
+        let restores = first.threads().into_iter().flat_map(|thread| thread.restores);
+        Ok(restores.filter(|(_, progress)| progress.waiting).count() == 1)
+    })
+    .unwrap();
+
     producer.abort(30_000).unwrap();
     for streams in [&first, &second] {
         assert!(

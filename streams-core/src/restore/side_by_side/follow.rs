@@ -88,7 +88,7 @@ pub(super) struct Following {
     /// The end of the log, as far as it is known.
     end: i64,
     /// Nothing was fetched behind the last end mark.
-    at_end: bool,
+    pub(super) at_end: bool,
     /// The end mark came since the last round.
     at_end_now: bool,
     /// Since when it is fetched without a break; `None` = it is not.

@@ -227,3 +227,23 @@ fn the_time_that_is_left_follows_from_the_speed() {
     let (_, progress) = restores.progress().next().unwrap();
     assert_eq!((progress.per_second, progress.left_ms), (100, Some(8_000)));
 }
+
+#[test]
+fn rule_5_1_a_transaction_is_blamed_for_a_standstill_only_when_the_broker_says_that_the_log_ends_there() {
+    let (mut restores, ids) = started(&[5]);
+    let told_at = |restores: &mut SideBySide, now_ms| {
+        assert!(restores.round(now_ms, |_, _| true, || {}).is_empty());
+        let (_, progress) = restores.progress().next().unwrap();
+        (progress.waiting, progress.hanging)
+    };
+    const HOUR_MS: i64 = 3_600_000;
+    restores.take(rows(ids[0], 0..2));
+    assert_eq!(told_at(&mut restores, 0), (false, false));
+    assert_eq!(told_at(&mut restores, HOUR_MS), (false, false), "the broker is away");
+    restores.take(eof(ids[0], 2));
+    assert_eq!(told_at(&mut restores, HOUR_MS), (false, false));
+    assert_eq!(told_at(&mut restores, HOUR_MS + 6_000), (true, false));
+    assert_eq!(told_at(&mut restores, 2 * HOUR_MS), (true, true));
+    restores.take(rows(ids[0], 2..3));
+    assert_eq!(told_at(&mut restores, 2 * HOUR_MS), (false, false));
+}
