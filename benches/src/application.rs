@@ -8,6 +8,7 @@ use anyhow::{Context, bail};
 use streams_core::TopicPartition;
 use streams_dsl::{KafkaStreams, State, StateRestoreListener, StreamsConfig, Topology};
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::Notify;
 
 /// How long an orderly stop may take.
 const CLOSE_LIMIT: Duration = Duration::from_secs(60);
@@ -52,30 +53,39 @@ pub fn log_to_stderr(default: &str) {
 /// # Errors
 /// When the application can't start, fails, or does not close in time.
 pub fn run(topology: Topology, config: StreamsConfig) -> anyhow::Result<()> {
-    run_one("", topology, config)
+    run_one("", topology, config, &Notify::new())
 }
 
-/// As [`run`], for several applications, each with its name: their lines end with ` app=NAME`. The first that fails ends
-/// the process, with exit code 1.
+/// As [`run`], for several applications, each with its name: their lines end with ` app=NAME`. The first that fails closes
+/// the others; then the process ends with exit code 1. Not before: an exit destroys what RocksDB needs for the databases that are open.
 ///
 /// # Errors
 /// Never: see above.
 pub(crate) fn run_all(applications: Vec<(String, Topology, StreamsConfig)>) -> anyhow::Result<()> {
+    let stops: Vec<Notify> = applications.iter().map(|_| Notify::new()).collect();
+    let failures = Mutex::new(Vec::new());
     std::thread::scope(|scope| {
-        for (name, topology, config) in applications {
+        for ((name, topology, config), stop) in applications.into_iter().zip(&stops) {
+            let (stops, failures) = (&stops, &failures);
             scope.spawn(move || {
-                if let Err(error) = run_one(&format!(" app={name}"), topology, config) {
-                    eprintln!("{name}: {error}");
-                    std::process::exit(1);
+                if let Err(error) = run_one(&format!(" app={name}"), topology, config, stop) {
+                    let mut failures = failures.lock().unwrap_or_else(PoisonError::into_inner);
+                    failures.push(format!("{name}: {error}"));
+                    stops.iter().for_each(Notify::notify_one);
                 }
             });
         }
     });
+    let failures = failures.into_inner().unwrap_or_else(PoisonError::into_inner);
+    if !failures.is_empty() {
+        eprintln!("{}", failures.join("\n"));
+        std::process::exit(1);
+    }
     Ok(())
 }
 
 #[allow(clippy::disallowed_methods, reason = "a program that measures its own start")]
-fn run_one(told: &str, topology: Topology, config: StreamsConfig) -> anyhow::Result<()> {
+fn run_one(told: &str, topology: Topology, config: StreamsConfig, stop: &Notify) -> anyhow::Result<()> {
     let started = Instant::now();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let streams = KafkaStreams::new(topology, config)?;
@@ -89,6 +99,7 @@ fn run_one(told: &str, topology: Topology, config: StreamsConfig) -> anyhow::Res
             tokio::select! {
                 _ = term.recv() => break,
                 _ = int.recv() => break,
+                () = stop.notified() => break,
                 changed = changes.changed() => {
                     changed?;
                     let state = *changes.borrow_and_update();

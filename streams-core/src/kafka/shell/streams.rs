@@ -325,6 +325,9 @@ impl KafkaStreams {
 
     /// Finishes the records in hand, commits, leaves the group and stops. Answers whether all that was done within
     /// `timeout`; if not it goes on in the background, as it does when a state listener calls this.
+    ///
+    /// Close every instance of the process before it exits. An exit runs the static destructors of RocksDB, and a thread that still
+    /// has a database open may then end the process by a signal. For state and offsets that is a crash like any other.
     pub fn close(&self, timeout: Duration) -> bool {
         let state = self.state();
         if state.is_final() {

@@ -153,7 +153,7 @@ impl<'a> Instances<'a> {
         let last = lines[lines.len().saturating_sub(30)..].join("\n");
         let was_full = self.was_full.0[instance].swap(false, Ordering::Relaxed);
         assert!(
-            was_full && last.contains("no space left"),
+            was_full && exit == Exit::Code(1) && last.contains("no space left"),
             "instance {instance} ended by itself with {exit}:\n{last}"
         );
         self.timeline.tell(format!(
