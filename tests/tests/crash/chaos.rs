@@ -26,7 +26,7 @@ use streams_tests::peers;
 
 use disks::Disks;
 use instances::{APP, Instances, WasFull};
-use schedule::{INSTANCES, Schedule};
+use schedule::{INSTANCES, KINDS, Schedule};
 use timeline::Timeline;
 use world::{Met, brokers, network_of};
 
@@ -37,6 +37,8 @@ const RELATIONAL: &str = "relational";
 const SMOKE_KEYS: u64 = 20;
 /// The rounds of a long run, seconds: what was written is read and compared after each.
 const ROUND: u64 = 300;
+/// In a run of so many seconds every kind of fault has had its turn, however busy the machine is.
+const ALL_KINDS_SECONDS: u64 = 2 * ROUND;
 /// Records that were processed before the first instance is killed: its successor has a state to go on from.
 const WORK: i64 = 200;
 /// What the last faults may take to end, before the drivers stop generating.
@@ -123,7 +125,7 @@ impl Drop for Explained<'_> {
 }
 
 /// Runs a round, and answers what has happened in it.
-fn run(round: Round) -> String {
+fn run(round: Round) -> (String, Met) {
     let jars_of = |test| peers::jars(round.driver_of(test).0).unwrap_or_else(|missing| panic!("there is no {missing}"));
     let jars = [round.test, RELATIONAL].map(jars_of);
     // Kept when it fails.
@@ -145,7 +147,7 @@ fn run(round: Round) -> String {
     report
 }
 
-fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path) -> String {
+fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path) -> (String, Met) {
     let timeline = Timeline::begin(folder);
     let mut brokers = brokers(round.brokers);
     timeline.tell(format!("{} brokers run", round.brokers));
@@ -205,7 +207,7 @@ fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path)
         timeline.elapsed().as_secs_f64()
     );
     timeline.tell(&report);
-    report
+    (report, met)
 }
 
 /// The process of a driver, whose clients are ours to start. `work` gets its logs.
@@ -249,11 +251,9 @@ fn all_lanes(
                 })
             }),
         ];
-        ending(timeline, || {
-            instances.suffer(&schedule.clients, end);
-            Met::new()
-        });
-        lanes.into_iter().flat_map(|lane| lane.join().unwrap()).collect()
+        let mut met = ending(timeline, || instances.suffer(&schedule.clients, end));
+        met.extend(lanes.into_iter().flat_map(|lane| lane.join().unwrap()));
+        met
     });
     network.iter().for_each(|proxy| proxy.set(Link::Open));
     met
@@ -332,7 +332,7 @@ fn for_as_long_as_it_is_told() {
     let only_brokers = chosen("CHAOS_BROKERS").map(|_| setting("CHAOS_BROKERS", 1));
     let only_test = chosen("CHAOS_TEST");
     let first = Seeded::from_env().unwrap().seed();
-    let mut reports = Vec::new();
+    let (mut reports, mut missing, is_long) = (Vec::new(), KINDS.to_vec(), left >= ALL_KINDS_SECONDS);
     for number in 0_u64.. {
         let is_odd = number % 2 == 1;
         let test = if only_test.as_deref().map_or(is_odd, |test| test == "smoke") {
@@ -350,7 +350,9 @@ fn for_as_long_as_it_is_told() {
             brokers: usize::try_from(brokers).unwrap(),
             test,
         };
-        reports.push(run(round));
+        let (report, met) = run(round);
+        reports.push(report);
+        missing.retain(|kind| !met.contains_key(kind));
         left -= seconds;
         if left == 0 {
             break;
@@ -360,6 +362,13 @@ fn for_as_long_as_it_is_told() {
         "NO DIFFERENCE in {} rounds, {seconds} s of input:\n{}",
         reports.len(),
         reports.join("\n")
+    );
+    if !missing.is_empty() {
+        println!("NOT MET: {missing:?}");
+    }
+    assert!(
+        missing.is_empty() || !is_long,
+        "the run says nothing about {missing:?}; a disk can be full only where this user may mount one"
     );
 }
 
@@ -375,7 +384,7 @@ fn a_minute_in_which_everything_goes_wrong_makes_no_difference() {
         brokers: 1,
         test: "eos",
     };
-    println!("{}", run(round));
+    println!("{}", run(round).0);
 }
 
 #[test]

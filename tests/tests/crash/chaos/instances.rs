@@ -11,6 +11,7 @@ use streams_testkit::{ChildApp, Exit, RunningApp, wait_until};
 use super::disks::Disks;
 use super::schedule::{Fault, INSTANCES, Step};
 use super::timeline::Timeline;
+use super::world::{Met, note};
 
 /// The test function that is an instance.
 pub(crate) const APP: &str = "chaos::instance";
@@ -178,18 +179,21 @@ impl<'a> Instances<'a> {
     }
 
     /// The faults of their lane, until `end`.
-    pub(crate) fn suffer(&mut self, steps: &[Step], end: Duration) {
+    pub(crate) fn suffer(&mut self, steps: &[Step], end: Duration) -> Met {
+        let mut met = Met::new();
         for step in steps {
             if !self.pass(step.after) || self.timeline.elapsed() + step.lasts >= end {
                 break;
             }
             self.timeline
                 .tell(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
+            note(&mut met, step.fault);
             self.meet(step);
             self.timeline.tell(format!("over: {}", step.fault));
         }
         // Nobody is left behind.
         (0..INSTANCES).for_each(|instance| self.start(instance));
+        met
     }
 
     fn meet(&mut self, step: &Step) {

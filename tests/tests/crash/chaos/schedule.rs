@@ -1,5 +1,6 @@
 //! What goes wrong, and when: decided by a seed before anything starts.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -28,6 +29,42 @@ pub(crate) enum Fault {
     Network(i32, Link),
     /// The disk with the state of an instance is full.
     FillDisk(usize),
+}
+
+/// Every kind of fault, as [`Fault::kind`] names them.
+pub(crate) const KINDS: [&str; 12] = [
+    "instance kills",
+    "instance pauses",
+    "rolling restarts",
+    "scalings",
+    "broker kills",
+    "broker pauses",
+    "network cuts",
+    "silent networks",
+    "lost answers",
+    "half-closes",
+    "network delays",
+    "full disks",
+];
+
+impl Fault {
+    /// Under which name it is counted.
+    pub(crate) fn kind(self) -> &'static str {
+        match self {
+            Fault::Kill(_) => "instance kills",
+            Fault::Pause(_) => "instance pauses",
+            Fault::Roll => "rolling restarts",
+            Fault::ScaleDownTo(_) => "scalings",
+            Fault::KillBroker(_) => "broker kills",
+            Fault::PauseBroker(_) => "broker pauses",
+            Fault::Network(_, Link::Cut) => "network cuts",
+            Fault::Network(_, Link::Silent) => "silent networks",
+            Fault::Network(_, Link::Unanswered) => "lost answers",
+            Fault::Network(_, Link::HalfClosed) => "half-closes",
+            Fault::Network(..) => "network delays",
+            Fault::FillDisk(_) => "full disks",
+        }
+    }
 }
 
 impl fmt::Display for Fault {
@@ -170,6 +207,8 @@ fn within_three_minutes_everything_goes_wrong_that_can() {
     let schedule = Schedule::of(1, Duration::from_secs(180), 3);
     let lanes = [schedule.clients, schedule.brokers, schedule.network, schedule.disks];
     let told: Vec<String> = lanes.iter().flatten().map(ToString::to_string).collect();
+    let kinds: BTreeSet<&str> = lanes.iter().flatten().map(|step| step.fault.kind()).collect();
+    assert_eq!(kinds, KINDS.into());
     for kind in [
         "SIGKILL of instance",
         "SIGSTOP of instance",

@@ -41,8 +41,8 @@ pub(crate) fn network_of(brokers: &KafkaCluster) -> String {
 /// How often each kind of fault happened.
 pub(crate) type Met = BTreeMap<&'static str, u32>;
 
-fn note(met: &mut Met, kind: &'static str) {
-    *met.entry(kind).or_default() += 1;
+pub(crate) fn note(met: &mut Met, fault: Fault) {
+    *met.entry(fault.kind()).or_default() += 1;
 }
 
 /// The lane of the brokers: one is away at a time, so that the others can take over.
@@ -53,15 +53,14 @@ pub(crate) fn of_brokers(brokers: &mut KafkaCluster, steps: &[Step], timeline: &
             break;
         }
         timeline.tell(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
+        note(&mut met, step.fault);
         match step.fault {
             Fault::KillBroker(node) => {
-                note(&mut met, "broker kills");
                 brokers.kill(node).unwrap();
                 timeline.pass(step.lasts);
                 brokers.restart(node).unwrap();
             }
             Fault::PauseBroker(node) => {
-                note(&mut met, "broker pauses");
                 brokers.pause(node).unwrap();
                 timeline.pass(step.lasts);
                 brokers.resume(node).unwrap();
@@ -95,7 +94,7 @@ pub(crate) fn of_network(brokers: &[Proxy], steps: &[Step], timeline: &Timeline,
             step.lasts.as_secs_f64(),
             proxy.connections()
         ));
-        note(&mut met, "network faults");
+        note(&mut met, step.fault);
         proxy.set(link);
         timeline.pass(step.lasts);
         proxy.set(Link::Open);
@@ -115,7 +114,7 @@ pub(crate) fn of_disks(disks: &Disks, was_full: &WasFull, steps: &[Step], timeli
             panic!("{} is no fault of a disk", step.fault)
         };
         timeline.tell(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
-        note(&mut met, "full disks");
+        note(&mut met, step.fault);
         let until = timeline.elapsed() + step.lasts;
         loop {
             was_full.note(instance);
