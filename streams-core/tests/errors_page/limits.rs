@@ -44,11 +44,8 @@ fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
 
 /// `const NAME: TYPE = VALUE;` of a line.
 fn constant(line: &str) -> Option<(&str, &str)> {
-    let declared = line.trim().strip_prefix("pub(crate) ").unwrap_or(line.trim());
-    let declared = declared
-        .strip_prefix("pub ")
-        .unwrap_or(declared)
-        .strip_prefix("const ")?;
+    let (visibility, declared) = line.trim().split_once("const ")?;
+    (visibility.is_empty() || visibility.starts_with("pub")).then_some(())?;
     let (name, rest) = declared.split_once(": ")?;
     Some((name, rest.split_once(" = ")?.1.strip_suffix(';')?))
 }
