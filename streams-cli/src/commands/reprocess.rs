@@ -1,7 +1,7 @@
 //! `streams reprocess`: old input again, beside the application that runs.
 
-use serde_json::{Value, json};
-use streams_dsl::{Reprocess, ReprocessPreview, RunUntil};
+use serde_json::{Map, Value, json};
+use streams_dsl::{DropReason, Reprocess, ReprocessPreview, RunUntil};
 
 use crate::application::{Application, Target, own};
 use crate::report::{Failure, Report};
@@ -10,7 +10,7 @@ use crate::time::time_ms;
 /// Processes old input again, with state of its own, and ends. Says what it would do, unless --apply is given
 ///
 /// The application that runs is not touched. Stopped at any moment, it goes on when it is run again; several processes (each with
-/// another state.dir) share the work. Only by the application's own binary.
+/// another state.dir) share the work, unless it warns against that. Exits with 1 if records were dropped as late. Only by the application's own binary.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example, by the application's own binary:
   billing streams reprocess --as billing-december --from 2026-12-01T00:00:00Z --until 2027-01-03T00:00:00Z --output-suffix -december")]
@@ -44,6 +44,11 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let topology = own(application, "streams reprocess")?.topology();
     let mut until = args.until.map_or_else(RunUntil::now, RunUntil::time_ms);
     if let Some(from) = args.from {
+        if args.until.is_some_and(|until| until <= from) {
+            return Err(Failure::of(
+                "--from is not before --until, so there is nothing between them",
+            ));
+        }
         until = until.from_time_ms(from);
     }
     let mut run = Reprocess::new(topology, &target.config(application)?, &args.id, until);
@@ -56,11 +61,30 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         return Ok(preview(&run.preview().map_err(Failure::of)?));
     }
     let done = run.run().map_err(Failure::of)?;
-    Ok(Report {
-        text: format!("Done: this process took {} records.", done.records),
-        json: json!({ "applied": true, "records": done.records }),
-        is_fine: true,
-    })
+    Ok(finished(done.records, &done.dropped))
+}
+
+/// Records that came too late are missing from the results though nobody decided so: whoever runs it from a script has to hear.
+fn finished(records: u64, dropped: &[(DropReason, u64)]) -> Report {
+    let mut text = format!("Done: this process took {records} records.");
+    for (reason, records) in dropped {
+        text += &format!("\n  dropped as {reason}: {records}");
+    }
+    let is_fine = !dropped
+        .iter()
+        .any(|(reason, _)| matches!(reason, DropReason::Late | DropReason::Expired));
+    if !is_fine {
+        text += "\nThe results lack what came too late. See whether it was as late in the input (the guide: Reprocess a month, Late records).";
+    }
+    let by_reason: Map<String, Value> = dropped
+        .iter()
+        .map(|(reason, records)| (reason.to_string(), json!(records)))
+        .collect();
+    Report {
+        text,
+        json: json!({ "applied": true, "records": records, "dropped": by_reason }),
+        is_fine,
+    }
 }
 
 fn preview(preview: &ReprocessPreview) -> Report {
@@ -77,5 +101,20 @@ fn preview(preview: &ReprocessPreview) -> Report {
         }),
         text: format!("{preview}Nothing was changed: --apply does it."),
         is_fine: true,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dropped_records_are_told_and_late_ones_fail_the_command() {
+        assert!(finished(9, &[]).is_fine);
+        let decided = finished(9, &[(DropReason::Unreadable, 2)]);
+        assert!(decided.is_fine && decided.text.contains("dropped as unreadable: 2"));
+        let late = finished(9, &[(DropReason::Late, 7)]);
+        assert!(!late.is_fine && late.text.contains("dropped as late: 7"));
+        assert_eq!(late.json.pointer("/dropped/late"), Some(&json!(7)));
     }
 }

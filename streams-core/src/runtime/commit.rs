@@ -151,6 +151,7 @@ impl StreamThreadCore {
         }
         let (after_ms, least_bytes) = match self.is_commit_near() {
             true => (markers_ms(self.commit_before_took_ms, self.last_commit_took_ms), 1),
+            false if self.has_ordered_output() => (BUSY_MARKERS_MS, 1),
             false => (BUSY_MARKERS_MS, self.settings.send_bytes),
         };
         let begins_too_early = self.transaction_began_ms.is_none() && now_ms - self.last_commit_ms < after_ms;

@@ -42,6 +42,8 @@ pub struct StreamThreadCore {
     pub(super) budget: Rc<CacheBudget>,
     pub(super) tasks: BTreeMap<TaskId, Slot>,
     pub(super) partitions: BTreeMap<PartitionId, Owned>,
+    /// The sub-topologies whose tasks go on together, in the order of event time.
+    pub(super) in_time_order: BTreeSet<u32>,
     /// Partitions that are given up and still fetched. Kept apart from the steps, which a recovery may clear.
     pub(super) to_unassign: Vec<PartitionId>,
     /// Those of them that the shell is about to give up.
@@ -133,6 +135,10 @@ impl StreamThreadCore {
         queries.know_topics(&plan, &topics);
         StreamThreadCore {
             budget: CacheBudget::new(settings.cache_bytes),
+            in_time_order: match settings.ends {
+                Some(_) => super::in_time_order::feeding_windows(&plan),
+                None => BTreeSet::new(),
+            },
             settings,
             topology,
             plan,
@@ -240,6 +246,7 @@ impl StreamThreadCore {
         if closing || held || self.commit_blocks_processing() || self.waits_for_commit() || self.is_rejoining() {
             return Ok(0);
         }
+        self.set_horizons(now_ms)?;
         let unthrottled = budget.min(self.epoch_size.room());
         let budget = unthrottled.min(self.throttle_room(now_ms));
         let (mut done, mut is_cut, last_served) = (0, false, self.last_served);
@@ -324,7 +331,7 @@ impl StreamThreadCore {
         // (design rule 1.11).
         let slow = !self.pipelining.may(self.settings.transaction_timeout_ms) || self.epoch_size.limit().is_some();
         let waits = self.changes_tasks() || self.claims() || (self.is_transactional() && slow);
-        self.is_committing() && (waits || self.is_full() || much())
+        self.is_committing() && (waits || self.is_full() || much() || self.has_ordered_output())
     }
 
     /// The next thing the shell has to do; `None` = nothing now. The outcome must be told before the next call, and for

@@ -12,6 +12,7 @@ mod epoch_size;
 mod global;
 mod global_age;
 mod hanging;
+mod in_time_order;
 mod kept;
 mod membership;
 mod meter;
@@ -43,6 +44,8 @@ pub use ends::{EndingInputs, offsets_left};
 pub use global::{GlobalCore, GlobalState};
 pub(crate) use hanging::HANGING_MS;
 pub use hanging::HangingTransaction;
+#[cfg(feature = "kafka")]
+pub(crate) use in_time_order::feeding_windows;
 pub use kept::KeptStores;
 pub use meter::{AbortReason, CommitSample, RestoreProgress};
 pub use plain::class_of_offset_commit;

@@ -141,6 +141,7 @@ impl Task {
             close_hooks,
             idle: IdleClock::default(),
             ties: Ties::of(limits.order_seed),
+            horizon: super::Horizon::OPEN,
             limits,
             touched,
             ahead: false,

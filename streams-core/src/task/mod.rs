@@ -4,6 +4,7 @@
 mod calls;
 mod choice;
 mod epoch;
+mod horizon;
 mod instantiate;
 mod lifetimes;
 mod queue;
@@ -24,6 +25,7 @@ use queue::PartitionQueue;
 
 pub use epoch::CommittedOffset;
 pub(crate) use epoch::{Applied, TaskEpoch};
+pub(crate) use horizon::Horizon;
 pub(crate) use instantiate::scope_of;
 pub(crate) use instantiate::{TaskInput, TaskSeed, committed_stream_time};
 pub(crate) use lifetimes::Lifetimes;
@@ -60,6 +62,8 @@ pub(crate) struct Task {
     close_hooks: Vec<Box<dyn FnOnce(&mut TaskContext)>>,
     idle: IdleClock,
     ties: Ties,
+    /// How far in event time it may go.
+    pub(crate) horizon: Horizon,
     limits: TaskLimits,
     /// Something was processed or punctuated since the last commit.
     touched: bool,
@@ -131,16 +135,20 @@ impl Task {
             self.stores.evict(&mut self.cx, &self.budget)?;
         }
         while done < budget {
-            match self.idle.readiness(&self.queues, self.limits.max_idle_ms, now_ms) {
-                Readiness::Ready => {}
-                Readiness::Enforced => self.cx.counters.enforced_processing += 1,
+            let is_enforced = match self.idle.readiness(&self.queues, self.limits.max_idle_ms, now_ms) {
+                Readiness::Ready => false,
+                Readiness::Enforced => true,
                 Readiness::Empty | Readiness::Waiting(_) => break,
-            }
+            };
             self.read_heads()?;
             self.cx.forward_bad_records()?;
             let Some(at) = smallest_head(&self.queues, &mut self.ties) else {
                 continue;
             };
+            if !self.queues.get(at).is_some_and(|queue| self.horizon.admits(queue)) {
+                break;
+            }
+            self.cx.counters.enforced_processing += u64::from(is_enforced);
             let started = self.cx.meters.recording.detailed_ns();
             self.process_head(at, is_traced)?;
             if let Some(took_ns) = self.cx.meters.recording.since_ns(started) {
@@ -337,7 +345,7 @@ impl Task {
         self.queues.iter().map(PartitionQueue::workable).sum()
     }
 
-    /// Until when its records wait for those of another input, if they do (ms since the Unix epoch).
+    /// Until when its records wait for those of another input or task, if they do (ms since the Unix epoch).
     #[cfg(any(feature = "kafka", test))]
     pub(crate) fn idles_until_ms(&self, now_ms: i64) -> Option<i64> {
         match self
@@ -346,7 +354,7 @@ impl Task {
             .readiness(&self.queues, self.limits.max_idle_ms, now_ms)
         {
             Readiness::Waiting(until_ms) => Some(until_ms.unwrap_or(i64::MAX)),
-            Readiness::Ready | Readiness::Enforced | Readiness::Empty => None,
+            _ => (self.horizon == Horizon::Unknown).then_some(i64::MAX),
         }
     }
 

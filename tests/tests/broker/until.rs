@@ -17,6 +17,9 @@ use streams_tests::{broker, unique};
 
 use crate::cases::{admin, wait};
 
+#[path = "until/windows.rs"]
+mod windows;
+
 /// Its records are old, and brokers delete by event time.
 fn with_topics(case: &str, topology: impl Fn(&StreamsBuilder, &Names) + Send + Sync + 'static) -> Local {
     let mut app = Local::without_topics(case, topology);

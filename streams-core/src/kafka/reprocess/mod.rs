@@ -12,7 +12,7 @@ use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::shell::{Clock, KafkaStreams, RunReport, RunUntil, admin, ranges, with_tokens};
-use crate::runtime::EndingInputs;
+use crate::runtime::{EndingInputs, feeding_windows};
 use crate::topology::{InternalTopicDefaults, Topology};
 
 pub use report::{InputPart, ReprocessPreview, ReprocessWarning};
@@ -33,7 +33,8 @@ pub(in crate::kafka) use warnings::{configs_of, is_compacted};
 /// # Ok(()) }
 /// ```
 ///
-/// Run again after a crash it goes on to the same ends; several processes share the work. What it leaves behind is named after its
+/// Run again after a crash it goes on to the same ends; several processes share the work, unless [windows lie behind a
+/// repartition topic](ReprocessWarning::OneProcess). What it leaves behind is named after its
 /// own `application.id`.
 ///
 /// Not in Java, where an application is reset and stands still meanwhile.
@@ -46,6 +47,8 @@ pub struct Reprocess {
     outputs: BTreeMap<String, String>,
     suffix: Option<String>,
     allows_dynamic_sinks: bool,
+    /// Windows lie behind a repartition topic.
+    needs_one_thread: bool,
 }
 
 impl Reprocess {
@@ -64,6 +67,12 @@ impl Reprocess {
         config.application_id = application_id.to_owned();
         // A name in the log and on the dashboard that is not that of the other application.
         config.client_id = None;
+        // A topology without a plan is refused later, with the reason.
+        let plan = topology.plan(application_id, &InternalTopicDefaults::default());
+        let needs_one_thread = plan.is_ok_and(|plan| !feeding_windows(&plan).is_empty());
+        if needs_one_thread {
+            config.num_stream_threads = 1;
+        }
         Reprocess {
             topology: topology.clone(),
             running: running.application_id.clone(),
@@ -72,6 +81,7 @@ impl Reprocess {
             outputs: BTreeMap::new(),
             suffix: None,
             allows_dynamic_sinks: false,
+            needs_one_thread,
         }
     }
 

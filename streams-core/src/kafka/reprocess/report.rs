@@ -62,6 +62,8 @@ pub enum ReprocessWarning {
         /// Its `retention.ms`.
         retention_ms: i64,
     },
+    /// Windows lie behind a repartition topic. The run takes one thread, which keeps the order of event time; a second process would not.
+    OneProcess,
 }
 
 impl fmt::Display for ReprocessWarning {
@@ -84,6 +86,10 @@ impl fmt::Display for ReprocessWarning {
                 f,
                 "{topic} keeps records for {retention_ms} ms of event time (retention.ms), and results of that time are older: the \
                  brokers will delete them"
+            ),
+            Self::OneProcess => f.write_str(
+                "windows lie behind a repartition topic: the run takes one thread and keeps the order of event time; start no second \
+                 process, or records of the slower one are dropped as late",
             ),
         }
     }

@@ -65,6 +65,7 @@ pub(super) fn of(
             warnings.push(ReprocessWarning::OutputShared { topic });
         }
     }
+    warnings.extend(run.needs_one_thread.then_some(ReprocessWarning::OneProcess));
     Ok(warnings)
 }
 

@@ -65,7 +65,7 @@ pub(super) struct Inner {
     /// Where the inputs end, for an application that ends by itself.
     pub(super) ends: std::sync::OnceLock<Arc<BTreeMap<TopicPartition, i64>>>,
     /// How many records this instance had processed when the ends were reached.
-    pub(super) finished: Mutex<Option<u64>>,
+    pub(super) finished: Mutex<Option<crate::processor::TaskCounters>>,
 }
 
 #[derive(Default)]

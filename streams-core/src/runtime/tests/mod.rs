@@ -10,6 +10,7 @@ mod ends;
 mod faults;
 mod global;
 mod growing;
+mod in_time_order;
 mod kept;
 mod latest;
 mod meters;

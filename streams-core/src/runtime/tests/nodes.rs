@@ -241,26 +241,33 @@ pub(super) fn bursting() -> Topology {
     topology
 }
 
-struct Through;
+/// Writes to this partition, else to that of its task.
+struct Through(Option<i32>);
 
 impl Downstream<Bytes, Bytes> for Through {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, Bytes, Bytes>) -> ProcessResult {
-        let partition = cx.task().partition;
+        let partition = self.0.unwrap_or(cx.task().partition);
         let (key, value) = (Some(&record.key[..]), Some(&record.value[..]));
         cx.emit_to("app-through", partition, record.timestamp_ms, key, value, [])
     }
 }
 
-fn through(_: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
-    Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Through)))
-}
-
 /// A copy through a repartition topic, `app-through`: two sub-topologies.
 pub(super) fn copy_through() -> Topology {
+    copy_through_partition(None)
+}
+
+/// The same with one partition in `app-through`, in which the records of all tasks meet.
+pub(super) fn copy_through_one() -> Topology {
+    copy_through_partition(Some(0))
+}
+
+fn copy_through_partition(only: Option<i32>) -> Topology {
+    let through = move |_: &mut NodeBuilder<'_>| Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Through(only))));
     let internal = || SourceTopic::internal("through");
     let mut topology = base();
     topology.add_sink("to", &["source"], SinkTopic::Static(internal()), Arc::new(through));
-    topology.repartition_topic("through", Some(2));
+    topology.repartition_topic("through", Some(only.map_or(2, |_| 1)));
     topology.add_source("from", vec![internal()], AutoOffsetReset::Configured, Arc::new(source));
     topology.add_sink(
         "sink",

@@ -13,7 +13,8 @@ use super::streams::KafkaStreams;
 use crate::TopicPartition;
 use crate::config::ProcessingGuarantee;
 use crate::error::{Error, ProcessResult};
-use crate::runtime::EndingInputs;
+use crate::processor::DropReason;
+use crate::runtime::{EndingInputs, feeding_windows};
 
 use agree::Agreement;
 pub(in crate::kafka) use agree::ranges;
@@ -152,6 +153,9 @@ pub struct RunReport {
     pub ends: BTreeMap<TopicPartition, i64>,
     /// How many records this instance has processed, those of repartition topics too.
     pub records: u64,
+    /// How many of them it has dropped, for each reason that occurred. Both count again what is processed again after an abort,
+    /// and neither counts what other instances did, or this one before a crash.
+    pub dropped: Vec<(DropReason, u64)>,
 }
 
 impl KafkaStreams {
@@ -170,6 +174,10 @@ impl KafkaStreams {
     /// Final results (`emit_strategy` on window close, `suppress`) come when event time has closed their window, as always. What is
     /// still open at the end stays in the state, is not emitted, and comes with the next run that goes on from here. What
     /// wall-clock punctuations write after the last record is not waited for.
+    ///
+    /// Where windows lie behind a repartition topic, the tasks of a thread that write to it go on together, in the order of event time:
+    /// else the fastest would close the windows, and the records of the others would be late. That takes all of them on **one thread
+    /// of one instance**. Look at [`RunReport::dropped`].
     ///
     /// Not in Java, where an application has no end.
     ///
@@ -205,6 +213,12 @@ impl KafkaStreams {
         let ends =
             Arc::new(Agreement::new(&inner.config, &inner.plan, &until)?.reach(&inner.topology, &inputs, &until)?);
         tracing::info!(partitions = ends.len(), "the application ends by itself");
+        if inner.config.num_stream_threads > 1 && !feeding_windows(&inner.plan).is_empty() {
+            tracing::warn!(
+                "windows lie behind a repartition topic, and the order of event time is kept within a thread alone: one thread may \
+                 run days ahead, and the records of the others are then dropped as late; set num.stream.threads=1 for old input"
+            );
+        }
         for (partition, end) in &*ends {
             tracing::debug!(%partition, end, "this input ends here");
         }
@@ -223,9 +237,14 @@ impl KafkaStreams {
         }
         let inner = &self.inner;
         match (self.state().is_final(), &*lock(&inner.finished), inner.ends.get()) {
-            (true, Some(records), Some(ends)) => Ok(RunReport {
+            (true, Some(counters), Some(ends)) => Ok(RunReport {
                 ends: BTreeMap::clone(ends),
-                records: *records,
+                records: counters.processed_records,
+                dropped: DropReason::ALL
+                    .into_iter()
+                    .zip(counters.dropped_by)
+                    .filter(|(_, records)| *records > 0)
+                    .collect(),
             }),
             _ => Err(Arc::new(Error::Unfinished)),
         }

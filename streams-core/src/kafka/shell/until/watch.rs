@@ -14,6 +14,7 @@ use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::shell::instance::{Inner, lock};
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::target::with_tokens;
+use crate::processor::TaskCounters;
 use crate::runtime::{EndingInputs, offsets_left};
 
 /// Between two looks.
@@ -97,7 +98,7 @@ impl Watch {
                 continue;
             }
             if !self.inner.is_drained() {
-                let records = self.inner.records();
+                let records = self.inner.counters().processed_records;
                 // Slow user code is no standstill, as long as it gets on.
                 if records != left_before {
                     (left_before, deadline) = (records, Deadline::after_ms(limit_ms));
@@ -173,12 +174,13 @@ impl Watch {
     }
 
     fn finish(&self) {
-        let records = self.inner.records();
+        let counters = self.inner.counters();
         tracing::info!(
-            records,
+            records = counters.processed_records,
+            dropped = counters.dropped_records,
             "the inputs are read to their ends, and that is committed: closing"
         );
-        *lock(&self.inner.finished) = Some(records);
+        *lock(&self.inner.finished) = Some(counters);
         self.inner.become_state(State::PendingShutdown);
         self.inner.stop_threads();
     }
@@ -191,9 +193,11 @@ impl Inner {
             .all(|status| status.settled && status.tasks.iter().all(|task| task.buffered == 0))
     }
 
-    /// How many records the threads that run have processed.
-    fn records(&self) -> u64 {
-        self.statuses().map(|status| status.counters.processed_records).sum()
+    /// What the threads that run have counted.
+    fn counters(&self) -> TaskCounters {
+        let mut all = TaskCounters::default();
+        self.statuses().for_each(|status| all.add(status.counters));
+        all
     }
 
     fn statuses(&self) -> impl Iterator<Item = crate::runtime::CoreStatus> {
