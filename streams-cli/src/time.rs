@@ -5,7 +5,9 @@ pub(crate) fn time_ms(text: &str) -> Result<i64, String> {
     if let Ok(time_ms) = text.parse() {
         return Ok(time_ms);
     }
-    let time: jiff::Timestamp = text.parse().map_err(|error: jiff::Error| error.to_string())?;
+    let time: jiff::Timestamp = text
+        .parse()
+        .map_err(|error: jiff::Error| format!("{error}; a time is written as 2026-12-01T00:00:00Z"))?;
     Ok(time.as_millisecond())
 }
 

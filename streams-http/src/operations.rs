@@ -38,11 +38,16 @@ pub(crate) fn router(operations: Arc<dyn Operations>, guarded: bool) -> Router {
 pub(crate) struct Wanted {
     log_level: Option<String>,
     handlers: BTreeMap<String, String>,
-    /// 0 = no limit.
+    /// 0 = no limit, and so is null, as which that is shown.
+    #[serde(deserialize_with = "null_as_zero")]
     records_per_second: Option<u32>,
     stream_threads: Option<usize>,
     paused_subtopologies: BTreeMap<u32, bool>,
     paused: Option<bool>,
+}
+
+fn null_as_zero<'de, D: serde::Deserializer<'de>>(given: D) -> Result<Option<u32>, D::Error> {
+    Option::deserialize(given).map(|rate: Option<u32>| Some(rate.unwrap_or(0)))
 }
 
 impl Wanted {

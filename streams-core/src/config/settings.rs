@@ -249,7 +249,9 @@ impl Setting for OnError {
             | "LogAndFailProcessingExceptionHandler"
             | "DefaultProductionExceptionHandler" => Ok(OnError::Fail),
             "LogAndContinueExceptionHandler" | "LogAndContinueProcessingExceptionHandler" => Ok(OnError::Continue),
-            _ => Err(format!("`{text}` is not a handler known here: give your own in code")),
+            _ => Err(format!(
+                "`{text}` is not a handler known here: use LogAndFailExceptionHandler or LogAndContinueExceptionHandler, or give your own in code"
+            )),
         }
     }
 

@@ -138,3 +138,17 @@ fn applications_of_one_process_share_a_port_and_its_probes() {
     let answer = block_on(async { client.store::<String, i64>("sums").get(&"7".to_owned()).await.unwrap() });
     assert_eq!(answer.result.unwrap().value, 7);
 }
+
+#[test]
+fn a_limit_is_lifted_by_what_shows_that_there_is_none_and_not_by_leaving_it_out() {
+    let changes = |body| {
+        serde_json::from_str::<crate::operations::Wanted>(body)
+            .unwrap()
+            .changes()
+    };
+    assert_eq!(
+        changes(r#"{"records_per_second": null}"#),
+        [Change::RecordsPerSecond(None)]
+    );
+    assert_eq!(changes("{}"), []);
+}

@@ -37,6 +37,10 @@ impl fmt::Display for SimulationFailure {
         if lines == 0 {
             return Ok(());
         }
+        writeln!(
+            f,
+            "processors are made anew after an abort, a crash or a move: what they keep in fields, not in stores, is lost then"
+        )?;
         let shown = lines.min(SHOWN_LINES);
         writeln!(
             f,

@@ -289,14 +289,20 @@ fn first_difference(found: &BTreeMap<String, String>, expected: &BTreeMap<String
     more.map(|(key, value)| format!("{key} has: {value}\n  and should not be there"))
 }
 
-/// Bytes as text where they are, else as a number or in hexadecimal.
+/// Bytes as text where they are, else as a number, as the key of a window (`key@start`) or in hexadecimal.
 pub(super) fn text(bytes: Option<&[u8]>) -> String {
     let Some(bytes) = bytes else { return "null".to_owned() };
-    match std::str::from_utf8(bytes) {
-        Ok(text) if text.chars().all(|c| !c.is_control()) => text.to_owned(),
-        _ => match <[u8; 8]>::try_from(bytes) {
-            Ok(number) => i64::from_be_bytes(number).to_string(),
-            Err(_) => bytes.iter().map(|byte| format!("{byte:02x}")).collect(),
-        },
+    let readable = |bytes| {
+        std::str::from_utf8(bytes)
+            .ok()
+            .filter(|text| !text.contains(char::is_control))
+    };
+    let with_number = bytes.split_last_chunk::<8>();
+    let with_number = with_number.and_then(|(front, number)| Some((readable(front)?, i64::from_be_bytes(*number))));
+    match (readable(bytes), with_number) {
+        (Some(text), _) => text.to_owned(),
+        (None, Some(("", number))) => number.to_string(),
+        (None, Some((key, start_ms))) => format!("{key}@{start_ms}"),
+        (None, None) => bytes.iter().map(|byte| format!("{byte:02x}")).collect(),
     }
 }

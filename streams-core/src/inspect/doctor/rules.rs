@@ -266,7 +266,7 @@ fn retention(facts: &Facts) -> Vec<Finding> {
             "kafka-configs.sh --alter --entity-type topics --entity-name {} --add-config retention.ms=-1, or longer than events are old",
             topic.name
         );
-        finding("retention", Severity::Error, &topic.name, reason, remedy, "changes.md")
+        finding("retention", Severity::Error, &topic.name, reason, remedy, "production.md")
     });
     found.collect()
 }

@@ -123,7 +123,7 @@ impl fmt::Display for ReshardReport {
                 "Done. Start the application with application.id={}, and never again with the old one.",
                 self.application_id
             ),
-            false if self.obstacles.is_empty() => f.write_str("Nothing is in the way, and nothing was changed: once the inputs have their partitions, --apply does it."),
+            false if self.obstacles.is_empty() => f.write_str("Nothing is in the way, and nothing was changed: once the inputs have their partitions, --apply does it. Kafka only adds partitions: for fewer, name another topic by --input."),
             false => f.write_str("Nothing was changed."),
         }
     }

@@ -158,6 +158,10 @@ impl Inner {
                 let text = |rate: Option<u32>| rate.map_or("unlimited".to_owned(), |rate| rate.to_string());
                 Ok((text(old), text(*rate)))
             }
+            Change::StreamThreads(0) => refused(
+                "an instance without stream threads would look healthy and do nothing: pause it, or close it"
+                    .to_owned(),
+            ),
             Change::StreamThreads(wanted) => {
                 let old = self.live_threads();
                 self.set_threads(*wanted)?;

@@ -179,6 +179,7 @@ impl StreamThreadCore {
                     continue;
                 };
                 input.start_offset = *offset;
+                tracing::info!(task_id = %id, topic_partition = %at, offset, "the input starts where its reset policy says");
                 let committed = input.committed.as_ref().map(|(offset, _)| *offset);
                 if remembers && *policy != Some(ResetTo::Earliest) && committed != Some(*offset) {
                     let (task, offset) = (*id, *offset);
