@@ -18,25 +18,7 @@ use crate::topology::TopologyPlan;
 /// The sub-topologies whose records reach a step with a clock of its own (windows, `suppress`, joins of streams) through repartition
 /// topics.
 pub(crate) fn feeding_windows(plan: &TopologyPlan) -> BTreeSet<u32> {
-    let mut feeding = BTreeSet::new();
-    loop {
-        let subs = || plan.subtopologies.iter();
-        let needs_order = subs().filter(|sub| !sub.operator_clocks.is_empty() || feeding.contains(&sub.id));
-        let writers = needs_order.flat_map(|reader| {
-            // What a sub-topology writes for itself are retries: they are out of order by design.
-            let others = subs().filter(move |sub| sub.id != reader.id);
-            others.filter(|sub| {
-                sub.repartition_sinks
-                    .iter()
-                    .any(|topic| reader.reads_repartition(topic))
-            })
-        });
-        let found: BTreeSet<u32> = writers.map(|sub| sub.id).collect();
-        if found == feeding {
-            return feeding;
-        }
-        feeding = found;
-    }
+    plan.feeding(|sub| !sub.operator_clocks.is_empty())
 }
 
 impl StreamThreadCore {

@@ -113,6 +113,23 @@ impl TopologyPlan {
             .any(|subtopology| subtopology.reads_repartition(topic))
     }
 
+    /// The sub-topologies whose records reach another that `is` such, through one repartition topic or more. What one writes for
+    /// itself, as retries are, does not count.
+    pub(crate) fn feeding(&self, is: impl Fn(&SubtopologyPlan) -> bool) -> BTreeSet<u32> {
+        let mut feeding = BTreeSet::new();
+        let mut readers: Vec<_> = self.subtopologies.iter().filter(|sub| is(sub)).collect();
+        while let Some(reader) = readers.pop() {
+            let others = self.subtopologies.iter().filter(|sub| sub.id != reader.id);
+            let writers = others.filter(|sub| {
+                sub.repartition_sinks
+                    .iter()
+                    .any(|topic| reader.reads_repartition(topic))
+            });
+            readers.extend(writers.filter(|sub| feeding.insert(sub.id)));
+        }
+        feeding
+    }
+
     /// The topics that the application has to have: repartition topics and changelogs, each once.
     #[must_use]
     pub fn internal_topics(&self) -> Vec<&InternalTopic> {

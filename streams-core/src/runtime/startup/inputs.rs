@@ -9,7 +9,7 @@ use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, ResetTo};
 use crate::runtime::slot::Slot;
 use crate::task::TaskInput;
-use crate::topology::{AutoOffsetReset, NodeKind};
+use crate::topology::{AutoOffsetReset, NodeKind, SubtopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
@@ -161,18 +161,18 @@ impl StreamThreadCore {
     /// The places of resets are known.
     ///
     /// # Errors
-    /// An input of a task with state would be read again from before what the state contains: its log ends below the
-    /// committed offset, so it was truncated or made anew (design rule 2.5).
+    /// An input of a task with state, or of one in front of state, would be read again from before what the state contains: its log
+    /// ends below the committed offset, so it was truncated or made anew (design rule 2.5).
     pub(super) fn starts_known(&mut self, offsets: &[(TopicPartition, i64)]) -> ProcessResult {
         // At most once nothing is processed before it is committed.
         let remembers = !self.claims();
         let policies: Vec<_> = offsets.iter().map(|(at, _)| self.reset_to(&at.topic)).collect();
+        let has_state = |sub: &SubtopologyPlan| !sub.stores.is_empty();
+        let feeding_state = self.plan.feeding(has_state);
         for (id, slot) in &mut self.tasks {
             let Slot::Starting { inputs, .. } = slot else { continue };
-            let stateful = self
-                .plan
-                .subtopology(id.subtopology)
-                .is_some_and(|plan| !plan.stores.is_empty());
+            let stateful =
+                feeding_state.contains(&id.subtopology) || self.plan.subtopology(id.subtopology).is_some_and(has_state);
             for input in inputs.iter_mut().filter(|input| input.start_offset == UNRESOLVED) {
                 let mut known = offsets.iter().zip(&policies);
                 let Some(((at, offset), policy)) = known.find(|((tp, _), _)| *tp == input.topic_partition) else {

@@ -262,13 +262,18 @@ pub(super) fn copy_through_one() -> Topology {
     copy_through_partition(Some(0))
 }
 
-fn copy_through_partition(only: Option<i32>) -> Topology {
+fn up_to_through(only: Option<i32>) -> Topology {
     let through = move |_: &mut NodeBuilder<'_>| Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Through(only))));
     let internal = || SourceTopic::internal("through");
     let mut topology = base();
     topology.add_sink("to", &["source"], SinkTopic::Static(internal()), Arc::new(through));
     topology.repartition_topic("through", Some(only.map_or(2, |_| 1)));
     topology.add_source("from", vec![internal()], AutoOffsetReset::Configured, Arc::new(source));
+    topology
+}
+
+fn copy_through_partition(only: Option<i32>) -> Topology {
+    let mut topology = up_to_through(only);
     topology.add_sink(
         "sink",
         &["from"],
@@ -346,8 +351,16 @@ pub(super) fn counting() -> Topology {
 }
 
 pub(super) fn counting_in(spec: StoreSpec) -> Topology {
-    let mut topology = base();
-    topology.add_processor("count", &["source"], Arc::new(count));
+    counting_behind(base(), "source", spec)
+}
+
+/// A count behind the repartition topic `app-through`; the tasks in front of it have no state.
+pub(super) fn counting_through() -> Topology {
+    counting_behind(up_to_through(None), "from", StoreSpec::key_value("counts"))
+}
+
+fn counting_behind(mut topology: Topology, parent: &str, spec: StoreSpec) -> Topology {
+    topology.add_processor("count", &[parent], Arc::new(count));
     topology.add_store(StoreDefinition {
         changelog: Some(ChangelogDefinition::of(&spec)),
         spec,

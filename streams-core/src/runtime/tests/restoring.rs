@@ -4,7 +4,7 @@
 use streams_state::{MemoryDisk, StoreSpec, TaskState};
 
 use super::World;
-use super::nodes::{copy, counting, ordering};
+use super::nodes::{copy, counting, counting_through, ordering};
 use crate::error::Error;
 use crate::fetch::FetchErrorKind;
 use crate::runtime::{
@@ -331,6 +331,24 @@ fn rule_2_5_an_input_that_was_truncated_goes_on_at_its_end_under_latest() {
     world.feed([("a", 100)]);
     world.run_to_end();
     assert_eq!(count(&world, "a"), "11");
+}
+
+#[test]
+fn rule_2_5_a_truncated_input_is_not_counted_twice_by_state_behind_a_repartition_topic() {
+    let mut world = World::new(counting_through(), 0);
+    world.broker.create_topic("app-through", 2);
+    world.tasks.extend([TaskId::new(1, 0), TaskId::new(1, 1)]);
+    world.feed([("a", 1), ("a", 2)]);
+    world.start();
+    world.run_to_end();
+    world.fetch_fails(1, FetchErrorKind::OutOfRange { offset: 2 }).unwrap();
+    let ended = world.run(|_, _| false);
+    assert_eq!(count(&world, "a"), "2");
+    let text = ended.unwrap_err().to_string();
+    assert!(
+        text.contains("in-1") && text.contains("auto.offset.reset=latest"),
+        "{text}"
+    );
 }
 
 #[test]
