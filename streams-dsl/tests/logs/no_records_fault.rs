@@ -321,15 +321,23 @@ fn a_full_buffer_that_is_to_shut_down_does_so_and_makes_no_dead_letter_of_what_i
 }
 
 #[test]
-fn a_partitioner_is_never_passed_over_for_a_topic_whose_partitions_are_not_known() {
-    let build = |b: &StreamsBuilder| {
-        let produced = Produced::default().partitioned_by(|_, _, _, _| Partitions::One(0));
-        let stream = b.stream::<String, i64>("in");
-        stream.to_dynamic_with(|_, _, _| "out".to_owned(), produced);
+fn a_partitioner_is_never_passed_over_for_a_topic_that_records_choose() {
+    let writing_to = |topic: &'static str| {
+        let build = move |b: &StreamsBuilder| {
+            let twice = Produced::default().partitioned_by(|_, _, _, _| Partitions::Each(vec![0, 0]));
+            b.stream::<String, i64>("in")
+                .to_dynamic_with(move |_, _, _| topic.to_owned(), twice);
+        };
+        driver(build, going_on(), 0).unwrap()
     };
-    let mut driver = driver(build, going_on(), 0).unwrap();
-    let error = pipe(&mut driver, 1).unwrap_err().to_string();
-    assert!(error.contains("partitioner") && error.contains("topic out"), "{error}");
+    let mut known = writing_to("out");
+    pipe(&mut known, 1).unwrap();
+    assert_eq!(known.read_all("out").len(), 2);
+    let error = pipe(&mut writing_to("missing"), 1).unwrap_err().to_string();
+    assert!(
+        error.contains("partitioner") && error.contains("topic missing"),
+        "{error}"
+    );
 }
 
 #[test]
