@@ -14,6 +14,7 @@
 # last lines are the medians of the rates behind the first commit, and of each as a part of at-least-once's in the same round. The broker
 # first gets WARM_S (120) seconds of commits, half under each guarantee: a run has 30, too few for its compiler, which would run beside it.
 # RESTORE=1 measures restores instead: of KEYS (10,000,000) keys from nothing, and after SIGKILL with the store; see restore.sh.
+# BACKFILL=1 measures runs with an end instead: a count behind a repartition topic, in any order and in that of event time.
 # Wants Java 17, Maven and the tools of `cargo xtask setup`; builds `peer` and `rawloop` as a release build has them.
 # Each line is the harness's own; `latest=` of the two digests must be equal, or the script fails. Nothing else should run
 # on the machine.
@@ -54,6 +55,13 @@ median() { sort -n | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] 
 if [ -n "${RESTORE:-}" ]; then
     # shellcheck source=benches/restore.sh
     source benches/restore.sh
+    exit 0
+fi
+
+if [ -n "${BACKFILL:-}" ]; then
+    harness gen in 4 "$records" "$bytes" 10000
+    harness topic out 4 >/dev/null
+    for round in $(seq "$rounds"); do STATE_DIR=$work/state "$work/peer" backfill "app-$round" in out; done
     exit 0
 fi
 

@@ -1,7 +1,8 @@
 //! The peer application: the same topologies, arguments and environment as `StreamsPeer.java run`, to be measured
 //! beside it and to take its place. `peer run MODE APP IN OUT THREADS [IN2]`; see `tests/peers/README.md`. `peer changelog APP IN
-//! KEYS` writes what such an application would have left behind.
+//! KEYS` writes what such an application would have left behind. `peer backfill APP IN OUT` measures runs with an end.
 
+mod backfill;
 mod changelog;
 mod modes;
 
@@ -23,6 +24,11 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
         && what == "changelog"
     {
         return changelog::write(app, input, keys.parse()?);
+    }
+    if let [what, app, input, output] = &args[..]
+        && what == "backfill"
+    {
+        return backfill::measure(app, input, output);
     }
     if args.first().is_some_and(|first| first == "run") {
         args.remove(0);
