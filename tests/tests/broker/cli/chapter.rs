@@ -1,5 +1,8 @@
 //! The guide's chapter "The command line" shows what the commands print.
 
+use std::sync::LazyLock;
+use std::time::UNIX_EPOCH;
+
 use serde::{Deserialize, Serialize};
 use streams_dsl::lock::TopologyLock;
 use streams_dsl::prelude::*;
@@ -39,13 +42,17 @@ fn topology() -> Topology {
     builder.build().unwrap()
 }
 
-/// 16:00 on 24 December 2026.
-const FOUR_MS: i64 = 1_798_128_000_000;
+/// When the last whole hour began. With a fixed date the events would one day be older than their changelog keeps them, and the doctor
+/// would say so.
+static HOUR_BEGAN_MS: LazyLock<i64> = LazyLock::new(|| {
+    let hours = UNIX_EPOCH.elapsed().unwrap().as_secs() / 3_600;
+    i64::try_from(hours - 1).unwrap() * 3_600_000
+});
 
 fn usage(event: &str, project: &str, bytes: i64, after_ms: i64) -> NewRecord {
     let value = serde_json::json!({ "event": event, "project": project, "bytes": bytes });
     NewRecord::new("tenant-1", value.to_string())
-        .at(FOUR_MS + after_ms)
+        .at(*HOUR_BEGAN_MS + after_ms)
         .partition(0)
 }
 
