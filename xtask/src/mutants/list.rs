@@ -222,7 +222,7 @@ pub(crate) const ALL: [Mutant; 33] = [
         name: "half-changed",
         rule: "3.1",
         what: "the old value of an entry is not kept while user code may fail in it",
-        file: "streams-core/src/stores/typed.rs",
+        file: "streams-core/src/stores/undo.rs",
         old: "let keep_undo = dirty && cx.may_resume();",
         new: "let keep_undo = !BROKEN && dirty && cx.may_resume();",
     },
