@@ -149,13 +149,20 @@ impl StreamThreadCore {
         if !self.is_transactional() {
             return self.outbox_bytes() > 0 && !self.has_unclaimed_clocks();
         }
+        self.next_send_ms().is_some_and(|send_ms| send_ms <= now_ms)
+    }
+
+    /// From when on what waits may be sent in a transaction; `None` while it is too little.
+    pub(super) fn next_send_ms(&self) -> Option<i64> {
         let (after_ms, least_bytes) = match self.is_commit_near() {
             true => (markers_ms(self.commit_before_took_ms, self.last_commit_took_ms), 1),
             false if self.has_ordered_output() => (BUSY_MARKERS_MS, 1),
             false => (BUSY_MARKERS_MS, self.settings.send_bytes),
         };
-        let begins_too_early = self.transaction_began_ms.is_none() && now_ms - self.last_commit_ms < after_ms;
-        !begins_too_early && self.outbox_bytes() >= least_bytes
+        (self.outbox_bytes() >= least_bytes).then(|| match self.transaction_began_ms {
+            Some(_) => i64::MIN,
+            None => self.last_commit_ms.saturating_add(after_ms),
+        })
     }
 
     /// Then every record is sent at once: the broker learns of the transaction and its partitions while the

@@ -322,10 +322,10 @@ impl StreamThreadCore {
     /// for the outcome then.
     #[must_use]
     pub fn waits_for_commit(&self) -> bool {
-        /// How much may wait to be sent behind a commit, in sendings: what a copy at full speed writes during one commit of
-        /// 30 ms. Measured: with a quarter of it the thread waits in every commit and is 8 % slower; without a bound a slow
-        /// broker costs three times the memory and nothing gets faster.
-        const MOST_SENDINGS: usize = 32;
+        /// How much may wait to be sent behind a commit, in sendings: what a copy at full speed writes in 60 ms, since a commit
+        /// of that much takes 30 and now and then twice as long. Measured: with half of it the thread is 4 % slower, with an
+        /// eighth 12 %; without a bound a slow broker costs three times the memory and nothing gets faster.
+        const MOST_SENDINGS: usize = 64;
         let much = || self.outbox_bytes() >= self.settings.send_bytes.saturating_mul(MOST_SENDINGS);
         // The thread would hear of the call's end only after a slow record, and the transaction would be open for so long
         // (design rule 1.11).
@@ -547,6 +547,12 @@ impl StreamThreadCore {
         // While a commit is on its way the next one is not due; its end wakes the thread.
         let due = self.has_uncommitted() && !self.is_committing() && !self.hold.holds(now_ms);
         let commit_ms = due.then(|| self.next_commit_ms(now_ms));
-        [commit_ms, self.next_wall_clock_ms()].into_iter().flatten().min()
+        // The broker is to hear of the transaction before its commit is due, also when no record wakes the thread.
+        let send_ms = (due && self.is_transactional()).then(|| self.next_send_ms());
+        let send_ms = send_ms.flatten().filter(|send_ms| *send_ms > now_ms);
+        [commit_ms, send_ms, self.next_wall_clock_ms()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 }

@@ -1,6 +1,8 @@
 //! The next epoch is processed while the last one is on its way: whatever happens meanwhile, the outputs are those of a
 //! run that waits for each commit.
 
+use std::collections::BTreeMap;
+
 use super::World;
 use super::nodes::{copy, counting};
 use crate::TaskId;
@@ -406,4 +408,31 @@ fn rule_1_11_a_slow_record_now_and_then_costs_few_time_outs() {
     let one_of_ten = |number, timeout_ms| if number % 10 == 9 { 2 * timeout_ms } else { 1 };
     let timeouts = run_slow(400, one_of_ten);
     assert!(timeouts <= 4, "{timeouts} transactions ran out of their time");
+}
+
+#[test]
+fn a_transaction_begins_before_its_adaptive_commit_is_due_though_no_record_wakes_the_thread() {
+    let mut world = World::new(copy(), 0);
+    world.settings.commit_interval_ms = 60_000;
+    world.start();
+    world.feed([("a", 1)]);
+    world.run_to(|effect| matches!(effect, Effect::Apply { .. }));
+    let (mut now_ms, mut times_ms) = (world.now_ms, BTreeMap::new());
+    world.feed([("a", 2)]);
+    let process = world.process.as_mut().unwrap();
+    let (core, shell) = (&mut process.core, &mut process.shell);
+    let apply = Effect::Apply { epoch: core.epoch };
+    shell.perform(apply, core, &mut world.broker, now_ms).unwrap();
+    core.accept(&mut shell.fetch(&world.broker, 10)).unwrap();
+    assert_eq!(core.process(now_ms, 10).unwrap(), 1);
+    while let Some(due_ms) = core.next_deadline_ms(now_ms) {
+        assert!(due_ms > now_ms, "the thread would not sleep: {times_ms:?}");
+        now_ms = due_ms;
+        while let Some(effect) = core.next_effect(now_ms).unwrap() {
+            times_ms.insert(effect.name(), now_ms);
+            shell.perform(effect, core, &mut world.broker, now_ms).unwrap();
+        }
+    }
+    assert!(times_ms["send"] < times_ms["flush"], "{times_ms:?}");
+    assert_eq!(world.all("out").len(), 2);
 }
