@@ -7,12 +7,12 @@
 # RATE=5000 measures latency instead: that many records of BYTES a second for SECONDS_EACH (30) through copy, from the due time
 # of a record to a read_committed reader; no application at all, ours with adaptive commits, without, and without pipelining, then Java.
 # WHO picks among them ("alone adaptive interval depth-0 java"). The broker first gets WARM_S (180) seconds of that load: until it has
-# compiled its transactions' code, one measures its compiler. BROKER_JVM has flags for it, such as another garbage collector,
-# and HEAP its most memory (1g).
-# GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under exactly-once, at-least-once and
-# exactly-once without pipelining, in turn, the order changing with each round, all with COMMIT_MS (100) between commits. The
-# last lines are the medians of the rates behind the first commit, and of each as a part of at-least-once's in the same round. The broker
-# first gets WARM_S (120) seconds of commits, half under each guarantee: a run has 30, too few for its compiler, which would run beside it.
+# compiled its transactions' code, one measures its compiler. KAFKA_HEAP_OPTS and KAFKA_JVM_PERFORMANCE_OPTS have flags for its JVM, such as
+# another garbage collector. TURN_MS is that of src/bin/latency.rs.
+# GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under at-least-once and under WHO
+# ("exactly-once depth-0", the second without pipelining), all with COMMIT_MS (100) between commits; see src/bin/contest.rs. One round is off by
+# a tenth or more: take 30.
+# The broker first gets WARM_S (120) seconds of commits, half under each guarantee: a run has 30, too few for its compiler, which would run beside it.
 # RESTORE=1 measures restores instead: of KEYS (10,000,000) keys from nothing, and after SIGKILL with the store; see restore.sh.
 # BACKFILL=1 measures runs with an end instead: a count behind a repartition topic, in any order and in that of event time.
 # Wants Java 17, Maven and the tools of `cargo xtask setup`; builds `peer` and `rawloop` as a release build has them.
@@ -38,14 +38,14 @@ for crate in streams-core streams-state streams-dsl benches; do
     done
 done
 if [ -z "${PROGRAMS:-}" ]; then CARGO_INCREMENTAL=0 cargo build --quiet --package benches --bins "${settings[@]}"; fi
-cp "${PROGRAMS:-$target/debug}"/{peer,rawloop,latency} "$work/"
+cp "${PROGRAMS:-$target/debug}"/{peer,rawloop,latency,contest} "$work/"
 
 # Java itself is not measured then, but the harness is Java's.
 mvn -q -f tests/peers/pom.xml dependency:copy-dependencies -DoutputDirectory="$work/libs"
 javac -cp "$work/libs/*" -d "$work/classes" tests/peers/StreamsPeer.java
 harness() { java -Xmx1g -cp "$work/classes:$work/libs/*" StreamsPeer "$@"; }
 
-JDK_JAVA_OPTIONS=${BROKER_JVM:-} bash tests/peers/broker.sh "$work/broker" "$port" "$work/libs" >"$work/broker.log" 2>&1 &
+bash tests/peers/broker.sh "$work/broker" "$port" "$work/libs" >"$work/broker.log" 2>&1 &
 broker=$!
 trap 'kill "$broker" 2>/dev/null; wait "$broker" 2>/dev/null || true; rm -rf "$work/broker" "$work/state"' EXIT
 bash tests/peers/broker.sh --wait "$port"
@@ -126,6 +126,22 @@ for turn in 1 2; do
 done
 harness delete "out-*" "app-*" >/dev/null
 
+if [ -n "${GUARANTEES:-}" ]; then
+    contenders=()
+    for who in ${WHO:-exactly-once depth-0}; do
+        case $who in
+            exactly-once) contenders+=("$who:GUARANTEE=exactly_once_v2") ;;
+            depth-0) contenders+=("$who:GUARANTEE=exactly_once_v2;PIPELINED=false") ;;
+            *) echo "WHO: there is no $who" >&2 && exit 2 ;;
+        esac
+    done
+    for pair in $modes; do
+        COMMIT_MS=${COMMIT_MS:-100} STATE_DIR=$work/state "$work/contest" "${pair%:*}" "in-${pair#*:}" "$rounds" \
+            at-least-once:GUARANTEE=at_least_once "${contenders[@]}"
+    done
+    exit 0
+fi
+
 measure() { # WHO MODE IN OUT COMMAND...
     local who=$1 mode=$2 in=$3 out=$4
     shift 4
@@ -136,56 +152,7 @@ measure() { # WHO MODE IN OUT COMMAND...
     STATE_DIR=$work/state/$out harness bench "app-$out" "$inputs" -- "$@" run "$mode" "app-$out" "$in" "$out" 1 $second
 }
 
-variant() { # VARIANT: the environment of one, on standard output
-    case $1 in
-        exactly-once) echo GUARANTEE=exactly_once_v2 PIPELINED=true ;;
-        at-least-once) echo GUARANTEE=at_least_once PIPELINED=true ;;
-        depth-0) echo GUARANTEE=exactly_once_v2 PIPELINED=false ;;
-    esac
-}
-
-guarantees() { # MODE IN
-    local mode=$1 in=$2 order=(exactly-once at-least-once depth-0) rates=$work/rates-$1-$2
-    rm -f "$rates" && touch "$rates"
-    for round in $(seq "$rounds"); do
-        echo "# $mode, $in, round $round of $rounds, load $(cut -d' ' -f1 /proc/loadavg)"
-        local outputs=()
-        for who in "${order[@]}"; do
-            local out=out-$who-$mode-$in-$round line
-            # shellcheck disable=SC2046 # words are wanted
-            line=$(
-                export $(variant "$who") COMMIT_MS="${COMMIT_MS:-100}"
-                measure "$who" "$mode" "$in" "$out" "$work/peer"
-            )
-            echo "$line"
-            echo "$who $(grep -o 'rate_after_first=[0-9]*' <<<"$line" | cut -d= -f2) $round" >>"$rates"
-            outputs+=("$out")
-        done
-        local digests
-        digests=$(harness digest "${outputs[@]}")
-        if [ "$(grep -o ' latest=[^ ]*' <<<"$digests" | sort -u | wc -l)" -ne 1 ]; then
-            echo "$digests"
-            echo "the outputs of $mode differ" >&2
-            failed=1
-        fi
-        harness delete "out-*" "app-*" >/dev/null
-        rm -rf "${work:?}/state" && mkdir -p "$work/state"
-        order=("${order[@]:1}" "${order[0]}")
-    done
-    for who in exactly-once at-least-once depth-0; do
-        # The machine's speed changes between rounds.
-        awk -v who="$who" '$1 == who { rate[$3] = $2 } $1 == "at-least-once" { base[$3] = $2 }
-            END { for (round in rate) printf "%.2f\n", rate[round] / base[round] }' "$rates" >"$work/ratios"
-        echo "$mode $who: median $(awk -v who="$who" '$1 == who { print $2 }' "$rates" | median)/s," \
-            "$(median <"$work/ratios") of at-least-once ($(sort -n "$work/ratios" | xargs))"
-    done
-}
-
 failed=0
-if [ -n "${GUARANTEES:-}" ]; then
-    for pair in $modes; do guarantees "${pair%:*}" "in-${pair#*:}"; done
-    exit "$failed"
-fi
 
 one() { # WHO MODE IN ID
     local who=$1 mode=$2 in=$3 id=$4

@@ -2,7 +2,9 @@
 
 mod application;
 pub mod eos;
+pub mod machine;
 pub mod peer;
+pub mod ratios;
 pub mod raw;
 pub mod relational;
 pub mod smoke;

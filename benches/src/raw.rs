@@ -48,6 +48,18 @@ impl Input {
     /// # Errors
     /// What Kafka answers.
     pub fn open(topic: &str, group: &str) -> Result<Self> {
+        Self::open_to(topic, group, Isolation::ReadCommitted)
+    }
+
+    /// As [`open`](Self::open), with the ends behind transactions whose markers are not written yet.
+    ///
+    /// # Errors
+    /// What Kafka answers.
+    pub fn open_to_the_last(topic: &str, group: &str) -> Result<Self> {
+        Self::open_to(topic, group, Isolation::ReadUncommitted)
+    }
+
+    fn open_to(topic: &str, group: &str, ends: Isolation) -> Result<Self> {
         let own = [("group.id", group), ("isolation.level", "read_committed")];
         let mut consumer = BatchConsumer::new(settings("CONSUMER", &own))?;
         let (_, described) = consumer
@@ -57,7 +69,7 @@ impl Input {
         let all: Vec<_> = (0..described?.partitions)
             .map(|number| TopicPartition::new(topic, number))
             .collect();
-        let ends = consumer.list_offsets(&all, OffsetSpec::Latest, Isolation::ReadCommitted, LIMIT_MS)?;
+        let ends = consumer.list_offsets(&all, OffsetSpec::Latest, ends, LIMIT_MS)?;
         let starts = consumer.committed(&all, LIMIT_MS)?;
         let position = |((topic_partition, committed), (_, end)): ((TopicPartition, Option<_>), (_, _))| {
             let next = committed.map_or(0, |committed: streams_core::kafka::consumer::CommittedOffset| {
@@ -86,6 +98,11 @@ impl Input {
     /// How many partitions the topic has.
     pub fn partitions(&self) -> usize {
         self.partitions.len()
+    }
+
+    /// The sum of their end offsets.
+    pub fn ends(&self) -> i64 {
+        self.partitions.iter().map(|position| position.end).sum()
     }
 
     /// Notes that everything before `next` is read.

@@ -6,6 +6,9 @@
 //! `IN` and `OUT` may be the same topic: that is what Kafka and this program take alone. The first `WARMUP_S` (5) seconds are not
 //! measured. The same measurement, and the same line, as `latency` of `tests/peers/StreamsPeer.java`; but its JVM takes so much of a
 //! small machine that its records are up to 100 ms late, which nobody could tell from the application's own time.
+//!
+//! Each record goes to the next partition, unless `TURN_MS` says how long a partition's turn lasts. librdkafka makes a request for each
+//! partition where Java's producer makes one for all; `TURN_MS=2` gives the broker as many as that would with the same `linger.ms`.
 #![allow(clippy::disallowed_methods, reason = "a benchmark measures time")]
 
 use std::env;
@@ -13,6 +16,7 @@ use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, Result, bail, ensure};
+use benches::machine::Ticks;
 use benches::raw::{Input, LIMIT_MS, settings};
 use streams_core::fetch::Fetched;
 use streams_core::kafka::producer::TransactionalProducer;
@@ -29,6 +33,7 @@ struct Load {
     unmeasured: u64,
     bytes: usize,
     keys: u64,
+    turn_ms: u64,
 }
 
 fn main() -> Result<()> {
@@ -50,9 +55,11 @@ fn main() -> Result<()> {
         unmeasured: rate * warm_s,
         bytes: usize::try_from(optional(0, 100)?)?,
         keys: optional(1, 1_000)?.max(1),
+        turn_ms: env::var("TURN_MS").map_or(Ok(0), |text| text.parse())?,
     };
     let (records, began, began_ms) = (load.records, Instant::now(), now_ms()?);
     let from_ms = began_ms + i64::try_from(warm_s * 1_000)?;
+    let ticks = Ticks::now();
     let writer = thread::spawn(move || write(&load, began, began_ms));
     let (mut fetched, mut seen, mut times_ms) = (Vec::new(), 0, Vec::new());
     let mut sent: Option<(Instant, Duration)> = None;
@@ -94,14 +101,15 @@ fn main() -> Result<()> {
     let at = |part: usize| at(part).copied().unwrap_or_default();
     println!(
         "latency rate={rate}/s seconds={seconds} sent={records} received={seen} measured={} p50={}ms p95={}ms p99={}ms p99.9={}ms \
-         max={}ms worst_producer_slip={}ms",
+         max={}ms worst_producer_slip={}ms {}",
         times_ms.len(),
         at(500),
         at(950),
         at(990),
         at(999),
         at(1_000),
-        slip.as_millis()
+        slip.as_millis(),
+        Ticks::now().since(ticks)
     );
     Ok(())
 }
@@ -143,7 +151,9 @@ fn write(load: &Load, began: Instant, began_ms: i64) -> Result<Duration> {
                 value.push('x');
             }
             value.push_str("\"}");
-            let partition = i32::try_from(number % u64::try_from(load.partitions)?)?;
+            let turn = u64::try_from(due(number).as_millis())?.checked_div(load.turn_ms);
+            let turn = turn.unwrap_or(number);
+            let partition = i32::try_from(turn % u64::try_from(load.partitions)?)?;
             let due_ms = began_ms + i64::try_from(due(number).as_millis())?;
             outbox.push(
                 topic,

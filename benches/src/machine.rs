@@ -1,0 +1,64 @@
+//! What the machine did during a measurement, as Linux tells it. A figure from a busy host says more of the host than of the code.
+
+use std::fmt;
+use std::fs;
+
+/// The time of all processors since the machine started, in ticks.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Ticks {
+    all: u64,
+    idle: u64,
+    /// A virtual processor had work, and the host gave its time to somebody else.
+    stolen: u64,
+}
+
+impl Ticks {
+    /// As of now; all 0 where there is no `/proc/stat`.
+    #[must_use]
+    pub fn now() -> Self {
+        Self::of(&fs::read_to_string("/proc/stat").unwrap_or_default())
+    }
+
+    fn of(stat: &str) -> Self {
+        let words = stat.split_whitespace().skip(1);
+        let numbers: Vec<u64> = words.map_while(|word| word.parse().ok()).take(8).collect();
+        match numbers[..] {
+            [_, _, _, idle, waiting, _, _, stolen] => Ticks {
+                all: numbers.iter().sum(),
+                idle: idle + waiting,
+                stolen,
+            },
+            _ => Ticks::default(),
+        }
+    }
+
+    /// What has passed since `before`.
+    #[must_use]
+    pub fn since(self, before: Ticks) -> Ticks {
+        Ticks {
+            all: self.all.saturating_sub(before.all),
+            idle: self.idle.saturating_sub(before.idle),
+            stolen: self.stolen.saturating_sub(before.stolen),
+        }
+    }
+}
+
+impl fmt::Display for Ticks {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let percent = |ticks: u64| (ticks * 100 + self.all / 2) / self.all.max(1);
+        write!(f, "idle={}% stolen={}%", percent(self.idle), percent(self.stolen))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Ticks;
+
+    #[test]
+    fn idle_and_stolen_time_are_parts_of_what_has_passed() {
+        let before = Ticks::of("cpu  100 0 100 100 0 0 0 100 7 7\ncpu0 1 2 3");
+        let after = Ticks::of("cpu  200 0 140 130 10 0 0 120 9 9\ncpu0 1 2 3");
+        assert_eq!(after.since(before).to_string(), "idle=20% stolen=10%");
+        assert_eq!(Ticks::of("").since(before).to_string(), "idle=0% stolen=0%");
+    }
+}
