@@ -19,6 +19,8 @@ mod meter;
 mod outdated;
 mod pipelining;
 mod plain;
+mod planning;
+mod processing;
 mod query;
 mod rebuild;
 mod recovery;

@@ -110,7 +110,7 @@ pub(crate) const ALL: [Mutant; 33] = [
         name: "slow-beside-commit",
         rule: "1.11",
         what: "records slower than a transaction may be open are processed beside its commit",
-        file: "streams-core/src/runtime/core.rs",
+        file: "streams-core/src/runtime/processing.rs",
         old: "(self.is_transactional() && slow);",
         new: "(self.is_transactional() && slow && !BROKEN);",
     },

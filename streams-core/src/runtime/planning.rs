@@ -1,0 +1,143 @@
+//! What the shell does next, and when: steps in order of urgency, one in flight at a time.
+
+use super::core::StreamThreadCore;
+use super::effect::{Effect, Outcome};
+use super::step::Step;
+use crate::error::{Error, ProcessResult};
+
+impl StreamThreadCore {
+    /// The next thing the shell has to do; `None` = nothing now. The outcome must be told before the next call, and for
+    /// all but the calls of a commit (flush, send offsets, commit) at once: while these are on their way, records may be
+    /// [accepted](Self::accept) and [processed](Self::process).
+    ///
+    /// # Errors
+    /// When the thread can't go on.
+    pub fn next_effect(&mut self, now_ms: i64) -> ProcessResult<Option<Effect>> {
+        self.pipelining.told(now_ms);
+        self.notice_stillness(now_ms);
+        self.standbys.kept.expire(now_ms);
+        if self.in_flight.is_some() {
+            return Ok(None);
+        }
+        self.forget_committed_starts();
+        self.ask_after_stillness(now_ms);
+        loop {
+            if self.steps.is_empty() {
+                self.plan_steps(now_ms)?;
+            }
+            let Some(step) = self.steps.pop_front() else {
+                return Ok(None);
+            };
+            if self.still_waits(&step, now_ms) {
+                self.steps.push_front(step);
+                return Ok(None);
+            }
+            if let Some(effect) = self.effect_of(&step, now_ms)? {
+                if !matches!(effect, Effect::Restore(_)) {
+                    self.in_flight = Some(step);
+                }
+                return Ok(Some(effect));
+            }
+        }
+    }
+
+    /// Tells how the last effect ended.
+    ///
+    /// # Errors
+    /// When the thread can't go on.
+    pub fn on_outcome(&mut self, outcome: Outcome, now_ms: i64) -> ProcessResult {
+        self.pipelining.told(now_ms);
+        let Some(step) = self.in_flight.take() else {
+            return Err(Error::bug("an outcome without an effect"));
+        };
+        let span = match step.is_of_commit() {
+            true => self.commit_span(),
+            false => tracing::Span::none(),
+        };
+        let _commit = span.enter();
+        match outcome {
+            Outcome::Failed(failure) => self.step_failed(step, failure, now_ms),
+            outcome => {
+                self.retries = 0;
+                self.plain_call_succeeded(&step);
+                self.step_done(step, outcome, now_ms)
+            }
+        }
+    }
+
+    /// Decides what is due, in order of urgency.
+    fn plan_steps(&mut self, now_ms: i64) -> ProcessResult {
+        if !self.to_unassign.is_empty() {
+            self.steps.push_back(Step::Unassign);
+        } else if !self.producer_ready {
+            self.renew_producer = false;
+            self.steps.push_back(self.producer_step());
+        } else if self.may_renew_producer() {
+            self.renew_producer = false;
+            self.producer_ready = false;
+            self.steps.push_back(Step::RecreateProducer);
+        } else if self.wanted.is_some() {
+            if !self.has_claimed() {
+                self.plan_reassignment(now_ms)?;
+            }
+        } else if std::mem::take(&mut self.hold.unanswered) {
+            self.steps.push_back(Step::Acknowledge);
+        } else if self.outdated {
+            self.plan_fresh_tasks(now_ms)?;
+        } else {
+            return self.plan_work(now_ms);
+        }
+        Ok(())
+    }
+
+    /// A commit goes first, but not twice in a row: what is processed beside one may make the next due at once, for as long as
+    /// records come (design rule 1.15).
+    fn plan_work(&mut self, now_ms: i64) -> ProcessResult {
+        let commit_is_due = self.is_commit_due(now_ms);
+        let others_may = std::mem::take(&mut self.commit_had_turn) || !commit_is_due;
+        if let Some(step) = others_may.then(|| self.next_chore(now_ms)).flatten() {
+            self.steps.push_back(step);
+        } else if commit_is_due {
+            self.commit_had_turn = true;
+            self.plan_commit(now_ms, self.offsets_due(now_ms))?;
+        } else if self.is_send_due(now_ms) {
+            self.plan_send();
+        } else if self.is_claim_due(now_ms) {
+            self.steps.push_back(Step::Claim);
+        } else {
+            self.plan_backpressure();
+        }
+        Ok(())
+    }
+
+    /// The next step that has nothing to do with the records in hand.
+    fn next_chore(&mut self, now_ms: i64) -> Option<Step> {
+        self.next_start_up_step(now_ms)
+            .or_else(|| self.next_standby_step(now_ms))
+            .or_else(|| self.is_purge_due(now_ms).then_some(Step::Purge))
+            .or_else(|| self.is_look_due(now_ms).then_some(Step::ListEnds))
+    }
+
+    fn may_renew_producer(&self) -> bool {
+        let sent = self.closed.is_some() || self.transaction_began_ms.is_some();
+        self.renew_producer && !sent && (self.is_transactional() || !self.has_uncommitted())
+    }
+
+    /// When something is due next without new records: a commit or a punctuation (ms since the Unix epoch).
+    #[must_use]
+    pub fn next_deadline_ms(&self, now_ms: i64) -> Option<i64> {
+        if let Some(until_ms) = self.waits_until_ms(now_ms) {
+            return Some(until_ms);
+        }
+        // While a commit is on its way the next one is not due; its end wakes the thread.
+        let due = self.has_uncommitted() && !self.is_committing() && !self.hold.holds(now_ms);
+        let commit_ms = due.then(|| self.next_commit_ms(now_ms));
+        // The broker is to hear of the transaction before its commit is due, also when no record wakes the thread.
+        let send_ms = (due && self.is_transactional()).then(|| self.next_send_ms());
+        let send_ms = send_ms.flatten().filter(|send_ms| *send_ms > now_ms);
+        [commit_ms, send_ms, self.next_wall_clock_ms()]
+            .into_iter()
+            .flatten()
+            .min()
+    }
+}
