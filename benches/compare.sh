@@ -8,7 +8,8 @@
 # of a record to a read_committed reader; no application at all, ours with adaptive commits, without, and without pipelining, then Java.
 # WHO picks among them ("alone adaptive interval depth-0 java"). The broker first gets WARM_S (180) seconds of that load: until it has
 # compiled its transactions' code, one measures its compiler. KAFKA_HEAP_OPTS and KAFKA_JVM_PERFORMANCE_OPTS have flags for its JVM, such as
-# another garbage collector. TURN_MS is that of src/bin/latency.rs.
+# another garbage collector. One more WHO, "in-turns", is "adaptive" under a writer that makes as few requests as Java's (see
+# src/bin/latency.rs). Each line ends with the processor time that the host took away (`stolen`): beyond a few per cent one measures that.
 # GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under at-least-once and under WHO
 # ("exactly-once depth-0", the second without pipelining), all with COMMIT_MS (100) between commits; see src/bin/contest.rs. One round is off by
 # a tenth or more: take 30.
@@ -95,6 +96,7 @@ if [ -n "${RATE:-}" ]; then
                     "$work/latency" "alone-$round" "alone-$round" "$RATE" "${SECONDS_EACH:-30}" "$bytes"
                     ;;
                 adaptive) ADAPTIVE=true latency "adaptive-$round" "$work/peer" ;;
+                in-turns) ADAPTIVE=true TURN_MS=2 latency "in-turns-$round" "$work/peer" ;;
                 interval) latency "interval-$round" "$work/peer" ;;
                 depth-0) PIPELINED=false latency "depth-0-$round" "$work/peer" ;;
                 java) latency "java-$round" "${java[@]}" ;;
