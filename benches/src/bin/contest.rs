@@ -5,8 +5,9 @@
 //! contest MODE IN ROUNDS NAME:VARIABLE=VALUE[;VARIABLE=VALUE…]…
 //! ```
 //! In each round every contender reads all of `IN` as a new application, and their order changes with each round; one round before
-//! them is not counted. A rate is that from the first committed offsets to the last, seen from outside. The last lines give each
-//! contender as a part of the first. All must leave the same latest value of each key, or the contest fails.
+//! them is not counted. A rate is that from the third committed offsets to the last, seen from outside: the first commits are
+//! slow, and what is processed beside them would be counted without its time. The last lines give each contender as a part of the
+//! first. All must leave the same latest value of each key, and a copy as many records as it read, or the contest fails.
 //!
 //! The variables are `peer`'s, which lies beside this program; `PROGRAM` names another build of it. State lies below `STATE_DIR`.
 #![allow(clippy::disallowed_methods, reason = "a benchmark measures time")]
@@ -28,6 +29,8 @@ use streams_core::kafka::consumer::BatchConsumer;
 
 /// Between two looks at the committed offsets.
 const LOOK: Duration = Duration::from_millis(20);
+/// Commits before the one at which the measurement begins.
+const UNMEASURED: usize = 2;
 /// How long offsets may stand still.
 const STILL: Duration = Duration::from_millis(LIMIT_MS);
 
@@ -138,7 +141,9 @@ impl Contest<'_> {
         command.args(["run", self.mode, id, self.input, id, "1"]);
         command.env("STATE_DIR", &state).envs(contender.variables.clone());
         let (rate, ticks) = self.watch(id, Running(command.stdout(Stdio::null()).spawn()?))?;
-        let latest = latest(id)?;
+        let (latest, written) = latest(id)?;
+        let is_whole = self.mode != "copy" || i64::try_from(written)? == self.records;
+        ensure!(is_whole, "{id} made {written} records of {}", self.records);
         let topics = self.admin.list_topics(LIMIT_MS)?;
         let own = topics.iter().map(|(name, _)| name.as_str());
         let own: Vec<_> = own.filter(|name| name.starts_with(id)).collect();
@@ -157,18 +162,18 @@ impl Contest<'_> {
         let group = BatchConsumer::new(settings("CONSUMER", &own))?;
         let partition = |number| TopicPartition::new(self.input, number);
         let all: Vec<_> = (0..self.partitions).map(partition).collect();
-        let (mut first, mut last) = (None, (0, Instant::now()));
+        let (mut commits, mut last) = (Vec::new(), (0, Instant::now()));
         loop {
             let offsets = group.committed(&all, LIMIT_MS)?;
             let done: i64 = offsets.iter().flat_map(|(_, at)| at).map(|at| at.offset).sum();
             if done > last.0 {
                 last = (done, Instant::now());
-                let (before, began, ticks) = *first.get_or_insert_with(|| (done, last.1, Ticks::now()));
                 if done >= self.records {
-                    ensure!(done > before, "{} is so short that one commit has it all", self.input);
-                    let rate = (done - before) as f64 / (last.1 - began).as_secs_f64();
+                    let (before, began, ticks) = *commits.get(UNMEASURED).context("the input is too short")?;
+                    let rate = (done - before) as f64 / last.1.duration_since(began).as_secs_f64();
                     return Ok((rate, Ticks::now().since(ticks)));
                 }
+                commits.push((done, last.1, Ticks::now()));
             }
             ensure!(application.0.try_wait()?.is_none(), "{id} has ended by itself");
             ensure!(last.1.elapsed() < STILL, "{id} stands at {done} of {}", self.records);
@@ -177,13 +182,14 @@ impl Contest<'_> {
     }
 }
 
-/// What a topic holds for a reader of committed records, once no transaction is open.
-fn latest(topic: &str) -> Result<Latest> {
+/// What a topic holds for a reader of committed records, once no transaction is open, and in how many records.
+fn latest(topic: &str) -> Result<(Latest, usize)> {
     let mut input = Input::open_to_the_last(topic, "contest")?;
     let (mut latest, mut fetched, began) = (Latest::new(), Vec::new(), Instant::now());
+    let mut records = 0;
     while !input.at_end() {
         ensure!(began.elapsed() < STILL * 10, "{topic} can't be read to its end");
-        input.consumer.fetch(4_096, 100, &mut fetched)?;
+        records += input.consumer.fetch(4_096, 100, &mut fetched)?;
         for element in fetched.drain(..) {
             match element {
                 Fetched::Records(batch) => {
@@ -200,5 +206,5 @@ fn latest(topic: &str) -> Result<Latest> {
             }
         }
     }
-    Ok(latest)
+    Ok((latest, records))
 }
