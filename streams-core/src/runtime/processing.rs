@@ -39,7 +39,7 @@ impl StreamThreadCore {
     ) -> ProcessResult<usize> {
         self.pipelining.told(now_ms);
         let closing = self.closed.is_some() && !self.is_committing();
-        let held = self.hold.holds(now_ms) && self.is_full();
+        let held = self.is_full_and_held(now_ms);
         if closing || held || self.commit_blocks_processing() || self.waits_for_commit() || self.is_rejoining() {
             return Ok(0);
         }
@@ -101,6 +101,19 @@ impl StreamThreadCore {
             ids.rotate_left(before);
         }
         ids
+    }
+
+    /// Whether records in hand can't get on before the group has said something. A shell may sleep then; only not for long, since
+    /// the wait also ends by the clock.
+    #[must_use]
+    pub fn waits_for_group(&self, now_ms: i64) -> bool {
+        let needs_a_commit = self.commit_blocks_processing() || (self.claims() && !self.has_claimed());
+        self.is_rejoining() || self.is_full_and_held(now_ms) || (self.hold.holds(now_ms) && needs_a_commit)
+    }
+
+    /// Memory is short, and the commit that would free it may not begin.
+    fn is_full_and_held(&self, now_ms: i64) -> bool {
+        (self.hold.holds(now_ms) || self.waits_until_ms(now_ms).is_some()) && self.is_full()
     }
 
     /// A task whose revocation is on its way gets no new work; what it has claimed it finishes.

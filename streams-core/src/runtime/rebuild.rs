@@ -6,10 +6,13 @@ use super::slot::Slot;
 use super::step::Step;
 
 impl StreamThreadCore {
-    /// Drops what is planned, but for what stays due whatever happens: a producer of no use stays one, and the group waits
-    /// for its answer.
+    /// Drops what is planned, but for what stays due whatever happens: a producer of no use stays one, the group waits
+    /// for its answer, a claim in doubt may still be carried out, and a thread that stood still has not heard of the group yet.
     pub(super) fn clear_steps(&mut self) -> KeptSteps {
+        let any = |is: fn(&Step) -> bool| self.steps.iter().any(is);
         let kept = KeptSteps {
+            rejoin: any(|step| matches!(step, Step::ReadBack | Step::Rejoin)),
+            hear: any(|step| matches!(step, Step::Hear { .. })),
             recreate: self.steps.contains(&Step::RecreateProducer),
             acknowledge: self.steps.contains(&Step::Acknowledge),
         };
@@ -19,6 +22,12 @@ impl StreamThreadCore {
 
     /// Plans what settles the open transaction: a new producer where the old one is of no use, else an abort.
     pub(super) fn plan_settling(&mut self, kept: KeptSteps) {
+        if kept.rejoin {
+            self.plan_rejoin();
+        }
+        if kept.hear {
+            self.hear_again();
+        }
         if kept.recreate {
             self.producer_ready = false;
             self.steps.push_back(Step::RecreateProducer);
@@ -71,9 +80,15 @@ impl StreamThreadCore {
 
 /// Steps that a recovery keeps.
 #[derive(Clone, Copy)]
+#[allow(
+    clippy::struct_excessive_bools,
+    reason = "each is due or not, whatever the others are"
+)]
 pub(super) struct KeptSteps {
     recreate: bool,
     acknowledge: bool,
+    rejoin: bool,
+    hear: bool,
 }
 
 impl KeptSteps {

@@ -121,6 +121,24 @@ fn at_most_once_repeats_nothing_by_an_abort_at_each_point_and_loses_something() 
     assert!(copies.contains(&0), "no abort hit a claim");
 }
 
+/// As when its machine stands still. Nothing has crashed, so nothing may be lost or repeated.
+#[test]
+fn without_transactions_a_thread_goes_on_when_a_commit_of_offsets_never_returns() {
+    std::thread::scope(|scope| {
+        for guarantee in ["at_least_once", "at_most_once"] {
+            scope.spawn(move || {
+                let app = Application::under(Kind::Copy, guarantee);
+                feed(&app);
+                let mut running = app.child("during-offsets=pause", "info").start().unwrap();
+                app.wait_committed(&mut running);
+                assert_eq!(running.terminate(LIMIT).unwrap(), Exit::Code(0), "{guarantee}");
+                assert!(running.lines().iter().any(|line| line.contains("has not returned")));
+                assert_eq!(copies(&app), [1; RECORDS as usize], "{guarantee}");
+            });
+        }
+    });
+}
+
 fn feed(app: &Application) {
     app.produce((0..RECORDS).map(|record| record % KEYS));
 }

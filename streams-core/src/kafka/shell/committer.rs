@@ -1,7 +1,7 @@
 //! The committer: a thread that makes the calls of a commit, which block for as long as the broker takes, so that the
 //! stream thread goes on with the next epoch meanwhile.
 //!
-//! The producer goes to this thread with the call and comes back with its result: it is never in two hands. One that does not
+//! The producer goes to this thread with a call that needs it and comes back with its result: it is never in two hands. One that does not
 //! come back in time is left to its thread, which drops it when the call returns: a client may not be destroyed before.
 
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender, TryRecvError};
@@ -25,6 +25,8 @@ pub(super) const SLICE_MS: u64 = 2_000;
 const MOST_COMMIT_MS: u64 = 30_000;
 /// How long a thread that ends waits for a call that is on its way, milliseconds.
 const LAST_WAIT_MS: u64 = 5_000;
+/// How long a call whose time is over is still waited for, milliseconds: where the whole process stood still, it is about to return.
+pub(super) const GRACE_MS: u64 = 200;
 
 /// A call that waits for the broker.
 pub(super) enum CommitCall {
@@ -44,6 +46,8 @@ pub(super) enum CallError {
     Producer(TxnError),
     /// The group's.
     Group(CallFailure),
+    /// It came without the producer that it needs.
+    NoProducer,
 }
 
 impl CommitCall {
@@ -57,15 +61,24 @@ impl CommitCall {
         }
     }
 
-    fn make(&self, producer: &TransactionalProducer, commit_ms: u64) -> Result<(), CallError> {
-        let done = match self {
-            CommitCall::Flush => producer.flush(SLICE_MS),
-            CommitCall::SendOffsets(offsets, group) => producer.send_offsets(offsets, group, SLICE_MS),
-            CommitCall::Commit => producer.commit(commit_ms),
-            CommitCall::Offsets(group, request) => {
+    /// Whether the producer makes it. Else that stays with the stream thread, and is not lost with a call that never returns.
+    pub(super) fn needs_producer(&self) -> bool {
+        !matches!(self, CommitCall::Offsets(..))
+    }
+
+    fn make(&self, producer: Option<&TransactionalProducer>, commit_ms: u64) -> Result<(), CallError> {
+        let done = match (self, producer) {
+            (CommitCall::Offsets(group, request), _) => {
+                super::hooks::reach("during-offsets");
                 let answer = group.commit(request.clone(), Duration::from_millis(SLICE_MS));
                 return offsets::result_of(answer).map_err(CallError::Group);
             }
+            (CommitCall::Flush, Some(producer)) => producer.flush(SLICE_MS),
+            (CommitCall::SendOffsets(offsets, group), Some(producer)) => {
+                producer.send_offsets(offsets, group, SLICE_MS)
+            }
+            (CommitCall::Commit, Some(producer)) => producer.commit(commit_ms),
+            (_, None) => return Err(CallError::NoProducer),
         };
         done.map_err(CallError::Producer)
     }
@@ -73,7 +86,7 @@ impl CommitCall {
 
 /// A call that has returned.
 pub(super) struct Finished {
-    pub(super) producer: TransactionalProducer,
+    pub(super) producer: Option<TransactionalProducer>,
     pub(super) call: CommitCall,
     pub(super) result: Result<(), CallError>,
     /// How long the call took.
@@ -93,19 +106,19 @@ pub(super) struct Committer {
 
 /// The way to the thread and back.
 struct Line {
-    calls: Option<Sender<(TransactionalProducer, CommitCall)>>,
+    calls: Option<Sender<(Option<TransactionalProducer>, CommitCall)>>,
     finished: Receiver<Finished>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Line {
     fn open(name: &str, wake: WakeHandle, commit_ms: u64) -> ProcessResult<Self> {
-        let (calls, incoming) = mpsc::channel::<(TransactionalProducer, CommitCall)>();
+        let (calls, incoming) = mpsc::channel::<(Option<TransactionalProducer>, CommitCall)>();
         let (outgoing, finished) = mpsc::channel();
         let work = move || {
             while let Ok((producer, call)) = incoming.recv() {
                 let started_ns = Clock::now_ns();
-                let result = call.make(&producer, commit_ms);
+                let result = call.make(producer.as_ref(), commit_ms);
                 let finished = Finished {
                     producer,
                     call,
@@ -143,7 +156,7 @@ impl Committer {
     }
 
     /// Hands over a call. The producer comes back with its result.
-    pub(super) fn submit(&mut self, producer: TransactionalProducer, call: CommitCall) -> ProcessResult {
+    pub(super) fn submit(&mut self, producer: Option<TransactionalProducer>, call: CommitCall) -> ProcessResult {
         let name = call.name();
         let calls = self.line.calls.as_ref().ok_or_else(ended)?;
         calls.send((producer, call)).map_err(|_| ended())?;
@@ -157,21 +170,20 @@ impl Committer {
         self.commit_ms * 2 + SLICE_MS
     }
 
-    /// The call that has not returned although its time is over, if there is one. Its thread keeps the producer and ends
-    /// when it returns; another takes its place.
+    /// Whether the time of the call that is on its way is over.
+    pub(super) fn is_overdue(&self) -> bool {
+        self.busy
+            .is_some_and(|(_, since_ns)| (Clock::now_ns() - since_ns) / 1_000_000 >= self.bound_ms())
+    }
+
+    /// Gives up the call that is on its way and names it. Its thread keeps the producer, if it has it, and ends when it returns;
+    /// another takes its place.
     ///
     /// # Errors
     /// When no thread can be started.
-    pub(super) fn give_up_overdue(&mut self) -> ProcessResult<Option<&'static str>> {
-        let Some((call, since_ns)) = self.busy else {
-            return Ok(None);
-        };
-        if (Clock::now_ns() - since_ns) / 1_000_000 < self.bound_ms() {
-            return Ok(None);
-        }
+    pub(super) fn give_up(&mut self) -> ProcessResult<&'static str> {
         self.line = Line::open(&self.name, self.wake.clone(), self.commit_ms)?;
-        self.busy = None;
-        Ok(Some(call))
+        Ok(self.busy.take().map_or("a call", |(call, _)| call))
     }
 
     /// Whether a call is on its way.
@@ -223,7 +235,7 @@ impl Committer {
             self.busy = None;
             self.line.thread = None;
         }
-        finished.map(|finished| finished.producer)
+        finished?.producer
     }
 }
 

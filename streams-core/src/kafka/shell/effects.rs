@@ -5,7 +5,7 @@ use streams_state::StateDirectory;
 use super::clock::{Clock, Watch};
 use super::cluster::{Cluster, failure_of};
 use super::committed::CommittedReader;
-use super::committer::{CallError, CommitCall, Committer, Finished, SLICE_MS};
+use super::committer::{CallError, CommitCall, Committer, Finished, GRACE_MS, SLICE_MS};
 use super::hooks;
 use super::offsets;
 use super::restorer::Restorer;
@@ -198,8 +198,7 @@ impl Clients {
 
     /// Lets the committer make a call; its end comes by [`look_at_commit`](Self::look_at_commit).
     fn hand_over(&mut self, call: CommitCall) -> ProcessResult<Option<Outcome>> {
-        let producer = self.producer.take();
-        let producer = producer.ok_or_else(|| Error::bug("there is no producer"))?;
+        let producer = self.producer.take_if(|_| call.needs_producer());
         self.committer.submit(producer, call).map(|()| None)
     }
 
@@ -210,18 +209,17 @@ impl Clients {
         timeout_ms: u64,
         now_ms: impl Fn() -> i64,
     ) -> ProcessResult<bool> {
-        let finished = match timeout_ms {
+        let mut finished = match timeout_ms {
             0 => self.committer.try_finished()?,
             _ => self.committer.wait_finished(timeout_ms)?,
         };
-        let Some(finished) = finished else {
-            let Some(call) = self.committer.give_up_overdue()? else {
-                return Ok(false);
-            };
-            let message = format!("{call} has not returned; it is left behind with its producer");
-            core.on_outcome(class_failed(TxnErrorClass::Fatal, "_TIMED_OUT", &message), now_ms())?;
-            return Ok(true);
-        };
+        if self.committer.is_overdue() {
+            finished = self.committer.wait_finished(GRACE_MS)?;
+            if finished.is_none() {
+                return core.on_outcome(self.give_up_call()?, now_ms()).map(|()| true);
+            }
+        }
+        let Some(finished) = finished else { return Ok(false) };
         let Finished {
             producer,
             call,
@@ -229,7 +227,7 @@ impl Clients {
             took_ns,
         } = finished;
         self.took_ns.push((call.name(), took_ns));
-        self.producer = Some(producer);
+        self.producer = producer.or(self.producer.take());
         let outcome = match (call, result) {
             (CommitCall::Flush, Ok(())) => self.flushed(core)?,
             (CommitCall::SendOffsets(..), Ok(())) => Some(hooked("after-offsets-sent-before-commit", Outcome::Done)),
@@ -237,11 +235,25 @@ impl Clients {
             (CommitCall::Offsets(..), Ok(())) => Some(hooked("after-offsets", Outcome::Done)),
             (_, Err(CallError::Producer(error))) => Some(self.refused(&error)),
             (_, Err(CallError::Group(failure))) => Some(Outcome::Failed(failure)),
+            (_, Err(CallError::NoProducer)) => return Err(Error::bug("there is no producer")),
         };
         if let Some(outcome) = outcome {
             core.on_outcome(outcome, now_ms())?;
         }
         Ok(true)
+    }
+
+    /// A producer that is left behind with its call is replaced. Of offsets without one it is only not known what became of them.
+    fn give_up_call(&mut self) -> ProcessResult<Outcome> {
+        let call = self.committer.give_up()?;
+        Ok(Outcome::Failed(CallFailure {
+            class: match self.producer {
+                Some(_) => FailureClass::Unknown,
+                None => FailureClass::Fatal,
+            },
+            code: "_TIMED_OUT".to_owned(),
+            message: format!("{call} has not returned; it is left behind"),
+        }))
     }
 
     fn producer(&self) -> ProcessResult<&TransactionalProducer> {

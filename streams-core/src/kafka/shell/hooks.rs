@@ -6,7 +6,7 @@
 
 /// The points, in the order of a commit and a task's life.
 #[cfg(feature = "test-hooks")]
-pub(crate) const POINTS: [&str; 12] = [
+pub(crate) const POINTS: [&str; 13] = [
     "after-flush-before-offsets",
     "after-offsets-sent-before-commit",
     "after-commit-before-apply",
@@ -17,6 +17,7 @@ pub(crate) const POINTS: [&str; 12] = [
     "before-acknowledge",
     // Around the OffsetCommit of the guarantees without transactions.
     "before-offsets",
+    "during-offsets",
     "after-offsets",
     // Each time a snapshot store asks whether it is still wanted: at least between two files.
     "during-snapshot-save",

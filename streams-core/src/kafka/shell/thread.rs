@@ -302,7 +302,8 @@ impl StreamThread {
     fn wait_ms(&self) -> u64 {
         let now_ms = self.clock.now_ms();
         let mut most_ms = self.poll_ms;
-        if self.core.buffered() > 0 && self.core.waits_until_ms(now_ms).is_none() {
+        let is_held = self.core.waits_for_group(now_ms);
+        if self.core.buffered() > 0 && !is_held && self.core.waits_until_ms(now_ms).is_none() {
             match self.core.idle_ms(now_ms).or_else(|| self.core.throttled_ms()) {
                 None => return 0,
                 Some(held_ms) => most_ms = most_ms.min(held_ms),
@@ -311,7 +312,7 @@ impl StreamThread {
         let due_ms = self.core.next_deadline_ms(now_ms).unwrap_or(i64::MAX);
         let wait_ms = (due_ms - now_ms).clamp(0, most_ms);
         // Something restores, or waits for the group: look again soon.
-        let soonest = if self.core.status_settled() {
+        let soonest = if self.core.status_settled() && !is_held {
             wait_ms
         } else {
             wait_ms.min(5)
@@ -366,8 +367,8 @@ impl StreamThread {
     /// Ends an open transaction so that nobody has to wait for its timeout; best effort and bounded.
     fn abort(&mut self) {
         const ABORT_MS: u64 = 5_000;
-        if self.clients.committer.is_busy() {
-            self.clients.producer = self.clients.committer.take_back();
+        if let Some(producer) = self.clients.committer.take_back() {
+            self.clients.producer = Some(producer);
         }
         if let Some(producer) = &self.clients.producer {
             if let Err(error) = producer.abort(ABORT_MS) {

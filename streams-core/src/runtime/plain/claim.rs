@@ -227,6 +227,11 @@ impl StreamThreadCore {
             // Its clocks are not committed, so nothing of it is sent.
             self.abort_and_rebuild(AbortReason::StaleMember);
         }
+        self.plan_rejoin();
+    }
+
+    /// Gives up the claim in doubt, and with it the member that made it.
+    pub(in crate::runtime) fn plan_rejoin(&mut self) {
         self.plain.claim = None;
         self.plain.rejoining = true;
         self.steps.push_front(Step::Rejoin);

@@ -90,6 +90,11 @@ impl StreamThreadCore {
         self.plain.stood_still |= now_ms - told_ms > STILL_MS && !self.is_transactional() && !self.tasks.is_empty();
     }
 
+    /// The wait for a word of the group was dropped with the other steps. Without tasks nothing could be sent.
+    pub(super) fn hear_again(&mut self) {
+        self.plain.stood_still |= !self.tasks.is_empty();
+    }
+
     /// Asks the group first, if that is due, and waits for what it says.
     pub(super) fn ask_after_stillness(&mut self, now_ms: i64) {
         if std::mem::take(&mut self.plain.stood_still) {

@@ -7,6 +7,7 @@ use super::at_least_once::is_of_a_transaction;
 use super::nodes::{copy, counting, merge};
 use crate::config::ProcessingGuarantee;
 use crate::error::{Error, ProcessResult};
+use crate::fetch::FetchErrorKind;
 use crate::processor::{ErrorHandlers, LogAndContinue};
 use crate::runtime::{
     CallFailure, CommittedOffset, Controls, CoreTotals, Effect, FailureClass, GroupIdentity, Outcome, Reports,
@@ -483,5 +484,35 @@ fn failures_of_the_producer_repeat_nothing() {
             run_to_end(&mut world);
             assert!(counted(&world) >= (RECORDS - BOTH) as i64, "{class:?}");
         }
+    }
+}
+
+/// Whatever ends the wait for a read-back or a new member: the claim may still be carried out, and set a later one back.
+#[test]
+fn rule_7_no_recovery_forgets_a_claim_in_doubt() {
+    for (is_read_back, is_lost) in [(false, false), (true, false), (false, true), (true, true)] {
+        let mut world = started(false);
+        run_to_claim(&mut world, 1);
+        answer(&mut world, failure(FailureClass::Unknown)).unwrap();
+        if is_read_back {
+            let reads = |effect: &Effect| matches!(effect, Effect::FetchCommitted { .. });
+            world.answer_at(reads, Outcome::Committed(Vec::new())).unwrap();
+        }
+        if is_lost {
+            let group = world.new_member();
+            world.core().on_lost().unwrap();
+            world.core().on_assigned(group, [TaskId::new(0, 0), TaskId::new(0, 1)]);
+        } else {
+            world.fetch_fails(0, FetchErrorKind::OutOfRange { offset: 0 }).unwrap();
+        }
+        let mut next = None;
+        let decides = |effect: &Effect| matches!(effect, Effect::Rejoin | Effect::CommitOffsets { .. });
+        let ended = run(&mut world, |_, effect| {
+            next = next.or(decides(effect).then(|| effect.name()));
+            false
+        });
+        assert!(!ended.unwrap());
+        assert_eq!(next, Some("rejoin"), "read back: {is_read_back}, lost: {is_lost}");
+        assert_eq!(copies(&world), [1; RECORDS]);
     }
 }

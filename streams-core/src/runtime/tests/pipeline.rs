@@ -436,3 +436,20 @@ fn a_transaction_begins_before_its_adaptive_commit_is_due_though_no_record_wakes
     assert!(times_ms["send"] < times_ms["flush"], "{times_ms:?}");
     assert_eq!(world.all("out").len(), 2);
 }
+
+#[test]
+fn rule_1_12_what_waits_behind_a_slow_commit_has_a_bound_far_below_the_memory() {
+    let mut world = World::new(copy(), 0);
+    world.settings.send_bytes = 16;
+    world.feed((0..2_000).map(|at| ("a", at)));
+    world.start();
+    world.run_to(is_of_a_commit);
+    let process = world.process.as_mut().unwrap();
+    let (core, mut ahead) = (&mut process.core, 0);
+    core.accept(&mut process.shell.fetch(&world.broker, 1_000)).unwrap();
+    while core.process(world.now_ms, 1).unwrap() > 0 {
+        ahead += 1;
+    }
+    assert!(ahead > 1 && core.buffered() > 0, "{ahead} records");
+    assert!(core.waits_for_commit() && !core.is_full());
+}

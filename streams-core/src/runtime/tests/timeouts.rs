@@ -3,6 +3,7 @@
 use super::World;
 use super::nodes::{copy, counting};
 use crate::config::ProcessingGuarantee;
+use crate::fetch::FetchErrorKind;
 use crate::runtime::{CallFailure, CoreStatus, Effect, FailureClass, Outcome};
 use crate::test_driver::LogRecord;
 use crate::topology::Topology;
@@ -207,4 +208,51 @@ fn rule_6_3_without_transactions_a_thread_that_stood_still_asks_the_group_before
         world.run_to_end();
         assert!(world.all("out").len() > sent);
     }
+}
+
+/// At least once, with a backlog in hand, and the group does not answer.
+fn waiting_for_a_word() -> World {
+    let mut world = World::new(copy(), 0);
+    world.settings.guarantee = ProcessingGuarantee::AtLeastOnce;
+    world.settings.max_uncommitted_bytes = 1_000;
+    world.start();
+    world.run_to_end();
+    world.feed((0..RECORDS).map(|at| ("b", at)));
+    world.now_ms += 60_000;
+    let asks = |effect: &Effect| matches!(effect, Effect::HeartbeatNow);
+    world.answer_at(asks, Outcome::Done).unwrap();
+    let process = world.process.as_mut().unwrap();
+    let mut fetched = process.shell.fetch(&world.broker, 1_000);
+    process.core.accept(&mut fetched).unwrap();
+    world
+}
+
+#[test]
+fn rule_1_12_a_thread_that_waits_for_a_word_of_the_group_processes_no_more_than_its_memory_holds() {
+    let mut world = waiting_for_a_word();
+    let now_ms = world.now_ms;
+    while world.core().process(now_ms, 1).unwrap() > 0 {}
+    assert!(world.core().buffered() > 0);
+    assert!(world.core().waits_for_group(now_ms));
+    let group = world.core().group().clone();
+    world.core().on_epoch(group);
+    world.run_to_end();
+    assert_eq!(world.all("out").len(), RECORDS as usize);
+}
+
+#[test]
+fn rule_6_3_a_recovery_does_not_end_the_wait_for_a_word_of_the_group() {
+    let mut world = waiting_for_a_word();
+    world.fetch_fails(0, FetchErrorKind::OutOfRange { offset: 0 }).unwrap();
+    let asks = |effect: &Effect| matches!(effect, Effect::HeartbeatNow);
+    let now_ms = world.now_ms;
+    assert!(
+        world
+            .core()
+            .next_effect(now_ms)
+            .unwrap()
+            .is_some_and(|effect| asks(&effect))
+    );
+    world.core().on_outcome(Outcome::Done, now_ms).unwrap();
+    assert!(world.core().next_effect(now_ms + 1_000).unwrap().is_none());
 }
