@@ -24,7 +24,14 @@ struct Arguments {
     trace: bool,
 }
 
+const USAGE: &str =
+    "usage: cargo xtask simulate [--optimized] [--seeds N] [--seed S] [--topology NAME] [--classic] [--trace]";
+
 fn main() -> ExitCode {
+    if std::env::args().any(|word| word == "--help" || word == "-h") {
+        println!("{USAGE}");
+        return ExitCode::SUCCESS;
+    }
     match arguments(std::env::args().skip(1)).and_then(|arguments| run(&arguments)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(message) => {
@@ -46,11 +53,7 @@ fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, Strin
             "--topology" => topology = Some(value()?),
             "--classic" => classic = true,
             "--trace" => trace = true,
-            other => {
-                return Err(format!(
-                    "what is {other}? usage: simulate [--seeds N] [--seed S] [--topology NAME] [--classic] [--trace]"
-                ));
-            }
+            other => return Err(format!("what is {other}? {USAGE}")),
         }
     }
     let default = if first.is_some() { 1 } else { 300 };
@@ -149,6 +152,8 @@ fn run(arguments: &Arguments) -> Result<(), String> {
     for (what, count) in &report.faults {
         println!("  {count:>9} {what}");
     }
+    let (seeds, seen, topologies) = (report.seeds, parts.len(), all().count());
+    println!("all {seeds} seeds hold, with {seen} of {topologies} topologies");
     Ok(())
 }
 

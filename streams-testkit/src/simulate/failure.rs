@@ -39,7 +39,7 @@ impl fmt::Display for SimulationFailure {
         }
         writeln!(
             f,
-            "processors are made anew after an abort, a crash or a move: what they keep in fields, not in stores, is lost then"
+            "if you have processors: they are made anew after an abort, a crash or a move, and what they keep in fields, not in stores, is lost then"
         )?;
         let shown = lines.min(SHOWN_LINES);
         writeln!(
@@ -59,6 +59,18 @@ impl fmt::Display for SimulationFailure {
 }
 
 impl std::error::Error for SimulationFailure {}
+
+/// What is added to a difference where records were late: the likeliest cause, and no fault of a commit.
+pub(super) fn lateness(with_faults: u64, without: u64) -> String {
+    if with_faults == 0 && without == 0 {
+        return String::new();
+    }
+    format!(
+        "\nrecords were dropped as late: {without} in the run without faults, at least {with_faults} in this one. Which ones depends on how \
+         partitions interleave, above all behind a repartition topic, where one task may be far ahead of another after a backlog. A longer grace \
+         takes them; see \"Late records\" in the guide's chapter on reprocessing"
+    )
+}
 
 impl Simulation {
     /// Runs the seed again, for its trace. The trace of a run that went another way would explain nothing.
@@ -91,7 +103,7 @@ mod tests {
     use std::sync::Arc;
     use std::sync::atomic::{AtomicU64, Ordering};
 
-    use streams_dsl::StreamsBuilder;
+    use streams_dsl::{MINUTE, StreamsBuilder, TimeWindows};
 
     use crate::simulate::{InputRecord, simulate};
 
@@ -110,5 +122,18 @@ mod tests {
                 "{failure}"
             );
         }
+    }
+
+    #[test]
+    fn records_that_are_late_behind_a_repartition_topic_are_named_as_the_cause() {
+        let builder = StreamsBuilder::new();
+        let stream = builder
+            .stream::<String, String>("in")
+            .select_key(|_, _| "all".to_owned());
+        let windows = stream.group_by_key().windowed_by(TimeWindows::of(MINUTE));
+        windows.count("counts").to_stream().to("out");
+        let inputs = (0..50).map(|at| InputRecord::new("in", format!("key-{}", at % 7), "value", 10_000 * at));
+        let failure = simulate(&builder.build().unwrap(), inputs.collect(), 0..30).unwrap_err();
+        assert!(failure.what.contains("dropped as late"), "{failure}");
     }
 }

@@ -123,6 +123,8 @@ pub struct SimulationReport {
     pub faults: FaultCounts,
     /// Output records compared.
     pub records: u64,
+    /// Records that the run without faults dropped as late, once for each seed. Runs that agree may all have dropped them.
+    pub late_records: u64,
     /// Virtual time, milliseconds.
     pub virtual_ms: i64,
 }
@@ -132,6 +134,7 @@ impl SimulationReport {
     pub fn add(&mut self, other: &SimulationReport) {
         self.seeds += other.seeds;
         self.records += other.records;
+        self.late_records += other.late_records;
         self.virtual_ms += other.virtual_ms;
         for (what, count) in &other.faults {
             *self.faults.entry(what).or_default() += count;
@@ -347,6 +350,7 @@ impl Simulation {
                 seeds: 1,
                 faults: run.faults,
                 records: expected.records() as u64,
+                late_records: expected.late,
                 virtual_ms: run.virtual_ms,
             });
         }

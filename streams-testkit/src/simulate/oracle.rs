@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use streams_core::TopicPartition;
 use streams_core::codec::BufferedValue;
+use streams_core::processor::DropReason;
 use streams_core::test_driver::LogRecord;
 use streams_state::{StoreKind, StoreSpec};
 
@@ -27,6 +28,8 @@ pub(super) struct Written {
     changelogs: BTreeMap<String, BTreeMap<Bytes, Bytes>>,
     /// The headers of the last deletion of each deleted key. Compaction may have taken it.
     deletions: BTreeMap<String, BTreeMap<String, String>>,
+    /// Records that were dropped as late, as far as the threads that are left know.
+    pub(super) late: u64,
 }
 
 impl Written {
@@ -52,7 +55,11 @@ impl Written {
             let deletions = deletions(&history(world, &topic));
             (topic, deletions)
         });
+        let threads = world.instances.iter().flat_map(|instance| &instance.threads).flatten();
+        let dropped = threads.map(|thread| thread.core.status().counters.dropped_by);
+        let late = dropped.filter_map(|by_reason| by_reason.get(DropReason::Late as usize).copied());
         Written {
+            late: late.sum(),
             outputs: outputs.collect(),
             changelogs: changelogs.collect(),
             deletions: deletions.collect(),

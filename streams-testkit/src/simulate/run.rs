@@ -5,6 +5,7 @@ use streams_core::config::ProcessingGuarantee;
 
 use super::Simulation;
 use super::calamity::Calamity;
+use super::failure::lateness;
 use super::laws::Logs;
 use super::oracle::{self, Written};
 use super::scenario::{Compare, Phases, Scenario};
@@ -136,6 +137,7 @@ impl Simulation {
                 }
             };
             let wrong = wrong.or_else(|| self.broken_law(&world));
+            let wrong = wrong.map(|what| what + &lateness(written.late, expected.late));
             if let Some(what) = wrong.or_else(|| oracle::stores_differ(&mut world)) {
                 world.fail(what);
             }

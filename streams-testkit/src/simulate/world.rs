@@ -365,7 +365,7 @@ impl<'s> World<'s> {
         match self.append_input(&topic_partition, log_record) {
             Some(offset) => self.note(|| format!("input {topic_partition}@{offset}")),
             None => self.fail(format!(
-                "the topology does not read {}: take it out of the inputs",
+                "the topology does not read {}: is the name of this input mistyped?",
                 record.topic
             )),
         }
