@@ -10,6 +10,8 @@
 
 #[path = "broker/cases.rs"]
 mod cases;
+#[path = "broker/changed_logs.rs"]
+mod changed_logs;
 #[path = "broker/classic.rs"]
 mod classic;
 #[path = "broker/cli.rs"]

@@ -4,6 +4,7 @@
 
 mod buffered;
 mod listener;
+mod logs;
 mod rows;
 mod side_by_side;
 mod standstill;
@@ -19,6 +20,8 @@ pub use listener::{
     RestoreListeners, StandbyUpdateListener, StateRestoreListener, tell_restore_event, tell_standby_event,
     tell_suspended,
 };
+pub(crate) use logs::Looks;
+pub use logs::{LogNow, LogQuestion, LogsNow};
 pub use rows::SourceRows;
 pub use side_by_side::{EndedRestore, RestoreEvent, SideBySide, StandbyEvent, StorePosition};
 pub use standstill::{Standstill, StandstillNews};

@@ -1,6 +1,7 @@
 //! The restores of one stream thread, side by side, without the client that fetches: so that one that waits for somebody's
 //! transaction does not hold up the others, and so that a simulator runs what production runs.
 
+mod changed;
 mod follow;
 mod told;
 
@@ -10,7 +11,7 @@ use std::sync::Arc;
 
 use tracing::Span;
 
-use super::{Standstill, StandstillNews};
+use super::{Looks, Standstill, StandstillNews};
 use crate::TaskId;
 use crate::error::{Error, grant_text};
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionBatch, PartitionId};
@@ -19,6 +20,7 @@ use crate::runtime::{
 };
 
 use crate::query::{CopyAge, QueryBoard, ServedTask};
+use changed::Confirmation;
 use follow::{Following, Pace};
 pub use follow::{StandbyEvent, StorePosition};
 pub use told::RestoreEvent;
@@ -47,6 +49,7 @@ struct Running {
     /// As of the last round, one of its changelogs has no more to give below its target.
     is_held: bool,
     speed: Speed,
+    confirmation: Confirmation,
     /// What a fetch met; it ends with the next round.
     failure: Option<RestoreFailure>,
     /// A standby whose stores are complete can be asked.
@@ -91,6 +94,7 @@ pub struct SideBySide {
     /// Partitions of standbys that are not fetched now.
     paused: BTreeSet<PartitionId>,
     limits_due_ms: i64,
+    looks: Looks,
     /// When the last round was.
     round_ms: i64,
     events: Vec<StandbyEvent>,
@@ -140,6 +144,7 @@ impl SideBySide {
         });
         let mut running = Running {
             parts: parts.collect(),
+            confirmation: Confirmation::of(&job.changelogs),
             job,
             span: Span::current(),
             standstill: Standstill::since(now_ms),
@@ -253,7 +258,7 @@ impl SideBySide {
             {
                 running.show(queries, &self.paused, now_ms);
             }
-            if failure.is_some() || running.is_done() {
+            if failure.is_some() || (running.is_done() && running.confirmation == Confirmation::Given) {
                 let last = self.running.swap_remove(number).end(failure);
                 self.restore_events.extend(last.events());
                 ended.push(last);

@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use streams_core::TaskId;
 use streams_core::fetch::PartitionId;
-use streams_core::restore::{EndedRestore, SideBySide};
+use streams_core::restore::{EndedRestore, LogNow, LogQuestion, SideBySide};
 use streams_core::runtime::{CallFailure, FailureClass, Outcome, RestoreJob, Restored};
 use streams_core::test_driver::MemoryConsumer;
 
@@ -117,6 +117,7 @@ impl World<'_> {
         for item in restorer.consumer.fetch(&self.broker, most) {
             restorer.restores.take(item);
         }
+        self.tell_logs(restorer, clock_ms);
         let wanted = &restorer.wanted;
         let is_wanted = |task, lease| wanted.contains(&(task, lease));
         let ended = restorer.restores.round(clock_ms, is_wanted, || {});
@@ -136,6 +137,17 @@ impl World<'_> {
             });
             restorer.end(ended);
         }
+    }
+
+    /// Whether the changelogs are still those that the jobs began with.
+    fn tell_logs(&self, restorer: &mut Restorer, clock_ms: i64) {
+        let answer = |asked: LogQuestion| {
+            let facts = self.facts_of(&asked.topic_partition);
+            let (topic_id, end) = (facts.topic_id?, asked.with_end.then_some(facts.high_watermark));
+            Some((asked.topic_partition, LogNow::There { topic_id, end }))
+        };
+        let logs = restorer.restores.logs_wanted(clock_ms).into_iter().filter_map(answer);
+        restorer.restores.logs_known(&logs.collect(), clock_ms);
     }
 
     /// What standbys may apply of source topics. As librdkafka, only what no open transaction is about to change.

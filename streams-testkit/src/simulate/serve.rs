@@ -181,7 +181,7 @@ impl World<'_> {
     }
 
     /// What the broker says about a changelog; its clean-up policy is that of the plan.
-    fn facts_of(&self, topic_partition: &TopicPartition) -> ChangelogFacts {
+    pub(super) fn facts_of(&self, topic_partition: &TopicPartition) -> ChangelogFacts {
         let changelogs = &self.scenario.changelogs;
         let found = changelogs
             .iter()

@@ -16,6 +16,7 @@ mod instance;
 mod internal_topics;
 mod lags;
 mod launch;
+mod logs;
 mod offsets;
 mod operate;
 mod overview;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::super::clock::Clock;
 use super::super::cluster::failure_of;
-use super::super::hooks;
+use super::super::{hooks, logs};
 use super::{Board, Ordered, Wake, Wanted, failed};
 use crate::fetch::PartitionId;
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
@@ -175,6 +175,9 @@ impl Worker {
         for item in fetched {
             self.restores.take(item);
         }
+        let questions = self.restores.logs_wanted(self.clock.now_ms());
+        let logs = (!questions.is_empty()).then(|| logs::look_at(consumer, &questions));
+        let is_any_remade = logs.is_some_and(|logs| self.restores.logs_known(&logs, self.clock.now_ms()));
         let (now_ms, wanted) = (self.clock.now_ms(), Arc::clone(&self.wanted));
         let ended = self.restores.round(
             now_ms,
@@ -190,6 +193,11 @@ impl Worker {
         self.tell();
         for ended in ended {
             self.end(ended);
+        }
+        if is_any_remade {
+            // librdkafka keeps the leader epochs of the old topic, and would take those of the new one for outdated.
+            let message = "a changelog was deleted and made again, and so is the consumer that read it";
+            self.drop_consumer(&failed(FailureClass::Retriable, "CHANGELOG_CHANGED", message));
         }
     }
 
@@ -209,9 +217,13 @@ impl Worker {
     /// The consumer is of no use any more: the next job gets a new one. What was fetched so far is applied; the restores
     /// begin again behind it.
     fn lose_consumer(&mut self, error: &ClientError) {
+        self.drop_consumer(&failure_of(error));
+    }
+
+    fn drop_consumer(&mut self, failure: &CallFailure) {
         self.consumer = None;
         self.waker.set(None);
-        self.fail_all(&failure_of(error));
+        self.fail_all(failure);
     }
 
     fn fail_all(&mut self, failure: &CallFailure) {

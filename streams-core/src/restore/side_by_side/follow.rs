@@ -82,7 +82,7 @@ pub enum StandbyEvent {
 #[derive(Debug)]
 pub(super) struct Following {
     /// Where the restore ends that a start begins with.
-    target: i64,
+    pub(super) target: i64,
     /// That restore is done: from now on each batch is a write of its own.
     settled: bool,
     /// The end of the log, as far as it is known.

@@ -1,0 +1,78 @@
+//! Changelogs that are trimmed, or deleted and made again, while they are restored.
+
+use streams_core::TopicPartition;
+use streams_core::kafka::admin::AdminClient;
+use streams_core::kafka::producer::TransactionalProducer;
+use streams_core::outbox::Outbox;
+use streams_dsl::KafkaStreams;
+use streams_testkit::wait_until;
+use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
+use streams_tests::{broker, unique};
+
+use crate::cases::counting;
+
+fn client(more: &[(&str, &str)]) -> Vec<(String, String)> {
+    let servers = [("bootstrap.servers", broker().bootstrap())];
+    let owned = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
+    servers.iter().chain(more).map(owned).collect()
+}
+
+/// An instance whose restore stands in front of the one row of its changelog, and the producer whose transaction holds it there.
+fn held(app: &Local) -> (KafkaStreams, TransactionalProducer) {
+    let changelog = app.changelog("c");
+    broker()
+        .create_topic(&changelog, 1, &[("cleanup.policy", "compact,delete")])
+        .unwrap();
+    let id = unique("holds-the-changelog");
+    let config = client(&[("transactional.id", &id), ("transaction.timeout.ms", "600000")]);
+    let mut producer = TransactionalProducer::new(&config).unwrap();
+    producer.init_transactions(30_000).unwrap();
+    producer.begin().unwrap();
+    let mut outbox = Outbox::default();
+    let (to, count) = (outbox.topic(&changelog), 7_i64.to_be_bytes());
+    outbox.push(to, 0, 1, Some(b"a"), Some(&count), [], 1).unwrap();
+    producer.send_all(&outbox).unwrap();
+    producer.flush(30_000).unwrap();
+    let streams = app.start();
+    wait_until("the restore to stand", LIMIT, || {
+        let mut restores = streams.threads().into_iter().flat_map(|thread| thread.restores);
+        Ok(restores.any(|(_, progress)| progress.waiting))
+    })
+    .unwrap();
+    (streams, producer)
+}
+
+fn counts_from_nothing(app: &Local, streams: &KafkaStreams) {
+    wait_running(streams);
+    app.produce("in", &[("a", Some("x"), 1)]);
+    app.wait_committed(streams, "in", 1);
+    stop(streams);
+    assert_eq!(app.counts("out"), expected(&[("a", "1", 1)]));
+}
+
+#[test]
+fn rule_2_4c_a_restore_whose_changelog_is_made_again_does_not_wait_for_the_old_end() {
+    let app = counting("remade-in-restore", 1);
+    let (streams, _producer) = held(&app);
+    let (admin, changelog) = (AdminClient::new(client(&[])).unwrap(), app.changelog("c"));
+    for (_, deleted) in admin.delete_topics(&[&changelog], 30_000).unwrap() {
+        deleted.unwrap();
+    }
+    // The group's coordinator may be quicker.
+    let _ = broker().create_topic(&changelog, 1, &[("cleanup.policy", "compact")]);
+    counts_from_nothing(&app, &streams);
+}
+
+#[test]
+fn rule_2_4a_a_restore_whose_changelog_is_trimmed_goes_on_at_its_new_start() {
+    let app = counting("trimmed-in-restore", 1);
+    let (streams, producer) = held(&app);
+    let admin = AdminClient::new(client(&[])).unwrap();
+    let before = [(TopicPartition::new(app.changelog("c"), 0), 1)];
+    for (_, deleted) in admin.delete_records(&before, 30_000).unwrap() {
+        deleted.unwrap();
+    }
+    wait_running(&streams);
+    producer.abort(30_000).unwrap();
+    counts_from_nothing(&app, &streams);
+}
