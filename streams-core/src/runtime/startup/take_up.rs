@@ -223,6 +223,8 @@ impl StreamThreadCore {
             self.commit_now = true;
         }
         self.tasks.insert(id, Slot::Running(Box::new(task)));
+        // A restore that failed may have had no successor, because nothing was left to read.
+        self.failing_since_ms.remove(&Failing::Restore(id));
         self.totals.tasks_created += 1;
         tracing::info!(task_id = %id, "the task runs");
         Ok(Some(Effect::Assign { partitions }))

@@ -475,6 +475,21 @@ fn a_restore_that_gets_on_is_not_bounded_by_the_task_timeout() {
 }
 
 #[test]
+fn a_failed_restore_that_needs_no_second_does_not_count_towards_the_timeout_of_a_later_one() {
+    let mut world = counted();
+    world.disk = Some(MemoryDisk::default());
+    restart(&mut world);
+    let job = next_restore(&mut world);
+    let log = world.broker.log_mut(&job.changelogs[0].topic_partition).unwrap();
+    log.delete_before(log.high_watermark());
+    let now_ms = world.now_ms;
+    let failed = result(job, Some(retriable("CHANGELOG_CHANGED")), 0);
+    world.core().on_restored(failed, now_ms).unwrap();
+    world.run_to_end();
+    assert!(world.core().failing_since_ms.is_empty());
+}
+
+#[test]
 fn a_restore_that_stands_still_ends_with_the_task_timeout() {
     let mut world = counted();
     world.disk = Some(MemoryDisk::default());
