@@ -6,10 +6,12 @@ use std::sync::Arc;
 
 use streams_state::{StateReader, TaskState};
 
+use super::global_age::remade;
 use super::settings::CoreParts;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionId};
 use crate::query::{Position, QueryBoard, ServedTask};
+use crate::restore::{LogNow, LogQuestion, LogsNow, Looks};
 use crate::runtime::Assignment;
 use crate::stores::{CacheBudget, GlobalStores};
 use crate::task::{Applied, Task, TaskInput, TaskLimits, TaskSeed};
@@ -65,6 +67,9 @@ pub struct GlobalCore {
     task: Task,
     positions: Vec<Assignment>,
     ends: BTreeMap<TopicPartition, i64>,
+    /// Topics with their stores, and the ids that they had when these were filled.
+    topic_ids: Vec<(Arc<str>, Arc<str>, [u8; 16])>,
+    looks: Looks,
     queries: Arc<QueryBoard>,
     /// Once everything that was there is applied: before, a row that is missing would tell nothing.
     served: Option<ServedTask>,
@@ -110,6 +115,13 @@ impl GlobalCore {
                 incarnation: 0,
             });
         }
+        let topic_ids = parts.plan.global.iter().filter_map(|global| {
+            let id = state
+                .store_metadata(state.store_id(&global.store)?)?
+                .changelog_topic_id?;
+            Some((Arc::clone(&global.topic), Arc::clone(&global.store), id))
+        });
+        let topic_ids = topic_ids.collect();
         let plan = global_plan(&parts.plan);
         // Each partition is applied as it comes: there is nothing to wait for.
         let limits = TaskLimits {
@@ -149,6 +161,8 @@ impl GlobalCore {
             task,
             positions,
             ends,
+            topic_ids,
+            looks: Looks::default(),
             queries: Arc::clone(&parts.queries),
             served: None,
         };
@@ -196,6 +210,44 @@ impl GlobalCore {
         }
         self.serve();
         Ok(done)
+    }
+
+    /// What the brokers are to be asked now: every few seconds about all partitions, else nothing. `now_ms` is the wall clock.
+    pub fn logs_wanted(&mut self, now_ms: i64) -> Vec<LogQuestion> {
+        match self.looks.take_due(now_ms) {
+            true => self.logs(),
+            false => Vec::new(),
+        }
+    }
+
+    /// The questions about all partitions; the ends of those that are still being filled.
+    #[must_use]
+    pub fn logs(&self) -> Vec<LogQuestion> {
+        let question = |(at, position): (&TopicPartition, i64)| LogQuestion {
+            topic_partition: at.clone(),
+            with_end: self.ends.get(at).is_some_and(|end| position < *end),
+        };
+        self.task.positions().map(question).collect()
+    }
+
+    /// The answers. A log that has become shorter is filled up to where it ends now, as a start would. One that is gone is left
+    /// to the consumer, which gives the brokers time to agree on that.
+    ///
+    /// # Errors
+    /// A topic was deleted and made again: the consumer would go on in it at the offset of the old one.
+    pub fn logs_known(&mut self, logs: &LogsNow) -> ProcessResult {
+        for (at, log) in logs {
+            let LogNow::There { topic_id, end } = log else { continue };
+            let mut known = self.topic_ids.iter();
+            if let Some((topic, store, _)) = known.find(|(topic, _, id)| *topic == at.topic && id != topic_id) {
+                return Err(remade(store, topic));
+            }
+            if let (Some(target), Some(end)) = (self.ends.get_mut(at), end) {
+                *target = (*target).min(*end);
+            }
+        }
+        self.serve();
+        Ok(())
     }
 
     /// The global stores and the context they are read in, for the test driver.

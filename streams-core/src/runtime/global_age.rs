@@ -45,14 +45,7 @@ impl GlobalState {
         if let (Some(known), Some(found)) = (known.and_then(|known| known.changelog_topic_id), first.topic_id)
             && known != found
         {
-            return Err(Box::new(Error::TaskCorrupted {
-                task: TaskId::GLOBAL,
-                store: name.to_owned(),
-                reason: format!(
-                    "the topic {} was deleted and made again since this state was written; delete the local state of the global stores to fill them anew",
-                    at.topic
-                ),
-            }));
+            return Err(remade(name, &at.topic));
         }
         let position = |at: &TopicPartition| {
             let key = (at.topic.to_string(), at.partition);
@@ -97,4 +90,14 @@ impl GlobalState {
         self.state.begin_full_restore(id).map_err(failed)?;
         self.state.finish_full_restore(id, metadata(now_ms)).map_err(failed)
     }
+}
+
+pub(super) fn remade(store: &str, topic: &str) -> Box<Error> {
+    Box::new(Error::TaskCorrupted {
+        task: TaskId::GLOBAL,
+        store: store.to_owned(),
+        reason: format!(
+            "the topic {topic} was deleted and made again since this state was written; delete the local state of the global stores to fill them anew"
+        ),
+    })
 }

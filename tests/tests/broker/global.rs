@@ -114,6 +114,21 @@ fn rule_2_4c_a_global_topic_made_anew_is_refused_and_named() {
 }
 
 #[test]
+fn rule_2_4c_a_global_topic_made_anew_while_the_instance_runs_stops_it_and_is_named() {
+    let mut app = Application::new("global-remade-running", &[]);
+    // Empty, so that the consumer's offset lies in the new topic too and it has nothing to complain of.
+    app.prices = topic("global-remade-running-empty", 1);
+    let streams = app.streams();
+    streams.start().unwrap();
+    assert!(streams.wait_for(LIMIT, |state| state == State::Running));
+    broker().topics().delete(&app.prices).unwrap();
+    broker().create_topic(&app.prices, 1, &[]).unwrap();
+    assert!(streams.wait_for(LIMIT, |state| state == State::Error));
+    let error = streams.error().unwrap().to_string();
+    assert!(error.contains(&app.prices), "{error}");
+}
+
+#[test]
 fn a_handler_that_an_operator_changes_decides_about_the_rows_of_global_tables_too() {
     let app = Application::new("global-handler", &[]);
     let streams = app.streams();

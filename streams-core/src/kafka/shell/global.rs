@@ -9,6 +9,7 @@ use streams_state::ChangelogFacts;
 
 use super::clock::Clock;
 use super::cluster::Cluster;
+use super::logs::look_at;
 use super::operate::Controlled;
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
@@ -18,6 +19,7 @@ use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::properties::ClientProperties;
 use crate::metrics::publish::GlobalMetrics;
 use crate::processor::catch_user;
+use crate::restore::LogQuestion;
 use crate::runtime::{CoreParts, GlobalCore, GlobalState};
 use crate::topology::TopologyPlan;
 
@@ -179,8 +181,12 @@ fn run(
     consumer.assign(&assigned.collect::<Vec<_>>()).map_err(client)?;
     let mut fetched = Vec::new();
     let mut waited_for = true;
+    // Stores that have nothing to read were compared with their topics a moment ago.
+    let is_current = core.is_restored();
     while !stop.load(Ordering::Relaxed) {
-        if waited_for && core.is_restored() {
+        look(&mut core, &consumer, |core| core.logs_wanted(clock.now_ms()))?;
+        // No record is joined with rows that may be of two topics.
+        if waited_for && core.is_restored() && (is_current || look(&mut core, &consumer, |core| core.logs())?) {
             waited_for = false;
             let _ = progress.send(Progress::Ready);
         }
@@ -188,11 +194,25 @@ fn run(
         if let Some(handlers) = controlled.handlers() {
             core.set_handlers(&handlers);
         }
+        // What comes behind the ends is no progress of the start: a wait for the look above stays bounded.
+        let is_filling = waited_for && !core.is_restored();
         let applied = core.apply(&mut fetched, clock.now_ms())?;
         metrics.publish(&core.counters());
-        if waited_for && applied > 0 {
+        if is_filling && applied > 0 {
             let _ = progress.send(Progress::Applied(core.remaining()));
         }
     }
     Ok(())
+}
+
+/// Tells the core what the brokers answer to its questions; says whether they answered all.
+fn look(
+    core: &mut GlobalCore,
+    consumer: &BatchConsumer,
+    ask: impl FnOnce(&mut GlobalCore) -> Vec<LogQuestion>,
+) -> ProcessResult<bool> {
+    let questions = ask(core);
+    let logs = look_at(consumer, &questions);
+    core.logs_known(&logs)?;
+    Ok(logs.len() == questions.len())
 }

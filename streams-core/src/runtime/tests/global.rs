@@ -10,6 +10,7 @@ use super::tables::{TableStore, put};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionId};
 use crate::processor::{Timestamps, TypedSource};
+use crate::restore::LogNow;
 use crate::runtime::{GlobalCore, GlobalState};
 use crate::serde::DefaultSerde;
 use crate::test_driver::{LogRecord, batch_of};
@@ -191,6 +192,42 @@ fn rule_2_4c_a_global_topic_that_was_made_anew_stops() {
         error.to_string().contains("prices was deleted and made again"),
         "{error}"
     );
+}
+
+/// The global task at its start, before it has read anything.
+fn filling(world: &World) -> GlobalCore {
+    let parts = world.parts();
+    let mut state = GlobalState::open(&parts).unwrap().unwrap();
+    state.compare(&parts.plan, &[(at(), facts(world, 1))], 0).unwrap();
+    let mut core = GlobalCore::new(&parts, state, &[(at(), 0, 2)], 0).unwrap();
+    assert_eq!(core.logs_wanted(0), []);
+    core
+}
+
+/// Answers what it asks with a log of this id and end.
+fn look(core: &mut GlobalCore, id: u8, end: i64, now_ms: i64) -> ProcessResult {
+    let logs = core.logs_wanted(now_ms).into_iter().map(|asked| {
+        let (topic_id, end) = ([id; 16], asked.with_end.then_some(end));
+        (asked.topic_partition, LogNow::There { topic_id, end })
+    });
+    core.logs_known(&logs.collect())
+}
+
+#[test]
+fn rule_2_4c_a_global_topic_that_is_made_anew_while_it_is_read_stops() {
+    let mut core = filling(&world());
+    look(&mut core, 1, 2, HOUR_MS).unwrap();
+    let text = look(&mut core, 2, 2, 2 * HOUR_MS).unwrap_err().to_string();
+    assert!(text.contains("prices was deleted and made again"), "{text}");
+}
+
+#[test]
+fn rule_2_4d_a_global_topic_that_becomes_shorter_is_filled_up_to_its_new_end() {
+    let mut core = filling(&world());
+    look(&mut core, 1, 7, HOUR_MS).unwrap();
+    assert_eq!(core.remaining(), 2, "what came since the start is not waited for");
+    look(&mut core, 1, 0, 2 * HOUR_MS).unwrap();
+    assert!(core.is_restored());
 }
 
 #[test]
