@@ -81,7 +81,7 @@ impl HealthSource for streams_core::kafka::Health {
         let health = self.clone();
         holds(
             move || health.is_ready(),
-            "not all tasks are running, or an input hangs",
+            "not all tasks are running, a stream thread is stuck, or an input hangs",
         )
         .await
     }

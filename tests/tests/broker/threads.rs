@@ -103,6 +103,34 @@ fn a_removal_that_takes_too_long_is_told_and_goes_on() {
     stop(&streams);
 }
 
+#[test]
+fn rule_6_3_a_thread_whose_user_code_does_not_return_is_not_ready() {
+    let door = Arc::new(Mutex::new(()));
+    let (in_closure, entered) = (Arc::clone(&door), Arc::new(AtomicBool::new(false)));
+    let enters = Arc::clone(&entered);
+    let app = Local::new("stuck", &[("in", 1), ("out", 1)], move |builder, names| {
+        let (door, enters) = (Arc::clone(&in_closure), Arc::clone(&enters));
+        let stream = builder.stream::<String, String>(names.of("in"));
+        let waits = stream.peek(move |_, _| {
+            enters.store(true, Ordering::SeqCst);
+            drop(door.lock());
+        });
+        waits.to(names.of("out"));
+    })
+    .with("max.poll.interval.ms", "2000");
+    let streams = app.start_running();
+    let shut = door.lock().unwrap();
+    wait_until("readiness", LIMIT, || Ok(streams.is_ready())).unwrap();
+    app.produce("in", &[("a", Some("x"), 1)]);
+    wait_until("the record", LIMIT, || Ok(entered.load(Ordering::SeqCst))).unwrap();
+    wait_until("the end of readiness", LIMIT, || Ok(!streams.health().is_ready())).unwrap();
+    wait_until("its reason", LIMIT, || Ok(streams.threads()[0].is_stuck)).unwrap();
+    drop(shut);
+    app.wait_committed(&streams, "in", 1);
+    wait_until("readiness again", LIMIT, || Ok(streams.is_ready())).unwrap();
+    stop(&streams);
+}
+
 /// What a closure on a stream thread learned: the thread that it removed and its own.
 type Removed = Arc<Mutex<Option<(Option<String>, String)>>>;
 

@@ -185,7 +185,7 @@ impl Launcher {
             Arc::clone(globals),
         );
         let (kept, report) = (Arc::clone(kept), report.clone());
-        let poll_ms = config.poll_ms.max(1);
+        let (poll_ms, max_poll_interval_ms) = (config.poll_ms.max(1), config.max_poll_interval_ms());
         let level = config.metrics_recording_level;
         let inner_timeout_ms = config.task_timeout_ms;
         let name = ids.stream_thread(number);
@@ -216,6 +216,7 @@ impl Launcher {
                 poll_ms,
                 state: State::Created,
                 alive_ms: 0,
+                max_poll_interval_ms,
                 published_ms: 0,
                 published_ns: Clock::now_ns(),
                 deep_ms: 0,

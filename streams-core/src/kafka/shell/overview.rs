@@ -164,6 +164,7 @@ impl ThreadHandle {
             status: self.shared.status(),
             restores: self.shared.restores(),
             stores: self.shared.stores(),
+            is_stuck: !self.ended && self.shared.is_stuck(),
         }
     }
 }

@@ -35,16 +35,18 @@ pub struct ThreadMetadata {
     /// How far the stores of standby tasks and of restoring ones are, by task. Which tasks are standbys stands in
     /// [`CoreStatus::standbys`]. Java: `ThreadMetadata.standbyTasks`.
     pub stores: BTreeMap<TaskId, Vec<StorePosition>>,
+    /// It has given no sign of life for `max.poll.interval.ms`, as when user code does not return. The group has given its tasks to
+    /// others, and the other fields say what was before.
+    pub is_stuck: bool,
 }
 
 impl ThreadMetadata {
-    /// Whether it can do its work: it has looped, runs all its tasks, and no input is held by a transaction of another
-    /// producer that was never ended (see [`CoreStatus::hanging`]).
+    /// Whether it can do its work: it has looped, is not [stuck](Self::is_stuck), runs all its tasks, and no input is held by a
+    /// transaction of another producer that was never ended (see [`CoreStatus::hanging`]).
     #[must_use]
     pub fn is_ready(&self) -> bool {
-        self.status
-            .as_ref()
-            .is_some_and(|status| status.settled && status.hanging.is_empty())
+        let works = |status: &CoreStatus| status.settled && status.hanging.is_empty();
+        !self.is_stuck && self.status.as_ref().is_some_and(works)
     }
 }
 

@@ -74,6 +74,7 @@ pub(super) struct StreamThread {
     pub(super) poll_ms: i64,
     pub(super) state: State,
     pub(super) alive_ms: i64,
+    pub(super) max_poll_interval_ms: i64,
     pub(super) published_ms: i64,
     pub(super) published_ns: u64,
     /// When the storage was last asked about itself.
@@ -253,6 +254,7 @@ impl StreamThread {
         let now_ms = self.clock.now_ms();
         if now_ms - self.alive_ms >= ALIVE_MS {
             self.alive_ms = now_ms;
+            self.shared.alive_for(self.max_poll_interval_ms);
             self.clients.membership.alive();
         }
         now_ms

@@ -55,6 +55,8 @@ pub(in crate::kafka::shell) struct Shared {
     stop_within_ms: AtomicU64,
     /// When the thread last polled, nanoseconds of its clock; 0 = it has not begun.
     polled_ns: AtomicU64,
+    /// When the group gives the thread up unless it gives a sign of life, nanoseconds of its clock; 0 = it has not begun.
+    lost_at_ns: AtomicU64,
     /// Questions about uncommitted state.
     pub(in crate::kafka::shell) asks: Asks,
     /// When the running tasks were last sampled, nanoseconds of the clock, and what they did.
@@ -88,6 +90,18 @@ impl Shared {
             0 => 0.0,
             polled_ns => std::time::Duration::from_nanos(Clock::now_ns().saturating_sub(polled_ns)).as_secs_f64(),
         }
+    }
+
+    /// The thread gives a sign of life, and owes the next within so many milliseconds.
+    pub(super) fn alive_for(&self, most_ms: i64) {
+        let most_ns = u64::try_from(most_ms).unwrap_or(0).saturating_mul(1_000_000);
+        self.lost_at_ns
+            .store(Clock::now_ns().saturating_add(most_ns), Ordering::Relaxed);
+    }
+
+    /// Whether that sign is overdue. Such a thread can't say so itself, and its last status says that all is well.
+    pub(in crate::kafka::shell) fn is_stuck(&self) -> bool {
+        (1..=Clock::now_ns()).contains(&self.lost_at_ns.load(Ordering::Relaxed))
     }
 
     pub(in crate::kafka::shell) fn restores(&self) -> BTreeMap<TaskId, RestoreProgress> {
