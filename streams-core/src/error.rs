@@ -164,7 +164,7 @@ pub enum Error {
     Unfinished,
     /// The same failure came again and again although the thread was replaced each time.
     #[error(
-        "replacing the stream thread does not help, it failed {times} times: {source}; mend the record's cause, or let a handler pass it"
+        "replacing the stream thread does not help, it failed {times} times: {source}; mend the cause, or let a handler pass it"
     )]
     Repeated {
         /// How often.

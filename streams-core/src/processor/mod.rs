@@ -37,7 +37,8 @@ pub use record_context::RecordContext;
 pub use rows::{RowReader, SourceRow};
 pub use sink::{Partitions, SinkPartitioner, SinkTarget, TypedSink};
 pub use source::{RecordTimes, Timestamps, TypedSource};
+pub(crate) use too_large::TOO_LARGE;
 #[cfg(feature = "kafka")]
-pub(crate) use too_large::{Bound, TOO_LARGE, TooLarge};
+pub(crate) use too_large::{Bound, TooLarge};
 pub use user::catch_user;
 pub(crate) use user::{ask_handler, panic_message};

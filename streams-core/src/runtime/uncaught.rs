@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
-use crate::processor::panic_message;
+use crate::processor::{TOO_LARGE, panic_message};
 use crate::task::Task;
+use crate::{TaskId, TopicPartition};
 
 /// So many failures at the same place stop the client, whatever the handler answers.
 const MOST_FAILURES: u32 = 5;
@@ -25,7 +25,7 @@ const LIVED_WELL_MS: i64 = 600_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub enum StreamThreadExceptionResponse {
     /// Start another thread in its place, after a pause that grows from 0.5 s to a minute. The fifth failure at the same
-    /// record within an hour stops the client all the same: it would never end.
+    /// record, or of the same node's punctuators, within an hour stops the client all the same: it would never end.
     ReplaceThread,
     /// Stop this client; the other instances of the application go on with its tasks. The default, as in Java.
     #[default]
@@ -54,6 +54,10 @@ pub enum Reaction {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Place {
     Record(TopicPartition, i64),
+    /// A node of a task, without a record: in a punctuation or its `init`. The text has the time, and what user code says.
+    Node(TaskId, String),
+    /// A topic for which something is too large. The text has sizes, and the time of a punctuation.
+    TooLargeFor(String),
     /// No record is known; the same text is the same failure.
     Text(String),
 }
@@ -112,15 +116,19 @@ impl FailureLog {
             .retain(|_, failures| now_ms - failures.last_ms < REMEMBERED_MS);
         let place = match (error.record(), error) {
             (Some((topic_partition, offset)), _) => Place::Record(topic_partition.clone(), offset),
+            (None, Error::Processing { task, node, .. } | Error::Serialize { task, node, .. }) => {
+                Place::Node(*task, node.clone())
+            }
+            (
+                None,
+                Error::Produce {
+                    topic_partition, code, ..
+                },
+            ) if code == TOO_LARGE => Place::TooLargeFor(topic_partition.topic.to_string()),
             // Two processes of one identity would fence each other for ever (design rule 1.13).
             (
                 None,
-                Error::Processing { .. }
-                | Error::Serialize { .. }
-                | Error::Produce { .. }
-                | Error::TaskCorrupted { .. }
-                | Error::TaskMigrated { .. }
-                | Error::Bug { .. },
+                Error::Produce { .. } | Error::TaskCorrupted { .. } | Error::TaskMigrated { .. } | Error::Bug { .. },
             ) => Place::Text(error.to_string()),
             _ => return 1,
         };
@@ -170,7 +178,6 @@ mod tests {
     #![allow(clippy::panic)]
     use super::StreamThreadExceptionResponse::{ReplaceThread, ShutdownApplication, ShutdownClient};
     use super::*;
-    use crate::TaskId;
     use crate::error::FailurePlace;
 
     fn failure_at(offset: i64) -> Box<Error> {
@@ -228,6 +235,56 @@ mod tests {
         }
         let reaction = log.react(1, unreadable(), ReplaceThread, 5_000);
         assert!(matches!(reaction, Reaction::ShutdownClient(_)), "{reaction:?}");
+    }
+
+    fn punctuation_of(node: &str, time_ms: i64) -> Box<Error> {
+        Box::new(Error::Processing {
+            node: node.to_owned(),
+            task: TaskId::new(0, 0),
+            place: FailurePlace::Punctuation { time_ms },
+            message: format!("no bill for {time_ms}"),
+        })
+    }
+
+    #[test]
+    fn rule_4_3_a_punctuator_that_always_fails_is_not_tried_for_ever() {
+        let unwritable = |time_ms| {
+            Box::new(Error::Serialize {
+                what: "value",
+                node: "sink".to_owned(),
+                task: TaskId::new(0, 0),
+                topic: "out".to_owned(),
+                place: Some(FailurePlace::Punctuation { time_ms }),
+                source: crate::serde::SerdeError::Null {
+                    what: "value",
+                    type_name: "Bill",
+                },
+            })
+        };
+        let too_large = |time_ms| {
+            Box::new(Error::Produce {
+                topic_partition: TopicPartition::new("out", 0),
+                code: TOO_LARGE.to_owned(),
+                message: format!("it was made of {}", FailurePlace::Punctuation { time_ms }),
+            })
+        };
+        let failures: [fn(i64) -> Box<Error>; 3] = [|time_ms| punctuation_of("bill", time_ms), unwritable, too_large];
+        for failure in failures {
+            let mut log = FailureLog::default();
+            for now_ms in [0, 1_000, 2_000, 3_000] {
+                pause(&log.react(1, failure(now_ms), ReplaceThread, now_ms));
+            }
+            let reaction = log.react(1, failure(4_000), ReplaceThread, 4_000);
+            assert!(matches!(reaction, Reaction::ShutdownClient(_)), "{reaction:?}");
+        }
+    }
+
+    #[test]
+    fn rule_4_3_punctuators_of_different_nodes_are_not_one_loop() {
+        let mut log = FailureLog::default();
+        for at in 0..50 {
+            pause(&log.react(1, punctuation_of(&format!("node-{at}"), 0), ReplaceThread, at));
+        }
     }
 
     #[test]
