@@ -96,11 +96,13 @@ pub enum Error {
     },
     /// The broker or the client refused a record for good.
     #[error(
-        "a record for {topic_partition} was refused ({code}): {message}{}",
+        "a record for {} was refused ({code}): {message}{}{}",
+        destination(&topic_partition.topic, topic_partition.partition),
+        create(&topic_partition.topic, code),
         grant(&["Write", "Describe"], Some(&topic_partition.topic), code, message)
     )]
     Produce {
-        /// Where it was to go.
+        /// Where it was to go; the partition is -1 when none was chosen yet.
         topic_partition: TopicPartition,
         /// The client's error name.
         code: String,
@@ -302,6 +304,27 @@ impl Error {
             task: format!("task {task}"),
             source,
         })
+    }
+}
+
+/// Where a record was to go. It has no partition before the client knows the topic.
+pub(crate) fn destination(topic: &str, partition: i32) -> String {
+    match partition {
+        0.. => format!("{topic}-{partition}"),
+        _ => format!("topic {topic}"),
+    }
+}
+
+/// Whether the code is how librdkafka or the brokers call a topic that is not there.
+pub(crate) fn is_unknown_topic(code: &str) -> bool {
+    matches!(code, "_UNKNOWN_TOPIC" | "UNKNOWN_TOPIC_OR_PART")
+}
+
+/// What to do about such a topic.
+fn create(topic: &str, code: &str) -> String {
+    match is_unknown_topic(code) {
+        true => format!("; the brokers know no topic {topic}: create it, or correct its name in the topology"),
+        false => String::new(),
     }
 }
 

@@ -38,7 +38,7 @@ pub struct Reports {
 
 /// A record that was not delivered.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a record for {topic}-{partition} was not delivered: {message} ({name})")]
+#[error("a record for {} was not delivered: {message} ({name})", crate::error::destination(topic, *partition))]
 pub struct DeliveryFailure {
     /// The topic.
     pub topic: String,

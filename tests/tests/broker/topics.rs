@@ -123,6 +123,25 @@ fn an_output_topic_that_nobody_has_made_is_named_and_written_to_when_it_exists()
     stop(&streams);
 }
 
+#[test]
+fn a_missing_output_is_named_without_a_partition_and_with_what_to_do_under_every_guarantee() {
+    let started = ["exactly_once_v2", "at_least_once", "at_most_once"].map(|guarantee| {
+        let mut app = Local::without_topics("no-output-text", |builder, names| {
+            builder.stream::<String, String>(names.of("in")).to(names.of("out"));
+        })
+        .with("processing.guarantee", guarantee);
+        let missing = app.name_topic("out");
+        app.topic("in", 1, &[]);
+        app.produce("in", &[("a", Some("x"), 1)]);
+        (app.start(), missing, app)
+    });
+    for (streams, missing, _app) in &started {
+        let error = wait_error(streams);
+        let names_it = error.contains(&format!("for topic {missing} was refused"));
+        assert!(names_it && error.matches("create it").count() == 1, "{error}");
+    }
+}
+
 /// Gives a topic more partitions.
 pub(crate) fn grow(topic: &str, partitions: usize) {
     let more = NewPartitions::new(topic, partitions);

@@ -32,7 +32,10 @@ pub struct OffsetCommit {
 
 /// A record that librdkafka did not take.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("record {index} of the outbox, for {topic}-{partition}, cannot be sent: {message} ({name})")]
+#[error(
+    "record {index} of the outbox, for {}, cannot be sent: {message} ({name})",
+    crate::error::destination(topic, *partition)
+)]
 pub struct SendError {
     /// The record's index in its outbox. Those before it were taken, it and those behind it were not.
     pub index: usize,

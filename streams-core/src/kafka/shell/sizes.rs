@@ -16,9 +16,6 @@ use crate::{TopicPartition, codec};
 /// librdkafka's default of `message.max.bytes`.
 const MESSAGE_MAX_BYTES: usize = 1_000_000;
 
-/// How librdkafka and the brokers call a topic that is not there.
-const UNKNOWN_TOPIC: [&str; 2] = ["_UNKNOWN_TOPIC", "UNKNOWN_TOPIC_OR_PART"];
-
 /// What a stream thread knows about sizes beside the topics' own limits.
 pub(super) struct Sizes {
     /// Topics that are written to, as far as they are known before a record comes.
@@ -131,9 +128,6 @@ impl Sizes {
 
     /// What is added to a refusal of this code.
     pub(super) fn explain(&self, cluster: &Cluster, topic: &str, code: &str) -> String {
-        if UNKNOWN_TOPIC.contains(&code) {
-            return format!("; the brokers know no topic {topic}: create it, or correct its name in the topology");
-        }
         if code != TOO_LARGE {
             return String::new();
         }

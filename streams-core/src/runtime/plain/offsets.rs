@@ -1,7 +1,7 @@
 //! At least once: the state follows its changelog, the offsets follow the state.
 
 use super::{Offsets, PAUSE_MS};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, ProcessResult, is_unknown_topic};
 use crate::processor::ProductionDecision;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{CallFailure, FailureClass, Outcome, Reports, Undelivered};
@@ -123,7 +123,9 @@ impl StreamThreadCore {
         let bystanders = || undelivered.iter().filter(|failed| failed.bystander);
         for failed in causes().chain(bystanders()) {
             let topic = &failed.topic_partition.topic;
-            let decision = self.production_decision(topic, &failed.code, &failed.message, failed.retriable);
+            // At most once a retry is a loss, and for a topic that is not there it would be that of every record.
+            let retriable = failed.retriable && !(self.claims() && is_unknown_topic(&failed.code));
+            let decision = self.production_decision(topic, &failed.code, &failed.message, retriable);
             match decision {
                 ProductionDecision::Resume if !failed.changelog => {}
                 // At most once nothing is sent twice: the records are gone, and the store goes back to its changelog.

@@ -17,6 +17,7 @@ use crate::membership::{
 use crate::metrics::publish::Phase;
 use crate::query::HostMap;
 use crate::runtime::{FailureClass, GroupIdentity};
+use crate::topics::Topics;
 
 /// How long an event waits for an answer of the cluster before it is tried again, milliseconds.
 const RETRY_MS: i64 = 200;
@@ -232,6 +233,18 @@ impl StreamThread {
         }
     }
 
+    /// The first record for an output may come days after the start. No error: brokers may make topics at their first use, and
+    /// somebody may be about to.
+    fn warn_of_missing_outputs(&self, topics: &Topics) {
+        let outputs = self.plan.subtopologies.iter().flat_map(|sub| &sub.sink_topics);
+        for topic in outputs.filter(|topic| topics.partitions(topic).is_none()) {
+            tracing::warn!(
+                topic = &**topic,
+                "an output topic does not exist: create it, or correct its name in the topology; else records for it end the thread, unless the brokers make topics at their first use"
+            );
+        }
+    }
+
     /// Learns the partition counts; false = the cluster does not answer now, or does not know the inputs of these tasks yet.
     fn refresh_topics(&mut self, tasks: &[TaskId]) -> ProcessResult<bool> {
         let answer = self.clients.cluster.topics(&self.plan);
@@ -245,6 +258,7 @@ impl StreamThread {
             Ok(mut topics) => {
                 self.unanswered_since_ms = None;
                 self.counts.asked(now_ms);
+                self.warn_of_missing_outputs(&topics);
                 let Clients { sizes, cluster, .. } = &mut self.clients;
                 topics.set_source(self.counts.source(cluster));
                 sizes.learn(cluster, &mut topics);
