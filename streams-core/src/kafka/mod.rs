@@ -6,6 +6,7 @@
 
 pub mod admin;
 mod applications;
+mod at_time;
 mod client_log;
 pub mod consumer;
 mod deadline;

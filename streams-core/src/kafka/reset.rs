@@ -6,6 +6,7 @@ use std::sync::Arc;
 use streams_state::{StateDirectory, StateDirectoryConfig};
 
 use super::admin::OffsetSpec;
+use super::at_time::offsets_at;
 use super::group::{WhenEmpty, delete_group, set_offsets};
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::config::StreamsConfig;
@@ -120,17 +121,15 @@ impl Reset {
         let existing = listed.into_iter().map(|(name, _)| name).collect();
         let topics = OwnTopics::of(application_id, &outline, &group.offsets, &existing, &self.own);
         let partitions = clients.partitions_of(topics.inputs.iter().map(String::as_str))?;
-        let ends = clients.offsets(&partitions, OffsetSpec::Latest)?;
+        let list = |which| clients.offsets(&partitions, which);
         let found = match self.to {
-            ResetTo::Earliest => clients.offsets(&partitions, OffsetSpec::Earliest)?,
-            ResetTo::Latest => ends.clone(),
-            ResetTo::Time(time_ms) => clients.offsets(&partitions, OffsetSpec::Timestamp(time_ms))?,
+            ResetTo::Earliest => list(OffsetSpec::Earliest)?,
+            ResetTo::Latest => list(OffsetSpec::Latest)?,
+            ResetTo::Time(time_ms) => offsets_at(time_ms, list(OffsetSpec::Latest)?, list)?,
         };
-        let to = found.into_iter().zip(ends).map(|((partition, offset), (_, end))| {
-            // -1 = no record is that young.
-            let offset = if offset < 0 { end } else { offset };
-            (partition.topic.to_string(), partition.partition, offset)
-        });
+        let to = found
+            .into_iter()
+            .map(|(at, offset)| (at.topic.to_string(), at.partition, offset));
         let to: Vec<(String, i32, i64)> = to.collect();
         Ok(ResetPlan {
             application_id: application_id.clone(),

@@ -6,7 +6,8 @@ use super::{HEADS_MS, InspectError, Inspector};
 use crate::TopicPartition;
 use crate::fetch::FetchedRecord;
 use crate::inspect::{Audit, Holder, IdField, Ledger, LogEnds, RecordState};
-use crate::kafka::admin::{Isolation, OffsetSpec};
+use crate::kafka::admin::Isolation;
+use crate::kafka::at_time::offsets_at;
 use crate::kafka::group::{batch_heads, offsets_so_far, producers_of};
 
 /// Where reading begins in each partition.
@@ -254,13 +255,10 @@ impl Inspector {
     ) -> Result<Vec<(TopicPartition, i64)>, InspectError> {
         if let Stretch::Since(time_ms) = from {
             let partitions: Vec<TopicPartition> = ends.iter().map(|(partition, _)| partition.clone()).collect();
-            let found = self.clients.offsets(&partitions, OffsetSpec::Timestamp(time_ms))?;
-            let found = found.into_iter().zip(ends).map(|((partition, offset), (_, ends))| {
-                // -1 = no record is that young.
-                let offset = if offset < 0 { ends.high_watermark } else { offset };
-                (partition, offset)
-            });
-            return Ok(found.collect());
+            let ends = ends.iter().map(|(at, ends)| (at.clone(), ends.high_watermark));
+            return Ok(offsets_at(time_ms, ends, |which| {
+                self.clients.offsets(&partitions, which)
+            })?);
         }
         let start = |ends: &LogEnds| match from {
             Stretch::Offset(offset) => offset.clamp(ends.start, ends.high_watermark),

@@ -7,6 +7,7 @@ use streams_state::{ChangelogFacts, Cleanup};
 use crate::TopicPartition;
 use crate::error::grant_text;
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
+use crate::kafka::at_time::offsets_at;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::runtime::{CallFailure, FailureClass, StartAt};
 use crate::topics::Topics;
@@ -251,17 +252,11 @@ impl Cluster {
         let mut starts = Vec::new();
         for (place, partitions) in by_place {
             let list = |which| self.offsets(&partitions, which, Isolation::ReadCommitted);
-            starts.extend(match place {
-                StartAt::Beginning => list(OffsetSpec::Earliest)?,
-                StartAt::End => list(OffsetSpec::Latest)?,
-                StartAt::Time(time_ms) => {
-                    // The ends first: a record that comes between the two questions must not lie in front of the start.
-                    let mut starts = list(OffsetSpec::Latest)?;
-                    let found = list(OffsetSpec::Timestamp(time_ms))?;
-                    starts.extend(found.into_iter().filter(|(_, offset)| *offset >= 0));
-                    starts
-                }
-            });
+            match place {
+                StartAt::Beginning => starts.extend(list(OffsetSpec::Earliest)?),
+                StartAt::End => starts.extend(list(OffsetSpec::Latest)?),
+                StartAt::Time(time_ms) => starts.extend(offsets_at(time_ms, list(OffsetSpec::Latest)?, list)?),
+            }
         }
         Ok(starts)
     }

@@ -9,6 +9,7 @@ use crate::TopicPartition;
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
+use crate::kafka::at_time::offsets_at;
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::{ClientError, ClientErrorKind, TxnError};
 use crate::kafka::group::{GroupTarget, committed_offsets};
@@ -322,11 +323,7 @@ pub(in crate::kafka) fn ranges(
     let place = |place: &Place, usual: &Ends| -> ProcessResult<Ends> {
         match place {
             Place::Latest => Ok(latest.clone()),
-            Place::TimeMs(time_ms) => {
-                let mut found = list(OffsetSpec::Timestamp(*time_ms))?;
-                found.retain(|_, offset| *offset >= 0);
-                Ok(latest.clone().into_iter().chain(found).collect())
-            }
+            Place::TimeMs(time_ms) => Ok(offsets_at(*time_ms, latest.clone(), list)?.into_iter().collect()),
             Place::Offsets(given) => {
                 if let Some((unknown, _)) = given.iter().find(|(partition, _)| !usual.contains_key(partition)) {
                     return Err(Box::new(Error::Topics {
