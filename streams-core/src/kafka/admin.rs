@@ -387,6 +387,7 @@ pub(super) fn list_offsets(
     let spec = match which {
         OffsetSpec::Earliest => -2,
         OffsetSpec::Latest => -1,
+        // To a broker, negative times are names of other offsets, as above.
         OffsetSpec::Timestamp(timestamp_ms) => timestamp_ms.max(0),
     };
     let mut list = PartitionList::with_capacity(partitions.len()).map_err(failed)?;

@@ -51,8 +51,7 @@ impl ResetTo {
             Self::Latest => StartAt::End,
             Self::ByDuration(duration) => {
                 let back_ms = i64::try_from(duration.as_millis()).unwrap_or(i64::MAX);
-                // To a broker, negative times are names of other offsets: -1 is the end.
-                StartAt::Time(now_ms.saturating_sub(back_ms).max(0))
+                StartAt::Time(now_ms.saturating_sub(back_ms))
             }
         }
     }
