@@ -2,6 +2,7 @@
 //! in one heartbeat and give its task in a later one, to any thread of the process.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use streams_state::{MemoryStores, TaskState};
@@ -22,7 +23,11 @@ pub(super) const KEPT_MS: i64 = 30_000;
 /// # drop(kept);
 /// ```
 #[derive(Debug, Default)]
-pub struct KeptStores(Mutex<BTreeMap<TaskId, Kept>>);
+pub struct KeptStores {
+    by_task: Mutex<BTreeMap<TaskId, Kept>>,
+    /// Something may be kept. Written under the lock and read without: every thread looks in every round, and mostly there is nothing.
+    has_any: AtomicBool,
+}
 
 #[derive(Debug)]
 struct Kept {
@@ -35,7 +40,9 @@ impl KeptStores {
     /// To be called before the state is closed: a thread that waits for its lease finds them then.
     pub(super) fn keep(&self, task: TaskId, state: &TaskState) {
         if let Some(stores) = state.memory_stores() {
-            self.lock().insert(task, Kept { stores, since_ms: None });
+            let mut kept = self.lock();
+            kept.insert(task, Kept { stores, since_ms: None });
+            self.has_any.store(true, Ordering::Relaxed);
         }
     }
 
@@ -50,6 +57,9 @@ impl KeptStores {
 
     /// Lets go of what nobody has asked for in time.
     pub(super) fn expire(&self, now_ms: i64) {
+        if !self.has_any.load(Ordering::Relaxed) {
+            return;
+        }
         let mut kept = self.lock();
         let is_over = |kept: &mut Kept| now_ms - *kept.since_ms.get_or_insert(now_ms) >= KEPT_MS;
         let over = kept
@@ -57,12 +67,13 @@ impl KeptStores {
             .filter_map(|(task, kept)| is_over(kept).then_some(*task));
         let over: Vec<TaskId> = over.collect();
         let gone: Vec<Kept> = over.iter().filter_map(|task| kept.remove(task)).collect();
+        self.has_any.store(!kept.is_empty(), Ordering::Relaxed);
         // Freeing a large store takes long, and the other threads look here in every round.
         drop(kept);
         drop(gone);
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<TaskId, Kept>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.by_task.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
