@@ -96,11 +96,13 @@ pub enum Error {
     },
     /// The broker or the client refused a record for good.
     #[error(
-        "a record for {topic_partition} was refused ({code}): {message}{}",
+        "a record for {} was refused ({code}): {message}{}{}",
+        destination(&topic_partition.topic, topic_partition.partition),
+        create(&topic_partition.topic, code),
         grant(&["Write", "Describe"], Some(&topic_partition.topic), code, message)
     )]
     Produce {
-        /// Where it was to go.
+        /// Where it was to go; the partition is -1 when none was chosen yet.
         topic_partition: TopicPartition,
         /// The client's error name.
         code: String,
@@ -164,7 +166,7 @@ pub enum Error {
     Unfinished,
     /// The same failure came again and again although the thread was replaced each time.
     #[error(
-        "replacing the stream thread does not help, it failed {times} times: {source}; mend the record's cause, or let a handler pass it"
+        "replacing the stream thread does not help, it failed {times} times: {source}; mend the cause, or let a handler pass it"
     )]
     Repeated {
         /// How often.
@@ -305,6 +307,27 @@ impl Error {
     }
 }
 
+/// Where a record was to go. It has no partition before the client knows the topic.
+pub(crate) fn destination(topic: &str, partition: i32) -> String {
+    match partition {
+        0.. => format!("{topic}-{partition}"),
+        _ => format!("topic {topic}"),
+    }
+}
+
+/// Whether the code is how librdkafka or the brokers call a topic that is not there.
+pub(crate) fn is_unknown_topic(code: &str) -> bool {
+    matches!(code, "_UNKNOWN_TOPIC" | "UNKNOWN_TOPIC_OR_PART")
+}
+
+/// What to do about such a topic.
+fn create(topic: &str, code: &str) -> String {
+    match is_unknown_topic(code) {
+        true => format!("; the brokers know no topic {topic}: create it, or correct its name in the topology"),
+        false => String::new(),
+    }
+}
+
 /// The permission that a refusal is about, and what to type, unless the message has it already. `on_topic` is what the call
 /// needs of the topic.
 fn grant(on_topic: &[&str], topic: Option<&str>, code: &str, message: &str) -> String {
@@ -353,42 +376,4 @@ pub(crate) fn grant_text(permission: &str, operations: &[&str], resource: &str) 
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_refusal_for_want_of_a_permission_names_it() {
-        for (code, permission) in [
-            ("TOPIC_AUTHORIZATION_FAILED", "Describe, Read and Write on the topic"),
-            ("GROUP_AUTHORIZATION_FAILED", "Read on the consumer group"),
-            (
-                "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
-                "Write and Describe on the transactional ids",
-            ),
-            ("CLUSTER_AUTHORIZATION_FAILED", "IdempotentWrite on the cluster"),
-        ] {
-            let (what, code) = ("Commit".to_owned(), code.to_owned());
-            let message = "refused".to_owned();
-            let text = Error::Kafka { what, code, message }.to_string();
-            assert!(text.contains(permission), "{text}");
-        }
-        let text = Error::Produce {
-            topic_partition: TopicPartition::new("out", 1),
-            code: "TOPIC_AUTHORIZATION_FAILED".to_owned(),
-            message: "refused".to_owned(),
-        }
-        .to_string();
-        assert!(text.contains("out-1") && text.contains("; grant Write"), "{text}");
-    }
-
-    #[test]
-    fn a_permission_that_is_named_already_is_not_named_twice() {
-        let text = Error::Kafka {
-            what: "Commit".to_owned(),
-            code: "TOPIC_AUTHORIZATION_FAILED".to_owned(),
-            message: "creating topic t: refused; grant Create on the topic".to_owned(),
-        }
-        .to_string();
-        assert_eq!(text.matches("grant").count(), 1, "{text}");
-    }
-}
+mod tests;
