@@ -4,7 +4,7 @@
 //! latency IN OUT RATE SECONDS [BYTES [KEYS]]     RATE records a second into IN, read from OUT
 //! ```
 //! `IN` and `OUT` may be the same topic: that is what Kafka and this program take alone. The first `WARMUP_S` (5) seconds are not
-//! measured. The same measurement, and the same line, as `latency` of `tests/peers/StreamsPeer.java`; but its JVM takes so much of a
+//! measured. The same measurement as `latency` of `tests/peers/StreamsPeer.java`; but its JVM takes so much of a
 //! small machine that its records are up to 100 ms late, which nobody could tell from the application's own time.
 //!
 //! Each record goes to the next partition, unless `TURN_MS` says how long a partition's turn lasts. librdkafka makes a request for each

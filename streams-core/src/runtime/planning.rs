@@ -123,7 +123,7 @@ impl StreamThreadCore {
         self.renew_producer && !sent && (self.is_transactional() || !self.has_uncommitted())
     }
 
-    /// When something is due next without new records: a commit or a punctuation (ms since the Unix epoch).
+    /// When something is due next without new records: a send, a commit or a punctuation (ms since the Unix epoch).
     #[must_use]
     pub fn next_deadline_ms(&self, now_ms: i64) -> Option<i64> {
         if let Some(until_ms) = self.waits_until_ms(now_ms) {

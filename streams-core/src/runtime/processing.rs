@@ -133,8 +133,8 @@ impl StreamThreadCore {
     #[must_use]
     pub fn waits_for_commit(&self) -> bool {
         /// How much may wait to be sent behind a commit, in sendings: what a copy at full speed writes in 60 ms, since a commit
-        /// of that much takes 30 and now and then twice as long. Measured: with half of it the thread is 4 % slower, with an
-        /// eighth 12 %; without a bound a slow broker costs three times the memory and nothing gets faster.
+        /// of that much takes 30 and now and then twice as long. Measured, in a few noisy pairs: with half of it the thread
+        /// is about 4 % slower; without a bound a slow broker costs three times the memory and nothing gets faster.
         const MOST_SENDINGS: usize = 64;
         let much = || self.outbox_bytes() >= self.settings.send_bytes.saturating_mul(MOST_SENDINGS);
         // The thread would hear of the call's end only after a slow record, and the transaction would be open for so long
