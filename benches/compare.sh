@@ -10,6 +10,8 @@
 # compiled its transactions' code, one measures its compiler. KAFKA_HEAP_OPTS and KAFKA_JVM_PERFORMANCE_OPTS have flags for its JVM, such as
 # another garbage collector. One more WHO, "in-turns", is "adaptive" under a writer that makes as few requests as Java's (see
 # src/bin/latency.rs). Each line ends with the processor time that the host took away (`stolen`): beyond a few per cent one measures that.
+# AWAKE=1 keeps the processors from going to sleep, for all alike (see src/machine.rs): a virtual machine is slow to wake them. The first WARMUP_S
+# (5) seconds of a round are not measured; with new topics and clients the broker compiles again for about 20.
 # GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under at-least-once and under WHO
 # ("exactly-once depth-0", the second without pipelining), all with COMMIT_MS (100) between commits; see src/bin/contest.rs. One round is off by
 # a tenth or more: take 30.
@@ -84,6 +86,10 @@ latency() { # WHAT COMMAND...
 
 if [ -n "${RATE:-}" ]; then
     java=(java -Xmx1g -cp "$work/classes:$work/libs/*" StreamsPeer)
+    if [ -n "${AWAKE:-}" ]; then
+        chrt --idle 0 true # ends the script where that can't be had
+        chrt --idle 0 "$work/latency" awake &
+    fi
     ADAPTIVE=true SECONDS_EACH=${WARM_S:-180} latency warm-up "$work/peer"
     for round in $(seq "$rounds"); do
         for who in ${WHO:-alone adaptive interval depth-0 java}; do

@@ -1,7 +1,8 @@
 //! What the machine did during a measurement, as Linux tells it. A figure from a busy host says more of the host than of the code.
 
-use std::fmt;
-use std::fs;
+use std::os::unix::process::parent_id;
+use std::time::Duration;
+use std::{fmt, fs, thread};
 
 /// The time of all processors since the machine started, in ticks.
 #[derive(Clone, Copy, Debug, Default)]
@@ -48,6 +49,31 @@ impl fmt::Display for Ticks {
         let percent = |ticks: u64| (ticks * 100 + self.all / 2) / self.all.max(1);
         write!(f, "idle={}% stolen={}%", percent(self.idle), percent(self.stolen))
     }
+}
+
+/// Gives each processor something to do that makes way for everything else, until the parent process ends; to be started with
+/// `chrt --idle 0`. What `idle=poll` on the kernel's command line does.
+///
+/// A virtual processor without work goes back to its host, and a thread that is to run on it waits until the host has a real one
+/// free. A commit wakes dozens of threads, one after the other. That wait is most of what [`Ticks`] counts as stolen under a light load.
+///
+/// # Errors
+/// When the number of processors is not known.
+#[allow(clippy::disallowed_methods, reason = "nothing tells a process of its parent's end")]
+pub fn keep_awake() -> anyhow::Result<()> {
+    let parent = parent_id();
+    for _ in 0..thread::available_parallelism()?.get() {
+        // Not a plain loop: a kernel without preemption would let that finish its turn first.
+        thread::spawn(|| {
+            loop {
+                thread::yield_now();
+            }
+        });
+    }
+    while parent_id() == parent {
+        thread::park_timeout(Duration::from_millis(500));
+    }
+    Ok(())
 }
 
 #[cfg(test)]

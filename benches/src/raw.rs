@@ -2,11 +2,11 @@
 
 use std::env;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use streams_core::TopicPartition;
-use streams_core::fetch::PartitionId;
+use streams_core::fetch::{Fetched, PartitionBatch, PartitionId};
 use streams_core::kafka::admin::{Isolation, OffsetSpec};
-use streams_core::kafka::consumer::{AssignedPartition, BatchConsumer};
+use streams_core::kafka::consumer::{AssignedPartition, BatchConsumer, MAX_BATCH_RECORDS};
 use streams_core::kafka::producer::OffsetCommit;
 
 /// How long Kafka may take to answer, milliseconds.
@@ -122,6 +122,29 @@ impl Input {
     /// Whether everything is read that was there when it was opened.
     pub fn at_end(&self) -> bool {
         self.partitions.iter().all(|position| position.next >= position.end)
+    }
+
+    /// Hands over everything that was there when it was opened, and maybe more.
+    ///
+    /// # Errors
+    /// What Kafka answers, or that nothing comes for [`LIMIT_MS`].
+    pub fn read_to_end(&mut self, mut take: impl FnMut(&PartitionBatch)) -> Result<()> {
+        let mut fetched = Vec::new();
+        while !self.at_end() {
+            self.consumer.fetch(MAX_BATCH_RECORDS, LIMIT_MS, &mut fetched)?;
+            ensure!(!fetched.is_empty(), "nothing more comes: {:?}", self.partitions);
+            for element in fetched.drain(..) {
+                match element {
+                    Fetched::Records(batch) => {
+                        take(&batch);
+                        self.advance(batch.partition, batch.offset(batch.len().saturating_sub(1)) + 1)?;
+                    }
+                    Fetched::Eof { partition, offset, .. } => self.advance(partition, offset)?,
+                    Fetched::Error(error) => return Err(error.into()),
+                }
+            }
+        }
+        Ok(())
     }
 
     /// The positions that moved since the last call.

@@ -23,7 +23,6 @@ use benches::machine::Ticks;
 use benches::ratios::Ratios;
 use benches::raw::{Input, LIMIT_MS, settings};
 use streams_core::TopicPartition;
-use streams_core::fetch::Fetched;
 use streams_core::kafka::admin::{AdminClient, TopicSpec};
 use streams_core::kafka::consumer::BatchConsumer;
 
@@ -33,9 +32,6 @@ const LOOK: Duration = Duration::from_millis(20);
 const UNMEASURED: usize = 2;
 /// How long offsets may stand still.
 const STILL: Duration = Duration::from_millis(LIMIT_MS);
-
-/// The latest value of each key.
-type Latest = BTreeMap<Vec<u8>, Option<Vec<u8>>>;
 
 struct Contender<'a> {
     name: &'a str,
@@ -103,11 +99,11 @@ fn main() -> Result<()> {
         for index in &order {
             let contender = contenders.get_mut(*index).context(USAGE)?;
             let id = format!("contest-{}-{}-{round}", std::process::id(), contender.name);
-            let (rate, ticks, latest) = contest.run(&id, contender)?;
+            let (rate, ticks, output) = contest.run(&id, contender)?;
             println!("{mode} round={round} {}: rate={rate:.0}/s {ticks}", contender.name);
-            ensure!(!latest.is_empty(), "{id} wrote nothing");
-            let expected = expected.get_or_insert_with(|| latest.clone());
-            ensure!(*expected == latest, "the output of {id} differs from the first");
+            let expected = expected.get_or_insert_with(|| output.clone());
+            let records = (mode == "copy").then_some(contest.records);
+            output.check(expected, records).context(id)?;
             if round > 0 {
                 contender.rates.push(rate);
             }
@@ -124,7 +120,7 @@ fn main() -> Result<()> {
 
 impl Contest<'_> {
     /// One application with the id `id`, which is its output topic too. Nothing is left of it but its group.
-    fn run(&self, id: &str, contender: &Contender<'_>) -> Result<(f64, Ticks, Latest)> {
+    fn run(&self, id: &str, contender: &Contender<'_>) -> Result<(f64, Ticks, Output)> {
         let output = TopicSpec {
             name: id.to_owned(),
             partitions: self.partitions,
@@ -141,9 +137,7 @@ impl Contest<'_> {
         command.args(["run", self.mode, id, self.input, id, "1"]);
         command.env("STATE_DIR", &state).envs(contender.variables.clone());
         let (rate, ticks) = self.watch(id, Running(command.stdout(Stdio::null()).spawn()?))?;
-        let (latest, written) = latest(id)?;
-        let is_whole = self.mode != "copy" || i64::try_from(written)? == self.records;
-        ensure!(is_whole, "{id} made {written} records of {}", self.records);
+        let output = Output::read(id)?;
         let topics = self.admin.list_topics(LIMIT_MS)?;
         let own = topics.iter().map(|(name, _)| name.as_str());
         let own: Vec<_> = own.filter(|name| name.starts_with(id)).collect();
@@ -151,7 +145,7 @@ impl Contest<'_> {
             deleted?;
         }
         fs::remove_dir_all(&state)?;
-        Ok((rate, ticks, latest))
+        Ok((rate, ticks, output))
     }
 
     /// Until the whole input is committed.
@@ -182,29 +176,75 @@ impl Contest<'_> {
     }
 }
 
-/// What a topic holds for a reader of committed records, once no transaction is open, and in how many records.
-fn latest(topic: &str) -> Result<(Latest, usize)> {
-    let mut input = Input::open_to_the_last(topic, "contest")?;
-    let (mut latest, mut fetched, began) = (Latest::new(), Vec::new(), Instant::now());
-    let mut records = 0;
-    while !input.at_end() {
-        ensure!(began.elapsed() < STILL * 10, "{topic} can't be read to its end");
-        records += input.consumer.fetch(4_096, 100, &mut fetched)?;
-        for element in fetched.drain(..) {
-            match element {
-                Fetched::Records(batch) => {
-                    for record in batch.iter() {
-                        let (key, value) = (record.key.unwrap_or_default(), record.value.map(<[u8]>::to_vec));
-                        match latest.get_mut(key) {
-                            Some(known) => *known = value,
-                            None => drop(latest.insert(key.to_vec(), value)),
-                        }
-                    }
-                }
-                Fetched::Eof { partition, offset, .. } => input.advance(partition, offset)?,
-                Fetched::Error(error) => return Err(error.into()),
+/// What a topic holds for a reader of committed records.
+#[derive(Clone, Debug, Default)]
+struct Output {
+    /// The latest value of each key.
+    latest: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    records: i64,
+}
+
+impl Output {
+    /// Once no transaction is open.
+    fn read(topic: &str) -> Result<Self> {
+        let mut output = Output::default();
+        Input::open_to_the_last(topic, "contest")?.read_to_end(|batch| {
+            for record in batch.iter() {
+                output.add(record.key.unwrap_or_default(), record.value);
             }
+        })?;
+        Ok(output)
+    }
+
+    fn add(&mut self, key: &[u8], value: Option<&[u8]>) {
+        self.records += 1;
+        let value = value.map(<[u8]>::to_vec);
+        match self.latest.get_mut(key) {
+            Some(known) => *known = value,
+            None => drop(self.latest.insert(key.to_vec(), value)),
         }
     }
-    Ok((latest, records))
+
+    /// A run must end as the first did; with `records` records, where that does not depend on when it commits.
+    fn check(&self, first: &Output, records: Option<i64>) -> Result<()> {
+        ensure!(self.records > 0, "nothing was written");
+        if let Some(records) = records {
+            ensure!(
+                self.records == records,
+                "{} records were made of {records}",
+                self.records
+            );
+        }
+        ensure!(self.latest == first.latest, "the output differs from the first");
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Output;
+
+    fn output(records: &[(&str, &str)]) -> Output {
+        let mut output = Output::default();
+        for (key, value) in records {
+            output.add(key.as_bytes(), Some(value.as_bytes()));
+        }
+        output
+    }
+
+    #[test]
+    fn a_run_that_loses_doubles_or_changes_something_has_no_rate() {
+        let first = output(&[("a", "1"), ("b", "1"), ("a", "2")]);
+        let fewer_updates = output(&[("b", "1"), ("a", "2")]);
+        assert!(first.check(&first, Some(3)).is_ok() && fewer_updates.check(&first, None).is_ok());
+        assert!(fewer_updates.check(&first, Some(3)).is_err());
+        let doubled = output(&[("a", "1"), ("b", "1"), ("b", "1"), ("a", "2")]);
+        assert!(doubled.check(&first, Some(3)).is_err());
+        assert!(
+            output(&[("a", "2"), ("b", "1"), ("a", "1")])
+                .check(&first, None)
+                .is_err()
+        );
+        assert!(output(&[]).check(&output(&[]), None).is_err());
+    }
 }

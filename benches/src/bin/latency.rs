@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! latency IN OUT RATE SECONDS [BYTES [KEYS]]     RATE records a second into IN, read from OUT
+//! latency awake                                  keeps the processors from going to sleep, until its parent ends
 //! ```
 //! `IN` and `OUT` may be the same topic: that is what Kafka and this program take alone. The first `WARMUP_S` (5) seconds are not
 //! measured. The same measurement as `latency` of `tests/peers/StreamsPeer.java`; but its JVM takes so much of a
@@ -16,7 +17,7 @@ use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, Result, bail, ensure};
-use benches::machine::Ticks;
+use benches::machine::{Ticks, keep_awake};
 use benches::raw::{Input, LIMIT_MS, settings};
 use streams_core::fetch::Fetched;
 use streams_core::kafka::producer::TransactionalProducer;
@@ -24,6 +25,9 @@ use streams_core::outbox::Outbox;
 
 /// How long the last records may take to come out.
 const DRAIN: Duration = Duration::from_secs(10);
+/// The writer's shortest sleep: waking for each record takes a tenth of a core from what is measured. A record that waits for the
+/// writer is that much later, since its time runs from when it was due.
+const TICK: Duration = Duration::from_millis(1);
 
 struct Load {
     topic: String,
@@ -38,8 +42,11 @@ struct Load {
 
 fn main() -> Result<()> {
     let args: Vec<String> = env::args().skip(1).collect();
+    if args == ["awake"] {
+        return keep_awake();
+    }
     let [input, output, rate, seconds, rest @ ..] = args.as_slice() else {
-        bail!("usage: latency IN OUT RATE SECONDS [BYTES [KEYS]]")
+        bail!("usage: latency IN OUT RATE SECONDS [BYTES [KEYS]] | latency awake")
     };
     let optional = |index: usize, default: u64| rest.get(index).map_or(Ok(default), |text| text.parse());
     let (rate, seconds): (u64, u64) = (rate.parse()?, seconds.parse()?);
@@ -120,7 +127,7 @@ fn now_ms() -> Result<i64> {
     )?)
 }
 
-/// Sends each record when it is due; answers by how much the latest was late.
+/// Sends what is due, once a tick; answers by how much the latest was late.
 fn write(load: &Load, began: Instant, began_ms: i64) -> Result<Duration> {
     // A few requests at a time, as Java's producer: records then gather while one is answered. Without a bound each record is a request
     // of its own, and the broker falls behind.
@@ -170,7 +177,7 @@ fn write(load: &Load, began: Instant, began_ms: i64) -> Result<Duration> {
             producer.send_all(&outbox)?;
             outbox.clear();
         }
-        thread::sleep(due(number).saturating_sub(began.elapsed()));
+        thread::sleep(due(number).saturating_sub(began.elapsed()).max(TICK));
     }
     producer.flush(LIMIT_MS)?;
     let acked = producer.reports(epoch).acked;

@@ -178,20 +178,8 @@ fn percentiles(times_us: &mut [u128]) -> String {
 
 fn read(input: &str) -> Result<()> {
     let mut input = Input::open(input, "rawloop-read")?;
-    let (mut fetched, mut meter) = (Vec::new(), Meter::start());
-    while !input.at_end() {
-        input.consumer.fetch(BATCH, 100, &mut fetched)?;
-        for element in fetched.drain(..) {
-            match element {
-                Fetched::Records(batch) => {
-                    meter.count(batch.len(), batch.heap_bytes());
-                    input.advance(batch.partition, batch.offset(batch.len().saturating_sub(1)) + 1)?;
-                }
-                Fetched::Eof { partition, offset, .. } => input.advance(partition, offset)?,
-                Fetched::Error(error) => return Err(error.into()),
-            }
-        }
-    }
+    let mut meter = Meter::start();
+    input.read_to_end(|batch| meter.count(batch.len(), batch.heap_bytes()))?;
     meter.report("read")
 }
 
