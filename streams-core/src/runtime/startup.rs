@@ -3,6 +3,7 @@
 
 mod changelogs;
 mod inputs;
+mod judge;
 mod orphaned_rows;
 mod standby;
 mod take_up;

@@ -89,13 +89,7 @@ impl World<'_> {
                 continue;
             };
             let id = state.store_id(&changelog.store);
-            let position = id.and_then(|id| {
-                let restoring = state.is_restoring_from_zero(id).unwrap_or(true);
-                state
-                    .store_metadata(id)
-                    .filter(|_| !restoring)
-                    .map(|metadata| metadata.position)
-            });
+            let position = id.and_then(|id| Some(state.store_metadata(id)?.position));
             let Some(position) = position.filter(|position| *position > 0) else {
                 continue;
             };

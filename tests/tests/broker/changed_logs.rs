@@ -6,7 +6,7 @@ use streams_core::kafka::producer::TransactionalProducer;
 use streams_core::outbox::Outbox;
 use streams_dsl::KafkaStreams;
 use streams_testkit::wait_until;
-use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
+use streams_tests::local::{LIMIT, Local, expected, stop, wait_error, wait_running};
 use streams_tests::{broker, unique};
 
 use crate::cases::counting;
@@ -17,12 +17,18 @@ fn client(more: &[(&str, &str)]) -> Vec<(String, String)> {
     servers.iter().chain(more).map(owned).collect()
 }
 
-/// An instance whose restore stands in front of the one row of its changelog, and the producer whose transaction holds it there.
+/// An application that counts, with a changelog that can be trimmed.
+fn with_changelog(case: &str) -> Local {
+    let app = counting(case, 1);
+    broker()
+        .create_topic(&app.changelog("c"), 1, &[("cleanup.policy", "compact,delete")])
+        .unwrap();
+    app
+}
+
+/// An instance whose restore stands in front of the last row of its changelog, and the producer whose transaction holds it there.
 fn held(app: &Local) -> (KafkaStreams, TransactionalProducer) {
     let changelog = app.changelog("c");
-    broker()
-        .create_topic(&changelog, 1, &[("cleanup.policy", "compact,delete")])
-        .unwrap();
     let id = unique("holds-the-changelog");
     let config = client(&[("transactional.id", &id), ("transaction.timeout.ms", "600000")]);
     let mut producer = TransactionalProducer::new(&config).unwrap();
@@ -42,6 +48,15 @@ fn held(app: &Local) -> (KafkaStreams, TransactionalProducer) {
     (streams, producer)
 }
 
+fn remake(changelog: &str) {
+    let admin = AdminClient::new(client(&[])).unwrap();
+    for (_, deleted) in admin.delete_topics(&[changelog], 30_000).unwrap() {
+        deleted.unwrap();
+    }
+    // The group's coordinator may be quicker.
+    let _ = broker().create_topic(changelog, 1, &[("cleanup.policy", "compact")]);
+}
+
 fn counts_from_nothing(app: &Local, streams: &KafkaStreams) {
     wait_running(streams);
     app.produce("in", &[("a", Some("x"), 1)]);
@@ -52,20 +67,29 @@ fn counts_from_nothing(app: &Local, streams: &KafkaStreams) {
 
 #[test]
 fn rule_2_4c_a_restore_whose_changelog_is_made_again_does_not_wait_for_the_old_end() {
-    let app = counting("remade-in-restore", 1);
+    let app = with_changelog("remade-in-restore");
     let (streams, _producer) = held(&app);
-    let (admin, changelog) = (AdminClient::new(client(&[])).unwrap(), app.changelog("c"));
-    for (_, deleted) in admin.delete_topics(&[&changelog], 30_000).unwrap() {
-        deleted.unwrap();
-    }
-    // The group's coordinator may be quicker.
-    let _ = broker().create_topic(&changelog, 1, &[("cleanup.policy", "compact")]);
+    remake(&app.changelog("c"));
     counts_from_nothing(&app, &streams);
 }
 
 #[test]
+fn rule_2_4c_a_restore_that_has_read_rows_of_a_changelog_that_is_made_again_does_not_go_on_without_them() {
+    let app = with_changelog("remade-behind-rows");
+    let first = app.start_running();
+    app.produce("in", &[("a", Some("x"), 1)]);
+    app.wait_committed(&first, "in", 1);
+    stop(&first);
+    app.wipe();
+    let (streams, _producer) = held(&app);
+    remake(&app.changelog("c"));
+    let error = wait_error(&streams);
+    assert!(error.contains("deleted and made again"), "{error}");
+}
+
+#[test]
 fn rule_2_4a_a_restore_whose_changelog_is_trimmed_goes_on_at_its_new_start() {
-    let app = counting("trimmed-in-restore", 1);
+    let app = with_changelog("trimmed-in-restore");
     let (streams, producer) = held(&app);
     let admin = AdminClient::new(client(&[])).unwrap();
     let before = [(TopicPartition::new(app.changelog("c"), 0), 1)];
