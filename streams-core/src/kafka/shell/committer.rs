@@ -28,67 +28,64 @@ const LAST_WAIT_MS: u64 = 5_000;
 /// How long a call whose time is over is still waited for, milliseconds: where the whole process stood still, it is about to return.
 pub(super) const GRACE_MS: u64 = 200;
 
-/// A call that waits for the broker.
-pub(super) enum CommitCall {
+/// A call of the producer that waits for the broker.
+pub(super) enum ProducerCall {
     /// Wait for every delivery report.
     Flush,
     /// Add the offsets to the transaction.
     SendOffsets(Vec<OffsetCommit>, GroupIdentity),
     /// Commit the transaction.
     Commit,
-    /// Commit offsets outside of transactions, on the group's own connection.
+}
+
+/// A call with what makes it.
+pub(super) enum CommitCall {
+    Producer(TransactionalProducer, ProducerCall),
+    /// Commit offsets outside of transactions, on the group's own connection. The producer stays with the stream thread, and is not
+    /// lost with a call that never returns.
     Offsets(OffsetCommitter, OffsetCommitRequest),
 }
 
-/// Why a call did not succeed.
-pub(super) enum CallError {
-    /// The producer's.
-    Producer(TxnError),
-    /// The group's.
-    Group(CallFailure),
-    /// It came without the producer that it needs.
-    NoProducer,
+/// What a call came to.
+pub(super) enum Returned {
+    Producer(TransactionalProducer, ProducerCall, Result<(), TxnError>),
+    Offsets(Result<(), CallFailure>),
 }
 
 impl CommitCall {
     /// The name of the effect that it carries out.
-    pub(super) fn name(&self) -> &'static str {
+    fn name(&self) -> &'static str {
         match self {
-            CommitCall::Flush => "flush",
-            CommitCall::SendOffsets(..) => "send-offsets",
-            CommitCall::Commit => "commit",
+            CommitCall::Producer(_, ProducerCall::Flush) => "flush",
+            CommitCall::Producer(_, ProducerCall::SendOffsets(..)) => "send-offsets",
+            CommitCall::Producer(_, ProducerCall::Commit) => "commit",
             CommitCall::Offsets(..) => "commit-offsets",
         }
     }
 
-    /// Whether the producer makes it. Else that stays with the stream thread, and is not lost with a call that never returns.
-    pub(super) fn needs_producer(&self) -> bool {
-        !matches!(self, CommitCall::Offsets(..))
-    }
-
-    fn make(&self, producer: Option<&TransactionalProducer>, commit_ms: u64) -> Result<(), CallError> {
-        let done = match (self, producer) {
-            (CommitCall::Offsets(group, request), _) => {
+    fn make(self, commit_ms: u64) -> Returned {
+        match self {
+            CommitCall::Producer(producer, call) => {
+                let result = match &call {
+                    ProducerCall::Flush => producer.flush(SLICE_MS),
+                    ProducerCall::SendOffsets(offsets, group) => producer.send_offsets(offsets, group, SLICE_MS),
+                    ProducerCall::Commit => producer.commit(commit_ms),
+                };
+                Returned::Producer(producer, call, result)
+            }
+            CommitCall::Offsets(group, request) => {
                 super::hooks::reach("during-offsets");
-                let answer = group.commit(request.clone(), Duration::from_millis(SLICE_MS));
-                return offsets::result_of(answer).map_err(CallError::Group);
+                let answer = group.commit(request, Duration::from_millis(SLICE_MS));
+                Returned::Offsets(offsets::result_of(answer))
             }
-            (CommitCall::Flush, Some(producer)) => producer.flush(SLICE_MS),
-            (CommitCall::SendOffsets(offsets, group), Some(producer)) => {
-                producer.send_offsets(offsets, group, SLICE_MS)
-            }
-            (CommitCall::Commit, Some(producer)) => producer.commit(commit_ms),
-            (_, None) => return Err(CallError::NoProducer),
-        };
-        done.map_err(CallError::Producer)
+        }
     }
 }
 
 /// A call that has returned.
 pub(super) struct Finished {
-    pub(super) producer: Option<TransactionalProducer>,
-    pub(super) call: CommitCall,
-    pub(super) result: Result<(), CallError>,
+    pub(super) name: &'static str,
+    pub(super) returned: Returned,
     /// How long the call took.
     pub(super) took_ns: u64,
 }
@@ -106,23 +103,21 @@ pub(super) struct Committer {
 
 /// The way to the thread and back.
 struct Line {
-    calls: Option<Sender<(Option<TransactionalProducer>, CommitCall)>>,
+    calls: Option<Sender<CommitCall>>,
     finished: Receiver<Finished>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Line {
     fn open(name: &str, wake: WakeHandle, commit_ms: u64) -> ProcessResult<Self> {
-        let (calls, incoming) = mpsc::channel::<(Option<TransactionalProducer>, CommitCall)>();
+        let (calls, incoming) = mpsc::channel::<CommitCall>();
         let (outgoing, finished) = mpsc::channel();
         let work = move || {
-            while let Ok((producer, call)) = incoming.recv() {
+            while let Ok(call) = incoming.recv() {
                 let started_ns = Clock::now_ns();
-                let result = call.make(producer.as_ref(), commit_ms);
                 let finished = Finished {
-                    producer,
-                    call,
-                    result,
+                    name: call.name(),
+                    returned: call.make(commit_ms),
                     took_ns: Clock::now_ns() - started_ns,
                 };
                 if outgoing.send(finished).is_err() {
@@ -156,10 +151,10 @@ impl Committer {
     }
 
     /// Hands over a call. The producer comes back with its result.
-    pub(super) fn submit(&mut self, producer: Option<TransactionalProducer>, call: CommitCall) -> ProcessResult {
+    pub(super) fn submit(&mut self, call: CommitCall) -> ProcessResult {
         let name = call.name();
         let calls = self.line.calls.as_ref().ok_or_else(ended)?;
-        calls.send((producer, call)).map_err(|_| ended())?;
+        calls.send(call).map_err(|_| ended())?;
         self.busy = Some((name, Clock::now_ns()));
         Ok(())
     }
@@ -170,20 +165,21 @@ impl Committer {
         self.commit_ms * 2 + SLICE_MS
     }
 
-    /// Whether the time of the call that is on its way is over.
-    pub(super) fn is_overdue(&self) -> bool {
-        self.busy
-            .is_some_and(|(_, since_ns)| (Clock::now_ns() - since_ns) / 1_000_000 >= self.bound_ms())
+    /// The name of the call that is on its way, if its time is over.
+    pub(super) fn overdue(&self) -> Option<&'static str> {
+        let (call, since_ns) = self.busy?;
+        ((Clock::now_ns() - since_ns) / 1_000_000 >= self.bound_ms()).then_some(call)
     }
 
-    /// Gives up the call that is on its way and names it. Its thread keeps the producer, if it has it, and ends when it returns;
+    /// Gives up the call that is on its way. Its thread keeps the producer, if it has it, and ends when it returns;
     /// another takes its place.
     ///
     /// # Errors
     /// When no thread can be started.
-    pub(super) fn give_up(&mut self) -> ProcessResult<&'static str> {
+    pub(super) fn give_up(&mut self) -> ProcessResult {
         self.line = Line::open(&self.name, self.wake.clone(), self.commit_ms)?;
-        Ok(self.busy.take().map_or("a call", |(call, _)| call))
+        self.busy = None;
+        Ok(())
     }
 
     /// Whether a call is on its way.
@@ -235,7 +231,10 @@ impl Committer {
             self.busy = None;
             self.line.thread = None;
         }
-        finished?.producer
+        match finished?.returned {
+            Returned::Producer(producer, ..) => Some(producer),
+            Returned::Offsets(_) => None,
+        }
     }
 }
 

@@ -1,11 +1,13 @@
 //! Effects of the core, carried out with librdkafka.
 
+mod delivery;
+
 use streams_state::StateDirectory;
 
 use super::clock::{Clock, Watch};
 use super::cluster::{Cluster, failure_of};
 use super::committed::CommittedReader;
-use super::committer::{CallError, CommitCall, Committer, Finished, GRACE_MS, SLICE_MS};
+use super::committer::{CommitCall, Committer, GRACE_MS, ProducerCall, Returned, SLICE_MS};
 use super::hooks;
 use super::offsets;
 use super::restorer::Restorer;
@@ -14,20 +16,13 @@ use crate::TopicPartition;
 use crate::error::{Error, ProcessResult, grant_text};
 use crate::kafka::admin::{Isolation, OffsetSpec, TopicOperation};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
-use crate::kafka::errors::{ClientError, Reaction, TxnError, TxnErrorClass};
+use crate::kafka::errors::{ClientError, Reaction, TxnError};
 use crate::kafka::group::CommandSender;
-use crate::kafka::producer::{
-    DeliveryFailure, GroupIdentity, OffsetCommit, Reports as DeliveryReports, TransactionalProducer,
-};
+use crate::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use crate::kafka::properties::ClientProperties;
 use crate::membership::MembershipCommand;
 use crate::metrics::publish::BufferMetrics;
 use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, StreamThreadCore};
-
-/// How librdkafka refuses a record in a transaction that has to be aborted.
-const WRONG_STATE: &str = "_STATE";
-/// Refusals that are the record's own fault: the production handler is asked.
-const TOO_LARGE: [&str; 2] = ["MSG_SIZE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"];
 
 /// The clients of one stream thread.
 pub(super) struct Clients {
@@ -153,7 +148,7 @@ impl Clients {
             }
             Effect::Flush { epoch } => {
                 self.flushing_epoch = epoch;
-                return self.hand_over(CommitCall::Flush);
+                return self.hand_over(ProducerCall::Flush);
             }
             Effect::SendOffsets { offsets, group, .. } => {
                 let identity = GroupIdentity {
@@ -163,13 +158,14 @@ impl Clients {
                     instance_id: None,
                 };
                 let offsets: Vec<OffsetCommit> = offsets.into_iter().map(commit_of).collect();
-                return self.hand_over(CommitCall::SendOffsets(offsets, identity));
+                return self.hand_over(ProducerCall::SendOffsets(offsets, identity));
             }
-            Effect::CommitTransaction { .. } => return self.hand_over(CommitCall::Commit),
+            Effect::CommitTransaction { .. } => return self.hand_over(ProducerCall::Commit),
             Effect::CommitOffsets { offsets, group } => {
                 hooks::reach("before-offsets");
                 let request = offsets::request_of(&self.group_id, offsets, group);
-                return self.hand_over(CommitCall::Offsets(self.membership.offsets(), request));
+                let call = CommitCall::Offsets(self.membership.offsets(), request);
+                return self.committer.submit(call).map(|()| None);
             }
             Effect::Rejoin => {
                 let member_id = StateDirectory::fresh_member_id();
@@ -197,9 +193,11 @@ impl Clients {
     }
 
     /// Lets the committer make a call; its end comes by [`look_at_commit`](Self::look_at_commit).
-    fn hand_over(&mut self, call: CommitCall) -> ProcessResult<Option<Outcome>> {
-        let producer = self.producer.take_if(|_| call.needs_producer());
-        self.committer.submit(producer, call).map(|()| None)
+    fn hand_over(&mut self, call: ProducerCall) -> ProcessResult<Option<Outcome>> {
+        let producer = self.producer.take().ok_or_else(no_producer)?;
+        self.committer
+            .submit(CommitCall::Producer(producer, call))
+            .map(|()| None)
     }
 
     /// Tells the core how a call of a commit ended, if one has; answers whether one has. Waits up to `timeout_ms` for it.
@@ -213,29 +211,28 @@ impl Clients {
             0 => self.committer.try_finished()?,
             _ => self.committer.wait_finished(timeout_ms)?,
         };
-        if self.committer.is_overdue() {
+        if let Some(call) = self.committer.overdue() {
             finished = self.committer.wait_finished(GRACE_MS)?;
             if finished.is_none() {
-                return core.on_outcome(self.give_up_call()?, now_ms()).map(|()| true);
+                return core.on_outcome(self.give_up(call)?, now_ms()).map(|()| true);
             }
         }
         let Some(finished) = finished else { return Ok(false) };
-        let Finished {
-            producer,
-            call,
-            result,
-            took_ns,
-        } = finished;
-        self.took_ns.push((call.name(), took_ns));
-        self.producer = producer.or(self.producer.take());
-        let outcome = match (call, result) {
-            (CommitCall::Flush, Ok(())) => self.flushed(core)?,
-            (CommitCall::SendOffsets(..), Ok(())) => Some(hooked("after-offsets-sent-before-commit", Outcome::Done)),
-            (CommitCall::Commit, Ok(())) => Some(hooked("after-commit-before-apply", Outcome::Done)),
-            (CommitCall::Offsets(..), Ok(())) => Some(hooked("after-offsets", Outcome::Done)),
-            (_, Err(CallError::Producer(error))) => Some(self.refused(&error)),
-            (_, Err(CallError::Group(failure))) => Some(Outcome::Failed(failure)),
-            (_, Err(CallError::NoProducer)) => return Err(Error::bug("there is no producer")),
+        self.took_ns.push((finished.name, finished.took_ns));
+        let outcome = match finished.returned {
+            Returned::Producer(producer, call, result) => {
+                self.producer = Some(producer);
+                match (call, result) {
+                    (ProducerCall::Flush, Ok(())) => self.flushed(core)?,
+                    (ProducerCall::SendOffsets(..), Ok(())) => {
+                        Some(hooked("after-offsets-sent-before-commit", Outcome::Done))
+                    }
+                    (ProducerCall::Commit, Ok(())) => Some(hooked("after-commit-before-apply", Outcome::Done)),
+                    (_, Err(error)) => Some(self.refused(&error)),
+                }
+            }
+            Returned::Offsets(Ok(())) => Some(hooked("after-offsets", Outcome::Done)),
+            Returned::Offsets(Err(failure)) => Some(Outcome::Failed(failure)),
         };
         if let Some(outcome) = outcome {
             core.on_outcome(outcome, now_ms())?;
@@ -244,8 +241,8 @@ impl Clients {
     }
 
     /// A producer that is left behind with its call is replaced. Of offsets without one it is only not known what became of them.
-    fn give_up_call(&mut self) -> ProcessResult<Outcome> {
-        let call = self.committer.give_up()?;
+    fn give_up(&mut self, call: &str) -> ProcessResult<Outcome> {
+        self.committer.give_up()?;
         Ok(Outcome::Failed(CallFailure {
             class: match self.producer {
                 Some(_) => FailureClass::Unknown,
@@ -257,7 +254,7 @@ impl Clients {
     }
 
     fn producer(&self) -> ProcessResult<&TransactionalProducer> {
-        self.producer.as_ref().ok_or_else(|| Error::bug("there is no producer"))
+        self.producer.as_ref().ok_or_else(no_producer)
     }
 
     fn new_producer(&mut self) -> Result<TransactionalProducer, TxnError> {
@@ -299,68 +296,6 @@ impl Clients {
         offsets.map_or_else(|error| failed(&error), Outcome::Committed)
     }
 
-    /// Sends every outbox. A record that the client itself refuses (too large) never reached the broker, so the production
-    /// handler may let it pass.
-    fn send(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
-        let Some(producer) = &mut self.producer else {
-            return Err(Error::bug("there is no producer"));
-        };
-        let (mut dropped, mut failed_before) = (0, false);
-        'all: for outbox in core.outboxes() {
-            let mut first = 0;
-            while let Err(error) = producer.send_from(outbox, first) {
-                let topic_partition = TopicPartition::new(error.topic.clone(), error.partition);
-                if !matches!(error.class, TxnErrorClass::Other) {
-                    return Ok(Some(class_failed(error.class, &error.name, &error.message)));
-                }
-                if error.name == WRONG_STATE {
-                    failed_before = true;
-                    break 'all;
-                }
-                let record = outbox.iter_from(error.index).next();
-                let too_large = TOO_LARGE.contains(&&*error.name);
-                let message = match too_large {
-                    true => self.sizes.above_the_clients(topic_partition.clone(), record.as_ref()),
-                    false => error.message + &self.sizes.explain(&self.cluster, &error.topic, &error.name),
-                };
-                if record.is_some_and(|record| record.slot > 0) || !too_large {
-                    // A store must never be ahead of its changelog, whatever the handler says.
-                    return Err(Box::new(Error::Produce {
-                        topic_partition,
-                        code: error.name,
-                        message,
-                    }));
-                }
-                core.may_drop(&topic_partition, &error.name, &message)?;
-                dropped += 1;
-                first = error.index + 1;
-            }
-        }
-        if failed_before {
-            return self.failed_before(core);
-        }
-        core.outboxes_sent();
-        core.count_dropped(dropped);
-        Ok(Some(hooked("after-send", Outcome::Done)))
-    }
-
-    /// Something that was sent before has failed, and the transaction takes no more. What it was decides: it would be met
-    /// again and again if the transaction were only aborted.
-    fn failed_before(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
-        let producer = self.producer()?;
-        // librdkafka gives up what is on its way, so this is short.
-        if let Err(error) = producer.flush(SLICE_MS) {
-            tracing::debug!(%error, "records of a failed transaction are still on their way");
-        }
-        let reports = producer.reports(self.producer_epoch);
-        if let Some(failure) = reports.cause() {
-            return self.undelivered(core, failure);
-        }
-        // Not a record: a partition that may not be written to, for example.
-        let error = self.producer()?.why_not();
-        Ok(Some(self.refused(&error)))
-    }
-
     /// What a failed call of the producer means. librdkafka does not say which topic may not be written to.
     fn refused(&self, error: &TxnError) -> Outcome {
         let mut outcome = refused(error);
@@ -386,69 +321,6 @@ impl Clients {
         outcome
     }
 
-    /// Looks at the delivery reports of the epoch, which are all in. `None`: the core was told.
-    fn flushed(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
-        // Without transactions an epoch in which nothing was sent has no number of its own.
-        let reports = match self.transactional || self.sent_epoch == Some(self.flushing_epoch) {
-            true => self.producer()?.reports(self.producer_epoch),
-            false => DeliveryReports::default(),
-        };
-        if !self.transactional {
-            let replacing = offsets::replacing(&reports).or_else(|| {
-                let too_large = reports.failed.iter().find(|failure| failure.name == TOO_LARGE[0])?;
-                let lowered = self.sizes.refused(&mut self.cluster, core, &too_large.topic);
-                lowered.then_some(too_large)
-            });
-            let unreported = match self.sent_epoch == Some(self.flushing_epoch) {
-                true => self.producer()?.unreported(&reports),
-                false => 0,
-            };
-            return Ok(Some(match replacing {
-                Some(failure) => class_failed(TxnErrorClass::Fatal, &failure.name, &failure.message),
-                // Whatever became of them, they are sent again.
-                None if unreported > 0 => {
-                    let message = format!("{unreported} records were sent and nothing was heard of them");
-                    class_failed(TxnErrorClass::Fatal, "_NO_REPORT", &message)
-                }
-                None => hooked("after-flush-before-offsets", offsets::flushed(&reports)),
-            }));
-        }
-        if let Some(failure) = reports.cause() {
-            return self.undelivered(core, failure);
-        }
-        if self.producer()?.unreported(&reports) > 0 {
-            // The client has given the transaction up, and says why when it is asked.
-            let error = self.producer()?.why_not();
-            return Ok(Some(self.refused(&error)));
-        }
-        let flushed = Outcome::Flushed(offsets::reports_of(&reports));
-        Ok(Some(hooked("after-flush-before-offsets", flushed)))
-    }
-
-    /// A record of the transaction was not delivered. `None`: the core was told.
-    fn undelivered(
-        &mut self,
-        core: &mut StreamThreadCore,
-        failure: &DeliveryFailure,
-    ) -> ProcessResult<Option<Outcome>> {
-        let DeliveryFailure {
-            topic, name, message, ..
-        } = failure;
-        let lowered = TOO_LARGE.contains(&&**name) && self.sizes.refused(&mut self.cluster, core, topic);
-        match failure.reaction() {
-            Reaction::ReplaceProducer => Ok(Some(class_failed(TxnErrorClass::Fatal, name, message))),
-            // A producer with smaller batches, and tasks that know the limit.
-            _ if lowered => Ok(Some(class_failed(TxnErrorClass::Fatal, name, message))),
-            reaction => {
-                let retriable = offsets::is_retriable(reaction);
-                let message = format!("{message}{}", self.sizes.explain(&self.cluster, topic, name));
-                let topic_partition = TopicPartition::new(topic.clone(), failure.partition);
-                core.on_undelivered(&topic_partition, name, &message, retriable)
-                    .map(|()| None)
-            }
-        }
-    }
-
     fn purge(&self, before: &[(TopicPartition, i64)]) -> Outcome {
         match self.cluster.admin().delete_records(before, super::cluster::QUESTION_MS) {
             Ok(results) => {
@@ -462,6 +334,10 @@ impl Clients {
             Err(error) => failed(&error),
         }
     }
+}
+
+fn no_producer() -> Box<Error> {
+    Error::bug("there is no producer")
 }
 
 fn commit_of(offset: CommittedOffset) -> OffsetCommit {
@@ -511,22 +387,5 @@ fn refused(error: &TxnError) -> Outcome {
         class,
         code: error.name.clone(),
         message: error.to_string(),
-    })
-}
-
-fn class_failed(class: TxnErrorClass, code: &str, message: &str) -> Outcome {
-    let class = match class {
-        // The second is how the leader of a partition says it.
-        TxnErrorClass::Fatal if code.contains("FENCED") || code == "INVALID_PRODUCER_EPOCH" => FailureClass::Fenced,
-        TxnErrorClass::Fatal => FailureClass::Fatal,
-        TxnErrorClass::Abortable => FailureClass::Abortable,
-        // A send is not repeated as a whole: part of the outbox is taken already.
-        TxnErrorClass::Retriable => FailureClass::Abortable,
-        TxnErrorClass::Other => FailureClass::Stop,
-    };
-    Outcome::Failed(CallFailure {
-        class,
-        code: code.to_owned(),
-        message: message.to_owned(),
     })
 }
