@@ -125,6 +125,17 @@ mod tests {
     }
 
     #[test]
+    fn a_simulation_without_input_or_without_seeds_does_not_pass() {
+        let builder = StreamsBuilder::new();
+        builder.stream::<String, String>("in").to("out");
+        let (topology, record) = (builder.build().unwrap(), InputRecord::new("in", "key", "value", 1_000));
+        for (inputs, seeds) in [(Vec::new(), 0..3), (vec![record], 3..3)] {
+            let failure = simulate(&topology, inputs, seeds).unwrap_err();
+            assert!(failure.what.contains("nothing is tried"), "{failure}");
+        }
+    }
+
+    #[test]
     fn records_that_are_late_behind_a_repartition_topic_are_named_as_the_cause() {
         let builder = StreamsBuilder::new();
         let stream = builder

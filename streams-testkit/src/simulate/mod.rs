@@ -329,7 +329,8 @@ impl Simulation {
     /// Runs each seed.
     ///
     /// # Errors
-    /// The first run that does not end as it must, with its seed and trace.
+    /// The first run that does not end as it must, with its seed and trace. Also when nothing would be tried: there is no seed, or
+    /// neither an input record nor anything that the topology writes by itself.
     pub fn run(&self, seeds: Range<u64>) -> Result<SimulationReport, SimulationFailure> {
         let first = seeds.start;
         let failed = |seed, what: String| SimulationFailure {
@@ -340,6 +341,12 @@ impl Simulation {
         };
         let scenario = self.scenario().map_err(|error| failed(first, error.to_string()))?;
         let expected = self.expected(&scenario).map_err(|what| failed(first, what))?;
+        if seeds.is_empty() {
+            return Err(failed(first, format!("nothing is tried: {seeds:?} has no seed")));
+        }
+        if self.phases.iter().all(Vec::is_empty) && expected.records() == 0 {
+            return Err(failed(first, "nothing is tried: there is no input record".to_owned()));
+        }
         let mut report = SimulationReport::default();
         for seed in seeds {
             let run = self.run_one(&scenario, &expected, seed, false);

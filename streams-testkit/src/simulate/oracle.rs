@@ -11,10 +11,12 @@ use streams_state::{StoreKind, StoreSpec};
 use super::scenario::{Compare, InputRecord, Scenario};
 use super::world::World;
 
+mod difference;
 mod inexact;
 mod standby;
 mod stores;
 
+use difference::{first_difference, first_in_lists};
 pub(super) use standby::standby_differs;
 pub(super) use stores::stores_differ;
 
@@ -265,35 +267,19 @@ fn differ(found: &[(i32, LogRecord)], expected: &[(i32, LogRecord)], compare: Co
         keys
     };
     match compare {
-        Compare::Exact => first_difference(&lists(by_key(found, true)), &lists(by_key(expected, true))),
-        Compare::Values => first_difference(&lists(by_key(found, false)), &lists(by_key(expected, false))),
+        Compare::Exact => first_in_lists(&by_key(found, true), &by_key(expected, true)),
+        Compare::Values => first_in_lists(&by_key(found, false), &by_key(expected, false)),
         Compare::AnyOrder => {
             let sorted = |records| {
                 let mut keys = by_key(records, true);
                 keys.values_mut().for_each(|values| values.sort_unstable());
-                lists(keys)
+                keys
             };
-            first_difference(&sorted(found), &sorted(expected))
+            first_in_lists(&sorted(found), &sorted(expected))
         }
         Compare::Latest => first_difference(&last_values(found), &last_values(expected)),
         Compare::ByLaw => None,
     }
-}
-
-fn lists(keys: BTreeMap<String, Vec<String>>) -> BTreeMap<String, String> {
-    keys.into_iter().map(|(key, values)| (key, values.join(", "))).collect()
-}
-
-fn first_difference(found: &BTreeMap<String, String>, expected: &BTreeMap<String, String>) -> Option<String> {
-    for (key, value) in expected {
-        match found.get(key) {
-            None => return Some(format!("{key} is missing, it should have: {value}")),
-            Some(found) if found != value => return Some(format!("{key} has: {found}\n  and should have: {value}")),
-            Some(_) => {}
-        }
-    }
-    let more = found.iter().find(|(key, _)| !expected.contains_key(*key));
-    more.map(|(key, value)| format!("{key} has: {value}\n  and should not be there"))
 }
 
 /// Bytes as text where they are, else as a number, as the key of a window (`key@start`) or in hexadecimal.
