@@ -73,8 +73,7 @@ impl StreamThreadCore {
     }
 
     /// How long no record may be processed although some wait, milliseconds; `None` = they may now.
-    #[must_use]
-    pub fn throttled_ms(&self) -> Option<i64> {
+    pub(super) fn throttled_ms(&self) -> Option<i64> {
         let rate = i64::from(self.controls.records_per_second?).max(1);
         let missing = 1_000 - self.throttle.thousandths;
         (missing > 0).then(|| (missing + rate - 1) / rate)
@@ -82,8 +81,7 @@ impl StreamThreadCore {
 
     /// How long all records that wait do so for another input of their task (`max.task.idle.ms`) unless something is fetched,
     /// milliseconds; `None` = some need not, or none waits.
-    #[cfg(any(feature = "kafka", test))]
-    pub(crate) fn idle_ms(&self, now_ms: i64) -> Option<i64> {
+    pub(super) fn idle_ms(&self, now_ms: i64) -> Option<i64> {
         let with_records = self.working().filter(|task| task.workable() > 0);
         // A task that does not wait is less than any that does.
         let until_ms = with_records.map(|task| task.idles_until_ms(now_ms)).min()??;

@@ -31,6 +31,7 @@ mod startup;
 mod status;
 mod step;
 mod uncaught;
+mod waiting;
 
 #[cfg(test)]
 mod tests;

@@ -122,22 +122,4 @@ impl StreamThreadCore {
         let sent = self.closed.is_some() || self.transaction_began_ms.is_some();
         self.renew_producer && !sent && (self.is_transactional() || !self.has_uncommitted())
     }
-
-    /// When something is due next without new records: a send, a commit or a punctuation (ms since the Unix epoch).
-    #[must_use]
-    pub fn next_deadline_ms(&self, now_ms: i64) -> Option<i64> {
-        if let Some(until_ms) = self.waits_until_ms(now_ms) {
-            return Some(until_ms);
-        }
-        // While a commit is on its way the next one is not due; its end wakes the thread.
-        let due = self.has_uncommitted() && !self.is_committing() && !self.hold.holds(now_ms);
-        let commit_ms = due.then(|| self.next_commit_ms(now_ms));
-        // The broker is to hear of the transaction before its commit is due, also when no record wakes the thread.
-        let send_ms = (due && self.is_transactional()).then(|| self.next_send_ms());
-        let send_ms = send_ms.flatten().filter(|send_ms| *send_ms > now_ms);
-        [commit_ms, send_ms, self.next_wall_clock_ms()]
-            .into_iter()
-            .flatten()
-            .min()
-    }
 }

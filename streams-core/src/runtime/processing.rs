@@ -103,21 +103,13 @@ impl StreamThreadCore {
         ids
     }
 
-    /// Whether records in hand can't get on before the group has said something. A shell may sleep then; only not for long, since
-    /// the wait also ends by the clock.
-    #[must_use]
-    pub fn waits_for_group(&self, now_ms: i64) -> bool {
-        let needs_a_commit = self.commit_blocks_processing() || (self.claims() && !self.has_claimed());
-        self.is_rejoining() || self.is_full_and_held(now_ms) || (self.hold.holds(now_ms) && needs_a_commit)
-    }
-
     /// Memory is short, and the commit that would free it may not begin.
-    fn is_full_and_held(&self, now_ms: i64) -> bool {
+    pub(super) fn is_full_and_held(&self, now_ms: i64) -> bool {
         (self.hold.holds(now_ms) || self.waits_until_ms(now_ms).is_some()) && self.is_full()
     }
 
     /// A task whose revocation is on its way gets no new work; what it has claimed it finishes.
-    fn commit_blocks_processing(&self) -> bool {
+    pub(super) fn commit_blocks_processing(&self) -> bool {
         self.changes_tasks() && !self.has_claimed()
     }
 

@@ -10,6 +10,9 @@ use super::ends::STOP_MS;
 use super::process::{Key, Place, Thread};
 use super::world::{Event, World};
 
+/// A thread that makes so many rounds without a record, an effect or a sleep keeps a processor busy for nothing.
+const SPIN_ROUNDS: u32 = 20;
+
 /// How driving a thread ended.
 pub(super) enum Next {
     /// A request is under way.
@@ -105,6 +108,7 @@ impl World<'_> {
                         thread.place = Place::Start;
                         return self.rest(thread);
                     };
+                    thread.vain_rounds = 0;
                     match self.perform(thread, effect)? {
                         Performed::Told | Performed::InBackground => {}
                         Performed::Blocked => return Ok(Next::Blocked),
@@ -114,7 +118,7 @@ impl World<'_> {
                 }
                 Place::Fetch if thread.core.waits_for_commit() => {
                     self.look_at_restores(thread);
-                    thread.place = Place::Start;
+                    (thread.place, thread.vain_rounds) = (Place::Start, 0);
                     return Ok(Next::Wait(1 + self.random_ms(20)));
                 }
                 Place::Fetch => {
@@ -149,8 +153,8 @@ impl World<'_> {
         }
     }
 
-    /// Between two rounds: not at all while there is work, never past the next deadline.
-    fn rest(&mut self, thread: &Thread) -> ProcessResult<Next> {
+    /// Between two rounds: as long as the core says, but a round takes time too.
+    fn rest(&mut self, thread: &mut Thread) -> ProcessResult<Next> {
         let core = &thread.core;
         if thread.closing && self.clock_ms(thread.key.instance) > thread.closing_until_ms {
             return Err(Box::new(Error::Timeout {
@@ -162,14 +166,18 @@ impl World<'_> {
         if thread.closing && !core.has_uncommitted() && core.status_settled() && core.is_idle() {
             return Ok(Next::Leave);
         }
-        if thread.closing || core.buffered() > 0 || !core.status_settled() {
-            return Ok(Next::Wait(1 + self.random_ms(5)));
+        let most_ms = 40 + self.random_ms(20);
+        let wait_ms = core.wait_ms(self.clock_ms(thread.key.instance), most_ms);
+        let is_vain = wait_ms == 0 && !thread.closing;
+        thread.vain_rounds = if is_vain { thread.vain_rounds + 1 } else { 0 };
+        if thread.vain_rounds == SPIN_ROUNDS {
+            let (key, status) = (thread.key, core.status());
+            self.fail(format!("{key} neither works nor sleeps: {status:?}"));
         }
-        let clock_ms = self.clock_ms(thread.key.instance);
-        let due_ms = core.next_deadline_ms(clock_ms).unwrap_or(i64::MAX);
-        Ok(Next::Wait(
-            (due_ms.saturating_sub(clock_ms)).clamp(1, 40 + self.random_ms(20)),
-        ))
+        Ok(Next::Wait(match wait_ms == 0 || thread.closing {
+            true => 1 + self.random_ms(5),
+            false => wait_ms,
+        }))
     }
 
     fn fetch(&mut self, thread: &mut Thread) -> ProcessResult {
@@ -195,6 +203,7 @@ impl World<'_> {
         let clock_ms = self.clock_ms(thread.key.instance);
         let done = thread.core.process(clock_ms, budget)?;
         if done > 0 {
+            thread.vain_rounds = 0;
             self.note(|| format!("{} processed {done}", thread.key));
         }
         let took_ms = self.weather.user_code_ms(done, self.now_ms);

@@ -197,6 +197,7 @@ impl World<'_> {
             place: Place::Start,
             round_token: 0,
             wakes_at_ms: self.now_ms,
+            vain_rounds: 0,
             call: None,
             called_at_ms: 0,
             blocked: false,

@@ -147,6 +147,8 @@ pub(super) struct Thread {
     pub(super) place: Place,
     pub(super) round_token: u64,
     pub(super) wakes_at_ms: i64,
+    /// Rounds in a row in which it did nothing and was not to sleep.
+    pub(super) vain_rounds: u32,
     pub(super) call: Option<u64>,
     pub(super) called_at_ms: i64,
     /// It waits for the answer and does nothing else.

@@ -175,7 +175,7 @@ impl StreamThread {
             self.publish();
             return Ok(());
         }
-        let wait_ms = self.wait_ms();
+        let wait_ms = self.core.wait_ms(self.clock.now_ms(), self.poll_ms).unsigned_abs();
         let polling_ns = Clock::now_ns();
         let (pause, resume) = self.core.backpressure();
         self.clients.consumer.pause(&pause);
@@ -298,28 +298,6 @@ impl StreamThread {
             self.metrics.step(step, took_ns);
         }
         looked
-    }
-
-    /// How long to wait for records: not at all while there is work, never past the next commit or punctuation.
-    fn wait_ms(&self) -> u64 {
-        let now_ms = self.clock.now_ms();
-        let mut most_ms = self.poll_ms;
-        let is_held = self.core.waits_for_group(now_ms);
-        if self.core.buffered() > 0 && !is_held && self.core.waits_until_ms(now_ms).is_none() {
-            match self.core.idle_ms(now_ms).or_else(|| self.core.throttled_ms()) {
-                None => return 0,
-                Some(held_ms) => most_ms = most_ms.min(held_ms),
-            }
-        }
-        let due_ms = self.core.next_deadline_ms(now_ms).unwrap_or(i64::MAX);
-        let wait_ms = (due_ms - now_ms).clamp(0, most_ms);
-        // Something restores, or waits for the group: look again soon.
-        let soonest = if self.core.status_settled() && !is_held {
-            wait_ms
-        } else {
-            wait_ms.min(5)
-        };
-        u64::try_from(soonest).unwrap_or(0)
     }
 
     /// Commits what is processed, gives every task back and says so to the group.
