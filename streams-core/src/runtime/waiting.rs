@@ -27,6 +27,8 @@ impl StreamThreadCore {
             most_ms = most_ms.min(LOOK_AGAIN_MS);
         }
         let due_ms = self.next_deadline_ms(now_ms).unwrap_or(i64::MAX);
+        // What is overdue while the thread is held stays so: it waits for the group too.
+        let due_ms = if is_held && due_ms <= now_ms { i64::MAX } else { due_ms };
         due_ms.saturating_sub(now_ms).min(most_ms).max(0)
     }
 

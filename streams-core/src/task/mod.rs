@@ -346,7 +346,6 @@ impl Task {
     }
 
     /// Until when its records wait for those of another input or task, if they do (ms since the Unix epoch).
-    #[cfg(any(feature = "kafka", test))]
     pub(crate) fn idles_until_ms(&self, now_ms: i64) -> Option<i64> {
         match self
             .idle

@@ -209,8 +209,8 @@ fn a_thread_whose_records_wait_for_the_next_epoch_knows_that_it_may_sleep() {
         core.accept(&mut process.shell.fetch(&world.broker, 100)).unwrap();
         core.set_memory(0, 100);
         while core.process(now_ms, 1).unwrap() > 0 {}
-        assert!(core.buffered() > 0 && core.waits_for_group(now_ms), "{guarantee:?}");
+        assert!(core.buffered() > 0 && core.wait_ms(now_ms, 100) > 0, "{guarantee:?}");
         core.on_epoch(core.group().clone());
-        assert!(!core.waits_for_group(now_ms), "{guarantee:?}");
+        assert_eq!(core.wait_ms(now_ms, 100), 0, "{guarantee:?}");
     }
 }
