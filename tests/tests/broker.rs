@@ -36,6 +36,8 @@ mod identity;
 mod invalid;
 #[path = "broker/lifecycle.rs"]
 mod lifecycle;
+#[path = "broker/markers.rs"]
+mod markers;
 #[path = "broker/membership.rs"]
 mod membership;
 #[path = "broker/moving.rs"]

@@ -1,7 +1,7 @@
 //! The commit: close the epoch, send, flush, name the offsets, commit, apply. Each is one step, so a test can stop
 //! after any of them.
 
-use super::adaptive::{BUSY_MARKERS_MS, markers_ms, pause_ms};
+use super::adaptive::BUSY_MARKERS_MS;
 use super::core::StreamThreadCore;
 use super::effect::{Effect, Outcome};
 use super::meter::CommitSample;
@@ -61,11 +61,28 @@ impl StreamThreadCore {
     }
 
     fn adaptive_pause_ms(&self) -> i64 {
-        pause_ms(
-            self.commit_before_took_ms,
-            self.last_commit_took_ms,
-            self.settings.commit_pipelined,
-        )
+        self.pace.pause_ms(self.settings.commit_pipelined)
+    }
+
+    /// A transaction has ended and is applied. If the next one waits for its markers, `watch` is called: with `true` the shell
+    /// promises to find out about them, and to call [`on_markers`](Self::on_markers). Without that their time is guessed.
+    ///
+    /// ```
+    /// # use streams_core::runtime::StreamThreadCore;
+    /// fn applied(core: &mut StreamThreadCore, questions: &std::sync::mpsc::Sender<()>) {
+    ///     core.watch_markers(|| questions.send(()).is_ok());
+    /// }
+    /// ```
+    pub fn watch_markers(&mut self, watch: impl FnOnce() -> bool) {
+        let waits = self.is_transactional() && self.settings.commit_pipelined && self.is_commit_near();
+        if waits && self.has_uncommitted() && watch() {
+            self.pace.watched();
+        }
+    }
+
+    /// The end of a [watch](Self::watch_markers): whether the markers are known to be written at `now_ms`, the wall clock.
+    pub fn on_markers(&mut self, are_written: bool, now_ms: i64) {
+        self.pace.told(are_written.then(|| now_ms - self.last_commit_ms));
     }
 
     /// Whether all that had arrived is processed. Not whether the log ends here: records that come one by one, each
@@ -155,7 +172,7 @@ impl StreamThreadCore {
     /// From when on what waits may be sent in a transaction; `None` while it is too little.
     pub(super) fn next_send_ms(&self) -> Option<i64> {
         let (after_ms, least_bytes) = match self.is_commit_near() {
-            true => (markers_ms(self.commit_before_took_ms, self.last_commit_took_ms), 1),
+            true => (self.pace.markers_ms(), 1),
             false if self.has_ordered_output() => (BUSY_MARKERS_MS, 1),
             false => (BUSY_MARKERS_MS, self.settings.send_bytes),
         };
@@ -278,11 +295,10 @@ impl StreamThreadCore {
             return; // applied because memory was short; its commit comes when it is due
         }
         self.last_commit_ms = now_ms;
-        self.commit_before_took_ms = self.last_commit_took_ms;
-        self.last_commit_took_ms = now_ms - closed.started_ms;
+        self.pace.committed(now_ms - closed.started_ms);
         let records = closed.reports.acknowledged;
         self.commits.note(CommitSample {
-            took_ms: self.last_commit_took_ms,
+            took_ms: self.pace.took_ms,
             open_ms: closed.open_ms,
             records,
             bytes: closed.reports.bytes,
@@ -292,7 +308,7 @@ impl StreamThreadCore {
             epoch,
             tasks = closed.tasks.len(),
             records,
-            took_ms = self.last_commit_took_ms,
+            took_ms = self.pace.took_ms,
             result = "committed",
             "committed"
         );

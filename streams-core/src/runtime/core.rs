@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::adaptive::Pace;
 use super::control::{Controls, Throttle};
 use super::effect::GroupIdentity;
 use super::epoch_size::EpochSize;
@@ -78,8 +79,7 @@ pub struct StreamThreadCore {
     /// What was planned last is a commit.
     pub(super) commit_had_turn: bool,
     pub(super) last_commit_ms: i64,
-    pub(super) last_commit_took_ms: i64,
-    pub(super) commit_before_took_ms: i64,
+    pub(super) pace: Pace,
     pub(super) last_purge_ms: i64,
     pub(super) purgeable: BTreeMap<TopicPartition, i64>,
     pub(super) start_up_after_ms: i64,
@@ -172,8 +172,7 @@ impl StreamThreadCore {
             commit_now: false,
             commit_had_turn: false,
             last_commit_ms: now_ms,
-            last_commit_took_ms: 0,
-            commit_before_took_ms: 0,
+            pace: Pace::default(),
             last_purge_ms: now_ms,
             purgeable: BTreeMap::new(),
             start_up_after_ms: 0,

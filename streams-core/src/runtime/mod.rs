@@ -38,6 +38,8 @@ mod tests;
 
 pub use self::core::StreamThreadCore;
 pub use crate::task::CommittedOffset;
+#[cfg(feature = "kafka")]
+pub(crate) use adaptive::WATCHED_MARKERS_MS;
 pub use control::Controls;
 pub use effect::{
     Assignment, CallFailure, ChangelogRestore, Effect, FailureClass, GroupIdentity, Outcome, Reports, ResetTo,

@@ -141,7 +141,7 @@ impl StreamThreadCore {
             totals: self.totals,
             counters,
             transaction_began_ms: self.transaction_began_ms,
-            last_commit_took_ms: self.last_commit_took_ms,
+            last_commit_took_ms: self.pace.took_ms,
             cache_bytes: self.budget.used_bytes(),
             overlay_bytes: self.running().map(Task::overlay_bytes).sum(),
             outbox_bytes: self.outbox_bytes(),

@@ -147,6 +147,11 @@ impl World<'_> {
 
     /// Tells the core how a call of a commit ended that was made while it went on, if one has.
     fn look_at_commit(&mut self, thread: &mut Thread) -> ProcessResult<bool> {
+        // News of markers comes at any time, right or wrong: nothing may depend on it.
+        if self.rng.below(3) == 0 {
+            let clock_ms = self.clock_ms(thread.key.instance);
+            thread.core.on_markers(self.rng.below(4) > 0, clock_ms);
+        }
         match thread.answered.take() {
             Some(number) => self.hear(thread, number).map(|()| true),
             None => Ok(false),

@@ -179,7 +179,9 @@ impl World<'_> {
             }
             Effect::Apply { .. } => {
                 thread.core.apply(clock_ms)?;
-                Outcome::Done
+                thread.core.on_outcome(Outcome::Done, clock_ms)?;
+                thread.core.watch_markers(|| self.rng.below(4) > 0);
+                return Ok(None);
             }
             Effect::Acknowledge { tasks, standbys } => {
                 let owned = MembershipCommand::Owned {

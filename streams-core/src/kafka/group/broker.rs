@@ -31,15 +31,15 @@ const CLUSTER_AUTHORIZATION_FAILED: i16 = 31;
 const TRANSACTIONAL_ID_AUTHORIZATION_FAILED: i16 = 53;
 
 /// A connection to one broker.
-struct Session {
-    connection: Connection,
+pub(super) struct Session {
+    pub(super) connection: Connection,
     offers: ApiVersionsResponse,
     target: GroupTarget,
 }
 
 impl Session {
     /// To the first bootstrap server that answers.
-    fn any(target: &GroupTarget) -> Result<Self, SessionError> {
+    pub(super) fn any(target: &GroupTarget) -> Result<Self, SessionError> {
         let mut last = SessionError::Retry("bootstrap.servers names no server".to_owned());
         for server in servers(&target.bootstrap) {
             match Self::to(&server, target) {
@@ -50,7 +50,7 @@ impl Session {
         Err(last)
     }
 
-    fn to(server: &str, target: &GroupTarget) -> Result<Self, SessionError> {
+    pub(super) fn to(server: &str, target: &GroupTarget) -> Result<Self, SessionError> {
         let (connection, offers) = connect(server, target)?;
         Ok(Session {
             connection,
@@ -59,7 +59,7 @@ impl Session {
         })
     }
 
-    fn ask<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, Failed> {
+    pub(super) fn ask<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, Failed> {
         if self.offers.highest(R::API_KEY, version) != Some(version) {
             return Err(Failed::Fatal(MembershipError::RequestUnknown {
                 server: self.connection.server().to_owned(),

@@ -19,6 +19,7 @@ mod once;
 mod session;
 mod streams;
 mod thread;
+mod transaction;
 mod whole;
 
 #[cfg(test)]
@@ -48,6 +49,7 @@ pub use self::broker::{
 pub(crate) use self::broker::{known_by_each_broker, may_read_group, may_write_transactions, offers_of};
 pub use self::classic::TopicKeeper;
 pub use self::once::{describe_group, leave_classic, leave_consumer, leave_surplus};
+pub(crate) use self::transaction::TransactionWatch;
 pub(crate) use self::whole::offsets_so_far;
 pub use self::whole::{
     CommittedOffsets, WhenEmpty, committed_offsets, delete_group, describe_classic_group, describe_consumer_group,

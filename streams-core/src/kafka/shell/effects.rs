@@ -9,6 +9,7 @@ use super::cluster::{Cluster, failure_of};
 use super::committed::CommittedReader;
 use super::committer::{CommitCall, Committer, GRACE_MS, ProducerCall, Returned, SLICE_MS};
 use super::hooks;
+use super::markers::MarkersWatch;
 use super::offsets;
 use super::restorer::Restorer;
 use super::sizes::Sizes;
@@ -31,6 +32,8 @@ pub(super) struct Clients {
     /// Away while the committer makes a call with it.
     pub(super) producer: Option<TransactionalProducer>,
     pub(super) committer: Committer,
+    /// Where there are transactions.
+    pub(super) markers: Option<MarkersWatch>,
     /// `commit.pipelined`: whether the stream thread goes on while the committer works.
     pub(super) pipelined: bool,
     /// Whether there are transactions (exactly once).
@@ -65,6 +68,7 @@ impl Clients {
         // What a slow commit is made of, for those who look.
         let traced = tracing::enabled!(tracing::Level::TRACE).then(|| (effect.name(), Watch::start()));
         let now_ms = clock.now_ms();
+        let applies = matches!(effect, Effect::Apply { .. });
         let outcome = self.outcome_of(effect, core, now_ms)?;
         if let Some((effect, watch)) = traced {
             tracing::trace!(effect, took_us = watch.elapsed_us(), "carried out");
@@ -72,7 +76,11 @@ impl Clients {
         if let Some(outcome) = outcome {
             // A call that fails has often waited. The pause before the next try, and a transaction's age, go by its end.
             let has_failed = matches!(outcome, Outcome::Failed(_));
-            return core.on_outcome(outcome, if has_failed { clock.now_ms() } else { now_ms });
+            core.on_outcome(outcome, if has_failed { clock.now_ms() } else { now_ms })?;
+            if let Some(markers) = self.markers.as_mut().filter(|_| applies && !has_failed) {
+                core.watch_markers(|| markers.ask());
+            }
+            return Ok(());
         }
         if !self.pipelined && self.committer.is_busy() {
             self.look_at_commit(core, self.committer.bound_ms(), || clock.now_ms())?;
@@ -200,13 +208,17 @@ impl Clients {
             .map(|()| None)
     }
 
-    /// Tells the core how a call of a commit ended, if one has; answers whether one has. Waits up to `timeout_ms` for it.
+    /// Tells the core how a call of a commit ended, if one has; answers whether one has. Waits up to `timeout_ms` for it. Tells it
+    /// of the last commit's markers too.
     pub(super) fn look_at_commit(
         &mut self,
         core: &mut StreamThreadCore,
         timeout_ms: u64,
         now_ms: impl Fn() -> i64,
     ) -> ProcessResult<bool> {
+        if let Some(are_written) = self.markers.as_mut().and_then(MarkersWatch::answer) {
+            core.on_markers(are_written, now_ms());
+        }
         let mut finished = match timeout_ms {
             0 => self.committer.try_finished()?,
             _ => self.committer.wait_finished(timeout_ms)?,

@@ -15,6 +15,7 @@ use super::counts::Counts;
 use super::effects::Clients;
 use super::instance::{Inner, ThreadHandle, lock};
 use super::internal_topics::InternalTopics;
+use super::markers::MarkersWatch;
 use super::operate::Seen;
 use super::restorer::Restorer;
 use super::sizes::Sizes;
@@ -25,7 +26,8 @@ use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::group::{
-    ClassicMembership, MembershipConfig, StreamsMembership, TopicKeeper, leave_consumer, leave_surplus,
+    ClassicMembership, MembershipConfig, StreamsMembership, TopicKeeper, TransactionWatch, leave_consumer,
+    leave_surplus,
 };
 use crate::membership::{MembershipError, TaskGate};
 use crate::metrics::activity::ActivitySampler;
@@ -107,6 +109,11 @@ impl Launcher {
         consumer.know(sources.map(|topic| &**topic));
         let target = group_target(config, ids, number)?;
         let committed = CommittedReader::new(target.clone());
+        let producer_config = with_tokens(config, queues.producer(config.producer_properties(ids, number)));
+        let markers = producer_config.get("transactional.id").and_then(|id| {
+            let watch = TransactionWatch::new(target.clone(), id.to_owned());
+            MarkersWatch::start(&ids.stream_thread(number), watch, consumer.wake_handle())
+        });
         let mut membership = MembershipConfig::new(
             target,
             member_id,
@@ -148,6 +155,7 @@ impl Launcher {
             producer: None,
             buffer_metrics: BufferMetrics::new(&ids.stream_thread(number)),
             committer,
+            markers,
             pipelined: config.commit_pipelined,
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
             sizes: Sizes::new(
@@ -155,7 +163,7 @@ impl Launcher {
                 dead_letters.as_deref(),
                 &config.producer_properties(ids, number),
             ),
-            producer_config: with_tokens(config, queues.producer(config.producer_properties(ids, number))),
+            producer_config,
             cluster: Cluster::new(admin(with_tokens(config, config.admin_properties(ids)))?),
             restorer: Restorer::new(
                 with_tokens(

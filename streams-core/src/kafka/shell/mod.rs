@@ -17,6 +17,7 @@ mod internal_topics;
 mod lags;
 mod launch;
 mod logs;
+mod markers;
 mod offsets;
 mod operate;
 mod overview;

@@ -1,4 +1,4 @@
-//! FindCoordinator v3 and v4: which broker leads a group.
+//! FindCoordinator v3 and v4: which broker leads a group, or a transactional id.
 //!
 //! Source: `FindCoordinatorRequest.json`, `FindCoordinatorResponse.json`, KIP-699 (several keys a request, from 3.0 on).
 
@@ -9,6 +9,8 @@ use super::wire::{Reader, Wire, WireError, Writer};
 pub const VERSIONS: (i16, i16) = (3, 4);
 /// Key type of groups.
 const GROUP: i8 = 0;
+/// Key type of transactional ids.
+const TRANSACTION: i8 = 1;
 
 /// Asks for the coordinator of one group.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,10 +19,17 @@ pub struct FindCoordinatorRequest {
     pub group_id: String,
 }
 
+/// Asks for the coordinator of one transactional id.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FindTransactionCoordinatorRequest {
+    /// The id.
+    pub transactional_id: String,
+}
+
 /// A coordinator, or why there is none.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coordinator {
-    /// The group.
+    /// The group or the transactional id.
     pub key: String,
     /// Broker id; -1 with an error.
     pub node_id: i32,
@@ -40,14 +49,7 @@ impl Request for FindCoordinatorRequest {
     const API_KEY: i16 = 10;
 
     fn write(&self, version: i16, out: &mut Writer) {
-        if version < 4 {
-            out.string(&self.group_id);
-            out.i8(GROUP);
-        } else {
-            out.i8(GROUP);
-            out.list(std::slice::from_ref(&self.group_id));
-        }
-        out.no_tags();
+        write_key(GROUP, &self.group_id, version, out);
     }
 
     fn read_response(version: i16, bytes: &mut Reader<'_>) -> Result<Vec<Coordinator>, WireError> {
@@ -59,6 +61,30 @@ impl Request for FindCoordinatorRequest {
         bytes.skip_tags()?;
         Ok(coordinators)
     }
+}
+
+impl Request for FindTransactionCoordinatorRequest {
+    type Response = Vec<Coordinator>;
+    const API_KEY: i16 = FindCoordinatorRequest::API_KEY;
+
+    fn write(&self, version: i16, out: &mut Writer) {
+        write_key(TRANSACTION, &self.transactional_id, version, out);
+    }
+
+    fn read_response(version: i16, bytes: &mut Reader<'_>) -> Result<Vec<Coordinator>, WireError> {
+        FindCoordinatorRequest::read_response(version, bytes)
+    }
+}
+
+fn write_key(key_type: i8, key: &String, version: i16, out: &mut Writer) {
+    if version < 4 {
+        out.string(key);
+        out.i8(key_type);
+    } else {
+        out.i8(key_type);
+        out.list(std::slice::from_ref(key));
+    }
+    out.no_tags();
 }
 
 /// The answer about the one group that was asked for, which it does not name.

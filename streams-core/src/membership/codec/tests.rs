@@ -230,6 +230,18 @@ fn the_header_has_tags_from_flexible_versions_on() {
 }
 
 #[test]
+fn the_coordinator_of_a_transactional_id_is_asked_for_by_another_key_type() {
+    let transactional_id = "t".to_owned();
+    let find = encode_request(
+        &super::coordinator::FindTransactionCoordinatorRequest { transactional_id },
+        4,
+        2,
+        "",
+    );
+    assert_eq!(find, [0, 0, 0, 16, 0, 10, 0, 4, 0, 0, 0, 2, 0, 0, 0, 1, 2, 2, b't', 0]);
+}
+
+#[test]
 fn api_versions_tell_features_and_fall_back_to_version_0() {
     let mut out = Writer::new();
     out.i16(0);

@@ -1,6 +1,7 @@
 //! The core in a small world: a broker in memory that outlives the process, a process that can be killed after any effect.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic)]
 
+mod adaptive;
 mod at_least_once;
 mod at_most_once;
 mod clocks;

@@ -411,33 +411,6 @@ fn rule_1_11_a_slow_record_now_and_then_costs_few_time_outs() {
 }
 
 #[test]
-fn a_transaction_begins_before_its_adaptive_commit_is_due_though_no_record_wakes_the_thread() {
-    let mut world = World::new(copy(), 0);
-    world.settings.commit_interval_ms = 60_000;
-    world.start();
-    world.feed([("a", 1)]);
-    world.run_to(|effect| matches!(effect, Effect::Apply { .. }));
-    let (mut now_ms, mut times_ms) = (world.now_ms, BTreeMap::new());
-    world.feed([("a", 2)]);
-    let process = world.process.as_mut().unwrap();
-    let (core, shell) = (&mut process.core, &mut process.shell);
-    let apply = Effect::Apply { epoch: core.epoch };
-    shell.perform(apply, core, &mut world.broker, now_ms).unwrap();
-    core.accept(&mut shell.fetch(&world.broker, 10)).unwrap();
-    assert_eq!(core.process(now_ms, 10).unwrap(), 1);
-    while let Some(due_ms) = core.next_deadline_ms(now_ms) {
-        assert!(due_ms > now_ms, "the thread would not sleep: {times_ms:?}");
-        now_ms = due_ms;
-        while let Some(effect) = core.next_effect(now_ms).unwrap() {
-            times_ms.insert(effect.name(), now_ms);
-            shell.perform(effect, core, &mut world.broker, now_ms).unwrap();
-        }
-    }
-    assert!(times_ms["send"] < times_ms["flush"], "{times_ms:?}");
-    assert_eq!(world.all("out").len(), 2);
-}
-
-#[test]
 fn rule_1_12_what_waits_behind_a_slow_commit_has_a_bound_far_below_the_memory() {
     let mut world = World::new(copy(), 0);
     world.settings.send_bytes = 16;

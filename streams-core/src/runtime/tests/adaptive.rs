@@ -1,0 +1,89 @@
+//! When the transaction behind an adaptive commit begins, and when it is committed.
+
+use std::collections::BTreeMap;
+
+use super::World;
+use super::nodes::{copy, counting};
+use crate::runtime::Effect;
+use crate::topology::Topology;
+
+/// Right behind the first commit, beside which so many records were processed.
+fn applied(topology: Topology, beside: usize) -> World {
+    let mut world = World::new(topology, 1 << 20);
+    world.settings.commit_interval_ms = 60_000;
+    world.start();
+    world.feed([("a", 1)]);
+    world.run_to(|effect| matches!(effect, Effect::Apply { .. }));
+    world.feed((0..beside).map(|_| ("a", 2)));
+    let process = world.process.as_mut().unwrap();
+    let (core, shell) = (&mut process.core, &mut process.shell);
+    let apply = Effect::Apply { epoch: core.epoch };
+    shell.perform(apply, core, &mut world.broker, world.now_ms).unwrap();
+    core.accept(&mut shell.fetch(&world.broker, 10)).unwrap();
+    assert_eq!(core.process(world.now_ms, 10).unwrap(), beside);
+    world
+}
+
+/// How long after that commit each effect of the next comes, in a thread that sleeps as it is told and that no record wakes.
+fn times_ms(world: &mut World, from_ms: i64) -> BTreeMap<&'static str, i64> {
+    let process = world.process.as_mut().unwrap();
+    let (core, shell) = (&mut process.core, &mut process.shell);
+    let (mut now_ms, mut times_ms) = (world.now_ms + from_ms, BTreeMap::new());
+    while core.has_uncommitted() {
+        while let Some(effect) = core.next_effect(now_ms).unwrap() {
+            times_ms.entry(effect.name()).or_insert(now_ms - world.now_ms);
+            shell.perform(effect, core, &mut world.broker, now_ms).unwrap();
+        }
+        let wait_ms = core.wait_ms(now_ms, 1_000);
+        assert!(wait_ms > 0, "the thread would not sleep: {times_ms:?}");
+        now_ms += wait_ms;
+    }
+    assert_eq!(world.all("out").len(), 2);
+    times_ms
+}
+
+#[test]
+fn a_transaction_begins_before_its_adaptive_commit_is_due_though_no_record_wakes_the_thread() {
+    let times_ms = times_ms(&mut applied(copy(), 1), 0);
+    assert!(
+        0 < times_ms["send"] && times_ms["send"] < times_ms["flush"],
+        "{times_ms:?}"
+    );
+}
+
+#[test]
+fn a_transaction_begins_when_the_markers_before_it_are_told_to_be_written() {
+    for written_ms in [1, 30] {
+        let mut world = applied(copy(), 1);
+        let now_ms = world.now_ms + written_ms;
+        world.core().watch_markers(|| true);
+        assert!(world.core().next_effect(now_ms).unwrap().is_none());
+        world.core().on_markers(true, now_ms);
+        assert_eq!(times_ms(&mut world, written_ms)["begin"], written_ms);
+    }
+}
+
+/// Also with a cache, whose outputs come with the commit.
+#[test]
+fn news_of_markers_that_never_comes_holds_a_commit_up_for_a_moment_only() {
+    for topology in [copy(), counting()] {
+        let mut world = applied(topology, 1);
+        world.core().watch_markers(|| true);
+        assert_eq!(times_ms(&mut world, 0)["flush"], 51);
+    }
+}
+
+#[test]
+fn nobody_is_asked_about_markers_that_nothing_waits_for() {
+    let changes: [(usize, fn(&mut World)); 3] = [
+        (0, |_| {}),
+        (1, |world| world.core().settings.commit_adaptive = false),
+        (1, |world| world.core().settings.commit_pipelined = false),
+    ];
+    for (beside, change) in changes {
+        let (mut world, mut is_asked) = (applied(copy(), beside), false);
+        change(&mut world);
+        world.core().watch_markers(|| std::mem::replace(&mut is_asked, true));
+        assert!(!is_asked);
+    }
+}

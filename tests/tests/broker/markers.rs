@@ -1,0 +1,102 @@
+//! The question about the markers of a commit: brokers understand it, and an application does without its answer.
+
+use std::sync::mpsc::{Receiver, channel};
+
+use streams_core::membership::codec::decode_response;
+use streams_core::membership::codec::transactions::{self, DescribeTransactionsRequest};
+use streams_dsl::KafkaStreams;
+use streams_tests::local::{LIMIT, Local, expected, stop};
+
+use crate::membership::proxy::Proxy;
+
+const END_TXN: i16 = 26;
+const DESCRIBE_TRANSACTIONS: i16 = 65;
+
+struct Copying {
+    proxy: Proxy,
+    app: Local,
+    streams: KafkaStreams,
+    processed: Receiver<()>,
+    records: i64,
+}
+
+impl Copying {
+    fn start(case: &str) -> Self {
+        let (proxy, (tell, processed)) = (Proxy::start(streams_tests::broker().bootstrap()), channel());
+        let app = Local::new(case, &[("in", 1), ("out", 1)], move |builder, names| {
+            let (stream, tell) = (builder.stream::<String, String>(names.of("in")), tell.clone());
+            stream.peek(move |_, _| tell.send(()).unwrap()).to(names.of("out"));
+        })
+        .with("bootstrap.servers", &proxy.address());
+        Copying {
+            streams: app.start_running(),
+            proxy,
+            app,
+            processed,
+            records: 0,
+        }
+    }
+
+    fn process_one(&mut self) {
+        self.records += 1;
+        self.app.produce("in", &[("a", Some("x"), self.records)]);
+        self.processed.recv_timeout(LIMIT).unwrap();
+    }
+
+    /// Two records, the second processed while the commit of the first is on its way.
+    fn commit_twice_in_a_row(&mut self) {
+        let ((arrive, arrived), (release, released)) = (channel(), channel::<()>());
+        self.proxy.before_answer(END_TXN, move || {
+            arrive.send(()).unwrap();
+            let _ = released.recv_timeout(LIMIT);
+        });
+        self.process_one();
+        arrived.recv_timeout(LIMIT).unwrap();
+        self.process_one();
+        drop(release);
+        self.app.wait_committed(&self.streams, "in", self.records);
+    }
+
+    fn end(self) {
+        stop(&self.streams);
+        let rows: Vec<_> = (1..=self.records).map(|time| ("a", "x", time)).collect();
+        assert_eq!(self.app.rows("out"), expected(&rows));
+    }
+}
+
+#[test]
+fn the_coordinator_tells_of_the_transaction_that_the_next_one_waits_for() {
+    let (mut copying, (tell, told)) = (Copying::start("markers-told"), channel());
+    copying
+        .proxy
+        .misreport(DESCRIBE_TRANSACTIONS, move |answer| tell.send(answer.clone()).unwrap());
+    copying.commit_twice_in_a_row();
+    let answer = told.recv_timeout(LIMIT).unwrap();
+    let correlation_id = i32::from_be_bytes(answer[..4].try_into().unwrap());
+    let told = decode_response::<DescribeTransactionsRequest>(transactions::VERSION, correlation_id, &answer).unwrap();
+    assert!(
+        matches!(&told[..], [one] if one.error_code == 0 && one.producer_id >= 0),
+        "{told:?}"
+    );
+    copying.end();
+}
+
+#[test]
+fn commits_go_on_when_the_answer_about_markers_does_not_come_or_makes_no_sense() {
+    for hangs in [true, false] {
+        let mut copying = Copying::start("markers-untold");
+        let ((arrive, arrived), (release, released)) = (channel(), channel::<()>());
+        copying.proxy.misreport(DESCRIBE_TRANSACTIONS, move |answer| {
+            arrive.send(()).unwrap();
+            match hangs {
+                true => drop(released.recv()),
+                false => answer.truncate(7),
+            }
+        });
+        copying.commit_twice_in_a_row();
+        arrived.recv_timeout(LIMIT).unwrap();
+        copying.commit_twice_in_a_row();
+        copying.end();
+        drop(release);
+    }
+}
