@@ -60,6 +60,10 @@ impl BulkRows {
             self.bytes.truncate(at);
             return false;
         };
+        if self.bytes.len() == at {
+            // An empty key without a value: the next record would begin at the same place, and the sort could take it for the earlier.
+            self.bytes.push(0);
+        }
         self.rows.push(Row {
             order: 0,
             at,
@@ -259,6 +263,29 @@ mod tests {
         );
     }
 
+    /// Among many: few rows are sorted in a way that leaves equal ones as they came.
+    #[test]
+    fn records_without_any_byte_keep_their_order() {
+        let values = [None, Some(&b""[..]), Some(&b"1"[..])];
+        for (first, last) in values.iter().flat_map(|first| values.map(|last| (*first, last))) {
+            for place in 0..200_u8 {
+                let mut rows = BulkRows {
+                    has_files: true,
+                    ..BulkRows::default()
+                };
+                for number in 0..200_u8 {
+                    if number == place {
+                        rows.add(b"", first);
+                        rows.add(b"", last);
+                    }
+                    rows.add(&[number.wrapping_mul(37)], None);
+                }
+                let expected = (Vec::new(), last.map(<[u8]>::to_vec));
+                assert_eq!(taken(&mut rows).first(), Some(&expected), "behind {first:?} at {place}");
+            }
+        }
+    }
+
     #[test]
     fn deletions_are_kept_once_a_file_may_hold_their_rows() {
         let mut rows = BulkRows::default();
@@ -291,7 +318,8 @@ mod tests {
             b"a-much-longer-beginning-of-keys/",
         ]);
         let rest = prop::collection::vec(prop::sample::select(vec![0_u8, 1, 255]), 0..20);
-        (beginning, rest).prop_map(|(beginning, rest)| [beginning, &rest].concat())
+        let alike = (beginning, rest).prop_map(|(beginning, rest)| [beginning, &rest].concat());
+        prop_oneof![9 => alike, 1 => Just(Vec::new())]
     }
 
     proptest! {
