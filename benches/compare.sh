@@ -10,8 +10,8 @@
 # compiled its transactions' code, one measures its compiler. KAFKA_HEAP_OPTS and KAFKA_JVM_PERFORMANCE_OPTS have flags for its JVM, such as
 # another garbage collector. One more WHO, "in-turns", is "adaptive" under a writer that makes as few requests as Java's (see
 # src/bin/latency.rs). Each line ends with the processor time that the host took away (`stolen`): beyond a few per cent one measures that.
-# AWAKE=1 keeps the processors from going to sleep, for all alike (see src/machine.rs): a virtual machine is slow to wake them. The first WARMUP_S
-# (5) seconds of a round are not measured; with new topics and clients the broker compiles again for about 20.
+# AWAKE=1 keeps the processors from going to sleep, for all alike (see src/machine.rs): a virtual machine is slow to wake them. The WHO "asleep"
+# is "adaptive" without that. The first WARMUP_S (5) seconds of a round are not measured; with new topics and clients the broker compiles again for about 20.
 # GUARANTEES=1 measures what exactly-once costs: MODES (default "copy:10000 sum:10000") under at-least-once and under WHO
 # ("exactly-once depth-0", the second without pipelining), all with COMMIT_MS (100) between commits; see src/bin/contest.rs. One round is off by
 # a tenth or more: take 30.
@@ -50,7 +50,7 @@ harness() { java -Xmx1g -cp "$work/classes:$work/libs/*" StreamsPeer "$@"; }
 
 bash tests/peers/broker.sh "$work/broker" "$port" "$work/libs" >"$work/broker.log" 2>&1 &
 broker=$!
-trap 'kill "$broker" 2>/dev/null; wait "$broker" 2>/dev/null || true; rm -rf "$work/broker" "$work/state"' EXIT
+trap '[ -z "${awake:-}" ] || kill -KILL "$awake" || true; kill "$broker" 2>/dev/null; wait "$broker" 2>/dev/null || true; rm -rf "$work/broker" "$work/state"' EXIT
 bash tests/peers/broker.sh --wait "$port"
 
 median() { sort -n | awk '{ v[NR] = $1 } END { print (NR % 2) ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2 }'; }
@@ -89,7 +89,9 @@ if [ -n "${RATE:-}" ]; then
     if [ -n "${AWAKE:-}" ]; then
         chrt --idle 0 true # ends the script where that can't be had
         chrt --idle 0 "$work/latency" awake &
+        awake=$!
     fi
+    echo "# AWAKE=${AWAKE:-} WARMUP_S=${WARMUP_S:-5} broker: ${KAFKA_HEAP_OPTS:-} ${KAFKA_JVM_PERFORMANCE_OPTS:-}"
     ADAPTIVE=true SECONDS_EACH=${WARM_S:-180} latency warm-up "$work/peer"
     for round in $(seq "$rounds"); do
         for who in ${WHO:-alone adaptive interval depth-0 java}; do
@@ -102,6 +104,11 @@ if [ -n "${RATE:-}" ]; then
                     "$work/latency" "alone-$round" "alone-$round" "$RATE" "${SECONDS_EACH:-30}" "$bytes"
                     ;;
                 adaptive) ADAPTIVE=true latency "adaptive-$round" "$work/peer" ;;
+                asleep)
+                    kill -STOP "${awake:?WHO: asleep goes with AWAKE=1}"
+                    ADAPTIVE=true latency "asleep-$round" "$work/peer"
+                    kill -CONT "$awake"
+                    ;;
                 in-turns) ADAPTIVE=true TURN_MS=2 latency "in-turns-$round" "$work/peer" ;;
                 interval) latency "interval-$round" "$work/peer" ;;
                 depth-0) PIPELINED=false latency "depth-0-$round" "$work/peer" ;;
