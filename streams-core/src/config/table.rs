@@ -139,7 +139,7 @@ pub static TABLE: &[Key] = &[
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
         .note("Deprecated name of `production.exception.handler`, which wins."),
-    ours("commit.adaptive", Boolean, "true", "Commit as soon as all that has arrived is processed, not only at the interval: at most a hundred times a second, and not before the last commit's markers are written (without `commit.pipelined`: with a pause four times as long as a commit takes)."),
+    ours("commit.adaptive", Boolean, "true", "Commit as soon as all that has arrived is processed, not only at the interval: at most a hundred times a second, and with a pause for the last commit's markers, about which the coordinator is asked (without `commit.pipelined`: with a pause four times as long as a commit takes)."),
     ours("commit.pipelined", Boolean, "true", "Process the next records while the last commit is on its way."),
     ours(
         "memory.max.bytes",

@@ -205,9 +205,9 @@ impl Standbys {
         self.slots.insert(id, StandbySlot::Waiting { state, after_ms });
     }
 
-    /// Its state is of no use now; it is opened anew after a longer while.
-    pub(super) fn rest(&mut self, id: TaskId, now_ms: i64) {
-        let (state, after_ms) = (None, now_ms + REST_MS);
+    /// Its state is of no use now; it is looked at again after a longer while, and opened anew if it is not given.
+    pub(super) fn rest(&mut self, id: TaskId, state: Option<TaskState>, now_ms: i64) {
+        let after_ms = now_ms + REST_MS;
         self.slots.insert(id, StandbySlot::Waiting { state, after_ms });
     }
 
@@ -292,7 +292,7 @@ impl StreamThreadCore {
             Some(RestoreFailure::Fatal(error)) => {
                 tracing::error!(task_id = %id, %error, "the standby's state can't be kept; it is opened again after a pause");
                 close(id, restored.state);
-                self.standbys.rest(id, now_ms);
+                self.standbys.rest(id, None, now_ms);
             }
             Some(RestoreFailure::Call(failure)) => {
                 tracing::info!(

@@ -51,7 +51,8 @@ impl StreamThreadCore {
 
     /// Whether records in hand can't get on before the group has said something, or the time for that is over.
     pub(super) fn waits_for_group(&self, now_ms: i64) -> bool {
-        let needs_a_commit = self.commit_blocks_processing() || (self.claims() && !self.has_claimed());
+        let needs_a_commit =
+            self.commit_blocks_processing() || self.epoch_size.room() == 0 || (self.claims() && !self.has_claimed());
         self.is_rejoining() || self.is_full_and_held(now_ms) || (self.hold.holds(now_ms) && needs_a_commit)
     }
 }

@@ -5,6 +5,7 @@ use std::sync::mpsc::{Receiver, channel};
 use streams_core::membership::codec::decode_response;
 use streams_core::membership::codec::transactions::{self, DescribeTransactionsRequest};
 use streams_dsl::KafkaStreams;
+use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, expected, stop};
 
 use crate::membership::proxy::Proxy;
@@ -78,6 +79,13 @@ fn the_coordinator_tells_of_the_transaction_that_the_next_one_waits_for() {
         matches!(&told[..], [one] if one.error_code == 0 && one.producer_id >= 0),
         "{told:?}"
     );
+    // It would not while it misses that answer.
+    copying.proxy.before_request(DESCRIBE_TRANSACTIONS, || {});
+    wait_until("the coordinator to be asked again", LIMIT, || {
+        copying.commit_twice_in_a_row();
+        Ok(!copying.proxy.is_armed())
+    })
+    .unwrap();
     copying.end();
 }
 

@@ -62,7 +62,7 @@ pub(super) fn judge(
         }
         Verdict::Stop { reason } => {
             let reason = format!(
-                "{reason} ({topic_partition}); if the changelog is right, delete the local state of task {id} to rebuild it"
+                "{reason} ({topic_partition}); if the changelog is right, delete the local state of task {id} to rebuild it, and that of its standbys"
             );
             return Err(Box::new(Error::TaskCorrupted {
                 task: id,

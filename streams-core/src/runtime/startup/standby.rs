@@ -92,10 +92,17 @@ impl StreamThreadCore {
             },
         };
         let followed = match opened {
-            Ok(Some(mut state)) => self.followed(id, &mut state, facts, now_ms).and_then(|changelogs| {
-                state.trust().map_err(|error| Error::state(id, error))?;
-                Ok(Some((state, changelogs)))
-            }),
+            Ok(Some(mut state)) => match self.followed(id, &mut state, facts, now_ms) {
+                Err(error) if matches!(*error, Error::TaskCorrupted { .. }) => {
+                    tracing::error!(task_id = %id, %error, "the standby keeps its rows and follows nothing; its task would stop here");
+                    // Closed, it would lose its stores in memory, and with them all that is known of the old log.
+                    return self.standbys.rest(id, Some(state), now_ms);
+                }
+                followed => followed.and_then(|changelogs| {
+                    state.trust().map_err(|error| Error::state(id, error))?;
+                    Ok(Some((state, changelogs)))
+                }),
+            },
             Ok(None) => Ok(None),
             Err(error) => Err(error),
         };
@@ -113,7 +120,7 @@ impl StreamThreadCore {
             Ok(None) => self.standbys.again(id, None, now_ms),
             Err(error) => {
                 tracing::error!(task_id = %id, %error, "the standby can't be taken up; it is tried again after a pause");
-                self.standbys.rest(id, now_ms);
+                self.standbys.rest(id, None, now_ms);
             }
         }
     }

@@ -1,8 +1,6 @@
 //! The next epoch is processed while the last one is on its way: whatever happens meanwhile, the outputs are those of a
 //! run that waits for each commit.
 
-use std::collections::BTreeMap;
-
 use super::World;
 use super::nodes::{copy, counting};
 use crate::TaskId;

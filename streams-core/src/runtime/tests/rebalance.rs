@@ -201,13 +201,18 @@ fn the_next_epoch_lets_commits_go_on_and_is_what_they_carry() {
 /// Else the shell would ask for records without a pause, for as long as the rebalance takes.
 #[test]
 fn a_thread_whose_records_wait_for_the_next_epoch_knows_that_it_may_sleep() {
-    for guarantee in GUARANTEES {
+    let bounds: [fn(&mut crate::runtime::StreamThreadCore); 2] =
+        [|core| core.set_memory(0, 100), |core| _ = core.epoch_size.timed_out()];
+    for (guarantee, bound) in GUARANTEES
+        .into_iter()
+        .flat_map(|guarantee| bounds.map(|bound| (guarantee, bound)))
+    {
         let (mut world, _) = rebalancing(guarantee);
         world.feed((0..100).map(|at| ("a", at)));
         let process = world.process.as_mut().unwrap();
         let (core, now_ms) = (&mut process.core, world.now_ms);
         core.accept(&mut process.shell.fetch(&world.broker, 100)).unwrap();
-        core.set_memory(0, 100);
+        bound(core);
         while core.process(now_ms, 1).unwrap() > 0 {}
         assert!(core.buffered() > 0 && core.wait_ms(now_ms, 100) > 0, "{guarantee:?}");
         core.on_epoch(core.group().clone());

@@ -481,6 +481,57 @@ fn rule_2_4_a_standby_beyond_the_end_of_its_changelog_is_restored_and_stops_noth
     });
 }
 
+/// Half a minute of the shell, beside changelogs of this topic id.
+fn beside_topic(world: &mut World, topic_id: u8) -> crate::error::ProcessResult {
+    let (process, broker) = (world.process.as_mut().unwrap(), &mut world.broker);
+    for _ in 0..30 {
+        while let Some(effect) = process.core.next_effect(world.now_ms)? {
+            let Effect::ListChangelogs { partitions } = effect else {
+                process.shell.perform(effect, &mut process.core, broker, world.now_ms)?;
+                continue;
+            };
+            let with_id = |at: TopicPartition| {
+                let facts = streams_state::ChangelogFacts {
+                    topic_id: Some([topic_id; 16]),
+                    log_start: 0,
+                    high_watermark: broker.log(&at).unwrap().high_watermark(),
+                    cleanup: streams_state::Cleanup::Compact,
+                    delete_retention_ms: i64::MAX,
+                    source_topic_committed: None,
+                    store: streams_state::StoreKind::KeyValue,
+                };
+                (at, facts)
+            };
+            let facts = partitions.into_iter().map(with_id).collect();
+            process.core.on_outcome(Outcome::Changelogs(facts), world.now_ms)?;
+        }
+        process.shell.follow(&mut process.core, broker, 100, world.now_ms)?;
+        world.now_ms += 1_000;
+    }
+    Ok(())
+}
+
+#[test]
+fn rule_2_4c_a_standby_whose_changelog_was_made_again_does_not_take_over_with_nothing() {
+    for disk in [Some(MemoryDisk::default()), None] {
+        let mut pair = Pair::counted();
+        pair.with_warm(|warm| {
+            warm.kill();
+            warm.disk = disk;
+            warm.start();
+            beside_topic(warm, 1).unwrap();
+            warm.broker
+                .log_mut(&TopicPartition::new(CHANGELOG, 1))
+                .unwrap()
+                .truncate(0);
+            beside_topic(warm, 2).unwrap();
+            assign(warm, 2, &TASKS[1..], &[]);
+            let text = beside_topic(warm, 2).unwrap_err().to_string();
+            assert!(text.contains("deleted and made again"), "{text}");
+        });
+    }
+}
+
 #[test]
 fn rule_2_4_a_standby_below_the_start_of_its_changelog_is_restored() {
     let mut pair = Pair::counted();
