@@ -47,6 +47,7 @@ pub(super) enum CommitCall {
 }
 
 /// What a call came to.
+#[allow(clippy::large_enum_variant, reason = "there is one at a time")]
 pub(super) enum Returned {
     Producer(TransactionalProducer, ProducerCall, Result<(), TxnError>),
     Offsets(Result<(), CallFailure>),
