@@ -86,6 +86,8 @@ impl<K, V> Children<K, V> {
 pub struct AnyNode {
     node: Rc<dyn Any>,
     types: &'static str,
+    /// Whether the node receives its parent's late records instead of its results.
+    takes_late: bool,
     pub(crate) reached: Rc<Cell<u64>>,
 }
 
@@ -97,8 +99,16 @@ impl AnyNode {
         AnyNode {
             node: Rc::new(Typed(node)),
             types: std::any::type_name::<(K, V)>(),
+            takes_late: false,
             reached: Rc::default(),
         }
+    }
+
+    /// Makes the node receive its parent's late records instead of its results; see [`NodeBuilder::late_children`].
+    #[must_use]
+    pub fn taking_late_records(mut self) -> Self {
+        self.takes_late = true;
+        self
     }
 
     fn typed<K: 'static, V: 'static>(&self) -> Option<Child<K, V>> {
@@ -124,6 +134,11 @@ pub trait NodeFactory: Send + Sync {
 
     /// Whether the node takes its records as the rows of a table.
     fn makes_table(&self) -> bool {
+        false
+    }
+
+    /// Returns whether the node is a sink with a custom partitioner.
+    fn has_partitioner(&self) -> bool {
         false
     }
 
@@ -273,7 +288,20 @@ impl<'a> NodeBuilder<'a> {
     /// # Errors
     /// When a child takes others; only a hand-made topology can bring that about.
     pub fn children<K: 'static, V: 'static>(&self) -> Result<Children<K, V>, TopologyError> {
-        let typed = self.children.iter().map(|(name, child)| {
+        self.typed_children(false)
+    }
+
+    /// Returns the children that receive the records this node drops as late. [`children`](Self::children) omits them.
+    ///
+    /// # Errors
+    /// When one of them takes other types.
+    pub fn late_children<K: 'static, V: 'static>(&self) -> Result<Children<K, V>, TopologyError> {
+        self.typed_children(true)
+    }
+
+    fn typed_children<K: 'static, V: 'static>(&self, late: bool) -> Result<Children<K, V>, TopologyError> {
+        let children = self.children.iter().filter(|(_, child)| child.takes_late == late);
+        let typed = children.map(|(name, child)| {
             child.typed::<K, V>().ok_or_else(|| TopologyError::Types {
                 parent: self.name.to_string(),
                 child: name.to_string(),

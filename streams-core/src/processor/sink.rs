@@ -65,6 +65,10 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
         Some((Format::of(&*self.key), Format::of(&*self.value)))
     }
 
+    fn has_partitioner(&self) -> bool {
+        self.partitioner.is_some()
+    }
+
     fn writing_to(&self, topic: &SourceTopic) -> Option<Arc<dyn NodeFactory>> {
         Some(Arc::new(TypedSink {
             target: SinkTarget::Fixed(topic.clone()),
