@@ -79,7 +79,7 @@ impl StreamThreadCore {
     }
 
     /// Whether records are claimed before they are processed.
-    pub(super) fn claims(&self) -> bool {
+    pub(crate) fn claims(&self) -> bool {
         self.settings.guarantee == ProcessingGuarantee::AtMostOnce
     }
 
