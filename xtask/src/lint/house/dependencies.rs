@@ -109,7 +109,8 @@ fn own_versions(path: &str, manifest: &str) -> Vec<Finding> {
 
 fn says_workspace(line: &str) -> bool {
     let squeezed: String = line.chars().filter(|c| !c.is_whitespace()).collect();
-    squeezed.contains("workspace=true")
+    // A path without a version is a member of this workspace.
+    squeezed.contains("workspace=true") || (squeezed.contains("path=") && !squeezed.contains("version="))
 }
 
 #[cfg(test)]
@@ -141,6 +142,8 @@ mod tests {
             "[dependencies]\na.workspace = true\nb = { workspace = true, optional = true }\n[features]\nc = []\n";
         let bad = "[package]\nversion = \"1\"\n[dev-dependencies]\n# why\na = \"1.0\"\n";
         assert!(own_versions("x/Cargo.toml", good).is_empty());
+        let by_path = "[dependencies]\na = { path = \"a\" }\nb = { path = \"b\", version = \"1\" }\n";
+        assert_eq!(own_versions("x/Cargo.toml", by_path).len(), 1);
         assert!(own_versions("fuzz/Cargo.toml", &format!("{bad}[workspace]\n")).is_empty());
         assert_eq!(
             own_versions("x/Cargo.toml", bad).first().map(|finding| finding.line),

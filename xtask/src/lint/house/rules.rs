@@ -97,7 +97,7 @@ pub(crate) fn long_files(texts: &[Text]) -> Vec<Finding> {
     let warning = |text: &Text| {
         let lines = text.text.lines().count();
         let message = format!("{lines} lines; past {LONG} look for the seam");
-        (text.path.ends_with(".rs") && (LONG + 1..=TOO_LONG).contains(&lines))
+        (is_handwritten_rust(text) && (LONG + 1..=TOO_LONG).contains(&lines))
             .then(|| Finding::new(&text.path, 0, message))
     };
     texts.iter().filter_map(warning).collect()
@@ -118,9 +118,13 @@ pub(crate) fn check_sources(sources: &[Source]) -> Vec<Finding> {
         .collect()
 }
 
+fn is_handwritten_rust(text: &Text) -> bool {
+    text.path.ends_with(".rs") && !text.text.starts_with("// @generated")
+}
+
 fn too_long(text: &Text) -> Vec<Finding> {
     let lines = text.text.lines().count();
-    if !text.path.ends_with(".rs") || lines <= TOO_LONG {
+    if !is_handwritten_rust(text) || lines <= TOO_LONG {
         return Vec::new();
     }
     vec![Finding::new(

@@ -135,6 +135,9 @@ fn files_have_at_most_700_lines() {
     assert!(long_files(&[lines(400)]).is_empty());
     assert_eq!(long_files(&[lines(401)]).len(), 1);
     assert!(long_files(&[lines(701)]).is_empty(), "refused already");
+    let mut generated = lines(701);
+    generated.text.insert_str(0, "// @generated\n");
+    assert!(check_texts(&[generated]).is_empty());
 }
 
 #[test]

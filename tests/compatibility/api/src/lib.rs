@@ -1,0 +1,34 @@
+//! Uses every public item of the release, so a breaking change is a compile error here (docs/compatibility.md).
+//!
+//! Each module has the items that its feature set adds. `paths` imports every item by every public path. `signatures`
+//! calls every function, builds or reads every struct, matches every enum and implements every trait.
+//!
+//! If this crate stops compiling, restore the old API. Do not edit the generated files.
+#![allow(unused, deprecated, clippy::all)]
+#![forbid(unsafe_code)]
+
+#[rustfmt::skip]
+mod no_features {
+    mod paths;
+    mod signatures;
+}
+
+#[cfg(feature = "default")]
+#[rustfmt::skip]
+mod default_features {
+    mod paths;
+    mod signatures;
+}
+
+#[cfg(feature = "all")]
+#[rustfmt::skip]
+mod all_features {
+    mod paths;
+    mod signatures;
+}
+
+/// Stands for an application's type that implements a library trait.
+struct Implementor<T>(T);
+
+/// Compiles only if the argument has type `T`.
+fn is<T>(_: T) {}
