@@ -1,9 +1,18 @@
-//! The application's topics as the broker knows them: partition counts and record sizes, told by the shell.
+//! The application's topics as the broker knows them: partition counts and limits, provided by the shell.
+
+pub(crate) mod limits;
+#[cfg(any(feature = "kafka", test))]
+#[cfg_attr(
+    not(feature = "kafka"),
+    allow(dead_code, reason = "only the shell describes findings")
+)]
+pub(crate) mod requirements;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::error::ProcessResult;
+use limits::{LimitSource, ProducerLimits, TopicLimits};
 
 /// Finds the partition counts of topics that the topology does not name, or that did not exist when the others were told.
 pub(crate) trait PartitionSource: std::fmt::Debug + Send + Sync {
@@ -19,6 +28,7 @@ pub struct Topics {
     max_request_bytes: Option<usize>,
     prefix: String,
     others: Option<Arc<dyn PartitionSource>>,
+    limits: Option<Arc<dyn LimitSource>>,
 }
 
 impl Topics {
@@ -31,6 +41,7 @@ impl Topics {
             max_request_bytes: None,
             prefix: format!("{application_id}-"),
             others: None,
+            limits: None,
         }
     }
 
@@ -73,9 +84,30 @@ impl Topics {
         self.max_request_bytes = Some(bytes);
     }
 
-    /// What the client takes; `usize::MAX` where there is none.
-    pub(crate) fn max_request_bytes(&self) -> usize {
-        self.max_request_bytes.unwrap_or(usize::MAX)
+    /// Sets the source of limits. Its values replace those that were set directly.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn set_limit_source(&mut self, limits: Arc<dyn LimitSource>) {
+        self.limits = Some(limits);
+    }
+
+    /// Returns the limits of the producer.
+    pub(crate) fn producer_limits(&self) -> ProducerLimits {
+        let mut given = ProducerLimits::default();
+        given.max_bytes = self.max_request_bytes.unwrap_or(given.max_bytes);
+        self.limits.as_ref().map_or(given, |source| source.producer())
+    }
+
+    /// Returns the limits of a topic. With `current`, this may wait for a broker.
+    pub(crate) fn limits(&self, topic: &str, current: bool) -> Arc<TopicLimits> {
+        match &self.limits {
+            Some(source) if current => source.current(topic),
+            Some(source) => source.cached(topic),
+            None => {
+                let mut limits = TopicLimits::default();
+                limits.settings.max_bytes = self.max_message_bytes(topic);
+                Arc::new(limits)
+            }
+        }
     }
 
     /// Whether the counts can be those that the group went by when it made this task: all its inputs exist, and one has its
@@ -98,4 +130,16 @@ impl Topics {
     pub fn internal(&self, name: &str) -> String {
         format!("{}{name}", self.prefix)
     }
+}
+
+/// Returns the command that changes settings of a topic, in backticks.
+pub(crate) fn alter_command(topic: &str, settings: &[(&str, &str)]) -> String {
+    let each = settings.iter().map(|(name, value)| match value.contains(',') {
+        true => format!("{name}=[{value}]"),
+        false => format!("{name}={value}"),
+    });
+    format!(
+        "`kafka-configs.sh --bootstrap-server SERVER --alter --entity-type topics --entity-name {topic} --add-config '{}'`",
+        each.collect::<Vec<_>>().join(",")
+    )
 }

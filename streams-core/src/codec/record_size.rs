@@ -17,19 +17,27 @@ pub(crate) fn at_most(payload: usize) -> usize {
 
 /// The bytes of an uncompressed batch with this record alone.
 pub(crate) fn batch_bytes(record: &OutRecord<'_>) -> usize {
+    batch_bytes_of(record.key, record.value, record.headers.clone())
+}
+
+/// Returns [`batch_bytes`] for the parts of a record.
+pub(crate) fn batch_bytes_of<'h>(
+    key: Option<&[u8]>,
+    value: Option<&[u8]>,
+    headers: impl Iterator<Item = (&'h str, Option<&'h [u8]>)>,
+) -> usize {
     let field = |bytes: Option<&[u8]>| match bytes {
         Some(bytes) => varint_bytes(bytes.len()) + bytes.len(),
         // The length −1.
         None => 1,
     };
-    let headers = record.headers.clone();
     let (mut count, mut header_bytes) = (0, 0);
     for (name, value) in headers {
         count += 1;
         header_bytes += field(Some(name.as_bytes())) + field(value);
     }
     // Attributes, and the differences of time and offset to those of the batch, which are 0.
-    let body = 3 + field(record.key) + field(record.value) + varint_bytes(count) + header_bytes;
+    let body = 3 + field(key) + field(value) + varint_bytes(count) + header_bytes;
     BATCH_BYTES + varint_bytes(body) + body
 }
 

@@ -3,6 +3,7 @@
 //! How they are written stands in [`processor`](crate::processor): [`DeadLetter`](crate::processor::DeadLetter).
 
 mod filter;
+mod fit;
 mod redriven;
 mod sort;
 
@@ -12,6 +13,14 @@ pub use sort::{LetterFate, LetterSorter};
 
 use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER, ErrorStage};
 use crate::{EventId, Headers, TopicPartition};
+
+/// The header of a dead letter that was shortened to fit its topic. Its value is the original length of key and value in
+/// bytes, as decimal text. Not in KIP-1034.
+pub const TRUNCATED_HEADER: &str = "__streams.errors.truncated";
+
+/// The header of a dead letter whose topic does not accept the record's event time. Its value is that time in milliseconds
+/// since the Unix epoch, as decimal text; the dead letter itself has the time of the failure. Not in KIP-1034.
+pub const ORIGINAL_TIMESTAMP_HEADER: &str = "__streams.errors.timestamp";
 
 /// A record that failed, as its dead letter tells it: its own bytes and headers, where it lay, and what went wrong.
 ///
@@ -47,7 +56,7 @@ pub struct FailedRecord {
     /// What the application calls the event, where it gives such a name
     /// ([`ErrorHandlers::event_id`](crate::processor::ErrorHandlers::event_id)).
     pub event_id: Option<String>,
-    /// The key's bytes; `None` = null, or a failure that had no bytes at hand any more.
+    /// The key's bytes; `None` = null, a failure without source bytes, or a [shortened](TRUNCATED_HEADER) dead letter.
     pub key: Option<Vec<u8>>,
     /// The value's bytes, as the key's.
     pub value: Option<Vec<u8>>,
@@ -68,6 +77,9 @@ impl FailedRecord {
         };
         let [exception, message, stacktrace, topic, partition, offset] = DEAD_LETTER_HEADERS.map(text);
         let exception = exception.unwrap_or_default();
+        // A part of a record must not be redriven or deserialized as if it were the record.
+        let is_whole = headers.last(TRUNCATED_HEADER).is_none();
+        let original_ms = text(ORIGINAL_TIMESTAMP_HEADER).and_then(|text| text.parse().ok());
         Some(FailedRecord {
             place: TopicPartition::new(topic?, partition?.parse().ok()?),
             offset: offset?.parse().ok()?,
@@ -76,9 +88,9 @@ impl FailedRecord {
             message: message.unwrap_or_default(),
             stacktrace: stacktrace.unwrap_or_default(),
             event_id: text(EVENT_ID_HEADER),
-            key,
-            value,
-            timestamp_ms,
+            key: key.filter(|_| is_whole),
+            value: value.filter(|_| is_whole),
+            timestamp_ms: original_ms.unwrap_or(timestamp_ms),
             headers: own_headers(headers),
         })
     }
@@ -99,15 +111,22 @@ fn stage_of(exception: &str) -> Option<ErrorStage> {
     match exception {
         "DeserializationException" => Some(ErrorStage::Deserialization),
         "ProcessingException" => Some(ErrorStage::Processing),
-        "SerializationException" | "RecordTooLargeException" => Some(ErrorStage::Production),
+        "SerializationException"
+        | "RecordTooLargeException"
+        | "InvalidTimestampException"
+        | "InvalidRecordException" => Some(ErrorStage::Production),
         _ => None,
     }
 }
 
+/// Returns whether a header describes the failure and is not part of the failed record.
+fn is_added(name: &str) -> bool {
+    DEAD_LETTER_HEADERS.contains(&name) || name == EVENT_ID_HEADER || name == ORIGINAL_TIMESTAMP_HEADER
+}
+
 /// The headers without those that a dead letter adds.
 fn own_headers(headers: &Headers) -> Headers {
-    let added = |name: &str| DEAD_LETTER_HEADERS.contains(&name) || name == EVENT_ID_HEADER;
-    let own = headers.iter().filter(|header| !added(&header.key));
+    let own = headers.iter().filter(|header| !is_added(&header.key));
     own.map(|header| (&*header.key, header.value.as_deref())).collect()
 }
 
@@ -126,7 +145,7 @@ pub(crate) mod tests {
         .unwrap()
     }
 
-    fn headers(topic: &str, partition: i32, offset: i64, message: &str) -> Headers {
+    pub(super) fn headers(topic: &str, partition: i32, offset: i64, message: &str) -> Headers {
         let (partition, offset) = (partition.to_string(), offset.to_string());
         let values = ["ProcessingException", message, "there", topic, &*partition, &*offset];
         let named = DEAD_LETTER_HEADERS.iter().zip(values);

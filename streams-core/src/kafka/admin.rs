@@ -134,6 +134,24 @@ impl AdminClient {
         specs: &[TopicSpec],
         timeout_ms: u64,
     ) -> Result<Vec<(String, Result<(), ClientError>)>, ClientError> {
+        self.request_topics(specs, false, timeout_ms)
+    }
+
+    /// Returns the results that [`create_topics`](Self::create_topics) would have, without creating a topic.
+    pub(super) fn validate_topics(
+        &self,
+        specs: &[TopicSpec],
+        timeout_ms: u64,
+    ) -> Result<Vec<(String, Result<(), ClientError>)>, ClientError> {
+        self.request_topics(specs, true, timeout_ms)
+    }
+
+    fn request_topics(
+        &self,
+        specs: &[TopicSpec],
+        validate_only: bool,
+        timeout_ms: u64,
+    ) -> Result<Vec<(String, Result<(), ClientError>)>, ClientError> {
         if specs.is_empty() {
             return Ok(Vec::new());
         }
@@ -146,7 +164,7 @@ impl AdminClient {
                 configs: &spec.configs,
             })
             .collect();
-        let created = native::create_topics(&self.0, &specs, native_ms(timeout_ms));
+        let created = native::create_topics(&self.0, &specs, validate_only, native_ms(timeout_ms));
         created
             .map(|results| per_item(CREATE_TOPICS, results))
             .map_err(|e| ClientError::new(CREATE_TOPICS, "", e))

@@ -32,6 +32,8 @@ pub const CONSUMER_MANDATORY: &[(&str, &str)] = &[
 pub const PRODUCER: &[(&str, &str)] = &[
     ("linger.ms", "20"),
     ("batch.size", "1000000"),
+    // The topic's limit decides. librdkafka's default is below a broker's, and a broker accepts requests of up to 100 MiB.
+    ("message.max.bytes", "100000000"),
     ("batch.num.messages", "10000"),
     ("queue.buffering.max.messages", "500000"),
     ("queue.buffering.max.kbytes", "131072"),

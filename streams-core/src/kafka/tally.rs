@@ -3,11 +3,13 @@
 //! An epoch is what one transaction sends. Reports of an aborted epoch never count: its records will not be visible,
 //! and offsets acknowledged in it must not become a store's position.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::errors::{Reaction, delivery_reaction};
-use super::ffi::error::name;
+use super::ffi::error::{code, describe, name};
 use super::ffi::produce::Delivery;
+use crate::processor::TOO_LARGE;
+use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP, fingerprint};
 
 /// How many failures of an epoch are kept with their texts; further ones only when they are the first of their kind.
 pub const MAX_FAILURES_KEPT: usize = 64;
@@ -17,6 +19,12 @@ pub const MAX_SLOT: u32 = 1 << 20;
 
 /// How many finished epochs are kept for somebody to ask; the oldest goes first.
 const MAX_EPOCHS: usize = 16;
+
+/// How many rejected records of an epoch are kept. The others are rejected again when the input is processed again.
+const MAX_REJECTED_RECORDS: usize = 20_000;
+
+/// Added to the message of a record that may be valid.
+const MAY_BE_VALID: &str = " (this record or another one of its batch)";
 
 /// What became of the records of one epoch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -34,6 +42,50 @@ pub struct Reports {
     pub(super) partitions: BTreeSet<(usize, i32)>,
     /// Reports come batch by batch, so most records need no look into the set.
     last_partition: Option<(usize, i32)>,
+    /// The records that may have caused the rejection of a batch.
+    pub(super) rejected: Vec<RejectedRecord>,
+    /// For each topic, whether the first acknowledged batch of every partition had the broker's append time.
+    pub(super) restamped: BTreeMap<String, bool>,
+}
+
+/// A record of a batch that a broker rejected for its content.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct RejectedRecord {
+    pub(super) topic: String,
+    /// The name of the batch's error.
+    pub(super) code: &'static str,
+    pub(super) fingerprint: u64,
+    pub(super) timestamp_ms: i64,
+    pub(super) is_changelog: bool,
+    /// Whether this record is known to be a cause.
+    pub(super) is_invalid: bool,
+}
+
+impl RejectedRecord {
+    fn of(delivery: &Delivery<'_>, slot: u32) -> Option<Self> {
+        let batch = delivery.batch;
+        let code = match batch.code {
+            _ if delivery.code == code::INVALID_DIFFERENT_RECORD => return None,
+            code::INVALID_TIMESTAMP => INVALID_TIMESTAMP,
+            code::INVALID_RECORD => INVALID_RECORD,
+            code::MSG_SIZE_TOO_LARGE | code::RECORD_LIST_TOO_LARGE => TOO_LARGE,
+            _ => return None,
+        };
+        let record = &delivery.record;
+        Some(RejectedRecord {
+            topic: delivery.topic(),
+            code,
+            fingerprint: fingerprint(record.key(), record.value(), record.headers().map(|(_, value)| value)),
+            timestamp_ms: delivery.failed_timestamp_ms,
+            is_changelog: slot > 0,
+            is_invalid: batch.records == 1 || batch.has_own_codes,
+        })
+    }
+
+    /// Returns whether sending the record alone would show if it is invalid.
+    pub(super) fn is_suspect(&self) -> bool {
+        !self.is_invalid && self.code != TOO_LARGE
+    }
 }
 
 /// A record that was not delivered.
@@ -48,7 +100,7 @@ pub struct DeliveryFailure {
     pub code: i32,
     /// The number's name, such as `MSG_SIZE_TOO_LARGE`.
     pub name: String,
-    /// The broker's words, or the description of the number.
+    /// The description of the number.
     pub message: String,
     /// The record's slot.
     pub slot: u32,
@@ -61,10 +113,9 @@ impl DeliveryFailure {
         delivery_reaction(self.code)
     }
 
-    /// Whether nothing is wrong with this record: the broker refused its batch because of another.
+    /// Whether this record may be valid: the broker may have rejected its batch because of another.
     pub(super) fn is_bystander(&self) -> bool {
-        // Such a record is reported with the code of its batch; only librdkafka's words differ.
-        self.message.contains("it was part of a batch")
+        self.code == code::INVALID_DIFFERENT_RECORD || self.message.ends_with(MAY_BE_VALID)
     }
 
     fn kind(&self) -> (i32, &str, bool, bool) {
@@ -101,18 +152,27 @@ impl Reports {
                 self.acknowledge(slot, delivery.offset);
                 self.acked_bytes += delivery.bytes();
                 let partition = delivery.partition_key();
-                if self.last_partition.replace(partition) != Some(partition) {
-                    self.partitions.insert(partition);
+                if self.last_partition.replace(partition) != Some(partition) && self.partitions.insert(partition) {
+                    *self.restamped.entry(delivery.topic()).or_insert(true) &= delivery.record.has_append_time();
                 }
             }
             _ => {
                 self.failed_total += 1;
+                let mut message = describe(delivery.code);
+                if let Some(rejected) = RejectedRecord::of(delivery, slot) {
+                    if !rejected.is_invalid {
+                        message += MAY_BE_VALID;
+                    }
+                    if self.rejected.len() < MAX_REJECTED_RECORDS {
+                        self.rejected.push(rejected);
+                    }
+                }
                 let failure = DeliveryFailure {
                     topic: delivery.topic(),
                     partition: delivery.partition,
                     code: delivery.code,
                     name: name(delivery.code),
-                    message: delivery.error_text(),
+                    message,
                     slot,
                 };
                 let kind = failure.kind();

@@ -388,6 +388,7 @@ where
     P: Processor<KIn, VIn, KOut, VOut>,
 {
     fn punctuate(&self, cx: &mut TaskContext, id: PunctuatorId, timestamp_ms: i64) -> ProcessResult {
+        cx.punctuations.runs_in(&self.node.parts.name);
         self.node
             .call(cx, |processor, context| processor.punctuate(context, id, timestamp_ms))
     }

@@ -53,8 +53,10 @@ pub struct TaskContext {
     pub(crate) punctuations: PunctuationQueue,
     pub(crate) commit_requested: bool,
     pub(crate) input_waits: bool,
-    /// Bytes that a batch may have, by the topic's number in the outbox; `usize::MAX` where it is not known.
-    max_message_bytes: Vec<usize>,
+    /// The limits of each topic, by its number in the outbox.
+    output_limits: Vec<output::OutputLimits>,
+    /// Whether a changelog has rejected timestamps, so that input records are checked before they are processed.
+    pub(crate) screens_input: bool,
     /// A row that the storage has and its changelog does not take. User code may not go on over it.
     unlogged: Option<Box<Error>>,
     pub(super) bad_records: BadRecords,
@@ -89,7 +91,8 @@ impl TaskContext {
             punctuations: PunctuationQueue::default(),
             commit_requested: false,
             input_waits: false,
-            max_message_bytes: Vec::new(),
+            output_limits: Vec::new(),
+            screens_input: false,
             unlogged: None,
             bad_records: BadRecords::default(),
             drops: DropLog::default(),

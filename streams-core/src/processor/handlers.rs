@@ -116,11 +116,14 @@ pub trait ProcessingHandler: Send + Sync {
 
 /// Answers for records that can't be written or sent. Java: `ProductionExceptionHandler`.
 pub trait ProductionHandler: Send + Sync {
-    /// Decides about a key or value that has no byte form, or is too large.
+    /// Decides about a key or value that has no byte form.
     fn handle_serialization(&self, context: &ErrorContext, topic: &str, error: &SerdeError) -> HandlerResponse;
 
     /// Decides about a send that failed; `retriable` tells whether it may pass. It is not asked about a missing permission or a
     /// name that no topic can have: these end the thread.
+    ///
+    /// For a record that its topic does not accept (`MSG_SIZE_TOO_LARGE`, `INVALID_TIMESTAMP`, `INVALID_RECORD`), `message`
+    /// includes the topic's setting and the input topic, partition and offset, and `Resume` skips only that record.
     fn handle_send(&self, topic: &str, code: &str, message: &str, retriable: bool) -> ProductionDecision;
 }
 

@@ -12,6 +12,7 @@ mod handlers;
 mod node;
 mod punctuation;
 mod record_context;
+mod rejected;
 mod rows;
 mod sink;
 mod source;
@@ -31,9 +32,11 @@ pub use handlers::{
 };
 pub(crate) use node::BuiltGraph;
 pub use node::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, RawRecord, SourceFactory, SourceNode};
-pub(crate) use punctuation::{PunctuationQueue, Schedules};
+pub(crate) use punctuation::{Punctuation, PunctuationQueue, Schedules};
 pub use punctuation::{PunctuationType, PunctuatorId};
 pub use record_context::RecordContext;
+#[cfg(feature = "kafka")]
+pub(crate) use rejected::cause_of;
 pub use rows::{RowReader, SourceRow};
 pub use sink::{Partitions, SinkPartitioner, SinkTarget, TypedSink};
 pub use source::{RecordTimes, Timestamps, TypedSource};

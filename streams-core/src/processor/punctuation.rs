@@ -3,6 +3,7 @@
 //! Java counterpart: `processor.internals.PunctuationQueue` and `PunctuationSchedule`.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::TaskContext;
 use crate::error::ProcessResult;
@@ -33,11 +34,31 @@ struct Schedule {
     callback: Callback,
 }
 
+/// One call of a punctuator.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Punctuation {
+    punctuator: (Owner, PunctuationType),
+    time_ms: i64,
+}
+
+/// Identifies a punctuator across restarts of its task.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Owner {
+    /// A processor. It may create schedules at any time, so their ids are not stable.
+    Node(Arc<str>),
+    /// A schedule of a built-in operator.
+    Schedule(PunctuatorId),
+}
+
 /// The schedules of one task.
 #[derive(Default)]
 pub(crate) struct PunctuationQueue {
     schedules: Vec<Schedule>,
     made: u32,
+    /// The punctuations of the current round. If the round has failed, the last one is the cause.
+    running: Vec<Punctuation>,
+    /// The latest successful punctuation of each punctuator.
+    succeeded: Vec<Punctuation>,
 }
 
 impl PunctuationQueue {
@@ -118,7 +139,40 @@ impl PunctuationQueue {
                 .saturating_add((missed + 1).saturating_mul(schedule.interval_ms));
         }
         schedule.next_ms = next_ms;
+        let punctuator = (Owner::Schedule(schedule.id), kind);
+        self.running.push(Punctuation { punctuator, time_ms });
         Some((schedule.id, Rc::clone(&schedule.callback)))
+    }
+
+    /// Attributes the running punctuation to a processor.
+    pub(crate) fn runs_in(&mut self, node: &Arc<str>) {
+        if let Some(running) = self.running.last_mut() {
+            running.punctuator.0 = Owner::Node(Arc::clone(node));
+        }
+    }
+
+    /// Ends a round in which all due punctuations succeeded.
+    pub(crate) fn all_succeeded(&mut self) {
+        for punctuation in self.running.drain(..) {
+            self.succeeded.retain(|earlier| match earlier.punctuator.0 {
+                _ if earlier.punctuator == punctuation.punctuator => false,
+                Owner::Schedule(id) => self.schedules.iter().any(|schedule| schedule.id == id),
+                Owner::Node(_) => true,
+            });
+            self.succeeded.push(punctuation);
+        }
+    }
+
+    /// Returns the punctuation that ended the last round with an error.
+    pub(crate) fn failed(&self) -> Option<&Punctuation> {
+        self.running.last()
+    }
+
+    /// Returns whether the punctuator of a failed punctuation has since succeeded. A success at an earlier time does not
+    /// count: stream time repeats when aborted input is processed again.
+    pub(crate) fn has_passed(&self, failed: &Punctuation) -> bool {
+        let passes = |done: &Punctuation| done.punctuator == failed.punctuator && done.time_ms >= failed.time_ms;
+        self.succeeded.iter().any(passes)
     }
 
     /// The next times of all schedules: what a commit keeps.
@@ -221,6 +275,26 @@ mod tests {
         rebuilt.add(PunctuationType::WallClockTime, 3_600_000, 3_599_999, callback());
         rebuilt.reset_to(&committed);
         assert_eq!(rebuilt.next_times(), [(0, 3_600_049), (1, 3_600_000)]);
+    }
+
+    #[test]
+    fn only_the_same_punctuator_at_the_same_or_a_later_time_passes_a_failure() {
+        let run = |node: &str, time_ms, succeeds| {
+            let mut queue = PunctuationQueue::default();
+            queue.add(PunctuationType::StreamTime, 100, 0, callback());
+            queue.take_due(PunctuationType::StreamTime, time_ms).unwrap();
+            queue.runs_in(&node.into());
+            if succeeds {
+                queue.all_succeeded();
+            }
+            queue
+        };
+        let failed = run("bill", 200, false).failed().cloned().unwrap();
+        assert!(run("bill", 200, true).has_passed(&failed) && run("bill", 300, true).has_passed(&failed));
+        assert_eq!(run("bill", 200, true).failed(), None);
+        assert!(!run("bill", 200, false).has_passed(&failed));
+        assert!(!run("bill", 100, true).has_passed(&failed));
+        assert!(!run("other", 300, true).has_passed(&failed));
     }
 
     #[test]

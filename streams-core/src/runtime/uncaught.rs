@@ -4,9 +4,11 @@
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use super::StreamThreadCore;
 use crate::error::{Error, ProcessResult};
-use crate::processor::{TOO_LARGE, panic_message};
+use crate::processor::{Punctuation, TOO_LARGE, panic_message};
 use crate::task::Task;
+use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP};
 use crate::{TaskId, TopicPartition};
 
 /// So many failures at the same place stop the client, whatever the handler answers.
@@ -25,7 +27,8 @@ const LIVED_WELL_MS: i64 = 600_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub enum StreamThreadExceptionResponse {
     /// Start another thread in its place, after a pause that grows from 0.5 s to a minute. The fifth failure at the same
-    /// record, or of the same node's punctuators, within an hour stops the client all the same: it would never end.
+    /// record within an hour stops the client all the same: it would never end. So does the fifth failure of a punctuator
+    /// that has not succeeded in between.
     ReplaceThread,
     /// Stop this client; the other instances of the application go on with its tasks. The default, as in Java.
     #[default]
@@ -56,8 +59,8 @@ enum Place {
     Record(TopicPartition, i64),
     /// A node of a task, without a record: in a punctuation or its `init`. The text has the time, and what user code says.
     Node(TaskId, String),
-    /// A topic for which something is too large. The text has sizes, and the time of a punctuation.
-    TooLargeFor(String),
+    /// A topic that does not accept a record. The text has sizes and timestamps, which may change.
+    RejectedBy(String),
     /// No record is known; the same text is the same failure.
     Text(String),
 }
@@ -83,6 +86,8 @@ pub struct FailureLog {
     places: BTreeMap<Place, Failures>,
     /// Replacements in a row and the time of the last failure, by thread.
     threads: BTreeMap<usize, Failures>,
+    /// The punctuation that caused the last failure at a place, if one did.
+    punctuations: BTreeMap<Place, (TaskId, Punctuation)>,
 }
 
 impl FailureLog {
@@ -95,7 +100,24 @@ impl FailureLog {
         answer: StreamThreadExceptionResponse,
         now_ms: i64,
     ) -> Reaction {
-        let times = self.count(&error, now_ms);
+        self.react_to(thread, None, error, answer, now_ms)
+    }
+
+    /// As [`react`](Self::react), with the core of the stream thread, which knows whether a punctuation was the cause.
+    pub(crate) fn react_to(
+        &mut self,
+        thread: usize,
+        core: Option<&StreamThreadCore>,
+        error: Box<Error>,
+        answer: StreamThreadExceptionResponse,
+        now_ms: i64,
+    ) -> Reaction {
+        let punctuation = core.and_then(|core| {
+            self.note_punctuations(core);
+            let failed = |task: &Task| Some((task.id(), task.punctuations().failed()?.clone()));
+            core.running().find_map(failed)
+        });
+        let times = self.count(&error, punctuation, now_ms);
         match answer {
             StreamThreadExceptionResponse::ShutdownClient => Reaction::ShutdownClient(error),
             StreamThreadExceptionResponse::ShutdownApplication => Reaction::ShutdownApplication(error),
@@ -110,8 +132,19 @@ impl FailureLog {
         }
     }
 
+    /// Forgets the failures of punctuators that have since succeeded in the tasks of this core.
+    pub(crate) fn note_punctuations(&mut self, core: &StreamThreadCore) {
+        self.punctuations.retain(|place, (id, failed)| {
+            let has_passed = |task: &Task| task.id() == *id && task.punctuations().has_passed(failed);
+            if core.running().any(has_passed) {
+                self.places.remove(place);
+            }
+            self.places.contains_key(place)
+        });
+    }
+
     /// How often this failed here lately, this time included; 1 for what waiting may cure.
-    fn count(&mut self, error: &Error, now_ms: i64) -> u32 {
+    fn count(&mut self, error: &Error, punctuation: Option<(TaskId, Punctuation)>, now_ms: i64) -> u32 {
         self.places
             .retain(|_, failures| now_ms - failures.last_ms < REMEMBERED_MS);
         let place = match (error.record(), error) {
@@ -124,13 +157,19 @@ impl FailureLog {
                 Error::Produce {
                     topic_partition, code, ..
                 },
-            ) if code == TOO_LARGE => Place::TooLargeFor(topic_partition.topic.to_string()),
+            ) if [TOO_LARGE, INVALID_TIMESTAMP, INVALID_RECORD].contains(&&**code) => {
+                Place::RejectedBy(topic_partition.topic.to_string())
+            }
             // Two processes of one identity would fence each other for ever (design rule 1.13).
             (
                 None,
                 Error::Produce { .. } | Error::TaskCorrupted { .. } | Error::TaskMigrated { .. } | Error::Bug { .. },
             ) => Place::Text(error.to_string()),
             _ => return 1,
+        };
+        match punctuation {
+            Some(punctuation) => self.punctuations.insert(place.clone(), punctuation),
+            None => self.punctuations.remove(&place),
         };
         let failures = self.places.entry(place).or_insert(Failures {
             times: 0,

@@ -183,7 +183,7 @@ impl Task {
                 let source = sources.get(queue.source).ok_or_else(no_source)?;
                 // The usual case looks at nothing but the timestamp.
                 let own_ms = source.own_timestamp(batch.timestamp_ms(index));
-                let time_ms = match own_ms {
+                let mut time_ms = match own_ms {
                     Some(time_ms) => Some(time_ms),
                     None => {
                         let batch = Rc::clone(batch);
@@ -198,6 +198,13 @@ impl Task {
                         source.timestamp(cx, raw, queue.partition_time_ms)?
                     }
                 };
+                if let Some(event_ms) = time_ms.filter(|_| cx.screens_input) {
+                    if let Some((batch, index)) = queue.head() {
+                        cx.current
+                            .move_to_record(&queue.topic_partition, batch, index, event_ms);
+                    }
+                    time_ms = cx.admits_input()?.then_some(event_ms);
+                }
                 if time_ms.is_none() {
                     queue.pop();
                     *touched = true;
@@ -280,7 +287,13 @@ impl Task {
             self.touched = true;
             done += 1;
         }
+        self.cx.punctuations.all_succeeded();
         Ok(done)
+    }
+
+    /// Returns its schedules, with the punctuations that succeeded or failed.
+    pub(crate) fn punctuations(&self) -> &crate::processor::PunctuationQueue {
+        &self.cx.punctuations
     }
 
     /// Whether a commit would have something of this task.

@@ -4,6 +4,8 @@
 mod admin;
 #[path = "edge/consume.rs"]
 mod consume;
+#[path = "edge/errors.rs"]
+mod errors;
 #[path = "edge/fenced.rs"]
 mod fenced;
 #[path = "edge/produce.rs"]

@@ -1,59 +1,191 @@
-//! Outputs that a broker will never take: the application says so, or drops them where it may. It never tries for ever.
+//! Records that a topic does not accept reach the production handler, and do not take valid records with them.
 
-use streams_testkit::NewRecord;
-use streams_tests::local::{Local, stop, wait_error};
+use std::sync::{Arc, Mutex};
+use std::time::{SystemTime, UNIX_EPOCH};
 
-const GUARANTEES: [&str; 2] = ["exactly_once_v2", "at_least_once"];
-/// More than the failures that are kept one by one.
-const MANY: usize = 200;
+use streams_dsl::{
+    ErrorContext, ErrorHandlers, FailedRecord, Grouped, HandlerResponse, Headers, LogAndContinue, ProductionDecision,
+    ProductionHandler, SerdeError, StreamsBuilder,
+};
+use streams_testkit::{NewRecord, Record};
+use streams_tests::local::{Local, Names, stop, wait_error};
 
-/// Copies the records to a compacted topic that takes no old ones, and would drop what can't be sent.
-fn copying(guarantee: &str, records: Vec<NewRecord>) -> Local {
-    let mut app = Local::new("invalid", &[("in", 1)], |builder, names| {
-        builder
-            .stream::<Option<String>, String>(names.of("in"))
-            .to(names.of("out"));
-    });
-    app.topic(
-        "out",
-        1,
-        &[
-            ("cleanup.policy", "compact"),
-            ("message.timestamp.before.max.ms", "86400000"),
-        ],
-    );
+use crate::cases::count;
+use crate::topics::follow_remedies;
+
+pub(crate) const HOUR_MS: i64 = 3_600_000;
+pub(crate) const AFTER_MAX: &str = "message.timestamp.after.max.ms";
+const BEFORE_MAX: &str = "message.timestamp.before.max.ms";
+const ANY_TIME: (&str, &str) = (AFTER_MAX, "9223372036854775807");
+const ONE_HOUR_AHEAD: (&str, &str) = (AFTER_MAX, "3600000");
+
+pub(crate) fn now_ms() -> i64 {
+    i64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap()
+}
+
+pub(crate) fn copy(builder: &StreamsBuilder, names: &Names) {
+    let stream = builder.stream::<Option<String>, String>(names.of("in"));
+    stream.to(names.of("out"));
+}
+
+fn repartition_and_count(builder: &StreamsBuilder, names: &Names) {
+    let stream = builder.stream::<String, String>(names.of("in"));
+    let grouped = stream
+        .select_key(|key, _| key.clone())
+        .group_by_key_with(Grouped::named("keys"));
+    grouped.count("c").to_stream().to(names.of("out"));
+}
+
+/// Creates the topics: `in` accepts any time, `out` has the given settings, all others reject more than an hour ahead.
+pub(crate) fn with_topics(mut app: Local, out: &[(&str, &str)]) -> Local {
+    app.topic("in", 1, &[ANY_TIME]);
+    app.topic("out", 1, out);
+    app.topic("dead", 1, &[ONE_HOUR_AHEAD]);
+    let dead = app.name("dead").to_owned();
+    app.with("errors.dead.letter.queue.topic.name", &dead)
+        .with(&format!("topic.{AFTER_MAX}"), ONE_HOUR_AHEAD.1)
+}
+
+/// Writes `bad` at offset 2, between four valid records of key `a`.
+pub(crate) fn produce_around(app: &Local, bad: NewRecord) {
+    let mut records = vec![NewRecord::new("a", "x").at(now_ms()); 4];
+    records.insert(2, bad);
     app.kafka().produce(app.name("in"), records).unwrap();
-    app.with("processing.guarantee", guarantee)
-        .with("production.exception.handler", "LogAndContinueExceptionHandler")
-        // One batch, however slow the machine.
-        .with("producer.linger.ms", "5000")
+}
+
+/// Continues, and keeps the messages.
+#[derive(Default)]
+struct Recording(Mutex<Vec<String>>);
+
+impl ProductionHandler for Recording {
+    fn handle_serialization(&self, context: &ErrorContext, topic: &str, error: &SerdeError) -> HandlerResponse {
+        LogAndContinue.handle_serialization(context, topic, error)
+    }
+
+    fn handle_send(&self, topic: &str, code: &str, message: &str, retriable: bool) -> ProductionDecision {
+        self.0.lock().unwrap().push(format!("{code}: {message}"));
+        LogAndContinue.handle_send(topic, code, message, retriable)
+    }
+}
+
+pub(crate) fn failed_record(letter: Record) -> FailedRecord {
+    let headers = letter.headers.iter();
+    let headers: Headers = headers.map(|(name, value)| (&**name, value.as_deref())).collect();
+    FailedRecord::of(letter.key, letter.value, letter.timestamp, &headers).unwrap()
+}
+
+/// Runs until `results` committed records are in `out`. Checks that the handler was passed `words` and the place of the
+/// record at offset 2, and that only this record has a dead letter, which is returned.
+pub(crate) fn skip_bad_record(app: &Local, results: usize, words: &[&str]) -> FailedRecord {
+    let handler = Arc::new(Recording::default());
+    let streams = app.instance_at(app.state.path());
+    streams.set_error_handlers(ErrorHandlers {
+        production: Arc::clone(&handler) as _,
+        ..ErrorHandlers::default()
+    });
+    streams.start().unwrap();
+    app.wait_committed(&streams, "in", 5);
+    let collector = app.kafka().collector();
+    let limit = streams_tests::local::LIMIT;
+    collector.wait_for_count(app.name("out"), results, limit).unwrap();
+    stop(&streams);
+    let message = handler.0.lock().unwrap().pop().unwrap();
+    let place = format!("{}-0 at offset 2", app.name("in"));
+    for word in words.iter().chain([&&*place]) {
+        assert!(message.contains(word), "{word}: {message}");
+    }
+    let mut letters: Vec<_> = app.records("dead").into_iter().map(failed_record).collect();
+    assert!(letters.iter().all(|letter| letter.offset == 2), "{letters:?}");
+    letters.pop().unwrap()
 }
 
 #[test]
-fn a_bad_record_among_good_ones_is_named_and_takes_none_of_them_with_it() {
-    for guarantee in GUARANTEES {
-        for (bad, code) in [
-            (NewRecord::new("key", "old").at(1), "INVALID_TIMESTAMP"),
-            (NewRecord::keyless("bad"), "INVALID_RECORD"),
-        ] {
-            let mut records = vec![NewRecord::new("key", "good"); MANY];
-            records.insert(MANY / 2, bad);
-            let app = copying(guarantee, records);
-            let error = wait_error(&app.start());
-            assert!(!error.contains("part of a batch"), "a good record is blamed: {error}");
-            for word in [code, app.name("out"), "can't be dropped"] {
-                assert!(error.contains(word), "{guarantee}: {error}");
-            }
-        }
+fn a_timestamp_too_far_ahead_stops_with_the_record_and_the_setting_and_the_printed_command_helps() {
+    let app = with_topics(Local::without_topics("ahead", repartition_and_count), &[ANY_TIME]);
+    let changelog = [("cleanup.policy", "compact"), ANY_TIME];
+    app.kafka().create_topic(&app.changelog("c"), 1, &changelog).unwrap();
+    produce_around(&app, NewRecord::new("a", "x").at(now_ms() + 2 * HOUR_MS));
+    let error = wait_error(&app.start());
+    let place = format!("{}-0 at offset 2", app.name("in"));
+    for words in ["INVALID_TIMESTAMP", "keys-repartition", &place, AFTER_MAX] {
+        assert!(error.contains(words), "{words}: {error}");
+    }
+    follow_remedies(app.kafka(), &error);
+    let streams = app.start();
+    let limit = streams_tests::local::LIMIT;
+    let collector = app.kafka().collector();
+    collector.wait_for_count(app.name("out"), 5, limit).unwrap();
+    stop(&streams);
+    assert_eq!(app.stored_counts("c")["a"], "5");
+}
+
+#[test]
+fn a_timestamp_too_far_ahead_for_a_repartition_topic_becomes_a_dead_letter_that_keeps_the_time() {
+    let app = with_topics(Local::without_topics("ahead-skip", repartition_and_count), &[]);
+    let future = now_ms() + 2 * HOUR_MS;
+    produce_around(&app, NewRecord::new("a", "bad").at(future));
+    let letter = skip_bad_record(&app, 4, &["INVALID_TIMESTAMP", AFTER_MAX]);
+    assert_eq!((letter.timestamp_ms, letter.value), (future, Some(b"bad".to_vec())));
+    assert_eq!(app.records("dead").len(), 1);
+    assert_eq!(app.stored_counts("c")["a"], "4");
+}
+
+/// The count takes the highest timestamp of its records, so the bad one must not reach the store.
+#[test]
+fn a_timestamp_too_far_ahead_for_a_changelog_skips_its_input_record_and_no_other() {
+    for cache_bytes in ["0", "1000000"] {
+        let app = with_topics(Local::without_topics("ahead-row", count), &[ANY_TIME]);
+        let app = app.with("statestore.cache.max.bytes", cache_bytes);
+        produce_around(&app, NewRecord::new("a", "bad").at(now_ms() + 2 * HOUR_MS));
+        let letter = skip_bad_record(&app, 1, &["INVALID_TIMESTAMP", AFTER_MAX, &app.changelog("c")]);
+        assert_eq!(letter.value, Some(b"bad".to_vec()));
+        assert_eq!(app.records("dead").len(), 1);
+        assert_eq!(app.stored_counts("c")["a"], "4");
+        assert_eq!(app.counts("out").pop().unwrap().1, "4");
     }
 }
 
 #[test]
-fn without_transactions_any_number_of_bad_records_is_dropped_and_counted() {
-    let app = copying("at_least_once", vec![NewRecord::keyless("bad"); MANY]);
+fn a_record_that_an_output_does_not_accept_is_skipped_alone() {
+    let out = [("cleanup.policy", "compact"), (BEFORE_MAX, "3600000")];
+    // So close to the limit that the decision is left to the broker.
+    let barely_old = || NewRecord::new("a", "x").at(now_ms() - HOUR_MS - 1_000);
+    let old = || NewRecord::new("a", "x").at(1);
+    let keyless = || NewRecord::keyless("x");
+    let cases: [(&str, &dyn Fn() -> NewRecord, &str); 4] = [
+        ("exactly_once_v2", &old, BEFORE_MAX),
+        ("exactly_once_v2", &barely_old, BEFORE_MAX),
+        ("at_least_once", &barely_old, BEFORE_MAX),
+        ("at_least_once", &keyless, "cleanup.policy"),
+    ];
+    for (guarantee, bad, setting) in cases {
+        let app = with_topics(Local::without_topics("invalid", copy), &out);
+        let app = app.with("processing.guarantee", guarantee);
+        produce_around(&app, bad());
+        skip_bad_record(&app, 4, &[setting]);
+        if guarantee == "exactly_once_v2" {
+            assert_eq!((app.records("out").len(), app.records("dead").len()), (4, 1));
+        }
+    }
+}
+
+/// The limits of a topic that is chosen per record are not known before the first rejection.
+#[test]
+fn any_number_of_bad_records_for_a_chosen_topic_is_dropped_and_counted() {
+    const MANY: usize = 200;
+    let app = Local::without_topics("invalid-chosen", |builder, names| {
+        let out = names.of("out").to_owned();
+        let stream = builder.stream::<Option<String>, String>(names.of("in"));
+        stream.to_dynamic(move |_, _, _| out.clone());
+    });
+    let app = with_topics(app, &[("cleanup.policy", "compact")])
+        .with("production.exception.handler", "LogAndContinueExceptionHandler");
+    let pair = |at: usize| [NewRecord::keyless(at.to_string()), NewRecord::new("a", "x")];
+    app.kafka().produce(app.name("in"), (0..MANY).flat_map(pair)).unwrap();
     let streams = app.start();
-    app.wait_committed(&streams, "in", i64::try_from(MANY).unwrap());
-    let totals = streams.threads().remove(0).status.unwrap().totals;
-    assert_eq!(totals.dropped_at_send, MANY as u64);
+    app.wait_committed(&streams, "in", i64::try_from(2 * MANY).unwrap());
+    let counters = streams.threads().remove(0).status.unwrap().counters;
+    assert_eq!(counters.dropped_records, MANY as u64);
     stop(&streams);
+    assert_eq!((app.records("out").len(), app.records("dead").len()), (MANY, MANY));
 }

@@ -2,6 +2,8 @@
 
 #[path = "permissions/exact.rs"]
 mod exact;
+#[path = "permissions/limits.rs"]
+mod limits;
 #[path = "permissions/outbox.rs"]
 mod outbox;
 

@@ -3,11 +3,14 @@
 use std::sync::Arc;
 
 use rdkafka::admin::{AdminOptions, AlterConfig, ResourceSpecifier};
+use streams_core::kafka::producer::TransactionalProducer;
+use streams_core::outbox::Outbox;
 use streams_dsl::{ErrorHandlers, KafkaStreams, LogAndContinue, StreamsBuilder};
 use streams_testkit::{NewRecord, wait_until};
 use streams_tests::local::{LIMIT, Local, Names, stop, wait_error, wait_running};
 
 use crate::cases::{admin, wait};
+use crate::invalid::failed_record;
 
 /// A copy to a topic whose batches have `bytes` at most.
 fn copying(case: &str, bytes: usize, topology: impl Fn(&StreamsBuilder, &Names) + Send + Sync + 'static) -> Local {
@@ -174,4 +177,89 @@ fn rule_4_4_a_record_above_the_limit_of_a_client_that_compresses_is_kept_as_a_de
     stop(&streams);
     let lengths = |topic| app.rows(topic).iter().map(|row| row.1.len()).collect::<Vec<_>>();
     assert_eq!((lengths("out"), lengths("dead")), (vec![9_900], vec![100]));
+}
+
+/// Writes a record with the key `k` to `in`, with a producer that has no size limit of its own.
+fn produce_large(app: &Local, value: &[u8], compression: &str) {
+    let settings = [
+        ("bootstrap.servers", app.kafka().bootstrap()),
+        ("message.max.bytes", "100000000"),
+        ("compression.type", compression),
+    ];
+    let settings = settings.map(|(name, value)| (name.to_owned(), value.to_owned()));
+    let mut producer = TransactionalProducer::new(settings.to_vec()).unwrap();
+    let mut outbox = Outbox::default();
+    let topic = outbox.topic(app.name("in"));
+    outbox.push(topic, 0, 1, Some(b"k"), Some(value), [], 0).unwrap();
+    let epoch = producer.begin().unwrap();
+    producer.send_all(&outbox).unwrap();
+    producer.flush(60_000).unwrap();
+    assert_eq!(producer.reports(epoch).acked, 1);
+}
+
+/// The longest value that a topic with the brokers' default limit of 1,048,588 bytes accepts with the key `k`.
+const LONGEST_VALUE: usize = 1_048_588 - 73;
+
+#[test]
+fn the_largest_record_of_an_input_is_forwarded_to_a_topic_with_the_same_limit() {
+    for (limit, value) in [("1048588", LONGEST_VALUE), ("12000000", 11_999_000)] {
+        let mut app = Local::without_topics("same-limit", copy);
+        app.topic("in", 1, &[("max.message.bytes", limit)]);
+        app.topic("out", 1, &[("max.message.bytes", limit)]);
+        // The producer's share of this memory is less than the larger record.
+        let app = app.with("memory.max.bytes", "268435456");
+        produce_large(&app, &vec![b'x'; value], "none");
+        let streams = app.start();
+        app.wait_committed(&streams, "in", 1);
+        stop(&streams);
+        assert_eq!(app.rows("out")[0].1.len(), value);
+    }
+}
+
+#[test]
+fn a_compressed_record_above_the_limit_is_forwarded_with_the_compression_that_the_error_names() {
+    let app = Local::new("compressed", &[("in", 1), ("out", 1)], copy);
+    produce_large(&app, &vec![b'x'; 3_000_000], "lz4");
+    let error = wait_error(&app.start());
+    assert!(error.contains("producer.compression.type"), "{error}");
+    let streams = app.start_running_with("producer.compression.type", "lz4");
+    app.wait_committed(&streams, "in", 1);
+    stop(&streams);
+    assert_eq!(app.rows("out")[0].1.len(), 3_000_000);
+}
+
+/// With compression only the broker knows whether the output and its dead letter fit.
+#[test]
+fn the_largest_record_of_an_input_yields_a_shortened_dead_letter() {
+    let mut state = 1_u64;
+    let mut random_byte = || {
+        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        (state >> 56) as u8
+    };
+    let value: Vec<u8> = (0..LONGEST_VALUE).map(|_| random_byte()).collect();
+    for compression in ["none", "lz4"] {
+        let mut app = copying("long-letter", 100_000, |builder, names| {
+            builder.stream::<String, Vec<u8>>(names.of("in")).to(names.of("out"));
+        });
+        app.topic("dead", 1, &[]);
+        let dead = app.name("dead").to_owned();
+        let app = app
+            .with("errors.dead.letter.queue.topic.name", &dead)
+            .with("producer.compression.type", compression);
+        produce_large(&app, &value, "none");
+        produce(&app, [10]);
+        let streams = start_resuming(&app);
+        app.wait_committed(&streams, "in", 2);
+        stop(&streams);
+        assert_eq!(app.records("out").len(), 1);
+        let [letter] = <[_; 1]>::try_from(app.records("dead")).ok().unwrap();
+        let kept = letter.value.as_deref().unwrap();
+        assert!(kept.len() > 1_000_000 && value.starts_with(kept), "{}", kept.len());
+        let failed = failed_record(letter);
+        assert_eq!((&*failed.place.topic, failed.offset), (app.name("in"), 0));
+        assert!(
+            failed.key.is_none() && failed.value.is_none(),
+            "a redrive must not send a part"
+        );
+    }
 }

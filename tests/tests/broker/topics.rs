@@ -1,5 +1,9 @@
 //! Topics that do not fit: what the application says.
 
+#[path = "topics/internal.rs"]
+mod internal;
+
+pub(crate) use internal::follow_remedies;
 use rdkafka::admin::{AdminOptions, NewPartitions};
 use streams_dsl::{Consumed, Materialized, Partitions, Produced, Window, Windowed};
 use streams_testkit::wait_until;

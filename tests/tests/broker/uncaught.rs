@@ -4,8 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
 
-use streams_dsl::{KafkaStreams, State, StreamThreadExceptionResponse, StreamsBuilder, StreamsConfig};
+use streams_dsl::{
+    BoxError, KafkaStreams, Processor, ProcessorContext, PunctuationType, PunctuatorId, Record, State,
+    StreamThreadExceptionResponse, StreamsBuilder, StreamsConfig,
+};
 use streams_testkit::NewRecord;
+use streams_tests::local::Local;
 use streams_tests::{broker, topic, unique};
 use tempfile::TempDir;
 
@@ -171,4 +175,65 @@ fn shutdown_application_stops_every_instance() {
         errors.iter().any(|error| error.contains("whole application")),
         "{errors:?}"
     );
+}
+
+/// Fails in every second punctuation, or in all of them.
+struct Flaky {
+    calls: Arc<AtomicU32>,
+    always: bool,
+}
+
+impl Processor<String, String, String, String> for Flaky {
+    fn init(&mut self, cx: &mut ProcessorContext<'_, String, String>) -> Result<(), BoxError> {
+        cx.schedule_every(Duration::from_millis(20), PunctuationType::WallClockTime);
+        Ok(())
+    }
+
+    fn process(
+        &mut self,
+        _: &mut ProcessorContext<'_, String, String>,
+        _: Record<'_, String, String>,
+    ) -> Result<(), BoxError> {
+        Ok(())
+    }
+
+    fn punctuate(
+        &mut self,
+        _: &mut ProcessorContext<'_, String, String>,
+        _: PunctuatorId,
+        _: i64,
+    ) -> Result<(), BoxError> {
+        match self.calls.fetch_add(1, Ordering::Relaxed) % 2 == 1 || self.always {
+            true => Err("the rates service is down".into()),
+            false => Ok(()),
+        }
+    }
+}
+
+#[test]
+fn five_punctuator_failures_stop_the_client_only_without_a_success_between_them() {
+    let start = |always: bool| {
+        let calls = Arc::new(AtomicU32::new(0));
+        let counted = Arc::clone(&calls);
+        let app = Local::new("punctuator", &[("in", 1)], move |builder, names| {
+            let calls = Arc::clone(&counted);
+            builder.stream::<String, String>(names.of("in")).process(move || Flaky {
+                calls: Arc::clone(&calls),
+                always,
+            });
+        });
+        let streams = app.instance_at(app.state.path());
+        streams
+            .set_uncaught_exception_handler(|_| StreamThreadExceptionResponse::ReplaceThread)
+            .unwrap();
+        streams.start().unwrap();
+        (app, streams, calls)
+    };
+    let ((_flaky_app, flaky, calls), (_broken_app, broken, _)) = (start(false), start(true));
+    assert!(broken.wait_for(LIMIT, |state| state == State::Error));
+    assert!(broken.error().unwrap().to_string().contains("5 times"));
+    let outlived_five_failures = || Ok(calls.load(Ordering::Relaxed) > 10 || flaky.state().is_final());
+    streams_testkit::wait_until("an eleventh punctuation", LIMIT, outlived_five_failures).unwrap();
+    assert!(flaky.error().is_none(), "{:?}", flaky.error());
+    assert!(flaky.close(LIMIT));
 }

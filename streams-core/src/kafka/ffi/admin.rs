@@ -12,6 +12,9 @@ use super::error::{self, NativeError, code, text};
 use super::list::{ListEntry, OFFSET_INVALID, PartitionList, c_string, read_element, read_list};
 use super::sys::{self, b};
 
+/// The source of a value that is set on the topic. Higher numbers are broker settings and defaults; 0 is unknown.
+const SOURCE_TOPIC: i32 = b::rd_kafka_ConfigSource_t::RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG as i32;
+
 /// A result of one item (topic, partition) inside an answer.
 pub(crate) type PerItem<T> = (String, Result<T, NativeError>);
 
@@ -46,6 +49,7 @@ pub(crate) struct ConfigEntry {
 pub(crate) fn create_topics(
     client: &Client,
     specs: &[TopicSpec<'_>],
+    validate_only: bool,
     timeout_ms: i32,
 ) -> Result<Vec<PerItem<()>>, NativeError> {
     let made = specs.iter().map(NewTopic::new).collect::<Result<Vec<_>, _>>()?;
@@ -57,6 +61,7 @@ pub(crate) fn create_topics(
     )?;
     // The broker's own waiting for the topics to exist everywhere is part of the bound.
     request.set_operation_timeout(timeout_ms)?;
+    request.set_validate_only(validate_only)?;
     // SAFETY: all handles are alive during the call, which copies the specifications.
     unsafe {
         b::rd_kafka_CreateTopics(
@@ -68,7 +73,8 @@ pub(crate) fn create_topics(
         );
     }
     let event = request.wait()?;
-    // SAFETY: the event is alive; a result of the wrong kind would be null.
+    // SAFETY: the request's queue gets only this response, and `wait` has ruled out an error, so the result is not null.
+    // The result, its array of `count` items and the items belong to `event`, which is dropped after they are copied.
     unsafe {
         let result = b::rd_kafka_event_CreateTopics_result(event.0.as_ptr());
         let mut count = 0;
@@ -112,7 +118,7 @@ pub(crate) fn delete_topics(client: &Client, names: &[&str], timeout_ms: i32) ->
 /// # Safety
 /// `result` must belong to an event that is alive.
 unsafe fn topic_result(result: *const b::rd_kafka_topic_result_t) -> PerItem<()> {
-    // SAFETY: the caller vouches for the result; strings are copied.
+    // SAFETY: the caller vouches for the result. Its strings are part of it or null, and are copied.
     unsafe {
         let name = text(b::rd_kafka_topic_result_name(result));
         let code = sys::rd_kafka_topic_result_error(result);
@@ -169,7 +175,8 @@ pub(crate) fn describe_topics(
 /// # Safety
 /// `topic` must belong to an event that is alive.
 unsafe fn described_topic(topic: *const b::rd_kafka_TopicDescription_t) -> PerItem<DescribedTopic> {
-    // SAFETY: the caller vouches for the description; everything is copied.
+    // SAFETY: the caller vouches for the description. It owns its name, error, id, partitions and operations, which are
+    // copied. The arrays are null when they are empty or were not requested; their count is not valid then.
     unsafe {
         let name = text(b::rd_kafka_TopicDescription_name(topic));
         if let Err(error) = error::peek(b::rd_kafka_TopicDescription_error(topic)) {
@@ -248,15 +255,18 @@ pub(crate) fn describe_configs(
         let mut count = 0;
         let resources = b::rd_kafka_DescribeConfigs_result_resources(result, &raw mut count);
         Ok((0..count)
-            .map(|index| described_configs(*resources.add(index)))
+            .map(|index| described_configs(of, *resources.add(index)))
             .collect())
     }
 }
 
 /// # Safety
 /// `resource` must belong to an event that is alive.
-unsafe fn described_configs(resource: *const b::rd_kafka_ConfigResource_t) -> PerItem<Vec<ConfigEntry>> {
-    // SAFETY: the caller vouches for the resource; everything is copied.
+unsafe fn described_configs(
+    of: Configured,
+    resource: *const b::rd_kafka_ConfigResource_t,
+) -> PerItem<Vec<ConfigEntry>> {
+    // SAFETY: the caller vouches for the resource. It owns its strings and its `count` entries, which are copied.
     unsafe {
         let name = text(b::rd_kafka_ConfigResource_name(resource));
         let code = sys::rd_kafka_ConfigResource_error(resource);
@@ -268,10 +278,12 @@ unsafe fn described_configs(resource: *const b::rd_kafka_ConfigResource_t) -> Pe
         let entries = (0..count).map(|index| {
             let entry = *entries.add(index);
             let value = b::rd_kafka_ConfigEntry_value(entry);
+            // librdkafka's own flag is false for a value that a topic inherits from the brokers' configuration.
+            let inherited = of == Configured::Topic && sys::rd_kafka_ConfigEntry_source(entry) > SOURCE_TOPIC;
             ConfigEntry {
                 name: text(b::rd_kafka_ConfigEntry_name(entry)),
                 value: (!value.is_null()).then(|| text(value)),
-                is_default: b::rd_kafka_ConfigEntry_is_default(entry) != 0,
+                is_default: inherited || b::rd_kafka_ConfigEntry_is_default(entry) != 0,
             }
         });
         (name, Ok(entries.collect()))

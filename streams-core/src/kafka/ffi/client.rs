@@ -197,7 +197,8 @@ impl Client {
     pub(crate) fn list_topics(&self, timeout_ms: i32) -> Result<Vec<(String, i32)>, NativeError> {
         self.keep_a_broker();
         let mut metadata = ptr::null();
-        // SAFETY: the handle is alive; on success `metadata` is ours to read and to free.
+        // SAFETY: the handle is alive. On success `metadata` is our own copy, which holds the topics and their names until
+        // it is freed below.
         unsafe {
             check(sys::rd_kafka_metadata(
                 self.as_ptr(),
@@ -360,7 +361,8 @@ impl ErrStr {
 
 /// librdkafka's log lines, on whichever of its threads they arise.
 unsafe extern "C" fn on_log(rk: *const b::rd_kafka_t, level: c_int, facility: *const c_char, line: *const c_char) {
-    // SAFETY: librdkafka passes valid strings; `rk` is null for lines from before the instance exists.
+    // SAFETY: the strings are valid during this call, and the name is part of `rk`; all are copied. `rk` is null for lines
+    // from before the instance exists.
     let (client, facility, line) = unsafe {
         let client = if rk.is_null() {
             String::new()
@@ -374,8 +376,8 @@ unsafe extern "C" fn on_log(rk: *const b::rd_kafka_t, level: c_int, facility: *c
 
 /// Errors that are not elements of a queue; all but fatal ones are information.
 unsafe extern "C" fn on_error(rk: *mut b::rd_kafka_t, err: c_int, reason: *const c_char, opaque: *mut c_void) {
-    // SAFETY: librdkafka passes its own handle, a valid string, and as opaque the `Shared` of this client, which is
-    // freed only after the instance.
+    // SAFETY: the handle, its name and `reason` are valid during this call and are copied. The opaque is the `Shared` of
+    // this client, which is freed only after the instance.
     let (client, reason, shared) = unsafe { (text(b::rd_kafka_name(rk)), text(reason), &*opaque.cast::<Shared>()) };
     let error = super::error::name(err);
     match &shared.errors {

@@ -69,7 +69,7 @@ impl SignalledQueue {
 
     /// Takes up to `max` messages without waiting, serving the client's callbacks on the way. librdkafka drops records
     /// of an outdated assignment here.
-    pub(crate) fn take<'b>(&self, buffer: &'b mut MessageBuffer, max: usize) -> Messages<'b> {
+    pub(crate) fn take<'b>(&'b self, buffer: &'b mut MessageBuffer, max: usize) -> Messages<'b> {
         let max = max.min(buffer.0.len());
         // SAFETY: the queue is alive and the buffer has room for `max` pointers; messages put there are ours.
         let count =
@@ -107,7 +107,7 @@ impl MessageBuffer {
     }
 }
 
-/// Messages taken from a queue; given back to librdkafka when dropped.
+/// Messages taken from a queue; given back to librdkafka when dropped. They refer to the client, so they borrow the queue.
 pub(crate) struct Messages<'b>(&'b [*mut sys::Message]);
 
 impl Messages<'_> {
@@ -117,7 +117,7 @@ impl Messages<'_> {
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = MessageRef<'_>> {
         // SAFETY: librdkafka filled in valid messages, alive until `drop`.
-        self.0.iter().map(|message| MessageRef(unsafe { &**message }))
+        self.0.iter().map(|message| unsafe { MessageRef::new(*message) })
     }
 }
 
@@ -130,10 +130,20 @@ impl Drop for Messages<'_> {
     }
 }
 
-/// One message of a batch: a record, an end-of-partition mark or an error.
-pub(crate) struct MessageRef<'m>(&'m sys::Message);
+/// One message: a fetched record, an end-of-partition mark, an error, or the record of a delivery report.
+///
+/// The second field is librdkafka's own pointer. Its functions reach past the public fields, which a pointer derived from the
+/// reference may not.
+pub(crate) struct MessageRef<'m>(pub(super) &'m sys::Message, *const b::rd_kafka_message_t);
 
 impl<'m> MessageRef<'m> {
+    /// # Safety
+    /// `message` must be a message of librdkafka that is neither freed nor changed during `'m`.
+    pub(super) unsafe fn new(message: *const sys::Message) -> Self {
+        // SAFETY: the caller vouches for the message.
+        MessageRef(unsafe { &*message }, message.cast())
+    }
+
     pub(crate) fn code(&self) -> i32 {
         self.0.err
     }
@@ -144,8 +154,8 @@ impl<'m> MessageRef<'m> {
 
     /// librdkafka's text of an error message.
     pub(crate) fn error_text(&self) -> String {
-        // SAFETY: the message is alive; the text belongs to it and is copied.
-        let described = unsafe { error::text(b::rd_kafka_message_errstr(self.as_ptr())) };
+        // The payload of an error is its text. `rd_kafka_message_errstr` returns the same pointer without a length.
+        let described = String::from_utf8_lossy(self.value().unwrap_or_default()).into_owned();
         if described.is_empty() {
             error::describe(self.0.err)
         } else {
@@ -154,12 +164,12 @@ impl<'m> MessageRef<'m> {
     }
 
     pub(crate) fn key(&self) -> Option<&'m [u8]> {
-        // SAFETY: see `bytes`.
+        // SAFETY: the message owns the bytes, or holds a reference to the fetch buffer that does, for `'m`.
         unsafe { bytes(self.0.key, self.0.key_len) }
     }
 
     pub(crate) fn value(&self) -> Option<&'m [u8]> {
-        // SAFETY: see `bytes`.
+        // SAFETY: the message owns the bytes, or holds a reference to the fetch buffer that does, for `'m`.
         unsafe { bytes(self.0.payload, self.0.len) }
     }
 
@@ -167,6 +177,15 @@ impl<'m> MessageRef<'m> {
     pub(crate) fn timestamp_ms(&self) -> i64 {
         // SAFETY: the message is alive; the type of timestamp is not asked for.
         unsafe { b::rd_kafka_message_timestamp(self.as_ptr(), ptr::null_mut()) }
+    }
+
+    /// Returns whether the timestamp is the broker's append time.
+    pub(crate) fn has_append_time(&self) -> bool {
+        use b::rd_kafka_timestamp_type_t as T;
+        let mut kind = T::RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
+        // SAFETY: the message is alive, and librdkafka writes one of the three values of the enum.
+        unsafe { b::rd_kafka_message_timestamp(self.as_ptr(), &raw mut kind) };
+        kind == T::RD_KAFKA_TIMESTAMP_LOG_APPEND_TIME
     }
 
     pub(crate) fn leader_epoch(&self) -> i32 {
@@ -177,7 +196,8 @@ impl<'m> MessageRef<'m> {
     /// The headers in order; bytes that are not UTF-8 in a name are replaced, as Java does.
     pub(crate) fn headers(&self) -> Headers<'m> {
         let mut headers = ptr::null_mut();
-        // SAFETY: the message is alive; the headers belong to it. Any error means that there are none to read.
+        // SAFETY: the message is alive. It parses its headers once and frees them with itself. Any error means that there
+        // are none to read.
         let result = unsafe { sys::rd_kafka_message_headers(self.as_ptr(), &raw mut headers) };
         let headers = if result == code::NO_ERROR {
             headers
@@ -192,7 +212,7 @@ impl<'m> MessageRef<'m> {
     }
 
     fn as_ptr(&self) -> *const b::rd_kafka_message_t {
-        ptr::from_ref(self.0).cast()
+        self.1
     }
 }
 

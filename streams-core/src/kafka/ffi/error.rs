@@ -45,6 +45,7 @@ pub(crate) mod code {
     /// No partition of the request has a leader, or exists.
     pub(crate) const NOENT: i32 = E::RD_KAFKA_RESP_ERR__NOENT as i32;
     pub(crate) const WAIT_COORD: i32 = E::RD_KAFKA_RESP_ERR__WAIT_COORD as i32;
+    pub(crate) const INVALID_DIFFERENT_RECORD: i32 = E::RD_KAFKA_RESP_ERR__INVALID_DIFFERENT_RECORD as i32;
     pub(crate) const FAIL: i32 = E::RD_KAFKA_RESP_ERR__FAIL as i32;
 
     pub(crate) const OFFSET_OUT_OF_RANGE: i32 = E::RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE as i32;
@@ -88,6 +89,10 @@ pub(crate) mod code {
     pub(crate) const INVALID_TRANSACTION_TIMEOUT: i32 = E::RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT as i32;
     pub(crate) const SASL_AUTHENTICATION: i32 = E::RD_KAFKA_RESP_ERR_SASL_AUTHENTICATION_FAILED as i32;
     pub(crate) const TOPIC_ALREADY_EXISTS: i32 = E::RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS as i32;
+    pub(crate) const INVALID_PARTITIONS: i32 = E::RD_KAFKA_RESP_ERR_INVALID_PARTITIONS as i32;
+    pub(crate) const INVALID_REPLICATION_FACTOR: i32 = E::RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR as i32;
+    pub(crate) const INVALID_CONFIG: i32 = E::RD_KAFKA_RESP_ERR_INVALID_CONFIG as i32;
+    pub(crate) const INVALID_REQUEST: i32 = E::RD_KAFKA_RESP_ERR_INVALID_REQUEST as i32;
     pub(crate) const POLICY_VIOLATION: i32 = E::RD_KAFKA_RESP_ERR_POLICY_VIOLATION as i32;
     pub(crate) const INVALID_TIMESTAMP: i32 = E::RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP as i32;
     pub(crate) const INVALID_REQUIRED_ACKS: i32 = E::RD_KAFKA_RESP_ERR_INVALID_REQUIRED_ACKS as i32;
@@ -141,7 +146,8 @@ pub(crate) fn check(code: c_int) -> Result<(), NativeError> {
 
 /// The symbolic name of a code, such as `_FENCED`.
 pub(crate) fn name(code: i32) -> String {
-    // SAFETY: librdkafka answers with a static, or for unknown numbers a thread-local, NUL-terminated string.
+    // SAFETY: the string is static, or for an unknown number a thread-local buffer that is valid until this thread's
+    // next call. It is copied first.
     unsafe { text(sys::rd_kafka_err2name(code)) }
 }
 
@@ -187,7 +193,7 @@ pub(super) unsafe fn peek(error: *const b::rd_kafka_error_t) -> Result<(), Nativ
     if error.is_null() {
         return Ok(());
     }
-    // SAFETY: the caller vouches for the object; all four functions only read it.
+    // SAFETY: the caller vouches for the object, which these functions only read. Its string is part of it, or static.
     unsafe {
         let code = sys::rd_kafka_error_code(error);
         if code == code::NO_ERROR {

@@ -2,6 +2,8 @@
 //!
 //! Rules kept here, so that everything above is safe code:
 //! * every pointer has one owner whose `Drop` frees it, and everything made from a client keeps that client alive;
+//! * a borrowed pointer is copied at once or wrapped in a type that borrows its owner, and its SAFETY comment names that owner
+//!   as librdkafka's source has it, which is not always what its header promises;
 //! * an error code is an `i32`, never librdkafka's enum: a broker may send a number that the enum does not have, and a
 //!   Rust enum with an unknown number is undefined behaviour (see [`sys`]);
 //! * callbacks only set flags or log, and never call back into librdkafka;

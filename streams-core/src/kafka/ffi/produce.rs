@@ -1,11 +1,13 @@
 //! Sending records, delivery reports and transactional calls.
 
 use std::ffi::c_void;
+use std::marker::PhantomData;
 use std::mem::MaybeUninit;
 use std::ptr::{self, NonNull};
 use std::sync::Arc;
 
 use super::client::Client;
+use super::consume::MessageRef;
 use super::error::{self, NativeError, check, code};
 use super::list::{PartitionList, c_string};
 use super::sys::{self, b};
@@ -175,40 +177,44 @@ impl Drop for NativeHeaders {
 }
 
 /// One delivery report.
+///
+/// It has no message from the broker. `rd_kafka_message_produce_errstr` must not be called: in librdkafka 2.16 it returns a
+/// string that `rd_kafka_handle_Produce` has freed before the report is read.
 pub(crate) struct Delivery<'e> {
     pub(crate) opaque: u64,
     pub(crate) code: i32,
     pub(crate) offset: i64,
     pub(crate) partition: i32,
-    message: &'e sys::Message,
+    pub(crate) batch: Batch,
+    pub(crate) record: MessageRef<'e>,
+    /// The timestamp of a record that failed; -1 for a delivered one.
+    pub(crate) failed_timestamp_ms: i64,
+}
+
+/// The outcome of the batch that a record was sent in.
+#[derive(Clone, Copy)]
+pub(crate) struct Batch {
+    pub(crate) code: i32,
+    pub(crate) records: usize,
+    /// Whether the codes of the records tell invalid from valid ones. librdkafka does that only if the broker reports at least
+    /// two invalid records; with one, every record gets the code of the batch.
+    pub(crate) has_own_codes: bool,
 }
 
 impl Delivery<'_> {
     /// Bytes of key and value.
     pub(crate) fn bytes(&self) -> u64 {
-        (self.message.key_len + self.message.len) as u64
+        (self.record.0.key_len + self.record.0.len) as u64
     }
 
     /// Tells the partitions of one producer apart without copying a name: it keeps one handle for each topic.
     pub(crate) fn partition_key(&self) -> (usize, i32) {
-        (self.message.rkt.addr(), self.partition)
+        (self.record.0.rkt.addr(), self.partition)
     }
 
     pub(crate) fn topic(&self) -> String {
-        // SAFETY: the message belongs to an event that is alive; the name is copied.
-        unsafe { error::text(b::rd_kafka_topic_name(self.message.rkt)) }
-    }
-
-    /// The broker's own words where it gave some, else the description of the code.
-    pub(crate) fn error_text(&self) -> String {
-        let message: *const sys::Message = self.message;
-        // SAFETY: as above.
-        let said = unsafe { error::text(b::rd_kafka_message_produce_errstr(message.cast())) };
-        if said.is_empty() {
-            error::describe(self.code)
-        } else {
-            said
-        }
+        // SAFETY: the message holds a reference to its topic, which owns the name, until the event is destroyed.
+        unsafe { error::text(b::rd_kafka_topic_name(self.record.0.rkt)) }
     }
 }
 
@@ -236,11 +242,11 @@ impl EventQueue {
     }
 
     /// Waits up to `timeout_ms` for an event; `None` when there was none, or only callbacks and statistics.
-    pub(crate) fn poll(&self, timeout_ms: i32) -> Option<DeliveryEvent> {
+    pub(crate) fn poll(&self, timeout_ms: i32) -> Option<DeliveryEvent<'_>> {
         // SAFETY: the queue is alive; the event is ours.
         let event = NonNull::new(unsafe { b::rd_kafka_queue_poll(self.queue.as_ptr(), timeout_ms) });
-        let event = event.map(DeliveryEvent)?;
-        // SAFETY: the event is alive, and so is its text, which is copied. Read as an event there is no callback for it.
+        let event = event.map(|event| DeliveryEvent(event, PhantomData))?;
+        // SAFETY: the event is alive and owns the JSON, which is copied. Read as an event there is no callback for it.
         unsafe {
             if b::rd_kafka_event_type(event.0.as_ptr()) == b::RD_KAFKA_EVENT_STATS {
                 self.client
@@ -267,36 +273,64 @@ impl Drop for EventQueue {
 
 /// An event with delivery reports. librdkafka counts its records as outstanding until it is dropped, so what is done
 /// with the reports before that has happened when a flush returns.
-pub(crate) struct DeliveryEvent(NonNull<b::rd_kafka_event_t>);
+pub(crate) struct DeliveryEvent<'q>(NonNull<b::rd_kafka_event_t>, PhantomData<&'q EventQueue>);
 
-impl DeliveryEvent {
+impl DeliveryEvent<'_> {
     /// Calls `on_delivery` for every report of this event.
     pub(crate) fn for_each(&mut self, mut on_delivery: impl FnMut(&Delivery<'_>)) {
-        const CHUNK: usize = 256;
-        let mut chunk = [ptr::null::<b::rd_kafka_message_t>(); CHUNK];
-        loop {
-            // SAFETY: the event is alive and the array has room for `CHUNK` pointers. For an event without messages
-            // librdkafka answers 0.
-            let count = unsafe { b::rd_kafka_event_message_array(self.0.as_ptr(), chunk.as_mut_ptr(), CHUNK) };
-            for message in chunk.iter().take(count) {
-                // SAFETY: messages of the event live as long as it does; `_private` is the opaque given to produce.
-                let message = unsafe { &*message.cast::<sys::Message>() };
-                on_delivery(&Delivery {
-                    opaque: message.private.addr() as u64,
-                    code: message.err,
-                    offset: message.offset,
-                    partition: message.partition,
-                    message,
-                });
-            }
-            if count == 0 {
-                return;
-            }
+        let event = self.0.as_ptr();
+        // SAFETY: the event is alive. For an event without messages the count is 0.
+        let (code, records) = unsafe { (sys::rd_kafka_event_error(event), b::rd_kafka_event_message_count(event)) };
+        let mut messages = vec![ptr::null::<sys::Message>(); records];
+        // SAFETY: the array has room for `records` pointers. The messages move to a second list of the event, which
+        // frees them when it is destroyed.
+        let count = unsafe { b::rd_kafka_event_message_array(event, messages.as_mut_ptr().cast(), records) };
+        messages.truncate(count);
+        // SAFETY: the messages live as long as the event.
+        let differs = |message: &*const sys::Message| unsafe { (**message).err } != code;
+        let batch = Batch {
+            code,
+            records,
+            has_own_codes: code != code::NO_ERROR && messages.iter().any(differs),
+        };
+        for message in messages {
+            // SAFETY: the message lives as long as the event, which only this thread has, and which `&mut self` borrows.
+            let (failed_timestamp_ms, record) =
+                unsafe { (failed_timestamp(message.cast_mut()), MessageRef::new(message)) };
+            on_delivery(&Delivery {
+                // `_private` is the opaque given to produce.
+                opaque: record.0.private.addr() as u64,
+                code: record.code(),
+                offset: record.offset(),
+                partition: record.0.partition,
+                batch,
+                record,
+                failed_timestamp_ms,
+            });
         }
     }
 }
 
-impl Drop for DeliveryEvent {
+/// Returns the timestamp of a failed message, and -1 for a delivered one. librdkafka returns a timestamp only while the
+/// public field `err` is 0, so the field is cleared for the call.
+///
+/// # Safety
+/// `message` must be a message of librdkafka to which there is no reference and no other thread has access.
+unsafe fn failed_timestamp(message: *mut sys::Message) -> i64 {
+    // SAFETY: the caller vouches for the message, which is heap memory.
+    unsafe {
+        let code = (*message).err;
+        if code == code::NO_ERROR {
+            return -1;
+        }
+        (*message).err = code::NO_ERROR;
+        let timestamp_ms = b::rd_kafka_message_timestamp(message.cast(), ptr::null_mut());
+        (*message).err = code;
+        timestamp_ms
+    }
+}
+
+impl Drop for DeliveryEvent<'_> {
     fn drop(&mut self) {
         // SAFETY: the event is ours and destroyed once.
         unsafe { b::rd_kafka_event_destroy(self.0.as_ptr()) }

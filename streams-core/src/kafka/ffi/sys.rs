@@ -119,6 +119,13 @@ unsafe extern "C" {
     pub(super) fn rd_kafka_event_error(event: *mut b::rd_kafka_event_t) -> c_int;
     pub(super) fn rd_kafka_topic_result_error(result: *const b::rd_kafka_topic_result_t) -> c_int;
     pub(super) fn rd_kafka_ConfigResource_error(resource: *const b::rd_kafka_ConfigResource_t) -> c_int;
+    pub(super) fn rd_kafka_ConfigEntry_source(entry: *const b::rd_kafka_ConfigEntry_t) -> c_int;
+    pub(super) fn rd_kafka_AdminOptions_set_validate_only(
+        options: *mut b::rd_kafka_AdminOptions_t,
+        validate_only: c_int,
+        errstr: *mut c_char,
+        errstr_size: usize,
+    ) -> c_int;
     pub(super) fn rd_kafka_NewTopic_set_config(
         topic: *mut b::rd_kafka_NewTopic_t,
         name: *const c_char,

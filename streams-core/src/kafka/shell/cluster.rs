@@ -1,11 +1,16 @@
 //! What the cluster knows: partition counts, changelog facts. Every question is bounded.
 
 use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 
 use streams_state::{ChangelogFacts, Cleanup};
 
+use super::instance::lock;
+use super::internal_topics::check_settings;
+use super::topic_creation::TopicCreation;
+use super::topic_limits::LimitCache;
 use crate::TopicPartition;
-use crate::error::grant_text;
+use crate::error::{ProcessResult, grant_text};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec, TopicOperation};
 use crate::kafka::at_time::offsets_at;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
@@ -51,21 +56,55 @@ pub(super) fn topics_of(plan: &TopologyPlan) -> Vec<&str> {
 pub(super) struct Cluster {
     admin: AdminClient,
     policies: BTreeMap<String, (Cleanup, i64)>,
-    /// How large batches of topics may be, by name; `None` = it may not be asked.
-    sizes: BTreeMap<String, Option<usize>>,
+    limits: Arc<LimitCache>,
+    /// The wait for internal topics, while the group reports that some are missing.
+    creation: Mutex<Option<TopicCreation>>,
 }
 
 impl Cluster {
     pub(super) fn new(admin: AdminClient) -> Self {
         Cluster {
+            limits: Arc::new(LimitCache::new(admin.clone())),
             admin,
             policies: BTreeMap::new(),
-            sizes: BTreeMap::new(),
+            creation: Mutex::default(),
         }
     }
 
     pub(super) fn admin(&self) -> &AdminClient {
         &self.admin
+    }
+
+    pub(super) fn limits(&self) -> &Arc<LimitCache> {
+        &self.limits
+    }
+
+    /// Notes that the group waits for internal topics.
+    #[allow(dead_code)]
+    pub(super) fn expect_internal_topics(&self, now_ms: i64) {
+        lock(&self.creation).get_or_insert_with(|| TopicCreation::new(now_ms));
+    }
+
+    /// Fails if the group waits for an internal topic that the brokers will not create.
+    #[allow(dead_code)]
+    pub(super) fn check_topic_creation(&self, plan: &TopologyPlan, now_ms: i64, task_timeout_ms: i64) -> ProcessResult {
+        let mut creation = lock(&self.creation);
+        if let Some(waiting) = &mut *creation
+            && !waiting.check(&self.admin, plan, now_ms, task_timeout_ms)?
+        {
+            *creation = None;
+        }
+        Ok(())
+    }
+
+    /// Returns [`topics`](Self::topics) after checking the settings of the internal topics. The outer error is an unsafe
+    /// setting; the inner one is a failed request.
+    #[allow(dead_code)]
+    pub(super) fn checked_topics(&self, plan: &TopologyPlan) -> ProcessResult<Result<Topics, ClientError>> {
+        Ok(match self.topics(plan) {
+            Ok(topics) => check_settings(&self.limits, plan)?.map(|()| topics),
+            failed => failed,
+        })
     }
 
     /// Partition counts of every topic of the plan that exists.
@@ -174,57 +213,6 @@ impl Cluster {
             facts.push((partition.clone(), fact));
         }
         Ok(facts)
-    }
-
-    /// Asks how large batches of these topics may be, as far as that is not known: `max.message.bytes`, and no more than a
-    /// segment. What is not answered is asked again the next time.
-    pub(super) fn learn_sizes(&mut self, topics: &[String]) {
-        let unknown = topics.iter().filter(|topic| !self.sizes.contains_key(*topic));
-        let unknown: Vec<&str> = unknown.map(String::as_str).collect();
-        let described = match self.admin.describe_configs_of(&unknown, QUESTION_MS) {
-            Ok(described) => described,
-            Err(error) => {
-                tracing::debug!(%error, "how large records may be is asked again later");
-                return;
-            }
-        };
-        for (topic, configs) in described {
-            match configs {
-                Ok(configs) => {
-                    let number = |key: &str| configs.get(key)?.value.as_ref()?.parse::<usize>().ok();
-                    let bytes = [number("max.message.bytes"), number("segment.bytes")];
-                    self.sizes.insert(topic, bytes.into_iter().flatten().min());
-                }
-                Err(error) if matches!(error.kind, ClientErrorKind::Denied(_)) => {
-                    tracing::warn!(%error, "how large records of a topic may be is not known: one that is too large is refused by the broker, and then no handler can let it pass");
-                    self.sizes.insert(topic, None);
-                }
-                // It does not exist yet, for example.
-                Err(error) => tracing::debug!(%error, "how large records may be is asked again later"),
-            }
-        }
-    }
-
-    /// As [`learn_sizes`](Self::learn_sizes) for one topic, known or not; answers how large a batch may be.
-    pub(super) fn learn_size_again(&mut self, topic: &str) -> Option<usize> {
-        let before = self.sizes.remove(topic);
-        self.learn_sizes(&[topic.to_owned()]);
-        if let (Some(before), false) = (before, self.sizes.contains_key(topic)) {
-            self.sizes.insert(topic.to_owned(), before);
-        }
-        self.size_of(topic)
-    }
-
-    /// How large a batch of the topic may be, where it is known.
-    pub(super) fn size_of(&self, topic: &str) -> Option<usize> {
-        self.sizes.get(topic).copied().flatten()
-    }
-
-    /// How large batches may be, by topic.
-    pub(super) fn sizes(&self) -> impl Iterator<Item = (&str, usize)> {
-        self.sizes
-            .iter()
-            .filter_map(|(topic, bytes)| bytes.map(|bytes| (topic.as_str(), bytes)))
     }
 
     pub(super) fn offsets(

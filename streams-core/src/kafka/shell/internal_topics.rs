@@ -1,4 +1,5 @@
-//! The internal topics of an application whose group does not make them: under the classic protocol the leader does.
+//! Checks the settings of an application's internal topics, and creates the topics where the group does not: under the classic
+//! protocol the leader does.
 //!
 //! Names, counts and configs are those of the plan, which are Java's. Java counterpart: `InternalTopicManager`.
 
@@ -6,7 +7,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Mutex};
 
+use super::cluster::QUESTION_MS;
 use super::instance::lock;
+use super::topic_limits::LimitCache;
+use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicDescription, TopicSpec};
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
@@ -14,6 +18,7 @@ use crate::kafka::group::TopicKeeper;
 use crate::kafka::properties::ClientProperties;
 use crate::membership::classic::{TaskLayout, TopicsReport};
 use crate::membership::{Status, StatusCode};
+use crate::topics::requirements::{self, Actual};
 use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan};
 
 /// Between two looks for topics that were just made, milliseconds.
@@ -112,24 +117,10 @@ impl InternalTopics {
     fn prepare(&self, deadline: Deadline) -> Result<TaskLayout, Obstacle> {
         let admin = self.admin()?;
         let plan = &self.plan;
-        let sources = plan.subtopologies.iter().flat_map(|sub| sub.source_topics.keys());
-        let global = plan.global.iter().map(|global| &global.topic);
-        let internal = plan.internal_topics().into_iter().map(|topic| &topic.name);
-        let mut names: Vec<&str> = sources.chain(global).chain(internal).map(|name| &**name).collect();
-        names.sort_unstable();
-        names.dedup();
-        let mut known = describe(&admin, &names, deadline)?;
-        let count = |topic: &str| known.get(topic).map(|topic| topic.partitions);
-        let resolved = plan.resolve(count)?;
-        resolved.check_existing(count)?;
-        let missing: Vec<(&str, i32)> = resolved
-            .internal()
-            .map(|(name, count)| (&**name, count))
-            .filter(|(name, _)| !known.contains_key(*name))
-            .collect();
+        let (mut known, resolved) = resolve(&admin, plan, deadline)?;
+        let missing = specs_of_missing(plan, &resolved, &known);
         if !missing.is_empty() {
-            let made = self.make(&admin, &resolved, &missing, deadline)?;
-            known.extend(made);
+            known.extend(Self::make(&admin, &resolved, &missing, deadline)?);
         }
         let topic = |name: &str| known.get(name).map(|topic| (topic.partitions, topic.topic_id));
         Ok(TaskLayout::new(plan, &resolved, topic))
@@ -137,28 +128,17 @@ impl InternalTopics {
 
     /// Makes topics and waits until the cluster knows them. Another member may be making them too.
     fn make(
-        &self,
         admin: &AdminClient,
         resolved: &ResolvedTopics,
-        missing: &[(&str, i32)],
+        specs: &[TopicSpec],
         deadline: Deadline,
     ) -> Result<Known, Obstacle> {
-        let planned = self.plan.internal_topics();
-        let mut specs: Vec<TopicSpec> = Vec::new();
-        for (name, partitions) in missing {
-            let topic = planned.iter().find(|topic| &*topic.name == *name);
-            // Two stores may share a changelog.
-            if let Some(topic) = topic.filter(|_| specs.iter().all(|spec| spec.name != *name)) {
-                specs.push(TopicSpec {
-                    name: (*name).to_owned(),
-                    partitions: *partitions,
-                    replication_factor: topic.replication_factor.into(),
-                    configs: topic.configs.clone().into_iter().collect(),
-                });
-            }
-        }
         let (mut denied, mut refused) = (Vec::new(), Vec::new());
-        for (name, made) in admin.create_topics(&specs, deadline.remaining_ms())? {
+        let results = match admin.create_topics(specs, deadline.remaining_ms()) {
+            Err(error) if error.kind == ClientErrorKind::Invalid => vec![(String::new(), Err(error))],
+            results => results?,
+        };
+        for (name, made) in results {
             match made {
                 Ok(()) => tracing::info!(topic = name, "an internal topic was made"),
                 Err(error) => match error.kind {
@@ -178,7 +158,7 @@ impl InternalTopics {
             let detail = format!("Internal topics can't be made: {}.", refused.join("; "));
             return Err(Obstacle::Status(StatusCode::MissingInternalTopics, detail));
         }
-        let names: Vec<&str> = missing.iter().map(|(name, _)| *name).collect();
+        let names: Vec<&str> = specs.iter().map(|spec| &*spec.name).collect();
         loop {
             let known = describe(admin, &names, deadline)?;
             resolved.check_existing(|topic| known.get(topic).map(|topic| topic.partitions))?;
@@ -193,6 +173,86 @@ impl InternalTopics {
             std::thread::park_timeout(std::time::Duration::from_millis(PAUSE_MS));
         }
     }
+}
+
+/// Describes the topics that the application reads or owns, and derives the partition counts of the internal ones.
+fn resolve(admin: &AdminClient, plan: &TopologyPlan, deadline: Deadline) -> Result<(Known, ResolvedTopics), Obstacle> {
+    let sources = plan.subtopologies.iter().flat_map(|sub| sub.source_topics.keys());
+    let global = plan.global.iter().map(|global| &global.topic);
+    let internal = plan.internal_topics().into_iter().map(|topic| &topic.name);
+    let mut names: Vec<&str> = sources.chain(global).chain(internal).map(|name| &**name).collect();
+    names.sort_unstable();
+    names.dedup();
+    let known = describe(admin, &names, deadline)?;
+    let count = |topic: &str| known.get(topic).map(|topic| topic.partitions);
+    let resolved = plan.resolve(count)?;
+    resolved.check_existing(count)?;
+    Ok((known, resolved))
+}
+
+fn specs_of_missing(plan: &TopologyPlan, resolved: &ResolvedTopics, known: &Known) -> Vec<TopicSpec> {
+    let planned = plan.internal_topics();
+    let mut specs: Vec<TopicSpec> = Vec::new();
+    for (name, partitions) in resolved.internal().filter(|(name, _)| !known.contains_key(&***name)) {
+        let topic = planned.iter().find(|topic| topic.name == *name);
+        // Two stores may share a changelog.
+        if let Some(topic) = topic.filter(|_| specs.iter().all(|spec| *spec.name != **name)) {
+            specs.push(TopicSpec {
+                name: name.to_string(),
+                partitions,
+                replication_factor: topic.replication_factor.into(),
+                configs: topic.configs.clone().into_iter().collect(),
+            });
+        }
+    }
+    specs
+}
+
+/// Returns the internal topics that do not exist; `None` if that cannot be determined now.
+pub(super) fn missing_topics(admin: &AdminClient, plan: &TopologyPlan, deadline: Deadline) -> Option<Vec<TopicSpec>> {
+    let (known, resolved) = resolve(admin, plan, deadline).ok()?;
+    Some(specs_of_missing(plan, &resolved, &known))
+}
+
+/// Checks the settings of all internal topics. The outer error lists the unsafe ones; the inner one is a request to repeat.
+///
+/// A topic whose settings may not be read passes with a warning, because an application without changelogs runs without
+/// DescribeConfigs. Delivery reports still reveal whether such a topic replaces timestamps.
+pub(super) fn check_settings(limits: &LimitCache, plan: &TopologyPlan) -> ProcessResult<Result<(), ClientError>> {
+    let internal = plan.internal_topics().into_iter();
+    let internal: BTreeMap<&str, _> = internal.map(|topic| (&*topic.name, topic)).collect();
+    let names: Vec<&str> = internal.keys().copied().collect();
+    let described = limits.describe(&names, QUESTION_MS);
+    let mut problems = Vec::new();
+    for (name, configs) in described.unwrap_or_else(|error| vec![(String::new(), Err(error))]) {
+        let configs = match configs {
+            Ok(configs) => configs,
+            Err(error) if matches!(error.kind, ClientErrorKind::TimedOut | ClientErrorKind::UnknownTopic) => {
+                return Ok(Err(error));
+            }
+            Err(error) => {
+                tracing::warn!(%error, "the settings of an internal topic cannot be checked; its retention and compaction may lose records");
+                continue;
+            }
+        };
+        let Some(topic) = internal.get(&*name) else { continue };
+        let found = requirements::unsafe_settings(topic, plan.reads_repartition(&name), |setting| {
+            let config = configs.get(setting)?;
+            let (value, inherited) = (config.value.as_deref()?, config.is_default);
+            Some(Actual { value, inherited })
+        });
+        if found.iter().any(|setting| setting.stops) {
+            problems.push(requirements::describe(&name, &found));
+        } else if !found.is_empty() {
+            let problem = requirements::describe(&name, &found);
+            tracing::warn!(problem, "an internal topic inherits an unsafe default from the brokers");
+        }
+    }
+    if problems.is_empty() {
+        return Ok(Ok(()));
+    }
+    let message = problems.join("; ");
+    Err(Box::new(Error::Topics { message }))
 }
 
 /// Topics by name.

@@ -22,6 +22,7 @@ mod offsets;
 mod operate;
 mod overview;
 mod queries;
+mod rejections;
 mod replicas;
 mod restorer;
 mod shares;
@@ -34,6 +35,8 @@ mod surplus;
 mod target;
 mod thread;
 mod threads;
+mod topic_creation;
+mod topic_limits;
 mod uncaught;
 mod until;
 

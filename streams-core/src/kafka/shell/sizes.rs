@@ -1,33 +1,59 @@
-//! How large what is sent may be (design rule 4.4). The core compares each record with its topic's own limit; here batches
-//! are kept below the smallest one, because librdkafka has one batch size for all topics and does not split a batch that a
-//! broker refused.
+//! Fits the producer to the limits of the topics. The core compares each record with its topic's own limit; here batches are
+//! kept below the smallest one, because librdkafka has one batch size for all topics and does not split a rejected batch.
 
 use std::sync::Arc;
 
 use super::cluster::Cluster;
+use super::rejections::Rejections;
+use crate::error::{Error, ProcessResult};
 use crate::kafka::defaults;
+use crate::kafka::producer::Reports;
 use crate::outbox::OutRecord;
-use crate::processor::{Bound, TOO_LARGE, TooLarge};
-use crate::runtime::StreamThreadCore;
+use crate::processor::{Bound, TOO_LARGE, TooLarge, cause_of};
 use crate::topics::Topics;
+use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP, LimitSource, ProducerLimits};
+use crate::topics::requirements::{self, UnsafeSetting};
 use crate::topology::TopologyPlan;
 use crate::{TopicPartition, codec};
 
-/// librdkafka's default of `message.max.bytes`.
-const MESSAGE_MAX_BYTES: usize = 1_000_000;
+const QUEUE_KBYTES: &str = "queue.buffering.max.kbytes";
+const MESSAGE_MAX_BYTES: &str = "message.max.bytes";
+/// The number of flushes in a row that prove that a topic replaces timestamps. One is not enough, because the broker also
+/// reports an append time for a batch that was sent twice.
+const RESTAMPED_FLUSHES: u32 = 3;
 
-/// What a stream thread knows about sizes beside the topics' own limits.
+/// The limits of a stream thread's producer.
 pub(super) struct Sizes {
     /// Topics that are written to, as far as they are known before a record comes.
     written: Vec<String>,
+    /// The internal topics that must keep the timestamps of their records.
+    create_time: Vec<Arc<str>>,
+    restamped_flushes: u32,
     /// Whether batches are compressed: then nobody but the broker knows how large one is.
     compressed: bool,
     /// `batch.size` as it is configured.
     configured: usize,
     /// `batch.size` of the producer that there is.
     batch_bytes: usize,
-    /// `message.max.bytes`: this client's own limit.
+    /// `message.max.bytes` as it is configured.
+    request_bytes: usize,
+    /// The largest record that the current producer accepts: `message.max.bytes`, and no more than its queue.
     client_bytes: usize,
+    pub(super) rejections: Rejections,
+}
+
+/// Returns the value of the last of these properties.
+fn property<'c>(config: &'c [(String, String)], keys: &[&str]) -> Option<&'c str> {
+    let found = config.iter().rev().find(|(name, _)| keys.contains(&name.as_str()));
+    found.map(|(_, value)| value.as_str())
+}
+
+/// Returns a numeric property of a producer, or its default.
+fn number(config: &[(String, String)], key: &str) -> usize {
+    let merged = defaults::merge(defaults::PRODUCER, config, &[]);
+    property(&merged, &[key])
+        .and_then(|value| value.parse().ok())
+        .unwrap_or(usize::MAX)
 }
 
 impl Sizes {
@@ -36,29 +62,30 @@ impl Sizes {
         let subs = || plan.subtopologies.iter();
         let sinks = subs().flat_map(|sub| &sub.sink_topics).map(|topic| &**topic);
         let internal = plan.internal_topics();
+        let create_time = internal.iter().filter(|topic| requirements::needs_create_time(topic));
         let internal = internal.iter().map(|topic| &*topic.name);
         let mut written: Vec<String> = sinks.chain(internal).chain(dead_letters).map(str::to_owned).collect();
         written.sort_unstable();
         written.dedup();
-        let merged = defaults::merge(defaults::PRODUCER, producer, &[]);
-        let of = |keys: &[&str]| {
-            let found = merged.iter().rev().find(|(name, _)| keys.contains(&name.as_str()));
-            found.map(|(_, value)| value.as_str())
-        };
-        let number = |key: &str| of(&[key]).and_then(|value| value.parse().ok());
-        let configured = number("batch.size").unwrap_or(MESSAGE_MAX_BYTES);
+        let codec = property(producer, &["compression.codec", "compression.type"]);
+        let (configured, request_bytes) = (number(producer, "batch.size"), number(producer, MESSAGE_MAX_BYTES));
         Sizes {
             written,
-            compressed: of(&["compression.codec", "compression.type"]).is_some_and(|codec| codec != "none"),
+            create_time: create_time.map(|topic| Arc::clone(&topic.name)).collect(),
+            restamped_flushes: 0,
+            compressed: codec.is_some_and(|codec| codec != "none"),
             configured,
             batch_bytes: configured,
-            client_bytes: number("message.max.bytes").unwrap_or(MESSAGE_MAX_BYTES),
+            request_bytes,
+            client_bytes: request_bytes,
+            rejections: Rejections::default(),
         }
     }
 
-    /// The configuration of the next producer, with batches that every topic takes.
+    /// Returns the configuration of the next producer: every topic accepts its batches, and its queue has room for the
+    /// largest record that a topic accepts.
     pub(super) fn producer(&mut self, cluster: &mut Cluster, config: &[(String, String)]) -> Vec<(String, String)> {
-        cluster.learn_sizes(&self.written);
+        cluster.limits().load(&self.written);
         self.batch_bytes = self.smallest(cluster);
         let mut config = config.to_vec();
         if self.batch_bytes < self.configured {
@@ -69,7 +96,23 @@ impl Sizes {
             );
             config.push(("batch.size".to_owned(), self.batch_bytes.to_string()));
         }
-        config
+        let largest = match property(&config, &[MESSAGE_MAX_BYTES]) {
+            Some(_) => self.request_bytes,
+            None => self.largest(cluster),
+        };
+        let queue_kbytes = number(&config, QUEUE_KBYTES);
+        let needed_kbytes = largest.div_ceil(1024);
+        if queue_kbytes < needed_kbytes {
+            config.push((QUEUE_KBYTES.to_owned(), needed_kbytes.to_string()));
+        }
+        self.client_bytes = self
+            .request_bytes
+            .min(queue_kbytes.max(needed_kbytes).saturating_mul(1024));
+        cluster.limits().set_producer(ProducerLimits {
+            max_bytes: self.client_bytes,
+            compressed: self.compressed,
+        });
+        defaults::merge(&[], &config, self.rejections.producer_settings())
     }
 
     /// Topics that are written to.
@@ -78,60 +121,57 @@ impl Sizes {
     }
 
     fn smallest(&self, cluster: &Cluster) -> usize {
-        let known = cluster.sizes().map(|(_, bytes)| bytes);
-        known.chain([self.configured]).min().unwrap_or(self.configured).max(1)
+        let sizes = cluster.limits().sizes().into_iter();
+        sizes.fold(self.configured, usize::min).max(1)
     }
 
-    /// Learns what is not known yet and notes it for the core.
+    fn largest(&self, cluster: &Cluster) -> usize {
+        let sizes = cluster.limits().sizes().into_iter();
+        sizes.fold(0, usize::max).min(self.request_bytes)
+    }
+
+    /// Requests the limits that are not known yet, and gives the core access to all of them.
     pub(super) fn learn(&self, cluster: &mut Cluster, topics: &mut Topics) {
         let exists = |topic: &&String| topics.partitions(topic).is_some();
         let written: Vec<String> = self.written.iter().filter(exists).cloned().collect();
-        cluster.learn_sizes(&written);
-        self.note(cluster, topics);
+        cluster.limits().load(&written);
+        topics.set_limit_source(Arc::clone(cluster.limits()) as _);
     }
 
-    fn note(&self, cluster: &Cluster, topics: &mut Topics) {
-        topics.set_max_request_bytes(self.client_bytes);
-        if self.compressed {
-            return;
-        }
-        for (topic, bytes) in cluster.sizes() {
-            topics.set_max_message_bytes(topic, bytes);
-        }
-    }
-
-    /// Whether the producer makes batches that some topic does not take.
+    /// Returns whether the producer must be replaced: its batches are too large for a topic, or its queue is too small.
     pub(super) fn are_batches_too_large(&self, cluster: &Cluster) -> bool {
-        self.smallest(cluster) < self.batch_bytes
+        self.smallest(cluster) < self.batch_bytes || self.largest(cluster) > self.client_bytes
     }
 
-    /// A broker has refused something of this topic as too large: looks whether the topic takes less than was known. Then
-    /// the core knows, too, and what is processed again meets the new limit before it is sent.
-    pub(super) fn refused(&self, cluster: &mut Cluster, core: &mut StreamThreadCore, topic: &str) -> bool {
-        let before = cluster.size_of(topic).unwrap_or(usize::MAX);
-        let Some(now) = cluster.learn_size_again(topic) else {
-            return false;
-        };
-        if now >= before && now >= self.batch_bytes {
-            return false;
+    /// Checks the delivery reports of internal topics whose settings may not be read. Returns whether one of them seems to
+    /// replace timestamps, so that the commit epoch must not be committed, and fails once that is certain.
+    pub(super) fn is_restamped(&mut self, cluster: &Cluster, reports: &Reports) -> ProcessResult<bool> {
+        let unchecked = self
+            .create_time
+            .iter()
+            .filter(|topic| cluster.limits().is_denied(topic));
+        let written = unchecked.filter_map(|topic| Some((topic, *reports.restamped.get(&**topic)?)));
+        match written.max_by_key(|(_, restamped)| *restamped) {
+            None => return Ok(false),
+            Some((_, false)) => self.restamped_flushes = 0,
+            Some((_, true)) if self.restamped_flushes + 1 < RESTAMPED_FLUSHES => self.restamped_flushes += 1,
+            Some((topic, true)) => {
+                let message = requirements::describe(topic, &[UnsafeSetting::log_append_time()]);
+                return Err(Box::new(Error::Topics { message }));
+            }
         }
-        tracing::warn!(
-            topic,
-            bytes = now,
-            "the topic takes smaller batches than was known: what was not committed is processed again"
-        );
-        let mut topics = Topics::clone(core.topics());
-        self.note(cluster, &mut topics);
-        core.set_topics(Arc::new(topics));
-        true
+        Ok(self.restamped_flushes > 0)
     }
 
     /// What is added to a refusal of this code.
     pub(super) fn explain(&self, cluster: &Cluster, topic: &str, code: &str) -> String {
+        if [INVALID_TIMESTAMP, INVALID_RECORD].contains(&code) {
+            return format!("; {}", cause_of(code));
+        }
         if code != TOO_LARGE {
             return String::new();
         }
-        let takes = match cluster.size_of(topic) {
+        let takes = match cluster.limits().cached(topic).settings.max_bytes {
             Some(bytes) => format!("the topic takes batches of {bytes} bytes (its max.message.bytes)"),
             None => "what the topic takes is not known (grant DescribeConfigs on it)".to_owned(),
         };

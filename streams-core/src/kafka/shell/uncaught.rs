@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 
 use super::overview::RecentFailures;
 use crate::error::Error;
-use crate::runtime::{FailureLog, Reaction, StreamThreadExceptionResponse};
+use crate::runtime::{FailureLog, Reaction, StreamThreadCore, StreamThreadExceptionResponse};
 
 /// Answers errors that end a stream thread; called on that thread. Java: `StreamsUncaughtExceptionHandler` (KIP-671).
 pub type UncaughtExceptionHandler = Box<dyn Fn(&Error) -> StreamThreadExceptionResponse + Send + Sync>;
@@ -30,8 +30,29 @@ impl Uncaught {
         self.replacements.load(Ordering::Relaxed)
     }
 
-    /// What has to be done about the end of a thread; without a handler the client stops.
+    /// Resets the failure counts of punctuators that have succeeded in a thread's tasks.
+    #[allow(dead_code)]
+    pub(super) fn note_punctuations(&self, core: &StreamThreadCore) {
+        // Nothing is counted before the first replacement, so a healthy client never takes the lock.
+        if self.replacements() > 0 {
+            let mut log = self.log.lock().unwrap_or_else(PoisonError::into_inner);
+            log.note_punctuations(core);
+        }
+    }
+
+    /// What has to be done about the end of the global thread; without a handler the client stops.
     pub(super) fn react(&self, thread: usize, error: Box<Error>, now_ms: i64) -> Reaction {
+        self.react_to(thread, None, error, now_ms)
+    }
+
+    /// As [`react`](Self::react), for a stream thread with its core.
+    pub(super) fn react_to(
+        &self,
+        thread: usize,
+        core: Option<&StreamThreadCore>,
+        error: Box<Error>,
+        now_ms: i64,
+    ) -> Reaction {
         self.recent.thread_ended(thread, &error, now_ms);
         let answer = {
             let handler = self.handler.lock().unwrap_or_else(PoisonError::into_inner);
@@ -46,7 +67,7 @@ impl Uncaught {
             })
         };
         let mut log = self.log.lock().unwrap_or_else(PoisonError::into_inner);
-        let reaction = log.react(thread, error, answer, now_ms);
+        let reaction = log.react_to(thread, core, error, answer, now_ms);
         match &reaction {
             Reaction::Replace { after_ms, error } => {
                 self.replacements.fetch_add(1, Ordering::Relaxed);

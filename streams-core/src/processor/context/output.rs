@@ -1,21 +1,97 @@
 //! What a task writes: outputs, dead letters and changelog rows, each compared with what its topic takes (design rule 4.4).
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::super::DeadLetter;
-use super::super::too_large::{Bound, TooLarge};
+use super::super::rejected::Rejected;
+use super::super::too_large::{Bound, TOO_LARGE, TooLarge};
 use super::{OutputTopic, TaskContext};
 use crate::TopicPartition;
 use crate::codec::record_size;
 use crate::error::ProcessResult;
 use crate::murmur2::partition_for_key;
-use crate::outbox::{ANY_PARTITION, OutboxMark};
+use crate::outbox::{ANY_PARTITION, OutRecord, OutboxMark};
+use crate::topics::Topics;
+use crate::topics::limits::{INVALID_TIMESTAMP, TopicLimits, fingerprint};
+
+/// The size of a shortened dead letter when the limit of its topic is unknown, in bytes.
+const SMALL_LETTER_BYTES: usize = 1_000;
+
+/// The limits of a topic that a task writes to.
+pub(super) struct OutputLimits {
+    name: Arc<str>,
+    topic: Arc<TopicLimits>,
+    /// The largest uncompressed batch that is sent; `usize::MAX` if unknown.
+    max_bytes: usize,
+    bound: Bound,
+}
+
+impl OutputLimits {
+    fn new(topics: &Topics, name: Arc<str>, current: bool) -> Self {
+        let (topic, producer) = (topics.limits(&name, current), topics.producer_limits());
+        let (max_bytes, bound) = match topic.settings.max_bytes {
+            Some(bytes) if !producer.compressed && bytes <= producer.max_bytes => (bytes, Bound::Topic),
+            _ => (producer.max_bytes, Bound::Client),
+        };
+        OutputLimits {
+            name,
+            topic,
+            max_bytes,
+            bound,
+        }
+    }
+
+    fn destination(&self, partition: i32) -> TopicPartition {
+        TopicPartition::new(Arc::clone(&self.name), partition)
+    }
+
+    fn too_large(&self, partition: i32, key: Option<&[u8]>, bytes: Option<usize>) -> Rejected {
+        Rejected::TooLarge(TooLarge {
+            topic_partition: self.destination(partition),
+            bytes,
+            max_bytes: self.max_bytes,
+            bound: self.bound,
+            key: TooLarge::digest(key),
+        })
+    }
+
+    /// Returns why the record cannot be sent. The timestamp of a changelog record is left to the broker: the store has the
+    /// row already, so only an abort can remove it.
+    fn check(&self, record: &OutRecord<'_>, now_ms: i64) -> Option<Rejected> {
+        let bytes = record_size::batch_bytes(record);
+        if bytes > self.max_bytes {
+            return Some(self.too_large(record.partition, record.key, Some(bytes)));
+        }
+        let timestamp_ms = record.timestamp_ms;
+        let setting = self.topic.violated_setting(timestamp_ms, record.key.is_some(), now_ms);
+        let violation = setting.filter(|_| record.slot == 0).or_else(|| {
+            self.topic.has_rejected(now_ms).then_some(())?;
+            let fingerprint = fingerprint(record.key, record.value, record.headers.clone().map(|(_, value)| value));
+            self.topic.earlier_rejection(fingerprint, timestamp_ms, now_ms)
+        })?;
+        Some(Rejected::Invalid {
+            topic_partition: self.destination(record.partition),
+            timestamp_ms,
+            violation,
+        })
+    }
+
+    /// Returns the size to which a dead letter is shortened after it was found too large.
+    fn letter_bytes(&self, rejected: &Rejected) -> usize {
+        match rejected {
+            Rejected::TooLarge(_) => self.max_bytes,
+            // librdkafka sends a batch uncompressed if compression would make it larger.
+            Rejected::Invalid { .. } => self.topic.settings.max_bytes.unwrap_or(SMALL_LETTER_BYTES),
+        }
+    }
+}
 
 impl TaskContext {
     /// Writes a record for a topic, partitioned as Java does: by murmur2 of the key, for a null key by the client.
     ///
     /// # Errors
-    /// When the record is larger than the topic takes and the production handler answers `Fail`.
+    /// When the topic does not accept the record and the production handler answers `Fail`.
     pub fn emit<'h>(
         &mut self,
         topic: &str,
@@ -35,15 +111,27 @@ impl TaskContext {
         }
     }
 
-    /// Writes a dead letter. One that is too large for its own topic is not let pass by a handler: it is the last copy.
+    /// Writes a dead letter. If its topic does not accept it, it is shortened or given the current time. No handler can skip it.
     pub(in crate::processor) fn emit_dead_letter(&mut self, letter: &DeadLetter) -> ProcessResult {
-        let partition = self.partition_of(&letter.topic, letter.key.as_deref());
         let output = self.output_topic(&letter.topic);
-        let headers = letter.headers.iter();
-        let headers = headers.map(|header| (&*header.key, header.value.as_deref()));
-        let (key, value) = (letter.key.as_deref(), letter.value.as_deref());
-        let pushed = self.push(output.0, partition, letter.timestamp_ms, key, value, headers, 0);
-        pushed.map_err(|refused| Box::new(refused.as_dead_letter(&self.place())))
+        let mut letter = Cow::Borrowed(letter);
+        // The producer's size limit, the topic's size limit and the timestamp can each need a change.
+        let mut changes = 0..3;
+        loop {
+            let headers = letter.headers.iter();
+            let headers = headers.map(|header| (&*header.key, header.value.as_deref()));
+            let (key, value) = (letter.key.as_deref(), letter.value.as_deref());
+            let partition = self.partition_of(&letter.topic, key);
+            let Err(rejected) = self.push(output.0, partition, letter.timestamp_ms, key, value, headers, 0) else {
+                return Ok(());
+            };
+            let limits = changes.next().and(self.output_limits.get(output.0 as usize));
+            match (rejected.code(), limits) {
+                (TOO_LARGE, Some(limits)) => letter.to_mut().shorten(limits.letter_bytes(&rejected)),
+                (INVALID_TIMESTAMP, Some(_)) => letter.to_mut().restamp(self.now_ms),
+                _ => return Err(rejected.as_dead_letter(&self.place())),
+            }
+        }
     }
 
     /// Writes a record for one partition of a topic.
@@ -66,12 +154,10 @@ impl TaskContext {
     /// The number of a topic that is written to, to be looked up once and used for every record.
     pub fn output_topic(&mut self, topic: &str) -> OutputTopic {
         let number = self.outbox.topic(topic);
-        if self.max_message_bytes.len() <= number as usize {
-            self.max_message_bytes.resize(number as usize + 1, usize::MAX);
-            if let Some(slot) = self.max_message_bytes.last_mut() {
-                let of_topic = self.topics.max_message_bytes(topic).unwrap_or(usize::MAX);
-                *slot = of_topic.min(self.topics.max_request_bytes());
-            }
+        if self.output_limits.len() == number as usize {
+            let limits = OutputLimits::new(&self.topics, topic.into(), false);
+            self.screens_input |= limits.topic.has_rejected(self.now_ms) && !limits.topic.rejected.row_times.is_empty();
+            self.output_limits.push(limits);
         }
         OutputTopic(number)
     }
@@ -95,7 +181,7 @@ impl TaskContext {
                 self.counters.produced_records += 1;
                 Ok(())
             }
-            Err(refused) => self.output_refused(&refused),
+            Err(rejected) => self.handle_rejected(&rejected),
         }
     }
 
@@ -110,11 +196,32 @@ impl TaskContext {
         headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
     ) -> ProcessResult {
         let pushed = self.push(topic.0, partition, timestamp_ms, Some(key), value, headers, slot);
-        pushed.map_err(|refused| {
+        pushed.map_err(|rejected| {
             let place = self.place();
-            self.unlogged.get_or_insert_with(|| Box::new(refused.as_row(&place)));
-            Box::new(refused.as_row(&place))
+            self.unlogged.get_or_insert_with(|| rejected.as_row(&place));
+            rejected.as_row(&place)
         })
+    }
+
+    /// Returns whether the current input record is processed. If a changelog of the task has rejected its event time, it goes
+    /// to the production handler instead, before it changes a store or stream time.
+    #[cold]
+    pub(crate) fn admits_input(&mut self) -> ProcessResult<bool> {
+        let (timestamp_ms, now_ms) = (self.current.timestamp_ms, self.now_ms);
+        self.screens_input = self
+            .output_limits
+            .iter()
+            .any(|limits| limits.topic.has_rejected(now_ms));
+        let rejected = self.output_limits.iter_mut().find_map(|limits| {
+            limits.topic.rejected_row(timestamp_ms, now_ms)?;
+            *limits = OutputLimits::new(&self.topics, Arc::clone(&limits.name), true);
+            Some(Rejected::Invalid {
+                violation: limits.topic.rejected_row(timestamp_ms, now_ms)?,
+                topic_partition: limits.destination(self.task.partition),
+                timestamp_ms,
+            })
+        });
+        rejected.map_or(Ok(true), |rejected| self.handle_rejected(&rejected).map(|()| false))
     }
 
     /// The row that could not be logged, if there is one.
@@ -133,50 +240,50 @@ impl TaskContext {
         value: Option<&[u8]>,
         headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
         slot: u32,
-    ) -> Result<(), Box<TooLarge>> {
+    ) -> Result<(), Box<Rejected>> {
         let mark = self.outbox.mark();
         let pushed = self
             .outbox
             .push(topic, partition, timestamp_ms, key, value, headers, slot);
-        let max_bytes = self.max_message_bytes.get(topic as usize);
-        let max_bytes = max_bytes.copied().unwrap_or(usize::MAX);
-        if pushed.is_ok() && record_size::at_most(self.outbox.bytes_since(mark)) <= max_bytes {
+        let is_accepted = |limits: &OutputLimits| {
+            record_size::at_most(self.outbox.bytes_since(mark)) <= limits.max_bytes
+                && !limits.topic.has_rejected(self.now_ms)
+                && limits
+                    .topic
+                    .violated_setting(timestamp_ms, key.is_some(), self.now_ms)
+                    .is_none()
+        };
+        if pushed.is_ok() && self.output_limits.get(topic as usize).is_none_or(is_accepted) {
             return Ok(());
         }
-        self.look_at_size(pushed.is_ok(), mark, max_bytes, (topic, partition, key))
+        self.check_last(pushed.is_ok(), mark, (topic, partition, key))
     }
 
-    /// Looks closer at a record that may be too large, and takes it back if it is.
+    /// Checks the record that was pushed last, and removes it if it cannot be sent.
     #[cold]
-    fn look_at_size(
+    fn check_last(
         &mut self,
         pushed: bool,
         mark: OutboxMark,
-        max_bytes: usize,
         (topic, partition, key): (u32, i32, Option<&[u8]>),
-    ) -> Result<(), Box<TooLarge>> {
-        let bytes = match self.outbox.last().filter(|_| pushed) {
-            Some(record) => record_size::batch_bytes(&record),
+    ) -> Result<(), Box<Rejected>> {
+        let (Some(limits), Some(record)) = (
+            self.output_limits.get_mut(topic as usize),
+            self.outbox.last().filter(|_| pushed),
+        ) else {
             // A field is longer than Kafka's own limit.
-            None => usize::MAX,
+            let name = self.outbox.topic_names().get(topic as usize).cloned();
+            let limits = OutputLimits::new(&self.topics, name.unwrap_or_default(), false);
+            return Err(Box::new(limits.too_large(partition, key, None)));
         };
-        if bytes <= max_bytes && pushed {
+        if limits.check(&record, self.now_ms).is_none() {
             return Ok(());
         }
+        *limits = OutputLimits::new(&self.topics, Arc::clone(&limits.name), true);
+        let Some(rejected) = limits.check(&record, self.now_ms) else {
+            return Ok(());
+        };
         self.outbox.truncate(mark);
-        let topic = self.outbox.topic_names().get(topic as usize).cloned();
-        Err(Box::new(TooLarge {
-            topic_partition: TopicPartition {
-                topic: topic.unwrap_or_else(|| Arc::from("")),
-                partition,
-            },
-            bytes: pushed.then_some(bytes),
-            max_bytes,
-            bound: match max_bytes < self.topics.max_request_bytes() {
-                true => Bound::Topic,
-                false => Bound::Client,
-            },
-            key: TooLarge::digest(key),
-        }))
+        Err(Box::new(rejected))
     }
 }

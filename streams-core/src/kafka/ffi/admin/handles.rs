@@ -1,5 +1,6 @@
 //! Owned handles of admin requests, their arguments and answers.
 
+use std::marker::PhantomData;
 use std::ptr::NonNull;
 
 use super::{TopicSpec, outcome};
@@ -58,6 +59,13 @@ impl<'c> Request<'c> {
         check(unsafe { sys::rd_kafka_AdminOptions_set_operation_timeout(self.options(), timeout_ms, buffer, size) })
     }
 
+    pub(super) fn set_validate_only(&self, validate_only: bool) -> Result<(), NativeError> {
+        let mut errstr = ErrStr::new();
+        let (buffer, size, value) = (errstr.as_mut_ptr(), errstr.len(), validate_only.into());
+        // SAFETY: the options are alive and the buffer has the length given.
+        check(unsafe { sys::rd_kafka_AdminOptions_set_validate_only(self.options(), value, buffer, size) })
+    }
+
     pub(super) fn options(&self) -> *mut b::rd_kafka_AdminOptions_t {
         self.options.as_ptr()
     }
@@ -67,7 +75,7 @@ impl<'c> Request<'c> {
     }
 
     /// The answer, or the error of the request as a whole.
-    pub(super) fn wait(&self) -> Result<Event, NativeError> {
+    pub(super) fn wait(&self) -> Result<Event<'c>, NativeError> {
         self.answer().inspect_err(|error| {
             if error.code == code::TIMED_OUT {
                 self.client.look_for_brokers();
@@ -75,12 +83,13 @@ impl<'c> Request<'c> {
         })
     }
 
-    fn answer(&self) -> Result<Event, NativeError> {
+    fn answer(&self) -> Result<Event<'c>, NativeError> {
         let wait_ms = self.timeout_ms.saturating_add(EVENT_MARGIN_MS);
         // SAFETY: the queue is alive; the event is ours.
-        let event = NonNull::new(unsafe { b::rd_kafka_queue_poll(self.queue(), wait_ms) }).map(Event);
+        let event = NonNull::new(unsafe { b::rd_kafka_queue_poll(self.queue(), wait_ms) });
+        let event = event.map(|event| Event(event, PhantomData));
         let event = event.ok_or_else(|| NativeError::from_code(code::TIMED_OUT))?;
-        // SAFETY: the event is alive; its text is copied.
+        // SAFETY: the string belongs to the event or is that of `rd_kafka_err2str`; it is copied while the event is alive.
         let (code, said) = unsafe {
             (
                 sys::rd_kafka_event_error(event.0.as_ptr()),
@@ -101,9 +110,10 @@ impl Drop for Request<'_> {
     }
 }
 
-pub(super) struct Event(pub(super) NonNull<b::rd_kafka_event_t>);
+/// The response to a request. It owns every result, list and string that is read from it, and must be destroyed before its client.
+pub(super) struct Event<'c>(pub(super) NonNull<b::rd_kafka_event_t>, PhantomData<&'c Client>);
 
-impl Drop for Event {
+impl Drop for Event<'_> {
     fn drop(&mut self) {
         // SAFETY: this is the only owner.
         unsafe { b::rd_kafka_event_destroy(self.0.as_ptr()) }

@@ -67,6 +67,9 @@ impl Clients {
             tracing::debug!(%error, "records of a failed transaction are still on their way");
         }
         let reports = producer.reports(self.producer_epoch);
+        if let Some(replay) = self.replay(core, &reports)? {
+            return Ok(Some(replay));
+        }
         if let Some(failure) = reports.cause() {
             return self.undelivered(core, failure);
         }
@@ -82,17 +85,15 @@ impl Clients {
             true => self.producer()?.reports(self.producer_epoch),
             false => DeliveryReports::default(),
         };
+        if let Some(replay) = self.replay(core, &reports)? {
+            return Ok(Some(replay));
+        }
         if !self.transactional {
-            let replacing = offsets::replacing(&reports).or_else(|| {
-                let too_large = reports.failed.iter().find(|failure| failure.name == TOO_LARGE[0])?;
-                let lowered = self.sizes.refused(&mut self.cluster, core, &too_large.topic);
-                lowered.then_some(too_large)
-            });
             let unreported = match self.sent_epoch == Some(self.flushing_epoch) {
                 true => self.producer()?.unreported(&reports),
                 false => 0,
             };
-            return Ok(Some(match replacing {
+            return Ok(Some(match offsets::replacing(&reports) {
                 Some(failure) => class_failed(TxnErrorClass::Fatal, &failure.name, &failure.message),
                 // Whatever became of them, they are sent again.
                 None if unreported > 0 => {
@@ -114,6 +115,36 @@ impl Clients {
         Ok(Some(hooked("after-flush-before-offsets", flushed)))
     }
 
+    /// Learns from the delivery reports. Returns the failure that makes the core replace the producer and process the
+    /// uncommitted input again, if that gets further than this attempt.
+    fn replay(&mut self, core: &mut StreamThreadCore, reports: &DeliveryReports) -> ProcessResult<Option<Outcome>> {
+        // At most once, the input is committed before it is processed.
+        let can_replay = !core.claims();
+        let Some(failure) = reports.cause() else {
+            if reports.acked > 0 && self.sizes.rejections.delivered() {
+                core.renew_producer();
+            }
+            let restamped = self.sizes.is_restamped(&self.cluster, reports)?;
+            let message = "an internal topic seems to replace the timestamps of its records";
+            return Ok((restamped && can_replay).then(|| class_failed(TxnErrorClass::Fatal, "_RESTAMPED", message)));
+        };
+        if offsets::replacing(reports).is_some() {
+            return Ok(None);
+        }
+        let learned = self.sizes.rejections.learn(self.cluster.limits(), reports);
+        let resized = !reports.rejected.is_empty() && self.sizes.are_batches_too_large(&self.cluster);
+        if !learned && !resized {
+            return Ok(None);
+        }
+        if !can_replay {
+            core.renew_producer();
+            return Ok(None);
+        }
+        let explanation = self.sizes.explain(&self.cluster, &failure.topic, &failure.name);
+        let message = format!("{failure}{explanation}");
+        Ok(Some(class_failed(TxnErrorClass::Fatal, &failure.name, &message)))
+    }
+
     /// A record of the transaction was not delivered. `None`: the core was told.
     fn undelivered(
         &mut self,
@@ -123,11 +154,8 @@ impl Clients {
         let DeliveryFailure {
             topic, name, message, ..
         } = failure;
-        let lowered = TOO_LARGE.contains(&&**name) && self.sizes.refused(&mut self.cluster, core, topic);
         match failure.reaction() {
             Reaction::ReplaceProducer => Ok(Some(class_failed(TxnErrorClass::Fatal, name, message))),
-            // A producer with smaller batches, and tasks that know the limit.
-            _ if lowered => Ok(Some(class_failed(TxnErrorClass::Fatal, name, message))),
             reaction => {
                 let retriable = offsets::is_retriable(reaction);
                 let message = format!("{message}{}", self.sizes.explain(&self.cluster, topic, name));

@@ -1,0 +1,64 @@
+//! Limits of topics whose settings the application may not read.
+
+use streams_testkit::NewRecord;
+
+use super::*;
+use crate::invalid::{AFTER_MAX, HOUR_MS, copy, now_ms, produce_around, skip_bad_record, with_topics};
+
+fn deny_describe_configs(app: &Local) {
+    deny(
+        app.kafka().bootstrap(),
+        Resource::Topic,
+        &app.id,
+        Operation::DescribeConfigs,
+    );
+    settle(app.kafka());
+}
+
+/// The dead-letter topic rejects the timestamp too.
+#[test]
+fn without_describe_configs_a_rejected_record_is_identified_by_the_brokers_response() {
+    let app = Local::on(strict_broker(), &unique("blind"), copy);
+    let app = with_topics(app, &[(AFTER_MAX, "3600000")]);
+    let future = now_ms() + 2 * HOUR_MS;
+    produce_around(&app, NewRecord::new("a", "x").at(future));
+    deny_describe_configs(&app);
+    let letter = skip_bad_record(&app, 4, &["INVALID_TIMESTAMP", AFTER_MAX]);
+    assert_eq!(letter.timestamp_ms, future);
+    assert_eq!((app.records("out").len(), app.records("dead").len()), (4, 1));
+}
+
+fn repartitioning(timestamp_type: &str) -> Local {
+    let app = Local::on(strict_broker(), &unique("blind"), |builder, names| {
+        let stream = builder.stream::<String, String>(names.of("in"));
+        let named = streams_dsl::Repartitioned::named("keys");
+        stream.repartition_with(named).to(names.of("out"));
+    });
+    let app = with_topics(app, &[]);
+    let (topic, configs) = (
+        format!("{}-keys-repartition", app.id),
+        [("message.timestamp.type", timestamp_type)],
+    );
+    app.kafka().create_topic(&topic, 1, &configs).unwrap();
+    app.produce("in", &[("a", Some("x"), 7)]);
+    deny_describe_configs(&app);
+    app
+}
+
+#[test]
+fn without_describe_configs_a_repartition_topic_is_used_unless_it_replaces_timestamps() {
+    let app = repartitioning("CreateTime");
+    let streams = app.start();
+    let collector = app.kafka().collector();
+    let records = collector.wait_for_count(app.name("out"), 1, LIMIT).unwrap();
+    assert_eq!(records[0].timestamp, 7);
+    stop(&streams);
+
+    let app = repartitioning("LogAppendTime");
+    let error = wait_error(&app.start());
+    assert!(
+        error.contains("keys-repartition") && error.contains("LogAppendTime"),
+        "{error}"
+    );
+    assert!(app.records("out").is_empty());
+}
