@@ -80,13 +80,11 @@ impl Cluster {
     }
 
     /// Notes that the group waits for internal topics.
-    #[allow(dead_code)]
     pub(super) fn expect_internal_topics(&self, now_ms: i64) {
         lock(&self.creation).get_or_insert_with(|| TopicCreation::new(now_ms));
     }
 
     /// Fails if the group waits for an internal topic that the brokers will not create.
-    #[allow(dead_code)]
     pub(super) fn check_topic_creation(&self, plan: &TopologyPlan, now_ms: i64, task_timeout_ms: i64) -> ProcessResult {
         let mut creation = lock(&self.creation);
         if let Some(waiting) = &mut *creation
@@ -99,7 +97,6 @@ impl Cluster {
 
     /// Returns [`topics`](Self::topics) after checking the settings of the internal topics. The outer error is an unsafe
     /// setting; the inner one is a failed request.
-    #[allow(dead_code)]
     pub(super) fn checked_topics(&self, plan: &TopologyPlan) -> ProcessResult<Result<Topics, ClientError>> {
         Ok(match self.topics(plan) {
             Ok(topics) => check_settings(&self.limits, plan)?.map(|()| topics),

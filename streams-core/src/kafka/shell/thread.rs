@@ -125,7 +125,8 @@ impl StreamThread {
         let reaction = error.map(|error| {
             // What it had not committed is aborted.
             self.abort();
-            self.uncaught.react(self.number, error, self.clock.now_ms())
+            let now_ms = self.clock.now_ms();
+            self.uncaught.react_to(self.number, Some(&self.core), error, now_ms)
         });
         let for_all = matches!(reaction, Some(Reaction::ShutdownApplication(_)));
         if !self.clients.membership.leave(for_all, LEAVE_WAIT) {
@@ -194,6 +195,7 @@ impl StreamThread {
         self.core.accept(&mut fetched)?;
         self.fetched = fetched;
         let records = self.process(polled_ms)?;
+        self.uncaught.note_punctuations(&self.core);
         self.metrics.processed(Clock::now_ns() - polled_ns, records);
         self.effects()?;
         self.publish();

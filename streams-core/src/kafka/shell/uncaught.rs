@@ -31,7 +31,6 @@ impl Uncaught {
     }
 
     /// Resets the failure counts of punctuators that have succeeded in a thread's tasks.
-    #[allow(dead_code)]
     pub(super) fn note_punctuations(&self, core: &StreamThreadCore) {
         // Nothing is counted before the first replacement, so a healthy client never takes the lock.
         if self.replacements() > 0 {

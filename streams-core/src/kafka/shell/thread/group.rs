@@ -185,6 +185,10 @@ impl StreamThread {
                     "{detail} Make them, or correct their names in the topology, or allow DESCRIBE on them to this client"
                 ),
             })),
+            None if !self.closing => {
+                let cluster = &self.clients.cluster;
+                cluster.check_topic_creation(&self.plan, self.clock.now_ms(), self.task_timeout_ms)
+            }
             _ => Ok(()),
         }
     }
@@ -227,6 +231,9 @@ impl StreamThread {
                 Ok(())
             }
             _ => {
+                if status.code == StatusCode::MissingInternalTopics {
+                    self.clients.cluster.expect_internal_topics(self.clock.now_ms());
+                }
                 tracing::info!(status = ?status.code, detail = status.detail, "group status");
                 Ok(())
             }
@@ -247,7 +254,7 @@ impl StreamThread {
 
     /// Learns the partition counts; false = the cluster does not answer now, or does not know the inputs of these tasks yet.
     fn refresh_topics(&mut self, tasks: &[TaskId]) -> ProcessResult<bool> {
-        let answer = self.clients.cluster.topics(&self.plan);
+        let answer = self.clients.cluster.checked_topics(&self.plan)?;
         let now_ms = self.clock.now_ms();
         let waited_ms = now_ms - *self.unanswered_since_ms.get_or_insert(now_ms);
         let error = match answer {
