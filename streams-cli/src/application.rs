@@ -157,7 +157,9 @@ pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
     {
         return lock_of_instance(url);
     }
-    TopologyLock::parse(&read(file)?).map_err(|error| Failure::of(format!("{}: {error}", file.display())))
+    let text = std::fs::read_to_string(file);
+    let text = text.map_err(|error| Failure::of(format!("cannot read the lockfile {}: {error}", file.display())))?;
+    TopologyLock::parse(&text).map_err(|error| Failure::of(format!("{}: {error}", file.display())))
 }
 
 fn lock_of_instance(url: &str) -> Result<TopologyLock, Failure> {

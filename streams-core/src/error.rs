@@ -21,12 +21,12 @@ pub enum Error {
         /// What told so.
         reason: String,
     },
-    /// State and log disagree: stop and explain; nothing is deleted without being asked.
-    #[error("state of task {task}, store {store} does not match its log: {reason}")]
+    /// State, changelogs and committed offsets disagree: stop and explain; nothing is deleted without being asked.
+    #[error("{}: {reason}", disagreement(*task, store))]
     TaskCorrupted {
         /// The task.
         task: TaskId,
-        /// The store.
+        /// The store, or `(inputs)` if the disagreement is about the task's inputs or the whole application.
         store: String,
         /// What disagrees, with the offsets, and what can be done.
         reason: String,
@@ -304,6 +304,16 @@ impl Error {
             task: format!("task {task}"),
             source,
         })
+    }
+}
+
+/// The `store` of an [`Error::TaskCorrupted`] that is about no single store.
+pub(crate) const INPUTS: &str = "(inputs)";
+
+fn disagreement(task: TaskId, store: &str) -> String {
+    match store {
+        INPUTS => format!("task {task} cannot start"),
+        _ => format!("state of task {task}, store {store} does not match its log"),
     }
 }
 

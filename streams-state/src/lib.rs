@@ -58,7 +58,8 @@ pub use assess::{
 };
 pub use budget::{MemoryBudget, MemorySource, OVERLAY_COPIES, memory_limit, process_memory};
 pub use directory::{
-    IdentityOrigin, IncomingState, ProcessIdentity, STATE_FORMAT, StateDirectory, StateDirectoryConfig, TaskDirectory,
+    IdentityOrigin, IncomingState, InputHistory, ProcessIdentity, STATE_FORMAT, StateDirectory, StateDirectoryConfig,
+    TaskDirectory,
 };
 pub use error::{BoxError, StateError};
 pub use expiring::{DeadKeys, Expiring, ExpiringRows, NEVER_MS};

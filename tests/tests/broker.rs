@@ -30,6 +30,8 @@ mod edge;
 mod global;
 #[path = "broker/groups_tool.rs"]
 mod groups_tool;
+#[path = "broker/guards.rs"]
+mod guards;
 #[path = "broker/identity.rs"]
 mod identity;
 #[path = "broker/invalid.rs"]

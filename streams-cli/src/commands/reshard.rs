@@ -9,7 +9,7 @@ use crate::report::{Console, Failure, Report};
 
 /// Moves the state to the partitions that the inputs have now. Checks every row, unless --apply is given
 ///
-/// The application goes on under a new id; nothing of the old one is changed. All instances have to be stopped. Only by the
+/// The application goes on under a new id; the old one keeps its data and is retired. All instances have to be stopped. Only by the
 /// application's own binary. The exit code is 1 while something stands in the way.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example, before and after partitions are added to the inputs:

@@ -29,10 +29,10 @@ pub(crate) struct Args {
     /// A repartition topic that the new version reads, where no lockfile says so; may be repeated
     #[arg(long, value_name = "TOPIC")]
     reads: Vec<String>,
-    /// A repartition topic whose records, not processed by the old version, nobody needs; may be repeated
+    /// A repartition topic whose unprocessed records, or a changelog whose rows, are not needed; may be repeated
     #[arg(long, value_name = "TOPIC")]
     give_up: Vec<String>,
-    /// Also where the group seems to have the new topology, and refuses it all the same
+    /// Also where the group seems to have the new topology, and refuses it all the same. Without --to: generated store names are unchanged
     #[arg(long)]
     anyway: bool,
     /// Do it

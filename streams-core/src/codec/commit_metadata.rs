@@ -1,6 +1,8 @@
 //! What rides beside a committed offset (`TopicPartitionMetadata`, `ProcessorMetadata`): the partition's stream time
 //! and named times of operators, as base64 text.
 
+mod marks;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

@@ -127,6 +127,11 @@ settings! {
     "commit.adaptive" commit_adaptive: bool = true, (value: bool) => value;
     /// Whether records are processed while the last commit is on its way. Default true. Ours.
     "commit.pipelined" commit_pipelined: bool = true, (value: bool) => value;
+    /// Whether an application without stores may start by `auto.offset.reset` after its offsets were lost, and one with stores
+    /// from offsets that were moved back. Default false. Not in Java, which always does.
+    "allow.input.replay" allow_input_replay: bool = false, (value: bool) => value;
+    /// The stores that may start without their rows, separated by commas. Default: none. Not in Java, where all may.
+    "allow.lost.stores" allow_lost_stores: Option<String> = None, (value: impl Into<String>) => Some(value.into());
     /// Where local state lies. Default `/tmp/kafka-streams`, which gives a warning.
     "state.dir" state_dir: PathBuf = PathBuf::from("/tmp/kafka-streams"), (value: impl Into<PathBuf>) => value.into();
     /// The limit of all memory that the library decides about, bytes. Default 60 % of the cgroup's limit, else 25 %

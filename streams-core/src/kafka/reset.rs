@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use streams_state::{StateDirectory, StateDirectoryConfig};
+use streams_state::{InputHistory, StateDirectory, StateDirectoryConfig};
 
 use super::admin::OffsetSpec;
 use super::at_time::offsets_at;
 use super::group::{WhenEmpty, delete_group, set_offsets};
 use super::upgrade::{Clients, Topics as _, UpgradeError};
+use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
 use crate::topology::TopologyLock;
 use crate::upgrade::{GroupOffset, GroupType};
@@ -119,7 +120,16 @@ impl Reset {
             .list_topics(clients.timeout_ms)
             .map_err(UpgradeError::from)?;
         let existing = listed.into_iter().map(|(name, _)| name).collect();
-        let topics = OwnTopics::of(application_id, &outline, &group.offsets, &existing, &self.own);
+        let mut topics = OwnTopics::of(application_id, &outline, &group.offsets, &existing, &self.own);
+        let state = self.state()?;
+        // Without a topology and without offsets, only the state directory knows the inputs.
+        if let Some(history) = state.as_ref().and_then(|state| state.input_history())
+            && outline.is_empty()
+        {
+            let is_input = |topic: &&str| !topics.own.contains(*topic) && !topics.doubtful.contains(*topic);
+            let inputs: Vec<String> = history.topics().filter(is_input).map(str::to_owned).collect();
+            topics.inputs.extend(inputs);
+        }
         let partitions = clients.partitions_of(topics.inputs.iter().map(String::as_str))?;
         let list = |which| clients.offsets(&partitions, which);
         let found = match self.to {
@@ -136,7 +146,7 @@ impl Reset {
             offsets: ResetPlan::moves(&group.offsets, &to),
             deleted_topics: topics.own,
             doubtful_topics: topics.doubtful,
-            local_tasks: self.state()?.map_or_else(|| Ok(Vec::new()), |state| tasks(&state))?,
+            local_tasks: state.map_or_else(|| Ok(Vec::new()), |state| tasks(&state))?,
         })
     }
 
@@ -166,12 +176,15 @@ impl Reset {
         if delete_group(&clients.target).map_err(UpgradeError::from)? == WhenEmpty::HasMembers {
             return Err(live().into());
         }
+        // This tells the start-up guards that the offsets were moved, and the stores emptied, on purpose.
+        let mut metadata = CommitMetadata::default();
+        metadata.account_for_stores();
         let offset = |moved: &MovedOffset| GroupOffset {
             topic: moved.topic.clone(),
             partition: moved.partition,
             offset: moved.to,
             leader_epoch: -1,
-            metadata: String::new(),
+            metadata: metadata.encode().unwrap_or_default(),
         };
         let offsets: Vec<GroupOffset> = plan.offsets.iter().map(offset).collect();
         if set_offsets(&clients.target, &offsets).map_err(UpgradeError::from)? == WhenEmpty::HasMembers {
@@ -180,6 +193,7 @@ impl Reset {
         if let Some(state) = self.state()? {
             // None is open: this process holds the directory.
             state.clean_up(i64::MAX, 0)?;
+            state.store_input_history(&InputHistory::default())?;
         }
         Ok(())
     }

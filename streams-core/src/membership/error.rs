@@ -24,8 +24,9 @@ pub enum MembershipError {
     /// The group has another topology (error 42). It keeps it even when all members have left.
     #[error(
         "the topology differs from the one that the group `{group}` has, and a streams group does not change its topology: \
-         {}. Stop all members and run `streams upgrade --bootstrap … --application-id {group}` (a dry run first; `--apply` does it): \
-         it gives the group the new topology and keeps the committed offsets. Or use a new application.id, which starts from \
+         {}. Stop all members and run `streams upgrade --bootstrap … --application-id {group} --from topology.lock.before --to \
+         topology.lock --apply` with the lockfiles of the old and the new version (without --apply it is a dry run): it gives the \
+         group the new topology and keeps the committed offsets and the rows of renamed stores. Or use a new application.id, which starts from \
          nothing. Broker: {broker_message}",
         describe_differences(differences)
     )]

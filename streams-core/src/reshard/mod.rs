@@ -1,6 +1,6 @@
 //! What it takes to give an application with state another number of partitions; `kafka::reshard` carries it out.
 //!
-//! The application goes on under a new id. So nothing of the old one is changed or deleted, and no state directory or snapshot of the
+//! The application goes on under a new id. So no topic or offset of the old one is changed or deleted, and no state directory or snapshot of the
 //! old layout can be taken for one of the new.
 //!
 //! A key lies in partition `murmur2(key) % count`. Its old and its new partition therefore leave the same remainder when divided by the

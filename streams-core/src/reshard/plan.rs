@@ -270,7 +270,8 @@ impl Facts {
 
     fn clocks(&self, topic: &str, partition: i32) -> CommitMetadata {
         let text = self.committed(topic, partition).map_or("", |offset| &offset.metadata);
-        CommitMetadata::decode(text).unwrap_or_default()
+        // Marks are about the topics of the old id.
+        CommitMetadata::decode(text).unwrap_or_default().without_marks()
     }
 }
 

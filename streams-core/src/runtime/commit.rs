@@ -245,6 +245,11 @@ impl StreamThreadCore {
             (Step::Begin, Outcome::Done) => self.transaction_began_ms = Some(now_ms),
             (Step::Flush, Outcome::Flushed(reports)) => {
                 if let Some(closed) = &mut self.closed {
+                    for (id, epoch) in &mut closed.tasks {
+                        if let Some(Slot::Running(task)) = self.tasks.get(id) {
+                            task.mark_flushed(epoch, &|slot| reports.highest.get(&slot).copied())?;
+                        }
+                    }
                     closed.reports = reports;
                 }
             }

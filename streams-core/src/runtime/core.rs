@@ -8,6 +8,7 @@ use super::adaptive::Pace;
 use super::control::{Controls, Throttle};
 use super::effect::GroupIdentity;
 use super::epoch_size::EpochSize;
+use super::guards::GuardSettings;
 use super::hanging::HangingWatch;
 use super::membership::Hold;
 use super::meter::AbortReason;
@@ -73,6 +74,9 @@ pub struct StreamThreadCore {
     pub(super) undecided: BTreeMap<TaskId, TaskEpoch>,
     /// Tasks with rows for which the group had no offsets when it was asked: it is asked again, and then believed.
     pub(super) without_offsets: BTreeSet<TaskId>,
+    pub(crate) guards: GuardSettings,
+    /// A guard has failed on evidence that only this instance has. Another instance would take the task and compute wrong results.
+    pub(crate) stops_application: bool,
     /// What the guarantees without transactions need to know.
     pub(super) plain: Plain,
     pub(super) commit_now: bool,
@@ -168,6 +172,8 @@ impl StreamThreadCore {
             closed: None,
             undecided: BTreeMap::new(),
             without_offsets: BTreeSet::new(),
+            guards: GuardSettings::default(),
+            stops_application: false,
             plain: Plain::default(),
             commit_now: false,
             commit_had_turn: false,

@@ -3,6 +3,9 @@
 
 mod accept;
 mod adaptive;
+#[cfg(any(feature = "kafka", test))]
+#[cfg_attr(not(feature = "kafka"), allow(dead_code))]
+mod audit;
 mod commit;
 mod control;
 mod core;
@@ -11,6 +14,7 @@ mod ends;
 mod epoch_size;
 mod global;
 mod global_age;
+mod guards;
 mod hanging;
 mod in_time_order;
 mod kept;
@@ -40,6 +44,8 @@ pub use self::core::StreamThreadCore;
 pub use crate::task::CommittedOffset;
 #[cfg(feature = "kafka")]
 pub(crate) use adaptive::WATCHED_MARKERS_MS;
+#[cfg(feature = "kafka")]
+pub(crate) use audit::{Audit, Evidence, Finding, GroupOffsets, Logs, Ranges, TopicFacts};
 pub use control::Controls;
 pub use effect::{
     Assignment, CallFailure, ChangelogRestore, Effect, FailureClass, GroupIdentity, Outcome, Reports, ResetTo,
@@ -47,6 +53,8 @@ pub use effect::{
 };
 pub use ends::{EndingInputs, offsets_left};
 pub use global::{GlobalCore, GlobalState};
+#[cfg(feature = "kafka")]
+pub(crate) use guards::GuardSettings;
 pub(crate) use hanging::HANGING_MS;
 pub use hanging::HangingTransaction;
 #[cfg(feature = "kafka")]

@@ -4,6 +4,7 @@
 mod changelogs;
 mod inputs;
 mod judge;
+mod marks;
 mod orphaned_rows;
 mod standby;
 mod take_up;
@@ -39,6 +40,16 @@ impl StreamThreadCore {
     #[must_use]
     pub fn topics(&self) -> &std::sync::Arc<crate::topics::Topics> {
         &self.topics
+    }
+
+    /// Returns one of the tasks whose start-up waits for the offsets that are being fetched, if any does.
+    #[cfg(feature = "kafka")]
+    pub(crate) fn starting_task(&self) -> Option<TaskId> {
+        let mut tasks = self.tasks.iter();
+        let waiting = tasks.find(|(_, slot)| matches!(slot, Slot::Waiting { .. }));
+        waiting
+            .map(|(id, _)| *id)
+            .filter(|_| self.in_flight == Some(Step::FetchCommitted))
     }
 
     /// The next step of a start-up. What is ready goes first and waits for nobody: another task's question may have no answer

@@ -5,7 +5,7 @@ use streams_state::{EpochMetadata, StoreMetadata, TaskState};
 use super::Task;
 use super::queue::PartitionQueue;
 use crate::TopicPartition;
-use crate::codec::CommitMetadata;
+use crate::codec::{CodecError, CommitMetadata};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::processor::Schedules;
@@ -82,7 +82,7 @@ impl Task {
         let mut offsets = Vec::new();
         for queue in &self.queues {
             let offset = self.offset_of(queue, queue.position(), None)?;
-            if self.is_touched() || queue.committed != Some(offset.offset) {
+            if self.is_touched() || queue.start_is_uncommitted || queue.committed != Some(offset.offset) {
                 offsets.push(offset);
             }
         }
@@ -101,18 +101,48 @@ impl Task {
     /// An offset to commit, with the clocks as they are now.
     fn offset_of(&self, queue: &PartitionQueue, offset: i64, claim: Option<i64>) -> ProcessResult<CommittedOffset> {
         let clocks = self.cx.operator_times().chain(claim.map(|number| (CLAIM, number)));
-        let metadata = CommitMetadata {
+        let mut metadata = CommitMetadata {
             partition_time_ms: (queue.partition_time_ms >= 0).then_some(queue.partition_time_ms),
             entries: clocks.map(|(key, time)| (key.into(), time)).collect(),
         };
+        self.mark_changelogs(&mut metadata, &|_| None);
         Ok(CommittedOffset {
             topic_partition: queue.topic_partition.clone(),
             offset,
             leader_epoch: queue.leader_epoch(),
-            metadata: metadata
-                .encode()
-                .map_err(|error| Error::bug(format!("offset-commit metadata of task {}: {error}", self.id)))?,
+            metadata: metadata.encode().map_err(|error| self.bad_metadata(&error))?,
         })
+    }
+
+    fn bad_metadata(&self, error: &CodecError) -> Box<Error> {
+        Error::bug(format!("offset-commit metadata of task {}: {error}", self.id))
+    }
+
+    /// Records the topic id and the end of each changelog, so that an instance without local state notices their loss.
+    fn mark_changelogs(&self, metadata: &mut CommitMetadata, acked: &dyn Fn(u32) -> Option<i64>) {
+        let state = &self.cx.state;
+        for (store, spec) in state.specs() {
+            let logged = self.changelogs.iter().find(|(logged, _)| *logged == store);
+            if let (Some((_, slot)), Some(known)) = (logged, state.store_metadata(store))
+                && let Some(topic_id) = known.changelog_topic_id
+            {
+                let end = acked(*slot).map_or(known.position, |offset| offset + 1);
+                metadata.mark_changelog(&spec.name, topic_id, end);
+            }
+        }
+    }
+
+    /// Advances the marks in the offsets of `epoch` past its own changelog records. `acked` is as in [`apply`](Self::apply).
+    pub(crate) fn mark_flushed(&self, epoch: &mut TaskEpoch, acked: &dyn Fn(u32) -> Option<i64>) -> ProcessResult {
+        if !self.changelogs.iter().any(|(_, slot)| acked(*slot).is_some()) {
+            return Ok(());
+        }
+        for offset in &mut epoch.offsets {
+            let mut metadata = CommitMetadata::decode(&offset.metadata).map_err(|error| self.bad_metadata(&error))?;
+            self.mark_changelogs(&mut metadata, acked);
+            offset.metadata = metadata.encode().map_err(|error| self.bad_metadata(&error))?;
+        }
+        Ok(())
     }
 
     /// Whether a claim of up to `most` records of each input would name anything. Nothing is claimed to wait for a call.

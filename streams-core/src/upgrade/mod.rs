@@ -14,8 +14,10 @@ mod saved;
 mod step;
 
 pub use outline::{outline, topics};
-#[cfg(feature = "kafka")]
-pub(crate) use plan::repartitions_of;
+#[cfg(any(feature = "kafka", test))]
+pub(crate) use plan::stores::is_generated;
 pub use plan::{Begin, Carry, ClusterFacts, Obstacle, Pending, Plan, TopicFate, Versions};
+#[cfg(feature = "kafka")]
+pub(crate) use plan::{repartitions_of, stores::marked_changelogs};
 pub use saved::{GroupOffset, SavedError, SavedGroup};
 pub use step::{Disagreement, GroupNow, GroupType, Outcome, Step, next_step};

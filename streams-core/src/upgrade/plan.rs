@@ -1,6 +1,9 @@
 //! What a new version finds of what an old one leaves behind, and what stands in its way.
 
 mod obstacle;
+#[cfg(any(feature = "kafka", test))]
+#[cfg_attr(not(feature = "kafka"), allow(dead_code))]
+pub(super) mod stores;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -153,7 +156,9 @@ impl Plan {
                 .obstacles
                 .iter()
                 .any(|obstacle| matches!(obstacle, Obstacle::Unusable(_))),
-            _ => self.obstacles.is_empty() && self.carried.is_empty() && self.begun.is_empty(),
+            _ => {
+                self.obstacles.is_empty() && self.carried.is_empty() && self.begun.is_empty() && self.pending.is_empty()
+            }
         }
     }
 

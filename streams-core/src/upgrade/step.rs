@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::{GroupOffset, SavedGroup};
+use crate::codec::CommitMetadata;
 
 /// What a group is, apart from its members.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -183,12 +184,18 @@ impl Comparison {
                     let (topic, partition) = key(saved);
                     found.behind.push((topic, partition, saved.offset, Some(now.offset)));
                 }
-                Some(now) => found.moved |= now.offset > saved.offset || now.metadata != saved.metadata,
+                Some(now) => found.moved |= now.offset > saved.offset || !has_same_clocks(now, saved),
             }
         }
         found.moved |= !committed.is_empty();
         found
     }
+}
+
+/// The saved offsets lack the marks of stores that the upgrade renames or drops. That is no progress of the group.
+fn has_same_clocks(one: &GroupOffset, other: &GroupOffset) -> bool {
+    let clocks = |offset: &GroupOffset| CommitMetadata::decode(&offset.metadata).map(CommitMetadata::without_marks);
+    one.metadata == other.metadata || matches!((clocks(one), clocks(other)), (Ok(one), Ok(other)) if one == other)
 }
 
 #[cfg(test)]

@@ -110,6 +110,10 @@ impl Fingerprint {
 }
 
 impl IdentityFile {
+    pub(super) fn exists(folder: &Path) -> bool {
+        folder.join(NAME).exists()
+    }
+
     pub(super) fn load_or_create(folder: &Path, given: Option<&str>) -> Result<(Self, IdentityOrigin), StateError> {
         let found = Self::load(folder)?;
         if let Some(process_id) = given {

@@ -5,6 +5,7 @@ mod cleanup;
 mod files;
 #[cfg(feature = "fuzzing")]
 pub(crate) mod fuzzing;
+mod history;
 mod identity;
 mod incoming;
 
@@ -20,6 +21,7 @@ pub use cleanup::TaskDirectory;
 #[cfg(feature = "rocksdb")]
 pub(crate) use cleanup::set_aside;
 pub use files::FORMAT as STATE_FORMAT;
+pub use history::InputHistory;
 use identity::IdentityFile;
 pub use identity::{IdentityOrigin, ProcessIdentity};
 pub use incoming::IncomingState;
@@ -97,6 +99,10 @@ impl StateDirectory {
             files::write_marker(&folder)?;
         }
         cleanup::remove_leftovers(&folder)?;
+        // Before the identity: an identity without a history shows a run whose commits are unknown.
+        if !IdentityFile::exists(&folder) {
+            InputHistory::default().store(&folder)?;
+        }
         let (identity_file, origin) = IdentityFile::load_or_create(&folder, config.process_id.as_deref())?;
         let identity = ProcessIdentity {
             process_id: identity_file.process_id().to_owned(),

@@ -111,6 +111,11 @@ fn rule_2_4c_a_global_topic_made_anew_is_refused_and_named() {
     let error = streams.start().unwrap_err();
     assert!(matches!(*error, Error::TaskCorrupted { .. }), "{error}");
     assert!(error.to_string().contains(&app.prices), "{error}");
+
+    assert!(error.to_string().contains("delete the local state"), "{error}");
+    drop(streams);
+    std::fs::remove_dir_all(app.state.path().join(&app.id)).unwrap();
+    assert_eq!(app.prices_of(&["key-1"], 1), pairs(&[("key-1", "another")]));
 }
 
 #[test]

@@ -36,6 +36,15 @@ impl Application {
 
     /// Another machine: it has no state.
     fn start(&self, snapshots: Option<impl SnapshotStore + 'static>) -> (KafkaStreams, TempDir) {
+        self.start_without("", snapshots)
+    }
+
+    /// As `start`, accepting the loss of these stores.
+    fn start_without(
+        &self,
+        lost_stores: &str,
+        snapshots: Option<impl SnapshotStore + 'static>,
+    ) -> (KafkaStreams, TempDir) {
         let builder = StreamsBuilder::new();
         let counts = builder
             .stream::<String, String>(&self.input)
@@ -49,6 +58,7 @@ impl Application {
             ("state.dir", state.path().to_str().unwrap()),
             ("processing.guarantee", "exactly_once_v2"),
             ("snapshot.interval.ms", "200"),
+            ("allow.lost.stores", lost_stores),
         ]);
         let streams = KafkaStreams::new(builder.build().unwrap(), config.unwrap()).unwrap();
         if let Some(snapshots) = snapshots {
@@ -237,7 +247,7 @@ fn a_snapshot_of_a_changelog_that_was_made_again_gives_way_to_the_changelog() {
             .is_ok())
     })
     .unwrap();
-    let (second, _state) = app.start(Some(snapshots()));
+    let (second, _state) = app.start_without("counts", Some(snapshots()));
     wait_running(&second);
     app.produce(KEYS);
     app.wait_committed();

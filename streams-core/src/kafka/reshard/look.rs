@@ -2,6 +2,7 @@
 
 use super::{Obstacle, Reshard, ReshardError};
 use crate::TopicPartition;
+use crate::codec::CommitMetadata;
 use crate::kafka::admin::OffsetSpec;
 use crate::kafka::redrive::Redrive;
 use crate::kafka::upgrade::Clients;
@@ -154,6 +155,17 @@ impl<'a> Look<'a> {
             }
         }
         Ok(offsets)
+    }
+
+    /// Marks every offset of the old id, so that it does not start again.
+    pub(super) fn retire_old_id(&self) -> Result<(), ReshardError> {
+        let mut offsets = self.facts.offsets.clone();
+        for offset in &mut offsets {
+            let mut metadata = CommitMetadata::decode(&offset.metadata).unwrap_or_default();
+            metadata.retire(&self.asked.new_id);
+            offset.metadata = metadata.encode()?;
+        }
+        Ok(self.old.commit(&offsets)?)
     }
 
     /// Nothing keeps an instance or a producer from starting while rows are copied.

@@ -18,8 +18,9 @@ pub use report::{ReshardError, ReshardReport, ReshardedStore};
 /// its stream time. All instances have to be stopped.
 ///
 /// The new numbers are those that the topology needs now: of inputs that were given more partitions, of
-/// [inputs that replace others](Self::input), or of a `repartition` that names its own. Nothing of the old application is changed. Offsets
-/// are committed last: start the new id only when [`run`](Self::run) has succeeded, and the old one never again.
+/// [inputs that replace others](Self::input), or of a `repartition` that names its own. The old id keeps its topics and offsets
+/// and is marked as retired, so it does not start again. Offsets are committed last: start the new id only when [`run`](Self::run) has
+/// succeeded.
 ///
 /// Records pass through in bounded memory, but those of a versioned store are held whole unless the new number is a multiple of the old.
 ///
@@ -126,6 +127,8 @@ impl Reshard {
         }
         let offsets = look.first_offsets()?;
         look.is_undisturbed()?;
+        // In this order there is no moment at which both ids can start.
+        look.retire_old_id()?;
         look.new.commit(&offsets)?;
         report.applied = true;
         Ok(report)

@@ -37,7 +37,7 @@ pub struct ReshardedStore {
     pub records: u64,
 }
 
-/// Why the new application is not ready. The old one is as it was.
+/// Why the new application is not ready. The old one is unchanged, except that a failure of the last step leaves it retired.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ReshardError {
@@ -120,7 +120,7 @@ impl fmt::Display for ReshardReport {
         match self.applied {
             true => write!(
                 f,
-                "Done. Start the application with application.id={}, and never again with the old one.",
+                "Done. Start the application with application.id={}. The old id is retired.",
                 self.application_id
             ),
             false if self.obstacles.is_empty() => f.write_str("Nothing is in the way, and nothing was changed: once the inputs have their partitions, --apply does it. Kafka only adds partitions: for fewer, name another topic by --input."),

@@ -1,5 +1,12 @@
 //! The committed offsets of the group: what the consumer reads, and past it when it gets no answer for too long.
 
+mod auditor;
+mod history;
+mod logs;
+
+pub(super) use auditor::Auditor;
+pub(super) use history::SharedHistory;
+
 use crate::TopicPartition;
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::errors::{ClientError, ClientErrorKind};

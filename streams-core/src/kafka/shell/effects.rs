@@ -1,12 +1,13 @@
 //! Effects of the core, carried out with librdkafka.
 
 mod delivery;
+mod starts;
 
 use streams_state::StateDirectory;
 
 use super::clock::{Clock, Watch};
 use super::cluster::{Cluster, failure_of};
-use super::committed::CommittedReader;
+use super::committed::{Auditor, CommittedReader};
 use super::committer::{CommitCall, Committer, GRACE_MS, ProducerCall, Returned, SLICE_MS};
 use super::hooks;
 use super::markers::MarkersWatch;
@@ -44,6 +45,7 @@ pub(super) struct Clients {
     pub(super) cluster: Cluster,
     pub(super) restorer: Restorer,
     pub(super) committed: CommittedReader,
+    pub(super) auditor: Auditor,
     pub(super) membership: CommandSender,
     /// The assignment that is being applied.
     pub(super) assignment: u64,
@@ -103,11 +105,8 @@ impl Clients {
                 self.sent_epoch = None;
                 Outcome::Done
             }
-            Effect::FetchCommitted { partitions } => self.committed(&partitions),
-            Effect::ResolveReset { partitions } => self
-                .cluster
-                .starts(partitions)
-                .map_or_else(|error| failed(&error), Outcome::Started),
+            Effect::FetchCommitted { partitions } => self.committed(&partitions, core)?,
+            Effect::ResolveReset { partitions } => self.starts(&partitions, core),
             Effect::ListChangelogs { partitions } => self
                 .cluster
                 .changelogs(&partitions)
@@ -159,6 +158,7 @@ impl Clients {
                 return self.hand_over(ProducerCall::Flush);
             }
             Effect::SendOffsets { offsets, group, .. } => {
+                self.auditor.committing(&offsets);
                 let identity = GroupIdentity {
                     group_id: self.group_id.clone(),
                     member_id: group.member_id,
@@ -171,6 +171,7 @@ impl Clients {
             Effect::CommitTransaction { .. } => return self.hand_over(ProducerCall::Commit),
             Effect::CommitOffsets { offsets, group } => {
                 hooks::reach("before-offsets");
+                self.auditor.committing(&offsets);
                 let request = offsets::request_of(&self.group_id, offsets, group);
                 let call = CommitCall::Offsets(self.membership.offsets(), request);
                 return self.committer.submit(call).map(|()| None);
@@ -239,11 +240,17 @@ impl Clients {
                     (ProducerCall::SendOffsets(..), Ok(())) => {
                         Some(hooked("after-offsets-sent-before-commit", Outcome::Done))
                     }
-                    (ProducerCall::Commit, Ok(())) => Some(hooked("after-commit-before-apply", Outcome::Done)),
+                    (ProducerCall::Commit, Ok(())) => {
+                        self.auditor.committed();
+                        Some(hooked("after-commit-before-apply", Outcome::Done))
+                    }
                     (_, Err(error)) => Some(self.refused(&error)),
                 }
             }
-            Returned::Offsets(Ok(())) => Some(hooked("after-offsets", Outcome::Done)),
+            Returned::Offsets(Ok(())) => {
+                self.auditor.committed();
+                Some(hooked("after-offsets", Outcome::Done))
+            }
             Returned::Offsets(Err(failure)) => Some(Outcome::Failed(failure)),
         };
         if let Some(outcome) = outcome {
@@ -301,11 +308,6 @@ impl Clients {
             }
             Err(error) => refused(&error),
         }
-    }
-
-    fn committed(&mut self, partitions: &[TopicPartition]) -> Outcome {
-        let offsets = self.committed.read(&self.consumer, partitions);
-        offsets.map_or_else(|error| failed(&error), Outcome::Committed)
     }
 
     /// What a failed call of the producer means. librdkafka does not say which topic may not be written to.

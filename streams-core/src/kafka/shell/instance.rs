@@ -12,6 +12,7 @@ use super::calls::CallRuntime;
 use super::client_queues::ClientQueues;
 use super::clock::Clock;
 use super::cluster::{Cluster, topics_of};
+use super::committed::SharedHistory;
 use super::global::{self, GlobalThread};
 use super::internal_topics::InternalTopics;
 use super::launch::Launcher;
@@ -149,6 +150,7 @@ impl Inner {
         let launcher = Launcher {
             queues,
             kept: Arc::default(),
+            history: Arc::new(SharedHistory::new(Arc::clone(&directory))),
             topics: Arc::new(InternalTopics::new(Arc::clone(&self.plan), admin_properties)),
             inner: Arc::clone(self),
             directory,

@@ -9,7 +9,7 @@ use streams_state::StateDirectory;
 use super::client_queues::ClientQueues;
 use super::clock::Clock;
 use super::cluster::Cluster;
-use super::committed::CommittedReader;
+use super::committed::{Auditor, CommittedReader, SharedHistory};
 use super::committer::Committer;
 use super::counts::Counts;
 use super::effects::Clients;
@@ -44,6 +44,7 @@ pub(super) struct Launcher {
     pub(super) topics: Arc<InternalTopics>,
     pub(super) queues: ClientQueues,
     pub(super) kept: Arc<KeptStores>,
+    pub(super) history: Arc<SharedHistory>,
     pub(super) report: Sender<ThreadEvent>,
 }
 
@@ -90,6 +91,7 @@ impl Launcher {
             topics,
             queues,
             kept,
+            history,
             report,
         } = self;
         let config = &inner.config;
@@ -109,6 +111,7 @@ impl Launcher {
         consumer.know(sources.map(|topic| &**topic));
         let target = group_target(config, ids, number)?;
         let committed = CommittedReader::new(target.clone());
+        let auditor = Auditor::new(config, Arc::clone(&inner.plan), target.clone(), Arc::clone(history));
         let producer_config = with_tokens(config, queues.producer(config.producer_properties(ids, number)));
         let markers = producer_config.get("transactional.id").and_then(|id| {
             let watch = TransactionWatch::new(target.clone(), id.to_owned());
@@ -177,6 +180,7 @@ impl Launcher {
                 Arc::clone(&inner.queries),
             ),
             committed,
+            auditor,
             membership: commands,
             assignment: 0,
             producer_epoch: 0,
@@ -204,7 +208,8 @@ impl Launcher {
             let mut parts = inner.parts(&directory, &globals);
             parts.kept = kept;
             parts.settings.call_runner = Some(inner.calls.runner(clients.consumer.wake_handle()));
-            let core = StreamThreadCore::new(parts, clock.now_ms());
+            let mut core = StreamThreadCore::new(parts, clock.now_ms());
+            core.guards = clients.auditor.settings.clone();
             core.confirm_tasks_by(clients.membership.contact(inner.config.session_timeout_ms()));
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());

@@ -128,7 +128,12 @@ impl StreamThread {
             let now_ms = self.clock.now_ms();
             self.uncaught.react_to(self.number, Some(&self.core), error, now_ms)
         });
-        let for_all = matches!(reaction, Some(Reaction::ShutdownApplication(_)));
+        let history = &self.clients.auditor.history;
+        if self.core.stops_application {
+            history.stop_application();
+        }
+        let for_all = matches!(reaction, Some(Reaction::ShutdownApplication(_)))
+            || (reaction.is_some() && history.stops_application());
         if !self.clients.membership.leave(for_all, LEAVE_WAIT) {
             tracing::warn!(
                 shutdown_application = for_all,

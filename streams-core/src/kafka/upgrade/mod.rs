@@ -18,8 +18,8 @@ use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::{group_target, with_tokens};
 use crate::topology::TopologyLock;
 use crate::upgrade::{
-    Carry, ClusterFacts, GroupNow, GroupOffset, GroupType, Pending, Plan, SavedGroup, Step, Versions, next_step,
-    repartitions_of, topics,
+    Carry, ClusterFacts, GroupNow, GroupOffset, GroupType, Pending, Plan, SavedGroup, Step, Versions,
+    marked_changelogs, next_step, repartitions_of, topics,
 };
 
 pub use crate::topology::Fate;
@@ -38,7 +38,8 @@ const WRITE_LIMIT_MS: u64 = 60_000;
 /// them again for a group that takes the topology of whoever joins next. All instances have to be stopped.
 ///
 /// It may be stopped at any moment, also by a crash: run again it goes on from where it was, with the file. Works for
-/// applications of Kafka Streams for Java too; without their lockfiles it knows stores by their names alone.
+/// applications of Kafka Streams for Java too. Without lockfiles it knows stores only by their names, and rejects an upgrade
+/// in which a store may have been renamed.
 ///
 /// # Example
 /// ```no_run
@@ -165,7 +166,8 @@ impl Upgrade {
     }
 
     /// Says that nobody needs what would come of the records that the old version has left in this repartition topic. Without
-    /// that they are an obstacle, unless the new version takes them: no other code can process them.
+    /// that they are an obstacle, unless the new version takes them: no other code can process them. For a changelog, it
+    /// states that the rows of a store that the new version lacks are not needed.
     #[must_use]
     pub fn give_up(mut self, topic: impl Into<String>) -> Self {
         self.given_up.insert(topic.into());
@@ -173,7 +175,8 @@ impl Upgrade {
     }
 
     /// Goes on where the group seems to have the topology of the new version. What it does not show may differ all the same
-    /// (topics that are joined, settings of internal topics), and then the brokers refuse the new version.
+    /// (topics that are joined, settings of internal topics), and then the brokers refuse the new version. Without
+    /// [`to`](Self::to), it also states that the new version keeps the generated names of all stores.
     #[must_use]
     pub fn anyway(mut self) -> Self {
         self.anyway = true;
@@ -215,7 +218,8 @@ impl Upgrade {
                     let plan = self.checked_plan(&clients, &group, saved.as_ref())?;
                     let mut saved = self.saved(&group, &plan);
                     for begin in &plan.begun {
-                        saved.begins.extend(clients.begin(begin, &group.offsets)?);
+                        let begins = clients.begin(begin, &saved.offsets)?;
+                        saved.begins.extend(begins);
                     }
                     file::write(&self.file, &saved)?;
                     let (file, partitions) = (self.file.clone(), group.offsets.len());
@@ -230,7 +234,13 @@ impl Upgrade {
                         tell(&Event::Copied { carry, records });
                     }
                     if let Some(saved) = saved {
-                        self.hand_on(&clients, &plan, saved, &group.offsets, &mut tell)?;
+                        self.hand_on(
+                            &clients,
+                            &plan,
+                            saved,
+                            &self.offsets_for_new_version(&group, &plan),
+                            &mut tell,
+                        )?;
                     }
                     copied = Some(group.offsets);
                 }
@@ -270,16 +280,17 @@ impl Upgrade {
         tell: &mut impl FnMut(&Event),
     ) -> Result<(), UpgradeError> {
         for Pending { topic, to, .. } in &plan.pending {
+            // Whether they are handed on or given up, the old topic has no unprocessed records afterwards.
+            let read = clients.partitions_of(std::iter::once(&**topic))?;
+            saved.begins.retain(|old| old.topic != *topic);
+            saved.begins.extend(clients.ends(&read, Some(topic), offsets)?);
             let Some(begin) = plan.begun.iter().find(|begin| Some(&begin.topic) == to.as_ref()) else {
+                file::write(&self.file, &saved)?;
                 continue;
             };
             let (begins, records) = clients.hand_on(topic, begin, offsets)?;
-            saved
-                .begins
-                .retain(|old| old.topic != begin.topic && old.topic != *topic);
+            saved.begins.retain(|old| old.topic != begin.topic);
             saved.begins.extend(begins);
-            let read = clients.partitions_of(std::iter::once(&**topic))?;
-            saved.begins.extend(clients.ends(&read, Some(topic), offsets)?);
             file::write(&self.file, &saved)?;
             let (from, to) = (topic.clone(), begin.topic.clone());
             let carry = Carry { from, to };
@@ -303,18 +314,37 @@ impl Upgrade {
         }
         let new = self.new.as_ref().filter(|_| !self.anyway);
         let wanted = new.map(|new| new.outline(&self.config.application_id));
-        let step =
-            next_step(saved.as_ref(), &group, wanted.as_deref()).map_err(|source| UpgradeError::Disagreement {
-                path: self.file.clone(),
-                source,
-            })?;
-        if let Step::Done(outcome @ (Outcome::TakesAnyTopology | Outcome::SameTopology)) = step
-            && self.new.is_some()
-            && !self.plan(clients, &group, saved.as_ref())?.allows(outcome)
-        {
-            return Ok((saved, group, Step::Save));
+        let next = |wanted| {
+            let path = self.file.clone();
+            next_step(saved.as_ref(), &group, wanted).map_err(|source| UpgradeError::Disagreement { path, source })
+        };
+        let mut step = next(wanted.as_deref())?;
+        if let Step::Done(outcome @ (Outcome::TakesAnyTopology | Outcome::SameTopology)) = step {
+            let plan = self.plan(clients, &group, saved.as_ref())?;
+            let edited = self.offsets_for_new_version(&group, &plan);
+            let has_work =
+                self.new.is_some() && (!plan.allows(outcome) || plan.is_outstanding(&group.offsets, &edited));
+            if has_work || plan.needs_lockfiles() {
+                // Continue as for a group with the old topology.
+                step = match next(None)? {
+                    Step::Done(_) => Step::Save,
+                    step => step,
+                };
+            }
         }
         Ok((saved, group, step))
+    }
+
+    fn versions(&self) -> Versions<'_> {
+        Versions {
+            application_id: &self.config.application_id,
+            old: self.old.as_ref(),
+            new: self.new.as_ref(),
+        }
+    }
+
+    fn offsets_for_new_version(&self, group: &GroupNow, plan: &Plan) -> Vec<GroupOffset> {
+        plan.offsets_for_new_version(self.versions(), |topic| self.given_up.contains(topic), &group.offsets)
     }
 
     fn saved(&self, group: &GroupNow, plan: &Plan) -> SavedGroup {
@@ -322,7 +352,11 @@ impl Upgrade {
             GroupType::Streams { topology } => topology.clone(),
             _ => Vec::new(),
         };
-        let mut saved = SavedGroup::new(&self.config.application_id, topology, group.offsets.clone());
+        let mut saved = SavedGroup::new(
+            &self.config.application_id,
+            topology,
+            self.offsets_for_new_version(group, plan),
+        );
         saved.copies = plan.carried.iter().map(|carry| carry.to.clone()).collect();
         saved.classic_is_old = group.kind == GroupType::Classic;
         saved
@@ -343,24 +377,31 @@ impl Upgrade {
     }
 
     fn plan(&self, clients: &Clients, group: &GroupNow, saved: Option<&SavedGroup>) -> Result<Plan, UpgradeError> {
-        let versions = Versions {
-            application_id: &self.config.application_id,
-            old: self.old.as_ref(),
-            new: self.new.as_ref(),
-        };
+        let versions = self.versions();
         let mut facts = ClusterFacts::default();
         facts.partitions.extend(clients.admin.list_topics(clients.timeout_ms)?);
         if let GroupType::Streams { topology } = &group.kind
             && !topology.is_empty()
         {
-            facts.of_group = Some(topics(topology));
+            // A group that has the new topology already shows the old stores only in its offsets.
+            let mut of_group = topics(topology);
+            of_group.extend(marked_changelogs(versions.application_id, &group.offsets));
+            facts.of_group = Some(of_group);
         }
         facts.committed = group.offsets.iter().map(|offset| offset.topic.clone()).collect();
         let own = repartitions_of(versions.application_id, facts.partitions.keys());
         facts.unread = clients.unread(&own, &group.offsets)?;
         facts.unread.retain(|topic, _| !self.read_by_new.contains(topic));
         facts.given_up.clone_from(&self.given_up);
-        let plan = Plan::of(versions, &facts);
+        let mut plan = Plan::of(versions, &facts);
+        if self.old.is_none() || self.new.is_none() {
+            if self.new.is_some() || !self.anyway {
+                let changelogs = versions.new_changelogs();
+                let filled = clients.filled(&changelogs.iter().map(String::as_str).collect::<Vec<_>>())?;
+                plan.require_lockfiles(versions, &facts, &filled);
+            }
+            return Ok(plan);
+        }
         // What an attempt that was stopped has copied is no one else's.
         let is_ours = |topic: &str| saved.is_some_and(|saved| saved.copies.iter().any(|copy| copy == topic));
         let targets = plan.carried.iter().map(|carry| &*carry.to);

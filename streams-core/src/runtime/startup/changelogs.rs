@@ -7,7 +7,7 @@ use streams_state::{ChangelogFacts, StateError, StoreSpec, TaskState, disagreein
 
 use super::judge::{Use, judge};
 use super::{BRING_MS, RETRY_MS};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, INPUTS, ProcessResult};
 use crate::processor::Schedules;
 use crate::restore::{BufferedRows, SourceRows};
 use crate::runtime::core::StreamThreadCore;
@@ -67,6 +67,7 @@ impl StreamThreadCore {
         facts: &BTreeMap<TopicPartition, ChangelogFacts>,
         now_ms: i64,
     ) -> ProcessResult<Slot> {
+        self.check_marks(id, &inputs, facts)?;
         let in_hand = state.is_some();
         let mut state = match state {
             Some(state) => state,
@@ -86,8 +87,13 @@ impl StreamThreadCore {
             // What was processed since may be read again, and the rows that it wrote are replayed before (design rule 2.7).
             state.count_histories_from(committed_stream_time(&inputs));
         }
-        let compared = check_inputs(id, &state, &inputs)
-            .and_then(|()| self.compare_changelogs(id, &mut state, &inputs, facts, now_ms));
+        // Such state is wrong whatever the offsets are, and the comparison with the changelogs reports that.
+        let is_left_over = self.is_left_over(id, &state, &inputs, facts);
+        let checked = match is_left_over {
+            true => Ok(()),
+            false => check_inputs(id, &state, &inputs, || self.guards.reset(&self.plan)),
+        };
+        let compared = checked.and_then(|()| self.compare_changelogs(id, &mut state, &inputs, facts, now_ms));
         let changelogs = match compared {
             Ok(changelogs) => changelogs,
             Err(error) if state.was_brought() && matches!(*error, Error::TaskCorrupted { .. }) => {
@@ -107,7 +113,10 @@ impl StreamThreadCore {
                     schedules,
                 });
             }
-            Err(error) => return Err(error),
+            Err(error) => {
+                self.stops_application = !is_left_over && matches!(*error, Error::TaskCorrupted { .. });
+                return Err(error);
+            }
         };
         state.trust().map_err(|error| Error::state(id, error))?;
         if changelogs.is_empty() {
@@ -284,7 +293,7 @@ impl StreamThreadCore {
 }
 
 /// Inputs that would be read again over state which contains them already (design rule 2.5).
-fn check_inputs(id: TaskId, state: &TaskState, inputs: &[TaskInput]) -> ProcessResult {
+fn check_inputs(id: TaskId, state: &TaskState, inputs: &[TaskInput], reset: impl Fn() -> String) -> ProcessResult {
     let committed = inputs.iter().map(|input| {
         let key = (input.topic_partition.topic.to_string(), input.topic_partition.partition);
         (key, input.committed.as_ref().map(|(offset, _)| *offset))
@@ -295,12 +304,13 @@ fn check_inputs(id: TaskId, state: &TaskState, inputs: &[TaskInput]) -> ProcessR
     }
     let list: Vec<String> = found.iter().map(ToString::to_string).collect();
     let reason = format!(
-        "the group's offsets expired or were reset, so input would be counted twice ({}): set the group's offsets back, or delete the task's state and changelogs to start over",
-        list.join("; ")
+        "the group's offsets expired or were reset, so input would be counted twice ({}). To continue, stop all instances and set the group's offsets back to where the application was. To process all input again, {}",
+        list.join("; "),
+        reset()
     );
     Err(Box::new(Error::TaskCorrupted {
         task: id,
-        store: "(inputs)".to_owned(),
+        store: INPUTS.to_owned(),
         reason,
     }))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{LatestStart, UNRESOLVED};
-use crate::error::{Error, ProcessResult};
+use crate::error::{Error, INPUTS, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, ResetTo};
@@ -192,11 +192,15 @@ impl StreamThreadCore {
                         },
                     );
                 }
+                if let Some(first) = committed.filter(|committed| committed < offset) {
+                    let last = offset - 1;
+                    tracing::warn!(task_id = %id, topic_partition = %at, first, last, "input is skipped: offsets {first} to {last} were not processed, and auto.offset.reset continues at offset {offset}");
+                }
                 let Some((committed, _)) = input.committed.as_ref().filter(|(committed, _)| offset < committed) else {
                     continue;
                 };
                 if *policy != Some(ResetTo::Latest) && stateful {
-                    return Err(read_again(*id, at, *committed));
+                    return Err(read_again(*id, at, *committed, &self.guards.reset(&self.plan)));
                 }
                 tracing::warn!(task_id = %id, topic_partition = %at, committed, offset, "the input was truncated or made anew: it is read from here, below what was committed");
             }
@@ -205,13 +209,13 @@ impl StreamThreadCore {
     }
 }
 
-fn read_again(task: TaskId, at: &TopicPartition, committed: i64) -> Box<Error> {
+fn read_again(task: TaskId, at: &TopicPartition, committed: i64, reset: &str) -> Box<Error> {
     let reason = format!(
-        "{at} ends below the committed offset {committed}: it was truncated or made anew, and auto.offset.reset=earliest or by_duration would count its records twice; if it was truncated, go on at its end with auto.offset.reset=latest; if it was made anew, reset the application (delete the task's state and changelogs and the group's offsets)"
+        "{at} ends below the committed offset {committed}: it was truncated or made anew, and auto.offset.reset=earliest or by_duration would count its records twice; if it was truncated, go on at its end with auto.offset.reset=latest; if it was made anew, {reset}"
     );
     Box::new(Error::TaskCorrupted {
         task,
-        store: "(inputs)".to_owned(),
+        store: INPUTS.to_owned(),
         reason,
     })
 }

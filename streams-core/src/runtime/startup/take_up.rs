@@ -147,7 +147,9 @@ impl StreamThreadCore {
         // Without transactions a changelog may be ahead of the first offsets.
         let atomic = self.settings.guarantee == ProcessingGuarantee::ExactlyOnceV2;
         let plan = self.plan.subtopology(id.subtopology).filter(|_| atomic);
-        let checked = plan.map_or(Ok(()), |plan| check_rows(id, plan, &mut state, &inputs));
+        let checked = plan.map_or(Ok(()), |plan| {
+            check_rows(id, plan, &mut state, &inputs, || self.guards.reset(&self.plan))
+        });
         match checked {
             Ok(()) => drop(self.without_offsets.remove(&id)),
             // The offsets may have been committed after they were asked for: by another owner, while this thread was paused.
@@ -221,6 +223,11 @@ impl StreamThreadCore {
         for (input, _) in self.latest_starts.iter().filter(|(_, start)| start.task == id) {
             task.commit_start_of(input);
             self.commit_now = true;
+        }
+        if self.renews_marks(id) && !self.claims() {
+            for input in &partitions {
+                task.commit_start_of(&input.topic_partition);
+            }
         }
         self.tasks.insert(id, Slot::Running(Box::new(task)));
         // A restore that failed may have had no successor, because nothing was left to read.

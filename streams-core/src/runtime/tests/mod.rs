@@ -14,6 +14,7 @@ mod growing;
 mod in_time_order;
 mod kept;
 mod latest;
+mod marks;
 mod meters;
 mod nodes;
 mod outages;

@@ -212,3 +212,21 @@ fn a_transaction_that_took_too_long_is_logged_with_the_setting_to_raise() {
     let names_it = |(_, text): &(String, String)| text.contains("raise transaction.timeout.ms");
     assert!(recorded.events.iter().any(names_it), "{:?}", recorded.events);
 }
+
+#[test]
+fn the_warning_about_skipped_input_names_the_offsets() {
+    let recorded = recorded(|| {
+        let mut world = World::new(counting(), 0);
+        world.feed([("a", 1), ("a", 2)]);
+        world.start();
+        world.run_to_end();
+        world.feed([("a", 3); 6]);
+        let input = world.broker.log_mut(&crate::TopicPartition::new("in", 1));
+        input.unwrap().delete_before(7);
+        let kind = crate::fetch::FetchErrorKind::OutOfRange { offset: 2 };
+        world.fetch_fails(1, kind).unwrap();
+        world.run_to_end();
+    });
+    let names_them = |(_, text): &(String, String)| text.contains("offsets 2 to 6") && text.contains("in-1");
+    assert!(recorded.events.iter().any(names_them), "{:?}", recorded.events);
+}

@@ -42,6 +42,18 @@ pub enum Obstacle {
         /// Those needed.
         wanted: i32,
     },
+    /// Stores have generated names, and the lockfile of the new version is missing.
+    GeneratedNames {
+        /// Their changelogs.
+        changelogs: Vec<String>,
+    },
+    /// Stores are gone while others are new, and the lockfile of the old version is missing.
+    Unpaired {
+        /// The changelogs that the new version does not use.
+        dropped: Vec<String>,
+        /// The empty changelogs of the new version.
+        added: Vec<String>,
+    },
 }
 
 impl fmt::Display for Obstacle {
@@ -76,6 +88,21 @@ impl fmt::Display for Obstacle {
                 "{from} would be copied to {to}, which holds records of another store, or of an earlier version. If this upgrade \
                  was finished before, they are the new version's and nothing is to do. Otherwise give the store its \
                  old name; or, if nobody needs those records, delete the topic {to} first"
+            ),
+            Self::GeneratedNames { changelogs } => write!(
+                f,
+                "the stores of {} have generated names, which change when an operator is inserted or removed, and the new version \
+                 would then start without their rows. Pass the lockfiles of both versions: `--from topology.lock.before --to \
+                 topology.lock`. If the new version has no lockfile and keeps these names, pass `--anyway`",
+                changelogs.join(", ")
+            ),
+            Self::Unpaired { dropped, added } => write!(
+                f,
+                "the new version does not use {} and starts {} empty, so a store may have been renamed. Pass the lockfile of the \
+                 old version too: `--from topology.lock.before`. To continue without the rows, pass `--give-up {}`",
+                dropped.join(", "),
+                added.join(", "),
+                dropped.join(" --give-up ")
             ),
             Self::Partitions { topic, there, wanted } => write!(
                 f,

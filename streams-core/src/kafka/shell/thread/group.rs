@@ -119,6 +119,7 @@ impl StreamThread {
                 tracing::warn!(%reason, "every task is lost; uncommitted work is dropped");
                 self.clients.assignment = assignment;
                 self.gate.lost();
+                self.clients.auditor.membership_lost();
                 self.unanswered_since_ms = None;
                 self.core.on_lost()?;
                 self.tell(State::Rebalancing);
@@ -195,6 +196,8 @@ impl StreamThread {
 
     fn look_at(&self, status: &Status) -> ProcessResult {
         match status.code {
+            // The request is this instance's own, and the thread that sent it reports the cause.
+            StatusCode::ShutdownApplication if self.clients.auditor.history.stops_application() => Ok(()),
             StatusCode::ShutdownApplication => {
                 let _ = self.report.send(ThreadEvent::ShutdownApplication {
                     detail: status.detail.clone(),

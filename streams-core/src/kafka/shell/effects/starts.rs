@@ -1,0 +1,51 @@
+//! The effects that determine where tasks start: committed offsets, checked by the audit, and `auto.offset.reset`.
+
+use std::time::Duration;
+
+use super::{Clients, SLICE_MS, failed, offsets};
+use crate::TopicPartition;
+use crate::error::ProcessResult;
+use crate::runtime::{FailureClass, Outcome, StartAt, StreamThreadCore};
+
+impl Clients {
+    pub(super) fn committed(
+        &mut self,
+        partitions: &[TopicPartition],
+        core: &StreamThreadCore,
+    ) -> ProcessResult<Outcome> {
+        let offsets = match self.committed.read(&self.consumer, partitions) {
+            Ok(offsets) => offsets,
+            Err(error) => return Ok(failed(&error)),
+        };
+        if let Some(task) = core.starting_task()
+            && let Err(failure) = self.auditor.check(&self.cluster, task, &offsets)?
+        {
+            return Ok(Outcome::Failed(failure));
+        }
+        Ok(Outcome::Committed(offsets))
+    }
+
+    pub(super) fn starts(&mut self, places: &[(TopicPartition, StartAt)], core: &StreamThreadCore) -> Outcome {
+        let starts = match self.cluster.starts(places.to_vec()) {
+            Ok(starts) => starts,
+            Err(error) => return failed(&error),
+        };
+        let first = self.auditor.first_offsets(&starts);
+        if !first.is_empty() {
+            let request = offsets::request_of(&self.group_id, first, core.group().clone());
+            let response = self
+                .membership
+                .offsets()
+                .commit(request, Duration::from_millis(SLICE_MS));
+            if let Err(mut failure) = offsets::result_of(response) {
+                // Nothing is processed yet, so the commit can be repeated whatever its outcome was.
+                if failure.class != FailureClass::Stop {
+                    failure.class = FailureClass::Retriable;
+                }
+                return Outcome::Failed(failure);
+            }
+        }
+        self.auditor.warn_of_resets(&self.cluster, places, &starts);
+        Outcome::Started(starts)
+    }
+}

@@ -1,0 +1,239 @@
+//! Offsets that were lost or moved back, although the application has processed the input.
+//!
+//! A missing offset alone proves nothing: the partition may be new, or its task may start later than others. Each rule here
+//! finds something that only a task which has committed can have left.
+
+use super::{Audit, CallFailure, Evidence, Finding, Logs, Verdict};
+use crate::config::ProcessingGuarantee;
+use crate::topology::SubtopologyPlan;
+use crate::{TaskId, TopicPartition};
+
+/// How many partitions an error lists.
+const LISTED: usize = 20;
+
+impl Audit<'_> {
+    fn has_stores(&self) -> bool {
+        self.plan.subtopologies.iter().any(|sub| !sub.stores.is_empty())
+    }
+
+    /// With stores the setting is not enough: the stateless tasks would replay into state that has the input already.
+    fn may_replay(&self) -> bool {
+        self.allows_replay && !self.has_stores()
+    }
+
+    fn feeds_stores(&self, sub: &SubtopologyPlan) -> bool {
+        self.plan.feeding(|sub| !sub.stores.is_empty()).contains(&sub.id)
+    }
+
+    fn missing(&self, sub: &SubtopologyPlan) -> Vec<TopicPartition> {
+        let inputs = self.inputs_of(sub).into_iter();
+        inputs.filter(|at| !self.offsets.has(at)).collect()
+    }
+
+    fn task_of(&self, at: &TopicPartition) -> TaskId {
+        TaskId::new(self.reader_of(&at.topic).map_or(0, |sub| sub.id), at.partition)
+    }
+
+    /// Compares the offsets with what this instance has seen committed.
+    pub(super) fn lost_by_history(&self, task: TaskId, logs: &mut dyn Logs) -> Verdict {
+        if self.may_replay() {
+            return Ok(None);
+        }
+        let Some(history) = self.history else {
+            if !self.offsets.0.is_empty() || !had_records(logs, &self.inputs())? {
+                return Ok(None);
+            }
+            let evidence = "the state directory shows an earlier run";
+            return Ok(Some(self.lost(Evidence::Local, task, evidence)));
+        };
+        for at in self.inputs() {
+            let topic = self.topics.get(&*at.topic);
+            let Some(seen) = topic.and_then(|topic| history.offset(&at.topic, topic.id, at.partition)) else {
+                continue;
+            };
+            let evidence = format!("the state directory shows that {at} was committed up to offset {seen} or later");
+            let task = self.task_of(&at);
+            let Some(committed) = self.offsets.0.get(&at) else {
+                return Ok(Some(self.lost(Evidence::Local, task, &evidence)));
+            };
+            let is_moved_back = committed.offset < seen && committed.metadata.is_none() && !self.allows_replay;
+            if is_moved_back && self.reader_of(&at.topic).is_some_and(|sub| self.feeds_stores(sub)) {
+                return Ok(Some(self.moved_back(Evidence::Local, &at, &evidence)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Under at-most-once, a punctuator writes without a commit until its task has input. Records then prove a loss only if the
+    /// whole group is empty although there was input.
+    fn records_are_evidence(&self, logs: &mut dyn Logs) -> Result<bool, CallFailure> {
+        if self.guarantee != ProcessingGuarantee::AtMostOnce {
+            return Ok(true);
+        }
+        Ok(self.offsets.0.is_empty() && had_records(logs, &self.inputs())?)
+    }
+
+    /// Finds a task without any offset whose changelog has records.
+    pub(super) fn lost_by_changelogs(&self, logs: &mut dyn Logs) -> Verdict {
+        if !self.records_are_evidence(logs)? {
+            return Ok(None);
+        }
+        for sub in &self.plan.subtopologies {
+            let has_offset = |task: i32| self.offsets.of(sub).any(|(at, _)| at.partition == task);
+            let own = self.changelogs().filter(|(id, _)| *id == sub.id);
+            let partitions = own.flat_map(|(_, log)| self.partitions_of(&log.topic.name));
+            let ranges = logs.ranges(&partitions.filter(|at| !has_offset(at.partition)).collect::<Vec<_>>())?;
+            let mut found = logs.with_record(&ranges)?;
+            // Retention has removed the records of closed windows.
+            let trimmed = ranges.iter().find(|(_, range)| range.start > 0);
+            if let (None, Some((at, _))) = (&found, trimmed) {
+                found = had_records(logs, &self.missing(sub))?.then(|| at.clone());
+            }
+            if let Some(at) = found {
+                let evidence = format!("the changelog {at} has history");
+                let task = TaskId::new(sub.id, at.partition);
+                return Ok(Some(self.lost(Evidence::Records, task, &evidence)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Finds a repartition topic with records that its writer or its reader cannot account for.
+    pub(super) fn lost_by_repartitions(&self, logs: &mut dyn Logs) -> Verdict {
+        if self.may_replay() || !self.records_are_evidence(logs)? {
+            return Ok(None);
+        }
+        for reader in &self.plan.subtopologies {
+            for topic in &reader.repartition_sources {
+                if let Some(finding) = self.lost_around(&topic.name, reader, logs)? {
+                    return Ok(Some(finding));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    fn lost_around(&self, topic: &str, reader: &SubtopologyPlan, logs: &mut dyn Logs) -> Verdict {
+        let subs = self.plan.subtopologies.iter();
+        let writers: Vec<_> = subs.filter(|sub| sub.repartition_sinks.contains(topic)).collect();
+        let upstream = || writers.iter().flat_map(|sub| self.offsets.of(sub));
+        let partitions: Vec<_> = self.partitions_of(topic).collect();
+        let unread: Vec<_> = partitions.iter().filter(|at| !self.offsets.has(at)).cloned().collect();
+        let history = |at: &TopicPartition| format!("the repartition topic {at} has history");
+
+        // Records are purged only after their offset was committed.
+        let unread = logs.ranges(&unread)?;
+        if let Some((at, _)) = unread.iter().find(|(_, range)| range.start > 0) {
+            return Ok(Some(self.lost(Evidence::Records, self.task_of(at), &history(at))));
+        }
+        // A writer that has committed once accounts for the records. Offsets set by hand must be complete instead, unless
+        // records may be written before their commit.
+        let is_external = |at: &TopicPartition| !self.plan.reads_repartition(&at.topic);
+        let is_restored = self.guarantee != ProcessingGuarantee::AtLeastOnce
+            && upstream().all(|(at, _)| !self.offsets.is_live(at))
+            && upstream().any(|(at, _)| is_external(at));
+        if upstream().next().is_some() && !is_restored {
+            return Ok(None);
+        }
+        if is_restored && let Some(at) = logs.with_record(&unread)? {
+            return Ok(Some(self.lost(Evidence::Records, self.task_of(&at), &history(&at))));
+        }
+        // The records may come from an input that this version has replaced.
+        if self.former_inputs().any(|topic| !self.is_repartition(topic)) {
+            return Ok(None);
+        }
+        let Some(written) = self.with_history(&partitions, reader, logs)? else {
+            return Ok(None);
+        };
+        let missing: Vec<_> = writers.iter().flat_map(|sub| self.missing(sub)).collect();
+        if let Some((at, _)) = logs.ranges(&missing)?.iter().find(|(_, range)| range.end > 0) {
+            return Ok(Some(self.lost(Evidence::Records, self.task_of(at), &history(&written))));
+        }
+        let is_at_zero = upstream().all(|(_, committed)| committed.offset == 0);
+        let counts_twice = is_at_zero && !self.allows_replay && writers.iter().any(|sub| self.feeds_stores(sub));
+        let moved = upstream().next().filter(|_| counts_twice);
+        Ok(moved.map(|(at, _)| self.moved_back(Evidence::Records, at, &history(&written))))
+    }
+
+    /// Returns a partition of a repartition topic that has, or had, a committed record.
+    fn with_history(
+        &self,
+        partitions: &[TopicPartition],
+        reader: &SubtopologyPlan,
+        logs: &mut dyn Logs,
+    ) -> Result<Option<TopicPartition>, CallFailure> {
+        // Aborted records are purged too. A reader that has passed only those has no partition time.
+        let has_processed = |at: &TopicPartition| {
+            let committed = self.offsets.of(reader).find(|(known, _)| *known == at);
+            let metadata = committed.and_then(|(_, committed)| committed.metadata.as_ref());
+            metadata.is_none_or(|metadata| metadata.partition_time_ms.is_some())
+        };
+        let ranges = logs.ranges(partitions)?;
+        match ranges.iter().find(|(at, range)| range.start > 0 && has_processed(at)) {
+            Some((at, _)) => Ok(Some(at.clone())),
+            None => logs.with_record(&ranges),
+        }
+    }
+
+    /// Returns the instructions for setting offsets.
+    fn set_offsets(&self) -> String {
+        format!(
+            "stop all instances, write a line TOPIC,PARTITION,OFFSET for each of these partitions to offsets.csv and run \
+             `kafka-consumer-groups.sh --bootstrap-server {} --group {} --reset-offsets --from-file offsets.csv --execute`",
+            self.settings.bootstrap, self.plan.application_id
+        )
+    }
+
+    fn lost(&self, kind: Evidence, task: TaskId, evidence: &str) -> Finding {
+        let missing = self.inputs().into_iter().filter(|at| !self.offsets.has(at));
+        let mut missing: Vec<String> = missing.map(|at| at.to_string()).collect();
+        if missing.len() > LISTED {
+            let more = missing.split_off(LISTED).len();
+            missing.push(format!("{more} more partitions"));
+        }
+        let found = format!(
+            "the group has no committed offset of {}, but {evidence}",
+            missing.join(", ")
+        );
+        let reason = match self.former_inputs().find(|topic| self.is_repartition(topic)) {
+            Some(former) if self.is_edited(task) => format!(
+                "{found}. The previous version read {former} instead. To continue where it stopped, {}",
+                self.upgrade()
+            ),
+            _ => format!(
+                "{found}. The group was deleted or its offsets expired, so input would be skipped or counted twice. To \
+                 continue, set the group's offsets to where the application was: {}. To process all input again, {}{}",
+                self.set_offsets(),
+                self.settings.reset(self.plan),
+                match self.has_stores() {
+                    true => "",
+                    false => ". To start where auto.offset.reset specifies, start once with `allow.input.replay=true`",
+                }
+            ),
+        };
+        Finding::new(kind, task, reason)
+    }
+
+    /// Returns whether the sub-topology of `task` has never committed while others have, as after a change of its input topic.
+    fn is_edited(&self, task: TaskId) -> bool {
+        let sub = self.plan.subtopology(task.subtopology);
+        sub.is_some_and(|sub| self.offsets.of(sub).next().is_none())
+    }
+
+    fn moved_back(&self, kind: Evidence, at: &TopicPartition, evidence: &str) -> Finding {
+        let reason = format!(
+            "the offset of {at} was set to {}, but {evidence}, so stores downstream would have input counted twice. To \
+             continue, set the offsets of the input partitions to where the application was: {}. To process all input again, \
+             {}. If the input from that offset on is new to the stores, start once with `allow.input.replay=true`",
+            self.offsets.0.get(at).map_or(0, |committed| committed.offset),
+            self.set_offsets(),
+            self.settings.reset(self.plan)
+        );
+        Finding::new(kind, self.task_of(at), reason)
+    }
+}
+
+/// Returns whether anything was ever written to one of the partitions.
+fn had_records(logs: &mut dyn Logs, partitions: &[TopicPartition]) -> Result<bool, CallFailure> {
+    Ok(logs.ranges(partitions)?.values().any(|range| range.end > 0))
+}

@@ -1,0 +1,270 @@
+#![allow(clippy::unwrap_used)]
+
+use super::*;
+use crate::topology::InternalTopicDefaults;
+use crate::topology::test_support::{TopologyText, topology};
+
+const REKEYED: TopologyText<'_> = &[
+    "repartition r-repartition",
+    "source s: in",
+    "sink k: =r-repartition < s",
+    "source t: =r-repartition",
+    "proc p < t [c]",
+];
+const REKEYED_STATELESS: TopologyText<'_> = &[
+    "repartition r-repartition",
+    "source s: in",
+    "sink k: =r-repartition < s",
+    "source t: =r-repartition",
+    "sink o: out < t",
+];
+const R: &str = "app-r-repartition";
+const C: &str = "app-c-changelog";
+const ID: [u8; 16] = 1_u128.to_be_bytes();
+
+/// Topics of two partitions, and a group.
+#[derive(Default)]
+struct Cluster {
+    topics: BTreeMap<String, TopicFacts>,
+    /// The range of each partition that is not empty, and whether its records are committed.
+    logs: BTreeMap<TopicPartition, (Range<i64>, bool)>,
+    offsets: Vec<GroupOffset>,
+    history: InputHistory,
+    settings: GuardSettings,
+    allows_replay: bool,
+    guarantee: Option<ProcessingGuarantee>,
+}
+
+impl Logs for Cluster {
+    fn ranges(&mut self, partitions: &[TopicPartition]) -> Result<Ranges, CallFailure> {
+        let range = |at: &TopicPartition| (at.clone(), self.logs.get(at).map_or(0..0, |log| log.0.clone()));
+        Ok(partitions.iter().map(range).collect())
+    }
+
+    fn with_record(&mut self, ranges: &Ranges) -> Result<Option<TopicPartition>, CallFailure> {
+        let mut filled = ranges.iter().filter(|(_, range)| !range.is_empty());
+        let found = filled.find(|(at, _)| self.logs.get(at).is_some_and(|log| log.1));
+        Ok(found.map(|(at, _)| at.clone()))
+    }
+
+    fn topics(&mut self) -> Result<Vec<(String, i32)>, CallFailure> {
+        Ok(self.topics.keys().map(|name| (name.clone(), 2)).collect())
+    }
+}
+
+impl Cluster {
+    fn new() -> Self {
+        ["in", R, C].into_iter().fold(Cluster::default(), Cluster::topic)
+    }
+
+    fn topic(mut self, name: &str) -> Self {
+        self.topics
+            .insert(name.to_owned(), TopicFacts { id: ID, partitions: 2 });
+        self
+    }
+
+    fn records(self, topic: &str, partition: i32, range: Range<i64>) -> Self {
+        self.log(topic, partition, range, true)
+    }
+
+    fn log(mut self, topic: &str, partition: i32, range: Range<i64>, is_committed: bool) -> Self {
+        self.logs
+            .insert(TopicPartition::new(topic, partition), (range, is_committed));
+        self.topic(topic)
+    }
+
+    fn offset(mut self, topic: &str, partition: i32, offset: i64, metadata: String) -> Self {
+        self.offsets.push(GroupOffset {
+            topic: topic.to_owned(),
+            partition,
+            offset,
+            leader_epoch: -1,
+            metadata,
+        });
+        self.topic(topic)
+    }
+
+    fn by_hand(self, topic: &str, partition: i32, offset: i64) -> Self {
+        self.offset(topic, partition, offset, String::new())
+    }
+
+    /// An offset of a task that has processed records and has these stores.
+    fn live(self, topic: &str, partition: i32, offset: i64, stores: &[&str]) -> Self {
+        let mut metadata = CommitMetadata {
+            partition_time_ms: Some(1),
+            ..CommitMetadata::default()
+        };
+        stores.iter().for_each(|store| metadata.mark_changelog(store, ID, 1));
+        self.offset(topic, partition, offset, metadata.encode().unwrap())
+    }
+
+    /// Partition 0 has been processed from the input to the changelog.
+    fn processed(self) -> Self {
+        self.records("in", 0, 0..3).records(R, 0, 0..4).records(C, 0, 0..4)
+    }
+
+    fn verdict(&mut self, lines: TopologyText<'_>) -> Option<String> {
+        let plan = topology(lines).plan("app", &InternalTopicDefaults::default()).unwrap();
+        let audit = Audit {
+            plan: &plan,
+            settings: &self.settings.clone(),
+            allows_replay: self.allows_replay,
+            guarantee: self.guarantee.unwrap_or(ProcessingGuarantee::ExactlyOnceV2),
+            topics: &self.topics.clone(),
+            offsets: &GroupOffsets::new(&self.offsets),
+            history: Some(&self.history.clone()),
+        };
+        let finding = audit.run(TaskId::new(0, 0), self).unwrap();
+        finding.map(|finding| finding.error.to_string())
+    }
+
+    #[track_caller]
+    fn starts(&mut self, lines: TopologyText<'_>) {
+        assert_eq!(self.verdict(lines), None);
+    }
+
+    #[track_caller]
+    fn stops(&mut self, lines: TopologyText<'_>, reason: &str) {
+        let error = self.verdict(lines).unwrap();
+        assert!(error.contains(reason), "{error}");
+    }
+}
+
+#[test]
+fn a_first_start_and_a_crash_before_the_first_commit_pass() {
+    let cluster = || Cluster::new().records("in", 0, 0..3);
+    cluster().starts(REKEYED);
+    cluster().log(R, 0, 0..4, false).log(C, 0, 0..4, false).starts(REKEYED);
+    // The reader has passed and purged aborted records only.
+    let no_time = CommitMetadata::default().encode().unwrap();
+    cluster()
+        .log(R, 0, 4..4, false)
+        .offset(R, 0, 4, no_time)
+        .starts(REKEYED);
+}
+
+#[test]
+fn a_task_that_starts_later_than_the_others_and_a_new_input_pass() {
+    let running = || Cluster::new().processed().live("in", 0, 3, &[]).live(R, 0, 4, &["c"]);
+    running().records("in", 1, 0..9).records(R, 1, 0..2).starts(REKEYED);
+    for source in ["source s: in other", "source s: other"] {
+        let mut lines = REKEYED.to_vec();
+        lines.splice(1..2, [source]);
+        running().records("other", 0, 0..9).starts(&lines);
+    }
+}
+
+#[test]
+fn rule_2_5_history_without_offsets_stops_the_application() {
+    Cluster::new()
+        .processed()
+        .stops(REKEYED, "no committed offset of in-0, in-1");
+    let stateless = || Cluster::new().records("in", 0, 0..3);
+    stateless()
+        .records(R, 0, 0..4)
+        .stops(REKEYED_STATELESS, "app-r-repartition-0 has history");
+    stateless()
+        .records(R, 0, 4..4)
+        .stops(REKEYED_STATELESS, "app-r-repartition-0 has history");
+    let windows_have_expired = &["source s: in", "proc p < s [c]"];
+    stateless()
+        .records(C, 0, 4..4)
+        .stops(windows_have_expired, "app-c-changelog-0 has history");
+}
+
+#[test]
+fn rule_2_5_the_offsets_of_one_side_of_a_repartition_topic_are_not_enough() {
+    let cluster = || Cluster::new().processed();
+    cluster()
+        .live(R, 0, 4, &["c"])
+        .stops(REKEYED, "no committed offset of in-0");
+    cluster()
+        .by_hand("in", 0, 3)
+        .stops(REKEYED_STATELESS, "app-r-repartition-0 has history");
+    let restored = || cluster().by_hand("in", 0, 3).by_hand(R, 0, 4);
+    restored().starts(REKEYED);
+    restored()
+        .records("in", 1, 0..1)
+        .stops(REKEYED, "no committed offset of in-1");
+}
+
+#[test]
+fn at_least_once_may_write_before_it_replaces_offsets_that_were_set_by_hand() {
+    let mut cluster = Cluster::new()
+        .records("in", 0, 0..3)
+        .records(R, 0, 0..3)
+        .by_hand("in", 0, 0);
+    cluster.guarantee = Some(ProcessingGuarantee::AtLeastOnce);
+    cluster.starts(REKEYED);
+}
+
+#[test]
+fn at_most_once_may_punctuate_without_an_offset() {
+    let mut cluster = Cluster::new().processed().records(C, 1, 0..1);
+    cluster.guarantee = Some(ProcessingGuarantee::AtMostOnce);
+    cluster.stops(REKEYED, "no committed offset");
+    cluster.live("in", 0, 3, &[]).live(R, 0, 4, &["c"]).starts(REKEYED);
+}
+
+#[test]
+fn rule_2_5_offsets_that_were_moved_back_upstream_of_a_store_stop_unless_the_replay_is_allowed() {
+    let at = |offset| {
+        Cluster::new()
+            .processed()
+            .by_hand("in", 0, offset)
+            .live(R, 0, 4, &["c"])
+    };
+    let mut remembered = at(2);
+    remembered.history.record("in", ID, 0, 3);
+    for mut cluster in [at(0), remembered] {
+        cluster.starts(REKEYED_STATELESS);
+        cluster.stops(REKEYED, "`allow.input.replay=true`");
+        cluster.allows_replay = true;
+        cluster.starts(REKEYED);
+    }
+}
+
+#[test]
+fn rule_2_5_the_replay_setting_does_not_cover_lost_offsets_of_an_application_with_stores() {
+    let mut cluster = Cluster::new().processed();
+    cluster.allows_replay = true;
+    cluster.starts(REKEYED_STATELESS);
+    cluster.stops(REKEYED, "no committed offset");
+}
+
+#[test]
+fn rule_2_5_the_history_is_evidence_for_the_same_topic_only() {
+    let mut cluster = Cluster::new().live("in", 1, 3, &[]);
+    cluster.history.record("in", [9; 16], 0, 3);
+    cluster.starts(REKEYED_STATELESS);
+    cluster.history.record("in", ID, 0, 3);
+    cluster.stops(REKEYED_STATELESS, "in-0 was committed up to offset 3");
+}
+
+#[test]
+fn a_store_may_be_added_or_dropped_but_not_replaced() {
+    let with = |stores: &str| ["source s: in".to_owned(), format!("proc p < s [{stores}]")];
+    let verdict = |cluster: &mut Cluster, stores| cluster.verdict(&with(stores).each_ref().map(String::as_str));
+    let before = || Cluster::new().records(C, 0, 0..4).topic("app-d-changelog");
+    for mut cluster in [before().live("in", 0, 3, &["c"]), before().live("in", 0, 3, &[])] {
+        assert_eq!(
+            ["c", "c d", ""].map(|stores| verdict(&mut cluster, stores)),
+            [None, None, None]
+        );
+        assert!(verdict(&mut cluster, "d").unwrap().contains("`allow.lost.stores=c`"));
+        cluster.settings.lost_stores.push("c".to_owned());
+        assert_eq!(verdict(&mut cluster, "d"), None);
+    }
+    let mut beside_another_application = Cluster::new()
+        .records("app-eu-c-changelog", 0, 0..4)
+        .live("in", 0, 3, &[]);
+    assert_eq!(verdict(&mut beside_another_application, "c"), None);
+}
+
+#[test]
+fn a_dropped_repartition_topic_stops_only_while_it_has_unprocessed_records() {
+    let direct = &["source s: in", "sink o: out < s"];
+    let at = |offset| Cluster::new().processed().live("in", 0, 3, &[]).live(R, 0, offset, &[]);
+    at(4).starts(direct);
+    at(2).stops(direct, "`--give-up app-r-repartition`");
+}

@@ -1,0 +1,103 @@
+//! Start-up guards: an application stops before it commits a wrong result, and each remedy that the error prints works.
+
+#[path = "guards/changelogs.rs"]
+mod changelogs;
+#[path = "guards/offsets.rs"]
+mod offsets;
+#[path = "guards/versions.rs"]
+mod versions;
+
+use std::collections::BTreeMap;
+
+use streams_core::kafka::group::{GroupTarget, WhenEmpty, committed_offsets, delete_group, set_offsets};
+use streams_core::upgrade::GroupOffset;
+use streams_dsl::KafkaStreams;
+use streams_testkit::wait_until;
+use streams_tests::broker;
+use streams_tests::local::{LIMIT, Local, stop};
+
+fn group(app: &Local) -> GroupTarget {
+    GroupTarget::new(broker().bootstrap(), &app.id)
+}
+
+/// Returns the group's offsets, once no transaction is open.
+fn offsets_of(app: &Local) -> Vec<GroupOffset> {
+    let mut offsets = Vec::new();
+    let stable = wait_until("stable offsets", LIMIT, || {
+        let found = committed_offsets(&group(app), None).unwrap();
+        offsets = found.offsets;
+        Ok(found.undecided.is_empty())
+    });
+    stable.unwrap();
+    offsets.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
+    offsets
+}
+
+/// Deletes the group and returns the offsets that it had.
+fn lose_offsets(app: &Local) -> Vec<GroupOffset> {
+    let offsets = offsets_of(app);
+    let is_deleted = || Ok(delete_group(&group(app)).unwrap() == WhenEmpty::Done);
+    wait_until("the group to be deleted", LIMIT, is_deleted).unwrap();
+    offsets
+}
+
+/// Sets offsets as Kafka's tools do: without metadata.
+fn set_by_hand<'a>(app: &Local, offsets: impl IntoIterator<Item = &'a GroupOffset>) {
+    let bare = |offset: &GroupOffset| GroupOffset {
+        metadata: String::new(),
+        ..offset.clone()
+    };
+    let offsets: Vec<GroupOffset> = offsets.into_iter().map(bare).collect();
+    let is_set = || Ok(set_offsets(&group(app), &offsets).unwrap() == WhenEmpty::Done);
+    wait_until("the offsets to be set", LIMIT, is_set).unwrap();
+}
+
+/// Returns the text between backticks in `error` that starts with `start`.
+fn printed<'e>(error: &'e str, start: &str) -> &'e str {
+    let mut quoted = error.split('`').skip(1).step_by(2);
+    quoted
+        .find(|text| text.starts_with(start))
+        .unwrap_or_else(|| panic!("no `{start}` in: {error}"))
+}
+
+/// Runs a `streams` command line, and returns its exit code and output.
+fn run(command: &str) -> (u8, String) {
+    let printed = streams_cli::ask(command.split(' ').skip(1), None);
+    (printed.exit_code, printed.out + &printed.err)
+}
+
+/// Runs the `streams reset` command that `error` prints.
+fn reset_as_printed(error: &str) {
+    let (exit_code, output) = run(printed(error, "streams reset"));
+    assert_eq!(exit_code, 0, "{output}");
+}
+
+/// Starts an instance with the setting that `error` prints.
+fn start_with_printed(app: &Local, error: &str, key: &str) -> KafkaStreams {
+    let (key, value) = printed(error, key).split_once('=').unwrap();
+    app.start_running_with(key, value)
+}
+
+/// Waits until `out` has `records` records, stops the instance, and checks that there are no more.
+fn finish(app: &Local, streams: &KafkaStreams, records: usize) {
+    let arrived = wait_until("the output", LIMIT, || {
+        assert!(!streams.state().is_final(), "{:?}", streams.error());
+        Ok(app.records("out").len() >= records)
+    });
+    arrived.unwrap();
+    stop(streams);
+    assert_eq!(app.records("out").len(), records);
+}
+
+/// Returns the last count of each key in `out`, as `a=3 b=1`.
+fn totals(app: &Local) -> String {
+    let last: BTreeMap<_, _> = app.counts("out").into_iter().map(|row| (row.0, row.1)).collect();
+    let each: Vec<String> = last.iter().map(|(key, count)| format!("{key}={count}")).collect();
+    each.join(" ")
+}
+
+/// Writes one record for each key to a partition of `in`. Its value is its key.
+fn send(app: &Local, partition: i32, keys: &[&str]) {
+    let rows: Vec<_> = keys.iter().map(|key| (*key, Some(*key), 1_000)).collect();
+    app.produce_to("in", partition, &rows);
+}

@@ -1,0 +1,273 @@
+//! The group's offsets are lost.
+
+use std::process::Command;
+
+use streams_dsl::{KafkaStreams, StreamsBuilder, StreamsConfig};
+use streams_tests::local::{LIMIT, Local, stop, wait_error, wait_running};
+use streams_tests::peers;
+use tempfile::TempDir;
+
+use super::{
+    finish, lose_offsets, offsets_of, printed, reset_as_printed, send, set_by_hand, start_with_printed, totals,
+};
+
+fn rekeyed_count(case: &str, partitions: i32) -> Local {
+    Local::new(case, &[("in", partitions), ("out", 1)], |builder, names| {
+        let stream = builder.stream::<String, String>(names.of("in"));
+        let grouped = stream.select_key(|_, value| value.clone()).group_by_key();
+        grouped.count("c").to_stream().to(names.of("out"));
+    })
+}
+
+fn stateless(case: &str) -> Local {
+    Local::new(case, &[("in", 1), ("out", 1)], |builder, names| {
+        builder.stream::<String, String>(names.of("in")).to(names.of("out"));
+    })
+}
+
+#[test]
+fn rule_2_5_no_task_commits_while_downstream_state_has_lost_its_offsets() {
+    let app = rekeyed_count("lost-upstream", 1);
+    send(&app, 0, &["a", "a", "b"]);
+    finish(&app, &app.start(), 3);
+    let saved = lose_offsets(&app);
+    app.wipe();
+    let error = wait_error(&app.start());
+    assert!(error.contains("the group has no committed offset of"), "{error}");
+    assert_eq!(offsets_of(&app), []);
+
+    match peers::jars(peers::CURRENT) {
+        Ok(libs) => {
+            let folder = TempDir::new().unwrap();
+            let lines = saved
+                .iter()
+                .map(|at| format!("{},{},{}\n", at.topic, at.partition, at.offset));
+            std::fs::write(folder.path().join("offsets.csv"), lines.collect::<String>()).unwrap();
+            let tool = Command::new("java")
+                .args(["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"])
+                .arg(format!("{}/*", libs.display()))
+                .arg("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand")
+                .args(printed(&error, "kafka-consumer-groups.sh").split(' ').skip(1))
+                .current_dir(folder.path())
+                .output();
+            assert_eq!(offsets_of(&app).len(), saved.len(), "{tool:?}");
+        }
+        Err(_) => set_by_hand(&app, &saved),
+    }
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 4);
+    assert_eq!(totals(&app), "a=3 b=1");
+}
+
+#[test]
+fn rule_2_5_offsets_that_are_restored_in_part_stop_every_task() {
+    let app = rekeyed_count("lost-in-part", 2).with("group.protocol", "classic");
+    send(&app, 0, &["a"]);
+    send(&app, 1, &["a", "b"]);
+    finish(&app, &app.start(), 3);
+    let saved = lose_offsets(&app);
+    app.wipe();
+    set_by_hand(
+        &app,
+        saved
+            .iter()
+            .filter(|at| at.topic != app.name("in") || at.partition == 0),
+    );
+    let error = wait_error(&app.start());
+    assert!(error.contains(&format!("{}-1", app.name("in"))), "{error}");
+
+    set_by_hand(&app, &saved);
+    send(&app, 1, &["a"]);
+    finish(&app, &app.start(), 4);
+    assert_eq!(totals(&app), "a=3 b=1");
+}
+
+#[test]
+fn rule_2_5_at_least_once_stops_for_lost_offsets_too_and_the_printed_reset_counts_from_the_start() {
+    let app = rekeyed_count("lost-at-least-once", 1).with("processing.guarantee", "at_least_once");
+    let app = app.with("group.protocol", "classic");
+    send(&app, 0, &["a", "a", "b"]);
+    finish(&app, &app.start(), 3);
+    lose_offsets(&app);
+    app.wipe();
+    let error = wait_error(&app.start());
+    assert_eq!(offsets_of(&app), []);
+    reset_as_printed(&error);
+    finish(&app, &app.start(), 6);
+    assert_eq!(totals(&app), "a=2 b=1");
+}
+
+#[test]
+fn rule_2_5_an_application_without_stores_replays_its_input_only_on_request() {
+    for guarantee in ["exactly_once_v2", "at_least_once"] {
+        let app = stateless("lost-stateless").with("processing.guarantee", guarantee);
+        send(&app, 0, &["a"; 10]);
+        finish(&app, &app.start(), 10);
+        lose_offsets(&app);
+        let error = wait_error(&app.start());
+        assert!(error.contains("state directory"), "{error}");
+        assert_eq!(app.records("out").len(), 10);
+        reset_as_printed(&error);
+        finish(&app, &app.start(), 20);
+
+        lose_offsets(&app);
+        finish(&app, &start_with_printed(&app, &error, "allow.input.replay"), 30);
+    }
+}
+
+#[test]
+fn rule_2_5_an_identity_without_an_input_history_counts_as_an_earlier_run() {
+    let app = stateless("lost-released");
+    // A run that commits nothing is no evidence.
+    stop(&app.start_running());
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 1);
+    // Directories of the first release have no such file.
+    let forget = || std::fs::remove_file(app.state.path().join(&app.id).join("rust-v1/inputs.json")).unwrap();
+    forget();
+    stop(&app.start_running());
+    forget();
+    lose_offsets(&app);
+    let error = wait_error(&app.start());
+    assert!(error.contains("state directory"), "{error}");
+}
+
+#[test]
+fn rule_2_5_offsets_that_were_set_back_stop_the_start_until_they_are_restored_or_reset() {
+    let app = crate::cases::counting("set-back", 1);
+    send(&app, 0, &["a", "a"]);
+    finish(&app, &app.start(), 2);
+    let mut offsets = offsets_of(&app);
+    offsets[0].offset = 1;
+    set_by_hand(&app, &offsets);
+    let error = wait_error(&app.start());
+    assert!(error.contains("contains the input up to 2"), "{error}");
+    offsets[0].offset = 2;
+    set_by_hand(&app, &offsets);
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 3);
+    assert_eq!(totals(&app), "a=3");
+
+    set_by_hand(&app, &offsets);
+    reset_as_printed(&wait_error(&app.start()));
+    finish(&app, &app.start(), 6);
+    assert_eq!(totals(&app), "a=3");
+}
+
+#[test]
+fn rule_2_5_an_input_offset_that_was_moved_back_upstream_of_a_store_is_replayed_only_on_request() {
+    let app = rekeyed_count("moved-back", 1);
+    send(&app, 0, &["a", "a"]);
+    finish(&app, &app.start(), 2);
+    let mut input = offsets_of(&app);
+    input.retain(|at| at.topic == app.name("in"));
+    input[0].offset = 1;
+    set_by_hand(&app, &input);
+    let error = wait_error(&app.start());
+    assert!(error.contains("committed up to offset 2"), "{error}");
+    finish(&app, &start_with_printed(&app, &error, "allow.input.replay"), 3);
+    assert_eq!(totals(&app), "a=3");
+}
+
+#[test]
+fn rule_2_5_the_remedies_for_a_missing_reset_policy_and_for_an_offset_beyond_the_end_work() {
+    let app = crate::cases::counting("no-policy", 1).with("auto.offset.reset", "none");
+    send(&app, 0, &["a", "a"]);
+    let error = wait_error(&app.start());
+    assert!(error.contains("set it to earliest"), "{error}");
+    let app = app.with("auto.offset.reset", "earliest");
+    finish(&app, &app.start(), 2);
+
+    let mut offsets = offsets_of(&app);
+    offsets[0].offset = 100;
+    set_by_hand(&app, &offsets);
+    let error = wait_error(&app.start());
+    assert!(error.contains("ends below the committed offset 100"), "{error}");
+    reset_as_printed(&error);
+    finish(&app, &app.start(), 4);
+    assert_eq!(totals(&app), "a=2");
+}
+
+#[test]
+fn a_start_without_offsets_and_without_evidence_warns_and_names_the_reset() {
+    let app = stateless("warned");
+    send(&app, 0, &["a"]);
+    let child = Command::new(std::env::current_exe().unwrap())
+        .args(["--exact", "guards::offsets::logging_copy", "--ignored", "--nocapture"])
+        .env(
+            "COPY",
+            [app.kafka().bootstrap(), &app.id, app.name("in"), app.name("out")].join(" "),
+        )
+        .output()
+        .unwrap();
+    let log = String::from_utf8_lossy(&child.stdout);
+    let names_it = |line: &str| line.contains("auto.offset.reset=earliest") && line.contains(app.name("in"));
+    assert!(child.status.success() && log.lines().any(names_it), "{child:?}");
+}
+
+#[test]
+#[ignore = "run by a_start_without_offsets_and_without_evidence_warns_and_names_the_reset"]
+fn logging_copy() {
+    let Ok(copy) = std::env::var("COPY") else { return };
+    let [bootstrap, id, input, output] = copy.split(' ').collect::<Vec<_>>()[..] else {
+        panic!("{copy}")
+    };
+    tracing_subscriber::fmt().with_env_filter("warn").init();
+    let (builder, state) = (StreamsBuilder::new(), TempDir::new().unwrap());
+    builder.stream::<String, String>(input).to(output);
+    let config = StreamsConfig::new(id, bootstrap).state_dir(state.path());
+    let streams = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
+    streams.start().unwrap();
+    wait_running(&streams);
+    stop(&streams);
+}
+
+/// Only the instance with the old state directory can know of the loss.
+#[test]
+fn rule_2_5_an_instance_with_local_evidence_stops_the_other_instances() {
+    let app = Local::new("lost-local", &[("in", 2), ("out", 1)], |builder, names| {
+        builder.stream::<String, String>(names.of("in")).to(names.of("out"));
+    });
+    let app = app.with("streams.heartbeat.max.ms", "100");
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 1);
+    lose_offsets(&app);
+    let elsewhere = TempDir::new().unwrap();
+    let other = app.instance_at(elsewhere.path());
+    // It joins first, and processes nothing before the instance that knows has joined too.
+    other.pause();
+    other.start().unwrap();
+    wait_running(&other);
+    let error = wait_error(&app.start());
+    assert!(error.contains("state directory"), "{error}");
+    let error = wait_error(&other);
+    assert!(error.contains("asked the whole application to stop"), "{error}");
+    assert_eq!(app.records("out").len(), 1);
+}
+
+/// Under at-least-once the first instance has written to the internal topics and has committed none of that.
+#[test]
+fn a_first_start_is_not_stopped_by_what_other_instances_have_written() {
+    for (guarantee, interval_ms) in [("exactly_once_v2", "100"), ("at_least_once", "600000")] {
+        let app = rekeyed_count("first-start", 4)
+            .with("processing.guarantee", guarantee)
+            .with("commit.interval.ms", interval_ms)
+            .with("commit.adaptive", "false")
+            .with("streams.heartbeat.max.ms", "100")
+            .with("num.stream.threads", "2");
+        send(&app, 0, &["a"]);
+        let first = app.start_running();
+        app.kafka()
+            .collector()
+            .wait_for_count(app.name("out"), 1, LIMIT)
+            .unwrap();
+        let elsewhere = TempDir::new().unwrap();
+        let second = app.instance_at(elsewhere.path());
+        second.start().unwrap();
+        wait_running(&second);
+        stop(&first);
+        (1..4).for_each(|partition| send(&app, partition, &["a"]));
+        finish(&app, &second, 4);
+        assert_eq!(totals(&app), "a=4");
+    }
+}
