@@ -122,6 +122,14 @@ pub struct EventIdText;
 
 impl Serde<EventId> for EventIdText {
     fn serialize(&self, _: &str, value: &EventId, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        if value.topic.is_empty() || value.partition < 0 || value.offset < 0 {
+            return Err(SerdeError::Convert {
+                type_name: std::any::type_name::<EventId>(),
+                message: format!(
+                    "`{value}` would not be read back: the topic is empty, or the partition or offset is negative"
+                ),
+            });
+        }
         out.extend_from_slice(value.to_string().as_bytes());
         Ok(true)
     }

@@ -2,6 +2,7 @@
 
 use std::marker::PhantomData;
 
+use streams_core::serde::round_trip;
 use streams_core::{Serde, SerdeError};
 
 use crate::errors::{append, convert, not_null};
@@ -9,6 +10,30 @@ use crate::errors::{append, convert, not_null};
 /// How deep values may lie in each other; JSON has the same limit.
 #[cfg(any(feature = "cbor", feature = "messagepack", feature = "postcard"))]
 const MOST_LEVELS: usize = 128;
+
+fn read_whole<T>(mut bytes: &[u8], read: fn(&mut &[u8]) -> Result<T, SerdeError>) -> Result<T, SerdeError> {
+    match (read(&mut bytes)?, bytes.len()) {
+        (value, 0) => Ok(value),
+        (_, left) => Err(convert::<T>(format!("{left} bytes follow the value"))),
+    }
+}
+
+/// Appends `value` with `write`, provided that `read` gets it back.
+#[cfg(any(feature = "cbor", feature = "messagepack", feature = "postcard"))]
+fn write_checked<T: serde::Serialize, E: ToString>(
+    value: &T,
+    out: &mut Vec<u8>,
+    read: fn(&mut &[u8]) -> Result<T, SerdeError>,
+    write: impl Fn(&round_trip::Observed<'_, T>, &mut Vec<u8>) -> Result<(), E>,
+) -> Result<(), SerdeError> {
+    round_trip::write_checked(
+        value,
+        out,
+        round_trip::Encoding::Binary,
+        |value, out| write(value, out).map_err(convert::<T>),
+        |bytes| read_whole(bytes, read),
+    )
+}
 
 /// A serde without settings, over the functions `write` and `read` of its own. `read` leaves what follows the value.
 macro_rules! serde_of {
@@ -50,11 +75,8 @@ macro_rules! serde_of {
             }
 
             fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
-                let mut rest = not_null::<T>(bytes)?;
-                match (Self::read(&mut rest)?, rest.len()) {
-                    (value, 0) => Ok(value),
-                    (_, left) => Err(convert::<T>(format!("{left} bytes follow the value"))),
-                }
+                let bytes = not_null::<T>(bytes)?;
+                read_whole(bytes, Self::read).map_err(|error| round_trip::with_frame_hint(error, bytes))
             }
 
             fn format(&self) -> String {
@@ -81,12 +103,14 @@ serde_of! {
 #[cfg(feature = "messagepack")]
 impl<T: serde::Serialize + serde::de::DeserializeOwned> MessagePack<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        rmp_serde::encode::write_named(out, value).map_err(convert::<T>)
+        write_checked(value, out, Self::read, |value, out| {
+            rmp_serde::encode::write_named(out, value)
+        })
     }
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         use rmp_serde::decode::Error;
-        crate::depth::read(
+        round_trip::read_limited(
             &mut rmp_serde::Deserializer::new(rest),
             MOST_LEVELS,
             |error| match error {
@@ -115,13 +139,13 @@ serde_of! {
 #[cfg(feature = "cbor")]
 impl<T: serde::Serialize + serde::de::DeserializeOwned> Cbor<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        ciborium::into_writer(value, out).map_err(convert::<T>)
+        write_checked(value, out, Self::read, |value, out| ciborium::into_writer(value, out))
     }
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         use ciborium::de::Error;
         let read = ciborium::de::from_reader_with_recursion_limit(rest, MOST_LEVELS);
-        let read = read.map(|crate::depth::Unreserved(value)| value);
+        let read = read.map(|round_trip::Unreserved(value)| value);
         read.map_err(|error| match error {
             Error::Io(_) => convert::<T>("the bytes end too early"),
             Error::Syntax(at) => convert::<T>(format!("no CBOR at byte {at}")),
@@ -151,12 +175,14 @@ serde_of! {
 #[cfg(feature = "postcard")]
 impl<T: serde::Serialize + serde::de::DeserializeOwned> Postcard<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        postcard::to_io(value, out).map(drop).map_err(convert::<T>)
+        write_checked(value, out, Self::read, |value, out| {
+            postcard::to_io(value, out).map(drop)
+        })
     }
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         let mut reader = postcard::Deserializer::from_bytes(rest);
-        let value = crate::depth::read(&mut reader, MOST_LEVELS, convert::<T>)?;
+        let value = round_trip::read_limited(&mut reader, MOST_LEVELS, convert::<T>)?;
         *rest = reader.finalize().map_err(convert::<T>)?;
         Ok(value)
     }
@@ -181,7 +207,17 @@ serde_of! {
 #[cfg(feature = "protobuf")]
 impl<T: prost::Message + Default> Protobuf<T> {
     fn write(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-        value.encode(out).map_err(convert::<T>)
+        /// prost reads 100 levels of messages, and each level takes at least two bytes.
+        const SHORTEST_TOO_DEEP: usize = 200;
+        let start = out.len();
+        value.encode(out).map_err(convert::<T>)?;
+        let written = out.get(start..).unwrap_or_default();
+        if written.len() >= SHORTEST_TOO_DEEP && T::decode(written).is_err() {
+            return Err(convert::<T>(
+                "the message would not be read back: it is nested deeper than 100 levels",
+            ));
+        }
+        Ok(())
     }
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {

@@ -19,7 +19,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use streams_core::serde::{DefaultSerde, Json};
 use streams_core::{Serde, SerdeError};
 
-use crate::errors::not_null;
+use crate::errors::{append, not_null};
 
 /// One change of a row `T`. A connector follows each deletion with a null, so read its topic as `Option<Envelope<T>>`.
 ///
@@ -134,7 +134,7 @@ impl<'de> Deserialize<'de> for Unread {
 /// Keys and values of Kafka Connect's `JsonConverter`, with `schemas.enable` or without: of an object with exactly the fields `schema` and
 /// `payload` the payload is read. A null is refused.
 ///
-/// It writes plain JSON. A key that is written again may so have other bytes, and another partition, than the connector gave it.
+/// It writes plain JSON, with an envelope only around a value that looks like one. A key that is written again may so have other bytes, and another partition, than the connector gave it.
 ///
 /// ```
 /// use streams_dsl::Serde;
@@ -155,15 +155,34 @@ struct WithSchema<T> {
     payload: T,
 }
 
+fn has_schema(bytes: &[u8]) -> bool {
+    let text = bytes
+        .strip_prefix("\u{feff}".as_bytes())
+        .unwrap_or(bytes)
+        .trim_ascii_start();
+    // serde would take an array of two for the struct as well.
+    text.starts_with(b"{") && serde_json::from_slice::<WithSchema<Unread>>(text).is_ok()
+}
+
 impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConnectJson {
     fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        Json::new().serialize(topic, value, out)
+        append(out, |out| {
+            let start = out.len();
+            Json::new().serialize(topic, value, out)?;
+            let written = out.get(start..).unwrap_or_default();
+            let may_be_envelope = written.starts_with(br#"{"schema":"#) || written.starts_with(br#"{"payload":"#);
+            if may_be_envelope && has_schema(written) {
+                // Without an envelope around it, only the value's own field `payload` would be read back.
+                out.splice(start..start, *br#"{"schema":null,"payload":"#);
+                out.push(b'}');
+                Serde::<T>::deserialize(self, topic, out.get(start..))?;
+            }
+            Ok(true)
+        })
     }
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
-        let text = not_null::<T>(bytes)?.trim_ascii_start();
-        // serde would take an array of two for the struct as well.
-        if text.starts_with(b"{") && serde_json::from_slice::<WithSchema<Unread>>(text).is_ok() {
+        if has_schema(not_null::<T>(bytes)?) {
             return Ok(Json::<WithSchema<T>>::new().deserialize(topic, bytes)?.payload);
         }
         Json::new().deserialize(topic, bytes)

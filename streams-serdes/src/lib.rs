@@ -10,7 +10,7 @@
 //!
 //! All serdes here refuse a null (read an `Option<T>` where there are nulls) and bytes behind the value. Their errors never quote data, and no
 //! input makes them overflow the stack or reserve more than a megabyte or two for a length that it only claims.
-//! The guide has a chapter, "Formats and versions".
+//! They read back each value that they write, and fail the write if that does not work. The guide has a chapter, "Formats and versions".
 
 #[cfg(feature = "avro")]
 mod avro;
@@ -22,8 +22,6 @@ mod avro;
 ))]
 mod binary;
 pub mod debezium;
-#[cfg(any(feature = "cbor", feature = "messagepack", feature = "postcard"))]
-mod depth;
 mod errors;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]

@@ -65,7 +65,7 @@ impl<T: 'static> Versioned<T> {
     /// A chain that begins with what was written before there were versions: version 0, which has no mark.
     ///
     /// None of these values may begin with `c1 ff 76`. Text, JSON, MessagePack, CBOR and frames of the Schema Registry never do; raw bytes,
-    /// numbers, postcard and bare Avro can.
+    /// numbers, postcard and bare Avro can; writing such a value fails.
     #[must_use]
     pub fn unmarked(serde: impl Serde<T>) -> Self {
         Self::since(0, serde)
@@ -142,7 +142,14 @@ impl<T: 'static> Serde<T> for Versioned<T> {
                 out.extend_from_slice(&MARK);
                 out.push(version);
             }
-            self.serde.serialize(topic, value, out)
+            let start = out.len();
+            let present = self.serde.serialize(topic, value, out)?;
+            if self.newest == UNMARKED && split(out.get(start..).unwrap_or_default()).0 != UNMARKED {
+                return Err(convert::<T>(
+                    "the bytes of an unmarked value begin with the version mark, and would be read back as another version",
+                ));
+            }
+            Ok(present)
         })
     }
 

@@ -44,10 +44,10 @@ pub(super) const TARGETS: &[Target] = serdes! {
     "serde_part_of_value" Part<Option<String>>, PartOfValue(Utf8), parts();
     "serde_parts_list" Parts<String>, PartsList(Utf8), [Parts([(0, "a".to_owned()), (3, String::new())].into())];
     "serde_json" Sample, Json::<Sample>::new(), [Sample::some(), Sample::default()];
-    "serde_json_of_any_shape" serde_json::Value, AnyJson, [Sample::some().into()];
+    "serde_json_of_any_shape" serde_json::Value, Json::<serde_json::Value>::new(), [Sample::some().into()];
 };
 
-/// A type with the usual parts. No numbers with fractions: their text is read to the nearest but one.
+/// A type with the usual parts.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Sample {
     text: String,
@@ -92,20 +92,6 @@ impl Sample {
 impl From<Sample> for serde_json::Value {
     fn from(sample: Sample) -> Self {
         serde_json::to_value(sample).unwrap_or_default()
-    }
-}
-
-/// JSON of any shape, which has no law: fractions are read to the nearest but one.
-struct AnyJson;
-
-impl Serde<serde_json::Value> for AnyJson {
-    fn serialize(&self, topic: &str, value: &serde_json::Value, out: &mut Vec<u8>) -> Result<bool, crate::SerdeError> {
-        Json::new().serialize(topic, value, out)
-    }
-
-    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<serde_json::Value, crate::SerdeError> {
-        Json::<serde_json::Value>::new().deserialize(topic, bytes)?;
-        Ok(serde_json::Value::Null)
     }
 }
 

@@ -5,8 +5,8 @@ use super::{Serde, SerdeError};
 use crate::Change;
 use crate::codec::{decode_change, encode_change};
 
-/// The old and new value of a table's update as one record value. A change without either cannot be written:
-/// there is nothing to tell.
+/// The old and new value of a table's update as one record value. A change without either cannot be written, nor can an
+/// out-of-order update of a versioned table, which the format does not mark.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ChangeSerde<S>(
     /// The serde of the table's values.
@@ -15,6 +15,11 @@ pub struct ChangeSerde<S>(
 
 impl<V, S: Serde<V>> Serde<Change<V>> for ChangeSerde<S> {
     fn serialize(&self, topic: &str, value: &Change<V>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        if !value.is_latest {
+            return Err(convert_error::<Change<V>>(
+                "a change that is not the latest of its key would be read back as the latest",
+            ));
+        }
         let new = to_bytes(&self.0, topic, value.new.as_ref())?;
         let old = to_bytes(&self.0, topic, value.old.as_ref())?;
         encode_change(new.as_deref(), old.as_deref(), out).map_err(convert_error::<Change<V>>)?;

@@ -8,9 +8,14 @@ use ::serde::de::DeserializeOwned;
 use serde_json::error::Category;
 
 use super::primitives::{convert_error, null_of};
+use super::round_trip::{Encoding, NamedFloats, with_frame_hint, write_checked};
 use super::{Serde, SerdeError};
 
 /// Any type that derives `Serialize` and `Deserialize`, as compact JSON text.
+///
+/// Floats keep their bits. NaN and the infinities are the strings `"NaN"`, `"Infinity"` and `"-Infinity"`, as in Jackson. Writing a
+/// value that would not come back, such as `Some(None)` or one nested deeper than 127 levels, fails with an error that names the
+/// field. A byte order mark before the text is ignored.
 ///
 /// Keys must serialize the same way every time, because bytes decide the partition: a struct does, a `HashMap` in a
 /// key does not. There is no Java counterpart in Kafka itself; the bytes are what its JSON serdes read.
@@ -58,21 +63,56 @@ impl<T> std::fmt::Debug for Json<T> {
 
 impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Json<T> {
     fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        let before = out.len();
-        serde_json::to_writer(&mut *out, value).map_err(|cause| {
-            out.truncate(before);
-            convert_error::<T>(cause)
-        })?;
-        Ok(true)
+        to_json(value, out).map(|()| true)
     }
 
     fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
-        serde_json::from_slice(bytes.ok_or_else(null_of::<T>)?).map_err(read_error::<T>)
+        from_json(bytes.ok_or_else(null_of::<T>)?)
     }
 
     fn format(&self) -> String {
         "json".to_owned()
     }
+}
+
+/// Appends `value` to `out` as [`Json`] does.
+///
+/// # Errors
+/// Fails if the value has no JSON form or would not be read back.
+pub fn to_json<T: Serialize + DeserializeOwned>(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
+    write_checked(
+        value,
+        out,
+        Encoding::Json,
+        |value, out| serde_json::to_writer(out, value).map_err(convert_error::<T>),
+        from_json,
+    )
+}
+
+/// Reads a value as [`Json`] does.
+///
+/// # Errors
+/// Fails if the bytes are not the JSON of a `T`.
+pub fn from_json<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, SerdeError> {
+    let text = without_byte_order_mark(bytes);
+    let read = serde_json::from_slice(text).or_else(|cause| match cause.is_data() && has_float_name(text) {
+        true => serde_json::from_slice(text).map(|NamedFloats(value)| value),
+        false => Err(cause),
+    });
+    read.map_err(|cause| match bytes {
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => {
+            convert_error::<T>("the text has a UTF-16 byte order mark, but JSON must be UTF-8")
+        }
+        _ => with_frame_hint(read_error::<T>(cause), bytes),
+    })
+}
+
+pub(super) fn without_byte_order_mark(bytes: &[u8]) -> &[u8] {
+    bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes)
+}
+
+fn has_float_name(text: &[u8]) -> bool {
+    text.windows(4).any(|word| matches!(word, b"NaN\"" | b"ity\""))
 }
 
 /// serde_json quotes the data it does not like (`invalid type: string "…"`), and errors end in logs: what is kept says
@@ -89,11 +129,18 @@ fn read_error<T>(cause: serde_json::Error) -> SerdeError {
     let what = match (cause.classify(), known) {
         (_, Some(known)) if known == text => known.trim_end_matches(&place).to_owned(),
         (_, Some(expected)) => format!("expected {}", expected.trim_end_matches(&place)),
+        _ if text.starts_with("recursion limit exceeded") => {
+            "the JSON is nested deeper than its depth limit allows (128 levels or more)".to_owned()
+        }
         (Category::Eof, None) => "the JSON text ends too early".to_owned(),
         (Category::Data, None) => "the JSON has another shape".to_owned(),
         (Category::Syntax | Category::Io, None) => "the text is no JSON".to_owned(),
     };
-    convert_error::<T>(format!("{what}{place}"))
+    let hint = match text.starts_with("invalid type: null") && matches!(&*what, "expected f64" | "expected f32") {
+        true => ", found null, which some writers use for NaN and infinity; make the field an `Option` to read it",
+        false => "",
+    };
+    convert_error::<T>(format!("{what}{place}{hint}"))
 }
 
 #[cfg(test)]

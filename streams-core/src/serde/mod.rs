@@ -3,10 +3,13 @@
 mod change;
 mod format;
 mod json;
+mod json_value;
 mod list;
 mod option;
 mod parts;
 mod primitives;
+#[doc(hidden)]
+pub mod round_trip;
 mod shared;
 #[cfg(test)]
 mod tests;
@@ -72,7 +75,7 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// Appends the byte form of `value` to `out` and answers true, or answers false for a null (nothing is appended).
     ///
     /// # Errors
-    /// When the value has no byte form.
+    /// When the value has no byte form that [`deserialize`](Self::deserialize) reads back.
     fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError>;
 
     /// Reads a value from borrowed bytes; `None` is Kafka's null.

@@ -2,7 +2,8 @@
 
 use super::{DefaultSerde, Serde, SerdeError};
 
-/// `Option<T>`: `None` is Kafka's null, `Some` is what the inner serde makes of it.
+/// `Option<T>`: `None` is Kafka's null, `Some` is what the inner serde makes of it. Kafka has only one null, so `Some` of a
+/// value that the inner serde writes as null is a null too.
 ///
 /// ```
 /// use streams_core::serde::{DefaultSerde, OptionSerde, Long, Serde};

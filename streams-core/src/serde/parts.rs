@@ -115,7 +115,9 @@ impl<V, S: Serde<V>> Serde<Parts<V>> for PartsList<S> {
             out.extend_from_slice(&number.to_be_bytes());
             let (before, length_at) = (out.len() + 4, out.len());
             out.extend_from_slice(&[0; 4]);
-            self.0.serialize(topic, value, out)?;
+            if !self.0.serialize(topic, value, out)? {
+                return Err(convert_error::<Parts<V>>("a list of parts cannot hold a null"));
+            }
             let length = u32::try_from(out.len().saturating_sub(before))
                 .map_err(|_| convert_error::<Parts<V>>("a part has more than 4 GiB"))?;
             if let Some(bytes) = out.get_mut(length_at..before) {

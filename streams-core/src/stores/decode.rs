@@ -52,7 +52,7 @@ pub(super) fn unreadable(task: TaskId, store: &str, source: &SerdeError) -> Box<
         return stop;
     }
     let reason = format!(
-        "a stored row can't be read ({source}): the serde or the type changed under existing state; go back to the old one, or let the store be rebuilt under another name"
+        "a stored row can't be read ({source}): either the serde or the type changed under existing state, or the serde wrote a value that it cannot read; use a type and serde that read the stored bytes"
     );
     Box::new(Error::TaskCorrupted {
         task,

@@ -18,9 +18,10 @@ use apache_avro::writer::datum::GenericDatumWriter;
 use apache_avro::{AvroResult, Schema};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use streams_core::serde::round_trip::{Encoding, with_frame_hint, write_checked};
 use streams_core::{Serde, SerdeError};
 
-use crate::errors::{append, convert, not_null, without_data};
+use crate::errors::{convert, not_null, without_data};
 
 /// A text is no Avro schema.
 #[derive(Debug, thiserror::Error)]
@@ -68,14 +69,19 @@ impl<T> Avro<T> {
 impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
     fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         let writer = &self.codec.borrow_dependent().writer;
-        append(out, |out| {
-            writer.write_ser(out, value).map(|_| true).map_err(explained::<T>)
-        })
+        let written = write_checked(
+            value,
+            out,
+            Encoding::Binary,
+            |value, out| writer.write_ser(out, value).map(drop).map_err(explained::<T>),
+            |bytes| self.codec.read(bytes),
+        );
+        written.map(|()| true)
     }
 
     fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
-        let value = self.codec.decode::<T>(not_null::<T>(bytes)?)?;
-        apache_avro::from_value(&value).map_err(explained::<T>)
+        let bytes = not_null::<T>(bytes)?;
+        self.codec.read(bytes).map_err(|error| with_frame_hint(error, bytes))
     }
 
     fn format(&self) -> String {
@@ -127,6 +133,10 @@ impl Codec {
 
     fn names(&self) -> &NamesRef<'_> {
         self.borrow_dependent().names.get_names()
+    }
+
+    fn read<T: DeserializeOwned>(&self, bytes: &[u8]) -> Result<T, SerdeError> {
+        apache_avro::from_value(&self.decode::<T>(bytes)?).map_err(explained::<T>)
     }
 
     /// `T` is named in errors.

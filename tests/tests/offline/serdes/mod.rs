@@ -2,8 +2,10 @@
 
 mod debezium;
 mod formats;
+mod json;
 mod outages;
 mod registry;
+mod round_trip;
 mod versions;
 
 use std::fmt::Debug;

@@ -1,4 +1,4 @@
-//! A limit on nesting, around a deserializer that has none.
+//! A deserializer adapter that limits nesting, or reads non-finite floats from their JSON strings.
 //!
 //! A type that contains itself is read by recursion. postcard counts no levels, and rmp-serde not those of enums: a few kilobytes would
 //! overflow the stack, which no handler can catch, and do so again after every restart.
@@ -6,36 +6,48 @@
 use std::cell::Cell;
 use std::fmt;
 
-use serde::de::{
-    Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, VariantAccess, Visitor,
+use ::serde::de::{
+    Deserialize, DeserializeSeed, Deserializer, EnumAccess, Error, MapAccess, SeqAccess, Unexpected, VariantAccess,
+    Visitor,
 };
-#[cfg(any(feature = "messagepack", feature = "postcard"))]
-use {crate::errors::convert, streams_core::SerdeError};
 
-/// Reads a value of at most so many levels; `explain` gets the errors of the format.
-#[cfg(any(feature = "messagepack", feature = "postcard"))]
-pub(crate) fn read<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
+use crate::serde::SerdeError;
+use crate::serde::json_value::non_finite_name;
+use crate::serde::primitives::convert_error;
+
+/// Reads a value of at most `levels` levels.
+///
+/// # Errors
+/// Fails if the value is deeper, or with what `explain` returns for an error of the format.
+pub fn read_limited<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     from: D,
     levels: usize,
     explain: impl FnOnce(D::Error) -> SerdeError,
 ) -> Result<T, SerdeError> {
     let exceeded = &Cell::new(false);
-    T::deserialize(Limited(from, Room { levels, exceeded })).map_err(|error| match exceeded.get() {
-        true => convert::<T>(format!("the value is nested deeper than {levels} levels")),
+    T::deserialize(Limited(from, Room::new(levels, exceeded))).map_err(|error| match exceeded.get() {
+        true => convert_error::<T>(format!("the value is nested deeper than {levels} levels")),
         false => explain(error),
     })
 }
 
 /// A value whose collections reserve nothing for the lengths that the bytes claim, which would be 1 MiB on each level. For
 /// ciborium, which counts the levels itself and does not hand out its deserializer.
-#[cfg(feature = "cbor")]
-pub(crate) struct Unreserved<T>(pub(crate) T);
+pub struct Unreserved<T>(pub T);
 
-#[cfg(feature = "cbor")]
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Unreserved<T> {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        let (levels, exceeded) = (usize::MAX, &Cell::new(false));
-        T::deserialize(Limited(from, Room { levels, exceeded })).map(Unreserved)
+        T::deserialize(Limited(from, Room::new(usize::MAX, &Cell::new(false)))).map(Unreserved)
+    }
+}
+
+/// A JSON value whose floats may be the strings `NaN`, `Infinity` and `-Infinity`.
+pub(in crate::serde) struct NamedFloats<T>(pub(in crate::serde) T);
+
+impl<'de, T: Deserialize<'de>> Deserialize<'de> for NamedFloats<T> {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let exceeded = &Cell::new(false);
+        T::deserialize(Limited(from, Room::new(usize::MAX, exceeded).with_named_floats(true))).map(NamedFloats)
     }
 }
 
@@ -44,9 +56,22 @@ struct Room<'a> {
     levels: usize,
     /// Apart from the error, because postcard's errors carry no message.
     exceeded: &'a Cell<bool>,
+    named_floats: bool,
 }
 
-impl Room<'_> {
+impl<'a> Room<'a> {
+    fn new(levels: usize, exceeded: &'a Cell<bool>) -> Self {
+        Room {
+            levels,
+            exceeded,
+            named_floats: false,
+        }
+    }
+
+    fn with_named_floats(self, named_floats: bool) -> Self {
+        Room { named_floats, ..self }
+    }
+
     fn below<E: Error>(self) -> Result<Self, E> {
         let Some(levels) = self.levels.checked_sub(1) else {
             self.exceeded.set(true);
@@ -67,6 +92,17 @@ macro_rules! one_level_down {
     )*};
 }
 
+macro_rules! floats {
+    ($($method:ident, $is_f32:literal;)*) => {$(
+        fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Self::Error> {
+            match self.1.named_floats {
+                true => self.0.deserialize_any(FloatOrName { visitor, is_f32: $is_f32 }),
+                false => self.0.$method(Limited(visitor, self.1.below::<Self::Error>()?)),
+            }
+        }
+    )*};
+}
+
 type Names = &'static [&'static str];
 
 impl<'de, X: Deserializer<'de>> Deserializer<'de> for Limited<'_, X> {
@@ -74,8 +110,8 @@ impl<'de, X: Deserializer<'de>> Deserializer<'de> for Limited<'_, X> {
 
     one_level_down! {
         deserialize_any() deserialize_ignored_any() deserialize_identifier() deserialize_bool() deserialize_char()
-        deserialize_i8() deserialize_i16() deserialize_i32() deserialize_i64() deserialize_i128() deserialize_f32()
-        deserialize_u8() deserialize_u16() deserialize_u32() deserialize_u64() deserialize_u128() deserialize_f64()
+        deserialize_i8() deserialize_i16() deserialize_i32() deserialize_i64() deserialize_i128()
+        deserialize_u8() deserialize_u16() deserialize_u32() deserialize_u64() deserialize_u128()
         deserialize_str() deserialize_string() deserialize_bytes() deserialize_byte_buf()
         deserialize_option() deserialize_unit() deserialize_seq() deserialize_map() deserialize_tuple(length: usize)
         deserialize_unit_struct(name: &'static str) deserialize_newtype_struct(name: &'static str)
@@ -83,8 +119,47 @@ impl<'de, X: Deserializer<'de>> Deserializer<'de> for Limited<'_, X> {
         deserialize_struct(name: &'static str, fields: Names) deserialize_enum(name: &'static str, variants: Names)
     }
 
+    floats! { deserialize_f32, true; deserialize_f64, false; }
+
     fn is_human_readable(&self) -> bool {
         self.0.is_human_readable()
+    }
+}
+
+struct FloatOrName<V> {
+    visitor: V,
+    is_f32: bool,
+}
+
+impl<'de, V: Visitor<'de>> Visitor<'de> for FloatOrName<V> {
+    type Value = V::Value;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.visitor.expecting(f)
+    }
+
+    fn visit_i64<E: Error>(self, value: i64) -> Result<V::Value, E> {
+        self.visitor.visit_i64(value)
+    }
+
+    fn visit_u64<E: Error>(self, value: u64) -> Result<V::Value, E> {
+        self.visitor.visit_u64(value)
+    }
+
+    fn visit_f64<E: Error>(self, value: f64) -> Result<V::Value, E> {
+        // Through the decimal text: a cast would round a second time.
+        match self.is_f32.then(|| value.to_string().parse()) {
+            Some(Ok(narrow)) => self.visitor.visit_f32(narrow),
+            _ => self.visitor.visit_f64(value),
+        }
+    }
+
+    fn visit_str<E: Error>(self, name: &str) -> Result<V::Value, E> {
+        let mut values = [f64::NAN, f64::INFINITY, f64::NEG_INFINITY].into_iter();
+        match values.find(|value| non_finite_name(*value) == name) {
+            Some(value) => self.visitor.visit_f64(value),
+            None => Err(E::invalid_type(Unexpected::Str(name), &self)),
+        }
     }
 }
 
@@ -146,7 +221,8 @@ impl<'de, X: MapAccess<'de>> MapAccess<'de> for Limited<'_, X> {
     type Error = X::Error;
 
     fn next_key_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>, X::Error> {
-        self.0.next_key_seed(Limited(seed, self.1))
+        // JSON keys are strings even when they are finite numbers.
+        self.0.next_key_seed(Limited(seed, self.1.with_named_floats(false)))
     }
 
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, X::Error> {

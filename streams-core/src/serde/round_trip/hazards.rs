@@ -1,0 +1,227 @@
+//! The constructs that may not survive a round trip, and their positions in a value.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use rustc_hash::FxHasher;
+
+use super::Encoding;
+
+/// Hashes of positions whose hazard has survived a round trip. A collision evicts an entry, which costs one more check.
+static SAFE: [AtomicU64; 4096] = [const { AtomicU64::new(0) }; 4096];
+
+fn slot_of(site: u64) -> Option<&'static AtomicU64> {
+    SAFE.get(site as usize % SAFE.len())
+}
+
+/// A construct that some formats or types write but do not read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Hazard {
+    /// Nesting near the limit of the readers.
+    Deep,
+    /// NaN or an infinity, in JSON.
+    NonFinite,
+    /// `Some(None)`, `Some(())` and the like.
+    SomeNull,
+    /// An `i128` or `u128`.
+    WideInteger,
+    /// A map key that is a number or a boolean, in JSON.
+    NonStringKey,
+    /// A field that `skip_serializing_if` leaves out.
+    Omitted,
+}
+
+impl Hazard {
+    /// Returns whether the outcome depends only on the type and the position, so that one check is enough.
+    fn is_checked_once(self) -> bool {
+        matches!(self, Hazard::WideInteger | Hazard::NonStringKey | Hazard::Omitted)
+    }
+}
+
+/// One step from a value to a part of it.
+#[derive(Clone, Copy)]
+pub(super) enum Step<'a> {
+    Root,
+    Field(&'a str),
+    /// A position in a tuple.
+    Index(usize),
+    /// An element of a sequence or a value of a map. Keys are data and never appear in errors.
+    Element,
+    /// A key of a map. A struct with a flattened field is written as a map; its field names go into the buffer.
+    Key(Option<&'a RefCell<String>>),
+}
+
+/// The position of a part of the value that is being written: a linked list on the stack.
+#[derive(Clone, Copy)]
+pub(super) struct Position<'a> {
+    pub(super) observer: &'a Observer,
+    pub(super) parent: Option<&'a Position<'a>>,
+    pub(super) step: Step<'a>,
+    /// The enum variant whose fields are the children of this position; empty if there is none.
+    pub(super) variant: &'static str,
+    /// The nesting depth as JSON counts it.
+    pub(super) depth: u16,
+    /// The number of enclosing `Some`s and newtype structs, which are no levels in JSON but take room on the stack.
+    pub(super) wrappers: u16,
+    pub(super) in_some: bool,
+}
+
+impl Position<'_> {
+    /// Reports a hazard at this position.
+    pub(super) fn report(&self, hazard: Hazard) {
+        let observer = self.observer;
+        if let Some(findings) = &observer.findings {
+            let (path, site) = (self.path(), self.site(hazard));
+            *findings.borrow_mut().entry(Finding { hazard, path, site }).or_default() += 1;
+            return;
+        }
+        let needs_check = match observer.encoding {
+            // Any other loss shows as a failure of the read.
+            Encoding::Binary => hazard == Hazard::SomeNull,
+            Encoding::Json if hazard.is_checked_once() && !observer.saw_hazard.get() => {
+                let site = self.site(hazard);
+                slot_of(site).is_none_or(|slot| slot.load(Ordering::Relaxed) != site)
+            }
+            Encoding::Json => true,
+        };
+        if needs_check {
+            observer.saw_hazard.set(true);
+        }
+    }
+
+    fn ancestors(&self) -> impl Iterator<Item = &Position<'_>> {
+        std::iter::successors(Some(self), |position| position.parent)
+    }
+
+    fn site(&self, hazard: Hazard) -> u64 {
+        let mut hasher = FxHasher::default();
+        (
+            self.observer.type_name,
+            self.observer.encoding == Encoding::Json,
+            hazard,
+        )
+            .hash(&mut hasher);
+        for position in self.ancestors() {
+            position.variant.hash(&mut hasher);
+            match position.step {
+                Step::Field(name) => name.hash(&mut hasher),
+                Step::Index(index) => index.hash(&mut hasher),
+                Step::Root | Step::Element | Step::Key(_) => position.depth.hash(&mut hasher),
+            }
+        }
+        hasher.finish()
+    }
+
+    /// Returns a path such as `lines[].amount`.
+    fn path(&self) -> String {
+        let mut path = String::new();
+        for position in self.ancestors().collect::<Vec<_>>().into_iter().rev() {
+            match position.step {
+                Step::Field(name) => path.extend([".", name]),
+                Step::Index(index) => path.extend([".", &index.to_string()]),
+                Step::Element => path.push_str("[]"),
+                Step::Root | Step::Key(_) => {}
+            }
+            if !position.variant.is_empty() {
+                path.extend([".", position.variant]);
+            }
+        }
+        path.strip_prefix('.').unwrap_or(&path).to_owned()
+    }
+}
+
+/// A hazard at a position.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Finding {
+    hazard: Hazard,
+    path: String,
+    site: u64,
+}
+
+/// How often each hazard occurs at each position.
+pub(super) type Findings = BTreeMap<Finding, usize>;
+
+impl Finding {
+    pub(super) fn remember_as_safe(&self) {
+        if let Some(slot) = slot_of(self.site).filter(|_| self.hazard.is_checked_once()) {
+            slot.store(self.site, Ordering::Relaxed);
+        }
+    }
+
+    /// Returns whether the value that was read `back` has fewer than the `count` that was written.
+    pub(super) fn is_lost(&self, count: usize, back: &Findings) -> bool {
+        !matches!(self.hazard, Hazard::Deep | Hazard::Omitted) && back.get(self).is_none_or(|kept| *kept < count)
+    }
+
+    /// Returns whether this hazard can be the reason for the reader's `error`.
+    pub(super) fn may_cause(&self, error: &str, encoding: Encoding) -> bool {
+        let (is_too_deep, missing) = (error.contains("nested deeper"), error.strip_prefix("missing field `"));
+        match (self.hazard, missing) {
+            (hazard, _) if is_too_deep => hazard == Hazard::Deep,
+            (Hazard::Omitted, Some(missing)) => missing.split('`').next() == self.path.rsplit('.').next(),
+            // An untagged enum does not report why its variants did not match.
+            (Hazard::Omitted, None) => encoding == Encoding::Binary || error.contains("another shape"),
+            (Hazard::Deep | Hazard::SomeNull, _) | (_, Some(_)) => false,
+            (Hazard::NonFinite | Hazard::WideInteger | Hazard::NonStringKey, None) => true,
+        }
+    }
+
+    /// Returns the cause and the remedy.
+    pub(super) fn explain(&self, encoding: Encoding) -> String {
+        const BUFFERED: &str = "which serde cannot read in a flattened struct or an untagged or internally tagged enum: move it out of those";
+        let field = match self.path.char_indices().nth(80) {
+            Some((end, _)) => format!("the field `{}…`", self.path.get(..end).unwrap_or_default()),
+            None if self.path.is_empty() => "the value".to_owned(),
+            None => format!("the field `{}`", self.path),
+        };
+        match (self.hazard, encoding) {
+            (Hazard::Deep, _) => format!("{field} is nested too deeply"),
+            (Hazard::NonFinite, _) => format!("{field} is NaN or infinite, {BUFFERED}"),
+            (Hazard::WideInteger, _) => format!("{field} is a 128-bit integer, {BUFFERED}"),
+            (Hazard::NonStringKey, _) => format!("{field} has a key that is not a string, {BUFFERED}"),
+            (Hazard::SomeNull, _) => {
+                format!("{field} is `Some` of a null and would become `None`: use an enum in place of the inner value")
+            }
+            (Hazard::Omitted, Encoding::Json) => {
+                format!("{field} is omitted by `skip_serializing_if`: add `#[serde(default)]` to it")
+            }
+            (Hazard::Omitted, Encoding::Binary) => format!("{field} is omitted: remove its `skip_serializing_if`"),
+        }
+    }
+}
+
+/// Collects the hazards of one write.
+pub(super) struct Observer {
+    type_name: &'static str,
+    pub(super) encoding: Encoding,
+    /// The value has to be read back and compared.
+    pub(super) saw_hazard: Cell<bool>,
+    /// The write was stopped for its depth. Some formats drop the text of a custom error.
+    pub(super) too_deep: Cell<bool>,
+    /// Present only in the slow pass that explains or compares hazards.
+    findings: Option<RefCell<Findings>>,
+}
+
+impl Observer {
+    #[inline]
+    pub(super) fn new<T>(encoding: Encoding) -> Self {
+        Observer {
+            type_name: std::any::type_name::<T>(),
+            encoding,
+            saw_hazard: Cell::new(false),
+            too_deep: Cell::new(false),
+            findings: None,
+        }
+    }
+
+    pub(super) fn recording(mut self) -> Self {
+        self.findings = Some(RefCell::default());
+        self
+    }
+
+    pub(super) fn into_findings(self) -> Findings {
+        self.findings.unwrap_or_default().into_inner()
+    }
+}

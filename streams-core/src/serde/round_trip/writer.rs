@@ -1,0 +1,365 @@
+//! A serializer adapter that reports hazards and writes non-finite floats as JSON strings.
+
+use std::cell::RefCell;
+use std::fmt::Display;
+
+use ::serde::ser::{
+    Error, Serialize, SerializeMap, SerializeSeq, SerializeStruct, SerializeStructVariant, SerializeTuple,
+    SerializeTupleStruct, SerializeTupleVariant, Serializer,
+};
+
+use super::hazards::{Hazard, Observer, Position, Step};
+use super::{Encoding, MOST_WRITTEN_LEVELS};
+use crate::serde::json_value::non_finite_name;
+
+/// From this depth on a value is read back; the JSON parser accepts 127 levels.
+const DEEP: u16 = 120;
+
+/// A value that serializes like `T`, under observation.
+pub struct Observed<'a, T: ?Sized> {
+    value: &'a T,
+    at: Position<'a>,
+}
+
+impl<'a, T: ?Sized> Observed<'a, T> {
+    #[inline]
+    pub(super) fn new(value: &'a T, observer: &'a Observer) -> Self {
+        let at = Position {
+            observer,
+            parent: None,
+            step: Step::Root,
+            variant: "",
+            depth: 0,
+            wrappers: 0,
+            in_some: false,
+        };
+        Observed { value, at }
+    }
+}
+
+impl<T: Serialize + ?Sized> Serialize for Observed<'_, T> {
+    #[inline]
+    fn serialize<S: Serializer>(&self, inner: S) -> Result<S::Ok, S::Error> {
+        self.value.serialize(Adapter { inner, at: &self.at })
+    }
+}
+
+impl<'a> Position<'a> {
+    #[inline]
+    fn child<T: ?Sized>(&'a self, step: Step<'a>, value: &'a T) -> Observed<'a, T> {
+        let at = Position {
+            parent: Some(self),
+            step,
+            variant: "",
+            in_some: false,
+            ..*self
+        };
+        Observed { value, at }
+    }
+
+    /// Returns this position one level further down.
+    #[inline]
+    fn deeper<E: Error>(mut self) -> Result<Self, E> {
+        self.depth += 1;
+        if self.depth == DEEP {
+            self.report(Hazard::Deep);
+        }
+        self.limited()
+    }
+
+    /// Returns this position inside a `Some` or a newtype struct.
+    #[inline]
+    fn wrapped<E: Error>(mut self) -> Result<Self, E> {
+        self.wrappers += 1;
+        self.limited()
+    }
+
+    #[inline]
+    fn limited<E: Error>(self) -> Result<Self, E> {
+        if self.depth > MOST_WRITTEN_LEVELS || self.wrappers > 2 * MOST_WRITTEN_LEVELS {
+            self.observer.too_deep.set(true);
+            return Err(E::custom("nested too deeply"));
+        }
+        Ok(self)
+    }
+
+    #[inline]
+    fn in_variant<E: Error>(self, variant: &'static str) -> Result<Self, E> {
+        Position { variant, ..self }.deeper::<E>()?.deeper()
+    }
+
+    #[inline]
+    fn null(&self) {
+        if self.in_some {
+            self.report(Hazard::SomeNull);
+        }
+    }
+
+    /// A number or a boolean. JSON writes it as a string if it is a key.
+    #[inline]
+    fn scalar(&self) {
+        if matches!(self.step, Step::Key(_)) && self.observer.encoding == Encoding::Json {
+            self.report(Hazard::NonStringKey);
+        }
+    }
+}
+
+struct Adapter<'a, S> {
+    inner: S,
+    at: &'a Position<'a>,
+}
+
+/// The parts of a sequence, tuple, struct or map.
+struct Compound<'a, C> {
+    inner: C,
+    at: Position<'a>,
+    next_index: usize,
+}
+
+impl<'a, C> Compound<'a, C> {
+    #[inline]
+    fn new(at: Position<'a>, inner: C) -> Self {
+        Compound {
+            inner,
+            at,
+            next_index: 0,
+        }
+    }
+}
+
+struct Map<'a, M> {
+    inner: M,
+    at: Position<'a>,
+    /// The last key of a map of unknown length, which is how serde writes a struct with a flattened field.
+    field_name: Option<RefCell<String>>,
+}
+
+macro_rules! scalars {
+    ($($method:ident($type:ty) $($hazard:ident)?;)*) => {$(
+        #[inline]
+        fn $method(self, value: $type) -> Result<S::Ok, S::Error> {
+            self.at.scalar();
+            $(self.at.report(Hazard::$hazard);)?
+            self.inner.$method(value)
+        }
+    )*};
+}
+
+macro_rules! floats {
+    ($($method:ident($type:ty);)*) => {$(
+        #[inline]
+        fn $method(self, value: $type) -> Result<S::Ok, S::Error> {
+            self.at.scalar();
+            if value.is_finite() || self.at.observer.encoding != Encoding::Json {
+                return self.inner.$method(value);
+            }
+            self.at.report(Hazard::NonFinite);
+            self.inner.serialize_str(non_finite_name(value.into()))
+        }
+    )*};
+}
+
+macro_rules! compounds {
+    ($($method:ident($($argument:ident: $type:ty),*) -> $compound:ident, $enter:ident($($variant:ident)?);)*) => {$(
+        type $compound = Compound<'a, S::$compound>;
+
+        #[inline]
+        fn $method(self, $($argument: $type),*) -> Result<Self::$compound, S::Error> {
+            let at = self.at.$enter::<S::Error>($($variant)?)?;
+            Ok(Compound::new(at, self.inner.$method($($argument),*)?))
+        }
+    )*};
+}
+
+type Name = &'static str;
+
+impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
+    type Ok = S::Ok;
+    type Error = S::Error;
+    type SerializeMap = Map<'a, S::SerializeMap>;
+
+    scalars! {
+        serialize_bool(bool); serialize_i8(i8); serialize_i16(i16); serialize_i32(i32); serialize_i64(i64);
+        serialize_u8(u8); serialize_u16(u16); serialize_u32(u32); serialize_u64(u64);
+        serialize_i128(i128) WideInteger; serialize_u128(u128) WideInteger;
+    }
+
+    floats! { serialize_f32(f32); serialize_f64(f64); }
+
+    compounds! {
+        serialize_seq(length: Option<usize>) -> SerializeSeq, deeper();
+        serialize_tuple(length: usize) -> SerializeTuple, deeper();
+        serialize_tuple_struct(name: Name, length: usize) -> SerializeTupleStruct, deeper();
+        serialize_struct(name: Name, length: usize) -> SerializeStruct, deeper();
+        serialize_tuple_variant(name: Name, index: u32, variant: Name, length: usize)
+            -> SerializeTupleVariant, in_variant(variant);
+        serialize_struct_variant(name: Name, index: u32, variant: Name, length: usize)
+            -> SerializeStructVariant, in_variant(variant);
+    }
+
+    #[inline]
+    fn serialize_map(self, length: Option<usize>) -> Result<Self::SerializeMap, S::Error> {
+        Ok(Map {
+            at: self.at.deeper::<S::Error>()?,
+            inner: self.inner.serialize_map(length)?,
+            field_name: length.is_none().then(RefCell::default),
+        })
+    }
+
+    #[inline]
+    fn serialize_char(self, value: char) -> Result<S::Ok, S::Error> {
+        self.inner.serialize_char(value)
+    }
+
+    #[inline]
+    fn serialize_str(self, value: &str) -> Result<S::Ok, S::Error> {
+        if let Step::Key(Some(field_name)) = self.at.step {
+            value.clone_into(&mut field_name.borrow_mut());
+        }
+        self.inner.serialize_str(value)
+    }
+
+    #[inline]
+    fn collect_str<T: Display + ?Sized>(self, value: &T) -> Result<S::Ok, S::Error> {
+        self.inner.collect_str(value)
+    }
+
+    #[inline]
+    fn serialize_bytes(self, value: &[u8]) -> Result<S::Ok, S::Error> {
+        self.inner.serialize_bytes(value)
+    }
+
+    #[inline]
+    fn serialize_none(self) -> Result<S::Ok, S::Error> {
+        self.at.null();
+        self.inner.serialize_none()
+    }
+
+    #[inline]
+    fn serialize_unit(self) -> Result<S::Ok, S::Error> {
+        self.at.null();
+        self.inner.serialize_unit()
+    }
+
+    #[inline]
+    fn serialize_unit_struct(self, name: Name) -> Result<S::Ok, S::Error> {
+        self.at.null();
+        self.inner.serialize_unit_struct(name)
+    }
+
+    #[inline]
+    fn serialize_unit_variant(self, name: Name, index: u32, variant: Name) -> Result<S::Ok, S::Error> {
+        self.inner.serialize_unit_variant(name, index, variant)
+    }
+
+    #[inline]
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<S::Ok, S::Error> {
+        let mut at = self.at.wrapped::<S::Error>()?;
+        at.in_some = true;
+        self.inner.serialize_some(&Observed { value, at })
+    }
+
+    #[inline]
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: Name, value: &T) -> Result<S::Ok, S::Error> {
+        let at = self.at.wrapped::<S::Error>()?;
+        self.inner.serialize_newtype_struct(name, &Observed { value, at })
+    }
+
+    #[inline]
+    fn serialize_newtype_variant<T: Serialize + ?Sized>(
+        self,
+        name: Name,
+        index: u32,
+        variant: Name,
+        value: &T,
+    ) -> Result<S::Ok, S::Error> {
+        let at = self.at.deeper::<S::Error>()?;
+        let value = at.child(Step::Field(variant), value);
+        self.inner.serialize_newtype_variant(name, index, variant, &value)
+    }
+
+    #[inline]
+    fn is_human_readable(&self) -> bool {
+        self.inner.is_human_readable()
+    }
+}
+
+macro_rules! unnamed_parts {
+    ($($compound:ident::$method:ident, $step:expr;)*) => {$(
+        impl<C: $compound> $compound for Compound<'_, C> {
+            type Ok = C::Ok;
+            type Error = C::Error;
+
+            #[inline]
+            fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), C::Error> {
+                let step: fn(usize) -> Step<'static> = $step;
+                self.next_index += 1;
+                self.inner.$method(&self.at.child(step(self.next_index - 1), value))
+            }
+
+            #[inline]
+            fn end(self) -> Result<C::Ok, C::Error> {
+                self.inner.end()
+            }
+        }
+    )*};
+}
+
+unnamed_parts! {
+    SerializeSeq::serialize_element, |_| Step::Element;
+    SerializeTuple::serialize_element, Step::Index;
+    SerializeTupleStruct::serialize_field, Step::Index;
+    SerializeTupleVariant::serialize_field, Step::Index;
+}
+
+macro_rules! named_parts {
+    ($($compound:ident)*) => {$(
+        impl<C: $compound> $compound for Compound<'_, C> {
+            type Ok = C::Ok;
+            type Error = C::Error;
+
+            #[inline]
+            fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> Result<(), C::Error> {
+                self.inner.serialize_field(name, &self.at.child(Step::Field(name), value))
+            }
+
+            #[inline]
+            fn skip_field(&mut self, name: Name) -> Result<(), C::Error> {
+                self.at.child(Step::Field(name), &()).at.report(Hazard::Omitted);
+                self.inner.skip_field(name)
+            }
+
+            #[inline]
+            fn end(self) -> Result<C::Ok, C::Error> {
+                self.inner.end()
+            }
+        }
+    )*};
+}
+
+named_parts! { SerializeStruct SerializeStructVariant }
+
+impl<M: SerializeMap> SerializeMap for Map<'_, M> {
+    type Ok = M::Ok;
+    type Error = M::Error;
+
+    #[inline]
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), M::Error> {
+        self.inner
+            .serialize_key(&self.at.child(Step::Key(self.field_name.as_ref()), key))
+    }
+
+    #[inline]
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), M::Error> {
+        let step = self
+            .field_name
+            .as_mut()
+            .map_or(Step::Element, |name| Step::Field(name.get_mut()));
+        self.inner.serialize_value(&self.at.child(step, value))
+    }
+
+    #[inline]
+    fn end(self) -> Result<M::Ok, M::Error> {
+        self.inner.end()
+    }
+}
