@@ -1,6 +1,7 @@
 //! Bytes of keys and values, as people read them.
 
 use serde_json::{Value, json};
+use streams_dsl::serdes::{float_value, json_value};
 
 /// What the bytes are.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
@@ -33,10 +34,13 @@ impl Format {
                 .map(|text| json!(text))
                 .or_else(|| Some(json!(hex(bytes)))),
             Format::String => text().map(|text| json!(text)),
-            Format::Json => serde_json::from_slice(bytes).ok(),
+            Format::Json => json_value(bytes),
             Format::I32 => bytes.try_into().ok().map(|bytes| json!(i32::from_be_bytes(bytes))),
             Format::I64 => bytes.try_into().ok().map(|bytes| json!(i64::from_be_bytes(bytes))),
-            Format::F64 => bytes.try_into().ok().map(|bytes| json!(f64::from_be_bytes(bytes))),
+            Format::F64 => bytes
+                .try_into()
+                .ok()
+                .map(|bytes| float_value(f64::from_be_bytes(bytes))),
             Format::Hex => Some(json!(hex(bytes))),
         };
         value.unwrap_or_else(|| json!({ "not": format!("{self:?}").to_lowercase(), "hex": hex(bytes) }))
@@ -109,6 +113,14 @@ mod tests {
         assert_eq!(Format::Json.text(Some(br#"{"a": 1}"#)), r#"{"a":1}"#);
         assert_eq!(Format::String.text(None), "null");
         assert_eq!(Format::I64.text(Some(b"web")), r#"{"hex":"776562","not":"i64"}"#);
+    }
+
+    #[test]
+    fn numbers_are_not_rounded_or_shown_as_null() {
+        assert_eq!(Format::F64.text(Some(&f64::NEG_INFINITY.to_be_bytes())), "-Infinity");
+        let stored = "\u{feff}[0.21000000000000002,18446744073709551615,18446744073709551617]";
+        let shown = r#"[0.21000000000000002,18446744073709551615,"18446744073709551617"]"#;
+        assert_eq!(Format::Json.text(Some(stored.as_bytes())), shown);
     }
 
     #[test]

@@ -77,7 +77,7 @@ impl IdField {
                 named.filter_map(|(_, value)| value.map(text)).collect()
             }
             IdField::Json(path) => {
-                let value = value.and_then(|value| serde_json::from_slice(value).ok());
+                let value = value.and_then(crate::serde::round_trip::json_value);
                 let mut ids = Vec::new();
                 if let Some(value) = &value {
                     collect(value, path, &mut ids);

@@ -8,6 +8,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
 use tokio_postgres::Client;
 
+use super::json::{Fingerprint, read_answer, write_answer};
 use super::{Breaker, BreakerSettings, BreakerState, Provider, ProviderError};
 use crate::database::interval_ms;
 use crate::error::OutboxError;
@@ -177,8 +178,7 @@ impl<P: Provider> Calls<P> {
         if idempotency_key.len() > LONGEST_KEY || idempotency_key.contains('\0') {
             return Err(CallError::BadKey);
         }
-        // By way of a value: its maps are sorted, so equal requests have equal bytes.
-        let digest = serde_json::to_vec(&serde_json::to_value(request)?)?;
+        let digest = Fingerprint::of(request)?;
         if let Some(ended) = self.known(client, idempotency_key, &digest).await? {
             return ended;
         }
@@ -210,14 +210,8 @@ impl<P: Provider> Calls<P> {
             self.tell(&answer);
             match answer {
                 Ok(answer) => {
-                    self.end(
-                        client,
-                        idempotency_key,
-                        "done",
-                        Some(serde_json::to_string(&answer)?),
-                        None,
-                    )
-                    .await?;
+                    self.end(client, idempotency_key, "done", Some(write_answer(&answer)?), None)
+                        .await?;
                     return Ok(answer);
                 }
                 Err(ProviderError::Refused(reason)) => {
@@ -255,7 +249,7 @@ impl<P: Provider> Calls<P> {
         for row in rows.map_err(OutboxError::database("reading open attempts"))? {
             let key: String = row.try_get(0).map_err(OutboxError::database("reading open attempts"))?;
             if let Ok(Some(answer)) = self.look_up(&key).await {
-                self.end(client, &key, "done", Some(serde_json::to_string(&answer)?), None)
+                self.end(client, &key, "done", Some(write_answer(&answer)?), None)
                     .await?;
                 known += 1;
             }
@@ -278,12 +272,14 @@ impl<P: Provider> Calls<P> {
         &self,
         client: &Client,
         key: &str,
-        digest: &[u8],
+        digest: &Fingerprint,
     ) -> Result<Option<Result<P::Answer, CallError>>, CallError> {
         const READING: &str = "reading an attempt";
-        let read = "select status, answer, coalesce(last_error, ''), request_digest = sha256($3) from streams_attempt \
-                    where provider = $1 and idempotency_key = $2";
-        let row = client.query_opt(read, &[&self.name, &key, &digest]).await;
+        let read = "select status, answer, coalesce(last_error, ''), request_digest in (sha256($3), sha256($4)) \
+                    from streams_attempt where provider = $1 and idempotency_key = $2";
+        let row = client
+            .query_opt(read, &[&self.name, &key, &digest.current, &digest.with_nulls])
+            .await;
         let Some(row) = row.map_err(OutboxError::database(READING))? else {
             return Ok(None);
         };
@@ -294,19 +290,21 @@ impl<P: Provider> Calls<P> {
             return Err(CallError::KeyReused(key.to_owned()));
         }
         match (status.as_str(), answer) {
-            ("done", Some(answer)) => Ok(Some(Ok(serde_json::from_str(&answer)?))),
+            ("done", Some(answer)) => Ok(Some(Ok(read_answer(&answer)?))),
             ("refused", _) => Ok(Some(Err(CallError::Refused(error)))),
             _ => Ok(None),
         }
     }
 
     /// Notes that the call is made; whether it is the first with this key.
-    async fn note(&self, client: &Client, key: &str, digest: &[u8]) -> Result<bool, CallError> {
+    async fn note(&self, client: &Client, key: &str, digest: &Fingerprint) -> Result<bool, CallError> {
         const NOTING: &str = "noting an attempt";
         let note = "insert into streams_attempt (provider, idempotency_key, request_digest) values ($1, $2, sha256($3)) \
                     on conflict (provider, idempotency_key) do update set attempts = streams_attempt.attempts + 1, updated_at = now() \
-                    where streams_attempt.request_digest = excluded.request_digest returning attempts";
-        let row = client.query_opt(note, &[&self.name, &key, &digest]).await;
+                    where streams_attempt.request_digest in (sha256($3), sha256($4)) returning attempts";
+        let row = client
+            .query_opt(note, &[&self.name, &key, &digest.current, &digest.with_nulls])
+            .await;
         let row = row.map_err(OutboxError::database(NOTING))?;
         // Another request may have taken the key since it was read.
         let row = row.ok_or_else(|| CallError::KeyReused(key.to_owned()))?;

@@ -2,6 +2,7 @@
 
 mod breaker;
 mod calls;
+mod json;
 #[cfg(feature = "kafka")]
 mod mapper;
 
@@ -34,7 +35,8 @@ pub enum ProviderError {
 /// says so by [`knows_keys`](Self::knows_keys).
 #[async_trait]
 pub trait Provider: Send + Sync {
-    /// What is asked for.
+    /// What is asked for. A repeated call is recognized by the request's JSON, ignoring the order of object fields and fields that
+    /// are null. The order of arrays counts, so use a `BTreeSet` and not a `HashSet`.
     type Request: Serialize + Send + Sync;
     /// What is answered; it is kept as JSON.
     type Answer: Serialize + DeserializeOwned + Send;

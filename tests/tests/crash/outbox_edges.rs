@@ -170,6 +170,47 @@ fn concurrent_calls_keep_to_the_limit_and_cannot_share_a_key() {
     );
 }
 
+/// Answers its first call with an infinite rate, and later ones with zero.
+#[derive(Default)]
+struct Rates(Mutex<bool>);
+
+#[async_trait::async_trait]
+impl Provider for Rates {
+    type Request = serde_json::Value;
+    type Answer = Option<f64>;
+
+    async fn call(&self, _: &str, _: &serde_json::Value) -> Result<Option<f64>, ProviderError> {
+        let was_called = std::mem::replace(&mut *self.0.lock().unwrap(), true);
+        Ok(Some(if was_called { 0.0 } else { f64::INFINITY }))
+    }
+}
+
+#[test]
+fn a_request_with_a_new_optional_field_gets_the_stored_answer_unchanged() {
+    use serde_json::json;
+    let (books, calls) = (
+        Books::new(),
+        Calls::new("rates", Rates::default(), CallSettings::default()),
+    );
+    let call = |key, request| {
+        books
+            .blocking
+            .run(async |client| calls.call(client, key, &request).await)
+    };
+    for request in [
+        json!({"cents": 7}),
+        json!({"cents": 7}),
+        json!({"cents": 7, "note": null}),
+    ] {
+        assert_eq!(call("a", request).unwrap(), Some(f64::INFINITY));
+    }
+    let other = call("a", json!({"cents": 7, "note": "x"}));
+    assert!(matches!(other, Err(CallError::KeyReused(_))), "{other:?}");
+    // An open attempt whose digest includes a null field.
+    books.rows(r#"insert into streams_attempt select 'rates', 'b', sha256('{"note":null}')"#);
+    assert_eq!(call("b", json!({"note": null})).unwrap(), Some(0.0));
+}
+
 #[test]
 fn a_relay_shows_the_age_of_what_is_unsent_and_deletes_only_what_was_sent_long_ago() {
     let (service, books) = (Service::new("house", &["out"], 1), Books::new());
