@@ -256,6 +256,7 @@ pub(crate) struct BuiltGraph {
     pub(crate) init: Vec<InitHook>,
     pub(crate) close: Vec<CloseHook>,
     pub(crate) calls: Vec<Rc<CallStep>>,
+    shared: Vec<(String, Rc<dyn Any>)>,
 }
 
 impl<'a> NodeBuilder<'a> {
@@ -402,6 +403,21 @@ impl<'a> NodeBuilder<'a> {
             return Ok(found);
         }
         self.store::<KeyValueStore<K, V>>(store).map(TableStore::Plain)
+    }
+
+    /// Returns the value of type `S` that the nodes of this task share under `name`, creating it on first use. The value is not
+    /// logged, and is dropped with the nodes, for example after an aborted transaction.
+    pub fn shared<S: Default + 'static>(&mut self, name: &str) -> Rc<S> {
+        let mut known = self.graph.shared.iter().filter(|(known, _)| known == name);
+        known
+            .find_map(|(_, value)| Rc::clone(value).downcast().ok())
+            .unwrap_or_else(|| {
+                let value = Rc::new(S::default());
+                self.graph
+                    .shared
+                    .push((name.to_owned(), Rc::clone(&value) as Rc<dyn Any>));
+                value
+            })
     }
 
     /// A global key-value store, to look up rows by typed keys.

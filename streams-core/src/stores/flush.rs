@@ -71,17 +71,15 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let timestamp_ms = cx.current.timestamp_ms;
         match held {
             Held::Value(value, time) => {
-                let len = self.store(cx, key, Some((value, *time)))?;
-                self.recharge(at, len);
                 let headers = cx.current.headers.clone();
-                self.log(cx, key, Some(value), *time, &headers)?;
+                let len = self.store_and_log(cx, key, Some((value, *time)), *time, &headers)?;
+                self.recharge(at, len);
                 Ok(true)
             }
             Held::Absent => {
                 if existed {
-                    self.store(cx, key, None)?;
                     let headers = cx.current.headers.clone();
-                    self.log(cx, key, None, timestamp_ms, &headers)?;
+                    self.store_and_log(cx, key, None, timestamp_ms, &headers)?;
                 } else {
                     // A scan may have written the row, and the delete after it is still to be written.
                     self.layout
@@ -146,8 +144,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(())
     }
 
-    /// Writes a row into the task's bytes; answers the stored length.
-    pub(super) fn store(&self, cx: &mut TaskContext, key: &[u8], value: Option<(&V, i64)>) -> ProcessResult<usize> {
+    /// Writes a row into the task's bytes. Returns the stored length, or `None` for a delete; the bytes stay in the value buffer.
+    fn store(&self, cx: &mut TaskContext, key: &[u8], value: Option<(&V, i64)>) -> ProcessResult<Option<usize>> {
         let mut buffer = std::mem::take(&mut *self.value_buffer.borrow_mut());
         buffer.clear();
         let bytes = match value {
@@ -156,44 +154,40 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 .then_some(buffer.as_slice()),
             None => None,
         };
-        let (task, len) = (cx.task(), bytes.map_or(0, <[u8]>::len));
+        let (task, len) = (cx.task(), bytes.map(<[u8]>::len));
         let result = self.layout.write(&mut cx.state, self.base.id, key, bytes);
         *self.value_buffer.borrow_mut() = buffer;
         result.map(|()| len).map_err(|source| Error::state(task, source))
     }
 
-    /// Logs a row: the plain value, with the event time as the record's timestamp.
-    pub(super) fn log(
+    /// Stores a row and logs the same bytes: the plain value, with the event time as the record's timestamp. Returns the stored
+    /// length.
+    pub(super) fn store_and_log(
         &self,
         cx: &mut TaskContext,
         key: &[u8],
-        value: Option<&V>,
+        value: Option<(&V, i64)>,
         timestamp_ms: i64,
         headers: &Headers,
-    ) -> ProcessResult {
+    ) -> ProcessResult<usize> {
+        let stored = self.store(cx, key, value)?;
+        let (present, len) = (stored.is_some(), stored.unwrap_or(0));
         let Some(changelog) = &self.base.changelog else {
-            return Ok(());
+            return Ok(len);
         };
         let mut buffer = std::mem::take(&mut *self.value_buffer.borrow_mut());
-        buffer.clear();
-        let present = match value {
-            Some(value) => self
-                .value_serde
-                .serialize_guarded(&self.base.topic, value, &mut buffer)
-                .map_err(|e| self.base.unwritable(cx, "value", e))?,
-            None => false,
-        };
-        let key_len = buffer.len();
+        buffer.truncate(len);
         buffer.extend_from_slice(key);
         buffer.extend_from_slice(self.layout.changelog_suffix());
-        let (value, key) = buffer.split_at(key_len);
+        let (value, key) = buffer.split_at(len);
+        let value = self.without_timestamp(value);
         let headers = match self.logs_headers || self.base.headers_of_deletes && !present {
             true => headers,
             false => Headers::empty(),
         };
         let result = changelog.log(cx, key, present.then_some(value), timestamp_ms, headers);
         *self.value_buffer.borrow_mut() = buffer;
-        result
+        result.map(|()| len)
     }
 
     /// Forgets the entries that `next` names until the thread's caches fit their budget.

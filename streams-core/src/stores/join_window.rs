@@ -8,6 +8,8 @@ use std::rc::Rc;
 use streams_state::{Direction, StoreKind, WindowIter};
 
 use super::bytes::ByteRows;
+use super::key_check;
+use super::layout::first_window_keys;
 use super::managed::{ManagedStore, StoreBuilder};
 use crate::Record;
 use crate::codec::WindowKey;
@@ -161,6 +163,13 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
 }
 
 impl<K: 'static, V: 'static> ManagedStore for JoinWindowStore<K, V> {
+    fn check_stored_keys(&self, cx: &mut TaskContext) -> ProcessResult {
+        let keys = first_window_keys(&mut cx.state, self.rows.base.id, key_check::SAMPLE, |key, _| {
+            key.to_vec()
+        });
+        self.rows.base.check_plain_keys(cx, &self.key, keys)
+    }
+
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         let live_from_ms = cx.outlived(|cx| self.seen_from_ms(cx));
         if live_from_ms <= 0 {

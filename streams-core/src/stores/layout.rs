@@ -1,10 +1,12 @@
 //! How a typed key lies in the task's bytes and in the changelog, per kind of store.
 
-use streams_state::{StateError, StoreId, TaskState};
+use std::ops::Bound;
+
+use streams_state::{Direction, StateError, StoreId, TaskState};
 
 use crate::codec::SessionKey;
 use crate::serde::{SerdeError, SharedSerde};
-use crate::stores::WindowEnds;
+use crate::stores::{InWindows, WindowEnds};
 use crate::windowed::{Window, Windowed};
 
 /// The bytes of a kind of store.
@@ -41,6 +43,14 @@ pub trait Layout: 'static {
     /// # Errors
     /// When the storage can't be written.
     fn write(&self, state: &mut TaskState, id: StoreId, key: &[u8], value: Option<&[u8]>) -> Result<(), StateError>;
+
+    /// Returns the identities of up to `count` stored rows.
+    ///
+    /// # Errors
+    /// Fails if the storage cannot be read.
+    fn first_keys(&self, _state: &mut TaskState, _id: StoreId, _count: usize) -> Result<Vec<Vec<u8>>, StateError> {
+        Ok(Vec::new())
+    }
 
     /// The event time (ms) by which a row lies in time buckets, where it does.
     fn bucket_time_ms(&self, _key: &[u8]) -> Option<i64> {
@@ -94,6 +104,11 @@ impl<K: 'static> Layout for KeyValueLayout<K> {
 
     fn write(&self, state: &mut TaskState, id: StoreId, key: &[u8], value: Option<&[u8]>) -> Result<(), StateError> {
         state.put(id, key, value)
+    }
+
+    fn first_keys(&self, state: &mut TaskState, id: StoreId, count: usize) -> Result<Vec<Vec<u8>>, StateError> {
+        let rows = state.range(id, Bound::Unbounded, Bound::Unbounded, Direction::Forward)?;
+        rows.take(count).map(|row| Ok(row?.0.to_vec())).collect()
     }
 }
 
@@ -155,6 +170,23 @@ fn split(bytes: &[u8]) -> Result<(&[u8], i64), SerdeError> {
     })
 }
 
+/// Returns what `identity` makes of the key and window start of up to `count` rows of a window store.
+pub(super) fn first_window_keys(
+    state: &mut TaskState,
+    id: StoreId,
+    count: usize,
+    identity: impl Fn(&[u8], i64) -> Vec<u8>,
+) -> Result<Vec<Vec<u8>>, StateError> {
+    let mut rows = state.window_fetch_all(id, 0, i64::MAX - 1, Direction::Forward)?;
+    let mut keys = Vec::new();
+    while keys.len() < count
+        && let Some((row, _)) = rows.next_row()?
+    {
+        keys.push(identity(row.key, row.start_ms));
+    }
+    Ok(keys)
+}
+
 pub(super) fn state_split(bytes: &[u8]) -> (&[u8], i64) {
     // The identity was made by `encode`, so the start is there.
     split(bytes).unwrap_or((bytes, 0))
@@ -189,6 +221,12 @@ impl<K: 'static> Layout for WindowLayout<K> {
     fn write(&self, state: &mut TaskState, id: StoreId, key: &[u8], value: Option<&[u8]>) -> Result<(), StateError> {
         let (key, start_ms) = state_split(key);
         state.window_put(id, key, start_ms, value).map(|_| ())
+    }
+
+    fn first_keys(&self, state: &mut TaskState, id: StoreId, count: usize) -> Result<Vec<Vec<u8>>, StateError> {
+        first_window_keys(state, id, count, |key, start_ms| {
+            self.identity(key, self.window(start_ms))
+        })
     }
 
     fn bucket_time_ms(&self, key: &[u8]) -> Option<i64> {
@@ -256,6 +294,16 @@ impl<K: 'static> Layout for SessionLayout<K> {
     fn write(&self, state: &mut TaskState, id: StoreId, key: &[u8], value: Option<&[u8]>) -> Result<(), StateError> {
         let parts = session_of(key);
         state.session_put(id, parts.key, parts.start_ms, parts.end_ms, value)
+    }
+
+    fn first_keys(&self, state: &mut TaskState, id: StoreId, count: usize) -> Result<Vec<Vec<u8>>, StateError> {
+        let (mut rows, mut keys) = (state.session_ended(id, 0, i64::MAX)?, Vec::new());
+        while keys.len() < count
+            && let Some((row, _)) = rows.next_row()?
+        {
+            keys.push(self.identity(row.key, Window::new(row.start_ms, row.end_ms)));
+        }
+        Ok(keys)
     }
 
     fn bucket_time_ms(&self, key: &[u8]) -> Option<i64> {

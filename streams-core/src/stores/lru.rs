@@ -181,6 +181,10 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
 }
 
 impl<K: 'static, V: 'static> ManagedStore for LruStore<K, V> {
+    fn check_stored_keys(&self, cx: &mut TaskContext) -> ProcessResult {
+        self.rows.check_stored_keys(cx)
+    }
+
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         self.rows.flush(cx)
     }

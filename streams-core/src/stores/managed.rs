@@ -29,6 +29,14 @@ pub trait ManagedStore {
     /// Called once when the store is made, before any node is.
     fn open(&self, _cx: &mut TaskContext) {}
 
+    /// Checks a sample of the stored keys, once, before the task processes a record.
+    ///
+    /// # Errors
+    /// Fails if a key has different bytes when it is serialized again, so that its row would not be found.
+    fn check_stored_keys(&self, _cx: &mut TaskContext) -> ProcessResult {
+        Ok(())
+    }
+
     /// Writes every dirty entry to the task's bytes and the changelog, and forwards what is not yet forwarded, in the
     /// order in which the entries became dirty. May write to stores further down.
     ///

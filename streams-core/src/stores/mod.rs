@@ -8,6 +8,7 @@ mod flush;
 mod global;
 mod join_unmatched;
 mod join_window;
+mod key_check;
 mod layout;
 mod lru;
 mod managed;
@@ -38,7 +39,7 @@ pub use managed::{
     ValueAndTimestamp,
 };
 pub use pending::{InWindows, PendingWindows};
-pub use read::Rows;
+pub use read::{Rows, StoredBytes};
 pub use suppress::{Released, SuppressBuffer};
 pub use table::TableStore;
 pub(crate) use ttl::dies_at;

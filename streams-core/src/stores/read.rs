@@ -11,10 +11,47 @@ use super::managed::ValueAndTimestamp;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::{OpenIterator, StoreOp};
+use crate::murmur3::hash128;
 use crate::processor::TaskContext;
 use crate::serde::SharedSerde;
 
+/// The serialized form of a row's value in its store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StoredBytes {
+    /// The row has an update in the cache that has not been forwarded yet.
+    Pending,
+    /// The [Murmur3 hash](crate::murmur3::hash128) of the stored value.
+    Hash([u8; 16]),
+    /// The value is not stored.
+    Absent,
+}
+
 impl<L: Layout, V: 'static> TypedStore<L, V> {
+    /// Returns the state of a row's stored bytes, without serializing the value again.
+    ///
+    /// # Errors
+    /// Fails if the store cannot be read.
+    pub fn stored_bytes(&self, cx: &mut TaskContext, key: &L::Key) -> ProcessResult<StoredBytes> {
+        let Some(key) = self.encode(cx, key)? else {
+            return Ok(StoredBytes::Absent);
+        };
+        let mut cache = self.cache.borrow_mut();
+        let slot = cache.find(&key).and_then(|at| cache.slot(at));
+        let stored = match slot.is_some_and(|slot| slot.context.is_some()) {
+            true => StoredBytes::Pending,
+            false => self
+                .read_stored(cx, &key, |this, _, bytes| Ok(hash128(this.without_timestamp(bytes))))?
+                .map_or(StoredBytes::Absent, StoredBytes::Hash),
+        };
+        *self.key_buffer.borrow_mut() = key;
+        Ok(stored)
+    }
+
+    /// Returns the serde's bytes within the stored form of a value.
+    pub(super) fn without_timestamp<'b>(&self, stored: &'b [u8]) -> &'b [u8] {
+        stored.get(8..).filter(|_| self.options.timestamped).unwrap_or(stored)
+    }
+
     /// Lends a row to `read`: the value and its event time (ms since the Unix epoch), or `None`. A null key has no row.
     /// `read` must not use this store.
     ///

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use super::KeyValueStore;
 use super::managed::{FlushListener, TaskStores, ValueAndTimestamp};
+use super::read::StoredBytes;
 use super::typed::Update;
 use super::versioned::VersionedStore;
 use crate::Record;
@@ -92,6 +93,17 @@ impl<K: 'static, V: 'static> TableStore<K, V> {
         match self {
             TableStore::Plain(store) => store.read(cx, key, read),
             TableStore::Versioned(store) => store.read(cx, key, read),
+        }
+    }
+
+    /// Returns the state of the last row's stored bytes, without serializing the value again.
+    ///
+    /// # Errors
+    /// Fails if the store cannot be read.
+    pub fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
+        match self {
+            TableStore::Plain(store) => store.stored_bytes(cx, key),
+            TableStore::Versioned(store) => store.stored_bytes(cx, key),
         }
     }
 

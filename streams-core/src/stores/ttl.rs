@@ -7,6 +7,7 @@ use std::rc::Rc;
 use streams_state::{Direction, ExpiringRows};
 
 use super::decode::{read_stored_value, unreadable};
+use super::key_check;
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::FetchedRecord;
@@ -192,7 +193,13 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
 }
 
 impl<K: 'static, V: 'static> ManagedStore for TtlStore<K, V> {
-    /// Removes what has died, with tombstones.
+    fn check_stored_keys(&self, cx: &mut TaskContext) -> ProcessResult {
+        let rows = cx.state().expiring(self.base.id);
+        let rows = rows.and_then(|mut rows| rows.range(None, None, Direction::Forward));
+        let keys = rows.and_then(|rows| rows.take(key_check::SAMPLE).map(|row| Ok(row?.0.to_vec())).collect());
+        self.base.check_plain_keys(cx, &self.key, keys)
+    }
+
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         let (task, id, now_ms) = (cx.task(), self.base.id, cx.outlived(TaskContext::stream_time_ms));
         let mut rows = cx.state().expiring(id).map_err(|source| Error::state(task, source))?;

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use super::cache::{Cache, Held};
 use super::decode::{Decoder, read_stored_value, unreadable};
+use super::key_check::{self, Sampler};
 use super::layout::Layout;
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::window::{LiveFrom, Retention};
@@ -54,6 +55,7 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) retention: Option<Retention>,
     pub(super) key_buffer: RefCell<Vec<u8>>,
     pub(super) value_buffer: RefCell<Vec<u8>>,
+    sampler: Sampler,
 }
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
@@ -73,6 +75,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             retention: None,
             key_buffer: RefCell::default(),
             value_buffer: RefCell::default(),
+            sampler: Sampler::default(),
         }
     }
 
@@ -140,6 +143,11 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Option<ValueAndTimestamp<V>>,
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
+        if self.sampler.is_due() {
+            let rewrite = |key: &[u8]| self.rewrite_key(key);
+            self.base
+                .check_keys::<L::Key>(cx, || Some(cx.place()), [&key], rewrite)?;
+        }
         self.observe_row(cx, &key);
         let result = match self.options.caching {
             true => self.update_cached(cx, &key, record, change),
@@ -147,6 +155,13 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         *self.key_buffer.borrow_mut() = key;
         result
+    }
+
+    fn rewrite_key(&self, key: &[u8]) -> Option<Vec<u8>> {
+        let topic = &self.base.topic;
+        key_check::rewrite(self.layout.decode(topic, key), |key, out| {
+            self.layout.encode(topic, key, out)
+        })
     }
 
     /// Sets a row; `None` deletes it. `record` gives event time and headers.
@@ -232,9 +247,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         let started = meter.start();
         let timestamp_ms = after.as_ref().map_or(record.timestamp_ms, |after| after.timestamp_ms);
-        self.store(cx, key, after.as_ref().map(|after| (&after.value, after.timestamp_ms)))?;
-        let logged = after.as_ref().map(|after| &after.value);
-        self.log(cx, key, logged, timestamp_ms, record.headers)?;
+        let row = after.as_ref().map(|after| (&after.value, after.timestamp_ms));
+        self.store_and_log(cx, key, row, timestamp_ms, record.headers)?;
         meter.done(StoreOp::Put, started);
         Ok(Update::Changed(
             Change::new(after.map(|after| after.value), old),
@@ -311,6 +325,13 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
     fn open(&self, cx: &mut TaskContext) {
         self.open_retention(cx);
+    }
+
+    fn check_stored_keys(&self, cx: &mut TaskContext) -> ProcessResult {
+        let keys = self.layout.first_keys(&mut cx.state, self.base.id, key_check::SAMPLE);
+        let keys = keys.map_err(|source| Error::state(cx.task(), source))?;
+        self.base
+            .check_keys::<L::Key>(cx, || None, keys, |key| self.rewrite_key(key))
     }
 
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {

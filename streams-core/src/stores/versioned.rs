@@ -8,9 +8,11 @@ use streams_state::{Direction, Version, VersionPut, VersionRow};
 
 use super::decode::unreadable;
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
+use super::read::StoredBytes;
 use super::typed::Update;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
+use crate::murmur3::hash128;
 use crate::processor::{DropReason, TaskContext};
 use crate::serde::{SerdeError, SharedSerde};
 use crate::{Change, Headers, Record};
@@ -200,6 +202,17 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         let row = self.latest(cx, &key)?;
         meter.done(StoreOp::Get, started);
         Ok(read(row.as_ref().map(|row| (&row.value, row.timestamp_ms))))
+    }
+
+    /// Returns the state of the newest version's stored bytes.
+    pub(super) fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
+        let (task, mut hash) = (cx.task(), None);
+        if let Some(key) = self.base.encode_key(cx, &self.key, key)? {
+            let mut read = |version: Option<Version<'_>>| hash = version.and_then(|version| version.value).map(hash128);
+            let found = cx.state().version_get(self.base.id, &key, &mut read);
+            found.map_err(|source| Error::state(task, source))?;
+        }
+        Ok(hash.map_or(StoredBytes::Absent, StoredBytes::Hash))
     }
 
     /// The newest version; `None` if there is none or the key is deleted. Java: `get(key)`.

@@ -255,6 +255,7 @@ pub(super) fn make_stores(
         };
         let store = definition.factory.build(builder);
         store.open(cx);
+        store.check_stored_keys(cx)?;
         stores.push((Arc::clone(name), store));
     }
     Ok((TaskStores::new(stores), changelogs, source_changelogs))

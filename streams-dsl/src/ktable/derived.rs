@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext, catch_user};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{TableStore, Update};
+use streams_core::stores::{StoredBytes, TableStore, Update};
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::source::TableFlags;
-use super::view::{TableView, View};
+use super::view::{TableView, View, computed_from};
 use super::{AskOld, KTable};
 use crate::config::Materialized;
 use crate::graph::Processor;
@@ -89,7 +89,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         });
         let view = match stored {
             Some(store) => View::of_store(node, &store),
-            None => self.derived_view(compute),
+            None => self.derived_view(compute, matches!(rules.step, Step::TableFilter)),
         };
         KTable {
             builder: self.builder.clone(),
@@ -104,7 +104,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     }
 
     /// Rows computed anew for each look-up.
-    fn derived_view<V2: 'static, F>(&self, compute: Arc<F>) -> View<K, V2>
+    fn derived_view<V2: 'static, F>(&self, compute: Arc<F>, keeps_values: bool) -> View<K, V2>
     where
         F: Fn(&K, &V) -> Option<V2> + Send + Sync + 'static,
     {
@@ -115,6 +115,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
                 name: builder.name(),
                 parent: (parent.open)(builder)?,
                 compute: Arc::clone(&compute),
+                keeps_values,
                 value: PhantomData,
             });
             Ok(view)
@@ -131,6 +132,8 @@ struct DerivedView<K, V, V2, F> {
     name: Arc<str>,
     parent: Rc<dyn TableView<K, V>>,
     compute: Arc<F>,
+    /// Each row is the unchanged row of the parent.
+    keeps_values: bool,
     value: PhantomData<fn() -> V2>,
 }
 
@@ -155,6 +158,15 @@ impl<K, V, V2, F: Fn(&K, &V) -> Option<V2>> TableView<K, V2> for DerivedView<K, 
             *computed.borrow_mut() = row.map(|(value, time)| (catch_user(|| (self.compute)(key, value)), time));
         })?;
         self.hand_on(cx, computed.into_inner(), read)
+    }
+
+    fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
+        let parent = self.parent.stored_bytes(cx, key)?;
+        Ok(if self.keeps_values {
+            parent
+        } else {
+            computed_from(&[parent])
+        })
     }
 }
 

@@ -10,10 +10,11 @@ use streams_core::processor::{
     AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext, catch_user,
 };
 use streams_core::serde::SharedSerde;
+use streams_core::stores::StoredBytes;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::source::TableFlags;
-use super::view::{TableView, View};
+use super::view::{TableView, View, computed_from};
 
 /// The result of two rows by their key; `None` = there is none.
 pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, Option<&V>, Option<&VO>) -> Option<V2> + Send + Sync;
@@ -157,5 +158,12 @@ impl<K, V: Clone, VO, V2> TableView<K, V2> for JoinedView<K, V, VO, V2> {
             read(result.as_ref().map(|value| (value, time)));
         }
         Ok(())
+    }
+
+    fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
+        Ok(computed_from(&[
+            self.left.stored_bytes(cx, key)?,
+            self.right.stored_bytes(cx, key)?,
+        ]))
     }
 }

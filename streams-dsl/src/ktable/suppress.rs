@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, OperatorTime, TaskContext};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{Released, SuppressBuffer};
+use streams_core::stores::{Released, StoredBytes, SuppressBuffer};
 use streams_core::{Change, ProcessResult, Record};
 
 use super::view::{TableView, View};
@@ -281,6 +281,13 @@ impl<K: 'static, V: 'static> TableView<K, V> for EmittedRows<K, V> {
                 Ok(())
             }
             None => self.parent.read(cx, key, read),
+        }
+    }
+
+    fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
+        match self.buffer.prior(cx, key)? {
+            Some(_) => Ok(StoredBytes::Absent),
+            None => self.parent.stored_bytes(cx, key),
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_core::ProcessResult;
 use streams_core::processor::{NodeBuilder, TaskContext};
-use streams_core::stores::{Layout, TableStore, TypedStore};
+use streams_core::stores::{Layout, StoredBytes, TableStore, TypedStore};
 use streams_core::topology::TopologyError;
 
 use crate::graph::NodeId;
@@ -26,6 +26,19 @@ pub(crate) trait TableView<K, V> {
     ) -> ProcessResult {
         self.read(cx, key, read)
     }
+
+    /// Returns the state of the row's stored bytes. A computed row has none, but is pending if one of its sources is.
+    fn stored_bytes(&self, _cx: &mut TaskContext, _key: &K) -> ProcessResult<StoredBytes> {
+        Ok(StoredBytes::Absent)
+    }
+}
+
+/// Returns the state of a row that is computed from rows in the states `sources`.
+pub(super) fn computed_from(sources: &[StoredBytes]) -> StoredBytes {
+    match sources.contains(&StoredBytes::Pending) {
+        true => StoredBytes::Pending,
+        false => StoredBytes::Absent,
+    }
 }
 
 /// The rows of a table's store, plain or versioned.
@@ -45,6 +58,10 @@ impl<K: 'static, V: 'static> TableView<K, V> for RowsView<K, V> {
     ) -> ProcessResult {
         self.0.read_as_of(cx, key, as_of_ms, read)
     }
+
+    fn stored_bytes(&self, cx: &mut TaskContext, key: &K) -> ProcessResult<StoredBytes> {
+        self.0.stored_bytes(cx, key)
+    }
 }
 
 /// The rows of a store.
@@ -53,6 +70,10 @@ pub(crate) struct StoreView<L: Layout, V>(pub(crate) Rc<TypedStore<L, V>>);
 impl<L: Layout, V: 'static> TableView<L::Key, V> for StoreView<L, V> {
     fn read(&self, cx: &mut TaskContext, key: &L::Key, read: &mut dyn FnMut(Option<(&V, i64)>)) -> ProcessResult {
         self.0.read(cx, key, read)
+    }
+
+    fn stored_bytes(&self, cx: &mut TaskContext, key: &L::Key) -> ProcessResult<StoredBytes> {
+        self.0.stored_bytes(cx, key)
     }
 }
 

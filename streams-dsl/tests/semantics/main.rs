@@ -9,6 +9,7 @@
 )]
 
 mod aggregations;
+mod changed_bytes;
 mod queries;
 mod streams;
 mod tables;

@@ -53,7 +53,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
                 key: Arc::clone(&self.key),
                 value: Arc::clone(&self.value),
                 foreign_key: Arc::clone(&other.key),
-                extract,
+                extract: Arc::clone(&extract),
                 left_join,
                 topic: names.registration_topic.as_str().into(),
             };
@@ -64,9 +64,13 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             group(graph, &other.sources, registration);
             group(graph, &self.sources, response);
             let resolve = Resolve {
+                key: Arc::clone(&self.key),
+                foreign_key: Arc::clone(&other.key),
+                extract,
                 value: Arc::clone(&self.value),
                 result: Arc::clone(&value),
                 left: self.view.clone(),
+                has_times: self.closing.is_none(),
                 combine,
                 topic: names.registration_topic.as_str().into(),
             };
@@ -131,7 +135,7 @@ fn add_right_side<K: 'static, V, KO: 'static, VO: Clone + 'static>(
         &[registration],
         Processor::with_store(receive, store, None),
     );
-    let join = receive::answer(&topic, &left.key, &right.view);
+    let join = receive::answer(&topic, &left.key, &right.key, &right.view);
     let join = graph.add(
         names.join_foreign.clone(),
         &[receive],

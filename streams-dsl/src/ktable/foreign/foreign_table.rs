@@ -6,10 +6,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::codec::{combined_key_prefix, split_combined_key};
+use streams_core::murmur3::hash128;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
+use super::freshness::Origin;
 use super::wire::{Answer, Message};
 use super::{Subscriptions, Topics};
 
@@ -45,11 +47,16 @@ struct Tell<K, KO, VO> {
 }
 
 impl<K: 'static, KO: 'static, VO: Clone> Tell<K, KO, VO> {
-    fn prefix(&self, foreign_key: &KO) -> Result<Vec<u8>, BoxError> {
+    /// Returns the prefix of the subscriptions to a foreign key, and the origin of the responses to them.
+    fn prefix(&self, foreign_key: &KO) -> Result<(Vec<u8>, Origin), BoxError> {
         let mut bytes = Vec::new();
         self.foreign_key
             .serialize(&self.topics.foreign_key, foreign_key, &mut bytes)?;
-        Ok(combined_key_prefix(&bytes)?)
+        let origin = Origin {
+            subscribed_ms: i64::MAX,
+            foreign_key: Some(hash128(&bytes)),
+        };
+        Ok((combined_key_prefix(&bytes)?, origin))
     }
 
     /// A subscriber's key, and what it is told.
@@ -77,9 +84,11 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> fo
             // Nobody was told of a row, so nobody needs to hear that there is none. (Java repeats its tombstones here.)
             return Ok(());
         }
-        let Some(prefix) = cx.try_user(&self.name, || self.prefix(record.key))? else {
+        let Some((prefix, origin)) = cx.try_user(&self.name, || self.prefix(record.key))? else {
             return Ok(());
         };
+        let headers = origin.added_to(record.headers);
+        let record = record.with_headers(&headers);
         let subscribers = self.store.prefix_scan(cx, &prefix)?;
         for subscriber in subscribers {
             let (key, row) = subscriber?;

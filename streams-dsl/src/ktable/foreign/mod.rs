@@ -6,6 +6,7 @@
 
 mod build;
 mod foreign_table;
+mod freshness;
 mod receive;
 mod resolve;
 mod send;
@@ -15,8 +16,9 @@ mod wire;
 
 use std::sync::Arc;
 
+use streams_core::murmur3::hash128;
 use streams_core::processor::NodeBuilder;
-use streams_core::serde::DefaultSerde;
+use streams_core::serde::{DefaultSerde, SerdeError, SharedSerde};
 use streams_core::stores::KeyValueStore;
 
 use super::KTable;
@@ -42,6 +44,16 @@ impl Topics {
             value_hash: format!("{topic}-vh"),
         }
     }
+
+    fn foreign_key_hash<KO: 'static>(
+        &self,
+        serde: &SharedSerde<KO>,
+        key: Option<&KO>,
+    ) -> Result<Option<[u8; 16]>, SerdeError> {
+        let mut bytes = Vec::new();
+        let present = key.map_or(Ok(false), |key| serde.serialize(&self.foreign_key, key, &mut bytes))?;
+        Ok(present.then(|| hash128(&bytes)))
+    }
 }
 
 impl<K: 'static, V: Clone + 'static> KTable<K, V> {
@@ -54,6 +66,9 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
     /// the two ways there is no order, so results that were right only for a moment may be left out; the last one is
     /// always told. The result's event time is the later one of the two rows for an update of this table, and the foreign
     /// row's for an update of the other. A null result (`None` of an `Option`) deletes.
+    ///
+    /// A row stays joined when its serialized form changes, for example with a new field or a new version of its serde. After a
+    /// restart, an answer to an earlier value of a row can repeat the row's current result.
     ///
     /// Counted as dropped: rows without a foreign key, answers to rows that have changed meanwhile, updates of a
     /// versioned table that are older than its newest version. A foreign value that is written with no bytes at all (an

@@ -11,6 +11,7 @@ use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBui
 use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, ProcessResult, Record};
 
+use super::freshness::Origin;
 use super::wire::{Answer, Message};
 use super::{Subscriptions, Topics};
 use crate::ktable::view::{TableView, View};
@@ -83,14 +84,17 @@ impl<KO: 'static> Downstream<Option<KO>, Message> for Receive<KO> {
 pub(super) fn answer<K: 'static, KO: 'static, VO: Clone + 'static>(
     topic: &Arc<str>,
     key: &SharedSerde<K>,
+    foreign_key: &SharedSerde<KO>,
     foreign: &View<KO, VO>,
 ) -> Arc<dyn NodeFactory> {
     let (topic, key, foreign) = (Arc::clone(topic), Arc::clone(key), foreign.clone());
+    let foreign_key = Arc::clone(foreign_key);
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
         let join = Join {
             name: builder.name(),
             children: builder.children::<K, Answer<VO>>()?,
             key: Arc::clone(&key),
+            foreign_key: Arc::clone(&foreign_key),
             foreign: (foreign.open)(builder)?,
             topics: Topics::of(builder, &topic),
         };
@@ -102,6 +106,7 @@ struct Join<K, KO, VO> {
     name: Arc<str>,
     children: Children<K, Answer<VO>>,
     key: SharedSerde<K>,
+    foreign_key: SharedSerde<KO>,
     foreign: Rc<dyn TableView<KO, VO>>,
     topics: Topics,
 }
@@ -131,14 +136,25 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<Option<KO>, Messag
             foreign_value: row.map(|(value, _)| value).filter(|_| !ends),
             primary_partition: message.primary_partition,
         };
-        let key = cx.try_user(&self.name, || {
+        let addressed = cx.try_user(&self.name, || {
             let key = self
                 .key
                 .deserialize(&self.topics.primary_key, Some(&message.primary_key))?;
-            Ok(key)
+            // A subscription that ends with a response is that of a row which no longer has a foreign key.
+            let foreign_key = self
+                .topics
+                .foreign_key_hash(&self.foreign_key, record.key.as_ref().filter(|_| !ends))?;
+            Ok((key, foreign_key))
         })?;
-        let Some(key) = key else { return Ok(()) };
+        let Some((key, foreign_key)) = addressed else {
+            return Ok(());
+        };
+        let origin = Origin {
+            subscribed_ms: record.timestamp_ms,
+            foreign_key,
+        };
+        let headers = origin.added_to(record.headers);
         self.children
-            .forward(cx, record.with_key(&key).with_value(&answer).with_timestamp(time_ms))
+            .forward(cx, Record::new(&key, &answer, time_ms).with_headers(&headers))
     }
 }

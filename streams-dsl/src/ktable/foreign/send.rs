@@ -12,6 +12,7 @@ use streams_core::serde::SharedSerde;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::Topics;
+use super::freshness::RecentUpdates;
 use super::wire::Message;
 
 /// Finds a row's foreign key; `None` = it has none.
@@ -39,6 +40,7 @@ impl<K: 'static, V: 'static, KO: 'static> NodeFactory for SendFactory<K, V, KO> 
             foreign_key: Arc::clone(&self.foreign_key),
             extract: Arc::clone(&self.extract),
             left_join: self.left_join,
+            recent: builder.shared(&self.topic),
             topics,
         })))
     }
@@ -52,6 +54,7 @@ struct Sender<K, V, KO> {
     foreign_key: SharedSerde<KO>,
     extract: Arc<Extract<K, V, KO>>,
     left_join: bool,
+    recent: Rc<RecentUpdates>,
     topics: Topics,
 }
 
@@ -143,6 +146,7 @@ impl<K: 'static, V: 'static, KO: 'static> Downstream<K, Change<V>> for Sender<K,
             // The new row has no foreign key: it has no result.
             cx.drop_record(DropReason::NullKey);
         }
+        self.recent.sent(&primary_key, hash, change.old.is_none());
         let mut message = Message {
             hash,
             instruction: Instruction::DeleteKeyNoPropagate,
