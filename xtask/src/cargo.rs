@@ -80,6 +80,15 @@ impl Invocation {
 
     fn appended_to(&self, mut command: Command) -> Command {
         command.current_dir(root()).args(&self.args);
+        // `cargo run` sets these for xtask itself. The build script of `ring` watches them, so inheriting them would compile
+        // it and its dependents again after every plain call of cargo.
+        let is_of_xtask = |key: &OsString| {
+            let key = key.to_string_lossy();
+            key.starts_with("CARGO_PKG_") || key.starts_with("CARGO_MANIFEST_")
+        };
+        for key in std::env::vars_os().map(|(key, _)| key).filter(is_of_xtask) {
+            command.env_remove(key);
+        }
         command.envs(self.env.iter().map(|(key, value)| (key, value)));
         unity::apply(&mut command);
         command
@@ -88,6 +97,13 @@ impl Invocation {
     /// Runs the call to its end; nothing of it outlives this process.
     pub(crate) fn status(&self) -> Result<ExitStatus> {
         guarded::status(&self.process()).with_context(|| format!("cannot start `{}`", self.shown()))
+    }
+
+    /// As [`status`](Self::status), but a failed call is an error.
+    pub(crate) fn run(&self) -> Result<()> {
+        let status = self.status()?;
+        anyhow::ensure!(status.success(), "`{}` ended with {status}", self.shown());
+        Ok(())
     }
 
     /// As [`status`](Self::status), at the lowest priority, with both outputs in the file `log`.
