@@ -9,6 +9,8 @@
 
 #[path = "offline/cases.rs"]
 mod cases;
+#[path = "offline/compatibility.rs"]
+mod compatibility;
 #[cfg(feature = "fuzzing")]
 #[path = "offline/decoders.rs"]
 mod decoders;

@@ -15,6 +15,7 @@ mod lint;
 mod mutants;
 mod nightly;
 mod progress;
+mod release;
 mod sbom;
 mod setup;
 mod simulate;
@@ -45,6 +46,7 @@ cargo xtask COMMAND
   mutants [--list] [--seeds N] [--tests] [NAME...]
                                  breaks the code rule by rule and shows which seed of the simulator or which test finds it
   nightly [--list|NAME...]       the long runs
+  release-fixtures               builds the released commit and rewrites the compatibility fixtures with it
 
 Compiled files go to CARGO_TARGET_DIR as with any cargo call; tools that xtask installs for itself go to
 ${XDG_CACHE_HOME:-~/.cache}/kafka-streams-rust/.";
@@ -78,6 +80,7 @@ fn run(args: &[String]) -> anyhow::Result<ExitCode> {
         "chaos" => chaos::command(rest),
         "mutants" => mutants::command(rest),
         "nightly" => nightly::command(rest),
+        "release-fixtures" => release::write_fixtures(rest),
         "help" | "--help" | "-h" => {
             println!("{HELP}");
             Ok(ExitCode::SUCCESS)

@@ -6,7 +6,7 @@ use anyhow::{Result, bail};
 
 use crate::cargo::{Invocation, Metadata};
 use crate::progress::{self, Stage, Work};
-use crate::{chaos, differential, lint, sbom, setup, simulate, test};
+use crate::{chaos, differential, lint, release, sbom, setup, simulate, test};
 
 /// Runs all long stages, or those named; `--list` lists them.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
@@ -52,6 +52,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         chaos::call(&["--minutes", "30"].map(str::to_owned))?,
     ));
     stages.extend(long_crash_tests(crash.calls()));
+    stages.push(Stage::check("release-upgrade", release::upgrade));
     // It starts its broker, kills its processes, and fails if a guarantee is broken.
     let example = Invocation::new(["run", "-p", "guarantees"]);
     stages.push(Stage::cargo("example-guarantees", example));
@@ -89,8 +90,25 @@ fn with_other_programs(broker: &Invocation) -> [Stage; 2] {
     })
 }
 
-/// Each permission left out in turn, the unsafe code under the address sanitizer, and the bill of materials.
-fn security() -> [Stage; 3] {
+/// Runs the FFI's error paths under valgrind. Unlike the sanitizer, it also checks librdkafka's C code.
+fn valgrind() -> Result<()> {
+    setup::ensure_valgrind()?;
+    let runner = r#"target."cfg(all())".runner=["valgrind","-q","--error-exitcode=99"]"#;
+    let call = test::test_binary_call("broker").args(["--config", runner, "--", "--test-threads=1"]);
+    call.args([
+        "edge::errors",
+        "edge::consume::an_offset_outside",
+        "edge::consume::keys_values",
+        "edge::produce::a_second_producer",
+        "edge::produce::a_record_above",
+        "edge::produce::a_partition_that",
+        "invalid::any_number",
+    ])
+    .run()
+}
+
+/// Each permission left out in turn, the unsafe code under the address sanitizer and valgrind, and the bill of materials.
+fn security() -> [Stage; 4] {
     let broker = || test::test_binary_call("broker");
     let file = |name: &str| crate::cargo::root().join("xtask").join(name).display().to_string();
     // Every call of the clients, and whole applications with the callback for tokens.
@@ -103,6 +121,7 @@ fn security() -> [Stage; 3] {
     [
         Stage::cargo("permissions", broker().args(["permissions::exact", "--", "--ignored"])),
         Stage::cargo("sanitizer", of_ffi),
+        Stage::check("valgrind", valgrind),
         sbom::stage(),
     ]
 }

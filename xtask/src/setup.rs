@@ -111,7 +111,23 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
 pub(crate) fn ensure(needs: Needs) -> Result<()> {
     rust_components()?;
     let tools: Vec<&Tool> = TOOLS.iter().filter(|tool| tool.is_needed(needs)).collect();
-    let missing = report(&tools);
+    ensure_tools(&tools)
+}
+
+/// Finds or installs valgrind, which only the nightly run needs.
+pub(crate) fn ensure_valgrind() -> Result<()> {
+    const VALGRIND: Tool = Tool {
+        name: "valgrind",
+        why: "finds invalid memory access in calls of librdkafka",
+        find: || find::program("valgrind"),
+        unless: &[],
+        packages: ["valgrind", "valgrind", "valgrind", ""],
+    };
+    ensure_tools(&[&VALGRIND])
+}
+
+fn ensure_tools(tools: &[&'static Tool]) -> Result<()> {
+    let missing = report(tools);
     if missing.is_empty() {
         return Ok(());
     }

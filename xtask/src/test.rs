@@ -7,7 +7,7 @@ use anyhow::{Result, bail};
 use crate::cargo::{Invocation, LIBRARIES, Metadata};
 use crate::features;
 use crate::progress::{self, Stage, Work};
-use crate::{setup, simulate};
+use crate::{release, setup, simulate};
 
 /// Test binaries of `streams-tests` that are not written yet. A binary that is missing without standing here is a
 /// failure: deleting a test file must not make the run greener.
@@ -121,6 +121,7 @@ fn offline_stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         "features of applications, with C++",
         features::of_applications(metadata, true),
     ));
+    stages.push(Stage::cargo_each("released API", release::api_checks()));
     Ok(stages)
 }
 

@@ -7,7 +7,7 @@ use anyhow::{Context, Result};
 
 use super::*;
 use crate::cargo::{CPP_PACKAGES, output};
-use crate::{bench, broker, cases, demo, differential, lint, nightly, test};
+use crate::{bench, broker, cases, demo, differential, lint, nightly, release, test};
 
 /// Every call of cargo that some command makes, and those that the README tells users to type.
 fn all_calls(metadata: &Metadata) -> Result<Vec<Invocation>> {
@@ -100,7 +100,10 @@ fn calls_without_cpp_reach_no_cpp_package_and_no_async_runtime() -> Result<()> {
     assert!(plain.len() >= 5, "found only {} calls without C++", plain.len());
     for call in plain {
         let tree = tree(call)?;
-        for package in CPP_PACKAGES.into_iter().chain(["cc", "tokio"]) {
+        // The released API includes the HTTP and PostgreSQL crates, which always need tokio and OpenSSL.
+        let is_api = call.packages() == [release::API_PACKAGE];
+        let others = ["cc", "tokio"].into_iter().filter(|_| !is_api);
+        for package in CPP_PACKAGES.into_iter().chain(others) {
             assert!(
                 subtrees(&tree, package).is_empty(),
                 "`{}` reaches {package}",

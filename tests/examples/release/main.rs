@@ -1,0 +1,31 @@
+//! The program that `cargo xtask` builds against the released commit (docs/compatibility.md).
+//!
+//! - `release run ID BOOTSTRAP STATE_DIR GROUP_PROTOCOL` runs the application until it is killed.
+//! - `release write-fixtures DIRECTORY` writes the files that the compatibility tests read.
+//!
+//! It must use only the API of that commit.
+#![allow(clippy::unwrap_used, clippy::panic)]
+
+mod application;
+mod fixtures;
+mod interface;
+
+use std::path::Path;
+
+use streams_dsl::KafkaStreams;
+
+fn main() {
+    tracing_subscriber::fmt().with_ansi(false).init();
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+        ["run", id, bootstrap, state_dir, group_protocol] => {
+            let config = application::config(id, bootstrap, Path::new(state_dir), group_protocol);
+            let streams = KafkaStreams::new(application::topology(id), config).unwrap();
+            streams.start().unwrap();
+            while !streams.wait_for(application::LIMIT, |state| state.is_final()) {}
+            panic!("the application stopped: {:?}", streams.error());
+        }
+        ["write-fixtures", directory] => fixtures::write(Path::new(directory)),
+        _ => panic!("usage: release run ID BOOTSTRAP STATE_DIR GROUP_PROTOCOL | release write-fixtures DIRECTORY"),
+    }
+}
