@@ -23,6 +23,8 @@ mod cases;
 mod chaos;
 #[path = "crash/classic.rs"]
 mod classic;
+#[path = "crash/compatibility.rs"]
+mod compatibility;
 #[path = "crash/dsl_examples.rs"]
 mod dsl_examples;
 #[path = "crash/eos.rs"]

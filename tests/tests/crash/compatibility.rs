@@ -1,0 +1,34 @@
+//! The current code reads what the release stored (docs/compatibility.md).
+
+#[path = "../../examples/release/application.rs"]
+mod application;
+#[path = "compatibility/database.rs"]
+mod database;
+#[path = "compatibility/files.rs"]
+mod files;
+#[path = "compatibility/resume.rs"]
+mod resume;
+#[path = "compatibility/upgrade.rs"]
+mod upgrade;
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use tempfile::TempDir;
+
+fn fixture(name: &str) -> PathBuf {
+    streams_tests::project_file(&format!("tests/compatibility/fixtures/{name}"))
+}
+
+fn fixture_text(name: &str) -> String {
+    std::fs::read_to_string(fixture(name)).unwrap()
+}
+
+/// Unpacks `state/`, `snapshots/` and `topics.json` into a temporary directory.
+fn unpack() -> TempDir {
+    let directory = TempDir::new().unwrap();
+    let mut tar = Command::new("tar");
+    tar.arg("-xzf").arg(fixture("stored.tar.gz"));
+    assert!(tar.arg("-C").arg(directory.path()).status().unwrap().success());
+    directory
+}
