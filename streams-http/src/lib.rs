@@ -65,6 +65,7 @@ mod operations;
 mod prometheus;
 mod remote;
 mod routes;
+mod search;
 mod security;
 mod server;
 #[cfg(feature = "kafka")]

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use streams_core::Windowed;
 use streams_core::query::{
-    Answer, Direction, QueryError, QueryRow, RowSerdes, StoreQuery, StoreRequest, first_and_last_ms,
+    Answer, Direction, QueryDecision, QueryError, QueryRow, RowSerdes, StoreQuery, StoreRequest, first_and_last_ms,
 };
 use streams_core::stores::{ValueAndTimestamp, VersionedValue};
 
@@ -18,6 +18,7 @@ pub struct RemoteStore<'c, K, V> {
     client: &'c StoresClient,
     serdes: RowSerdes<K, V>,
     max_staleness_ms: Option<i64>,
+    partition: Option<i32>,
 }
 
 impl<'c, K: 'static, V: 'static> RemoteStore<'c, K, V> {
@@ -26,6 +27,7 @@ impl<'c, K: 'static, V: 'static> RemoteStore<'c, K, V> {
             client,
             serdes,
             max_staleness_ms: None,
+            partition: None,
         }
     }
 
@@ -36,9 +38,17 @@ impl<'c, K: 'static, V: 'static> RemoteStore<'c, K, V> {
         self
     }
 
+    /// Queries only this partition, whatever the key.
+    #[must_use]
+    pub fn in_partition(mut self, partition: i32) -> Self {
+        self.partition = Some(partition);
+        self
+    }
+
     fn request(&self, query: StoreQuery) -> StoreRequest {
         let mut request = StoreRequest::new(self.serdes.store(), query);
         request.freshness.max_staleness_ms = self.max_staleness_ms;
+        request.partition = self.partition;
         request
     }
 
@@ -48,6 +58,15 @@ impl<'c, K: 'static, V: 'static> RemoteStore<'c, K, V> {
         decode: impl FnOnce(&QueryRow) -> Result<R, QueryError>,
     ) -> Result<Answer<Option<R>>, AskError> {
         let answer = self.client.ask(&self.request(query), self.serdes.formats()).await?;
+        if answer.rows.len() > 1 && self.partition.is_none() {
+            return Err(AskError {
+                message: format!(
+                    "store `{}` has a row for the key in several partitions; choose one with `in_partition`",
+                    self.serdes.store()
+                ),
+                decision: QueryDecision::GiveUp,
+            });
+        }
         Ok(Answer {
             result: answer.rows.first().map(decode).transpose()?,
             source: answer.source,
@@ -88,10 +107,12 @@ impl<'c, K: 'static, V: 'static> RemoteStore<'c, K, V> {
 
     fn rows<T>(&self, query: StoreQuery, decode: Decode<K, V, T>) -> RemoteRows<'c, K, V, T> {
         let mut request = self.request(query);
-        if request.query.key().is_none() {
+        let lists_all = request.query.key().is_none() && request.partition.is_none();
+        if lists_all {
             request.partition = Some(0);
         }
         RemoteRows {
+            lists_all,
             client: self.client,
             serdes: self.serdes.clone(),
             request: Some(request),
@@ -157,6 +178,8 @@ pub struct RemoteRows<'c, K, V, T> {
     serdes: RowSerdes<K, V>,
     /// What is to be asked next; `None` = that was all.
     request: Option<StoreRequest>,
+    /// Whether the partitions are requested one after the other.
+    lists_all: bool,
     buffered: VecDeque<QueryRow>,
     decode: Decode<K, V, T>,
 }
@@ -174,8 +197,7 @@ impl<K: 'static, V: 'static, T> RemoteRows<'_, K, V, T> {
             let answer = self.client.ask(request, self.serdes.formats()).await?;
             self.buffered.extend(answer.rows);
             let at = answer.source.partition;
-            let lists = request.query.key().is_none();
-            let more = lists
+            let more = self.lists_all
                 && self
                     .client
                     .partitions(&request.store)

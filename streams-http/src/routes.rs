@@ -19,6 +19,7 @@ use tokio::time::Instant;
 
 use crate::caller::{Caller, HOPS, TIMEOUT};
 use crate::json::{key_bytes, to_json};
+use crate::search::Search;
 use crate::wire::{Answer, Ask, Bytes, Problem};
 
 /// A question is handed on so often at most: the map of one instance may be older than that of another.
@@ -60,7 +61,7 @@ impl IntoResponse for Problem {
 }
 
 /// Reads stores on a thread that may wait for a disk.
-async fn blocking<T: Send + 'static>(
+pub(crate) async fn blocking<T: Send + 'static>(
     app: &Arc<App>,
     read: impl FnOnce(&LocalStores) -> Result<T, QueryError> + Send + 'static,
 ) -> Result<T, Problem> {
@@ -70,8 +71,21 @@ async fn blocking<T: Send + 'static>(
         .map_err(Problem::from)
 }
 
-/// Answers from here, or hands the question on.
+/// Answers a query, from as many partitions as that takes.
 async fn answer(
+    app: &Arc<App>,
+    request: StoreRequest,
+    about: (Option<(String, String)>, Option<i32>),
+    bounds: (u32, Instant),
+) -> Result<Answer, Problem> {
+    match Search::of(app, &request).await? {
+        Some(search) => search.run(app, request, about, bounds).await,
+        None => answer_partition(app, request, about, bounds).await,
+    }
+}
+
+/// Answers a query of one partition from here, or forwards it.
+pub(crate) async fn answer_partition(
     app: &Arc<App>,
     request: StoreRequest,
     (formats, partitions): (Option<(String, String)>, Option<i32>),
@@ -94,11 +108,7 @@ async fn answer(
     if request.freshness.allows_copies() {
         let of = request.clone();
         let known = blocking(app, move |stores| {
-            let partition = match (of.partition, of.query.key()) {
-                (None, Some(key)) => stores.partition_of(&of.store, key)?,
-                (partition, _) => partition.unwrap_or(0),
-            };
-            stores.metadata_of_partition(&of.store, partition)
+            stores.metadata_of_partition(&of.store, of.partition.unwrap_or(0))
         });
         hosts.extend(known.await.map(|known| known.standby_hosts).unwrap_or_default());
     }

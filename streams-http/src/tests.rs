@@ -3,6 +3,7 @@
 
 mod health;
 mod operations;
+mod placement;
 mod prometheus;
 mod tls;
 

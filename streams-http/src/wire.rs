@@ -166,6 +166,11 @@ impl Answer {
         }
     }
 
+    /// Returns whether the partition has rows for the query, on this page or a later one.
+    pub(crate) fn has_rows(&self) -> bool {
+        !self.rows.is_empty() || self.next.is_some()
+    }
+
     /// The answer, and who gave it.
     pub(crate) fn into_parts(self) -> (StoreAnswer, Option<HostInfo>) {
         let row = |row: Row| QueryRow {

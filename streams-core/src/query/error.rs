@@ -111,6 +111,28 @@ pub enum QueryError {
         /// What failed.
         source: StateError,
     },
+    /// The key is not in this instance, and the store's rows are not placed so that the other instances can be ruled out.
+    #[error(
+        "store `{store}` has no row for the key in this instance, but partitions {remote:?} on other instances may: its rows are \
+         not known to be placed by their keys. Query it with `streams_http::StoresClient`, which asks all partitions, or name the \
+         partition with `in_partition`. For a processor's store, declare the placement with `partitioned_by` or `partitioned_by_key`"
+    )]
+    Unplaced {
+        /// The store.
+        store: String,
+        /// The partitions that were not searched.
+        remote: Vec<i32>,
+    },
+    /// One row was requested, and several partitions have one for the key.
+    #[error(
+        "store `{store}` has a row for the key in each of the partitions {partitions:?}; choose one with `in_partition`"
+    )]
+    Ambiguous {
+        /// The store.
+        store: String,
+        /// The partitions with a row.
+        partitions: Vec<i32>,
+    },
     /// Another instance could not be asked, or said something that is not understood.
     #[error("{host} did not answer: {reason}")]
     Remote {
@@ -157,6 +179,8 @@ impl QueryError {
             Self::NoSuchStore { .. }
             | Self::OtherTypes { .. }
             | Self::Invalid { .. }
+            | Self::Unplaced { .. }
+            | Self::Ambiguous { .. }
             | Self::NotRunning { .. }
             | Self::Unconvertible { .. }
             | Self::State { .. } => QueryDecision::GiveUp,

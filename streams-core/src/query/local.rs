@@ -1,12 +1,13 @@
 //! Answers from the state that this instance has.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use streams_state::{HeldSnapshot, PageOf, StateError, StorePage, StoreQuery, StoreRow};
 
 use super::about::kind_name;
 use super::board::Served;
-use super::partitions::{StoreSources, store_sources};
+use super::partitions::{StoreSources, custom_partitioned, store_sources};
 use super::{
     AnswerSource, Freshness, HostInfo, Isolation, Position, QueryBoard, QueryError, QueryRow, ReadOnlyStore, RowSerdes,
     StoreAnswer, StoreRequest, StoreRole, StoreView,
@@ -45,6 +46,7 @@ pub struct LocalStores {
     pub(super) board: Arc<QueryBoard>,
     pub(super) around: Box<dyn Surroundings>,
     pub(super) sources: StoreSources,
+    pub(super) custom_partitioned: BTreeSet<Arc<str>>,
 }
 
 /// Where a store is in the topology.
@@ -71,8 +73,10 @@ impl LocalStores {
         board: Arc<QueryBoard>,
         around: Box<dyn Surroundings>,
     ) -> Self {
+        let sources = store_sources(&topology, &plan);
         LocalStores {
-            sources: store_sources(&topology, &plan),
+            custom_partitioned: custom_partitioned(&topology, &plan, &sources),
+            sources,
             topology,
             plan,
             board,
@@ -139,7 +143,19 @@ impl LocalStores {
         let partition = match (place.sub, request.partition, request.query.key()) {
             (None, _, _) => 0,
             (Some(_), Some(partition), _) => partition,
-            (Some(_), None, Some(key)) => self.partition_of(store, key)?,
+            (Some(_), None, Some(key)) => {
+                let ask = |partition, query: &StoreQuery, page: &PageOf| {
+                    self.ask(&StoreRequest {
+                        partition: Some(partition),
+                        page: page.clone(),
+                        freshness: request.freshness.clone(),
+                        ..StoreRequest::new(store, query.clone())
+                    })
+                };
+                return self
+                    .search(store, key, (&request.query, &request.page), &ask)?
+                    .single(store);
+            }
             (Some(_), None, None) => {
                 return Err(QueryError::Invalid {
                     store: store.clone(),

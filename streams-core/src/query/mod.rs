@@ -17,6 +17,7 @@ mod hosts;
 mod local;
 mod partitions;
 mod rows;
+mod search;
 mod serdes;
 mod store;
 mod timed;
@@ -31,6 +32,7 @@ pub use board::{AssignedTasks, GroupContact, QueryBoard, ServedTask};
 pub use error::{QueryDecision, QueryError};
 pub use hosts::{HostInfo, HostMap, KeyQueryMetadata, StreamsMetadata};
 pub use local::{LocalStores, Surroundings};
+pub use partitions::KeyRoute;
 pub use rows::QueryRows;
 pub use serdes::{RowSerdes, StoreSerdes};
 pub use store::{KeyValueKind, ReadOnlyKeyValueStore, ReadOnlyStore, StoreView};
@@ -76,7 +78,7 @@ pub enum Isolation {
 pub struct StoreRequest {
     /// The store.
     pub store: String,
-    /// The partition; `None` = that of the question's key, by Kafka's default partitioner. Global stores have none.
+    /// The partition; `None` = the one that has rows for the query's key. Global stores have none.
     pub partition: Option<i32>,
     /// The question.
     pub query: StoreQuery,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::{LocalStores, QueryError};
 use crate::murmur2::partition_for_key;
-use crate::topology::{SubtopologyPlan, Topology, TopologyPlan};
+use crate::topology::{NodeKind, Placement, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyPlan};
 
 /// The topics whose records reach each store. Its tasks may read others too, with more partitions.
 pub(super) type StoreSources = BTreeMap<Arc<str>, Vec<Arc<str>>>;
@@ -34,16 +34,81 @@ fn upstream(topology: &Topology, sub: &SubtopologyPlan, store: &Arc<str>) -> Vec
     sources.map(|(topic, _)| Arc::clone(topic)).collect()
 }
 
+/// Returns the stores whose input topics are all written by this topology with a custom partitioner.
+pub(super) fn custom_partitioned(
+    topology: &Topology,
+    plan: &TopologyPlan,
+    sources: &StoreSources,
+) -> BTreeSet<Arc<str>> {
+    let is_custom = |topic: &SourceTopic| {
+        topology.nodes().iter().any(|node| {
+            matches!(&node.kind, NodeKind::Sink { topic: SinkTopic::Static(written), factory }
+                if written == topic && factory.has_partitioner())
+        })
+    };
+    let reads_custom = |name: &Arc<str>| {
+        let source = plan.subtopologies.iter().find_map(|sub| sub.source_topics.get(name));
+        let source = source.and_then(|at| topology.nodes().get(*at));
+        source.is_some_and(|node| matches!(&node.kind, NodeKind::Source { topics, .. } if topics.iter().any(is_custom)))
+    };
+    let stores = sources.iter().filter(|(_, topics)| topics.iter().all(reads_custom));
+    stores.map(|(store, _)| Arc::clone(store)).collect()
+}
+
+/// The partitions of a store in which a key can have rows; see [`LocalStores::route`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct KeyRoute {
+    /// The partition to query first: the one that Kafka's default partitioner gives for the store's placement, or else for the key.
+    pub expected: i32,
+    /// Whether the store has a placement. If so, rows found in the expected partition are all rows of the key.
+    pub is_placed: bool,
+    /// The number of partitions to search otherwise.
+    pub partitions: i32,
+}
+
+impl KeyRoute {
+    /// Returns all partitions except the expected one.
+    pub fn others(self) -> impl Iterator<Item = i32> {
+        (0..self.partitions).filter(move |partition| *partition != self.expected)
+    }
+}
+
 impl LocalStores {
-    /// The partition of a serialized key, by Kafka's default partitioner: that of the topics from which the store is filled.
+    /// Returns the partition in which a serialized key is expected: [`KeyRoute::expected`].
     ///
     /// # Errors
     /// [`QueryError::NoSuchStore`]; [`QueryError::Moving`] while the number of partitions is not known.
     pub fn partition_of(&self, store: &str, key: &[u8]) -> Result<i32, QueryError> {
-        match self.place(store)?.sub {
-            Some(_) => Ok(partition_for_key(key, self.partitions(store)?)),
-            None => Ok(0),
-        }
+        Ok(self.route(store, key)?.expected)
+    }
+
+    /// Returns the partitions in which a serialized key can have rows.
+    ///
+    /// # Errors
+    /// As [`partition_of`](Self::partition_of).
+    pub fn route(&self, store: &str, key: &[u8]) -> Result<KeyRoute, QueryError> {
+        let place = self.place(store)?;
+        let Some(sub) = place.sub else {
+            return Ok(KeyRoute {
+                expected: 0,
+                is_placed: true,
+                partitions: 1,
+            });
+        };
+        let placed_by = match &place.definition.placement {
+            _ if self.custom_partitioned.contains(store) => None,
+            Placement::Key(part) | Placement::Subscription { foreign: part, .. } => part(key),
+            Placement::Unknown | Placement::Everywhere => None,
+        };
+        let count = self.partitions(store)?;
+        // A punctuator can write in tasks that get no records from the store's own topics.
+        let tasks = self.board.tasks_of(sub.id).filter(|_| placed_by.is_none());
+        Ok(KeyRoute {
+            expected: partition_for_key(placed_by.unwrap_or(key), count),
+            is_placed: placed_by.is_some(),
+            partitions: tasks.unwrap_or(count).max(count),
+        })
     }
 
     /// `None` for a global store too.

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use streams_state::{PageOf, StoreQuery};
+use streams_state::{Direction, PageOf, StoreQuery};
 
 use super::local::HeldPartition;
 use super::{AnswerSource, Freshness, LocalStores, QueryError, QueryRow, StoreAnswer, StoreRequest};
@@ -18,7 +18,15 @@ pub(super) enum Part {
     Live(i32, Freshness),
 }
 
-/// The rows of a question about many keys, partition by partition. Every row of a partition is of one commit, however
+/// The read position in one partition.
+struct Cursor {
+    part: Part,
+    /// The next page to fetch; `None` after the last one.
+    page: Option<PageOf>,
+    buffered: VecDeque<QueryRow>,
+}
+
+/// The rows of a query: those of many keys partition by partition, those of one key by time. Every row of a partition is of one commit, however
 /// long the list is read. After an error there are no more rows: a list that just ends is complete.
 ///
 /// A list does not hold up its tasks. If one closes or moves meanwhile, or the list is read for longer than a minute, its
@@ -27,9 +35,7 @@ pub struct QueryRows<T> {
     stores: Arc<LocalStores>,
     store: Arc<str>,
     query: StoreQuery,
-    parts: VecDeque<Part>,
-    page: PageOf,
-    buffered: VecDeque<QueryRow>,
+    cursors: VecDeque<Cursor>,
     decode: Decode<T>,
     sources: Vec<AnswerSource>,
     whole: bool,
@@ -40,22 +46,25 @@ impl<T> QueryRows<T> {
         stores: Arc<LocalStores>,
         store: &str,
         query: StoreQuery,
-        parts: Vec<Part>,
+        (parts, whole): (Vec<Part>, bool),
         decode: Decode<T>,
     ) -> Self {
         let held = parts.iter().filter_map(|part| match part {
             Part::Held(held) => Some(held.source.clone()),
             Part::Live(..) => None,
         });
+        let cursor = |part| Cursor {
+            part,
+            page: Some(PageOf::default()),
+            buffered: VecDeque::new(),
+        };
         QueryRows {
             sources: held.collect(),
-            whole: query.key().is_some() || stores.are_all(store, parts.len()),
+            whole,
             stores,
             store: store.into(),
             query,
-            parts: parts.into(),
-            page: PageOf::default(),
-            buffered: VecDeque::new(),
+            cursors: parts.into_iter().map(cursor).collect(),
             decode,
         }
     }
@@ -66,32 +75,68 @@ impl<T> QueryRows<T> {
         &self.sources
     }
 
-    /// Whether these are the rows of all partitions that the question is about; otherwise other instances have more.
+    /// Whether these are the rows of all partitions that the question is about; otherwise other instances may have more.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.whole
     }
 
-    fn fetch(&mut self) -> Result<(), QueryError> {
-        while self.buffered.is_empty() {
-            let Some(part) = self.parts.front() else { return Ok(()) };
-            let StoreAnswer { rows, next, .. } = match part {
-                Part::Held(held) => self.stores.ask_held(held, &self.store, &self.query, &self.page)?,
+    /// Fetches pages until the cursor at this index has a row or is exhausted.
+    fn fill(&mut self, at: usize) -> Result<(), QueryError> {
+        while let Some(cursor) = self.cursors.get_mut(at).filter(|cursor| cursor.buffered.is_empty()) {
+            let Some(page) = cursor.page.take() else { break };
+            let StoreAnswer { rows, next, .. } = match &cursor.part {
+                Part::Held(held) => self.stores.ask_held(held, &self.store, &self.query, &page)?,
                 Part::Live(partition, freshness) => self.stores.ask(&StoreRequest {
                     store: self.store.to_string(),
                     partition: Some(*partition),
                     query: self.query.clone(),
-                    page: self.page.clone(),
+                    page: page.clone(),
                     freshness: freshness.clone(),
                 })?,
             };
-            self.buffered.extend(rows);
-            if next.is_none() {
-                self.parts.pop_front();
-            }
-            self.page.after = next;
+            cursor.buffered.extend(rows);
+            cursor.page = next.map(|next| PageOf {
+                after: Some(next),
+                ..page
+            });
         }
         Ok(())
+    }
+
+    fn next_row(&mut self) -> Result<Option<QueryRow>, QueryError> {
+        if self.query.key().is_some() {
+            (0..self.cursors.len()).try_for_each(|at| self.fill(at))?;
+            let heads = self.cursors.iter_mut();
+            let heads = heads.filter_map(|cursor| Some((cursor.buffered.front()?.rank(&self.query), cursor)));
+            let first = heads.min_by_key(|(rank, _)| *rank);
+            return Ok(first.and_then(|(_, cursor)| cursor.buffered.pop_front()));
+        }
+        while !self.cursors.is_empty() {
+            self.fill(0)?;
+            if let Some(row) = self.cursors.front_mut().and_then(|cursor| cursor.buffered.pop_front()) {
+                return Ok(Some(row));
+            }
+            self.cursors.pop_front();
+        }
+        Ok(None)
+    }
+}
+
+impl QueryRow {
+    /// Returns the row's sort key among the results of a query by key, for merging the rows of several partitions.
+    #[must_use]
+    pub fn rank(&self, query: &StoreQuery) -> i64 {
+        let start_ms = self.start_ms.unwrap_or(0);
+        match query {
+            StoreQuery::Sessions { .. } => self.end_ms.unwrap_or(0),
+            StoreQuery::Windows { direction, .. } | StoreQuery::Versions { direction, .. }
+                if *direction == Direction::Reverse =>
+            {
+                start_ms.saturating_neg()
+            }
+            _ => start_ms,
+        }
     }
 }
 
@@ -99,15 +144,9 @@ impl<T> Iterator for QueryRows<T> {
     type Item = Result<T, QueryError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let fetched = self.fetch();
-        let row = match fetched {
-            Ok(()) => Ok(self.buffered.pop_front()?),
-            Err(error) => Err(error),
-        };
-        let row = row.and_then(|row| (self.decode)(&row));
+        let row = self.next_row().transpose()?.and_then(|row| (self.decode)(&row));
         if row.is_err() {
-            self.parts.clear();
-            self.buffered.clear();
+            self.cursors.clear();
         }
         Some(row)
     }

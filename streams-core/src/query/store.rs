@@ -8,9 +8,10 @@ use streams_state::{Direction, PageOf, StoreKind, StoreQuery};
 
 use super::local::HeldPartition;
 use super::rows::{Decode, Part};
+use super::search::Found;
 use super::{
     Answer, AnswerSource, Freshness, Isolation, LocalStores, Position, QueryError, QueryRow, QueryRows, RowSerdes,
-    StoreRequest,
+    StoreAnswer, StoreRequest,
 };
 use crate::stores::ValueAndTimestamp;
 
@@ -86,7 +87,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         self
     }
 
-    /// Asks this partition, whatever the key: for topics whose producers choose partitions in their own way, and for lists.
+    /// Queries only this partition, whatever the key.
     #[must_use]
     pub fn in_partition(mut self, partition: i32) -> Self {
         self.partition = Some(partition);
@@ -111,17 +112,11 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         self.held.iter().flat_map(|held| held.iter()).map(|held| &held.source)
     }
 
-    fn held_for(&self, query: &StoreQuery) -> Result<Option<HeldPartition>, QueryError> {
-        let (Some(held), Some(key)) = (&self.held, query.key()) else {
-            return Ok(None);
-        };
+    /// Returns a partition of this snapshot.
+    fn held_partition(&self, held: &[HeldPartition], partition: i32) -> Result<HeldPartition, QueryError> {
         let store = self.serdes.store();
-        let partition = match self.partition {
-            Some(partition) => partition,
-            None => self.stores.partition_of(store, key)?,
-        };
         match held.iter().find(|held| held.source.partition == partition) {
-            Some(held) => self.stores.within(store, held, &self.freshness.position).map(Some),
+            Some(held) => self.stores.within(store, held, &self.freshness.position),
             None => Err(QueryError::NotHere {
                 store: store.to_owned(),
                 partition: Some(partition),
@@ -130,20 +125,43 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         }
     }
 
+    fn ask(&self, partition: i32, query: &StoreQuery, page: &PageOf) -> Result<StoreAnswer, QueryError> {
+        let store = self.serdes.store();
+        match &self.held {
+            Some(held) => self
+                .stores
+                .ask_held(&self.held_partition(held, partition)?, store, query, page),
+            None => self.stores.ask(&StoreRequest {
+                partition: Some(partition),
+                page: page.clone(),
+                freshness: self.freshness.clone(),
+                ..StoreRequest::new(store, query.clone())
+            }),
+        }
+    }
+
+    /// Reads the first row of `key` from each partition that has one.
+    fn search(&self, key: &[u8], query: &StoreQuery) -> Result<Found, QueryError> {
+        if self.held.is_none() {
+            self.stores.around.check()?;
+        }
+        let page = PageOf {
+            rows: 1,
+            ..PageOf::default()
+        };
+        let ask = |partition, query: &StoreQuery, page: &PageOf| self.ask(partition, query, page);
+        self.stores.search(self.serdes.store(), key, (query, &page), &ask)
+    }
+
     /// The row that a question finds.
     pub(super) fn one<R>(
         &self,
         query: StoreQuery,
         decode: impl FnOnce(&QueryRow) -> Result<R, QueryError>,
     ) -> Result<Answer<Option<R>>, QueryError> {
-        let store = self.serdes.store();
-        let answer = match self.held_for(&query)? {
-            Some(held) => self.stores.ask_held(&held, store, &query, &PageOf::default())?,
-            None => self.stores.ask(&StoreRequest {
-                partition: self.partition,
-                freshness: self.freshness.clone(),
-                ..StoreRequest::new(store, query)
-            })?,
+        let answer = match (self.partition, query.key()) {
+            (None, Some(key)) => self.search(key, &query)?.single(self.serdes.store())?,
+            (partition, _) => self.ask(partition.unwrap_or(0), &query, &PageOf::default())?,
         };
         Ok(Answer {
             result: answer.rows.first().map(decode).transpose()?,
@@ -153,32 +171,50 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
 
     /// The rows that a question finds.
     pub(super) fn many<R>(&self, query: StoreQuery, decode: Decode<R>) -> Result<QueryRows<R>, QueryError> {
-        let store = self.serdes.store();
-        let parts = match (self.held_for(&query)?, &self.held) {
-            (Some(held), _) => vec![Part::Held(held)],
-            (None, Some(held)) => {
-                let within = |held| {
-                    self.stores
-                        .within(store, held, &self.freshness.position)
-                        .map(Part::Held)
-                };
-                held.iter().map(within).collect::<Result<_, _>>()?
+        let (parts, is_whole) = match (self.partition, query.key()) {
+            (None, Some(key)) => {
+                let found = self.search(key, &query)?;
+                let mut parts = Vec::new();
+                for partition in found.partitions() {
+                    parts.extend(self.parts(Some(partition))?);
+                }
+                (parts, found.is_complete)
             }
-            (None, None) => {
-                let partition = match (self.partition, query.key()) {
-                    (None, Some(key)) => Some(self.stores.partition_of(store, key)?),
-                    (partition, _) => partition,
-                };
+            (partition, key) => {
+                let parts = self.parts(partition)?;
+                let is_whole = key.is_some() || self.stores.are_all(self.serdes.store(), parts.len());
+                (parts, is_whole)
+            }
+        };
+        let stores = Arc::clone(&self.stores);
+        Ok(QueryRows::new(
+            stores,
+            self.serdes.store(),
+            query,
+            (parts, is_whole),
+            decode,
+        ))
+    }
+
+    /// Returns the readers of one partition, or of all local ones.
+    fn parts(&self, partition: Option<i32>) -> Result<Vec<Part>, QueryError> {
+        let store = self.serdes.store();
+        match (&self.held, partition) {
+            (Some(held), Some(partition)) => Ok(vec![Part::Held(self.held_partition(held, partition)?)]),
+            (Some(held), None) => {
+                let within = |held| self.stores.within(store, held, &self.freshness.position);
+                held.iter().map(|held| within(held).map(Part::Held)).collect()
+            }
+            (None, partition) => {
                 // Also where the thread is asked: it tells who is missing.
                 let held = self.stores.hold(store, partition, &self.freshness)?;
                 let live = |held: HeldPartition| match self.freshness.isolation {
                     Isolation::Committed => Part::Held(held),
                     Isolation::Uncommitted => Part::Live(held.source.partition, self.freshness.clone()),
                 };
-                held.into_iter().map(live).collect()
+                Ok(held.into_iter().map(live).collect())
             }
-        };
-        Ok(QueryRows::new(Arc::clone(&self.stores), store, query, parts, decode))
+        }
     }
 }
 

@@ -8,7 +8,7 @@ use crate::serde::SharedSerde;
 /// window and session stores come without their window.
 pub type KeyPart = Arc<dyn Fn(&[u8]) -> Option<&[u8]> + Send + Sync>;
 
-/// Which task a row of a store belongs to. Only [resharding](crate::reshard) asks.
+/// Which task a row of a store belongs to. [Resharding](crate::reshard) and [queries](crate::query) by key use it.
 ///
 /// ```
 /// use streams_core::DefaultSerde;

@@ -1,4 +1,4 @@
-//! What resharding has to be told about a processor's store.
+//! The placement of a processor's store, for resharding and queries by key.
 
 use std::sync::Arc;
 
@@ -7,8 +7,8 @@ use streams_core::topology::Placement;
 use super::StateStore;
 
 impl<K: 'static, V: 'static> StateStore<K, V> {
-    /// Says that each row lies under the key of the records that it is made of, so that `streams reshard` can move it. Nothing else
-    /// changes. Stores of the DSL's operations need no such word.
+    /// Says that each row lies under the key of the records that it is made of, so that `streams reshard` can move it and a query
+    /// by key needs only one partition. Stores of the DSL's operations need no declaration.
     ///
     /// ```
     /// let balances = streams_dsl::Stores::key_value::<String, i64>("balances").partitioned_by_key();

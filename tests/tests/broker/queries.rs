@@ -1,5 +1,8 @@
 //! Stores of running instances, asked from a thread of the application.
 
+#[path = "queries/placement.rs"]
+mod placement;
+
 use streams_dsl::queries::{HostInfo, StoreRole};
 use streams_dsl::{DefaultSerde, KafkaStreams};
 use streams_testkit::{NewRecord, wait_until};
