@@ -175,6 +175,88 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 15m
 
+  - name: one dropped record for each reason
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="null-key"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="null-value"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="late"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="expired"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="invalid-timestamp"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="unreadable"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="failed"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="unwritable"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="too-large"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="no-partition"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="outdated"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_unpartitioned_records_total{job="ill", instance="a", task_id="0_0"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_thread_refused_records_total{job="ill", instance="a", thread_id="a-1"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_thread_transaction_abort_total{job="ill", instance="a", thread_id="a-1", reason="out-of-range"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="well", instance="b", task_id="0_0", reason="late"}', values: '7x40' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 21m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsLateRecordsDropped", job="ill"}', value: 2 }
+          - { labels: '{alertname="KafkaStreamsRecordsDropped", job="ill"}', value: 5 }
+          - { labels: '{alertname="KafkaStreamsIncompleteRecordsDropped", job="ill"}', value: 3 }
+          - { labels: '{alertname="KafkaStreamsKeylessRecordsDropped", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsOutdatedUpdatesDropped", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsRecordsRefused", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsInputSkipped", job="ill"}', value: 1 }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+
+  - name: a single burst of drops before the first scrape of a new series
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="null-key"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="null-value"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="late"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="expired"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="invalid-timestamp"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="unreadable"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="failed"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="unwritable"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="too-large"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="no-partition"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="outdated"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_unpartitioned_records_total{job="ill", instance="a", task_id="0_0"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_thread_refused_records_total{job="ill", instance="a", thread_id="a-1"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_thread_transaction_abort_total{job="ill", instance="a", thread_id="a-1", reason="out-of-range"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_dropped_records_total{job="well", instance="b", task_id="0_0", reason="late"}', values: '_x20 0x20' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 21m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsLateRecordsDropped", job="ill"}', value: 2 }
+          - { labels: '{alertname="KafkaStreamsRecordsDropped", job="ill"}', value: 5 }
+          - { labels: '{alertname="KafkaStreamsIncompleteRecordsDropped", job="ill"}', value: 3 }
+          - { labels: '{alertname="KafkaStreamsKeylessRecordsDropped", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsOutdatedUpdatesDropped", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsRecordsRefused", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsInputSkipped", job="ill"}', value: 1 }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+
+  - name: drops of a task that is scraped once and then moves away
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="late"}', values: '_x20 5 stale' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 21m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsLateRecordsDropped", job="ill"}', value: 1 }
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+
   - name: a restore that takes long
     interval: 1m
     input_series:

@@ -141,6 +141,106 @@ groups:
           description: "{{ $value | humanize }} records in 5 minutes went to the dead letter topic and into no result. Each carries headers that say where it came from and why."
           runbook_url: docs/guide/src/runbooks.md#poison-pill
 
+      # Loss. `increase` misses a burst that comes before a series' first scrape, so each rule also fires for a series that is new
+      # and above 0.
+      - alert: KafkaStreamsLateRecordsDropped
+        expr: |
+          sum by (job, reason) (
+            increase(kafka_streams_task_dropped_records_total{reason=~"late|expired"}[10m]) > 0
+            or (max_over_time(kafka_streams_task_dropped_records_total{reason=~"late|expired"}[10m]) > 0
+                unless kafka_streams_task_dropped_records_total{reason=~"late|expired"} offset 10m)
+          )
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} drops records as {{ $labels.reason }}"
+          description: "{{ $value | humanize }} records in 10 minutes arrived after their grace period and are missing from the results."
+          runbook_url: docs/guide/src/runbooks.md#dropped-records
+
+      - alert: KafkaStreamsRecordsDropped
+        expr: |
+          sum by (job, reason) (
+            increase(kafka_streams_task_dropped_records_total{reason!~"late|expired|null-key|null-value|no-partition|outdated"}[10m]) > 0
+            or (max_over_time(kafka_streams_task_dropped_records_total{reason!~"late|expired|null-key|null-value|no-partition|outdated"}[10m]) > 0
+                unless kafka_streams_task_dropped_records_total{reason!~"late|expired|null-key|null-value|no-partition|outdated"} offset 10m)
+          )
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} drops records ({{ $labels.reason }})"
+          description: "{{ $value | humanize }} records in 10 minutes could not be processed and are missing from the results."
+          runbook_url: docs/guide/src/runbooks.md#dropped-records
+
+      - alert: KafkaStreamsIncompleteRecordsDropped
+        expr: |
+          sum by (job, reason) (
+            increase(kafka_streams_task_dropped_records_total{reason=~"null-key|null-value|no-partition"}[10m]) > 0
+            or (max_over_time(kafka_streams_task_dropped_records_total{reason=~"null-key|null-value|no-partition"}[10m]) > 0
+                unless kafka_streams_task_dropped_records_total{reason=~"null-key|null-value|no-partition"} offset 10m)
+          )
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} drops incomplete records ({{ $labels.reason }})"
+          description: "{{ $value | humanize }} records in 10 minutes had no key, value or partition where one is needed."
+          runbook_url: docs/guide/src/runbooks.md#dropped-records
+
+      - alert: KafkaStreamsKeylessRecordsDropped
+        expr: |
+          sum by (job) (
+            increase(kafka_streams_task_unpartitioned_records_total[10m]) > 0
+            or (max_over_time(kafka_streams_task_unpartitioned_records_total[10m]) > 0
+                unless kafka_streams_task_unpartitioned_records_total offset 10m)
+          )
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} drops records without a key before a repartition"
+          description: "{{ $value | humanize }} records in 10 minutes had a null key and were not written to the repartition topic."
+          runbook_url: docs/guide/src/runbooks.md#dropped-records
+
+      - alert: KafkaStreamsOutdatedUpdatesDropped
+        expr: |
+          sum by (job) (
+            increase(kafka_streams_task_dropped_records_total{reason="outdated"}[10m]) > 0
+            or (max_over_time(kafka_streams_task_dropped_records_total{reason="outdated"}[10m]) > 0
+                unless kafka_streams_task_dropped_records_total{reason="outdated"} offset 10m)
+          )
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} drops outdated table updates"
+          description: "{{ $value | humanize }} updates in 10 minutes were older than their row. Foreign-key joins do this routinely; silence the alert for them."
+          runbook_url: docs/guide/src/runbooks.md#dropped-records
+
+      - alert: KafkaStreamsRecordsRefused
+        expr: |
+          sum by (job) (
+            increase(kafka_streams_thread_refused_records_total[10m]) > 0
+            or (max_over_time(kafka_streams_thread_refused_records_total[10m]) > 0
+                unless kafka_streams_thread_refused_records_total offset 10m)
+          )
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} drops results that it cannot send"
+          description: "{{ $value | humanize }} records in 10 minutes could not be sent, and the production handler skipped them."
+          runbook_url: docs/guide/src/runbooks.md#dropped-records
+
+      - alert: KafkaStreamsInputSkipped
+        expr: |
+          sum by (job) (
+            increase(kafka_streams_thread_transaction_abort_total{reason="out-of-range"}[10m]) > 0
+            or (max_over_time(kafka_streams_thread_transaction_abort_total{reason="out-of-range"}[10m]) > 0
+                unless kafka_streams_thread_transaction_abort_total{reason="out-of-range"} offset 10m)
+          )
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} skipped input that was no longer in its topic"
+          description: "A position was outside the log and was reset by auto.offset.reset. The log names the partition and the offsets."
+          runbook_url: docs/guide/src/runbooks.md#skipped-input
+
       # State
       - alert: KafkaStreamsRestoreSlow
         expr: sum by (job, instance) (kafka_streams_state_updater_active_restoring_tasks) > 0

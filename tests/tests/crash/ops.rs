@@ -18,7 +18,14 @@ const LIMIT: Duration = Duration::from_secs(120);
 const EMPTY: [&str; 1] = ["Standbys behind"];
 
 /// What fires in an application that is well but for damaged input, which the sample has on purpose.
-const FIRES: [&str; 2] = ["KafkaStreamsDeadLetters", "KafkaStreamsRecordErrors"];
+const FIRES: [&str; 3] = [
+    "KafkaStreamsDeadLetters",
+    "KafkaStreamsRecordErrors",
+    "KafkaStreamsRecordsDropped",
+];
+
+/// The test sends the same departures again and again, so their windows may have closed.
+const MAY_FIRE: &str = "KafkaStreamsLateRecordsDropped";
 
 #[test]
 fn every_panel_shows_something_and_only_the_damaged_records_fire_alerts() {
@@ -67,7 +74,7 @@ fn every_panel_shows_something_and_only_the_damaged_records_fire_alerts() {
         assert_eq!(alert["health"], "ok", "{alert}");
         let state = alert["state"].as_str().unwrap();
         assert!(
-            state == "inactive" || FIRES.contains(&name),
+            state == "inactive" || FIRES.contains(&name) || name == MAY_FIRE,
             "{name} is {state}: {}",
             alert["alerts"]
         );
