@@ -59,8 +59,8 @@ mod error;
 #[doc(hidden)]
 pub mod fuzzing;
 mod health;
+mod instance;
 mod json;
-mod lock;
 mod operations;
 mod prometheus;
 mod remote;
@@ -80,7 +80,7 @@ pub use async_trait::async_trait;
 pub use client::StoresClient;
 pub use error::{AskError, ServerError};
 pub use health::HealthSource;
-pub use lock::topology_lock;
+pub use instance::{dropped_records, topology_lock};
 pub use prometheus::{PrometheusOptions, PrometheusRecorder};
 pub use remote::{RemoteRows, RemoteStore};
 pub use security::Security;

@@ -1,9 +1,11 @@
 //! `streams dlq`: what lies in a dead-letter topic, and back with it.
 
+use std::collections::BTreeMap;
+
 use serde_json::{Value, json};
 use streams_dsl::FailedRecord;
 use streams_dsl::dead_letters::{LetterFate, LetterFilter};
-use streams_dsl::redrive::{Redrive, RedriveReport};
+use streams_dsl::redrive::{Redrive, RedriveOutcome, RedriveRisk};
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
@@ -35,13 +37,19 @@ enum Command {
     /// Sends records back to the topics that they failed in, each once. Says what it would do, unless --apply is given
     ///
     /// They go behind what is there by now and are processed as new ones. The letters stay. Stopped at any moment, it goes on when
-    /// it is run again.
+    /// it is run again. Records that the application would discard, as duplicates or as late, are held back; it exits with 1 then.
     Redrive {
         #[command(flatten)]
         letters: Letters,
         /// Do it
         #[arg(long)]
         apply: bool,
+        /// Let records through the drop_duplicates steps that they passed before they failed; all steps after those run again
+        #[arg(long)]
+        bypass_deduplication: bool,
+        /// Send records even if the application will discard them
+        #[arg(long)]
+        force: bool,
     },
 }
 
@@ -82,27 +90,42 @@ impl Letters {
         if let Some(to_ms) = self.to {
             filter = filter.to_ms(to_ms);
         }
-        Ok(Redrive::new(config).only(filter))
+        let redrive = Redrive::new(config).only(filter);
+        Ok(match application {
+            Some(application) => redrive.topology(application.topology()),
+            None => redrive,
+        })
     }
 }
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
     match &args.command {
         Command::List { letters, limit } => list(&letters.redrive(target, application)?, *limit),
-        Command::Redrive { letters, apply: false } => {
-            let report = letters.redrive(target, application)?.preview().map_err(Failure::of)?;
-            Ok(redriven(&report, "\nNothing was sent: --apply does it."))
-        }
-        Command::Redrive { letters, apply: true } => {
-            let report = letters.redrive(target, application)?.run().map_err(Failure::of)?;
-            Ok(redriven(&report, ""))
+        Command::Redrive {
+            letters,
+            apply,
+            bypass_deduplication,
+            force,
+        } => {
+            let mut redrive = letters.redrive(target, application)?;
+            if *bypass_deduplication {
+                redrive = redrive.bypass_deduplication();
+            }
+            if *force {
+                redrive = redrive.force();
+            }
+            let (outcome, hint) = match apply {
+                true => (redrive.apply(), ""),
+                false => (redrive.plan(|_, _, _| {}), "\nNothing was sent: --apply does it."),
+            };
+            Ok(redriven(&outcome.map_err(Failure::of)?, hint))
         }
     }
 }
 
 fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
     let (mut lines, mut letters, mut more) = (Vec::new(), Vec::new(), 0_u64);
-    let visit = |letter: &FailedRecord, fate: LetterFate| {
+    let visit = |letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>| {
         if fate == LetterFate::LeftOut {
             return;
         }
@@ -116,14 +139,15 @@ fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
             .map_or(String::new(), |id| format!(" [{id}]"));
         let origin = letter.origin();
         lines.push(format!(
-            "{origin}{id} {}: {} ({})",
+            "{origin}{id} {}: {} ({}{})",
             letter.exception,
             letter.message,
-            word(fate)
+            word(fate),
+            risk.map_or(String::new(), |risk| format!(", but such records {risk}"))
         ));
-        letters.push(described(letter, fate));
+        letters.push(described(letter, fate, risk));
     };
-    let report = redrive.list(visit).map_err(Failure::of)?;
+    let report = redrive.plan(visit).map_err(Failure::of)?.report;
     if more > 0 {
         lines.push(format!("… and {more} more: --limit shows them"));
     }
@@ -137,7 +161,7 @@ fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
     })
 }
 
-fn described(letter: &FailedRecord, fate: LetterFate) -> Value {
+fn described(letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>) -> Value {
     json!({
         "topic": &*letter.place.topic,
         "partition": letter.place.partition,
@@ -147,6 +171,7 @@ fn described(letter: &FailedRecord, fate: LetterFate) -> Value {
         "event_id": letter.event_id,
         "timestamp_ms": letter.timestamp_ms,
         "fate": word(fate),
+        "risk": risk.map(ToString::to_string),
     })
 }
 
@@ -160,9 +185,16 @@ fn word(fate: LetterFate) -> &'static str {
     }
 }
 
-fn redriven(report: &RedriveReport, hint: &str) -> Report {
+fn redriven(outcome: &RedriveOutcome, hint: &str) -> Report {
+    let report = &outcome.report;
+    let listed = |risks: &BTreeMap<RedriveRisk, u64>| {
+        let each = risks
+            .iter()
+            .map(|(risk, records)| json!({ "risk": risk.to_string(), "records": records }));
+        each.collect::<Value>()
+    };
     Report {
-        text: format!("{report}{hint}"),
+        text: format!("{outcome}{hint}"),
         json: json!({
             "applied": report.is_done,
             "topic": report.topic,
@@ -171,7 +203,9 @@ fn redriven(report: &RedriveReport, hint: &str) -> Report {
             "left_out": report.left_out,
             "without_record": report.without_record,
             "without_topic": report.without_topic,
+            "held_back": listed(&outcome.held_back),
+            "sent_at_risk": listed(&outcome.sent_at_risk),
         }),
-        is_fine: report.without_topic.is_empty(),
+        is_fine: report.without_topic.is_empty() && outcome.held_back.is_empty() && outcome.sent_at_risk.is_empty(),
     }
 }

@@ -1,9 +1,14 @@
 //! `streams doctor`: what is wrong, or will be.
 
-use streams_dsl::inspect::{Examination, Finding, IdField, Severity};
+use std::time::Duration;
+
+use streams_dsl::inspect::{DroppedRecords, Examination, Finding, IdField, Inspector, Severity};
 
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
+
+/// How long an instance may take to answer.
+const INSTANCE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Looks for what is wrong with the application, its topics, brokers and settings, or will be
 ///
@@ -26,6 +31,13 @@ pub(crate) struct Args {
     /// Where the ids of events stand in the inputs: key, value, header:NAME, or a field of a JSON value
     #[arg(long, value_name = "FIELD")]
     id: Option<IdField>,
+    /// An instance whose own counts of dropped records are read too, by the URL of its HTTP port; may be repeated. Its token
+    /// is read from `INSTANCE_TOKEN`
+    #[arg(long, value_name = "URL")]
+    instance: Vec<String>,
+    /// Dropped records are a warning or an error if the last one is more recent than this, otherwise a note
+    #[arg(long, value_name = "HOURS", default_value_t = DroppedRecords::RECENT_MS / 3_600_000)]
+    drops_within: i64,
 }
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
@@ -36,18 +48,52 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         sample: args.sample,
         id: args.id.clone(),
     };
-    let facts = target
-        .inspector(application)?
-        .examine(&examination)
-        .map_err(Failure::of)?;
-    let findings = facts.findings();
+    let inspector = target.inspector(application)?;
+    let facts = inspector.examine(&examination).map_err(Failure::of)?;
+    let mut findings = facts.findings();
+    findings.extend(drops(args, &inspector, &facts.application_id, facts.now_ms));
+    findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
     let topics = facts.topics.len();
-    let text = match findings.is_empty() {
+    let mut text = match findings.is_empty() {
         true => format!("{topics} topics, the group, its transactions and settings were looked at: nothing is wrong."),
         false => findings.iter().map(told).collect::<Vec<_>>().join("\n\n"),
     };
+    if args.instance.is_empty() {
+        text.push_str("\nNot checked: records dropped by global tables or refused when sending. --instance URL reads those counts.");
+    }
     let is_fine = findings.iter().all(|finding| finding.severity == Severity::Note);
     Report::of(&findings, text, is_fine)
+}
+
+/// Returns the findings about dropped records: from the committed offsets, and from each `--instance`.
+fn drops(args: &Args, inspector: &Inspector, application_id: &str, now_ms: i64) -> Vec<Finding> {
+    let committed = match inspector.dropped_records() {
+        Ok(Some(dropped)) => Ok(dropped),
+        Ok(None) => Err((Severity::Note, "the group has no committed offsets".to_owned())),
+        Err(error) => Err((Severity::Warning, error.to_string())),
+    };
+    let of_instances = args.instance.iter().map(|url| {
+        let dropped = of_instance(url).map_err(|error| (Severity::Warning, error.to_string()));
+        (url.as_str(), dropped)
+    });
+    let within_ms = args.drops_within.saturating_mul(3_600_000);
+    let mut findings = Vec::new();
+    for (subject, dropped) in std::iter::once((application_id, committed)).chain(of_instances) {
+        match dropped {
+            Ok(all) => findings.extend(all.iter().map(|one| Finding::of_drops(subject, one, now_ms, within_ms))),
+            Err((severity, cause)) => findings.push(Finding::of_unknown_drops(subject, severity, &cause)),
+        }
+    }
+    findings
+}
+
+fn of_instance(url: &str) -> Result<Vec<DroppedRecords>, streams_dsl::BoxError> {
+    let mut security = streams_http::Security::default();
+    if let Ok(token) = std::env::var("INSTANCE_TOKEN") {
+        security = security.bearer_token(&token);
+    }
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    Ok(runtime.block_on(streams_http::dropped_records(url, &security, INSTANCE_TIMEOUT))?)
 }
 
 fn told(finding: &Finding) -> String {

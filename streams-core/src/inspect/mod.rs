@@ -6,23 +6,27 @@
 
 mod audit;
 mod card;
+pub(crate) mod committed;
 pub mod doctor;
 mod explain;
 mod id_field;
 mod lag;
 mod log;
 mod permissions;
+pub(crate) mod redrive;
 mod reset;
 mod tasks;
 mod transactions;
 
 pub use audit::{Audit, AuditReport, IdCount};
 pub use card::{Card, CardOutput, CardStore};
+pub use committed::committed_drops;
 pub use explain::{Effect, Explainer, InputRecord, in_task_order};
 pub use id_field::IdField;
 pub use lag::{LagReport, LogEnds, PartitionLag};
 pub use log::{Ledger, RecordState};
 pub use permissions::{Permission, Resource};
+pub use redrive::{RedriveCheck, RedriveRisk};
 pub use reset::{MovedOffset, OwnTopics, ResetPlan};
 pub use tasks::{GroupReport, MemberReport};
 pub use transactions::{Holder, TransactionReport};

@@ -11,6 +11,7 @@
 pub(crate) mod activity;
 mod describe;
 mod docs;
+pub(crate) mod drops;
 pub(crate) mod failures;
 pub mod meters;
 #[cfg(any(feature = "kafka", test))]
@@ -31,6 +32,7 @@ mod tests;
 pub use activity::{InputActivity, NodeActivity, StoreSize, TaskActivity};
 pub use describe::describe;
 pub use docs::render_documentation;
+pub use drops::DroppedRecords;
 pub use failures::RecordFailure;
 pub use samples::Samples;
 pub use table::*;

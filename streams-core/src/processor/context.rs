@@ -253,7 +253,7 @@ impl TaskContext {
             topic: Arc::clone(&self.current.topic),
             partition: self.current.partition,
             offset: self.current.offset,
-            headers: self.current.headers.clone(),
+            headers: self.headers_of_failed_record(),
             node: node.map(str::to_owned),
             task: self.task,
             timestamp_ms: self.current.timestamp_ms,

@@ -37,9 +37,10 @@ impl ErrorStage {
 pub struct TaskCounters {
     /// Records taken from the input queues (`process-total`).
     pub processed_records: u64,
-    /// Records dropped: null keys or values, late records, bad records let pass (`dropped-records-total`).
+    /// Records dropped: null keys or values, late records, bad records let pass. Counted as Java counts
+    /// `dropped-records-total`.
     pub dropped_records: u64,
-    /// The same by [`DropReason`].
+    /// The same by [`DropReason`] (`dropped-records-total`), plus the records that Java's operators lose without counting them.
     pub dropped_by: [u64; DropReason::ALL.len()],
     /// Records left out before a repartition topic, because a null key belongs to no partition. Not in Java, which leaves
     /// them out silently; they are not in `dropped_records`.
@@ -71,9 +72,19 @@ pub struct TaskCounters {
 }
 
 impl TaskCounters {
+    /// Returns the number of records dropped for a reason.
+    #[must_use]
+    pub fn dropped_for(&self, reason: DropReason) -> u64 {
+        self.dropped_by.get(reason as usize).copied().unwrap_or(0)
+    }
+
     /// A record goes no further.
     pub(crate) fn count_dropped(&mut self, reason: DropReason) {
         self.dropped_records += 1;
+        self.count_reason(reason);
+    }
+
+    pub(super) fn count_reason(&mut self, reason: DropReason) {
         if let Some(count) = self.dropped_by.get_mut(reason as usize) {
             *count += 1;
         }

@@ -1,9 +1,15 @@
-//! Records that go no further: each is counted by its reason, and told in the log.
+//! Records that go no further: each is counted by its reason, logged, and added to the totals that the task commits.
+
+mod deduplication;
+mod history;
 
 use std::fmt;
 use std::sync::Arc;
 
-use super::TaskContext;
+use super::{OperatorTime, TaskContext};
+use crate::TaskId;
+use crate::inspect::committed::drop_keys;
+use crate::metrics::drops::{SKIPPED_INPUT, UNPARTITIONED};
 
 /// One line for a reason at once, then one a minute with how many there were: a stream of late records must not fill a disk.
 const TOLD_EVERY_MS: i64 = 60_000;
@@ -107,6 +113,8 @@ struct Untold {
     topic: Arc<str>,
     partition: i32,
     offset: i64,
+    /// The committed entries of the reason: its total and the time of its last drop.
+    committed: Option<[OperatorTime; 2]>,
 }
 
 /// What the log is still to hear of.
@@ -116,6 +124,7 @@ pub(super) struct DropLog {
     /// Left out before repartition topics, which `dropped-records-total` does not count.
     unpartitioned: Untold,
     waits: bool,
+    deduplication: deduplication::Deduplication,
 }
 
 impl Default for DropLog {
@@ -126,11 +135,22 @@ impl Default for DropLog {
             topic: Arc::from(""),
             partition: -1,
             offset: -1,
+            committed: None,
         };
         DropLog {
             reasons: std::array::from_fn(|_| none.clone()),
             unpartitioned: none,
             waits: false,
+            deduplication: deduplication::Deduplication::default(),
+        }
+    }
+}
+
+impl DropLog {
+    fn of(&mut self, reason: Option<DropReason>) -> &mut Untold {
+        match reason.and_then(|reason| self.reasons.get_mut(reason as usize)) {
+            Some(untold) => untold,
+            None => &mut self.unpartitioned,
         }
     }
 }
@@ -168,6 +188,13 @@ impl TaskContext {
         self.note_dropped(Some(reason));
     }
 
+    /// As [`drop_record`](Self::drop_record), for a record that Java's operator loses without counting it. It is left out of
+    /// [`TaskCounters::dropped_records`](super::TaskCounters::dropped_records), which stays comparable with Java's total.
+    pub fn count_loss(&mut self, reason: DropReason) {
+        self.counters.count_reason(reason);
+        self.note_dropped(Some(reason));
+    }
+
     /// The record in hand has a null key, which belongs to no partition of the repartition topic that it should go to. It has a
     /// counter of its own, `unpartitioned-records-total`: Java does not count these.
     pub fn leave_unpartitioned(&mut self) {
@@ -175,18 +202,31 @@ impl TaskContext {
         self.note_dropped(None);
     }
 
+    /// Adds offsets that the task's input had lost before they were read to the committed totals.
+    pub(crate) fn count_skipped_input(&mut self, offsets: i64) {
+        let [total, last] = drop_keys(self.task(), SKIPPED_INPUT).map(|key| self.operator_time(&key));
+        self.observe(total, self.observed(total).max(0).saturating_add(offsets));
+        self.observe(last, self.now_ms);
+    }
+
     fn note_dropped(&mut self, reason: Option<DropReason>) {
-        let name = reason.map_or("unpartitioned", DropReason::name);
-        let untold = match reason.map(|reason| self.drops.reasons.get_mut(reason as usize)) {
-            Some(Some(untold)) => untold,
-            _ => &mut self.drops.unpartitioned,
-        };
+        let name = reason.map_or(UNPARTITIONED, DropReason::name);
+        let untold = self.drops.of(reason);
         untold.records += 1;
         if !Arc::ptr_eq(&untold.topic, &self.current.topic) {
             untold.topic = Arc::clone(&self.current.topic);
         }
         (untold.partition, untold.offset) = (self.current.partition, self.current.offset);
+        let committed = untold.committed;
         self.drops.waits |= untold.tell(name, self.now_ms);
+        if self.task() == TaskId::GLOBAL {
+            return;
+        }
+        let [total, last] =
+            committed.unwrap_or_else(|| drop_keys(self.task(), name).map(|key| self.operator_time(&key)));
+        self.drops.of(reason).committed = Some([total, last]);
+        self.observe(total, self.observed(total).max(0).saturating_add(1));
+        self.observe(last, self.now_ms);
     }
 
     /// Tells what was dropped since the last line of its reason, when that is a minute old; `at_the_end` at once.
@@ -195,7 +235,7 @@ impl TaskContext {
             return;
         }
         let now_ms = if at_the_end { i64::MAX } else { self.now_ms };
-        let mut waits = self.drops.unpartitioned.tell("unpartitioned", now_ms);
+        let mut waits = self.drops.unpartitioned.tell(UNPARTITIONED, now_ms);
         for (untold, reason) in self.drops.reasons.iter_mut().zip(DropReason::ALL) {
             waits |= untold.tell(reason.name(), now_ms);
         }

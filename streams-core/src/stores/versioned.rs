@@ -2,7 +2,7 @@
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use streams_state::{Direction, Version, VersionPut, VersionRow};
 
@@ -13,7 +13,7 @@ use super::typed::Update;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
 use crate::murmur3::hash128;
-use crate::processor::{DropReason, TaskContext};
+use crate::processor::{Downstream, DropReason, TaskContext};
 use crate::serde::{SerdeError, SharedSerde};
 use crate::{Change, Headers, Record};
 
@@ -35,6 +35,8 @@ pub struct VersionedStore<K, V> {
     base: StoreBuilder,
     send_old: Cell<bool>,
     value_buffer: RefCell<Vec<u8>>,
+    /// Weak, because the nodes downstream of a listener may use this store.
+    on_expired: RefCell<Vec<Weak<dyn Downstream<K, Option<V>>>>>,
 }
 
 impl<K: 'static, V: 'static> VersionedStore<K, V> {
@@ -46,6 +48,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             base,
             send_old: Cell::new(false),
             value_buffer: RefCell::default(),
+            on_expired: RefCell::default(),
         }
     }
 
@@ -58,6 +61,12 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
     /// Whether changes carry the newest value before them.
     pub fn set_send_old(&self, send_old: bool) {
         self.send_old.set(send_old);
+    }
+
+    /// Passes the updates that [`put`](Self::put) and [`update`](Self::update) reject as older than the history to `listener`,
+    /// for as long as the caller keeps it alive.
+    pub fn on_expired(&self, listener: &Rc<dyn Downstream<K, Option<V>>>) {
+        self.on_expired.borrow_mut().push(Rc::downgrade(listener));
     }
 
     /// Adds a version that is valid from `from_ms` to the begin of the next one; `None` is a tombstone. What is older than
@@ -84,6 +93,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         value: Option<V>,
         record: Record<'_, KR, VR>,
     ) -> ProcessResult<Update<V>> {
+        let record = record.with_key(key).with_value(&());
         let Some(key) = self.base.encode_key(cx, &self.key, key)? else {
             return Ok(Update::NullKey);
         };
@@ -91,7 +101,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             true => self.latest(cx, &key)?.map(|old| old.value),
             false => None,
         };
-        self.put_change(cx, &key, value, old, record.timestamp_ms)
+        self.put_change(cx, &key, value, old, record)
     }
 
     /// Replaces the newest version by what `change` makes of it, as [`TypedStore::update`](super::TypedStore::update)
@@ -109,6 +119,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             Option<ValueAndTimestamp<V>>,
         ) -> ProcessResult<Option<Option<ValueAndTimestamp<V>>>>,
     ) -> ProcessResult<Update<V>> {
+        let record = record.with_key(key).with_value(&());
         let Some(key) = self.base.encode_key(cx, &self.key, key)? else {
             return Ok(Update::NullKey);
         };
@@ -124,7 +135,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
             Some(after) => (Some(after.value), after.timestamp_ms),
             None => (None, before_ms),
         };
-        self.put_change(cx, &key, value, old, from_ms)
+        self.put_change(cx, &key, value, old, record.with_timestamp(from_ms))
     }
 
     fn put_change(
@@ -133,11 +144,17 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         key: &[u8],
         value: Option<V>,
         old: Option<V>,
-        from_ms: i64,
+        record: Record<'_, K, ()>,
     ) -> ProcessResult<Update<V>> {
+        let from_ms = record.timestamp_ms;
         let put = self.put_encoded(cx, key, value.as_ref(), from_ms)?;
         let is_latest = match put {
-            VersionPut::Expired => return Ok(Update::Skipped),
+            VersionPut::Expired => {
+                for listener in self.on_expired.borrow().iter().filter_map(Weak::upgrade) {
+                    listener.process(cx, record.with_value(&value))?;
+                }
+                return Ok(Update::Skipped);
+            }
             VersionPut::Latest => true,
             VersionPut::Before(_) => false,
         };
@@ -178,6 +195,7 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         } else if let Some(changelog) = &self.base.changelog {
             changelog.log(cx, key, bytes, from_ms, Headers::empty())?;
         }
+        cx.note_version(&self.base.name, from_ms);
         *self.value_buffer.borrow_mut() = buffer;
         meter.done(StoreOp::Put, started);
         Ok(put)

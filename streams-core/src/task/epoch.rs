@@ -105,7 +105,7 @@ impl Task {
             partition_time_ms: (queue.partition_time_ms >= 0).then_some(queue.partition_time_ms),
             entries: clocks.map(|(key, time)| (key.into(), time)).collect(),
         };
-        self.mark_changelogs(&mut metadata, &|_| None);
+        metadata.before_reports(|metadata| self.mark_changelogs(metadata, &|_| None));
         Ok(CommittedOffset {
             topic_partition: queue.topic_partition.clone(),
             offset,

@@ -99,6 +99,11 @@ impl Task {
         let (partition_times, operator_times) = committed_times(&inputs, &cx.state)?;
         let stream_time_ms = partition_times.iter().copied().max().unwrap_or(-1);
         cx.set_committed_times(operator_times, stream_time_ms, repeats);
+        for input in &inputs {
+            if let Some((committed, _)) = input.committed.as_ref().filter(|(at, _)| *at < input.start_offset) {
+                cx.count_skipped_input(input.start_offset - committed);
+            }
+        }
         let (stores, changelogs, source_changelogs) = make_stores(topology, plan, &mut cx, first_slot, &budget)?;
         let mut graph = BuiltGraph::default();
         let sources = make_nodes(topology, plan, &stores, &mut cx, &mut graph)?;

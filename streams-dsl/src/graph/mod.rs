@@ -14,8 +14,8 @@ use streams_state::StoreKind;
 use crate::names::Names;
 
 pub(crate) use node::{
-    Companion, FilterFactory, GlobalTable, GraphNode, Kind, NodeFlags, NodeId, OneStoreJoin, Processor, Repartition,
-    RetryTier, Source, TableSource,
+    Companion, FilterFactory, GlobalTable, GraphNode, Kind, LateOutlet, NodeFlags, NodeId, OneStoreJoin, Processor,
+    Repartition, RetryTier, Source, TableSource,
 };
 
 /// The recorded graph, shared by the builder and all handles.
@@ -45,6 +45,8 @@ pub(crate) struct Graph {
     pub(crate) copartitions: Vec<Vec<NodeId>>,
     /// Repartitions made for joins under a generated name, by the node they follow: a second join uses the same one.
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,
+    /// Where `late` can attach a stream.
+    pub(crate) late_outlets: Vec<LateOutlet>,
     /// What was found wrong so far.
     pub(crate) findings: Vec<TopologyError>,
 }

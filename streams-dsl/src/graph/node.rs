@@ -27,6 +27,21 @@ pub(crate) struct GraphNode {
     pub(crate) one_store_join: Option<Arc<OneStoreJoin>>,
 }
 
+/// Where the late records of one input of a step can be read. It adds nothing to the topology until `late` is called.
+#[derive(Clone)]
+pub(crate) struct LateOutlet {
+    /// The node of the stream or table that the step returned.
+    pub(crate) result: NodeId,
+    /// The node of the input stream as the caller passed it, before any repartition.
+    pub(crate) input: NodeId,
+    /// The node that drops the records.
+    pub(crate) parent: NodeId,
+    /// The sources whose partitions the records are in at that node.
+    pub(crate) sources: Vec<NodeId>,
+    /// The child that receives them.
+    pub(crate) kind: Kind,
+}
+
 /// What the optimizer needs to put a self join on one store.
 pub(crate) struct OneStoreJoin {
     /// The nodes that store each side; the first stays.
@@ -37,6 +52,8 @@ pub(crate) struct OneStoreJoin {
     pub(crate) store: Arc<str>,
     /// The store of records without a partner, which goes: a record always meets itself.
     pub(crate) shared: Option<Arc<str>>,
+    /// Replaces the factory of the storing node that stays: the other side's clock is its own.
+    pub(crate) storing: Arc<dyn NodeFactory>,
     /// Makes the node that takes the merge's place.
     pub(crate) factory: Arc<dyn NodeFactory>,
 }

@@ -119,6 +119,11 @@ impl Optimizer {
                 node.parents = vec![this];
                 node.kind = Processor::using(Arc::clone(&join.factory), vec![Arc::clone(&join.store)]);
             }
+            if let Some(Kind::Processor(storing)) = self.graph.node_mut(this).map(|node| &mut node.kind) {
+                storing.factory = Arc::clone(&join.storing);
+            }
+            // The right side's late records are the left side's.
+            self.replace(other, this);
             for gone in [other, join.joins[0], join.joins[1]] {
                 self.remove(gone);
             }

@@ -102,6 +102,7 @@ where
         let node = Aggregate {
             name: builder.name(),
             children,
+            late: builder.late_children::<K, V>()?,
             store,
             value: Arc::clone(&value),
             row: Arc::clone(&row),
@@ -113,6 +114,7 @@ where
 struct Aggregate<K: 'static, V, A, F> {
     name: Arc<str>,
     children: Rc<Children<K, Change<A>>>,
+    late: Children<K, V>,
     store: TableStore<K, A>,
     value: SharedSerde<V>,
     row: Arc<F>,
@@ -129,6 +131,7 @@ where
         }
         // Of a deleted row too, of which the store keeps no time.
         let mut time = record.timestamp_ms;
+        let expired = cx.counters.dropped_for(DropReason::Expired);
         let update = self.store.update(cx, record.key, record, |cx, before| {
             let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
             time = timestamp_ms;
@@ -140,6 +143,7 @@ where
                 cx.drop_record(DropReason::NullKey);
                 Ok(())
             }
+            Update::Skipped if cx.counters.dropped_for(DropReason::Expired) > expired => self.late.forward(cx, record),
             Update::Skipped | Update::Deferred => Ok(()),
             Update::Changed(change, _) => self
                 .children

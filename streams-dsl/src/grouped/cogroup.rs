@@ -12,9 +12,9 @@ use super::KGroupedStream;
 use super::emission::Clocks;
 use super::store::{Added, Seed, some_unless_null, typed_view};
 use super::windowed::{WindowKind, sizes};
-use super::{aggregate, session_aggregate, windowed_aggregate};
+use super::{aggregate, late, session_aggregate, windowed_aggregate};
 use crate::config::Materialized;
-use crate::graph::{Companion, Graph, NodeId, Processor};
+use crate::graph::{Companion, Graph, LateOutlet, NodeId, Processor};
 use crate::ktable::{KTable, TableFlags, View};
 use crate::names::Step;
 use crate::node::{PassThrough, factory};
@@ -180,6 +180,11 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                 added.companions = named
                     .map(|(at, node)| (Companion::Node(*node), format!("-cogroup-agg-{at}")))
                     .collect();
+            }
+            if materialized.history.is_some() || !matches!(shape, Shape::KeyValue) {
+                for ((input, parent), (_, sources)) in inputs.iter().zip(&nodes).zip(&parents) {
+                    input.offer_late(graph, (*parent, node), sources, shape);
+                }
             }
             let mut sources: Vec<NodeId> = Vec::new();
             for source in parents.into_iter().flat_map(|(_, sources)| sources) {
@@ -379,6 +384,8 @@ trait Input<K, A>: Send + Sync {
     /// The node that the aggregation reads, and the sources of what that gives.
     fn parent(&self, graph: &mut Graph, store: &str) -> (NodeId, Vec<NodeId>);
     fn factory(&self, seed: Seed, how: &How<K, A>, key: &SharedSerde<K>) -> Arc<dyn NodeFactory>;
+    /// Declares where this input's late records can be read: at its aggregating node, for the cogroup's merge node.
+    fn offer_late(&self, graph: &mut Graph, nodes: (NodeId, NodeId), sources: &[NodeId], shape: Shape);
 }
 
 struct TypedInput<K, V, F> {
@@ -404,6 +411,19 @@ where
 
     fn parent(&self, graph: &mut Graph, store: &str) -> (NodeId, Vec<NodeId>) {
         self.grouped.input(graph, store)
+    }
+
+    fn offer_late(&self, graph: &mut Graph, (parent, result): (NodeId, NodeId), sources: &[NodeId], shape: Shape) {
+        match shape {
+            Shape::KeyValue => self.grouped.stream.offer_late(graph, (parent, result), sources),
+            Shape::Window { .. } | Shape::Session { .. } => graph.late_outlets.push(LateOutlet {
+                result,
+                input: self.grouped.stream.node,
+                parent,
+                sources: sources.to_vec(),
+                kind: late::missed_windows::<K, V>(),
+            }),
+        }
     }
 
     fn factory(&self, seed: Seed, how: &How<K, A>, key: &SharedSerde<K>) -> Arc<dyn NodeFactory> {

@@ -46,6 +46,13 @@ pub(super) struct OpenClocks {
 pub(super) type Ends = (i64, i64);
 
 impl OpenClocks {
+    /// Declares the cutoff of windows that end at their last record: sessions and sliding windows.
+    pub(super) fn add_late_cutoff(self, cx: &mut TaskContext, closing: Closing) {
+        cx.add_late_cutoff(self.observed, move |time_ms| {
+            closing.last_closed_end_ms(time_ms).saturating_add(1)
+        });
+    }
+
     /// The ends of windows that are closed and not emitted, which are emitted with this; `None` where there can be none.
     pub(super) fn take_closed(self, cx: &mut TaskContext, closing: Closing) -> Option<Ends> {
         let emitted = self.emitted?;

@@ -1,4 +1,4 @@
-//! `late`: the records that a windowed aggregation dropped, as a stream of their own.
+//! `late`: the records that an aggregation dropped, as a stream of their own.
 
 use std::any::TypeId;
 use std::sync::Arc;
@@ -7,12 +7,12 @@ use streams_core::processor::{Children, Downstream, DropReason, TaskContext};
 use streams_core::{ProcessResult, Record, Window, Windowed};
 
 use super::KGroupedStream;
+use super::cogroup::{SessionWindowedCogroupedKStream, TimeWindowedCogroupedKStream};
 use super::session::SessionWindowedKStream;
 use super::windowed::TimeWindowedKStream;
-use crate::graph::Processor;
-use crate::kstream::KStream;
+use crate::graph::{Kind, Processor};
+use crate::kstream::{KStream, add_late};
 use crate::ktable::KTable;
-use crate::names::Step;
 use crate::node::{Parts, factory};
 
 /// The key of a record and the window that it missed: a type of its own, so that an aggregation can tell the children that
@@ -84,24 +84,82 @@ impl<K: 'static, V: 'static> SessionWindowedKStream<K, V> {
     }
 }
 
+impl<K: 'static, A: 'static> TimeWindowedCogroupedKStream<K, A> {
+    /// Returns the records of `input` that the aggregation `table` drops as late, as [`TimeWindowedKStream::late`] does. `input`
+    /// must be one of the cogrouped streams.
+    ///
+    /// ```
+    /// # use streams_dsl::doctest::*;
+    /// run(|b| {
+    ///     let (bought, sold) = (b.stream::<String, i64>("bought").group_by_key(), b.stream::<String, i64>("sold").group_by_key());
+    ///     let both = bought.cogroup(|_, n, sum: i64| sum + n).cogroup(&sold, |_, n, sum| sum - n);
+    ///     let hourly = both.windowed_by(TimeWindows::of(HOUR));
+    ///     hourly.late(&hourly.aggregate(|| 0, "hourly-stock"), &sold).to("late-sales")
+    /// })
+    /// .pipe("sold", [("tea", 2, at(3_600_000)), ("tea", 5, at(0))])
+    /// .gives("late-sales", [(window("tea", 0), 5, at(0))]);
+    /// ```
+    #[must_use]
+    pub fn late<V: 'static>(
+        &self,
+        table: &KTable<Windowed<K>, A>,
+        input: &KGroupedStream<K, V>,
+    ) -> KStream<Windowed<K>, V> {
+        input.late_in(
+            table,
+            "`late` takes the table that a windowed cogroup made, and one of the cogrouped streams",
+        )
+    }
+}
+
+impl<K: 'static, A: 'static> SessionWindowedCogroupedKStream<K, A> {
+    /// Returns the records of `input` that the aggregation `table` drops as late; see [`TimeWindowedCogroupedKStream::late`].
+    #[must_use]
+    pub fn late<V: 'static>(
+        &self,
+        table: &KTable<Windowed<K>, A>,
+        input: &KGroupedStream<K, V>,
+    ) -> KStream<Windowed<K>, V> {
+        input.late_in(
+            table,
+            "`late` takes the table that a windowed cogroup made, and one of the cogrouped streams",
+        )
+    }
+}
+
+impl<K: 'static, V: 'static> KGroupedStream<K, V> {
+    /// Returns the records that the aggregation or cogroup `table` drops because its versioned store rejects the update as older
+    /// than its history. See [`KStream::late`].
+    #[must_use]
+    pub fn late<A: 'static>(&self, table: &KTable<K, A>) -> KStream<K, V> {
+        self.late_in(
+            table,
+            "`late` takes a versioned table that an aggregation of this grouped stream made",
+        )
+    }
+
+    fn late_in<KT, A>(&self, table: &KTable<KT, A>, problem: &str) -> KStream<KT, V> {
+        let serdes = (Some(Arc::clone(&table.key)), Some(Arc::clone(&self.value)));
+        self.stream.late_for((&table.builder, table.node), serdes, problem)
+    }
+}
+
+/// Returns the child of a windowed aggregation that receives its late records.
+pub(super) fn missed_windows<K: 'static, V: 'static>() -> Kind {
+    Processor::stateless(factory::<Missed<K>, V, Windowed<K>, V, _>(Late))
+}
+
 fn late_of<K: 'static, V: 'static, A: 'static>(
     grouped: &KGroupedStream<K, V>,
     table: &KTable<Windowed<K>, A>,
 ) -> KStream<Windowed<K>, V> {
-    let factory = factory::<Missed<K>, V, Windowed<K>, V, _>(Late);
     let same_builder = grouped.stream.builder.same_as(&table.builder);
     let node = table.builder.with(|graph| {
         let flags = graph.node(table.node).map(|node| node.flags).unwrap_or_default();
         if !same_builder || flags.hands_late_on != Some(TypeId::of::<(K, V)>()) {
             graph.found("`late` takes the table that an aggregation of this windowed stream made, and nothing that follows from it");
         }
-        let name = graph.names.node(Step::Late, None);
-        let node = graph.add(name, &[table.node], Processor::stateless(factory));
-        if let Some(added) = graph.node_mut(node) {
-            // A repartition below can't move above: keys and values are those that are made here.
-            added.flags.key_changing = true;
-        }
-        node
+        add_late(graph, table.node, missed_windows::<K, V>())
     });
     KStream {
         builder: table.builder.clone(),

@@ -51,6 +51,7 @@ where
             retention_ms: parts.retention_ms,
         };
         store.keep_from(move |cx| lifetime.live_from_ms(cx, clocks));
+        clocks.add_late_cutoff(builder.context(), parts.windows.closing());
         let pending = Rc::new(PendingWindows::new(Rc::clone(&store)));
         if clocks.emitted.is_some() {
             let (pending, closing) = (Rc::clone(&pending), parts.windows.closing());

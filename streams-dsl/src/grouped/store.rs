@@ -80,6 +80,9 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
             if let (Some(added), false) = (graph.node_mut(node), matches!(shape, Shape::KeyValue)) {
                 added.flags.hands_late_on = Some(TypeId::of::<(K, V)>());
             }
+            if materialized.history.is_some() {
+                self.stream.offer_late(graph, (node, node), &sources);
+            }
             Added {
                 node,
                 sources,

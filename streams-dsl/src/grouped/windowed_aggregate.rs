@@ -132,6 +132,8 @@ where
             retention_ms: parts.retention_ms,
         };
         store.keep_from(move |cx| lifetime.live_from_ms(cx, clocks));
+        let cutoff = move |time_ms| last_closed_end_ms(windows, time_ms);
+        builder.context().add_late_cutoff(clocks.observed, cutoff);
         let node = Rc::new(WindowedAggregate {
             name: builder.name(),
             meter: builder.meter(),
@@ -147,6 +149,21 @@ where
         WallClock::watch(parts.wall, builder, &node, clocks, windows.closing());
         Ok(AnyNode::new::<K, V>(node))
     })
+}
+
+/// Returns the event time before which a record misses a window at this stream time.
+fn last_closed_end_ms(windows: impl Enumerable, stream_time_ms: i64) -> i64 {
+    // The windows that contain the close time are the earliest open ones.
+    let (close_ms, mut open) = (windows.closing().close_time_ms(stream_time_ms).max(0), Vec::new());
+    let _ = windows.try_each(close_ms, |window| {
+        open.push(window);
+        if open.len() < 2 { Ok(()) } else { Err(()) }
+    });
+    match open.as_slice() {
+        [only] if close_ms > 0 => only.start_ms,
+        [first, _] if first.start_ms > 0 => first.end_ms.saturating_sub(windows.advance_ms()),
+        _ => 0,
+    }
 }
 
 /// How long rows live.
@@ -200,12 +217,18 @@ where
         // Stream time moves first: a record can close windows that it does not belong to.
         let observed = cx.observe(self.clocks.observed, record.timestamp_ms);
         let closing = self.windows.closing();
+        let mut has_window = false;
         self.windows.try_each(record.timestamp_ms, |window| {
+            has_window = true;
             if closing.is_closed(window.end_ms, observed) {
                 return late::miss(&self.late, cx, window, record);
             }
             self.update(cx, window, record)
         })?;
+        if !has_window {
+            // It is before the start of an unlimited window.
+            cx.count_loss(DropReason::InvalidTimestamp);
+        }
         match self.clocks.take_closed(cx, closing) {
             Some(ends) => self.emit(cx, ends, record.headers),
             None => Ok(()),
@@ -275,6 +298,21 @@ impl Shape {
 mod tests {
     use super::*;
     use crate::{HOUR, MINUTE, TimeWindows};
+
+    #[test]
+    fn the_cutoff_separates_records_that_miss_a_window_from_those_that_do_not() {
+        let of = |size_ms: u32, advance_ms: u32| {
+            TimeWindows::of(size_ms * crate::MILLISECOND).advance_by(advance_ms * crate::MILLISECOND)
+        };
+        for windows in [of(10, 10), of(10, 5), of(10, 3).grace(4 * crate::MILLISECOND)] {
+            for (stream_time_ms, time_ms) in (0..50).flat_map(|now| (0..=now).map(move |time| (now, time))) {
+                let is_closed = |window: Window| windows.closing().is_closed(window.end_ms, stream_time_ms);
+                let missed = windows.try_each(time_ms, |window| if is_closed(window) { Err(()) } else { Ok(()) });
+                let is_before = time_ms < last_closed_end_ms(windows, stream_time_ms);
+                assert_eq!(missed.is_err(), is_before, "{windows:?} {stream_time_ms} {time_ms}");
+            }
+        }
+    }
 
     #[test]
     fn a_row_lives_as_long_as_its_window_is_open_whatever_the_retention() {

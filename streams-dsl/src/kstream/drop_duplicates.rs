@@ -1,11 +1,12 @@
 //! `drop_duplicates`: the first record of each key, or of each id.
 
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core::processor::{
-    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext,
+    AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, OperatorTime, TaskContext, catch_user,
 };
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::stores::{Direction, ValueAndTimestamp, WindowEnds, WindowStore};
@@ -77,6 +78,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// behind the operator's stream time (the highest event time it has seen) is dropped and counted, because its
     /// duplicates may be forgotten; so what passes is never a duplicate. Duplicates are not counted as dropped. Null keys
     /// are dropped and counted. If keys may have changed, the stream goes through a repartition topic first.
+    /// [`late`](Self::late) returns the late records.
     ///
     /// ```
     /// # use streams_dsl::doctest::*;
@@ -174,7 +176,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let node = self.builder.with(|graph| {
             let name = graph.names.node(Step::DropDuplicates, None);
             let kind = Processor::with_store(parts.factory::<K, V>(), definition, [clock]);
-            graph.add(name, &[stream.node], kind)
+            let node = graph.add(name, &[stream.node], kind);
+            self.offer_late(graph, (node, node), &stream.sources);
+            node
         });
         stream.at(node, Keys::Kept(stream.key.clone()), stream.value.clone())
     }
@@ -198,9 +202,17 @@ impl<I: 'static, F> Ids<I, F> {
             let store = builder.store::<WindowStore<I, bool>>(&self.store)?;
             let (time, retention_ms) = (builder.context().operator_time(&self.clock), self.within.retention_ms());
             store.keep_from(move |cx| Some(cx.observed(time).saturating_sub(retention_ms).saturating_add(1)));
+            builder.context().add_deduplication(time, self.within.grace_ms);
             let node = DropDuplicates {
                 name: builder.name(),
                 children: builder.children::<K, V>()?,
+                late: builder.late_children::<K, V>()?,
+                store_name: Arc::clone(&self.store),
+                changelog: builder
+                    .context()
+                    .topics()
+                    .internal(&format!("{}-changelog", self.store)),
+                id_bytes: Cell::default(),
                 store,
                 time,
                 serde: Arc::clone(&self.serde),
@@ -215,6 +227,12 @@ impl<I: 'static, F> Ids<I, F> {
 struct DropDuplicates<K, V, I: 'static, F> {
     name: Arc<str>,
     children: Children<K, V>,
+    late: Children<K, V>,
+    store_name: Arc<str>,
+    /// The topic name that the store passes to the id's serde.
+    changelog: String,
+    /// A buffer for the serialized id.
+    id_bytes: Cell<Vec<u8>>,
     /// The ids that were kept, by event time.
     store: Rc<WindowStore<I, bool>>,
     time: OperatorTime,
@@ -228,25 +246,55 @@ impl<K, V, I: 'static, F: Fn(&K, &V) -> I> Downstream<K, V> for DropDuplicates<K
         let Some(id) = cx.call_user(&self.name, || (self.id)(record.key, record.value))? else {
             return Ok(());
         };
-        let time_ms = record.timestamp_ms;
-        let is_null = self.serde.is_null(&id);
         // A null moves no time: it is as if it were not there.
-        if is_null || time_ms < cx.observe(self.time, time_ms).saturating_sub(self.within.grace_ms) {
-            cx.drop_record(if is_null { DropReason::NullKey } else { DropReason::Late });
+        if self.serde.is_null(&id) {
+            cx.drop_record(DropReason::NullKey);
             return Ok(());
         }
-        let (from_ms, to_ms) = self.within.around(time_ms);
-        let kept = self.store.fetch_key(cx, &id, from_ms, to_ms, Direction::Forward)?;
-        if !kept.is_empty() {
-            return Ok(());
+        let mut bytes = self.id_bytes.take();
+        bytes.clear();
+        let result = self.deduplicate(cx, (&id, &mut bytes), record);
+        self.id_bytes.set(bytes);
+        result
+    }
+}
+
+impl<K, V, I: 'static, F> DropDuplicates<K, V, I, F> {
+    fn deduplicate(
+        &self,
+        cx: &mut TaskContext,
+        (id, bytes): (&I, &mut Vec<u8>),
+        record: Record<'_, K, V>,
+    ) -> ProcessResult {
+        let time_ms = record.timestamp_ms;
+        let is_late = time_ms < cx.observe(self.time, time_ms).saturating_sub(self.within.grace_ms);
+        // The bytes only identify the record in dead letters. The store reports an id that cannot be serialized.
+        let _ = catch_user(|| self.serde.serialize(&self.changelog, id, bytes));
+        if !cx.bypasses_deduplication(&self.store_name, bytes) {
+            if is_late {
+                cx.drop_record(DropReason::Late);
+                return self.late.forward(cx, record);
+            }
+            let (from_ms, to_ms) = self.within.around(time_ms);
+            if !self
+                .store
+                .fetch_key(cx, id, from_ms, to_ms, Direction::Forward)?
+                .is_empty()
+            {
+                return Ok(());
+            }
         }
-        let window = Window::of_size(time_ms, self.within.within_ms);
-        self.store.update_window(cx, &id, window, record, |_, _| {
-            Ok(Some(Some(ValueAndTimestamp {
-                value: true,
-                timestamp_ms: time_ms,
-            })))
-        })?;
-        self.children.forward(cx, record)
+        if !is_late {
+            let window = Window::of_size(time_ms, self.within.within_ms);
+            self.store.update_window(cx, id, window, record, |_, _| {
+                Ok(Some(Some(ValueAndTimestamp {
+                    value: true,
+                    timestamp_ms: time_ms,
+                })))
+            })?;
+        }
+        cx.forward_deduplicated((&self.store_name, bytes), record, |cx, record| {
+            self.children.forward(cx, record)
+        })
     }
 }

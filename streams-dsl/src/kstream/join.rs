@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_core::codec::JoinSide;
 use streams_core::serde::{DefaultSerde, SharedSerde};
 
-use super::join_node::{Combine, CombineBytes, Side, Waiting, windowed};
+use super::join_node::{Combine, CombineBytes, Side, Storing, Waiting};
 use super::self_join::SelfJoin;
 use super::{KStream, Keys};
 use crate::config::StreamJoined;
@@ -36,7 +36,8 @@ impl Keeps {
 
 impl<K: 'static, V: 'static> KStream<K, V> {
     /// Joins each record with the records of the other stream that have the same key and lie within `windows`, whichever
-    /// comes first. Records with a null key or value are dropped and counted.
+    /// comes first. Records with a null key or value are dropped and counted. Records that arrive after their window has closed are
+    /// counted, and [`late`](Self::late) returns them.
     ///
     /// A pair's event time is the later one of the two, its headers are those of the record that came last. Both sides
     /// keep their records in a window store for `before + after + grace` of the store's own stream time; both must have
@@ -208,7 +209,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         // A node of another builder means nothing here; the build fails anyway.
         let right_node = if same_builder { right.node } else { left.node };
         let node = self.builder.with(|graph| {
-            let node = parts.add(graph, (left.node, right_node), &joined);
+            let [stores_left, stores_right, node] = parts.add(graph, (left.node, right_node), &joined);
+            self.offer_late(graph, (stores_left, node), &left.sources);
+            other.offer_late(graph, (stores_right, node), &right.sources);
             graph.copartitions.push(sources.clone());
             node
         });
@@ -285,7 +288,8 @@ struct Parts<K, V, VO, V2> {
 }
 
 impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
-    fn add(self, graph: &mut Graph, (left, right): (NodeId, NodeId), joined: &StreamJoined<K, V, VO>) -> NodeId {
+    /// Adds the nodes; returns the two that store the sides, and the merge.
+    fn add(self, graph: &mut Graph, (left, right): (NodeId, NodeId), joined: &StreamJoined<K, V, VO>) -> [NodeId; 3] {
         let names = JoinNames::draw(graph, self.keeps, joined.name.as_deref(), joined.store.as_deref());
         let [this_store, other_store, shared] =
             [&names.this_store, &names.other_store, &names.shared_store].map(|name| Arc::<str>::from(name.as_str()));
@@ -300,7 +304,8 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             names.this_windowed,
             &[left],
             Processor::with_store(
-                windowed::<K, V>(Arc::clone(&this_store), Arc::clone(&this_clock)),
+                self.storing(JoinSide::Left, &self.value)
+                    .factory(&this_store, &this_clock, &other_clock),
                 this_definition,
                 Some(Arc::clone(&this_clock)),
             ),
@@ -309,7 +314,8 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             names.other_windowed,
             &[right],
             Processor::with_store(
-                windowed::<K, VO>(Arc::clone(&other_store), Arc::clone(&other_clock)),
+                self.storing(JoinSide::Right, &self.other_value)
+                    .factory(&other_store, &other_clock, &this_clock),
                 other_definition,
                 Some(Arc::clone(&other_clock)),
             ),
@@ -364,6 +370,9 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
         let one_store = self.on_one_store(&this_store, &this_clock).map(|factory| OneStoreJoin {
             windowed: [this_windowed, other_windowed],
             joins: [this, other],
+            storing: self
+                .storing(JoinSide::Left, &self.value)
+                .factory(&this_store, &this_clock, &this_clock),
             store: this_store,
             shared: waiting.map(|waiting| waiting.store),
             factory,
@@ -373,7 +382,16 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Parts<K, V, VO, V2> {
             added.flags.takes_null_keys = self.keeps.left();
             added.one_store_join = one_store.map(Arc::new);
         }
-        merge
+        [this_windowed, other_windowed, merge]
+    }
+
+    fn storing<T>(&self, side: JoinSide, value: &SharedSerde<T>) -> Storing<K, T> {
+        Storing {
+            side,
+            windows: self.windows,
+            key: Arc::clone(&self.key),
+            value: Arc::clone(value),
+        }
     }
 
     /// Joins a record that waited, which is known by its bytes, with nothing.

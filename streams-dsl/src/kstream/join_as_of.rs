@@ -92,7 +92,9 @@ impl<K: DefaultSerde, V: DefaultSerde> KStream<K, V> {
         as_of: AsOf,
     ) -> KStream<K, V2> {
         let (table, joined) = self.as_of(right, &as_of);
-        self.join_table_with(&table, join, joined)
+        let result = self.join_table_with(&table, join, joined);
+        table.offer_late(right, result.node);
+        result
     }
 
     /// As [`join_as_of`](Self::join_as_of), but records without a value are joined with `None`; a null key has none.
@@ -115,7 +117,9 @@ impl<K: DefaultSerde, V: DefaultSerde> KStream<K, V> {
         as_of: AsOf,
     ) -> KStream<K, V2> {
         let (table, joined) = self.as_of(right, &as_of);
-        self.left_join_table_with(&table, join, joined)
+        let result = self.left_join_table_with(&table, join, joined);
+        table.offer_late(right, result.node);
+        result
     }
 
     /// The other stream's values with their history, as a table; and how this stream is joined with it.

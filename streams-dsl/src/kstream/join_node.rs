@@ -21,25 +21,70 @@ pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, Option<&V>, Option<&VO>) -> O
 /// What a record without a partner gives, by its side and its value's bytes.
 pub(super) type CombineBytes<K, V2> = dyn Fn(&K, JoinSide, &[u8]) -> Result<Option<V2>, BoxError> + Send + Sync;
 
-/// Makes the node that hands records to the join and then stores them, so that none meets itself.
-pub(super) fn windowed<K: 'static, V: 'static>(store: Arc<str>, clock: Arc<str>) -> Arc<dyn NodeFactory> {
-    Arc::new(move |builder: &mut NodeBuilder<'_>| {
-        let children = builder.children::<K, V>()?;
-        let store = builder.store::<JoinWindowStore<K, V>>(&store)?;
-        store.start(builder.context(), &clock);
-        Ok(AnyNode::new::<K, V>(Rc::new(StoreAfter { children, store })))
-    })
+/// What the node that stores one side's records is made of.
+pub(super) struct Storing<K, V> {
+    pub(super) side: JoinSide,
+    pub(super) windows: JoinWindows,
+    pub(super) key: SharedSerde<K>,
+    pub(super) value: SharedSerde<V>,
+}
+
+impl<K: 'static, V: 'static> Storing<K, V> {
+    /// Makes the node that hands records to the join and then stores them, so that none meets itself.
+    pub(super) fn factory(self, store: &Arc<str>, clock: &Arc<str>, other_clock: &Arc<str>) -> Arc<dyn NodeFactory> {
+        let [store, clock, other_clock] = [store, clock, other_clock].map(Arc::clone);
+        let parts = Arc::new(self);
+        Arc::new(move |builder: &mut NodeBuilder<'_>| {
+            let store = builder.store::<JoinWindowStore<K, V>>(&store)?;
+            let cx = builder.context();
+            store.start(cx, &clock);
+            let (other_time, side, windows) = (cx.operator_time(&other_clock), parts.side, parts.windows);
+            cx.add_late_cutoff(other_time, move |time_ms| match side {
+                JoinSide::Left => windows.close_times(time_ms).left_ms,
+                JoinSide::Right => windows.close_times(time_ms).right_ms,
+            });
+            Ok(AnyNode::new::<K, V>(Rc::new(StoreAfter {
+                children: builder.children::<K, V>()?,
+                late: builder.late_children::<K, V>()?,
+                store,
+                other_time,
+                parts: Arc::clone(&parts),
+            })))
+        })
+    }
 }
 
 struct StoreAfter<K, V> {
     children: Children<K, V>,
+    late: Children<K, V>,
     store: Rc<JoinWindowStore<K, V>>,
+    other_time: OperatorTime,
+    parts: Arc<Storing<K, V>>,
 }
 
 impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         self.children.forward(cx, record)?;
-        self.store.put(cx, record)
+        let expired = cx.counters.dropped_for(DropReason::Expired);
+        self.store.put(cx, record)?;
+        let (
+            Storing {
+                side,
+                windows,
+                key,
+                value,
+            },
+            time_ms,
+        ) = (&*self.parts, record.timestamp_ms);
+        // Matches can be missing either way: the other store has let them go, or this one hides the record from those to come.
+        let is_late = windows.is_closed(*side, time_ms, cx.observed(self.other_time)) || !self.store.sees(cx, time_ms);
+        if !is_late || key.is_null(record.key) || value.is_null(record.value) {
+            return Ok(());
+        }
+        if cx.counters.dropped_for(DropReason::Expired) == expired {
+            cx.count_loss(DropReason::Late);
+        }
+        self.late.forward(cx, record)
     }
 }
 

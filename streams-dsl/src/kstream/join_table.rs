@@ -1,6 +1,6 @@
 //! Joins of a stream with a table.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -147,6 +147,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let (key_serde, same_builder) = (Arc::clone(&key), self.builder.same_as(&table.builder));
         let history_ms = self.builder.with(|graph| graph.history_ms(&stored_by));
         let is_versioned = history_ms.is_some();
+        let history = stores.first().filter(|_| is_versioned).cloned();
         let grace = joined.grace.map(|grace| Grace {
             grace_ms: millis(grace),
             key: Arc::clone(&key),
@@ -156,6 +157,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             let join = TableJoin {
                 name: builder.name(),
                 children: builder.children::<K, V2>()?,
+                late: builder.late_children::<K, V>()?,
+                history: history.clone(),
                 rows: (view.open)(builder)?,
                 key: Arc::clone(&key),
                 value: Arc::clone(&value),
@@ -203,6 +206,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if let Some(added) = graph.node_mut(node) {
                 added.flags.takes_null_keys = is_left;
             }
+            if is_versioned {
+                self.offer_late(graph, (node, node), &stream.sources);
+            }
             node
         });
         KStream {
@@ -215,6 +221,9 @@ impl<K: 'static, V: 'static> KStream<K, V> {
 struct TableJoin<K, V, KT, VT, V2> {
     name: Arc<str>,
     children: Children<K, V2>,
+    late: Children<K, V>,
+    /// The table's store, if it is versioned.
+    history: Option<Arc<str>>,
     rows: Rc<dyn TableView<KT, VT>>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
@@ -229,7 +238,11 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
             cx.drop_record(DropReason::null(null_key));
             return Ok(());
         }
-        let join = |row: Option<&VT>| catch_user(|| (self.joiner)(record.key, record.value, row));
+        let is_miss = Cell::new(false);
+        let join = |row: Option<&VT>| {
+            is_miss.set(row.is_none() && !null_key);
+            catch_user(|| (self.joiner)(record.key, record.value, row))
+        };
         let joined = if null_key {
             join(None)
         } else {
@@ -240,6 +253,12 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
                 &join,
             )?
         };
+        if let (Some(store), true) = (&self.history, is_miss.get())
+            && cx.is_before_history(store, record.timestamp_ms)?
+        {
+            cx.count_loss(DropReason::Late);
+            self.late.forward(cx, record)?;
+        }
         match cx.try_user(&self.name, || joined)? {
             Some(Some(value)) => self.children.forward(cx, record.with_value(&value)),
             Some(None) | None => Ok(()),

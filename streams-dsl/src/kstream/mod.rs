@@ -14,6 +14,7 @@ mod join_global;
 mod join_grace;
 mod join_node;
 mod join_table;
+mod late;
 mod lookup_join;
 mod map;
 mod map_async;
@@ -44,6 +45,7 @@ use crate::names::Step;
 
 pub use drop_duplicates::DuplicatesWithin;
 pub use join_as_of::AsOf;
+pub(crate) use late::add_late;
 pub use records::{NewRecord, RecordMeta};
 pub(crate) use repartition::RepartitionParts;
 pub use split::{Branched, BranchedKStream};

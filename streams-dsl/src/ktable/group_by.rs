@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{BoxError, Change, ProcessResult, Record, SerdeError};
 
@@ -95,13 +95,17 @@ struct Select<K, K2, V2, F> {
 }
 
 impl<K: 'static, K2: 'static, V2: 'static, F> Select<K, K2, V2, F> {
-    /// The row's group and value; `None` = it belongs to no group.
-    fn group<V>(&self, key: &K, row: Option<&V>) -> Option<(K2, V2)>
+    /// Returns the row's group and value, or why it belongs to no group.
+    fn group<V>(&self, key: &K, row: &V) -> Result<(K2, V2), DropReason>
     where
         F: Fn(&K, &V) -> (K2, V2),
     {
-        let (group, value) = (self.select)(key, row?);
-        (!self.key.is_null(&group) && !self.value.is_null(&value)).then_some((group, value))
+        let (group, value) = (self.select)(key, row);
+        let null_group = self.key.is_null(&group);
+        match null_group || self.value.is_null(&value) {
+            true => Err(DropReason::null(null_group)),
+            false => Ok((group, value)),
+        }
     }
 
     /// Groups are equal by their bytes, as rows of a store are.
@@ -123,20 +127,27 @@ where
             return cx.user_code_failed(&self.name, error);
         }
         if !record.value.is_latest {
-            // Groups are made of the newest versions (KIP-914). Java does not count these either.
+            // Groups are made of the newest versions (KIP-914). Java does not count these.
+            cx.count_loss(DropReason::Outdated);
             return Ok(());
         }
         let groups = cx.try_user(&self.name, || {
             let change = record.value;
-            let old = self.group(record.key, change.old.as_ref());
-            let new = self.group(record.key, change.new.as_ref());
+            let old = change.old.as_ref().and_then(|row| self.group(record.key, row).ok());
+            let new = change.new.as_ref().map(|row| self.group(record.key, row)).transpose();
+            let (ungrouped, new) = (new.as_ref().err().copied(), new.ok().flatten());
             let same = match (&old, &new) {
                 (Some((old, _)), Some((new, _))) => self.is_same(old, new)?,
                 _ => false,
             };
-            Ok((old, new, same))
+            Ok((old, new, same, ungrouped))
         })?;
-        let Some((old, new, same)) = groups else { return Ok(()) };
+        let Some((old, new, same, ungrouped)) = groups else {
+            return Ok(());
+        };
+        if let Some(reason) = ungrouped {
+            cx.count_loss(reason);
+        }
         let mut send = |key: &K2, new, old| {
             let is_latest = record.value.is_latest;
             let change = Change { new, old, is_latest };

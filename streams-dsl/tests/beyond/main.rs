@@ -15,6 +15,7 @@ mod count_windows;
 mod drop_duplicates;
 mod event_id;
 mod late;
+mod late_steps;
 mod optional_keys;
 mod page;
 mod released;

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use streams_core::TaskId;
 use streams_core::config::ProcessingGuarantee;
 use streams_core::kafka::{Overview, ThreadFailure, ThreadOverview};
-use streams_core::metrics::{RecordFailure, TaskActivity};
+use streams_core::metrics::{DroppedRecords, RecordFailure, TaskActivity};
 use streams_core::runtime::{AbortReason, TaskPhase, TaskStatus};
 
 use super::findings;
@@ -36,6 +36,7 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value) -> Value {
         "threads": list(&overview.threads, |of| thread(of, overview.at_ms)),
         "tasks": by_id(tasks),
         "standbys": by_id(standbys),
+        "dropped": list(&overview.dropped, dropped),
         "record_failures": list(&overview.record_failures, record_failure),
         "thread_failures": list(&overview.thread_failures, thread_failure),
     })
@@ -104,7 +105,8 @@ fn task(overview: &Overview, thread: &ThreadOverview, task: &TaskStatus) -> Valu
         "phase": phase,
         "records_per_second": activity.records_per_second,
         "processed": task.counters.processed_records,
-        "dropped": task.counters.dropped_records,
+        "dropped": DroppedRecords::by_reason(&task.counters).map(|(_, records)| records).sum::<u64>(),
+        "dropped_by": Value::from_iter(DroppedRecords::by_reason(&task.counters)),
         "retried": task.counters.retried_records,
         "buffered": task.buffered,
         "stream_time_ms": (task.stream_time_ms >= 0).then_some(task.stream_time_ms),
@@ -128,6 +130,16 @@ fn standby(thread: &ThreadOverview, id: TaskId) -> Value {
 fn changelogs(thread: &ThreadOverview, id: TaskId) -> Value {
     let stores = thread.metadata.stores.get(&id).map_or(&[][..], Vec::as_slice);
     list(stores, |store| json!({ "store": store.store, "lag": store.lag() }))
+}
+
+fn dropped(dropped: &DroppedRecords) -> Value {
+    json!({
+        "reason": dropped.reason,
+        "records": dropped.records,
+        "last_ms": dropped.last_ms,
+        "cause": dropped.cause(),
+        "remedy": dropped.remedy(),
+    })
 }
 
 fn record_failure(failure: &RecordFailure) -> Value {

@@ -1,9 +1,11 @@
 //! What deserves attention, worst first, each with its runbook: the top of the page.
 
 use serde::Serialize;
+use streams_core::inspect::doctor;
 use streams_core::kafka::{Overview, State, ThreadOverview};
+use streams_core::metrics::DroppedRecords;
 use streams_core::operations::OperationsStatus;
-use streams_core::runtime::TaskPhase;
+use streams_core::runtime::{AbortReason, TaskPhase};
 
 /// A failure is news for so long, milliseconds.
 const RECENT_MS: i64 = 5 * 60_000;
@@ -33,6 +35,7 @@ pub(super) fn of(overview: &Overview) -> Vec<Finding> {
     let mut found = Findings::default();
     found.of_instance(overview);
     found.of_failures(overview);
+    found.of_drops(overview);
     overview.threads.iter().for_each(|thread| found.of_thread(thread));
     found.of_operations(&overview.operations);
     found.0.sort_by_key(|finding| finding.severity);
@@ -89,11 +92,29 @@ impl Findings {
         }
     }
 
+    fn of_drops(&mut self, overview: &Overview) {
+        for dropped in &overview.dropped {
+            let severity = match dropped.severity(overview.at_ms - DroppedRecords::RECENT_MS) {
+                doctor::Severity::Error => Severity::Critical,
+                doctor::Severity::Warning => Severity::Warning,
+                doctor::Severity::Note => Severity::Info,
+            };
+            let (reason, cause) = (&dropped.reason, dropped.cause());
+            let text = format!("Records dropped with reason {reason} ({cause}): {}.", dropped.records);
+            self.add(severity, Some("Dropped records"), text);
+        }
+    }
+
     fn of_thread(&mut self, thread: &ThreadOverview) {
         let (number, seconds) = (thread.number, thread.last_poll_seconds_ago);
         if seconds > STUCK_SECONDS {
             let text = format!("Thread {number} has not polled for {seconds:.0} s.");
             self.add(Severity::Critical, Some("No progress"), text);
+        }
+        let mut totals = thread.metadata.status.iter().map(|status| status.totals);
+        if totals.any(|totals| totals.aborts_by(AbortReason::OutOfRange) > 0) {
+            let text = format!("Thread {number} skipped input that was no longer in its topic.");
+            self.add(Severity::Critical, Some("Skipped input"), text);
         }
         for input in thread.metadata.status.iter().flat_map(|status| &status.hanging) {
             let (at, offset) = (&input.topic_partition, input.offset);

@@ -1,5 +1,8 @@
 //! Dead letters on a real broker: retries in tiers, and records that are sent back, each once.
 
+#[path = "dead_letters/swallowed.rs"]
+mod swallowed;
+
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;

@@ -2,6 +2,8 @@
 
 #[path = "page/browser.rs"]
 mod browser;
+#[path = "page/drops.rs"]
+mod drops;
 #[path = "page/series.rs"]
 mod series;
 

@@ -3,6 +3,7 @@
 //! Each rule is a function from [`Facts`] to findings (`rules`). What is not known is left empty and finds nothing.
 
 mod cluster;
+mod drops;
 mod rules;
 #[cfg(test)]
 mod tests;

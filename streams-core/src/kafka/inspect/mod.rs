@@ -2,6 +2,7 @@
 
 mod cluster;
 mod doctor;
+mod drops;
 mod error;
 mod read;
 mod transactions;
@@ -23,6 +24,7 @@ pub use crate::inspect::{
     Audit, AuditReport, Card, Effect, Explainer, GroupReport, Holder, IdCount, IdField, InputRecord, LagReport,
     LogEnds, MemberReport, PartitionLag, Permission, RecordState, TransactionReport, in_task_order,
 };
+pub use crate::metrics::DroppedRecords;
 pub use crate::test_driver::LogRecord;
 pub use doctor::Examination;
 pub use error::InspectError;

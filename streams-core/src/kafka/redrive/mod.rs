@@ -1,20 +1,27 @@
 //! Sends dead letters back to the topics that their records failed in.
 
+mod outcome;
 mod report;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::admin::OffsetSpec;
+use super::group::offsets_so_far;
 use super::producer::TransactionalProducer;
 use super::shell::Clock;
 use super::upgrade::{Clients, UpgradeError};
+use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
 use crate::dead_letters::{FailedRecord, LetterFate, LetterFilter, LetterSorter, REDRIVEN_HEADER, Redriven};
 use crate::fetch::FetchedRecord;
+use crate::inspect::RedriveCheck;
 use crate::kafka::errors::TxnError;
 use crate::outbox::Outbox;
+use crate::topology::Topology;
 use crate::{Headers, TopicPartition};
 
+pub use crate::inspect::RedriveRisk;
+pub use outcome::RedriveOutcome;
 pub use report::{RedriveError, RedriveReport};
 
 /// The most that one transaction sends, bytes.
@@ -30,6 +37,10 @@ const CALL_MS: u64 = 60_000;
 /// as new ones, so what an earlier step had done with them before the failure is done again. One that failed for good in
 /// `map_values_with_retries` goes back to its last tier, which repeats that step alone.
 ///
+/// A record that the application would discard is held back and reported: one that `drop_duplicates` has already seen, and one that
+/// is late for a window, a join or a versioned table. See [`bypass_deduplication`](Self::bypass_deduplication) and
+/// [`force`](Self::force).
+///
 /// # Example
 /// ```no_run
 /// use streams_core::config::StreamsConfig;
@@ -44,10 +55,22 @@ const CALL_MS: u64 = 60_000;
 /// ```
 ///
 /// Not in Java, where the topic is written and what becomes of it is the user's affair.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Redrive {
     config: StreamsConfig,
     filter: LetterFilter,
+    topology: Option<Topology>,
+    bypass: bool,
+    force: bool,
+}
+
+impl std::fmt::Debug for Redrive {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Redrive")
+            .field("config", &self.config)
+            .field("filter", &self.filter)
+            .finish_non_exhaustive()
+    }
 }
 
 impl Redrive {
@@ -57,6 +80,9 @@ impl Redrive {
         Redrive {
             config,
             filter: LetterFilter::default(),
+            topology: None,
+            bypass: false,
+            force: false,
         }
     }
 
@@ -67,49 +93,116 @@ impl Redrive {
         self
     }
 
-    /// Hands out every letter with what would become of it, and changes nothing.
+    /// Checks a record's lateness only against the steps that it can reach in this topology. Without it, the steps of the record's
+    /// own task and all steps after a repartition topic count.
+    #[must_use]
+    pub fn topology(mut self, topology: &Topology) -> Self {
+        self.topology = Some(topology.clone());
+        self
+    }
+
+    /// Lets each record pass the `drop_duplicates` steps that it had passed before it failed. All steps after those run again for
+    /// it, including those that succeeded the first time.
+    #[must_use]
+    pub fn bypass_deduplication(mut self) -> Self {
+        self.bypass = true;
+        self
+    }
+
+    /// Sends records even if the application will discard them, for example into a `late` stream. They count as sent.
+    #[must_use]
+    pub fn force(mut self) -> Self {
+        self.force = true;
+        self
+    }
+
+    /// Hands out every letter with what would become of it, and changes nothing. Records that would be held back are listed as
+    /// [`LetterFate::Send`]; [`plan`](Self::plan) tells them apart.
     ///
     /// # Errors
     /// No dead-letter topic is set, or it does not exist; brokers that do not answer or refuse.
     pub fn list(&self, mut visit: impl FnMut(&FailedRecord, LetterFate)) -> Result<RedriveReport, RedriveError> {
-        let letters = Letters::of(self)?;
-        let mut report = RedriveReport::of(&letters.topic, false);
-        letters.sort(&self.filter, |letter, fate| {
-            report.count(letter, fate);
-            visit(letter, fate);
-            Ok(())
-        })?;
-        Ok(report)
+        Ok(self.plan(|letter, fate, _| visit(letter, fate))?.report)
     }
 
     /// Says what [`run`](Self::run) would send, and changes nothing.
     ///
     /// # Errors
-    /// As [`list`](Self::list).
+    /// As [`list`](Self::list); [`RedriveError::HeldBack`].
     pub fn preview(&self) -> Result<RedriveReport, RedriveError> {
-        self.list(|_, _| {})
+        self.plan(|_, _, _| {})?.into_report()
     }
 
     /// Does it.
     ///
     /// # Errors
+    /// As [`apply`](Self::apply); [`RedriveError::HeldBack`], after the other records were sent.
+    pub fn run(&self) -> Result<RedriveReport, RedriveError> {
+        self.apply()?.into_report()
+    }
+
+    /// Returns what [`apply`](Self::apply) would do, and changes nothing. `visit` is called for each dead-letter record, with the
+    /// risk of sending it.
+    ///
+    /// # Errors
+    /// As [`list`](Self::list).
+    pub fn plan(
+        &self,
+        visit: impl FnMut(&FailedRecord, LetterFate, Option<&RedriveRisk>),
+    ) -> Result<RedriveOutcome, RedriveError> {
+        self.execute(None, visit)
+    }
+
+    /// Sends the records that are not held back, and returns what was sent and what was not.
+    ///
+    /// # Errors
     /// As [`list`](Self::list); a record that a topic refuses; another run at the same time, which takes over. What was sent
     /// before is committed and is not sent again.
-    pub fn run(&self) -> Result<RedriveReport, RedriveError> {
-        let topic = self.topic()?;
+    pub fn apply(&self) -> Result<RedriveOutcome, RedriveError> {
         // First: it settles what an earlier run left open, and nothing of another one is committed afterwards.
-        let mut sender = Sender::new(self, topic)?;
-        let letters = Letters::of(self)?;
-        let mut report = RedriveReport::of(&letters.topic, true);
-        letters.sort(&self.filter, |letter, fate| {
-            if let LetterFate::Send { partition } = fate {
-                sender.add(letter, partition)?;
-            }
-            report.count(letter, fate);
-            Ok(())
-        })?;
+        let mut sender = Sender::new(self, self.topic()?)?;
+        let outcome = self.execute(Some(&mut sender), |_, _, _| {})?;
         sender.commit()?;
-        Ok(report)
+        Ok(outcome)
+    }
+
+    fn execute(
+        &self,
+        mut sender: Option<&mut Sender>,
+        mut visit: impl FnMut(&FailedRecord, LetterFate, Option<&RedriveRisk>),
+    ) -> Result<RedriveOutcome, RedriveError> {
+        let letters = Letters::of(self)?;
+        let mut outcome = RedriveOutcome::of(RedriveReport::of(&letters.topic, sender.is_some()));
+        let mut held = Redriven::default();
+        letters.sort(&self.filter, |letter, fate| {
+            let LetterFate::Send { partition } = fate else {
+                // The sorter takes a record for sent after its first dead-letter record.
+                if fate == LetterFate::Sent && held.holds_letter(letter) {
+                    let (risk, _) = letters.check.check(letter, self.bypass);
+                    let partition = letter.place.partition;
+                    visit(letter, LetterFate::Send { partition }, risk.as_ref());
+                } else {
+                    outcome.report.count(letter, fate);
+                    visit(letter, fate, None);
+                }
+                return Ok(());
+            };
+            let (risk, headers) = letters.check.check(letter, self.bypass);
+            visit(letter, fate, risk.as_ref());
+            if let Some(risk) = risk {
+                if !self.force && risk != RedriveRisk::Unknown {
+                    held.insert(&letter.place, letter.offset);
+                    *outcome.held_back.entry(risk).or_default() += 1;
+                    return Ok(());
+                }
+                *outcome.sent_at_risk.entry(risk).or_default() += 1;
+            }
+            outcome.report.count(letter, fate);
+            sender
+                .as_mut()
+                .map_or(Ok(()), |sender| sender.add(letter, &headers, partition))
+        })?;
+        Ok(outcome)
     }
 
     fn topic(&self) -> Result<&str, RedriveError> {
@@ -125,6 +218,7 @@ struct Letters {
     starts: Vec<(TopicPartition, i64)>,
     sent: Redriven,
     topics: BTreeMap<String, i32>,
+    check: RedriveCheck,
 }
 
 impl Letters {
@@ -137,11 +231,22 @@ impl Letters {
             return Err(RedriveError::MissingTopic(topic.to_owned()));
         }
         let starts = clients.offsets(&partitions, OffsetSpec::Earliest)?;
+        let committed = offsets_so_far(&clients.target).ok().map(|offsets| {
+            let decoded = offsets.into_iter().filter_map(|offset| {
+                let metadata = CommitMetadata::decode(&offset.metadata).ok()?;
+                Some((TopicPartition::new(offset.topic, offset.partition), metadata))
+            });
+            decoded.collect()
+        });
+        let mut check = RedriveCheck::new(&redrive.config.application_id, committed, redrive.topology.as_ref());
         let (mut sent, mut names) = (Redriven::default(), BTreeSet::new());
         clients.read(&starts, |_, record| {
             let headers: Headers = record.headers.clone().collect();
-            if !sent.read(&headers) {
-                names.extend(letter(&record, &headers).map(|letter| letter.place.topic.to_string()));
+            if !sent.read(&headers)
+                && let Some(letter) = letter(&record, &headers)
+            {
+                names.insert(letter.place.topic.to_string());
+                check.add(&letter);
             }
             Ok(())
         })?;
@@ -156,6 +261,7 @@ impl Letters {
             starts,
             sent,
             topics,
+            check,
         })
     }
 
@@ -215,12 +321,9 @@ impl Sender {
         })
     }
 
-    fn add(&mut self, letter: &FailedRecord, partition: i32) -> Result<(), RedriveError> {
+    fn add(&mut self, letter: &FailedRecord, headers: &Headers, partition: i32) -> Result<(), RedriveError> {
         let topic = self.outbox.topic(&letter.place.topic);
-        let headers = letter
-            .headers
-            .iter()
-            .map(|header| (&*header.key, header.value.as_deref()));
+        let headers = headers.iter().map(|header| (&*header.key, header.value.as_deref()));
         let (key, value) = (letter.key.as_deref(), letter.value.as_deref());
         let pushed = self
             .outbox

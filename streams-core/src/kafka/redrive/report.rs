@@ -64,7 +64,7 @@ impl fmt::Display for RedriveReport {
             (self.left_out, "were left out by the filter"),
             (
                 self.without_record,
-                "are about failures without a record, which can't go back",
+                "are about failures without a record, or were shortened, and can't go back",
             ),
         ];
         for (letters, what) in others.into_iter().filter(|(letters, _)| *letters > 0) {
@@ -90,6 +90,9 @@ pub enum RedriveError {
     /// The brokers refuse a question, or a topic can't be read.
     #[error(transparent)]
     Reading(#[from] UpgradeError),
+    /// Some records are not sent, because the application would discard them.
+    #[error("{0}")]
+    HeldBack(Box<super::RedriveOutcome>),
     /// A transaction was not carried out.
     #[error("sending records back: {0}. This transaction is as if it had not been; run this again")]
     Sending(String),

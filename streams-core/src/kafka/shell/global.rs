@@ -11,14 +11,16 @@ use super::clock::Clock;
 use super::cluster::Cluster;
 use super::logs::look_at;
 use super::operate::Controlled;
+use super::uncaught::Uncaught;
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::properties::ClientProperties;
+use crate::metrics::drops::ReportedDrops;
 use crate::metrics::publish::GlobalMetrics;
-use crate::processor::catch_user;
+use crate::processor::{TaskCounters, catch_user};
 use crate::restore::LogQuestion;
 use crate::runtime::{CoreParts, GlobalCore, GlobalState};
 use crate::topology::TopologyPlan;
@@ -54,7 +56,7 @@ fn client(error: ClientError) -> Box<Error> {
 /// Starts the global thread and waits until its stores have what was in the topics, at most `timeout_ms` without
 /// progress. `failed` is called if it dies later.
 pub(super) fn start(
-    (parts, controlled): (CoreParts, Arc<Controlled>),
+    (parts, controlled, uncaught): (CoreParts, Arc<Controlled>, Arc<Uncaught>),
     mut state: GlobalState,
     cluster: &mut Cluster,
     consumer: ClientProperties,
@@ -67,7 +69,11 @@ pub(super) fn start(
     let stop = Arc::new(AtomicBool::new(false));
     let (ready, readiness) = std::sync::mpsc::channel();
     let stopped = Arc::clone(&stop);
-    let mut metrics = GlobalMetrics::new(&name);
+    let (mut metrics, mut reported) = (GlobalMetrics::new(&name), ReportedDrops::default());
+    let mut publish = move |counters: &TaskCounters, now_ms| {
+        metrics.publish(counters);
+        uncaught.recent.count_dropped(&mut reported, counters, 0, now_ms);
+    };
     let worker = move || {
         let result = catch_user(|| {
             run(
@@ -76,7 +82,7 @@ pub(super) fn start(
                 &logs,
                 &consumer,
                 &stopped,
-                (&ready, &mut metrics),
+                (&ready, &mut publish),
             )
         });
         let result = result.unwrap_or_else(|panic| Err(Error::bug(format!("the global thread: {panic}"))));
@@ -166,7 +172,7 @@ fn run(
     logs: &[(TopicPartition, i64, i64)],
     config: &ClientProperties,
     stop: &AtomicBool,
-    (progress, metrics): (&std::sync::mpsc::Sender<Progress>, &mut GlobalMetrics),
+    (progress, publish): (&std::sync::mpsc::Sender<Progress>, &mut impl FnMut(&TaskCounters, i64)),
 ) -> ProcessResult {
     let clock = Clock::new();
     let mut core = GlobalCore::new(parts, state, logs, clock.now_ms())?;
@@ -197,7 +203,7 @@ fn run(
         // What comes behind the ends is no progress of the start: a wait for the look above stays bounded.
         let is_filling = waited_for && !core.is_restored();
         let applied = core.apply(&mut fetched, clock.now_ms())?;
-        metrics.publish(&core.counters());
+        publish(&core.counters(), clock.now_ms());
         if is_filling && applied > 0 {
             let _ = progress.send(Progress::Applied(core.remaining()));
         }

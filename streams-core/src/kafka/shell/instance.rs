@@ -295,7 +295,7 @@ impl Inner {
             let _ = report.send(ThreadEvent::Ended { thread: 0, reaction });
         };
         let thread = global::start(
-            (parts, Arc::clone(&self.controlled)),
+            (parts, Arc::clone(&self.controlled), Arc::clone(&self.uncaught)),
             state,
             cluster,
             consumer,

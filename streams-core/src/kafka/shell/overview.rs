@@ -12,10 +12,12 @@ use crate::TaskId;
 use crate::config::ProcessingGuarantee;
 use crate::error::Error;
 use crate::metrics::activity::WINDOW_MS;
+use crate::metrics::drops::ReportedDrops;
 use crate::metrics::failures::Latest;
 use crate::metrics::meters::TaskMeters;
-use crate::metrics::{RecordFailure, TaskActivity};
+use crate::metrics::{DroppedRecords, RecordFailure, TaskActivity};
 use crate::operations::OperationsStatus;
+use crate::processor::TaskCounters;
 use crate::topology::Topology;
 
 /// An instance at one moment; see [`Health::overview`].
@@ -38,6 +40,9 @@ pub struct Overview {
     pub operations: OperationsStatus,
     /// Its stream threads that have not ended.
     pub threads: Vec<ThreadOverview>,
+    /// The records dropped since the instance started, by reason. Includes global tables, and tasks and threads that it no longer
+    /// has. A record that is processed again after an abort counts again.
+    pub dropped: Vec<DroppedRecords>,
     /// The last 50 records that failed on stream threads, newest first.
     pub record_failures: Vec<RecordFailure>,
     /// The last 50 errors that ended a thread, newest first.
@@ -81,6 +86,7 @@ pub struct ThreadFailure {
 pub(super) struct RecentFailures {
     records: Mutex<Latest<RecordFailure>>,
     threads: Mutex<Latest<ThreadFailure>>,
+    dropped: Mutex<Vec<DroppedRecords>>,
 }
 
 impl RecentFailures {
@@ -88,6 +94,17 @@ impl RecentFailures {
         for failure in meters.failures.take().0 {
             lock(&self.records).push(failure);
         }
+    }
+
+    /// Adds what a thread has dropped since its last call. `counters` and `refused` are the thread's totals.
+    pub(super) fn count_dropped(
+        &self,
+        reported: &mut ReportedDrops,
+        counters: &TaskCounters,
+        refused: u64,
+        now_ms: i64,
+    ) {
+        reported.report(counters, refused, &mut lock(&self.dropped), now_ms);
     }
 
     pub(super) fn thread_ended(&self, thread: usize, error: &Error, at_ms: i64) {
@@ -122,7 +139,9 @@ impl Health {
         let thread_failures = lock(&recent.threads).0.iter().rev().cloned().collect();
         let mut record_failures: Vec<_> = lock(&recent.records).0.iter().rev().cloned().collect();
         record_failures.sort_by_key(|failure| std::cmp::Reverse(failure.at_ms));
+        let dropped = lock(&recent.dropped).clone();
         Some(Overview {
+            dropped,
             at_ms: Clock::new().now_ms(),
             application_id: inner.config.application_id.clone(),
             guarantee: inner.config.processing_guarantee,

@@ -114,6 +114,8 @@ pub(crate) struct ThreadMetrics {
     started: (Gauge, f64),
     times: LoopTimes,
     start_up: StartUp,
+    #[cfg(feature = "kafka")]
+    pub(crate) reported_drops: crate::metrics::drops::ReportedDrops,
 }
 
 impl ThreadMetrics {
@@ -138,6 +140,8 @@ impl ThreadMetrics {
             table::PUNCTUATE_RATIO,
         ];
         ThreadMetrics {
+            #[cfg(feature = "kafka")]
+            reported_drops: crate::metrics::drops::ReportedDrops::default(),
             tasks: BTreeMap::new(),
             totals: TOTALS
                 .iter()

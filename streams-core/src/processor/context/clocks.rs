@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::TaskContext;
+use crate::inspect::committed::{LATE_BEFORE, is_drop_key};
 
 /// Names an operator's own stream time within its task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,10 +17,18 @@ struct OperatorClock {
     committed_ms: i64,
 }
 
+/// The event time before which an operator drops records, as a function of its clock.
+struct Cutoff {
+    key: String,
+    clock: OperatorTime,
+    at: Box<dyn Fn(i64) -> i64>,
+}
+
 /// The clocks of a task's operators.
 #[derive(Default)]
 pub(super) struct Clocks {
     operators: Vec<OperatorClock>,
+    cutoffs: Vec<Cutoff>,
     /// As the group had them when the task was made.
     known: BTreeMap<String, i64>,
     /// The task's stream time at the last commit.
@@ -60,7 +69,13 @@ impl TaskContext {
     /// commit of offsets may be read again although its rows are written (at least once).
     pub(crate) fn set_committed_times(&mut self, times: BTreeMap<String, i64>, stream_time_ms: i64, repeats: bool) {
         self.stream_time_ms = stream_time_ms;
+        // No node opens these when it is built, and a commit keeps only the entries that are open.
+        let is_carried = |key: &&String| is_drop_key(self.task(), key) || self.is_history_key(key);
+        let carried: Vec<String> = times.keys().filter(is_carried).cloned().collect();
         self.clocks.known = times;
+        for key in carried {
+            self.operator_time(&key);
+        }
         self.clocks.committed_stream_time_ms = stream_time_ms;
         self.clocks.repeats = repeats;
     }
@@ -83,13 +98,33 @@ impl TaskContext {
         })
     }
 
-    /// All operator clocks that have seen a record, for the commit.
+    /// Declares that the operator of `clock` drops records older than `cutoff(its clock)`. An application with a dead-letter
+    /// topic commits that time, so that `streams dlq redrive` can tell which records would be late.
+    pub fn add_late_cutoff(&mut self, clock: OperatorTime, cutoff: impl Fn(i64) -> i64 + 'static) {
+        self.add_cutoff(LATE_BEFORE, clock, cutoff);
+    }
+
+    pub(crate) fn add_cutoff(&mut self, prefix: &str, clock: OperatorTime, at: impl Fn(i64) -> i64 + 'static) {
+        let Some(operator) = self.clocks.operators.get(clock.0) else {
+            return;
+        };
+        let key = format!("{prefix}{}", operator.key.trim_start_matches('~'));
+        let at = Box::new(at);
+        self.clocks.cutoffs.push(Cutoff { key, clock, at });
+    }
+
+    /// Returns the entries of a commit: the operator clocks that have seen a record, and their cutoffs.
     pub(crate) fn operator_times(&self) -> impl Iterator<Item = (&str, i64)> {
-        self.clocks
-            .operators
-            .iter()
-            .filter(|clock| clock.time_ms >= 0)
-            .map(|clock| (&*clock.key, clock.time_ms))
+        let clocks = self.clocks.operators.iter().filter(|clock| clock.time_ms >= 0);
+        let has_cutoffs =
+            self.handlers().dead_letter_topic.is_some() && clocks.clone().any(|clock| clock.key.starts_with('~'));
+        let cutoffs = self.clocks.cutoffs.iter().filter_map(|cutoff| {
+            let clock = self.clocks.operators.get(cutoff.clock.0)?;
+            (clock.time_ms >= 0).then(|| (&*cutoff.key, (cutoff.at)(clock.time_ms).max(0)))
+        });
+        let cutoffs = has_cutoffs.then_some(cutoffs.chain([(LATE_BEFORE, 0)]));
+        let clocks = clocks.map(|clock| (&*clock.key, clock.time_ms));
+        clocks.chain(cutoffs.into_iter().flatten())
     }
 
     /// Whether an operator's clock is ahead of what the group has.

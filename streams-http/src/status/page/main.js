@@ -1,7 +1,7 @@
 // Asks for status.json again and again, and shows it.
 
 import { badge, byId, bytes, count, duration, h, patch, plural, rate, short, stateBadge, sum, utc } from "./show.js";
-import { errors, restores, stores, tasks, threads } from "./tables.js";
+import { drops, errors, restores, stores, tasks, threads } from "./tables.js";
 import { topology } from "./topology.js";
 
 const REFRESH_MS = 2000;
@@ -65,6 +65,7 @@ function render() {
     probes: ["started", "live", "ready"].map(probe),
     findings: findings(),
     summary: summary(),
+    drops: drops(status),
     restores: restores(status),
     topology: topology(status, selected),
     errors: errors(status),
@@ -74,6 +75,7 @@ function render() {
   };
   for (const [id, children] of Object.entries(parts)) patch(byId(id), [children].flat());
   byId("restoring").hidden = !status.tasks.some((task) => task.restore);
+  byId("dropping").hidden = status.dropped.length === 0;
   byId("main").hidden = false;
 }
 
@@ -105,6 +107,7 @@ function summary() {
     tile("Tasks running", `${running} of ${status.tasks.length}`, `${plural(status.threads.length, "thread")}, ${plural(status.standbys.length, "standby")}`),
     tile("Last commit took", duration(slowest), slowest !== null || aborts > 0 ? `${plural(total("commits"), "commit")}, ${plural(aborts, "abort")}` : null),
     tile("Failed records", count(total("record_errors")), status.threads.length > 0 && plural(total("dead_letters"), "dead letter")),
+    tile("Dropped records", count(sum(status.dropped, "records") ?? 0), status.dropped.map((row) => row.reason).join(", ")),
     tile("Memory", bytes(status.memory_bytes), `of ${bytes(status.memory_limit_bytes)}`),
   ];
 }

@@ -19,6 +19,18 @@ export function restores(status) {
   ]);
 }
 
+export function drops(status) {
+  const tasks = (row) => status.tasks.filter((task) => task.dropped_by[row.reason]).map((task) => task.id);
+  return table(status.dropped, "No record was dropped.", [
+    ["Reason", (row) => row.reason, "name"],
+    ["Records", (row) => count(row.records), "number"],
+    ["Last (UTC)", (row) => utc(row.last_ms)],
+    ["Cause", (row) => row.cause],
+    ["Current tasks", (row) => tasks(row).slice(0, 6).join(", ") + (tasks(row).length > 6 ? ", …" : "") || null],
+    ["Remedy", (row) => row.remedy, "message"],
+  ]);
+}
+
 export function errors(status) {
   const rows = [...status.thread_failures, ...status.record_failures].sort((a, b) => b.at_ms - a.at_ms);
   const thread = (number) => (number === 0 ? "global thread" : `thread ${number}`);

@@ -62,6 +62,10 @@ impl StreamThread {
         }
         self.metrics.publish_meters(core.meters(), elapsed_ns, deep);
         self.metrics.publish_transaction(&status, now_ms);
+        let (reported, refused) = (&mut self.metrics.reported_drops, status.totals.dropped_at_send);
+        self.uncaught
+            .recent
+            .count_dropped(reported, &status.counters, refused, now_ms);
         self.publish_clients();
         self.publish_activity(now_ms);
         let stores = self.clients.restorer.stores();

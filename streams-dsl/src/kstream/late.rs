@@ -1,0 +1,209 @@
+//! `late` for steps without windowed keys: deduplication, joins and versioned tables.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
+use streams_core::serde::{OptionSerde, SharedSerde};
+use streams_core::stores::VersionedStore;
+use streams_core::{BoxError, Change, ProcessResult, Record};
+
+use super::KStream;
+use crate::graph::{Graph, Kind, LateOutlet, NodeId, Processor, Shared};
+use crate::ktable::KTable;
+use crate::names::Step;
+use crate::node::{Parts, PassThrough};
+
+impl<K: 'static, V: 'static> KStream<K, V> {
+    /// Returns the records of this stream that were late for the step that produced `result`. They keep their key, value, event
+    /// time and headers, are emitted in the transaction that drops them, and still count in `dropped-records-total`.
+    ///
+    /// `result` must be the stream that one of these steps returned, and this stream must be an input of that step:
+    ///
+    /// | step | a record is late when |
+    /// |---|---|
+    /// | [`drop_duplicates`](Self::drop_duplicates), `drop_duplicates_by` | it is older than the grace period. It may be a duplicate |
+    /// | [`join`](Self::join), `left_join`, `outer_join`; either stream | its window has closed on the other stream, or its own store no longer keeps it. Matches may be missing; those that were still stored were emitted |
+    /// | [`join_table`](Self::join_table) with a versioned table, [`join_as_of`](Self::join_as_of), and their left joins | it is older than the table's history and finds no row |
+    /// | the right stream of `join_as_of` | it is older than the history |
+    ///
+    /// A left or outer join also emits a late record without a match as usual.
+    ///
+    /// ```
+    /// # use streams_dsl::doctest::*;
+    /// run(|b| {
+    ///     let usage = b.stream::<String, i64>("usage");
+    ///     let unique = usage.drop_duplicates(MINUTE, "seen");
+    ///     unique.to("billable");
+    ///     usage.late(&unique).to("to-review")
+    /// })
+    /// .pipe("usage", [("a", 1, at(3_600_000)), ("b", 2, at(0))])
+    /// .gives("billable", [("a", 1, at(3_600_000))])
+    /// .gives("to-review", [("b", 2, at(0))]);
+    /// ```
+    ///
+    /// Not in Java.
+    #[must_use]
+    pub fn late<K2, V2>(&self, result: &KStream<K2, V2>) -> KStream<K, V> {
+        let problem = "`late` takes the stream that `drop_duplicates`, a join of streams or a join with a versioned table made of \
+                       this stream, and nothing that follows from it";
+        self.late_for(
+            (&result.builder, result.node),
+            (self.key.clone(), self.value.clone()),
+            problem,
+        )
+    }
+
+    /// Adds the node that receives this stream's late records from the step that ends in `result`.
+    pub(crate) fn late_for<KL>(
+        &self,
+        (builder, result): (&Shared, NodeId),
+        (key, value): (Option<SharedSerde<KL>>, Option<SharedSerde<V>>),
+        problem: &str,
+    ) -> KStream<KL, V> {
+        let same_builder = self.builder.same_as(builder);
+        let (node, sources) = self.builder.with(|graph| {
+            let mut outlets = graph.late_outlets.iter();
+            let found = outlets.find(|outlet| same_builder && (outlet.result, outlet.input) == (result, self.node));
+            match found.cloned() {
+                Some(outlet) => (add_late(graph, outlet.parent, outlet.kind), outlet.sources),
+                None => {
+                    graph.found(problem);
+                    (add_late(graph, self.node, late_records::<K, V>()), self.sources.clone())
+                }
+            }
+        });
+        KStream {
+            builder: self.builder.clone(),
+            node,
+            key,
+            value,
+            sources,
+            key_changed: false,
+        }
+    }
+
+    /// Declares that node `parent` passes this stream's late records to its late children, and that its step ends in `result`.
+    /// `sources` are those of the stream as the step reads it.
+    pub(crate) fn offer_late(&self, graph: &mut Graph, (parent, result): (NodeId, NodeId), sources: &[NodeId]) {
+        graph.late_outlets.push(LateOutlet {
+            result,
+            input: self.node,
+            parent,
+            sources: sources.to_vec(),
+            kind: late_records::<K, V>(),
+        });
+    }
+}
+
+impl<K: 'static, V: 'static> KTable<K, V> {
+    /// Returns the updates that this versioned table drops because they are older than its history; `None` is a deletion. They
+    /// still count in `dropped-records-total`. The table must be materialized with
+    /// [`Materialized::versioned`](crate::Materialized::versioned).
+    ///
+    /// ```
+    /// # use streams_dsl::doctest::*;
+    /// run(|b| {
+    ///     let prices = b.stream::<String, Option<i64>>("prices").to_table(Materialized::named("versions").versioned(MINUTE));
+    ///     prices.late().to("late-prices")
+    /// })
+    /// .pipe("prices", [("tea", Some(3), at(3_600_000)), ("tea", Some(2), at(0))])
+    /// .gives("late-prices", [("tea", Some(2), at(0))]);
+    /// ```
+    ///
+    /// Not in Java.
+    #[must_use]
+    pub fn late(&self) -> KStream<K, Option<V>> {
+        let node = self.builder.with(|graph| {
+            if self.view.stored_by != [self.node] || !graph.is_versioned(&self.view.stored_by) {
+                graph.found("`late` needs a table with a versioned store of its own: use `Materialized::versioned`");
+            }
+            graph.materialize(self.node);
+            add_late(graph, self.node, self.expired_rows(|parts| Rc::new(PassThrough(parts))))
+        });
+        KStream {
+            builder: self.builder.clone(),
+            node,
+            key: Some(Arc::clone(&self.key)),
+            value: Some(Arc::new(OptionSerde(Arc::clone(&self.value)))),
+            sources: self.sources.clone(),
+            key_changed: false,
+        }
+    }
+
+    /// Declares this versioned table's expired updates to be the late records of `input`, in the step that ends in `result`.
+    pub(crate) fn offer_late(&self, input: &KStream<K, V>, result: NodeId) {
+        let serde = Arc::clone(&self.value);
+        let outlet = LateOutlet {
+            result,
+            input: input.node,
+            parent: self.node,
+            sources: self.sources.clone(),
+            kind: self.expired_rows(move |parts| Rc::new(NullForDeletion(parts, Arc::clone(&serde)))),
+        };
+        self.builder.with(|graph| graph.late_outlets.push(outlet));
+    }
+
+    /// Returns a child for this table that passes the updates which its store rejects to the node that `make` returns.
+    fn expired_rows<VO: 'static>(
+        &self,
+        make: impl Fn(Parts<K, VO>) -> Rc<dyn Downstream<K, Option<V>>> + Send + Sync + 'static,
+    ) -> Kind {
+        let store = self.view.stores.first().cloned().unwrap_or_default();
+        let factory = move |builder: &mut NodeBuilder<'_>| {
+            let (name, children): (_, Children<K, VO>) = (builder.name(), builder.children()?);
+            let listener = make(Parts { name, children });
+            builder.store::<VersionedStore<K, V>>(&store)?.on_expired(&listener);
+            Ok(AnyNode::new::<K, Change<V>>(Rc::new(ExpiredRows {
+                _listener: listener,
+            })))
+        };
+        Processor::using(Arc::new(factory), self.view.stores.clone())
+    }
+}
+
+/// Adds a node for late records below `parent`.
+pub(crate) fn add_late(graph: &mut Graph, parent: NodeId, kind: Kind) -> NodeId {
+    let name = graph.names.node(Step::Late, None);
+    let node = graph.add(name, &[parent], kind);
+    if let Some(added) = graph.node_mut(node) {
+        // A repartition below can't move above: keys and values are those that are made here.
+        added.flags.key_changing = true;
+    }
+    node
+}
+
+/// Returns a node that forwards what its parent passes to its late children.
+fn late_records<K: 'static, V: 'static>() -> Kind {
+    Processor::stateless(Arc::new(|builder: &mut NodeBuilder<'_>| {
+        let (name, children) = (builder.name(), builder.children::<K, V>()?);
+        Ok(AnyNode::new::<K, V>(Rc::new(PassThrough(Parts { name, children }))).taking_late_records())
+    }))
+}
+
+/// Owns the listener of a table's store, and ignores the table's changes.
+struct ExpiredRows<K, V> {
+    _listener: Rc<dyn Downstream<K, Option<V>>>,
+}
+
+impl<K, V> Downstream<K, Change<V>> for ExpiredRows<K, V> {
+    fn process(&self, _: &mut TaskContext, _: Record<'_, K, Change<V>>) -> ProcessResult {
+        Ok(())
+    }
+}
+
+/// Turns a table's updates back into the stream that it was made of, in which a deletion is the serde's null.
+struct NullForDeletion<K, V>(Parts<K, V>, SharedSerde<V>);
+
+impl<K, V: 'static> Downstream<K, Option<V>> for NullForDeletion<K, V> {
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Option<V>>) -> ProcessResult {
+        let Self(Parts { name, children }, serde) = self;
+        if let Some(value) = record.value {
+            return children.forward(cx, record.with_value(value));
+        }
+        match cx.try_user(name, || serde.deserialize(name, None).map_err(BoxError::from))? {
+            Some(null) => children.forward(cx, record.with_value(&null)),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! The lockfile and the drop counts of a running instance, for tools that have neither its source nor its binary.
+
+use std::time::Duration;
+
+use axum::http::Request;
+use streams_core::metrics::DroppedRecords;
+use streams_core::topology::TopologyLock;
+
+use crate::caller::Caller;
+use crate::{AskError, Security};
+
+/// Asks the instance at `url`, such as `https://billing-1:9404`, for the lockfile of its topology (`/topology.lock`): its stores,
+/// their formats and its topics. Not in Java.
+///
+/// ```no_run
+/// # async fn run() -> Result<(), streams_http::AskError> {
+/// let (security, timeout) = (streams_http::Security::default(), std::time::Duration::from_secs(5));
+/// let lock = streams_http::topology_lock("http://localhost:9404", &security, timeout).await?;
+/// println!("{} stores", lock.stores_of("billing").len());
+/// # Ok(()) }
+/// ```
+///
+/// # Errors
+/// When the instance refuses, does not answer within `timeout`, or answers with something else.
+pub async fn topology_lock(url: &str, security: &Security, timeout: Duration) -> Result<TopologyLock, AskError> {
+    let text = get(url, "topology.lock", security, timeout).await?;
+    TopologyLock::parse(&String::from_utf8_lossy(&text)).map_err(|error| hopeless(format!("{url}: {error}")))
+}
+
+/// Returns the records that the instance at `url` has dropped since it started, by reason (from `/status.json`).
+///
+/// # Errors
+/// As [`topology_lock`].
+pub async fn dropped_records(
+    url: &str,
+    security: &Security,
+    timeout: Duration,
+) -> Result<Vec<DroppedRecords>, AskError> {
+    #[derive(serde::Deserialize)]
+    struct Status {
+        dropped: Vec<DroppedRecords>,
+    }
+    let status: Result<Status, _> = serde_json::from_slice(&get(url, "status.json", security, timeout).await?);
+    let status = status.map_err(|error| hopeless(format!("the status of {url} has no drop counts: {error}")))?;
+    Ok(status.dropped)
+}
+
+fn hopeless(message: String) -> AskError {
+    AskError {
+        message,
+        decision: streams_core::query::QueryDecision::GiveUp,
+    }
+}
+
+async fn get(url: &str, path: &str, security: &Security, timeout: Duration) -> Result<axum::body::Bytes, AskError> {
+    let caller = Caller::new(security).map_err(|error| hopeless(error.to_string()))?;
+    let request = Request::get(format!("{}/{path}", url.trim_end_matches('/')));
+    let body = caller.send(url, request, Vec::new(), timeout).await;
+    body.map_err(|problem| AskError {
+        decision: problem.decision(),
+        message: problem.error,
+    })
+}
