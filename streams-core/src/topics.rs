@@ -90,6 +90,13 @@ impl Topics {
         self.limits = Some(limits);
     }
 
+    /// See [`LimitSource::note_invalid_row`].
+    pub(crate) fn note_invalid_row(&self, topic: &str, timestamp_ms: i64) {
+        if let Some(source) = &self.limits {
+            source.note_invalid_row(topic, timestamp_ms);
+        }
+    }
+
     /// Returns the limits of the producer.
     pub(crate) fn producer_limits(&self) -> ProducerLimits {
         let mut given = ProducerLimits::default();

@@ -21,7 +21,7 @@ pub const MAX_SLOT: u32 = 1 << 20;
 const MAX_EPOCHS: usize = 16;
 
 /// How many rejected records of an epoch are kept. The others are rejected again when the input is processed again.
-const MAX_REJECTED_RECORDS: usize = 20_000;
+pub(super) const MAX_REJECTED_RECORDS: usize = 20_000;
 
 /// Added to the message of a record that may be valid.
 const MAY_BE_VALID: &str = " (this record or another one of its batch)";

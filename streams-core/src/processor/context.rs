@@ -57,6 +57,8 @@ pub struct TaskContext {
     output_limits: Vec<output::OutputLimits>,
     /// Whether a changelog has rejected timestamps, so that input records are checked before they are processed.
     pub(crate) screens_input: bool,
+    /// Whether a changelog record with an invalid timestamp was written, which will abort the commit epoch.
+    has_invalid_row: bool,
     /// A row that the storage has and its changelog does not take. User code may not go on over it.
     unlogged: Option<Box<Error>>,
     pub(super) bad_records: BadRecords,
@@ -93,6 +95,7 @@ impl TaskContext {
             input_waits: false,
             output_limits: Vec::new(),
             screens_input: false,
+            has_invalid_row: false,
             unlogged: None,
             bad_records: BadRecords::default(),
             drops: DropLog::default(),

@@ -24,6 +24,10 @@ pub(crate) trait LimitSource: std::fmt::Debug + Send + Sync {
     /// because an operator may have raised a limit.
     fn current(&self, topic: &str) -> Arc<TopicLimits>;
 
+    /// Notes that a changelog record with a timestamp outside the limits is being sent. The abort may keep the broker's
+    /// rejection of it from being reported.
+    fn note_invalid_row(&self, topic: &str, timestamp_ms: i64);
+
     /// Returns the limits of the producer.
     fn producer(&self) -> ProducerLimits;
 }

@@ -4,8 +4,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use streams_dsl::{
-    ErrorContext, ErrorHandlers, FailedRecord, Grouped, HandlerResponse, Headers, LogAndContinue, ProductionDecision,
-    ProductionHandler, SerdeError, StreamsBuilder,
+    ErrorContext, ErrorHandlers, FailedRecord, Grouped, HOUR, HandlerResponse, Headers, LogAndContinue,
+    ProductionDecision, ProductionHandler, SerdeError, StreamsBuilder, TimeWindows,
 };
 use streams_testkit::{NewRecord, Record};
 use streams_tests::local::{Local, Names, stop, wait_error};
@@ -89,10 +89,11 @@ pub(crate) fn skip_bad_record(app: &Local, results: usize, words: &[&str]) -> Fa
     let limit = streams_tests::local::LIMIT;
     collector.wait_for_count(app.name("out"), results, limit).unwrap();
     stop(&streams);
-    let message = handler.0.lock().unwrap().pop().unwrap();
+    let messages = handler.0.lock().unwrap();
     let place = format!("{}-0 at offset 2", app.name("in"));
     for word in words.iter().chain([&&*place]) {
-        assert!(message.contains(word), "{word}: {message}");
+        let is_in_all = messages.iter().all(|message| message.contains(word));
+        assert!(is_in_all && !messages.is_empty(), "{word}: {messages:?}");
     }
     let mut letters: Vec<_> = app.records("dead").into_iter().map(failed_record).collect();
     assert!(letters.iter().all(|letter| letter.offset == 2), "{letters:?}");
@@ -133,8 +134,8 @@ fn a_timestamp_too_far_ahead_for_a_repartition_topic_becomes_a_dead_letter_that_
 /// The count takes the highest timestamp of its records, so the bad one must not reach the store.
 #[test]
 fn a_timestamp_too_far_ahead_for_a_changelog_skips_its_input_record_and_no_other() {
-    for cache_bytes in ["0", "1000000"] {
-        let app = with_topics(Local::without_topics("ahead-row", count), &[ANY_TIME]);
+    for (cache_bytes, out) in [("0", ANY_TIME), ("1000000", ONE_HOUR_AHEAD)] {
+        let app = with_topics(Local::without_topics("ahead-row", count), &[out]);
         let app = app.with("statestore.cache.max.bytes", cache_bytes);
         produce_around(&app, NewRecord::new("a", "bad").at(now_ms() + 2 * HOUR_MS));
         let letter = skip_bad_record(&app, 1, &["INVALID_TIMESTAMP", AFTER_MAX, &app.changelog("c")]);
@@ -143,6 +144,30 @@ fn a_timestamp_too_far_ahead_for_a_changelog_skips_its_input_record_and_no_other
         assert_eq!(app.stored_counts("c")["a"], "4");
         assert_eq!(app.counts("out").pop().unwrap().1, "4");
     }
+}
+
+/// A cache writes only the highest timestamp of a key, so each abort reveals one.
+#[test]
+fn many_timestamps_too_far_ahead_for_a_cached_window_store_make_no_valid_record_late() {
+    const MANY: i64 = 100;
+    let app = Local::without_topics("ahead-windows", |builder, names| {
+        let grouped = builder.stream::<String, String>(names.of("in")).group_by_key();
+        let counts = grouped.windowed_by(TimeWindows::of(HOUR)).count("c").to_stream();
+        counts.map(|key, count| (key.key.clone(), *count)).to(names.of("out"));
+    });
+    let app = with_topics(app, &[ONE_HOUR_AHEAD])
+        .with("statestore.cache.max.bytes", "1000000")
+        .with("production.exception.handler", "LogAndContinueExceptionHandler");
+    let now_ms = now_ms();
+    let pair = |at| [now_ms + 5 * HOUR_MS + at, now_ms].map(|time| NewRecord::new("a", "x").at(time));
+    app.kafka().produce(app.name("in"), (0..MANY).flat_map(pair)).unwrap();
+    let streams = app.start();
+    app.wait_committed(&streams, "in", 2 * MANY);
+    stop(&streams);
+    assert_eq!(app.counts("out").pop().unwrap().1, MANY.to_string());
+    let letters = app.records("dead").into_iter().map(failed_record);
+    let offsets: Vec<i64> = letters.map(|letter| letter.offset).collect();
+    assert_eq!(offsets, (0..MANY).map(|at| 2 * at).collect::<Vec<_>>());
 }
 
 #[test]

@@ -35,16 +35,18 @@ impl Rejections {
     /// Learns from the rejected records of a flush. Returns whether processing the input again, with a new producer, will
     /// get further.
     pub(super) fn learn(&mut self, limits: &LimitCache, reports: &Reports) -> bool {
-        let topics: BTreeSet<&str> = reports.rejected.iter().map(|record| &*record.topic).collect();
-        if topics.is_empty() {
+        if reports.rejected.is_empty() {
             return false;
         }
+        let rows = limits.take_invalid_rows();
+        let records = || reports.rejected.iter().chain(&rows);
+        let topics: BTreeSet<&str> = records().map(|record| &*record.topic).collect();
         let mut learned = false;
         for topic in topics {
             let before = limits.cached(topic).settings;
             limits.refresh(&[topic], QUESTION_MS);
             learned |= limits.cached(topic).settings != before;
-            learned |= limits.remember(topic, reports.rejected.iter().filter(|record| record.topic == topic));
+            learned |= limits.remember(topic, records().filter(|record| record.topic == topic));
         }
         let isolate = !learned && !self.isolating && reports.rejected.iter().any(|record| record.is_suspect());
         self.isolating = isolate;

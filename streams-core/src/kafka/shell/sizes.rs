@@ -31,8 +31,8 @@ pub(super) struct Sizes {
     restamped_flushes: u32,
     /// Whether batches are compressed: then nobody but the broker knows how large one is.
     compressed: bool,
-    /// `batch.size` as it is configured.
-    configured: usize,
+    /// `batch.size` as it is configured, or less after a topic with an unknown limit has rejected a batch.
+    max_batch_bytes: usize,
     /// `batch.size` of the producer that there is.
     batch_bytes: usize,
     /// `message.max.bytes` as it is configured.
@@ -74,7 +74,7 @@ impl Sizes {
             create_time: create_time.map(|topic| Arc::clone(&topic.name)).collect(),
             restamped_flushes: 0,
             compressed: codec.is_some_and(|codec| codec != "none"),
-            configured,
+            max_batch_bytes: configured,
             batch_bytes: configured,
             request_bytes,
             client_bytes: request_bytes,
@@ -88,10 +88,11 @@ impl Sizes {
         cluster.limits().load(&self.written);
         self.batch_bytes = self.smallest(cluster);
         let mut config = config.to_vec();
-        if self.batch_bytes < self.configured {
+        let configured = number(&config, "batch.size");
+        if self.batch_bytes < configured {
             tracing::info!(
                 batch_bytes = self.batch_bytes,
-                configured = self.configured,
+                configured,
                 "batches are smaller than batch.size, so that the topic with the smallest max.message.bytes takes them"
             );
             config.push(("batch.size".to_owned(), self.batch_bytes.to_string()));
@@ -122,7 +123,7 @@ impl Sizes {
 
     fn smallest(&self, cluster: &Cluster) -> usize {
         let sizes = cluster.limits().sizes().into_iter();
-        sizes.fold(self.configured, usize::min).max(1)
+        sizes.fold(self.max_batch_bytes, usize::min).max(1)
     }
 
     fn largest(&self, cluster: &Cluster) -> usize {
@@ -141,6 +142,17 @@ impl Sizes {
     /// Returns whether the producer must be replaced: its batches are too large for a topic, or its queue is too small.
     pub(super) fn are_batches_too_large(&self, cluster: &Cluster) -> bool {
         self.smallest(cluster) < self.batch_bytes || self.largest(cluster) > self.client_bytes
+    }
+
+    /// Lowers the batch size if a topic whose limit is unknown has rejected a batch of several records as too large.
+    pub(super) fn shrink_batches(&mut self, cluster: &Cluster, reports: &Reports) {
+        let mut batched = reports
+            .rejected
+            .iter()
+            .filter(|record| record.code == TOO_LARGE && !record.is_invalid);
+        if batched.any(|record| cluster.limits().cached(&record.topic).settings.max_bytes.is_none()) {
+            self.max_batch_bytes = self.batch_bytes / 4;
+        }
     }
 
     /// Checks the delivery reports of internal topics whose settings may not be read. Returns whether one of them seems to
@@ -166,7 +178,11 @@ impl Sizes {
     /// What is added to a refusal of this code.
     pub(super) fn explain(&self, cluster: &Cluster, topic: &str, code: &str) -> String {
         if [INVALID_TIMESTAMP, INVALID_RECORD].contains(&code) {
-            return format!("; {}", cause_of(code));
+            let permission = match cluster.limits().is_denied(topic) {
+                true => "; with DescribeConfigs on the topic, such records are found before they are sent",
+                false => "",
+            };
+            return format!("; {}{permission}", cause_of(code));
         }
         if code != TOO_LARGE {
             return String::new();

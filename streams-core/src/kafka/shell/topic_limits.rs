@@ -1,6 +1,6 @@
 //! A stream thread's cache of topic limits: the topics' settings, and the records that brokers have rejected.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
 use super::clock::Clock;
@@ -8,7 +8,7 @@ use super::cluster::QUESTION_MS;
 use super::instance::lock;
 use crate::kafka::admin::{AdminClient, TopicConfig};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
-use crate::kafka::tally::RejectedRecord;
+use crate::kafka::tally::{MAX_REJECTED_RECORDS, RejectedRecord};
 use crate::topics::limits::{INVALID_TIMESTAMP, LimitSource, ProducerLimits, TopicLimits, TopicSettings};
 
 /// Settings of this age are requested again before a record is rejected because of them, in milliseconds.
@@ -17,6 +17,8 @@ const FRESH_MS: i64 = 1_000;
 const REFRESH_TIMEOUT_MS: u64 = 1_000;
 /// How long rejected records are remembered after the topic's last rejection, in milliseconds.
 const KEPT_REJECTIONS_MS: i64 = 60_000;
+/// How many rejected records of a topic are remembered. Continuous rejections would otherwise never expire.
+const MAX_REMEMBERED_RECORDS: usize = 200_000;
 /// After this many rejections of a changelog's timestamps, all input records outside its limits are rejected. A cache
 /// hides all but the highest timestamp of a key, so each further one would cost another abort.
 const EXACT_ROW_REJECTIONS: u32 = 3;
@@ -31,6 +33,8 @@ pub(super) struct LimitCache {
     clock: Clock,
     topics: Mutex<BTreeMap<String, Entry>>,
     producer: Mutex<ProducerLimits>,
+    /// Changelogs and timestamps that tasks have noted since the last rejection.
+    invalid_rows: Mutex<BTreeSet<(String, i64)>>,
 }
 
 #[derive(Debug, Default)]
@@ -50,6 +54,7 @@ impl LimitCache {
             clock: Clock::new(),
             topics: Mutex::default(),
             producer: Mutex::default(),
+            invalid_rows: Mutex::default(),
         }
     }
 
@@ -112,6 +117,20 @@ impl LimitCache {
             .collect()
     }
 
+    /// Returns and clears the changelog records that tasks expect to be rejected.
+    pub(super) fn take_invalid_rows(&self) -> Vec<RejectedRecord> {
+        let rows = std::mem::take(&mut *lock(&self.invalid_rows)).into_iter();
+        let record = |(topic, timestamp_ms)| RejectedRecord {
+            topic,
+            code: INVALID_TIMESTAMP,
+            fingerprint: 0,
+            timestamp_ms,
+            is_changelog: true,
+            is_invalid: false,
+        };
+        rows.map(record).collect()
+    }
+
     /// Remembers those of a topic's rejected records that are known to be invalid. Returns whether tasks can now
     /// recognize a record that they could not before.
     pub(super) fn remember<'r>(&self, topic: &str, records: impl Iterator<Item = &'r RejectedRecord>) -> bool {
@@ -119,7 +138,8 @@ impl LimitCache {
         let mut topics = lock(&self.topics);
         let entry = topics.entry(topic.to_owned()).or_default();
         let limits = Arc::make_mut(&mut entry.limits);
-        if !limits.has_rejected(now_ms) {
+        let remembered = limits.rejected.records.len() + limits.rejected.row_times.len();
+        if !limits.has_rejected(now_ms) || remembered >= MAX_REMEMBERED_RECORDS {
             (limits.rejected, entry.row_rejections) = Default::default();
         }
         let (mut is_new, mut has_rows) = (false, false);
@@ -164,6 +184,13 @@ impl LimitSource for LimitCache {
             }
         }
         self.cached(topic)
+    }
+
+    fn note_invalid_row(&self, topic: &str, timestamp_ms: i64) {
+        let mut rows = lock(&self.invalid_rows);
+        if rows.len() < MAX_REJECTED_RECORDS {
+            rows.insert((topic.to_owned(), timestamp_ms));
+        }
     }
 
     fn producer(&self) -> ProducerLimits {

@@ -56,8 +56,7 @@ impl OutputLimits {
         })
     }
 
-    /// Returns why the record cannot be sent. The timestamp of a changelog record is left to the broker: the store has the
-    /// row already, so only an abort can remove it.
+    /// Returns why the topic does not accept the record.
     fn check(&self, record: &OutRecord<'_>, now_ms: i64) -> Option<Rejected> {
         let bytes = record_size::batch_bytes(record);
         if bytes > self.max_bytes {
@@ -65,7 +64,7 @@ impl OutputLimits {
         }
         let timestamp_ms = record.timestamp_ms;
         let setting = self.topic.violated_setting(timestamp_ms, record.key.is_some(), now_ms);
-        let violation = setting.filter(|_| record.slot == 0).or_else(|| {
+        let violation = setting.or_else(|| {
             self.topic.has_rejected(now_ms).then_some(())?;
             let fingerprint = fingerprint(record.key, record.value, record.headers.clone().map(|(_, value)| value));
             self.topic.earlier_rejection(fingerprint, timestamp_ms, now_ms)
@@ -283,6 +282,15 @@ impl TaskContext {
         let Some(rejected) = limits.check(&record, self.now_ms) else {
             return Ok(());
         };
+        if rejected.code() == INVALID_TIMESTAMP && (record.slot > 0 || self.has_invalid_row) {
+            // The store has the row, and only an abort removes it, so the broker must reject it. Outputs get their timestamps
+            // from such rows; behind a cache the handler would be told of the wrong input record.
+            if record.slot > 0 {
+                self.topics.note_invalid_row(&limits.name, record.timestamp_ms);
+            }
+            self.has_invalid_row = true;
+            return Ok(());
+        }
         self.outbox.truncate(mark);
         Err(Box::new(rejected))
     }

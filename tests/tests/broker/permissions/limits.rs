@@ -28,6 +28,19 @@ fn without_describe_configs_a_rejected_record_is_identified_by_the_brokers_respo
     assert_eq!((app.records("out").len(), app.records("dead").len()), (4, 1));
 }
 
+#[test]
+fn without_describe_configs_batches_shrink_until_the_topic_accepts_them() {
+    let app = Local::on(strict_broker(), &unique("blind"), copy);
+    let app = with_topics(app, &[("max.message.bytes", "70000")]);
+    let records = vec![NewRecord::new("a", vec![b'x'; 1_000]); 500];
+    app.kafka().produce(app.name("in"), records).unwrap();
+    deny_describe_configs(&app);
+    let streams = app.start();
+    app.wait_committed(&streams, "in", 500);
+    stop(&streams);
+    assert_eq!(app.records("out").len(), 500);
+}
+
 fn repartitioning(timestamp_type: &str) -> Local {
     let app = Local::on(strict_broker(), &unique("blind"), |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));

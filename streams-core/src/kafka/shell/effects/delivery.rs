@@ -132,6 +132,7 @@ impl Clients {
             return Ok(None);
         }
         let learned = self.sizes.rejections.learn(self.cluster.limits(), reports);
+        self.sizes.shrink_batches(&self.cluster, reports);
         let resized = !reports.rejected.is_empty() && self.sizes.are_batches_too_large(&self.cluster);
         if !learned && !resized {
             return Ok(None);
