@@ -25,6 +25,14 @@ impl Audit<'_> {
         self.plan.feeding(|sub| !sub.stores.is_empty()).contains(&sub.id)
     }
 
+    /// Returns whether any changelog was ever written. None was after a reset with Kafka's tools.
+    fn has_rows(&self, logs: &mut dyn Logs) -> Result<bool, CallFailure> {
+        let changelogs = self
+            .changelogs()
+            .flat_map(|(_, log)| self.partitions_of(&log.topic.name));
+        had_records(logs, &changelogs.collect::<Vec<_>>())
+    }
+
     fn missing(&self, sub: &SubtopologyPlan) -> Vec<TopicPartition> {
         let inputs = self.inputs_of(sub).into_iter();
         inputs.filter(|at| !self.offsets.has(at)).collect()
@@ -57,7 +65,10 @@ impl Audit<'_> {
                 return Ok(Some(self.lost(Evidence::Local, task, &evidence)));
             };
             let is_moved_back = committed.offset < seen && committed.metadata.is_none() && !self.allows_replay;
-            if is_moved_back && self.reader_of(&at.topic).is_some_and(|sub| self.feeds_stores(sub)) {
+            if is_moved_back
+                && self.reader_of(&at.topic).is_some_and(|sub| self.feeds_stores(sub))
+                && self.has_rows(logs)?
+            {
                 return Ok(Some(self.moved_back(Evidence::Local, &at, &evidence)));
             }
         }

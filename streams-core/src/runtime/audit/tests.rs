@@ -225,6 +225,13 @@ fn rule_2_5_offsets_that_were_moved_back_upstream_of_a_store_stop_unless_the_rep
 }
 
 #[test]
+fn offsets_that_were_moved_back_together_with_the_deletion_of_the_internal_topics_pass() {
+    let mut cluster = Cluster::new().records("in", 0, 0..3).by_hand("in", 0, 0);
+    cluster.history.record("in", ID, 0, 3);
+    cluster.starts(REKEYED);
+}
+
+#[test]
 fn rule_2_5_the_replay_setting_does_not_cover_lost_offsets_of_an_application_with_stores() {
     let mut cluster = Cluster::new().processed();
     cluster.allows_replay = true;
