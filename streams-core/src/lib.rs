@@ -45,6 +45,7 @@ pub mod murmur3;
 pub mod operations;
 pub mod outbox;
 mod packed_headers;
+mod partitioning;
 pub mod processor;
 pub mod query;
 pub mod record;

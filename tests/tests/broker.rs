@@ -18,6 +18,8 @@ mod classic;
 mod cli;
 #[path = "broker/cluster.rs"]
 mod cluster;
+#[path = "broker/copartitioning.rs"]
+mod copartitioning;
 #[path = "broker/damage.rs"]
 mod damage;
 #[path = "broker/dead_letters.rs"]
@@ -34,6 +36,8 @@ mod groups_tool;
 mod guards;
 #[path = "broker/identity.rs"]
 mod identity;
+#[path = "broker/idle.rs"]
+mod idle;
 #[path = "broker/invalid.rs"]
 mod invalid;
 #[path = "broker/lifecycle.rs"]

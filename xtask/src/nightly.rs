@@ -58,7 +58,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.push(Stage::cargo("example-guarantees", example));
     let broker = test::test_binary("broker", metadata)?;
     if let [call] = broker.calls() {
-        let one_by_one = ["cluster::", "--", "--ignored", "--test-threads=1"];
+        let one_by_one = ["--", "cluster::", "idle::", "--ignored", "--test-threads=1"];
         stages.push(Stage::cargo("coordinators", call.clone().args(one_by_one)));
     }
     stages.extend(older_brokers(broker.calls(), crash.calls()));

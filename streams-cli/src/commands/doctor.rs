@@ -52,6 +52,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let facts = inspector.examine(&examination).map_err(Failure::of)?;
     let mut findings = facts.findings();
     findings.extend(drops(args, &inspector, &facts.application_id, facts.now_ms));
+    findings.extend(inspector.examine_partitioning(&examination).map_err(Failure::of)?);
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
     let topics = facts.topics.len();
     let mut text = match findings.is_empty() {

@@ -145,6 +145,8 @@ pub struct NodeMeter {
     pub e2e_ms: Samples,
     /// Updates that a suppressed table let go.
     pub suppressed: Cell<u64>,
+    /// Records for which a join found no row in its table.
+    pub join_misses: Cell<u64>,
     /// Final results of windows that were emitted on close.
     pub finals: Cell<u64>,
     /// How long it took to emit those that were due together, ns (DEBUG).
@@ -159,10 +161,16 @@ impl NodeMeter {
             records: Cell::new(0),
             e2e_ms: Samples::default(),
             suppressed: Cell::new(0),
+            join_misses: Cell::new(0),
             finals: Cell::new(0),
             finals_ns: Samples::default(),
             recording,
         }
+    }
+
+    /// Counts a join miss unless a row `is_found`.
+    pub fn joined(&self, is_found: bool) {
+        self.join_misses.set(self.join_misses.get() + u64::from(!is_found));
     }
 
     /// One update was let go.

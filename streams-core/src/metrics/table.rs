@@ -182,6 +182,8 @@ metrics! {
         => "Wall clock minus event time: at source nodes before a record is processed, at sinks when it is written.";
 
     SUPPRESSION_EMIT_TOTAL: Node "suppression-emit-total" Counter Records Java => "Updates that a suppressed table let go.";
+    JOIN_MISSES_TOTAL: Node "join-misses-total" Counter Records Ours
+        => "Stream records for which a join found no row in its table or global table. An inner join emits nothing for them.";
     FINAL_EMIT_TOTAL: Node "window-aggregate-final-emit-total" Counter Records Java
         => "Final results of windows that were emitted on close.";
     FINAL_EMIT_LATENCY: Node "window-aggregate-final-emit-latency" Histogram Milliseconds Java Debug

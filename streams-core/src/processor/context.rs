@@ -2,6 +2,7 @@
 
 mod clocks;
 mod output;
+mod progress;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -59,6 +60,7 @@ pub struct TaskContext {
     pub(crate) screens_input: bool,
     /// Whether a changelog record with an invalid timestamp was written, which will abort the commit epoch.
     has_invalid_row: bool,
+    pub(crate) progress: progress::InputProgress,
     /// A row that the storage has and its changelog does not take. User code may not go on over it.
     unlogged: Option<Box<Error>>,
     pub(super) bad_records: BadRecords,
@@ -96,6 +98,7 @@ impl TaskContext {
             output_limits: Vec::new(),
             screens_input: false,
             has_invalid_row: false,
+            progress: progress::InputProgress::default(),
             unlogged: None,
             bad_records: BadRecords::default(),
             drops: DropLog::default(),
@@ -164,7 +167,8 @@ impl TaskContext {
         self.now_ms
     }
 
-    /// In a punctuation by the wall clock: whether the task's inputs have, or may have, records that are not processed yet.
+    /// Returns, in a wall-clock punctuation, whether the task's last fetches left records to process. `false` does not prove
+    /// that the input is idle; [`input_drained_at_ms`](Self::input_drained_at_ms) does.
     #[must_use]
     pub fn has_waiting_input(&self) -> bool {
         self.input_waits

@@ -142,6 +142,11 @@ pub trait NodeFactory: Send + Sync {
         false
     }
 
+    /// Returns whether the node is a sink that sends this serialized record to several of `count` partitions.
+    fn sends_copies(&self, _topic: &str, _key: &[u8], _value: Option<&[u8]>, _count: i32) -> bool {
+        false
+    }
+
     /// The same sink for another topic; `None` = it is no sink, or its topic can't be changed.
     fn writing_to(&self, _topic: &SourceTopic) -> Option<Arc<dyn NodeFactory>> {
         None
@@ -219,6 +224,11 @@ pub trait SourceFactory: Send + Sync {
     /// How a restore reads the topic when it serves as a table's changelog, for the node of the name `node`; `None` = every
     /// record with a key is a row, at the record's own timestamp.
     fn rows(&self, _node: &Arc<str>) -> Option<Arc<dyn RowReader>> {
+        None
+    }
+
+    /// Deserializes a key of the topic. Returns `None` if that is not possible.
+    fn read_key(&self, _topic: &str, _key: &[u8]) -> Option<Box<dyn Any>> {
         None
     }
 

@@ -69,6 +69,17 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
         self.partitioner.is_some()
     }
 
+    fn sends_copies(&self, topic: &str, key: &[u8], value: Option<&[u8]>, count: i32) -> bool {
+        let chosen = self.partitioner.as_ref().and_then(|partitioner| {
+            let (key, value) = (
+                self.key.deserialize(topic, Some(key)),
+                self.value.deserialize(topic, value),
+            );
+            Some(partitioner(topic, &key.ok()?, &value.ok()?, count))
+        });
+        matches!(chosen, Some(Partitions::Each(partitions)) if partitions.len() > 1)
+    }
+
     fn writing_to(&self, topic: &SourceTopic) -> Option<Arc<dyn NodeFactory>> {
         Some(Arc::new(TypedSink {
             target: SinkTarget::Fixed(topic.clone()),

@@ -77,6 +77,10 @@ impl<K: 'static, V: 'static> SourceFactory for TypedSource<K, V> {
         }))
     }
 
+    fn read_key(&self, topic: &str, key: &[u8]) -> Option<Box<dyn Any>> {
+        Some(Box::new(self.key.deserialize(topic, Some(key)).ok()?))
+    }
+
     fn partition_bytes<'k>(&self, key: &'k [u8]) -> &'k [u8] {
         self.key.partition_bytes(key)
     }

@@ -14,6 +14,7 @@ use super::membership::Hold;
 use super::meter::AbortReason;
 use super::pipelining::Pipelining;
 use super::plain::Plain;
+use super::progress::ProgressPolls;
 use super::settings::{CoreParts, RuntimeSettings, StateOpener};
 use super::slot::{ClosedEpoch, Failing, Owned, Slot};
 use super::standby::Standbys;
@@ -22,6 +23,7 @@ use super::step::Step;
 use crate::fetch::PartitionId;
 use crate::metrics::meters::TaskMeters;
 use crate::outbox::Outbox;
+use crate::partitioning::JoinChecks;
 use crate::processor::{ErrorHandlers, TaskCounters};
 use crate::query::{AssignedTasks, QueryBoard};
 use crate::stores::{CacheBudget, GlobalStores};
@@ -104,6 +106,9 @@ pub struct StreamThreadCore {
     pub(super) epoch_size: EpochSize,
     pub(super) pipelining: Pipelining,
     pub(super) hanging: HangingWatch,
+    pub(super) progress: ProgressPolls,
+    /// The threads of an instance replace theirs with a shared one.
+    pub(crate) join_checks: Arc<JoinChecks>,
     /// What tasks counted before they ended or were made anew; as many as tasks that were ever here.
     pub(super) retired: BTreeMap<TaskId, TaskCounters>,
     /// What tasks measure; as many as tasks that were ever here.
@@ -137,6 +142,7 @@ impl StreamThreadCore {
         queries.know_topics(&plan, &topics);
         StreamThreadCore {
             budget: CacheBudget::new(settings.cache_bytes),
+            join_checks: Arc::new(JoinChecks::new(&topology, &plan)),
             in_time_order: match settings.ends {
                 Some(_) => super::in_time_order::feeding_windows(&plan),
                 None => BTreeSet::new(),
@@ -195,6 +201,7 @@ impl StreamThreadCore {
             epoch_size: EpochSize::default(),
             pipelining: Pipelining::default(),
             hanging: HangingWatch::default(),
+            progress: ProgressPolls::default(),
             retired: BTreeMap::new(),
             meters: BTreeMap::new(),
             abort_reason: AbortReason::default(),

@@ -152,6 +152,7 @@ impl GlobalCore {
             ends: None,
             repeats: false,
             call_runner: None,
+            join_checks: None,
         })?;
         let ends = logs
             .iter()

@@ -62,6 +62,9 @@ impl StreamThreadCore {
                         is_cut = !goes_on();
                         !is_cut
                     })?;
+                    if !self.progress.is_enabled {
+                        task.assume_drained(now_ms);
+                    }
                     task.punctuate_wall_clock(now_ms)?;
                     Ok(done)
                 })?;

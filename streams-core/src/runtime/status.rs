@@ -105,6 +105,11 @@ pub struct CoreStatus {
 }
 
 impl StreamThreadCore {
+    pub(crate) fn join_misses(&self) -> u64 {
+        let nodes = self.meters.values().flat_map(|meters| meters.nodes());
+        nodes.map(|node| node.join_misses.get()).sum()
+    }
+
     /// What there is to show.
     #[must_use]
     pub fn status(&self) -> CoreStatus {

@@ -63,6 +63,7 @@ impl Task {
             self.cx.without_bad_records(|cx| self.stores.flush(cx))?;
         }
         self.cx.unlogged()?;
+        self.advance_drained_time();
         self.cx.state.freeze().map_err(|source| Error::state(self.id, source))?;
         let mut moved = self
             .queues

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use streams_state::{StoreId, StoreKind, TaskState};
 
 use super::choice::{IdleClock, Ties};
+use super::fences::{Fences, LOAD_FIRST_POLL_MS};
 use super::queue::PartitionQueue;
 use super::{Task, TaskLimits};
 use crate::calls::CallRunner;
@@ -14,6 +15,7 @@ use crate::codec::CommitMetadata;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::PartitionId;
 use crate::metrics::meters::{Direction, TaskMeters};
+use crate::partitioning::JoinChecks;
 use crate::processor::{AnyNode, BuiltGraph, ErrorHandlers, NodeBuilder, Schedules, SourceNode, TaskContext};
 use crate::query::{Position, QueryBoard};
 use crate::stores::{CacheBudget, Changelog, GlobalStores, StoreBuilder, TaskStores};
@@ -64,6 +66,7 @@ pub(crate) struct TaskSeed<'a> {
     /// Whether records may be read again although their rows are written (at least once).
     pub(crate) repeats: bool,
     pub(crate) call_runner: Option<&'a Arc<dyn CallRunner>>,
+    pub(crate) join_checks: Option<&'a Arc<JoinChecks>>,
 }
 
 impl Task {
@@ -90,6 +93,7 @@ impl Task {
             ends,
             repeats,
             call_runner,
+            join_checks,
         } = seed;
         let span = tracing::info_span!("task", task_id = %id);
         let entered = span.clone().entered();
@@ -120,6 +124,16 @@ impl Task {
             if let Some(end) = ends.and_then(|ends| ends.get(&queue.topic_partition)) {
                 queue.end_at(*end);
             }
+            queue.partition_check =
+                join_checks.and_then(|checks| checks.of_partition(&queue.topic_partition, cx.topics()));
+            let mut loaded_first = topology.joins.loaded_first.iter();
+            queue.is_loaded_first =
+                loaded_first.any(|topic| cx.topics().internal(topic) == *queue.topic_partition.topic);
+        }
+        if queues.iter().any(|queue| queue.is_loaded_first) {
+            cx.track_input_progress(LOAD_FIRST_POLL_MS);
+            let others = queues.iter_mut().filter(|queue| !queue.is_loaded_first);
+            others.for_each(|queue| queue.held_from = Some(0));
         }
         let calls = super::calls::connect(&graph.calls, (topology, plan), &sources, &mut queues, call_runner)?;
         let close_hooks = graph.close;
@@ -146,6 +160,7 @@ impl Task {
             close_hooks,
             idle: IdleClock::default(),
             ties: Ties::of(limits.order_seed),
+            fences: Fences::default(),
             horizon: super::Horizon::OPEN,
             limits,
             touched,

@@ -4,6 +4,7 @@
 mod calls;
 mod choice;
 mod epoch;
+mod fences;
 mod horizon;
 mod instantiate;
 mod lifetimes;
@@ -25,6 +26,7 @@ use queue::PartitionQueue;
 
 pub use epoch::CommittedOffset;
 pub(crate) use epoch::{Applied, TaskEpoch};
+pub(crate) use fences::{Awaited, Fence, Snapshot};
 pub(crate) use horizon::Horizon;
 pub(crate) use instantiate::scope_of;
 pub(crate) use instantiate::{TaskInput, TaskSeed, committed_stream_time};
@@ -62,6 +64,7 @@ pub(crate) struct Task {
     close_hooks: Vec<Box<dyn FnOnce(&mut TaskContext)>>,
     idle: IdleClock,
     ties: Ties,
+    fences: fences::Fences,
     /// How far in event time it may go.
     pub(crate) horizon: Horizon,
     limits: TaskLimits,
@@ -92,6 +95,9 @@ impl Task {
         let queue = self.queue_mut(batch.partition)?;
         if let Some(tracing) = tracing {
             tracing.polled(&queue.topic_partition, &batch);
+        }
+        if let Some(check) = &mut queue.partition_check {
+            check.check(&queue.topic_partition, &batch)?;
         }
         queue.push_records(batch);
         Ok(())
@@ -128,6 +134,7 @@ impl Task {
         self.cx.tell_dropped(false);
         let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
         self.queues.iter_mut().for_each(|queue| queue.told(now_ms));
+        self.release_held_records();
         self.advance_calls()?;
         let mut done = 0;
         // The budget itself may have become smaller: there is another stream thread.
@@ -163,6 +170,7 @@ impl Task {
                 break;
             }
         }
+        self.release_held_records();
         // What was processed, or dropped by its source, has made room for further calls.
         self.advance_calls()?;
         Ok(done)
@@ -265,9 +273,14 @@ impl Task {
         let span = self.span.clone();
         let _task = span.enter();
         self.cx.now_ms = now_ms;
-        let has_nothing = |queue: &PartitionQueue| queue.is_drained() || queue.held_until_ms().is_some();
-        self.cx.input_waits = !self.queues.iter().all(has_nothing);
+        self.cx.input_waits = self.has_waiting_input();
+        self.advance_drained_time();
         self.punctuate(PunctuationType::WallClockTime, now_ms)
+    }
+
+    fn has_waiting_input(&self) -> bool {
+        let has_nothing = |queue: &PartitionQueue| queue.is_drained() || queue.held_until_ms().is_some();
+        !self.queues.iter().all(has_nothing)
     }
 
     fn punctuate(&mut self, kind: PunctuationType, time_ms: i64) -> ProcessResult<usize> {

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use crate::TopicPartition;
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::metrics::meters::{NodeMeter, TopicMeter};
+use crate::partitioning::PartitionCheck;
 use crate::processor::DUE_HEADER;
 
 enum Element {
@@ -46,6 +47,12 @@ pub(crate) struct PartitionQueue {
     unanswered: Option<usize>,
     /// What lies from here on is not for this run.
     end_offset: i64,
+    /// Checks that a joined topic's keys are in the right partition.
+    pub(crate) partition_check: Option<PartitionCheck>,
+    /// The task's other inputs wait for this one; see `Topology::load_first`.
+    pub(crate) is_loaded_first: bool,
+    /// Records from this offset on wait for the inputs that are loaded first.
+    pub(crate) held_from: Option<i64>,
 }
 
 /// The clock of a queue whose records wait, ms since the Unix epoch.
@@ -84,6 +91,9 @@ impl PartitionQueue {
             delay: None,
             unanswered: None,
             end_offset: i64::MAX,
+            partition_check: None,
+            is_loaded_first: false,
+            held_from: None,
         }
     }
 
@@ -103,9 +113,14 @@ impl PartitionQueue {
         }
     }
 
-    /// Whether its records wait until they are due: then nobody waits for one of them.
+    /// Returns whether its records wait for their due time or for a table. The task's other inputs do not wait for it then.
     pub(crate) fn is_delayed(&self) -> bool {
-        self.delay.is_some()
+        self.delay.is_some() || self.waits_for_table()
+    }
+
+    fn waits_for_table(&self) -> bool {
+        self.held_from
+            .is_some_and(|offset| self.buffered > 0 && self.position() >= offset)
     }
 
     /// When the next record is due, if it has to wait (ms since the Unix epoch).
@@ -228,6 +243,7 @@ impl PartitionQueue {
     pub(crate) fn workable(&self) -> usize {
         match self.held_until_ms() {
             Some(_) => 0,
+            None if self.waits_for_table() => 0,
             None => self.buffered - self.unanswered.unwrap_or(0),
         }
     }
@@ -327,13 +343,13 @@ impl PartitionQueue {
         }
     }
 
-    /// Whether the position passed transaction markers, or records that compaction removed, since the last commit. Without one
-    /// there is nothing to say, unless every position `has_to_be_named`.
+    /// Whether the position passed transaction markers, or records that compaction removed, since the last commit. Progress
+    /// polls read a missing commit as offset 0, so that position needs none, unless every position `has_to_be_named`.
     pub(crate) fn has_passed_markers(&self, has_to_be_named: bool) -> bool {
         match self.committed {
             _ if self.start_is_uncommitted => true,
             Some(offset) => self.position() > offset,
-            None => has_to_be_named,
+            None => has_to_be_named || self.position() > 0,
         }
     }
 
@@ -490,7 +506,7 @@ mod tests {
             (queue.position(), queue.has_ended(), queue.is_drained()),
             (5, true, true)
         );
-        assert!(queue.has_passed_markers(true) && !queue.has_passed_markers(false));
+        assert!(queue.has_passed_markers(true));
         queue.push_records(batch(9..12));
         assert_eq!((queue.position(), queue.buffered(), queue.has_ended()), (5, 0, true));
     }
@@ -510,6 +526,14 @@ mod tests {
             (behind.has_ended(), behind.position(), behind.is_drained()),
             (true, 9, true)
         );
+    }
+
+    #[test]
+    fn a_partition_without_records_is_committed_once_its_position_is_not_zero() {
+        let mut queue = queue(0);
+        assert!(queue.has_passed_markers(true) && !queue.has_passed_markers(false));
+        queue.push_eof(2);
+        assert!(queue.has_passed_markers(false));
     }
 
     #[test]

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::log::{Log, LogRecord};
 use crate::TopicPartition;
+use crate::runtime::{ProgressRequest, ProgressResponse};
 
 /// A producer's session: an older one of the same transactional id is fenced.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -361,6 +362,17 @@ impl MemoryBroker {
     #[must_use]
     pub fn committed(&self, topic_partition: &TopicPartition) -> Option<&(i64, String)> {
         self.committed.get(topic_partition).map(|(_, committed)| committed)
+    }
+
+    /// Returns the response to a progress poll.
+    #[must_use]
+    pub fn progress(&self, request: &ProgressRequest) -> ProgressResponse {
+        let committed = |at: &TopicPartition| Some((at.clone(), self.committed(at)?.0));
+        let end = |at: &TopicPartition| Some((at.clone(), self.log(at)?.high_watermark()));
+        ProgressResponse {
+            committed: request.committed.iter().filter_map(committed).collect(),
+            ends: request.ends.iter().filter_map(end).collect(),
+        }
     }
 
     /// Sets the group's committed offset of a partition from outside, as a reset tool does; `None` = it expired.

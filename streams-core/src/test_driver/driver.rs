@@ -328,6 +328,12 @@ impl TopologyTestDriver {
         of_tasks + self.global.as_ref().map_or(0, GlobalCore::dropped_records)
     }
 
+    /// Returns how many stream records found no row in a table join (`join-misses-total`, summed over all joins).
+    #[must_use]
+    pub fn join_misses(&self) -> u64 {
+        self.core.join_misses()
+    }
+
     /// The core, to look at.
     #[must_use]
     pub fn core(&self) -> &StreamThreadCore {
@@ -363,6 +369,9 @@ impl TopologyTestDriver {
             let mut fetched = self.shell.fetch(&self.broker, 100);
             let got = !fetched.is_empty();
             self.core.accept(&mut fetched)?;
+            if let Some(request) = self.core.start_progress_poll(self.now_ms) {
+                self.core.on_progress(Some(self.broker.progress(&request)), self.now_ms);
+            }
             let before = self.core.buffered();
             let done = self
                 .core

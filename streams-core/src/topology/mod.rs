@@ -11,6 +11,7 @@ mod describe;
 mod described;
 mod error;
 mod groups;
+mod joins;
 mod lock;
 mod model;
 mod options;
@@ -32,6 +33,7 @@ mod golden_tests;
 
 pub(crate) use clock_size::STANDING;
 pub use error::TopologyError;
+pub use joins::KeyedJoin;
 pub use lock::{Fate, LockedChangelog, LockedRepartition, LockedStore, LockedTopic};
 pub use lock::{LockError, LockFinding, LockReport, LockVerdict, TopologyLock};
 pub use model::{

@@ -265,6 +265,7 @@ pub struct Topology {
     pub(crate) repartition_topics: BTreeMap<Arc<str>, Option<i32>>,
     /// Keys of operator clocks in the offset-commit metadata, with the node that owns each.
     pub(crate) operator_clocks: Vec<OperatorClock>,
+    pub(crate) joins: super::joins::Joins,
     /// What was found wrong while the topology was written.
     pub(crate) problems: Vec<TopologyError>,
     /// How its builder made it; `None` = by hand.

@@ -1,6 +1,7 @@
 //! What a builder records: the steps in the order in which they were called, before they become a topology.
 
 mod explicit_names;
+mod joins;
 mod node;
 mod optimize;
 mod write;
@@ -43,6 +44,9 @@ pub(crate) struct Graph {
     pub(crate) stores: Vec<StoreDefinition>,
     /// Groups of sources that must have equal partition counts.
     pub(crate) copartitions: Vec<Vec<NodeId>>,
+    joins: Vec<joins::RecordedJoin>,
+    /// The repartition topics of tables, which tasks load before their other inputs.
+    pub(crate) loaded_first: Vec<String>,
     /// Repartitions made for joins under a generated name, by the node they follow: a second join uses the same one.
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,
     /// Where `late` can attach a stream.

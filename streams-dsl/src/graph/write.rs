@@ -33,6 +33,7 @@ impl Graph {
         for group in &graph.copartitions {
             topology.copartition(graph.topics_of(group, &merged));
         }
+        graph.write_joins(&mut topology, &merged);
         let mut findings = std::mem::take(&mut graph.findings);
         if config.explicit_names {
             findings.extend(super::explicit_names::unnamed(&topology));
@@ -165,7 +166,7 @@ impl Graph {
     }
 
     /// The topics that a group of sources reads, each once.
-    fn topics_of(&self, sources: &[NodeId], merged: &BTreeMap<NodeId, NodeId>) -> Vec<SourceTopic> {
+    pub(super) fn topics_of(&self, sources: &[NodeId], merged: &BTreeMap<NodeId, NodeId>) -> Vec<SourceTopic> {
         let mut topics = Vec::new();
         for id in sources {
             let Some(node) = self.node(*merged.get(id).unwrap_or(id)) else {

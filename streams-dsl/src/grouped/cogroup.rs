@@ -186,6 +186,8 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
                     input.offer_late(graph, (*parent, node), sources, shape);
                 }
             }
+            let operands = parents.iter().map(|(_, sources)| sources.clone());
+            graph.join_by_key(node, (&key, Some(&store)), operands.collect());
             let mut sources: Vec<NodeId> = Vec::new();
             for source in parents.into_iter().flat_map(|(_, sources)| sources) {
                 if !sources.contains(&source) {

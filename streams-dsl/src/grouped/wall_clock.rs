@@ -42,18 +42,19 @@ pub(super) trait EmitsClosed {
 }
 
 impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
-    /// Closes windows although no record comes that would: while none has come to the aggregation of a task for `idle` of
-    /// wall-clock time, its stream time is at least the wall clock less `idle`. So the last results of a source that falls
-    /// silent come out, `idle` after they are due. Takes [`EmitStrategy::OnWindowClose`].
+    /// Closes windows when the input falls silent. Once a task's aggregation has received no record for `idle` of wall-clock
+    /// time, its stream time advances to the wall clock minus `idle`, so the last results are emitted `idle` after they are
+    /// due. Requires [`EmitStrategy::OnWindowClose`], and suits event times that are close to the wall clock.
     ///
-    /// That a window was closed is decided once: the operator's time is committed with the offsets, in the transaction of the
-    /// results. A crash before it takes back both, after it neither is done again, and records that come late for a window
-    /// closed so are late for good, also after a restart or on another machine. (Under at-least-once a crash can repeat
-    /// results, as everywhere.) What is read again by a reset of the group meets another wall clock, and may be late where
-    /// it was not before. For event times that are close to the wall clock; while a backlog is read, or a record waits for one of
-    /// another input (`max.task.idle.ms`), nothing is idle.
+    /// Input counts as silent only when the brokers confirm that no record is waiting, in this task's topics or upstream of
+    /// them. A backlog, a blocked step, a partition without a leader or a network failure delays the results and makes no
+    /// record late. After a failure, closing resumes 15 seconds after the brokers respond again, so that producers can
+    /// deliver what they have buffered. Records that an upstream `suppress`, join grace or window holds in its store are not
+    /// seen: add their delay to this window's grace.
     ///
-    /// The wall clock is looked at every quarter of `idle`, at least every 10 seconds, at most ten times a second.
+    /// The operator's time is committed in the same transaction as the results, so each window closes once, and a record that
+    /// is late for it stays late after a restart. (Under at-least-once a crash can repeat results.) The wall clock is checked
+    /// every quarter of `idle`, within 100 ms to 10 seconds.
     ///
     /// ```
     /// # use streams_dsl::doctest::*;
@@ -77,9 +78,9 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
         self
     }
 
-    /// As [`close_when_idle`](Self::close_when_idle), whether records come or not: stream time is at least the wall clock less
-    /// `lag`. A record that is later than that (and the grace) is late, however many came before it, so a backlog from
-    /// before `lag` is late as a whole.
+    /// Closes windows by the wall clock whether or not records arrive: stream time advances to the wall clock minus `lag`. A
+    /// record is late if it reaches Kafka more than `lag` after its window and grace have ended. Records that wait in Kafka are
+    /// processed first, as for [`close_when_idle`](Self::close_when_idle).
     #[must_use]
     pub fn close_by_wall_clock(mut self, lag: Duration) -> Self {
         self.wall = Some(WallClock::of(lag, false));
@@ -134,8 +135,9 @@ impl WallClock {
             // Nobody knows when the last one came in the life before: it is waited for anew.
             node.last_record().note(cx);
             let interval_ms = (wall.lag_ms / 4).clamp(100, 10_000);
-            cx.schedule(PunctuationType::WallClockTime, interval_ms, move |cx, _, now_ms| {
-                wall.close(cx, now_ms, &*node, clocks, closing)
+            cx.track_input_progress(interval_ms.min(1_000));
+            cx.schedule(PunctuationType::WallClockTime, interval_ms, move |cx, _, _| {
+                wall.close(cx, &*node, clocks, closing)
             });
             Ok(())
         });
@@ -146,17 +148,18 @@ impl WallClock {
     fn close(
         self,
         cx: &mut TaskContext,
-        now_ms: i64,
         node: &impl EmitsClosed,
         clocks: OpenClocks,
         closing: Closing,
     ) -> ProcessResult {
-        let idle_ms = now_ms.saturating_sub(node.last_record().0.get());
-        let time_ms = now_ms.saturating_sub(self.lag_ms);
+        let Some(drained_ms) = cx.input_drained_at_ms() else {
+            return Ok(());
+        };
+        let time_ms = drained_ms.saturating_sub(self.lag_ms);
         // Before the first record there is nothing to close, and no time to be late for.
         let observed = cx.observed(clocks.observed);
-        let is_busy = || idle_ms < self.lag_ms || cx.has_waiting_input();
-        if observed < 0 || time_ms <= observed || (self.when_idle && is_busy()) {
+        let is_busy = self.when_idle && time_ms < node.last_record().0.get();
+        if observed < 0 || time_ms <= observed || is_busy {
             return Ok(());
         }
         cx.observe(clocks.observed, time_ms);

@@ -212,6 +212,12 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             let [stores_left, stores_right, node] = parts.add(graph, (left.node, right_node), &joined);
             self.offer_late(graph, (stores_left, node), &left.sources);
             other.offer_late(graph, (stores_right, node), &right.sources);
+            let store = graph.store_of(stores_left);
+            graph.join_by_key(
+                node,
+                (&key, store.as_deref()),
+                vec![left.sources.clone(), right.sources.clone()],
+            );
             graph.copartitions.push(sources.clone());
             node
         });

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::{ProcessResult, Record};
@@ -111,6 +112,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 value: Arc::clone(&value),
                 select: Arc::clone(&select),
                 joiner: Arc::clone(&joiner),
+                meter: builder.meter(),
                 is_left,
             };
             Ok(AnyNode::new::<K, V>(Rc::new(join)))
@@ -139,6 +141,7 @@ struct GlobalJoin<K, V, KG, VG, V2> {
     value: SharedSerde<V>,
     select: Arc<Selector<K, V, KG>>,
     joiner: Arc<Joiner<K, V, VG, V2>>,
+    meter: Rc<NodeMeter>,
     is_left: bool,
 }
 
@@ -155,7 +158,10 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
             cx.drop_record(DropReason::NullKey);
             return Ok(());
         }
-        let join = |row: Option<&VG>| catch_user(|| (self.joiner)(record.key, record.value, row));
+        let join = |row: Option<&VG>| {
+            self.meter.joined(row.is_some());
+            catch_user(|| (self.joiner)(record.key, record.value, row))
+        };
         let joined = if null_key {
             join(None)
         } else {

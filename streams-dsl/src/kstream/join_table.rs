@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, TaskContext, catch_user};
 use streams_core::serde::{DefaultSerde, SharedSerde};
 use streams_core::topology::TopologyError;
@@ -163,6 +164,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
                 key: Arc::clone(&key),
                 value: Arc::clone(&value),
                 joiner: Arc::clone(&joiner),
+                meter: builder.meter(),
                 is_left,
             };
             match (&grace, buffer) {
@@ -209,6 +211,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if is_versioned {
                 self.offer_late(graph, (node, node), &stream.sources);
             }
+            graph.join_by_key(node, table.stored_key(), vec![stream.sources.clone(), table.sources.clone()]);
             node
         });
         KStream {
@@ -228,6 +231,7 @@ struct TableJoin<K, V, KT, VT, V2> {
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     joiner: Arc<Joiner<K, V, VT, V2>>,
+    meter: Rc<NodeMeter>,
     is_left: bool,
 }
 
@@ -241,6 +245,7 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
         let is_miss = Cell::new(false);
         let join = |row: Option<&VT>| {
             is_miss.set(row.is_none() && !null_key);
+            self.meter.joined(row.is_some());
             catch_user(|| (self.joiner)(record.key, record.value, row))
         };
         let joined = if null_key {

@@ -219,6 +219,11 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             };
             graph.copartitions.push(sources.clone());
             let node = graph.add(name, &[this, that], kind);
+            graph.join_by_key(
+                node,
+                other.stored_key(),
+                vec![self.sources.clone(), other.sources.clone()],
+            );
             if let Some(added) = graph.node_mut(node) {
                 added.companions = vec![
                     (Companion::Node(this), "-join-this".to_owned()),

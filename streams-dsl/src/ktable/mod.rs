@@ -9,6 +9,7 @@ mod join;
 mod join_node;
 mod map_values;
 mod merge;
+mod repartition;
 mod source;
 mod suppress;
 mod to_stream;
@@ -93,5 +94,10 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     pub fn named(self, name: &str) -> Self {
         self.builder.with(|graph| graph.rename(self.node, name));
         self
+    }
+
+    /// Returns the key serde and a store in which rows are looked up.
+    pub(crate) fn stored_key(&self) -> (&SharedSerde<K>, Option<&str>) {
+        (&self.key, self.view.stores.first().map(|store| &**store))
     }
 }

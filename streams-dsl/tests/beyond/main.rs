@@ -11,6 +11,7 @@ mod as_of;
 mod bad_records;
 mod calendar;
 mod calls;
+mod copartitioning;
 mod count_windows;
 mod drop_duplicates;
 mod event_id;

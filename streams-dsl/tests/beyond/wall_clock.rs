@@ -207,3 +207,30 @@ fn without_emission_on_close_the_build_says_so() {
     let error = builder.build().err().unwrap().to_string();
     assert_eq!(error.matches("must be emitted on close").count(), 2, "{error}");
 }
+
+#[test]
+fn a_record_that_waits_upstream_of_a_repartition_topic_is_not_made_late() {
+    let closers: [fn(Minutes) -> Minutes; 2] = [|m| m.close_when_idle(SECOND), |m| m.close_by_wall_clock(SECOND)];
+    for close in closers {
+        let builder = StreamsBuilder::new();
+        let both = builder.stream::<String, i64>("x").merge(&builder.stream("y"));
+        let minutes = both.repartition().group_by_key().windowed_by(TimeWindows::of(MINUTE));
+        let minutes = close(minutes.emit_strategy(EmitStrategy::OnWindowClose));
+        minutes.count("counts").to_stream().to("out");
+        let mut options = DriverOptions::default();
+        options.settings.max_task_idle_ms = 300_000;
+        let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
+        // The first task processes the record of `x`, then waits five minutes for another before it takes that of `y`.
+        for (topic, time_ms) in [("x", 5_000), ("y", 5_001)] {
+            let input = TestInput::<String, i64>::of(topic);
+            input.pipe(&mut driver, "a", 1, time_ms).unwrap();
+        }
+        for _ in 0..7 {
+            driver.advance_wall_clock_time(MINUTE).unwrap();
+        }
+        let output = TestOutput::<Windowed<String>, i64>::of("out");
+        let results = output.read_key_values_to_list(&mut driver).unwrap();
+        assert_eq!(Vec::from_iter(results.iter().map(|(_, count)| *count)), [2]);
+        assert_eq!(driver.dropped_records(), 0);
+    }
+}

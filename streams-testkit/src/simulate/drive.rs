@@ -193,7 +193,12 @@ impl World<'_> {
         let mut fetched = thread.consumer.fetch(&self.broker, most);
         #[cfg(test)]
         self.mutate_fetched(&mut fetched, thread);
-        thread.core.accept(&mut fetched)
+        thread.core.accept(&mut fetched)?;
+        let clock_ms = self.clock_ms(thread.key.instance);
+        if let Some(request) = thread.core.progress_request(clock_ms) {
+            thread.core.on_progress(Some(self.broker.progress(&request)), clock_ms);
+        }
+        Ok(())
     }
 
     /// One chunk of records, as large as user code is fast. Answers for how long user code runs, if it takes time.

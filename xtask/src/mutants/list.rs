@@ -271,8 +271,8 @@ pub(crate) const ALL: [Mutant; 33] = [
         rule: "9",
         what: "windows are closed for want of records while a backlog waits",
         file: "streams-dsl/src/grouped/wall_clock.rs",
-        old: "|| cx.has_waiting_input();",
-        new: "|| !BROKEN && cx.has_waiting_input();",
+        old: "= cx.input_drained_at_ms() else",
+        new: "= BROKEN.then_some(cx.now_ms()).or(cx.input_drained_at_ms()) else",
     },
     Mutant {
         name: "gate-shut",

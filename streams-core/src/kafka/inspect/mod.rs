@@ -4,6 +4,7 @@ mod cluster;
 mod doctor;
 mod drops;
 mod error;
+mod partitioning;
 mod read;
 mod transactions;
 

@@ -15,6 +15,7 @@ use super::cluster::{Cluster, topics_of};
 use super::committed::SharedHistory;
 use super::global::{self, GlobalThread};
 use super::internal_topics::InternalTopics;
+use super::joined_tables::JoinedTables;
 use super::launch::Launcher;
 use super::operate::Controlled;
 use super::replicas::ReplicaWatch;
@@ -33,6 +34,7 @@ use crate::error::{Error, ProcessResult};
 use crate::metrics::describe;
 use crate::metrics::meters::Recording;
 use crate::metrics::publish::{ClientMetrics, ReplicaMetrics};
+use crate::partitioning::JoinChecks;
 use crate::processor::{ErrorHandlers, catch_user};
 use crate::query::{LocalStores, QueryBoard};
 use crate::restore::RestoreListeners;
@@ -151,6 +153,10 @@ impl Inner {
             queues,
             kept: Arc::default(),
             history: Arc::new(SharedHistory::new(Arc::clone(&directory))),
+            joined_tables: Arc::new(JoinedTables::new(
+                JoinChecks::new(&self.topology, &self.plan),
+                &self.config,
+            )),
             topics: Arc::new(InternalTopics::new(Arc::clone(&self.plan), admin_properties)),
             inner: Arc::clone(self),
             directory,

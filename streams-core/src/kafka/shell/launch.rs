@@ -15,8 +15,10 @@ use super::counts::Counts;
 use super::effects::Clients;
 use super::instance::{Inner, ThreadHandle, lock};
 use super::internal_topics::InternalTopics;
+use super::joined_tables::JoinedTables;
 use super::markers::MarkersWatch;
 use super::operate::Seen;
+use super::progress::ProgressPoller;
 use super::restorer::Restorer;
 use super::sizes::Sizes;
 use super::state::State;
@@ -45,6 +47,7 @@ pub(super) struct Launcher {
     pub(super) queues: ClientQueues,
     pub(super) kept: Arc<KeptStores>,
     pub(super) history: Arc<SharedHistory>,
+    pub(super) joined_tables: Arc<JoinedTables>,
     pub(super) report: Sender<ThreadEvent>,
 }
 
@@ -92,6 +95,7 @@ impl Launcher {
             queues,
             kept,
             history,
+            joined_tables,
             report,
         } = self;
         let config = &inner.config;
@@ -188,6 +192,8 @@ impl Launcher {
             flushing_epoch: 0,
             took_ns: Vec::new(),
         };
+        let progress = ProgressPoller::new(config, ids, number, clients.consumer.wake_handle());
+        let joined_tables = Arc::clone(joined_tables);
         let shared = Arc::new(Shared::default());
         shared.asks.wake_by(clients.consumer.wake_handle());
         let (inner, shared_in, directory, globals) = (
@@ -210,6 +216,7 @@ impl Launcher {
             parts.settings.call_runner = Some(inner.calls.runner(clients.consumer.wake_handle()));
             let mut core = StreamThreadCore::new(parts, clock.now_ms());
             core.guards = clients.auditor.settings.clone();
+            core.join_checks = Arc::clone(&joined_tables.checks);
             core.confirm_tasks_by(clients.membership.contact(inner.config.session_timeout_ms()));
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());
@@ -220,6 +227,8 @@ impl Launcher {
                 number,
                 core,
                 counts: Counts::new(&clients.producer_config),
+                progress,
+                joined_tables,
                 clients,
                 events,
                 plan,

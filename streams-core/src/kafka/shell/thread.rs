@@ -15,7 +15,9 @@ use streams_state::MemoryBudget;
 use super::clock::Clock;
 use super::counts::Counts;
 use super::effects::Clients;
+use super::joined_tables::JoinedTables;
 use super::operate::{Controlled, Seen};
+use super::progress::ProgressPoller;
 use super::shares::{Share, Shares};
 use super::state::State;
 use super::uncaught::Uncaught;
@@ -93,6 +95,8 @@ pub(super) struct StreamThread {
     /// Since when the cluster does not answer.
     pub(super) unanswered_since_ms: Option<i64>,
     pub(super) counts: Counts,
+    pub(super) progress: ProgressPoller,
+    pub(super) joined_tables: Arc<JoinedTables>,
     pub(super) task_timeout_ms: i64,
     pub(super) metrics: ThreadMetrics,
     pub(super) activity: ActivitySampler,
@@ -199,6 +203,7 @@ impl StreamThread {
             .polled(polled_ns - polling_ns, fetched.iter().map(Fetched::records).sum());
         self.core.accept(&mut fetched)?;
         self.fetched = fetched;
+        self.progress.serve(&mut self.core, self.clock)?;
         let records = self.process(polled_ms)?;
         self.uncaught.note_punctuations(&self.core);
         self.metrics.processed(Clock::now_ns() - polled_ns, records);

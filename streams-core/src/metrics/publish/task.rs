@@ -196,7 +196,12 @@ impl TaskMetrics {
         for node in &mut self.nodes {
             node.latency = node.labels.histogram(&table::RECORD_E2E_LATENCY);
             node.finals_latency = None;
-            let totals = [&mut node.records, &mut node.suppressed, &mut node.finals];
+            let totals = [
+                &mut node.records,
+                &mut node.suppressed,
+                &mut node.join_misses,
+                &mut node.finals,
+            ];
             for total in totals.into_iter().flatten() {
                 total.again(&node.labels);
             }
@@ -296,6 +301,7 @@ struct NodeMetrics {
     records: Option<Total>,
     latency: Histogram,
     suppressed: Option<Total>,
+    join_misses: Option<Total>,
     finals: Option<Total>,
     finals_latency: Option<Histogram>,
 }
@@ -307,6 +313,7 @@ impl NodeMetrics {
             records: None,
             latency: labels.histogram(&table::RECORD_E2E_LATENCY),
             suppressed: None,
+            join_misses: None,
             finals: None,
             finals_latency: None,
             labels,
@@ -327,6 +334,11 @@ impl NodeMetrics {
             &mut self.suppressed,
             &table::SUPPRESSION_EMIT_TOTAL,
             meter.suppressed.get(),
+        );
+        reach(
+            &mut self.join_misses,
+            &table::JOIN_MISSES_TOTAL,
+            meter.join_misses.get(),
         );
         reach(&mut self.finals, &table::FINAL_EMIT_TOTAL, meter.finals.get());
         if meter.finals_ns.count() > 0 {

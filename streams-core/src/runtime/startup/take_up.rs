@@ -218,6 +218,7 @@ impl StreamThreadCore {
             queries: Some(&self.queries),
             ends: self.settings.ends.as_deref(),
             call_runner: self.settings.call_runner.as_ref(),
+            join_checks: Some(&self.join_checks),
             repeats: self.is_at_least_once(),
         })?;
         for (input, _) in self.latest_starts.iter().filter(|(_, start)| start.task == id) {

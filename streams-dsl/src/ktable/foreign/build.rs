@@ -62,6 +62,11 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             let answers = add_right_side(graph, &names, self, other, (registration, other_node));
             let response = response(graph, &names, &answers, self, &other.value, joined.partitioner.clone());
             group(graph, &other.sources, registration);
+            graph.join_by_key(
+                answers[0],
+                other.stored_key(),
+                vec![vec![registration], other.sources.clone()],
+            );
             group(graph, &self.sources, response);
             let resolve = Resolve {
                 key: Arc::clone(&self.key),

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use streams_dsl::{EmitStrategy, KStream, KTable, SECOND, SessionWindows, TimeWindows, Windowed};
+use streams_dsl::{EmitStrategy, HOUR, KStream, KTable, SECOND, SessionWindows, TimeWindows, Windowed};
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, Logs, START_MS, Simulation};
 
 use super::{Entry, built, records, some, windowed};
 
 /// All of this file.
-pub(super) const ALL: [Entry; 2] = [
+pub(super) const ALL: [Entry; 3] = [
     Entry {
         name: "wall-clock",
         share: 3,
@@ -20,6 +20,11 @@ pub(super) const ALL: [Entry; 2] = [
         name: "idle-backlog",
         share: 2,
         make: idle_backlog,
+    },
+    Entry {
+        name: "idle-upstream",
+        share: 2,
+        make: idle_upstream,
     },
 ];
 
@@ -81,6 +86,43 @@ fn idle_backlog(rng: &mut Seeded) -> Simulation {
         .compare(Compare::Exact)
         .settle_ms(10_000)
         .expect(expected)
+}
+
+/// A backlog two repartition topics upstream. Event time never ends the grace, so only the wall clock can make a record late,
+/// and it must not, however long an upstream task is stalled or down.
+fn idle_upstream(rng: &mut Seeded) -> Simulation {
+    let topology = built(|b| {
+        let grouped = b
+            .stream::<String, String>("in")
+            .repartition()
+            .repartition()
+            .group_by_key();
+        let windows = grouped
+            .windowed_by(TimeWindows::of(2 * SECOND).grace(HOUR))
+            .emit_strategy(EmitStrategy::OnWindowClose);
+        let add = |_: &String, value: &String, all: String| format!("{all} {value}");
+        for (name, windows) in [
+            ("idle", windows.clone().close_when_idle(SECOND)),
+            ("always", windows.close_by_wall_clock(SECOND)),
+        ] {
+            let table = windows.aggregate(String::new, add, name);
+            send(&table, windows.late(&table), name);
+        }
+    });
+    let count = some(rng);
+    let inputs = records(rng, "in", count, 0, 5_000);
+    Simulation::new(topology, vec![inputs])
+        .at_once()
+        .compare(Compare::ByLaw)
+        .settle_ms(20_000)
+        .check(|logs| {
+            ["idle", "always"]
+                .iter()
+                .try_for_each(|name| match logs.of_topic(&format!("{name}-late")).len() {
+                    0 => each_counts_once(logs, name),
+                    late => Err(format!("{name}: {late} records of the backlog were late")),
+                })
+        })
 }
 
 fn name(key: &Windowed<String>) -> String {

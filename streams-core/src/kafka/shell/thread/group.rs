@@ -269,6 +269,9 @@ impl StreamThread {
                 self.unanswered_since_ms = None;
                 self.counts.asked(now_ms);
                 self.warn_of_missing_outputs(&topics);
+                if !tasks.is_empty() {
+                    self.joined_tables.verify(&topics)?;
+                }
                 let Clients { sizes, cluster, .. } = &mut self.clients;
                 topics.set_source(self.counts.source(cluster));
                 sizes.learn(cluster, &mut topics);
