@@ -2,6 +2,7 @@
 //! show a store whose types it does not know. What has a form of its own comes as `{"base64": …}`.
 
 use serde_json::{Value, json};
+use streams_core::serde::round_trip::{float_value, json_value};
 
 use crate::wire::Bytes;
 
@@ -16,12 +17,12 @@ fn number<const N: usize, T: Into<Value>>(bytes: &[u8], read: fn([u8; N]) -> T) 
 pub(crate) fn to_json(format: &str, bytes: &[u8]) -> Value {
     let value = match format {
         "string" | "uuid" => std::str::from_utf8(bytes).ok().map(Value::from),
-        "json" => serde_json::from_slice(bytes).ok(),
+        "json" => json_value(bytes),
         "long" => number(bytes, i64::from_be_bytes),
         "integer" => number(bytes, i32::from_be_bytes),
         "short" => number(bytes, i16::from_be_bytes),
-        "double" => number(bytes, f64::from_be_bytes),
-        "float" => number(bytes, f32::from_be_bytes),
+        "double" => number(bytes, |bytes| float_value(f64::from_be_bytes(bytes))),
+        "float" => number(bytes, |bytes| float_value(f32::from_be_bytes(bytes).into())),
         "boolean" => number(bytes, |[byte]: [u8; 1]| byte != 0),
         "void" => Some(Value::Null),
         _ => None,
@@ -58,6 +59,9 @@ mod tests {
     #[test]
     fn a_key_in_an_address_is_the_key_in_the_answer() {
         let keys = [
+            ("double", "inf", json!("Infinity")),
+            ("float", "NaN", json!("NaN")),
+            ("json", "18446744073709551617", json!("18446744073709551617")),
             ("string", "ann", json!("ann")),
             ("long", "-7", json!(-7)),
             ("integer", "7", json!(7)),
