@@ -21,7 +21,7 @@ fn group(app: &Local) -> GroupTarget {
 }
 
 /// Returns the group's offsets, once no transaction is open.
-fn offsets_of(app: &Local) -> Vec<GroupOffset> {
+pub(crate) fn offsets_of(app: &Local) -> Vec<GroupOffset> {
     let mut offsets = Vec::new();
     let stable = wait_until("stable offsets", LIMIT, || {
         let found = committed_offsets(&group(app), None).unwrap();
@@ -42,7 +42,7 @@ fn lose_offsets(app: &Local) -> Vec<GroupOffset> {
 }
 
 /// Sets offsets as Kafka's tools do: without metadata.
-fn set_by_hand<'a>(app: &Local, offsets: impl IntoIterator<Item = &'a GroupOffset>) {
+pub(crate) fn set_by_hand<'a>(app: &Local, offsets: impl IntoIterator<Item = &'a GroupOffset>) {
     let bare = |offset: &GroupOffset| GroupOffset {
         metadata: String::new(),
         ..offset.clone()
