@@ -159,7 +159,7 @@ impl<K, V: 'static, KG: 'static, VG, V2> Downstream<K, V> for GlobalJoin<K, V, K
             return Ok(());
         }
         let join = |row: Option<&VG>| {
-            self.meter.joined(row.is_some());
+            self.meter.joined(row.is_some() || null_key);
             catch_user(|| (self.joiner)(record.key, record.value, row))
         };
         let joined = if null_key {

@@ -245,7 +245,6 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
         let is_miss = Cell::new(false);
         let join = |row: Option<&VT>| {
             is_miss.set(row.is_none() && !null_key);
-            self.meter.joined(row.is_some());
             catch_user(|| (self.joiner)(record.key, record.value, row))
         };
         let joined = if null_key {
@@ -258,6 +257,7 @@ impl<K: TableKey<KT> + 'static, V: 'static, KT, VT, V2> Downstream<K, V> for Tab
                 &join,
             )?
         };
+        self.meter.joined(!is_miss.get());
         if let (Some(store), true) = (&self.history, is_miss.get())
             && cx.is_before_history(store, record.timestamp_ms)?
         {
