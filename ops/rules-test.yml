@@ -191,7 +191,7 @@ tests:
       - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="outdated"}', values: '0x19 1x20' }
       - { series: 'kafka_streams_task_unpartitioned_records_total{job="ill", instance="a", task_id="0_0"}', values: '0x19 1x20' }
       - { series: 'kafka_streams_thread_refused_records_total{job="ill", instance="a", thread_id="a-1"}', values: '0x19 1x20' }
-      - { series: 'kafka_streams_thread_transaction_abort_total{job="ill", instance="a", thread_id="a-1", reason="out-of-range"}', values: '0x19 1x20' }
+      - { series: 'kafka_streams_task_skipped_offsets_total{job="ill", instance="a", task_id="0_0"}', values: '0x19 1x20' }
       - { series: 'kafka_streams_task_dropped_records_total{job="well", instance="b", task_id="0_0", reason="late"}', values: '7x40' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
@@ -225,7 +225,7 @@ tests:
       - { series: 'kafka_streams_task_dropped_records_total{job="ill", instance="a", task_id="0_0", reason="outdated"}', values: '_x20 31002x20' }
       - { series: 'kafka_streams_task_unpartitioned_records_total{job="ill", instance="a", task_id="0_0"}', values: '_x20 31002x20' }
       - { series: 'kafka_streams_thread_refused_records_total{job="ill", instance="a", thread_id="a-1"}', values: '_x20 31002x20' }
-      - { series: 'kafka_streams_thread_transaction_abort_total{job="ill", instance="a", thread_id="a-1", reason="out-of-range"}', values: '_x20 31002x20' }
+      - { series: 'kafka_streams_task_skipped_offsets_total{job="ill", instance="a", task_id="0_0"}', values: '_x20 31002x20' }
       - { series: 'kafka_streams_task_dropped_records_total{job="well", instance="b", task_id="0_0", reason="late"}', values: '_x20 0x20' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})

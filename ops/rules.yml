@@ -230,15 +230,15 @@ groups:
       - alert: KafkaStreamsInputSkipped
         expr: |
           sum by (job) (
-            increase(kafka_streams_thread_transaction_abort_total{reason="out-of-range"}[10m]) > 0
-            or (max_over_time(kafka_streams_thread_transaction_abort_total{reason="out-of-range"}[10m]) > 0
-                unless kafka_streams_thread_transaction_abort_total{reason="out-of-range"} offset 10m)
+            increase(kafka_streams_task_skipped_offsets_total[10m]) > 0
+            or (max_over_time(kafka_streams_task_skipped_offsets_total[10m]) > 0
+                unless kafka_streams_task_skipped_offsets_total offset 10m)
           )
         for: 0m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} skipped input that was no longer in its topic"
-          description: "A position was outside the log and was reset by auto.offset.reset. The log names the partition and the offsets."
+          description: "{{ $value | humanize }} offsets were deleted before they were read, and auto.offset.reset moved past them. The log names the partition and the offsets."
           runbook_url: docs/guide/src/runbooks.md#skipped-input
 
       # State

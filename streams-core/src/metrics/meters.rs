@@ -61,6 +61,10 @@ pub struct TaskMeters {
     pub records_ns: Samples,
     /// How far records lay behind the stream time, ms (DEBUG). Java: `PartitionGroup.nextRecord`.
     pub lateness_ms: Samples,
+    /// Input offsets that were deleted before they were read.
+    pub(crate) skipped_input: Cell<u64>,
+    /// Those of them that the instance's overview does not have yet.
+    pub(crate) unreported_skipped_input: Cell<u64>,
     /// Records that failed since the shell last looked.
     pub(crate) failures: RefCell<Latest<RecordFailure>>,
     pub(super) reached: RefCell<BTreeMap<Arc<str>, Rc<Cell<u64>>>>,

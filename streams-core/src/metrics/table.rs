@@ -162,6 +162,8 @@ metrics! {
     ACTIVE_BUFFER_COUNT: Task "active-buffer-count" Gauge Records Java => "Records that wait in the task's queues.";
     UNPARTITIONED_RECORDS_TOTAL: Task "unpartitioned-records-total" Counter Records Ours
         => "Records left out before a repartition topic, because a null key belongs to no partition.";
+    SKIPPED_OFFSETS_TOTAL: Task "skipped-offsets-total" Counter Records Ours
+        => "Offsets of the task's inputs that were skipped because their records were deleted before they were read.";
     RECORDS_PRODUCED_TOTAL: Task "records-produced-total" Counter Records Ours
         => "Records written to output and repartition topics (Java counts them per topic).";
     CHANGELOG_RECORDS_TOTAL: Task "changelog-records-total" Counter Records Ours => "Records written to changelogs.";

@@ -202,8 +202,11 @@ impl TaskContext {
         self.note_dropped(None);
     }
 
-    /// Adds offsets that the task's input had lost before they were read to the committed totals.
+    /// Counts offsets that the task's input had lost before they were read.
     pub(crate) fn count_skipped_input(&mut self, offsets: i64) {
+        for count in [&self.meters.skipped_input, &self.meters.unreported_skipped_input] {
+            count.set(count.get().saturating_add(offsets.unsigned_abs()));
+        }
         let [total, last] = drop_keys(self.task(), SKIPPED_INPUT).map(|key| self.operator_time(&key));
         self.observe(total, self.observed(total).max(0).saturating_add(offsets));
         self.observe(last, self.now_ms);

@@ -207,3 +207,6 @@ impl<K, V: 'static> Downstream<K, Option<V>> for NullForDeletion<K, V> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -4,8 +4,8 @@ use streams_core::Window;
 
 use super::{Closing, Enumerable};
 
-/// One window a key, from a start on, that never closes. Records before the start are in no window; they are left alone
-/// and not counted, as in Java.
+/// One window a key, from a start on, that never closes. Records before the start are in no window; they are dropped
+/// and counted with the reason `invalid-timestamp`. Java does not count them, and neither does the test driver's total.
 ///
 /// ```
 /// # use streams_dsl::doctest::*;

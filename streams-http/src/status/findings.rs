@@ -5,7 +5,7 @@ use streams_core::inspect::doctor;
 use streams_core::kafka::{Overview, State, ThreadOverview};
 use streams_core::metrics::DroppedRecords;
 use streams_core::operations::OperationsStatus;
-use streams_core::runtime::{AbortReason, TaskPhase};
+use streams_core::runtime::TaskPhase;
 
 /// A failure is news for so long, milliseconds.
 const RECENT_MS: i64 = 5 * 60_000;
@@ -110,11 +110,6 @@ impl Findings {
         if seconds > STUCK_SECONDS {
             let text = format!("Thread {number} has not polled for {seconds:.0} s.");
             self.add(Severity::Critical, Some("No progress"), text);
-        }
-        let mut totals = thread.metadata.status.iter().map(|status| status.totals);
-        if totals.any(|totals| totals.aborts_by(AbortReason::OutOfRange) > 0) {
-            let text = format!("Thread {number} skipped input that was no longer in its topic.");
-            self.add(Severity::Critical, Some("Skipped input"), text);
         }
         for input in thread.metadata.status.iter().flat_map(|status| &status.hanging) {
             let (at, offset) = (&input.topic_partition, input.offset);

@@ -12,7 +12,7 @@ use crate::TaskId;
 use crate::config::ProcessingGuarantee;
 use crate::error::Error;
 use crate::metrics::activity::WINDOW_MS;
-use crate::metrics::drops::ReportedDrops;
+use crate::metrics::drops::{ReportedDrops, SKIPPED_INPUT};
 use crate::metrics::failures::Latest;
 use crate::metrics::meters::TaskMeters;
 use crate::metrics::{DroppedRecords, RecordFailure, TaskActivity};
@@ -91,6 +91,10 @@ pub(super) struct RecentFailures {
 
 impl RecentFailures {
     pub(super) fn take_from(&self, meters: &TaskMeters) {
+        let skipped = meters.unreported_skipped_input.take();
+        if skipped > 0 {
+            DroppedRecords::add(&mut lock(&self.dropped), SKIPPED_INPUT, skipped, Clock::new().now_ms());
+        }
         for failure in meters.failures.take().0 {
             lock(&self.records).push(failure);
         }

@@ -53,6 +53,7 @@ pub(super) struct TaskMetrics {
     dropped: [Total; DropReason::ALL.len()],
     inputs: BTreeMap<String, InputMetrics>,
     restored: Total,
+    skipped_input: Total,
     remaining: Gauge,
     remaining_seconds: Gauge,
     buffered: Gauge,
@@ -82,6 +83,7 @@ impl TaskMetrics {
             errors: error_totals(&labels),
             dropped: dropped_totals(&labels),
             inputs: BTreeMap::new(),
+            skipped_input: Total::new(&labels, &table::SKIPPED_OFFSETS_TOTAL),
             restored: Total::new(&labels, &table::RESTORE_TOTAL),
             remaining: labels.gauge(&table::RESTORE_REMAINING_RECORDS_TOTAL),
             remaining_seconds: labels.gauge(&table::RESTORE_REMAINING_SECONDS),
@@ -180,6 +182,7 @@ impl TaskMetrics {
             total.again(&labels.and("reason", reason.name()));
         }
         self.restored.again(labels);
+        self.skipped_input.again(labels);
         let fresh = [
             (&mut self.remaining, table::RESTORE_REMAINING_RECORDS_TOTAL),
             (&mut self.remaining_seconds, table::RESTORE_REMAINING_SECONDS),
@@ -241,6 +244,9 @@ impl TaskMetrics {
         let spent_ns = own_ns.saturating_sub(std::mem::replace(&mut self.busy_told_ns, own_ns));
         if self.released {
             return;
+        }
+        if !self.away || meters.skipped_input.get() > self.skipped_input.told {
+            self.skipped_input.reach(meters.skipped_input.get());
         }
         hand_over(&meters.records_ns, &self.process_latency, 1.0);
         hand_over(&meters.lateness_ms, &self.lateness, 1.0);

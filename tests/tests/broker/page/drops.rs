@@ -113,7 +113,8 @@ fn input_that_was_deleted_before_it_was_read_shows_on_the_page_and_in_the_doctor
     let streams = app.start_running();
     let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
     app.wait_committed_of(&streams, "in", 0, 6);
-    wait_status(&server, "the finding", |status| finds(status, "Skipped input"));
+    let expected = json!([["skipped-input", 4]]);
+    wait_status(&server, "the skipped offsets", |status| dropped(status) == expected);
     stop(&streams);
     let found = doctor(&app, &[]);
     assert!(
