@@ -43,7 +43,7 @@ fn add_price(driver: &mut TopologyTestDriver, price: f64) -> Mean {
     driver
         .pipe("prices", Some(b"k"), Some(&price), 1, Headers::empty())
         .unwrap();
-    read(&Json::new(), &driver.read_record("out").unwrap().value.unwrap()).unwrap()
+    read(&Json::new(), &driver.read_all("out").pop().unwrap().value.unwrap()).unwrap()
 }
 
 /// The error of a write that must fail and leave the buffer unchanged.
@@ -97,12 +97,29 @@ fn non_finite_floats_are_the_strings_that_jackson_writes() {
 }
 
 #[test]
-fn a_null_in_place_of_a_float_is_explained_and_can_be_read_as_an_option() {
-    let stored = br#"{"sum":0.0,"count":0,"mean":null}"#;
-    let error = bad(read(&Json::<Mean>::new(), stored));
+fn a_stored_null_in_place_of_a_float_is_explained_and_can_be_read_as_an_option() {
+    fn count_after_null<T>() -> Result<i64, String>
+    where
+        T: Clone + Default + Serialize + DeserializeOwned + 'static,
+    {
+        let builder = StreamsBuilder::new();
+        let stored = Materialized::with(String::shared(), Json::<(i64, T)>::new()).with_name("means");
+        let events = builder.stream::<String, String>("events").group_by_key();
+        let means = events.aggregate(Default::default, |_, _, (count, mean)| (count + 1, mean), stored);
+        means.map_values(|_, (count, _)| *count).to_stream().to("out");
+        let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();
+        for (topic, value) in [("events", ""), ("app-means-changelog", "[7,null]"), ("events", "")] {
+            let piped = driver.pipe(topic, Some(b"k"), Some(value.as_bytes()), 1, Headers::empty());
+            piped
+                .and_then(|()| driver.restart())
+                .map_err(|error| error.to_string())?;
+        }
+        let count = driver.read_record("out").unwrap().value.unwrap();
+        Ok(i64::from_be_bytes(count.try_into().unwrap()))
+    }
+    let error = count_after_null::<f64>().unwrap_err();
     assert!(error.contains("NaN") && error.contains("`Option`"), "{error}");
-    let row: BTreeMap<String, Option<f64>> = read(&Json::new(), stored).unwrap();
-    assert_eq!(row["mean"], None);
+    assert_eq!(count_after_null::<Option<f64>>(), Ok(8));
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -199,6 +216,26 @@ fn an_omitted_field_needs_a_default() {
         "{error}"
     );
     assert_accepted(&With { tags: Vec::new() });
+
+    let error = bad(Postcard::new().serialize("t", &With { tags: Vec::new() }, &mut Vec::new()));
+    assert!(error.contains("`tags`") && error.contains("remove its"), "{error}");
+    let never_omitted = Line::<Vec<u8>> { amount: Vec::new() };
+    assert_eq!(written(&Postcard::new(), &never_omitted), [0]);
+}
+
+#[test]
+fn a_type_that_is_only_an_output_can_leave_out_a_required_field() {
+    #[derive(Serialize, Deserialize)]
+    struct Receipt {
+        cents: i128,
+        #[serde(skip_serializing)]
+        _card: String,
+    }
+    let receipt = Receipt {
+        cents: 7,
+        _card: String::new(),
+    };
+    assert_eq!(written(&Json::new(), &receipt), br#"{"cents":7}"#);
 }
 
 #[test]
