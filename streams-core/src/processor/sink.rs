@@ -115,6 +115,7 @@ impl<K: 'static, V: 'static> NodeFactory for TypedSink<K, V> {
         let partitioner = self.partitioner.clone();
         Ok(AnyNode::new(Rc::new(Sink {
             name,
+            is_internal: matches!(&self.target, SinkTarget::Fixed(topic) if topic.internal),
             target,
             key,
             value,
@@ -140,6 +141,7 @@ struct Buffers {
 
 struct Sink<K, V> {
     name: Arc<str>,
+    is_internal: bool,
     target: Target<K, V>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,
@@ -201,7 +203,10 @@ impl<K: 'static, V: 'static> Sink<K, V> {
             Ok(present) => present.then_some(&*buffers.key),
             Err(error) => return self.unwritable(cx, topic, "key", error),
         };
-        let value = match guard_serde::<V, _>(|| self.value.serialize(topic, record.value, &mut buffers.value)) {
+        let value = match guard_serde::<V, _>(|| match self.is_internal {
+            true => self.value.serialize(topic, record.value, &mut buffers.value),
+            false => self.value.serialize_output(topic, record.value, &mut buffers.value),
+        }) {
             Ok(present) => present.then_some(&*buffers.value),
             Err(error) => return self.unwritable(cx, topic, "value", error),
         };

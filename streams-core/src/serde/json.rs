@@ -8,7 +8,7 @@ use ::serde::de::DeserializeOwned;
 use serde_json::error::Category;
 
 use super::primitives::{convert_error, null_of};
-use super::round_trip::{Encoding, NamedFloats, with_frame_hint, write_checked};
+use super::round_trip::{Encoding, NamedFloats, Observed, Observer, with_frame_hint, write_checked, write_observed};
 use super::{Serde, SerdeError};
 
 /// Any type that derives `Serialize` and `Deserialize`, as compact JSON text.
@@ -66,6 +66,17 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Json<T> {
         to_json(value, out).map(|()| true)
     }
 
+    fn serialize_output(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        write_observed(
+            value,
+            out,
+            || Observer::new::<T>(Encoding::Json).for_output(),
+            write_json,
+            from_json,
+        )
+        .map(|()| true)
+    }
+
     fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         from_json(bytes.ok_or_else(null_of::<T>)?)
     }
@@ -80,13 +91,11 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Json<T> {
 /// # Errors
 /// Fails if the value has no JSON form or would not be read back.
 pub fn to_json<T: Serialize + DeserializeOwned>(value: &T, out: &mut Vec<u8>) -> Result<(), SerdeError> {
-    write_checked(
-        value,
-        out,
-        Encoding::Json,
-        |value, out| serde_json::to_writer(out, value).map_err(convert_error::<T>),
-        from_json,
-    )
+    write_checked(value, out, Encoding::Json, write_json, from_json)
+}
+
+fn write_json<T: Serialize>(value: &Observed<'_, T>, out: &mut Vec<u8>) -> Result<(), SerdeError> {
+    serde_json::to_writer(out, value).map_err(convert_error::<T>)
 }
 
 /// Reads a value as [`Json`] does.

@@ -78,6 +78,15 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// When the value has no byte form that [`deserialize`](Self::deserialize) reads back.
     fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError>;
 
+    /// Serializes a value for an output topic. The application need not read that back, so a serde may accept more than in
+    /// [`serialize`](Self::serialize), which is the default.
+    ///
+    /// # Errors
+    /// When the value has no byte form.
+    fn serialize_output(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        self.serialize(topic, value, out)
+    }
+
     /// Reads a value from borrowed bytes; `None` is Kafka's null.
     ///
     /// # Errors

@@ -25,6 +25,12 @@ impl<T, S: Serde<T>> Serde<Option<T>> for OptionSerde<S> {
             .map_or(Ok(false), |value| self.0.serialize(topic, value, out))
     }
 
+    fn serialize_output(&self, topic: &str, value: &Option<T>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        value
+            .as_ref()
+            .map_or(Ok(false), |value| self.0.serialize_output(topic, value, out))
+    }
+
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Option<T>, SerdeError> {
         bytes.map(|bytes| self.0.deserialize(topic, Some(bytes))).transpose()
     }

@@ -9,6 +9,10 @@ impl<T: 'static, S: Serde<T> + ?Sized> Serde<T> for Arc<S> {
         (**self).serialize(topic, value, out)
     }
 
+    fn serialize_output(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        (**self).serialize_output(topic, value, out)
+    }
+
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         (**self).deserialize(topic, bytes)
     }

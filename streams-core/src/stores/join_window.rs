@@ -40,6 +40,7 @@ pub struct JoinWindowStore<K, V> {
     options: JoinWindowOptions,
     clock: Cell<Option<OperatorTime>>,
     bucket_ms: Cell<i64>,
+    sampler: key_check::Sampler,
 }
 
 impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
@@ -52,6 +53,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             options,
             clock: Cell::new(None),
             bucket_ms: Cell::new(1),
+            sampler: key_check::Sampler::default(),
         }
     }
 
@@ -92,6 +94,9 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         let Some(key) = self.rows.encode(cx, "key", &*self.key, record.key)? else {
             return Ok(());
         };
+        if self.sampler.is_due() {
+            self.rows.base.check_plain_keys(cx, &self.key, Ok(vec![key.clone()]))?;
+        }
         let Some(value) = self.rows.encode(cx, "value", &*self.value, record.value)? else {
             return Ok(());
         };

@@ -31,6 +31,8 @@ pub(super) enum Hazard {
     NonStringKey,
     /// A field that `skip_serializing_if` leaves out.
     Omitted,
+    /// A key of a flattened map that equals a field name.
+    DuplicateKey,
 }
 
 impl Hazard {
@@ -72,6 +74,9 @@ impl Position<'_> {
     /// Reports a hazard at this position.
     pub(super) fn report(&self, hazard: Hazard) {
         let observer = self.observer;
+        if observer.is_output && matches!(hazard, Hazard::Omitted | Hazard::SomeNull) {
+            return;
+        }
         if let Some(findings) = &observer.findings {
             let (path, site) = (self.path(), self.site(hazard));
             *findings.borrow_mut().entry(Finding { hazard, path, site }).or_default() += 1;
@@ -164,7 +169,7 @@ impl Finding {
             // An untagged enum does not report why its variants did not match.
             (Hazard::Omitted, None) => encoding == Encoding::Binary || error.contains("another shape"),
             (Hazard::Deep | Hazard::SomeNull, _) | (_, Some(_)) => false,
-            (Hazard::NonFinite | Hazard::WideInteger | Hazard::NonStringKey, None) => true,
+            (Hazard::NonFinite | Hazard::WideInteger | Hazard::NonStringKey | Hazard::DuplicateKey, None) => true,
         }
     }
 
@@ -181,6 +186,9 @@ impl Finding {
             (Hazard::NonFinite, _) => format!("{field} is NaN or infinite, {BUFFERED}"),
             (Hazard::WideInteger, _) => format!("{field} is a 128-bit integer, {BUFFERED}"),
             (Hazard::NonStringKey, _) => format!("{field} has a key that is not a string, {BUFFERED}"),
+            (Hazard::DuplicateKey, _) => format!(
+                "{field} has a key twice, as when a flattened map has a key that is also a field name: remove `flatten`"
+            ),
             (Hazard::SomeNull, _) => {
                 format!("{field} is `Some` of a null and would become `None`: use an enum in place of the inner value")
             }
@@ -193,7 +201,9 @@ impl Finding {
 }
 
 /// Collects the hazards of one write.
-pub(super) struct Observer {
+pub(in crate::serde) struct Observer {
+    /// Others read the value, so the type need not read an omitted field or a nested null.
+    is_output: bool,
     type_name: &'static str,
     pub(super) encoding: Encoding,
     /// The value has to be read back and compared.
@@ -206,14 +216,20 @@ pub(super) struct Observer {
 
 impl Observer {
     #[inline]
-    pub(super) fn new<T>(encoding: Encoding) -> Self {
+    pub(in crate::serde) fn new<T>(encoding: Encoding) -> Self {
         Observer {
+            is_output: false,
             type_name: std::any::type_name::<T>(),
             encoding,
             saw_hazard: Cell::new(false),
             too_deep: Cell::new(false),
             findings: None,
         }
+    }
+
+    pub(in crate::serde) fn for_output(mut self) -> Self {
+        self.is_output = true;
+        self
     }
 
     pub(super) fn recording(mut self) -> Self {

@@ -14,7 +14,8 @@ use super::SerdeError;
 pub use super::json::{from_json, to_json};
 pub use super::json_value::{float_value, json_value};
 use super::primitives::convert_error;
-use hazards::{Finding, Findings, Observer};
+pub(super) use hazards::Observer;
+use hazards::{Finding, Findings};
 pub(super) use reader::NamedFloats;
 pub use reader::{Unreserved, read_limited};
 pub use writer::Observed;
@@ -42,8 +43,19 @@ pub fn write_checked<T: Serialize>(
     write: impl Fn(&Observed<'_, T>, &mut Vec<u8>) -> Result<(), SerdeError>,
     read: impl FnOnce(&[u8]) -> Result<T, SerdeError>,
 ) -> Result<(), SerdeError> {
+    write_observed(value, out, || Observer::new::<T>(encoding), write, read)
+}
+
+pub(super) fn write_observed<T: Serialize>(
+    value: &T,
+    out: &mut Vec<u8>,
+    new_observer: impl Fn() -> Observer,
+    write: impl Fn(&Observed<'_, T>, &mut Vec<u8>) -> Result<(), SerdeError>,
+    read: impl FnOnce(&[u8]) -> Result<T, SerdeError>,
+) -> Result<(), SerdeError> {
     let start = out.len();
-    let observer = Observer::new::<T>(encoding);
+    let observer = new_observer();
+    let encoding = observer.encoding;
     let mut result = write(&Observed::new(value, &observer), out);
     if observer.too_deep.get() {
         let message =
@@ -53,7 +65,7 @@ pub fn write_checked<T: Serialize>(
         let back = read(out.get(start..).unwrap_or_default());
         if back.is_err() || observer.saw_hazard.get() {
             let findings = |value: &T| {
-                let observer = Observer::new::<T>(encoding).recording();
+                let observer = new_observer().recording();
                 // If this fails, findings are missing, and the comparison reports that.
                 let _ = write(&Observed::new(value, &observer), &mut Vec::new());
                 observer.into_findings()

@@ -2,11 +2,13 @@
 
 use std::cell::RefCell;
 use std::fmt::Display;
+use std::hash::BuildHasher;
 
 use ::serde::ser::{
     Error, Serialize, SerializeMap, SerializeSeq, SerializeStruct, SerializeStructVariant, SerializeTuple,
     SerializeTupleStruct, SerializeTupleVariant, Serializer,
 };
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::hazards::{Hazard, Observer, Position, Step};
 use super::{Encoding, MOST_WRITTEN_LEVELS};
@@ -132,6 +134,8 @@ struct Map<'a, M> {
     at: Position<'a>,
     /// The last key of a map of unknown length, which is how serde writes a struct with a flattened field.
     field_name: Option<RefCell<String>>,
+    /// The hashes of the keys of such a map.
+    seen: FxHashSet<u64>,
 }
 
 macro_rules! scalars {
@@ -203,6 +207,7 @@ impl<'a, S: Serializer> Serializer for Adapter<'a, S> {
             at: self.at.deeper::<S::Error>()?,
             inner: self.inner.serialize_map(length)?,
             field_name: length.is_none().then(RefCell::default),
+            seen: FxHashSet::default(),
         })
     }
 
@@ -345,12 +350,22 @@ impl<M: SerializeMap> SerializeMap for Map<'_, M> {
 
     #[inline]
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), M::Error> {
+        // A key that is not a string leaves the name empty.
+        self.field_name.iter_mut().for_each(|name| name.get_mut().clear());
         self.inner
             .serialize_key(&self.at.child(Step::Key(self.field_name.as_ref()), key))
     }
 
     #[inline]
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), M::Error> {
+        let name = self
+            .field_name
+            .as_mut()
+            .map(RefCell::get_mut)
+            .filter(|name| !name.is_empty());
+        if name.is_some_and(|name| !self.seen.insert(FxBuildHasher.hash_one(name))) {
+            self.at.report(Hazard::DuplicateKey);
+        }
         let step = self
             .field_name
             .as_mut()

@@ -114,7 +114,7 @@ fn a_stored_null_in_place_of_a_float_is_explained_and_can_be_read_as_an_option()
                 .and_then(|()| driver.restart())
                 .map_err(|error| error.to_string())?;
         }
-        let count = driver.read_record("out").unwrap().value.unwrap();
+        let count = driver.read_all("out").pop().unwrap().value.unwrap();
         Ok(i64::from_be_bytes(count.try_into().unwrap()))
     }
     let error = count_after_null::<f64>().unwrap_err();
@@ -317,4 +317,46 @@ fn a_registry_frame_is_named_and_the_serde_that_the_error_suggests_reads_it() {
     let registry = TestRegistry::start(None);
     let serde = asking_once(&registry.url).json::<String>(Schema::new(SchemaType::Json, "{}"));
     assert_eq!(read(&serde, framed).unwrap(), "text");
+}
+
+#[test]
+fn a_flattened_key_that_equals_a_field_name_is_rejected() {
+    #[derive(Serialize, Deserialize)]
+    struct Bill {
+        total: i64,
+        #[serde(flatten)]
+        by_item: BTreeMap<String, i64>,
+    }
+    let write = |item: &str| {
+        let by_item = BTreeMap::from([(item.to_owned(), 1)]);
+        Json::new().serialize("t", &Bill { total: 1, by_item }, &mut Vec::new())
+    };
+    assert!(write("tea").unwrap());
+    let error = write("total").unwrap_err().to_string();
+    assert!(error.contains("has a key twice"), "{error}");
+}
+
+#[test]
+fn an_output_may_omit_a_field_that_a_repartition_topic_may_not() {
+    #[derive(Serialize, Deserialize)]
+    struct Tagged {
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        tags: Vec<String>,
+    }
+    impl DefaultSerde for Tagged {
+        type Serde = Json<Self>;
+    }
+    let run = |wire: fn(KStream<String, Tagged>) -> KStream<String, Tagged>| {
+        let builder = StreamsBuilder::new();
+        let tagged = builder
+            .stream::<String, i64>("in")
+            .map_values(|_, _| Tagged { tags: Vec::new() });
+        wire(tagged).to("out");
+        let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();
+        let piped = TestInput::<String, i64>::of("in").pipe(&mut driver, "a", 1, 0);
+        piped.map(|()| driver.read_record("out").and_then(|record| record.value))
+    };
+    assert_eq!(run(|tagged| tagged).unwrap(), Some(b"{}".to_vec()));
+    let error = run(|tagged| tagged.repartition()).unwrap_err().to_string();
+    assert!(error.contains("`#[serde(default)]`"), "{error}");
 }
