@@ -140,7 +140,7 @@ pub static TABLE: &[Key] = &[
         .default("")
         .note("Deprecated name of `production.exception.handler`, which wins."),
     ours("commit.adaptive", Boolean, "true", "Commit as soon as all that has arrived is processed, not only at the interval: at most a hundred times a second, and with a pause for the last commit's markers, about which the coordinator is asked (without `commit.pipelined`: with a pause four times as long as a commit takes)."),
-    ours("allow.input.replay", Boolean, "false", "Lets an application without stores start by `auto.offset.reset` although it has run before and its offsets are lost. Also accepts offsets that were moved back upstream of a repartition topic and a store. Set it for one start only."),
+    ours("allow.input.replay", Boolean, "false", "Lets an application without stores start by `auto.offset.reset` although it has run before and its offsets or a repartition topic are lost. Also accepts offsets that were moved back upstream of a store. Set it for one start only."),
     ours("allow.lost.stores", List, "null", "The stores that may start without their rows, after their changelog was deleted or truncated or the store was renamed. Set it for one start only."),
     ours("commit.pipelined", Boolean, "true", "Process the next records while the last commit is on its way."),
     ours(

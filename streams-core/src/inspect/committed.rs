@@ -30,6 +30,13 @@ pub(crate) fn is_drop_key(task: TaskId, key: &str) -> bool {
 }
 
 impl CommitMetadata {
+    /// Returns the metadata without the drop counts, which belong to the task that committed them.
+    pub(crate) fn without_drop_counts(mut self) -> Self {
+        self.entries
+            .retain(|key, _| !key.starts_with(DROPPED) && !key.starts_with(DROPPED_AT));
+        self
+    }
+
     /// Runs `add` on the metadata without the entries for tools, then restores those that fit. Processing does not need them.
     pub(crate) fn before_reports(&mut self, add: impl FnOnce(&mut Self)) {
         let groups = [[DROPPED, DROPPED_AT], [LATE_BEFORE, DEDUPLICATES_FROM]].map(|prefixes| {

@@ -270,8 +270,11 @@ impl Facts {
 
     fn clocks(&self, topic: &str, partition: i32) -> CommitMetadata {
         let text = self.committed(topic, partition).map_or("", |offset| &offset.metadata);
-        // Marks are about the topics of the old id.
-        CommitMetadata::decode(text).unwrap_or_default().without_marks()
+        // Marks and drop counts are about the topics and tasks of the old id.
+        CommitMetadata::decode(text)
+            .unwrap_or_default()
+            .without_marks()
+            .without_drop_counts()
     }
 }
 

@@ -167,3 +167,13 @@ fn what_can_not_be_known_is_in_the_way() {
     renamed.instead_of.insert("in".into(), "before".into());
     assert_eq!(in_the_way(&known, &renamed), []);
 }
+
+#[test]
+fn drop_counts_stay_with_the_old_tasks() {
+    let mut facts = facts(4);
+    let mut metadata = clocks(100);
+    metadata.entries.insert("~drop/0_0/late".into(), 9);
+    facts.offsets[0].metadata = metadata.encode().unwrap();
+    let plan = plan(&with_store(StoreSpec::key_value("s")), &facts);
+    assert_eq!(plan.inputs[0].clocks[0], clocks(100));
+}

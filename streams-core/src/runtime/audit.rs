@@ -150,14 +150,16 @@ impl Audit<'_> {
     ///
     /// The offsets are older than what `logs` returns, so a finding holds only if they have not changed since.
     pub(crate) fn run(&self, task: TaskId, logs: &mut dyn Logs) -> Verdict {
-        let checks: [fn(&Self, TaskId, &mut dyn Logs) -> Verdict; 7] = [
+        let checks: [fn(&Self, TaskId, &mut dyn Logs) -> Verdict; 9] = [
             |audit, task, _| Ok(audit.retired(task)),
             |audit, _, _| Ok(audit.recreated_changelog()),
             Self::renamed_store,
             Self::dropped_repartition,
+            Self::deleted_repartition,
             Self::lost_by_history,
             |audit, _, logs| audit.lost_by_changelogs(logs),
             |audit, _, logs| audit.lost_by_repartitions(logs),
+            |audit, _, logs| audit.set_wrongly_by_hand(logs),
         ];
         for check in checks {
             if let Some(finding) = check(self, task, logs)? {

@@ -14,7 +14,7 @@ const COMPACTION_LAG: &str = "min.compaction.lag.ms";
 
 /// A retention of 50 years or more counts as unlimited. Older Java versions declare `Long.MAX_VALUE`, and a reprocessing run
 /// without a start time declares the time since 1970.
-const UNLIMITED_MS: i64 = 50 * 365 * 86_400_000;
+const FOREVER_MS: i64 = 50 * 365 * 86_400_000;
 /// Changelogs keep a day more than their store needs. Up to half of it may be missing, so that an existing topic still
 /// passes after a window or a grace period has grown.
 const TOLERANCE_MS: i64 = 43_200_000;
@@ -137,7 +137,7 @@ fn limit(value: Option<&str>) -> i64 {
 }
 
 fn time_limit(value: Option<&str>) -> i64 {
-    Some(limit(value)).filter(|ms| *ms < UNLIMITED_MS).unwrap_or(i64::MAX)
+    Some(limit(value)).filter(|ms| *ms < FOREVER_MS).unwrap_or(i64::MAX)
 }
 
 fn is_too_short(actual_ms: i64, declared_ms: i64) -> bool {

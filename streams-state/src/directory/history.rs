@@ -57,6 +57,13 @@ impl InputHistory {
         known.offsets.get(&partition).copied()
     }
 
+    /// Returns whether offsets are recorded for a topic of this name with another id, which has been deleted since.
+    #[must_use]
+    pub fn knows_another(&self, topic: &str, topic_id: [u8; 16]) -> bool {
+        let known = self.topics.get(topic);
+        known.is_some_and(|known| known.id != hex(topic_id) && !known.offsets.is_empty())
+    }
+
     /// Returns the names of the recorded topics.
     pub fn topics(&self) -> impl Iterator<Item = &str> {
         self.topics.keys().map(String::as_str)

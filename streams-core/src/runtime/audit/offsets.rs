@@ -12,12 +12,12 @@ use crate::{TaskId, TopicPartition};
 const LISTED: usize = 20;
 
 impl Audit<'_> {
-    fn has_stores(&self) -> bool {
+    pub(super) fn has_stores(&self) -> bool {
         self.plan.subtopologies.iter().any(|sub| !sub.stores.is_empty())
     }
 
     /// With stores the setting is not enough: the stateless tasks would replay into state that has the input already.
-    fn may_replay(&self) -> bool {
+    pub(super) fn may_replay(&self) -> bool {
         self.allows_replay && !self.has_stores()
     }
 
@@ -104,6 +104,46 @@ impl Audit<'_> {
                 let evidence = format!("the changelog {at} has history");
                 let task = TaskId::new(sub.id, at.partition);
                 return Ok(Some(self.lost(Evidence::Records, task, &evidence)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Finds a task whose changelog has records although its offsets were set to 0, or set for only some of its inputs.
+    pub(super) fn set_wrongly_by_hand(&self, logs: &mut dyn Logs) -> Verdict {
+        // Without transactions a task may write before it replaces the offsets.
+        if self.guarantee != ProcessingGuarantee::ExactlyOnceV2 {
+            return Ok(None);
+        }
+        for (id, log) in self.changelogs() {
+            let inputs = self
+                .plan
+                .subtopology(id)
+                .map(|sub| self.inputs_of(sub))
+                .unwrap_or_default();
+            for changelog in self.partitions_of(&log.topic.name) {
+                let inputs = inputs.iter().filter(|at| at.partition == changelog.partition);
+                let (set, missing): (Vec<_>, Vec<_>) = inputs.cloned().partition(|at| self.offsets.has(at));
+                let Some(first) = set.first().filter(|_| !set.iter().any(|at| self.offsets.is_live(at))) else {
+                    continue;
+                };
+                let is_at_zero = set
+                    .iter()
+                    .filter_map(|at| self.offsets.0.get(at))
+                    .all(|found| found.offset == 0);
+                let is_rewound = is_at_zero && !self.allows_replay && had_records(logs, &set)?;
+                let is_partial = !missing.is_empty() && had_records(logs, &missing)?;
+                if !is_rewound && !is_partial {
+                    continue;
+                }
+                let ranges = logs.ranges(std::slice::from_ref(&changelog))?;
+                if logs.with_record(&ranges)?.is_some() {
+                    let evidence = format!("the changelog {changelog} has history");
+                    return Ok(Some(match is_partial {
+                        true => self.lost(Evidence::Records, self.task_of(first), &evidence),
+                        false => self.moved_back(Evidence::Records, first, &evidence),
+                    }));
+                }
             }
         }
         Ok(None)

@@ -45,10 +45,18 @@ impl Audit<'_> {
 
     /// Finds a store that is gone while another one is new. Only dropping a store, or only adding one, loses nothing.
     pub(super) fn renamed_store(&self, task: TaskId, logs: &mut dyn Logs) -> Verdict {
-        let (gone, new) = match self.offsets.metadata().any(CommitMetadata::accounts_for_stores) {
-            true => self.changes_by_marks(),
-            false => self.changes_by_topics(logs)?,
+        let (mut gone, mut new) = self.changes_by_marks();
+        let has_marks = |sub| {
+            self.offsets
+                .of(sub)
+                .any(|(_, found)| found.metadata.iter().any(CommitMetadata::accounts_for_stores))
         };
+        let is_unmarked = |sub| self.offsets.of(sub).any(|(_, found)| found.offset > 0) && !has_marks(sub);
+        let mut with_stores = self.changelogs().filter_map(|(id, _)| self.plan.subtopology(id));
+        let has_no_marks = !self.offsets.metadata().any(CommitMetadata::accounts_for_stores);
+        if (gone.is_empty() || new.is_empty()) && (has_no_marks || with_stores.any(is_unmarked)) {
+            (gone, new) = self.changes_by_topics(logs)?;
+        }
         if gone.is_empty() || new.is_empty() {
             return Ok(None);
         }
@@ -72,7 +80,15 @@ impl Audit<'_> {
         let marks = self.offsets.metadata().flat_map(CommitMetadata::changelog_marks);
         let marked: BTreeSet<&str> = marks.map(|mark| mark.store).collect();
         let is_gone = |store: &&str| self.is_gone(store) && self.topics.contains_key(&changelog_of(self.plan, store));
-        let stores = self.changelogs().map(|(_, log)| &*log.store);
+        // A sub-topology that has never committed has no marks, whether or not its stores are new.
+        let has_run = |id| {
+            let has_offsets = |sub| self.offsets.of(sub).next().is_some();
+            self.plan.subtopology(id).is_some_and(has_offsets) || self.former_inputs().next().is_some()
+        };
+        let stores = self
+            .changelogs()
+            .filter(|(id, _)| has_run(*id))
+            .map(|(_, log)| &*log.store);
         (
             marked.iter().copied().filter(is_gone).map(str::to_owned).collect(),
             stores
@@ -137,6 +153,40 @@ impl Audit<'_> {
                 at.topic
             );
             Finding::new(Evidence::Group, task, reason)
+        }))
+    }
+
+    /// Finds a repartition topic that was deleted while its writers kept their offsets.
+    pub(super) fn deleted_repartition(&self, task: TaskId, _: &mut dyn Logs) -> Verdict {
+        let Some(history) = self.history.filter(|_| !self.may_replay()) else {
+            return Ok(None);
+        };
+        let subs = || self.plan.subtopologies.iter();
+        let is_deleted = |topic: &&str| {
+            let writers = subs().filter(|sub| sub.repartition_sinks.contains(*topic));
+            let mut written = writers
+                .flat_map(|sub| self.offsets.of(sub))
+                .filter_map(|(_, found)| found.metadata.as_ref());
+            self.topics
+                .get(*topic)
+                .is_some_and(|facts| history.knows_another(topic, facts.id))
+                && !self.partitions_of(topic).any(|at| self.offsets.has(&at))
+                && written.any(|metadata| metadata.partition_time_ms.is_some())
+        };
+        let mut topics = subs()
+            .flat_map(|sub| &sub.repartition_sources)
+            .map(|topic| &*topic.name);
+        Ok(topics.find(is_deleted).map(|topic| {
+            let reason = format!(
+                "the repartition topic {topic} was deleted, together with any records that were not processed yet. To process \
+                 all input again, {}{}",
+                self.settings.reset(self.plan),
+                match self.has_stores() {
+                    true => "",
+                    false => ". To continue without those records, start once with `allow.input.replay=true`",
+                }
+            );
+            Finding::new(Evidence::Local, task, reason)
         }))
     }
 }

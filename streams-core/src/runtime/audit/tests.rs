@@ -275,3 +275,56 @@ fn a_dropped_repartition_topic_stops_only_while_it_has_unprocessed_records() {
     at(4).starts(direct);
     at(2).stops(direct, "`--give-up app-r-repartition`");
 }
+
+#[test]
+fn offsets_that_were_set_to_zero_or_for_only_one_input_of_a_store_stop_without_local_state() {
+    let (one, two) = (
+        &["source s: in", "proc p < s [c]"],
+        &["source s: in other", "proc p < s [c]"],
+    );
+    let cluster = || {
+        Cluster::new()
+            .records("in", 0, 0..3)
+            .records("other", 0, 0..2)
+            .records(C, 0, 0..4)
+    };
+    cluster().by_hand("in", 0, 3).starts(one);
+    cluster().by_hand("in", 0, 3).by_hand("other", 0, 2).starts(two);
+    cluster().live("in", 0, 3, &["c"]).starts(two);
+    cluster().by_hand("in", 0, 3).stops(two, "other-0");
+    let mut rewound = cluster().by_hand("in", 0, 0);
+    rewound.stops(one, "`allow.input.replay=true`");
+    rewound.allows_replay = true;
+    rewound.starts(one);
+}
+
+#[test]
+fn a_deleted_repartition_topic_stops_the_instance_that_has_read_it() {
+    let mut cluster = Cluster::new().records("in", 0, 0..3).live("in", 0, 3, &[]);
+    cluster.starts(REKEYED_STATELESS);
+    cluster.history.record(R, [9; 16], 0, 1);
+    cluster.stops(REKEYED_STATELESS, "app-r-repartition was deleted");
+    cluster.allows_replay = true;
+    cluster.starts(REKEYED_STATELESS);
+}
+
+#[test]
+fn each_sub_topology_is_judged_by_its_own_marks() {
+    let with = |first, second| ["source s: in", first, "source t: other", second];
+    let cluster = || {
+        Cluster::new()
+            .records(C, 0, 0..4)
+            .topic("app-e-changelog")
+            .topic("other")
+    };
+    // Only the first release has committed `other`, whose store `d` is called `e` here.
+    let partly_marked = cluster().live("in", 0, 3, &["c"]).live("other", 0, 3, &[]);
+    let renamed = with("proc p < s [c]", "proc q < t [e]");
+    partly_marked
+        .records("app-d-changelog", 0, 0..4)
+        .stops(&renamed, "`allow.lost.stores=d`");
+    // `c` is dropped, and `other` has never had a record.
+    cluster()
+        .live("in", 0, 3, &["c"])
+        .starts(&with("proc p < s []", "proc q < t [e]"));
+}
