@@ -4,13 +4,15 @@
 //! is a conflict if one key is found in different partitions of the two topics, or if the keys of one topic fit a well-known
 //! partitioner too well for chance and a key of the other topic does not.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hasher;
 
 use crate::murmur2::partition_for_key;
 
 /// Keys that are remembered for each topic. Later ones are still compared with them.
 const MOST_KEYS: usize = 4_096;
+/// How many misplaced keys of a stream may be heartbeats: one for each partition, up to this number.
+const HEARTBEAT_KEYS: usize = 16;
 /// A fit is taken for real if it has a chance of at most 2^-20, about one in a million, under a custom partitioner.
 const CERTAIN_BITS: f64 = 20.0;
 
@@ -45,65 +47,83 @@ fn fnv1a_32(bytes: &[u8]) -> u32 {
 /// Where the keys of one topic were found.
 #[derive(Clone, Debug)]
 pub(super) struct Evidence {
+    count: i32,
     /// The topic is written by this library with the default partitioner, so no keys are needed.
     is_murmur2: bool,
-    /// The partitioners that fit every key.
-    fits: Vec<Partitioner>,
+    /// Every row of a table matters. A stream may carry heartbeats, which are sent to every partition and filtered out.
+    is_table: bool,
     /// The partition in which each key was first found, by the key's hash.
     keys: BTreeMap<u64, i32>,
+    /// For each of [`Partitioner::ALL`], some of the keys that it would put elsewhere.
+    misfits: [BTreeSet<u64>; 3],
+    /// A key that another stream has in another partition.
+    clash: Option<u64>,
 }
 
 impl Evidence {
-    pub(super) fn new(is_murmur2: bool) -> Self {
+    pub(super) fn new(count: i32, is_murmur2: bool, is_table: bool) -> Self {
         Evidence {
+            count,
             is_murmur2,
-            fits: Partitioner::ALL
-                .into_iter()
-                .filter(|known| !is_murmur2 || *known == Partitioner::Murmur2)
-                .collect(),
+            is_table,
             keys: BTreeMap::new(),
+            misfits: Default::default(),
+            clash: None,
         }
     }
 
-    pub(super) fn add(&mut self, key: &[u8], partition: i32, count: i32) {
-        self.fits.retain(|known| known.partition(key, count) == partition);
+    pub(super) fn add(&mut self, key: &[u8], partition: i32) {
+        let hash = hash_of(key);
+        for (known, misfits) in Partitioner::ALL.into_iter().zip(&mut self.misfits) {
+            if misfits.len() <= HEARTBEAT_KEYS && known.partition(key, self.count) != partition {
+                misfits.insert(hash);
+            }
+        }
         if self.keys.len() < MOST_KEYS {
-            self.keys.entry(hash_of(key)).or_insert(partition);
+            self.keys.entry(hash).or_insert(partition);
         }
     }
 
-    /// Returns the partition in which this key was found.
-    pub(super) fn partition_of(&self, key: &[u8]) -> Option<i32> {
-        self.keys.get(&hash_of(key)).copied()
+    /// Returns whether `other` has this key, found here in `partition`, in another partition. Between two streams it takes two
+    /// such keys.
+    pub(super) fn clashes(&mut self, other: &Evidence, key: &[u8], partition: i32) -> bool {
+        let hash = hash_of(key);
+        other.keys.get(&hash).is_some_and(|there| *there != partition)
+            && (self.is_table || other.is_table || *self.clash.get_or_insert(hash) != hash)
     }
 
     /// Returns whether the two topics certainly use different partitioners.
-    pub(super) fn contradicts(&self, other: &Evidence, count: i32) -> bool {
-        !self.fits.iter().any(|known| other.fits.contains(known))
-            && self.bits(count) + other.bits(count) >= CERTAIN_BITS
+    pub(super) fn contradicts(&self, other: &Evidence) -> bool {
+        let is_shared = |(known, _): (Partitioner, f64)| other.candidates().any(|(also, _)| also == known);
+        let bits = |evidence: &Evidence| evidence.candidates().map(|(_, bits)| bits).fold(0.0, f64::max);
+        !self.candidates().any(is_shared) && bits(self) + bits(other) >= CERTAIN_BITS
     }
 
-    /// Returns how unlikely the fit would be by chance, as a power of two.
-    fn bits(&self, count: i32) -> f64 {
-        match self {
-            Evidence { is_murmur2: true, .. } => f64::INFINITY,
-            Evidence { fits, .. } if fits.is_empty() => 0.0,
-            Evidence { keys, .. } => keys.len() as f64 * f64::from(count).log2(),
-        }
+    /// Returns the partitioners that may have written the topic, each with how unlikely its fit is by chance, as a power of two.
+    fn candidates(&self) -> impl Iterator<Item = (Partitioner, f64)> {
+        let heartbeats = usize::try_from(self.count).unwrap_or(0).min(HEARTBEAT_KEYS);
+        let tolerated = if self.is_table { 0 } else { heartbeats };
+        (Partitioner::ALL.into_iter().zip(&self.misfits)).filter_map(move |(known, misfits)| match self.is_murmur2 {
+            true => (known == Partitioner::Murmur2).then_some((known, f64::INFINITY)),
+            false => {
+                let fitting = self.keys.len().saturating_sub(4 * misfits.len());
+                (misfits.len() <= tolerated).then(|| (known, fitting as f64 * f64::from(self.count).log2()))
+            }
+        })
     }
 
-    pub(super) fn fits_murmur2(&self) -> bool {
-        self.fits.contains(&Partitioner::Murmur2)
+    /// Returns how many keys were found outside their murmur2 partition.
+    pub(super) fn murmur2_misfits(&self) -> usize {
+        self.misfits.first().map_or(0, BTreeSet::len)
     }
 
     /// Completes "the keys of the topic …". A partitioner that only a few keys fit is not named.
-    pub(super) fn description(&self, count: i32) -> &'static str {
-        let named = self.fits.first().filter(|_| self.bits(count) >= CERTAIN_BITS / 2.0);
-        match named {
-            _ if self.fits_murmur2() => "fit murmur2 (the default of Java and of this library)",
-            Some(Partitioner::Crc32) => "fit CRC32 (the default of librdkafka and the clients built on it)",
-            Some(Partitioner::Fnv1a) => "fit FNV-1a (the default of Sarama)",
-            Some(Partitioner::Murmur2) | None => {
+    pub(super) fn description(&self) -> &'static str {
+        match self.candidates().find(|(_, bits)| *bits >= CERTAIN_BITS / 2.0) {
+            _ if self.murmur2_misfits() == 0 => "fit murmur2 (the default of Java and of this library)",
+            Some((Partitioner::Crc32, _)) => "fit CRC32 (the default of librdkafka and the clients built on it)",
+            Some((Partitioner::Fnv1a, _)) => "fit FNV-1a (the default of Sarama)",
+            Some((Partitioner::Murmur2, _)) | None => {
                 "do not fit murmur2 (its writer uses another partitioner, such as librdkafka's default CRC32, or another key \
                  format, or partitions were added)"
             }
@@ -124,8 +144,8 @@ mod tests {
     use super::*;
 
     fn evidence(keys: &[Vec<u8>], count: i32, place: impl Fn(&[u8]) -> i32) -> Evidence {
-        let mut evidence = Evidence::new(false);
-        keys.iter().for_each(|key| evidence.add(key, place(key), count));
+        let mut evidence = Evidence::new(count, false, false);
+        keys.iter().for_each(|key| evidence.add(key, place(key)));
         evidence
     }
 
@@ -144,7 +164,7 @@ mod tests {
                 for other in Partitioner::ALL {
                     let left = evidence(&keys(seed, "left"), count, |key| one.partition(key, count));
                     let right = evidence(&keys(seed, "right"), count, |key| other.partition(key, count));
-                    prop_assert_eq!(left.contradicts(&right, count), one != other);
+                    prop_assert_eq!(left.contradicts(&right), one != other);
                 }
             }
         }
@@ -152,11 +172,11 @@ mod tests {
         #[test]
         fn one_custom_partitioner_on_both_sides_is_never_a_conflict(seed: u64, count in 2..64_i32) {
             let custom = |key: &[u8]| i32::try_from(hash_of(key) % u64::from(count.unsigned_abs())).unwrap();
-            let (mut left, mut right) = (Evidence::new(false), Evidence::new(false));
+            let (mut left, mut right) = (Evidence::new(count, false, true), Evidence::new(count, false, false));
             for (one, other) in keys(seed, "left").iter().zip(keys(seed, "right")) {
-                left.add(one, custom(one), count);
-                right.add(&other, custom(&other), count);
-                prop_assert!(!left.contradicts(&right, count));
+                left.add(one, custom(one));
+                right.add(&other, custom(&other));
+                prop_assert!(!left.contradicts(&right));
             }
         }
     }

@@ -130,7 +130,7 @@ impl JoinChecks {
                 checks: Arc::clone(self),
                 count,
                 full_checks: FULL_CHECKS,
-                fits: Partitioner::ALL.to_vec(),
+                fitting: [0; 3],
             })
     }
 }
@@ -140,7 +140,10 @@ impl JoinCheck {
     fn with_evidence<R>(&self, count: i32, work: impl FnOnce(&mut BTreeMap<usize, Evidence>) -> R) -> R {
         let mut evidence = self.evidence.lock().unwrap_or_else(PoisonError::into_inner);
         if evidence.0 != count {
-            let sides = self.sides.iter().map(|side| Evidence::new(side.is_murmur2));
+            let sides = self
+                .sides
+                .iter()
+                .map(|side| Evidence::new(count, side.is_murmur2, side.is_table));
             *evidence = (count, sides.enumerate().collect());
         }
         work(&mut evidence.1)
@@ -148,40 +151,36 @@ impl JoinCheck {
 
     fn add(&self, at: usize, key: &[u8], partition: i32, count: i32) -> Option<Conflict> {
         self.with_evidence(count, |evidence| {
-            evidence.get_mut(&at)?.add(key, partition, count);
-            let this = (self.sides.get(at)?, evidence.get(&at)?);
+            let (side, mut found) = (self.sides.get(at)?, evidence.remove(&at)?);
+            found.add(key, partition);
             let others = evidence
                 .iter()
                 .filter_map(|(at, found)| Some((self.sides.get(*at)?, found)));
-            let mut others = others.filter(|(side, _)| side.operand != this.0.operand && side.topic != this.0.topic);
+            let mut others = others.filter(|(other, _)| other.operand != side.operand && other.topic != side.topic);
             let other = others.find(|(_, other)| {
-                other.partition_of(key).is_some_and(|there| there != partition) || this.1.contradicts(other, count)
-            })?;
-            Some(self.conflict(
-                count,
-                if this.1.fits_murmur2() {
-                    [other, this]
-                } else {
-                    [this, other]
-                },
-            ))
+                found.clashes(other, key, partition) || (self.join.needs_matches && found.contradicts(other))
+            });
+            let conflict = other.map(|other| self.conflict([(side, &found), other]));
+            evidence.insert(at, found);
+            conflict
         })
     }
 
-    /// The first side does not fit murmur2.
-    fn conflict(&self, count: i32, [(side, found), (other, other_found)]: [(&Side, &Evidence); 2]) -> Conflict {
+    fn conflict(&self, mut sides: [(&Side, &Evidence); 2]) -> Conflict {
+        sides.sort_by_key(|(_, found)| std::cmp::Reverse(found.murmur2_misfits()));
+        let [(side, found), (other, other_found)] = sides;
         let mut fixes = vec![side.remedy()];
-        fixes.extend((!other_found.fits_murmur2()).then(|| other.remedy()));
+        fixes.extend((other_found.murmur2_misfits() > 0).then(|| other.remedy()));
         Conflict {
             topic: Arc::clone(&side.topic),
             reason: format!(
-                "join {} would miss records because its inputs put the same key in different partitions: the keys of {} {}, \
+                "{} would miss records because its inputs put the same key in different partitions: the keys of {} {}, \
                  and those of {} {}",
                 self.name,
                 side.topic,
-                found.description(count),
+                found.description(),
                 other.topic,
-                other_found.description(count)
+                other_found.description()
             ),
             remedy: format!(
                 "{}. To accept the misses instead, call `assume_copartitioned({:?})` on the topology",
@@ -198,8 +197,8 @@ pub(crate) struct PartitionCheck {
     count: i32,
     /// How many more records are checked in full.
     full_checks: usize,
-    /// The partitioners that fit the raw bytes of every key read here.
-    fits: Vec<Partitioner>,
+    /// How many of those records fit each of [`Partitioner::ALL`], by the raw bytes of their keys.
+    fitting: [usize; 3],
 }
 
 impl PartitionCheck {
@@ -209,16 +208,25 @@ impl PartitionCheck {
             let Some(key) = record.key.filter(|key| !key.is_empty()) else {
                 continue;
             };
-            let candidates = self.fits.len();
-            self.fits
-                .retain(|known| known.partition(key, self.count) == at.partition);
-            if self.full_checks > 0 || self.fits.len() < candidates {
-                self.full_checks = self.full_checks.saturating_sub(1);
+            if self.needs_full_check(key, at.partition) {
                 let (value, partition) = (record.value, at.partition);
                 self.checks
                     .observe(&at.topic, self.count, &Placed { key, value, partition });
             }
         }
         self.checks.verify()
+    }
+
+    fn needs_full_check(&mut self, key: &[u8], partition: i32) -> bool {
+        let count = self.count;
+        let fits = |known: Partitioner| known.partition(key, count) == partition;
+        let mut known = Partitioner::ALL.into_iter().zip(&mut self.fitting);
+        if self.full_checks == 0 {
+            let usual = known.find(|(_, fitting)| **fitting > FULL_CHECKS * 3 / 4);
+            return usual.is_some_and(|(usual, _)| !fits(usual));
+        }
+        self.full_checks -= 1;
+        known.for_each(|(known, fitting)| *fitting += usize::from(fits(known)));
+        true
     }
 }

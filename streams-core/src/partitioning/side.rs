@@ -101,11 +101,11 @@ impl Side {
                 format!("give repartition topic {topic} the same partitioner and key serde as the other input")
             }
             (None, true) => format!(
-                "call `.repartition(\"{topic}-by-key\")` on the table of {topic} before the join (if the application has run \
+                "call `.repartition(\"{topic}-by-key\")` on the table of {topic} where it is read (if the application has run \
                  before, follow \"Co-partitioning\" in the guide's chapter on joins)"
             ),
             (None, false) => format!(
-                "call `.repartition()` on the stream of {topic} before the join, with the other input's key serde"
+                "call `.repartition()` on the stream of {topic} where it is read, with the other input's key serde"
             ),
         }
     }

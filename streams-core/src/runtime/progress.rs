@@ -58,7 +58,7 @@ pub(super) struct ProgressPolls {
 /// Everything that feeds some inputs of a sub-topology.
 #[derive(Default)]
 struct Upstream {
-    partitions: Vec<TopicPartition>,
+    partitions: BTreeSet<TopicPartition>,
     /// An upper bound on the topics that a record passes through on its way.
     hops: usize,
     /// With the number of rounds that remain.
@@ -66,20 +66,14 @@ struct Upstream {
 }
 
 impl Upstream {
-    /// Returns `None` while the partition count of a topic is unknown.
-    fn of<'p>(mut inputs: Vec<&'p str>, plan: &'p TopologyPlan, topics: &Topics) -> Option<Self> {
-        let writers_of = |topic: &'p str| {
-            plan.subtopologies
-                .iter()
-                .filter(move |sub| sub.sink_topics.contains(topic))
-        };
+    /// Follows `feeders_of` from `inputs`. Returns `None` while the partition count of a topic is unknown.
+    fn of<'p>(mut inputs: Vec<&'p str>, feeders_of: impl Fn(&str) -> Vec<&'p str>, topics: &Topics) -> Option<Self> {
         let mut upstream_topics = BTreeSet::new();
         while let Some(topic) = inputs.pop() {
-            let sources = writers_of(topic).flat_map(|writer| writer.source_topics.keys());
             inputs.extend(
-                sources
-                    .map(|source| &**source)
-                    .filter(|source| upstream_topics.insert(*source)),
+                feeders_of(topic)
+                    .into_iter()
+                    .filter(|feeder| upstream_topics.insert(*feeder)),
             );
         }
         let mut upstream = Upstream {
@@ -87,7 +81,7 @@ impl Upstream {
             ..Upstream::default()
         };
         for topic in upstream_topics {
-            upstream.hops += usize::from(writers_of(topic).next().is_some());
+            upstream.hops += usize::from(!feeders_of(topic).is_empty());
             let partitions = (0..topics.partitions(topic)?).map(|number| TopicPartition::new(topic, number));
             upstream.partitions.extend(partitions);
         }
@@ -114,6 +108,15 @@ impl Upstream {
         self.barrier = barrier;
         arrived
     }
+}
+
+/// Returns every input of the sub-topologies that write `topic`.
+fn inputs_of_writers<'p>(plan: &'p TopologyPlan, topic: &str) -> Vec<&'p str> {
+    let writers = plan.subtopologies.iter().filter(|sub| sub.sink_topics.contains(topic));
+    writers
+        .flat_map(|sub| sub.source_topics.keys())
+        .map(|input| &**input)
+        .collect()
 }
 
 impl StreamThreadCore {
@@ -168,14 +171,11 @@ impl StreamThreadCore {
     fn upstream_of(&self, task: &Task, awaited: Awaited) -> Option<Upstream> {
         let inputs: Vec<&str> = task.awaited_topics(awaited).collect();
         inputs.first()?;
-        let upstream = Upstream::of(inputs, &self.plan, &self.topics)?;
-        // A task that feeds its own table would wait for itself.
-        let is_cycle = || task.positions().any(|(input, _)| upstream.partitions.contains(input));
-        Some(if awaited == Awaited::Tables && is_cycle() {
-            Upstream::default()
-        } else {
-            upstream
-        })
+        let feeders_of = |topic: &str| match awaited {
+            Awaited::Inputs => inputs_of_writers(&self.plan, topic),
+            Awaited::Tables => self.topology.feeders_of(&self.plan, topic),
+        };
+        Upstream::of(inputs, feeders_of, &self.topics)
     }
 
     /// Reports the result of the last [`progress_request`](Self::progress_request), or `None` if it failed.
@@ -208,11 +208,13 @@ impl StreamThreadCore {
             ends: Rc::new(ends),
         };
         for ((subtopology, awaited), upstream) in &mut polls.upstream {
-            let Some(fence) = upstream.advance(&poll, &committed) else {
-                continue;
-            };
+            let fence = upstream.advance(&poll, &committed);
             for (_, slot) in self.tasks.iter_mut().filter(|(id, _)| id.subtopology == *subtopology) {
-                if let Slot::Running(task) = slot {
+                let Slot::Running(task) = slot else { continue };
+                if *awaited == Awaited::Tables {
+                    task.stop_holding(&upstream.partitions);
+                }
+                if let Some(fence) = &fence {
                     task.add_fence(*awaited, fence.clone());
                 }
             }
@@ -242,7 +244,7 @@ mod tests {
         for topic in ["in", "app-a", "loop"] {
             topics.set_partitions(topic, 1);
         }
-        Upstream::of(vec![input], &plan, &topics).unwrap()
+        Upstream::of(vec![input], |topic| inputs_of_writers(&plan, topic), &topics).unwrap()
     }
 
     /// Offsets are those of `in` and `app-a`.

@@ -1,14 +1,16 @@
 //! Log end offsets that a task must reach before its input counts as drained. See `runtime/progress.rs`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use super::Task;
 use super::queue::PartitionQueue;
 use crate::TopicPartition;
 
-/// How often the brokers are polled for a task that loads a table first, in milliseconds.
-pub(super) const LOAD_FIRST_POLL_MS: i64 = 50;
+/// How often the brokers are polled while a record waits for a table that is loaded first, in milliseconds.
+const HOLDING_POLL_MS: i64 = 50;
+/// How often they are polled for such a table while no record waits.
+pub(super) const LOAD_FIRST_POLL_MS: i64 = 10_000;
 
 /// The result of one progress poll.
 #[derive(Clone, Debug)]
@@ -67,7 +69,13 @@ impl Fences {
 impl Task {
     /// Returns how often the task wants the brokers polled, in milliseconds.
     pub(crate) fn progress_interval_ms(&self) -> Option<i64> {
-        self.cx.progress.poll_interval_ms
+        let interval_ms = self.cx.progress.poll_interval_ms?;
+        let is_holding = self.queues.iter().any(PartitionQueue::waits_for_table);
+        Some(if is_holding {
+            interval_ms.min(HOLDING_POLL_MS)
+        } else {
+            interval_ms
+        })
     }
 
     /// Returns the input topics that the task waits for.
@@ -104,6 +112,15 @@ impl Task {
                 *held_from = (*held_from).max(*end);
             }
         }
+    }
+
+    /// Stops holding the inputs that feed the tables themselves, which would wait for each other.
+    pub(crate) fn stop_holding(&mut self, feeders: &BTreeSet<TopicPartition>) {
+        let feeding = self
+            .queues
+            .iter_mut()
+            .filter(|queue| feeders.contains(&queue.topic_partition));
+        feeding.for_each(|queue| queue.held_from = None);
     }
 
     /// Takes empty queues for drained input, for a caller of the core that does not poll the brokers.

@@ -33,10 +33,13 @@ impl Task {
         let span = self.span.clone();
         let _task = span.enter();
         self.cx.now_ms = now_ms;
+        self.release_held_records();
         self.advance_calls()?;
         self.read_heads()?;
         self.cx.forward_bad_records()?;
-        let has_nothing = |queue: &PartitionQueue| queue.is_drained() || queue.has_ended() || queue.is_delayed();
+        let has_nothing = |queue: &PartitionQueue| {
+            !queue.waits_for_table() && (queue.is_drained() || queue.has_ended() || queue.is_delayed())
+        };
         Ok(
             match self.idle.readiness(&self.queues, self.limits.max_idle_ms, now_ms) {
                 Readiness::Ready | Readiness::Enforced => {

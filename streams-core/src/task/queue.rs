@@ -118,7 +118,7 @@ impl PartitionQueue {
         self.delay.is_some() || self.waits_for_table()
     }
 
-    fn waits_for_table(&self) -> bool {
+    pub(super) fn waits_for_table(&self) -> bool {
         self.held_from
             .is_some_and(|offset| self.buffered > 0 && self.position() >= offset)
     }
@@ -250,6 +250,10 @@ impl PartitionQueue {
 
     /// What a claim of up to `most` waiting records would commit: the position behind them. `None` if that is committed.
     pub(crate) fn claimable(&self, most: usize) -> Option<i64> {
+        let most = self.held_from.filter(|_| self.buffered > 0).map_or(most, |held| {
+            let records = self.records_behind(0).take(most);
+            records.take_while(|(batch, index)| batch.offset(*index) < held).count()
+        });
         let most = match self.unanswered {
             Some(1..) => self.due(most).min(self.workable()),
             _ => self.due(most),
@@ -432,6 +436,16 @@ mod tests {
         assert_eq!((queue.claimable(1), queue.claimable(2)), (Some(11), Some(13)));
         queue.claim(13);
         assert_eq!((queue.ready(), queue.claimable(2)), (2, None));
+    }
+
+    #[test]
+    fn records_that_wait_for_a_table_are_neither_processed_nor_claimed() {
+        let mut queue = queue(0);
+        queue.held_from = Some(0);
+        queue.push_records(batch(0..5));
+        assert_eq!((queue.ready(), queue.claimable(10)), (0, None));
+        queue.held_from = Some(2);
+        assert_eq!(queue.claimable(10), Some(2));
     }
 
     fn due_at(times: &[i64]) -> PartitionBatch {

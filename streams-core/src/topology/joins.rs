@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use super::{SourceTopic, Topology};
+use super::{NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan};
 use crate::Windowed;
 use crate::serde::SharedSerde;
 
@@ -17,6 +17,8 @@ pub struct KeyedJoin {
     pub(crate) store: Arc<str>,
     pub(crate) key_format: String,
     pub(crate) write_key: Arc<KeyWriter>,
+    /// Whether the inputs are expected to have keys in common.
+    pub(crate) needs_matches: bool,
 }
 
 impl KeyedJoin {
@@ -34,14 +36,22 @@ impl KeyedJoin {
             store: store.into(),
             key_format: key.format(),
             write_key: Arc::new(write_key),
+            needs_matches: true,
         }
+    }
+
+    /// Makes this an aggregation of merged inputs. They may use different partitioners as long as they share no key.
+    #[must_use]
+    pub fn merged(mut self) -> Self {
+        self.needs_matches = false;
+        self
     }
 }
 
 /// What a topology declares about its joins.
 #[derive(Clone, Default)]
 pub(crate) struct Joins {
-    /// Each join with its node's name and the topics of each of its operands.
+    /// Each join with its name and the topics of each of its operands.
     pub(crate) keyed: Vec<(Arc<str>, KeyedJoin, Vec<Vec<SourceTopic>>)>,
     pub(crate) unchecked: Vec<Arc<str>>,
     /// Repartition topics, without the application id.
@@ -49,7 +59,7 @@ pub(crate) struct Joins {
 }
 
 impl Topology {
-    /// Declares that node `name` matches the records of several operands by key; `operands` lists the topics of each. The
+    /// Declares that the operation called `name` in errors matches the records of several operands by key; `operands` lists the topics of each. The
     /// application stops as soon as it finds that two operands put a key in different partitions. The DSL declares its joins.
     pub fn join_by_key(&mut self, name: &str, join: KeyedJoin, operands: Vec<Vec<SourceTopic>>) -> &mut Self {
         self.joins.keyed.push((name.into(), join, operands));
@@ -68,5 +78,39 @@ impl Topology {
     pub fn load_first(&mut self, topic: &str) -> &mut Self {
         self.joins.loaded_first.push(topic.into());
         self
+    }
+
+    /// Returns whether `topic`, a full name, is [loaded first](Self::load_first).
+    pub(crate) fn is_loaded_first(&self, application_id: &str, topic: &str) -> bool {
+        let name = topic
+            .strip_prefix(application_id)
+            .and_then(|name| name.strip_prefix('-'));
+        self.joins.loaded_first.iter().any(|first| Some(&**first) == name)
+    }
+
+    /// Returns the topics that a record on its way to `topic` waits in last: the sources upstream of its sinks, and the tables
+    /// that their tasks load first.
+    pub(crate) fn feeders_of<'p>(&self, plan: &'p TopologyPlan, topic: &str) -> Vec<&'p str> {
+        let is_topic = |written: &SourceTopic| match written.internal {
+            true => format!("{}-{}", plan.application_id, written.name) == topic,
+            false => *written.name == *topic,
+        };
+        let mut feeders = Vec::new();
+        for writer in plan.subtopologies.iter().filter(|sub| sub.sink_topics.contains(topic)) {
+            // Parents come before their children, so one pass from the end finds all ancestors.
+            let mut ancestors = Vec::new();
+            for node in writer.nodes.iter().rev().filter_map(|at| self.nodes.get(*at)) {
+                let is_sink = matches!(&node.kind, NodeKind::Sink { topic: SinkTopic::Static(to), .. } if is_topic(to));
+                if is_sink || ancestors.contains(&&node.name) {
+                    ancestors.extend(&node.parents);
+                }
+            }
+            let is_ancestor = |at: usize| self.nodes.get(at).is_some_and(|node| ancestors.contains(&&node.name));
+            let sources = writer.source_topics.iter();
+            let feeding =
+                sources.filter(|(source, at)| is_ancestor(**at) || self.is_loaded_first(&plan.application_id, source));
+            feeders.extend(feeding.map(|(source, _)| &**source));
+        }
+        feeders
     }
 }

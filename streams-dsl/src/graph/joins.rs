@@ -9,10 +9,16 @@ use super::{Graph, Kind, NodeId};
 
 #[derive(Clone)]
 pub(crate) struct RecordedJoin {
-    node: NodeId,
     join: KeyedJoin,
-    /// The sources of each operand.
-    operands: Vec<Vec<NodeId>>,
+    inputs: Inputs,
+}
+
+#[derive(Clone)]
+enum Inputs {
+    /// The join's node and the sources of each operand.
+    Joined(NodeId, Vec<Vec<NodeId>>),
+    /// The aggregation's store and its sources. Each topic is an operand.
+    Merged(String, Vec<NodeId>),
 }
 
 impl Graph {
@@ -24,7 +30,17 @@ impl Graph {
         operands: Vec<Vec<NodeId>>,
     ) {
         let join = KeyedJoin::new(key, store.unwrap_or(&self.name(node)));
-        self.joins.push(RecordedJoin { node, join, operands });
+        let inputs = Inputs::Joined(node, operands);
+        self.joins.push(RecordedJoin { join, inputs });
+    }
+
+    /// Records that `store` aggregates the records of `sources` without repartitioning them.
+    pub(crate) fn aggregate_by_key<K: 'static>(&mut self, key: &SharedSerde<K>, store: &str, sources: &[NodeId]) {
+        let (join, inputs) = (
+            KeyedJoin::new(key, store).merged(),
+            Inputs::Merged(store.to_owned(), sources.to_vec()),
+        );
+        self.joins.push(RecordedJoin { join, inputs });
     }
 
     /// Returns the name of the store that a processor brings along.
@@ -41,12 +57,24 @@ impl Graph {
             self.node(*id)
                 .is_some_and(|node| matches!(node.kind, Kind::RetryTier(_)))
         };
-        for RecordedJoin { node, join, operands } in &self.joins {
-            let topics = operands.iter().map(|sources| {
-                let sources: Vec<NodeId> = sources.iter().copied().filter(|id| !is_retry(id)).collect();
-                self.topics_of(&sources, merged)
-            });
-            topology.join_by_key(&self.name(*node), join.clone(), topics.collect());
+        let topics = |sources: &Vec<NodeId>| {
+            let sources: Vec<NodeId> = sources.iter().copied().filter(|id| !is_retry(id)).collect();
+            self.topics_of(&sources, merged)
+        };
+        for RecordedJoin { join, inputs } in &self.joins {
+            let (name, operands): (_, Vec<_>) = match inputs {
+                Inputs::Joined(node, operands) => (
+                    format!("join {}", self.name(*node)),
+                    operands.iter().map(topics).collect(),
+                ),
+                Inputs::Merged(store, sources) => {
+                    let each = topics(sources).into_iter().map(|topic| vec![topic]);
+                    (format!("aggregation {store}"), each.collect())
+                }
+            };
+            if operands.len() > 1 {
+                topology.join_by_key(&name, join.clone(), operands);
+            }
         }
         for topic in &self.loaded_first {
             topology.load_first(topic);

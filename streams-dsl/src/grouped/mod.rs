@@ -79,6 +79,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     /// what it gives. Called after the names of store and node are drawn.
     fn input(&self, graph: &mut Graph, store: &str) -> (NodeId, Vec<NodeId>) {
         if !self.stream.key_changed {
+            graph.aggregate_by_key(&self.key, store, &self.stream.sources);
             return (self.stream.node, self.stream.sources.clone());
         }
         let names = graph.names.repartition(self.name.as_deref().unwrap_or(store));

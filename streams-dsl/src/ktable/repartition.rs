@@ -15,7 +15,7 @@ impl<K: DefaultSerde, V: Clone + 'static> KTable<K, V> {
     /// `materialized` names both the new store and the topic, `<application.id>-NAME-repartition`.
     ///
     /// The table is loaded first: a task holds each record of its other inputs until every row that reached Kafka before that
-    /// record has arrived. This adds up to 50 ms and one commit to their latency. Newer rows may have arrived as well, so give
+    /// record has arrived (except under at-most-once). This adds up to 50 ms and one commit to their latency. Newer rows may have arrived as well, so give
     /// the table a history with [`Materialized::versioned`] to join a backlog with the rows of its own time.
     ///
     /// ```

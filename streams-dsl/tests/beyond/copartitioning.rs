@@ -228,3 +228,66 @@ fn records_without_a_row_are_counted() {
     }
     assert_eq!(driver.join_misses(), 2);
 }
+
+#[test]
+fn merged_inputs_of_an_aggregation_stop_only_if_they_have_keys_in_common() {
+    let counted = |prefix: &'static str| {
+        let topology = built(|b| {
+            let raw = b.stream::<String, Option<i64>>("raw-prices");
+            let renamed = raw.select_key(move |key, _| format!("{prefix}{key}"));
+            renamed.to_with("prices", Produced::default().partitioned_by(by_last_digit));
+            let (events, prices): (Stream, Stream) = (b.stream("events"), b.stream("prices"));
+            events
+                .merge(&prices)
+                .group_by_key()
+                .count("counts")
+                .to_stream()
+                .to("out");
+        });
+        charged(&topology, "raw-prices", "events")
+    };
+    assert_eq!(counted("other-"), Ok(2 * KEYS));
+    let error = counted("").unwrap_err();
+    assert!(error.contains("aggregation counts would miss records"), "{error}");
+}
+
+#[test]
+fn heartbeats_in_every_partition_of_a_stream_are_no_mismatch() {
+    let topology = built(|b| {
+        let raw = b.stream::<String, i64>("raw-events");
+        raw.to("events");
+        let everywhere = Produced::default().partitioned_by(|_, _, _, count| Partitions::Each((0..count).collect()));
+        raw.select_key(|_, _| "heartbeat".to_owned())
+            .to_with("events", everywhere);
+        let events: Stream = b.stream("events");
+        charge(&events.filter(|key, _| key != "heartbeat"), &b.table("prices"));
+    });
+    assert_eq!(charged(&topology, "prices", "raw-events"), Ok(KEYS));
+}
+
+#[test]
+fn a_table_is_loaded_first_also_by_the_task_that_feeds_it() {
+    let topology = built(|b| {
+        // Both sides use the taxes, which puts the table's source and its reader in one sub-topology.
+        let (prices, taxes): (Table, Table) = (b.table("prices"), b.table("taxes"));
+        let gross = prices.left_join(&taxes, |_, price, _| *price).repartition("gross");
+        let events: Stream = b.stream("events");
+        charge(&events.left_join_table(&taxes, |_, units, _| *units), &gross);
+    });
+    // The price and the event wait for the silent taxes, and then are read together.
+    let mut options = DriverOptions {
+        commit_each: false,
+        ..DriverOptions::default()
+    };
+    options.settings.max_task_idle_ms = 1_000;
+    let mut driver = TopologyTestDriver::new(&topology, options).unwrap();
+    for (topic, time_ms) in [("prices", 0), ("events", 1)] {
+        TestInput::<String, i64>::of(topic)
+            .pipe(&mut driver, "tea", 1, time_ms)
+            .unwrap();
+    }
+    for _ in 0..4 {
+        driver.advance_wall_clock_time(2 * SECOND).unwrap();
+    }
+    assert_eq!(driver.read_all("out").len(), 1);
+}

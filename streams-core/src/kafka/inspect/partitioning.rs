@@ -1,14 +1,17 @@
 //! Samples the keys of joined topics for the check in `crate::partitioning`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Examination, Finding, InspectError, Inspector, Severity};
 use crate::kafka::admin::Isolation;
+use crate::murmur3::hash128;
 use crate::partitioning::{JoinChecks, Placed};
 use crate::topology::InternalTopicDefaults;
 
 /// About how many records are read from the end of a topic.
 const SAMPLE_RECORDS: i64 = 4_096;
+
+type LastRecords = BTreeMap<i32, (i64, Option<[u8; 16]>)>;
 
 impl Inspector {
     /// Returns a finding if two topics that the application joins by key are partitioned differently. This needs
@@ -62,23 +65,27 @@ impl Inspector {
                 )
             })
             .unzip();
-        // For each key, the timestamp of its last record in each partition.
-        let mut keys: BTreeMap<Vec<u8>, BTreeMap<i32, i64>> = BTreeMap::new();
+        // For each key, the timestamp and the value's hash of its last record in each partition.
+        let mut keys: BTreeMap<Vec<u8>, LastRecords> = BTreeMap::new();
         self.clients
             .read_between(&starts, &ends, Isolation::ReadCommitted, |at, record| {
                 if let Some(key) = record.key.filter(|key| !key.is_empty()) {
                     keys.entry(key.to_vec())
                         .or_default()
-                        .insert(at.partition, record.timestamp_ms);
+                        .insert(at.partition, (record.timestamp_ms, record.value.map(hash128)));
                 }
                 Ok(true)
             })?;
-        if is_table && !keys.is_empty() && keys.values().all(|found| found.len() == partitions.len()) {
+        let is_replicated = |found: &LastRecords| {
+            let values: BTreeSet<_> = found.values().map(|(_, value)| value).collect();
+            found.len() == partitions.len() && values.len() == 1
+        };
+        if is_table && !keys.is_empty() && keys.values().all(is_replicated) {
             checks.exempt(topic, count);
         }
         for (key, found) in &keys {
-            let newest_ms = found.values().max().filter(|_| is_table);
-            for (&partition, _) in found.iter().filter(|(_, time_ms)| Some(*time_ms) >= newest_ms) {
+            let newest_ms = found.values().map(|(time_ms, _)| time_ms).max().filter(|_| is_table);
+            for (&partition, _) in found.iter().filter(|(_, (time_ms, _))| Some(time_ms) >= newest_ms) {
                 checks.observe(
                     topic,
                     count,
