@@ -2,7 +2,8 @@
 
 use std::process::Command;
 
-use streams_dsl::{KafkaStreams, StreamsBuilder, StreamsConfig};
+use streams_dsl::{KafkaStreams, Repartitioned, StreamsBuilder, StreamsConfig};
+use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, stop, wait_error, wait_running};
 use streams_tests::peers;
 use tempfile::TempDir;
@@ -269,5 +270,47 @@ fn a_first_start_is_not_stopped_by_what_other_instances_have_written() {
         (1..4).for_each(|partition| send(&app, partition, &["a"]));
         finish(&app, &second, 4);
         assert_eq!(totals(&app), "a=4");
+    }
+}
+
+#[test]
+fn offsets_that_were_set_to_zero_stop_an_instance_without_local_state() {
+    let app = Local::new("rewound-elsewhere", &[("in", 1), ("out", 1)], |builder, names| {
+        let grouped = builder.stream::<String, String>(names.of("in")).group_by_key();
+        grouped.count("c").to_stream().to(names.of("out"));
+    });
+    send(&app, 0, &["a", "a", "a"]);
+    finish(&app, &app.start(), 3);
+    let mut offsets = offsets_of(&app);
+    offsets.iter_mut().for_each(|offset| offset.offset = 0);
+    set_by_hand(&app, &offsets);
+    app.wipe();
+    reset_as_printed(&wait_error(&app.start()));
+    finish(&app, &app.start(), 6);
+    assert_eq!(totals(&app), "a=3");
+}
+
+#[test]
+fn a_deleted_repartition_topic_stops_the_application_until_it_is_reset_or_the_loss_is_accepted() {
+    for is_reset in [false, true] {
+        let app = Local::new("deleted-repartition", &[("in", 1), ("out", 1)], |builder, names| {
+            let stream = builder.stream::<String, String>(names.of("in"));
+            stream.repartition_with(Repartitioned::named("r")).to(names.of("out"));
+        });
+        send(&app, 0, &["a"]);
+        finish(&app, &app.start(), 1);
+        let topic = format!("{}-r-repartition", app.id);
+        app.kafka().topics().delete(&topic).unwrap();
+        let is_forgotten = || Ok(offsets_of(&app).iter().all(|offset| offset.topic != topic));
+        wait_until("the topic's offsets to be deleted", LIMIT, is_forgotten).unwrap();
+        send(&app, 0, &["b"]);
+        let error = wait_error(&app.start());
+        assert!(error.contains(&format!("{topic} was deleted")), "{error}");
+        if is_reset {
+            reset_as_printed(&error);
+            finish(&app, &app.start(), 3);
+        } else {
+            finish(&app, &start_with_printed(&app, &error, "allow.input.replay"), 2);
+        }
     }
 }

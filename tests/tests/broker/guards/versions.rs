@@ -22,6 +22,7 @@ type Steps = fn(KStream<String, String>, bool) -> KStream<String, Option<i64>>;
 struct Edited {
     app: Local,
     steps: Steps,
+    is_new: Arc<AtomicBool>,
     folder: TempDir,
 }
 
@@ -38,7 +39,12 @@ impl Edited {
         is_new.store(true, Ordering::Relaxed);
         send(&app, 0, &["a"]);
         let folder = TempDir::new().unwrap();
-        Edited { app, steps, folder }
+        Edited {
+            app,
+            steps,
+            is_new,
+            folder,
+        }
     }
 
     fn topology(&self, is_new: bool) -> Topology {
@@ -200,6 +206,20 @@ fn unprocessed_records_of_a_dropped_repartition_topic_stop_the_start_until_they_
     let (exit_code, output) = edited.run(&command);
     assert_eq!(exit_code, 0, "{output}");
     edited.assert_counts(3, "a=3");
+}
+
+#[test]
+fn unprocessed_records_of_a_dropped_repartition_topic_can_be_finished_by_the_previous_version() {
+    let edited = Edited::new("classic", dropped_repartition);
+    let topic = format!("{}-old-repartition", edited.app.id);
+    broker().produce(&topic, [NewRecord::new("a", "a").at(1_000)]).unwrap();
+    let error = edited.refused();
+    assert!(error.contains("run the previous version until its lag is 0"), "{error}");
+    edited.is_new.store(false, Ordering::Relaxed);
+    edited.assert_counts(4, "a=4");
+    edited.is_new.store(true, Ordering::Relaxed);
+    send(&edited.app, 0, &["a"]);
+    edited.assert_counts(5, "a=5");
 }
 
 fn counting_in(partitions: i32, input: &str, output: &str) -> impl Fn(&StreamsBuilder) {
