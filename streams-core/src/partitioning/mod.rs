@@ -32,6 +32,7 @@ pub(crate) struct Placed<'a> {
 #[derive(Clone, Debug)]
 pub(crate) struct Conflict {
     /// The topic to repartition.
+    #[cfg_attr(not(feature = "kafka"), allow(dead_code, reason = "only `doctor` reads it"))]
     pub(crate) topic: Arc<str>,
     pub(crate) reason: String,
     pub(crate) remedy: String,

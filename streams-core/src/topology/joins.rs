@@ -88,7 +88,7 @@ impl Topology {
         self.joins.loaded_first.iter().any(|first| Some(&**first) == name)
     }
 
-    /// Returns the topics that a record on its way to `topic` waits in last: the sources upstream of its sinks, and the tables
+    /// Returns the topics in which a record for `topic` may be waiting: the sources upstream of its sinks, and the tables
     /// that their tasks load first.
     pub(crate) fn feeders_of<'p>(&self, plan: &'p TopologyPlan, topic: &str) -> Vec<&'p str> {
         let is_topic = |written: &SourceTopic| match written.internal {
