@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use streams_dsl::{EmitStrategy, HOUR, KStream, KTable, SECOND, SessionWindows, TimeWindows, Windowed};
+use streams_dsl::{EmitStrategy, KStream, KTable, MINUTE, SECOND, SessionWindows, TimeWindows, Windowed};
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, Logs, START_MS, Simulation};
 
@@ -98,7 +98,7 @@ fn idle_upstream(rng: &mut Seeded) -> Simulation {
             .repartition()
             .group_by_key();
         let windows = grouped
-            .windowed_by(TimeWindows::of(2 * SECOND).grace(HOUR))
+            .windowed_by(TimeWindows::of(2 * SECOND).grace(10 * MINUTE))
             .emit_strategy(EmitStrategy::OnWindowClose);
         let add = |_: &String, value: &String, all: String| format!("{all} {value}");
         for (name, windows) in [
