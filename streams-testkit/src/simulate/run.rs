@@ -39,7 +39,11 @@ impl Simulation {
     }
 
     pub(super) fn expected(&self, scenario: &Scenario) -> Result<Written, String> {
-        let mut world = World::new(scenario, &self.phases, 0, Weather::calm(), false);
+        let mut weather = Weather::calm();
+        if self.at_once {
+            weather.come_at_once();
+        }
+        let mut world = World::new(scenario, &self.phases, 0, weather, false);
         world.run();
         match world.failure.take() {
             Some(what) => Err(format!("the run without faults fails: {what}")),
