@@ -5,6 +5,8 @@ use std::fs::OpenOptions;
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
+use streams_core::kafka::group::{GroupTarget, WhenEmpty, set_offsets};
+use streams_core::upgrade::GroupOffset;
 use streams_dsl::{KafkaStreams, State};
 use streams_testkit::{Kafka, KafkaOptions, wait_until};
 use streams_tests::local::{LIMIT, Local, stop};
@@ -69,6 +71,22 @@ fn a_record_that_is_damaged_in_the_log_stops_the_application_and_none_behind_it_
     assert!(values.iter().all(|value| value == "whole"), "{values:?}");
     let committed = app.kafka().topics().committed_offsets(&app.id, app.name("in")).unwrap();
     assert!(committed.get(&0).is_none_or(|offset| *offset <= 1), "{committed:?}");
+
+    assert!(error.contains("set the group's offset behind it"), "{error}");
+    let past_the_damage = [GroupOffset {
+        topic: app.name("in").to_owned(),
+        partition: 0,
+        offset: 2,
+        leader_epoch: -1,
+        metadata: String::new(),
+    }];
+    let group = GroupTarget::new(app.kafka().bootstrap(), &app.id);
+    let is_set = || Ok(set_offsets(&group, &past_the_damage).unwrap() == WhenEmpty::Done);
+    wait_until("the offset to be set", LIMIT, is_set).unwrap();
+    let streams = app.start_running();
+    app.wait_committed(&streams, "in", 3);
+    stop(&streams);
+    assert_eq!(app.records("out").last().unwrap().value_text(), "behind");
 }
 
 #[test]

@@ -2,6 +2,8 @@
 
 use std::process::Command;
 
+use streams_core::TopicPartition;
+use streams_core::kafka::admin::AdminClient;
 use streams_dsl::{KafkaStreams, Repartitioned, StreamsBuilder, StreamsConfig};
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, stop, wait_error, wait_running};
@@ -271,6 +273,25 @@ fn a_first_start_is_not_stopped_by_what_other_instances_have_written() {
         finish(&app, &second, 4);
         assert_eq!(totals(&app), "a=4");
     }
+}
+
+#[test]
+fn input_that_was_deleted_unread_is_skipped_only_with_a_reset_policy() {
+    let app = stateless("deleted-unread");
+    send(&app, 0, &["a"]);
+    finish(&app, &app.start(), 1);
+    send(&app, 0, &["b", "c"]);
+    let servers = ("bootstrap.servers".to_owned(), app.kafka().bootstrap().to_owned());
+    let before = [(TopicPartition::new(app.name("in"), 0), 2)];
+    AdminClient::new(vec![servers])
+        .unwrap()
+        .delete_records(&before, 60_000)
+        .unwrap();
+    let app = app.with("auto.offset.reset", "none");
+    let error = wait_error(&app.start());
+    assert!(error.contains("set auto.offset.reset"), "{error}");
+    let app = app.with("auto.offset.reset", "earliest");
+    finish(&app, &app.start(), 2);
 }
 
 #[test]

@@ -139,6 +139,15 @@ fn an_upgrade_of_an_unnamed_store_asks_for_the_lockfiles_and_keeps_the_rows_with
 }
 
 #[test]
+fn a_changed_topology_starts_from_nothing_under_a_new_id() {
+    let mut edited = Edited::new("streams", unnamed);
+    let error = edited.refused();
+    assert!(error.contains("use a new application.id"), "{error}");
+    edited.app.id = unique("new-id");
+    edited.assert_counts(5, "a=3");
+}
+
+#[test]
 fn an_upgrade_without_lockfiles_can_be_forced_and_the_guard_still_protects_the_rows() {
     let edited = Edited::new("streams", unnamed);
     let (_, refusal) = edited.upgrade_with("--apply");
