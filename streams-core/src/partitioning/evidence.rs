@@ -1,8 +1,8 @@
 //! Decides from sampled keys whether two topics are partitioned differently.
 //!
-//! Any partitioner is valid as long as both topics use it, so a key outside its murmur2 partition proves nothing by itself. There
-//! is a conflict if one key is found in different partitions of the two topics, or if the keys of one topic fit a well-known
-//! partitioner too well for chance and a key of the other topic does not.
+//! Any partitioner is valid as long as both topics use it, so a key outside its murmur2 partition proves nothing by itself.
+//! There is a conflict if a key is found in different partitions of the two topics, or if the keys of one topic fit a
+//! well-known partitioner too well for chance and those of the other do not. Streams get an allowance for heartbeat keys.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hasher;

@@ -1,10 +1,9 @@
 //! One topic that feeds a join, and what the topology says about how it is written.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use super::Placed;
-use crate::processor::{NodeFactory, SourceFactory};
+use crate::processor::{NodeFactory, SourceFactory, catch_user};
 use crate::topology::{KeyedJoin, NodeDefinition, NodeKind, SinkTopic, SourceTopic, Topology, TopologyPlan};
 
 pub(super) struct Side {
@@ -52,10 +51,7 @@ impl Side {
                 let has_join_format =
                     |sink: &Arc<dyn NodeFactory>| sink.written().is_some_and(|(key, _)| key.format == join.key_format);
                 sides.push(Side {
-                    topic: match topic.internal {
-                        true => format!("{}-{}", plan.application_id, topic.name).into(),
-                        false => Arc::clone(&topic.name),
-                    },
+                    topic: topic.full_name(&plan.application_id),
                     declared_name: Arc::clone(&topic.name),
                     operand,
                     is_table: is_read_as_table(topology, node),
@@ -91,7 +87,7 @@ impl Side {
             (join.write_key)(serde_topic, &*typed).or_else(|| Some(self.source.partition_bytes(key).to_vec()))
         };
         // A serde that panics does so again when the record is processed, and is reported there.
-        catch_unwind(AssertUnwindSafe(convert)).ok()?
+        catch_user(convert).ok()?
     }
 
     pub(super) fn remedy(&self) -> String {

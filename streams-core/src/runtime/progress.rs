@@ -59,7 +59,7 @@ pub(super) struct ProgressPolls {
 #[derive(Default)]
 struct Upstream {
     partitions: BTreeSet<TopicPartition>,
-    /// An upper bound on the topics that a record passes through on its way.
+    /// An upper bound on the number of topics that a record passes through.
     hops: usize,
     /// With the number of rounds that remain.
     barrier: Option<(Fence, usize)>,

@@ -59,8 +59,9 @@ pub(crate) struct Joins {
 }
 
 impl Topology {
-    /// Declares that the operation called `name` in errors matches the records of several operands by key; `operands` lists the topics of each. The
-    /// application stops as soon as it finds that two operands put a key in different partitions. The DSL declares its joins.
+    /// Declares an operation that matches the records of several operands by key. `name` identifies it in errors, and
+    /// `operands` lists the topics of each operand. The application stops when it finds that two operands put a key in
+    /// different partitions. The DSL declares its own joins.
     pub fn join_by_key(&mut self, name: &str, join: KeyedJoin, operands: Vec<Vec<SourceTopic>>) -> &mut Self {
         self.joins.keyed.push((name.into(), join, operands));
         self
@@ -91,10 +92,7 @@ impl Topology {
     /// Returns the topics in which a record for `topic` may be waiting: the sources upstream of its sinks, and the tables
     /// that their tasks load first.
     pub(crate) fn feeders_of<'p>(&self, plan: &'p TopologyPlan, topic: &str) -> Vec<&'p str> {
-        let is_topic = |written: &SourceTopic| match written.internal {
-            true => format!("{}-{}", plan.application_id, written.name) == topic,
-            false => *written.name == *topic,
-        };
+        let is_topic = |written: &SourceTopic| *written.full_name(&plan.application_id) == *topic;
         let mut feeders = Vec::new();
         for writer in plan.subtopologies.iter().filter(|sub| sub.sink_topics.contains(topic)) {
             // Parents come before their children, so one pass from the end finds all ancestors.

@@ -52,6 +52,14 @@ impl SourceTopic {
             internal: true,
         }
     }
+
+    /// Returns the topic's name on the brokers. Source: `InternalTopologyBuilder.decorateTopic`.
+    pub(crate) fn full_name(&self, application_id: &str) -> Arc<str> {
+        match self.internal {
+            true => format!("{application_id}-{}", self.name).into(),
+            false => Arc::clone(&self.name),
+        }
+    }
 }
 
 /// Where a sink writes.

@@ -335,16 +335,12 @@ impl Planner<'_> {
     }
 
     fn full_name(&self, topic: &SourceTopic) -> Arc<str> {
-        if topic.internal {
-            self.internal_name(&topic.name)
-        } else {
-            Arc::clone(&topic.name)
-        }
+        topic.full_name(self.application_id)
     }
 
-    /// Source: `InternalTopologyBuilder.decorateTopic`, `ProcessorStateManager.storeChangelogTopic`.
+    /// Changelogs are named like repartition topics. Source: `ProcessorStateManager.storeChangelogTopic`.
     fn internal_name(&self, name: &str) -> Arc<str> {
-        format!("{}-{name}", self.application_id).into()
+        self.full_name(&SourceTopic::internal(name))
     }
 }
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
-use streams_core::serde::{OptionSerde, SharedSerde};
+use streams_core::serde::SharedSerde;
 use streams_core::stores::VersionedStore;
 use streams_core::{BoxError, Change, ProcessResult, Record};
 
@@ -121,14 +121,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             graph.materialize(self.node);
             add_late(graph, self.node, self.expired_rows(|parts| Rc::new(PassThrough(parts))))
         });
-        KStream {
-            builder: self.builder.clone(),
-            node,
-            key: Some(Arc::clone(&self.key)),
-            value: Some(Arc::new(OptionSerde(Arc::clone(&self.value)))),
-            sources: self.sources.clone(),
-            key_changed: false,
-        }
+        self.updates_at(node)
     }
 
     /// Declares this versioned table's expired updates to be the late records of `input`, in the step that ends in `result`.

@@ -7,7 +7,7 @@ use streams_core::serde::OptionSerde;
 use streams_core::{Change, ProcessResult, Record};
 
 use super::KTable;
-use crate::graph::Processor;
+use crate::graph::{NodeId, Processor};
 use crate::kstream::KStream;
 use crate::names::Step;
 use crate::node::{Parts, factory};
@@ -30,6 +30,11 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             let name = graph.names.node(Step::ToStream, None);
             graph.add(name, &[self.node], Processor::stateless(factory))
         });
+        self.updates_at(node)
+    }
+
+    /// Returns the stream of `node`, which emits updates of this table.
+    pub(crate) fn updates_at(&self, node: NodeId) -> KStream<K, Option<V>> {
         KStream {
             builder: self.builder.clone(),
             node,
