@@ -2,7 +2,7 @@
 
 use super::list::Mutant;
 
-pub(super) const ORDER: [Mutant; 20] = [
+pub(super) const ORDER: [Mutant; 23] = [
     Mutant {
         name: "order-by-timestamp",
         rule: "11",
@@ -162,5 +162,36 @@ pub(super) const ORDER: [Mutant; 20] = [
         file: "streams-core/engine/src/topology/order.rs",
         old: "|topic| order.ordered_topics.contains(&topic.name)",
         new: "|topic| !BROKEN && order.ordered_topics.contains(&topic.name)",
+    },
+    // The next three break the simulated broker, whose responses stand for the requests that a real poll makes.
+    Mutant {
+        name: "watermark-survives-abort",
+        rule: "11",
+        what: "a watermark is published outside the transaction",
+        file: "streams-core/engine/src/test_driver/broker.rs",
+        old: "let metadata = |at: &TopicPartition| Some((at.clone(), self.committed(at)?.1.clone()));",
+        new: "let sent = |at: &TopicPartition| self.producers.values().find_map(|state| state.open.as_ref()?.offsets.get(at).map(|sent| sent.2.clone()));
+        let metadata = |at: &TopicPartition| Some((at.clone(), sent(at).filter(|_| BROKEN).or_else(|| Some(self.committed(at)?.1.clone()))?));",
+    },
+    Mutant {
+        name: "stable-fence",
+        rule: "11",
+        what: "a poll reads the last stable offsets instead of the high watermarks",
+        file: "streams-core/engine/src/test_driver/broker.rs",
+        old: "Some((at.clone(), self.log(at)?.high_watermark()));",
+        new: "Some((at.clone(), if BROKEN { self.log(at)?.last_stable_offset() } else { self.log(at)?.high_watermark() }));",
+    },
+    Mutant {
+        name: "ends-before-commits",
+        rule: "11",
+        what: "a poll's high watermarks are older than its committed offsets",
+        file: "streams-core/engine/src/test_driver/broker.rs",
+        old: "ends: request.ends.iter().filter_map(end).collect(),",
+        new: "ends: {
+                thread_local!(static EARLIER: std::cell::RefCell<BTreeMap<TopicPartition, i64>> = Default::default());
+                let ends = request.ends.iter().filter_map(end);
+                let earlier = |at: &TopicPartition, end: i64| EARLIER.with_borrow_mut(|ends| ends.insert(at.clone(), end)).map_or(end, |old| old.min(end));
+                ends.map(|(at, end)| if BROKEN { (at.clone(), earlier(&at, end)) } else { (at, end) }).collect()
+            },",
     },
 ];
