@@ -25,9 +25,9 @@ struct Case {
 /// What takes part in no topology that the test driver can run: the tests that walk it.
 const ELSEWHERE: [(&str, &str); 2] = [
     // `streams-core/engine/src/runtime/tests/sizes.rs`
-    ("a sink, when the record is larger than its topic takes", "too-large"),
+    ("a sink, when the record exceeds its topic's size limit", "too-large"),
     // `streams-dsl/src/ktable/foreign/tests.rs`
-    ("a join by foreign key, for the answer to an older question", "outdated"),
+    ("a foreign-key join, for a response to an outdated row", "outdated"),
 ];
 
 struct Refuses;
@@ -51,7 +51,7 @@ fn streams(b: &StreamsBuilder) -> (KStream<Text, Text>, KStream<Text, Text>) {
 
 const CASES: &[Case] = &[
     Case {
-        place: "a source, when key or value can't be read",
+        place: "a source, when deserialization fails",
         reason: "unreadable",
         build: |b| drop(b.stream::<String, i64>("in").to("out")),
         records: &[("in", A, Some(b"five"), 0)],
@@ -75,7 +75,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, 5)],
     },
     Case {
-        place: "any step, when its code fails",
+        place: "any operator, when user code fails",
         reason: "failed",
         build: |b| {
             drop(
@@ -87,7 +87,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, 0)],
     },
     Case {
-        place: "any step, when its code fails",
+        place: "any operator, when user code fails",
         reason: "failed",
         build: |b| {
             let consumed = Consumed::<Text, Text>::default().timestamps_by(|_, _, _| panic!("no"));
@@ -96,7 +96,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, 0)],
     },
     Case {
-        place: "a sink, when key or value can't be written",
+        place: "a sink, when serialization fails",
         reason: "unwritable",
         build: |b| {
             drop(
@@ -107,7 +107,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, Some(&[0; 8]), 0)],
     },
     Case {
-        place: "a sink, when its partitioner names no partition",
+        place: "a sink, when its partitioner returns no partition",
         reason: "no-partition",
         build: |b| {
             let nowhere = Produced::default().partitioned_by(|_, _, _, _| Partitions::Each(Vec::new()));
@@ -150,13 +150,13 @@ const CASES: &[Case] = &[
         records: &[("in", None, A, 0)],
     },
     Case {
-        place: "`count`, `reduce` and `aggregate` without windows, and in sliding ones",
+        place: "`count`, `reduce` and `aggregate` without windows or in sliding windows",
         reason: "null-value",
         build: |b| drop(b.stream::<Text, Text>("in").group_by_key().count("counts")),
         records: &[("in", A, None, 0)],
     },
     Case {
-        place: "`count`, `reduce` and `aggregate` without windows, and in sliding ones",
+        place: "`count`, `reduce` and `aggregate` without windows or in sliding windows",
         reason: "null-value",
         build: |b| {
             drop(
@@ -170,7 +170,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, None, 0)],
     },
     Case {
-        place: "an aggregation in windows, for a record whose windows are closed",
+        place: "a windowed aggregation, for a record whose windows have closed",
         reason: "late",
         build: |b| {
             drop(
@@ -184,7 +184,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, 5 * HOUR_MS), ("in", A, A, 0)],
     },
     Case {
-        place: "an aggregation in windows, for a record whose windows are closed",
+        place: "a windowed aggregation, for a record whose windows have closed",
         reason: "late",
         build: |b| {
             drop(
@@ -198,7 +198,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, 5 * HOUR_MS), ("in", A, A, 0)],
     },
     Case {
-        place: "an aggregation in windows, for a record whose windows are closed",
+        place: "a windowed aggregation, for a record whose windows have closed",
         reason: "late",
         build: |b| {
             drop(
@@ -266,7 +266,7 @@ const CASES: &[Case] = &[
         records: &[("in", None, A, 0)],
     },
     Case {
-        place: "a join of streams",
+        place: "a stream-stream join",
         reason: "null-key",
         build: |b| {
             let (left, right) = streams(b);
@@ -275,7 +275,7 @@ const CASES: &[Case] = &[
         records: &[("in", None, A, 0)],
     },
     Case {
-        place: "a join of streams",
+        place: "a stream-stream join",
         reason: "null-value",
         build: |b| {
             let (left, right) = streams(b);
@@ -284,7 +284,7 @@ const CASES: &[Case] = &[
         records: &[("other", A, None, 0)],
     },
     Case {
-        place: "a join of streams, for a record older than its partners are kept: it is joined, and not kept itself",
+        place: "a stream-stream join, for a record older than the retention; it is joined but not buffered",
         reason: "expired",
         build: |b| {
             let (left, right) = streams(b);
@@ -293,7 +293,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, 5 * HOUR_MS), ("in", A, A, 0)],
     },
     Case {
-        place: "a join of a stream with a table",
+        place: "a stream-table join",
         reason: "null-key",
         build: |b| {
             let table = b.table::<Text, Text>("table");
@@ -302,7 +302,7 @@ const CASES: &[Case] = &[
         records: &[("in", None, A, 0)],
     },
     Case {
-        place: "a join of a stream with a table",
+        place: "a stream-table join",
         reason: "null-value",
         build: |b| {
             let table = b.table::<Text, Text>("table");
@@ -311,7 +311,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, None, 0)],
     },
     Case {
-        place: "a join of a stream with a global table",
+        place: "a global table join",
         reason: "null-key",
         build: |b| {
             let table = b.global_table::<Text, Text>("table");
@@ -323,7 +323,7 @@ const CASES: &[Case] = &[
         records: &[("in", None, A, 0)],
     },
     Case {
-        place: "a join of a stream with a global table",
+        place: "a global table join",
         reason: "null-value",
         build: |b| {
             let table = b.global_table::<Text, Text>("table");
@@ -361,7 +361,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, 5 * HOUR_MS), ("in", A, A, 0)],
     },
     Case {
-        place: "a join of tables, for an update older than the newest version of its row",
+        place: "a table-table join, for an update older than the row's latest version",
         reason: "outdated",
         build: |b| {
             let versioned = Materialized::named("rows").versioned(DAY);
@@ -372,7 +372,7 @@ const CASES: &[Case] = &[
         records: &[("in", A, A, HOUR_MS), ("in", A, A, 0)],
     },
     Case {
-        place: "a join by foreign key, for a row without one",
+        place: "a foreign-key join, for a row without a foreign key",
         reason: "null-key",
         build: |b| {
             let (rows, other) = (b.table::<String, String>("in"), b.table::<String, String>("other"));
