@@ -52,6 +52,7 @@ pub(crate) fn add_stores(builder: &StreamsBuilder, settings: &Metering) -> [&'st
 }
 
 pub(super) struct Handles {
+    pub(super) accounts: Rc<KeyValueStore<String, Account>>,
     periods: Rc<TtlStore<String, Period>>,
     members: Rc<TtlStore<Vec<u8>, Member>>,
     pending: Rc<KeyValueStore<Vec<u8>, Usage>>,
@@ -61,6 +62,7 @@ pub(super) struct Handles {
 impl Handles {
     pub(super) fn new(cx: &Context<'_>) -> Result<Self, TopologyError> {
         Ok(Handles {
+            accounts: cx.key_value_store(ACCOUNTS_STORE)?,
             periods: cx.ttl_store(PERIODS_STORE)?,
             members: cx.ttl_store(MEMBERS_STORE)?,
             pending: cx.key_value_store(PENDING_STORE)?,

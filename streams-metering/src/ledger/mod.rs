@@ -16,7 +16,7 @@ pub(crate) use self::books::add_stores;
 use self::books::{Books, Output, TIMERS_STORE};
 pub use self::period::{Period, PeriodState};
 use crate::pipeline::wire::Entry;
-use crate::pipeline::{ACCOUNTS_STORE, Metering, now};
+use crate::pipeline::{Metering, now};
 use crate::{Alert, Command, Reject, Statement, Time};
 
 pub(crate) const ALERTS: SideOutput<String, Alert> = SideOutput::new("metering-alerts");
@@ -84,24 +84,25 @@ impl Ledger {
     ) -> Result<(), BoxError> {
         let stores = self.stores.as_ref().ok_or("the ledger is not initialized")?;
         let (mut output, mut timer) = (Vec::new(), None);
-        let accounts = cx.key_value_store::<String, Account>(ACCOUNTS_STORE)?;
-        accounts.update(cx, customer, Record::new(&(), &(), now.0), |cx, row| {
-            let mut value = row.map_or_else(Account::default, |row| row.value);
-            let mut books = Books {
-                cx,
-                stores,
-                settings: &self.settings,
-                customer,
-                now: now.max(value.as_of),
-                output: &mut output,
-            };
-            value.advance(&mut books)?;
-            change(&mut value, &mut books)?;
-            value.advance(&mut books)?;
-            timer = value.move_timer(&books);
-            let timestamp_ms = books.now.0;
-            Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
-        })?;
+        stores
+            .accounts
+            .update(cx, customer, Record::new(&(), &(), now.0), |cx, row| {
+                let mut value = row.map_or_else(Account::default, |row| row.value);
+                let mut books = Books {
+                    cx,
+                    stores,
+                    settings: &self.settings,
+                    customer,
+                    now: now.max(value.as_of),
+                    output: &mut output,
+                };
+                value.advance(&mut books)?;
+                change(&mut value, &mut books)?;
+                value.advance(&mut books)?;
+                timer = value.move_timer(&books);
+                let timestamp_ms = books.now.0;
+                Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
+            })?;
         if let Some(at) = timer {
             cx.timers(TIMERS_STORE)?.set(cx, customer, Timer::event_time(at.0))?;
         }
