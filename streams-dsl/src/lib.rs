@@ -101,7 +101,7 @@ pub use config::{
 pub use grouped::{
     CogroupWindows, CogroupedKStream, CountWindowedKStream, EmitStrategy, KGroupedStream, KGroupedTable,
     SessionWindowedCogroupedKStream, SessionWindowedKStream, SpreadKGroupedStream, TimeWindowedCogroupedKStream,
-    TimeWindowedKStream, WindowsOf,
+    TimeWindowedKStream, Top, TopSerde, WindowsOf,
 };
 pub use kstream::{AsOf, Branched, BranchedKStream, DuplicatesWithin, KStream, NewRecord, RecordMeta, TableKey};
 pub use ktable::{GlobalKTable, KTable, ValueTransformer, ValueTransformerContext};
@@ -111,7 +111,7 @@ pub use topology_builder::TopologyBuilder;
 pub use transactional_loop::{LoopBuilder, LoopOutput, LoopTransaction, TransactionalLoop};
 pub use windows::{
     Calendar, CalendarWindows, DAY, HOUR, JoinWindows, MILLISECOND, MINUTE, SECOND, SessionWindows, SlidingWindows,
-    TimeWindows, UnlimitedWindows,
+    TimeWindows, UnknownZone, UnlimitedWindows, Zone, Zoned, ZonedSerde, ZonedWindows,
 };
 
 pub use streams_core::TopicPartition;

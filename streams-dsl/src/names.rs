@@ -80,6 +80,7 @@ pub(crate) enum Step {
     BadRecords,
     SideOutput,
     CountWindow,
+    Distinct,
 }
 
 impl Step {
@@ -137,6 +138,7 @@ impl Step {
             Step::Late => "KSTREAM-LATE-",
             Step::BadRecords => "KSTREAM-BADRECORDS-",
             Step::CountWindow => "KSTREAM-COUNTWINDOW-",
+            Step::Distinct => "KSTREAM-DISTINCT-",
         }
     }
 }

@@ -161,7 +161,7 @@ fn calendar(kind: &str, input: &Fields, expected: &Fields) -> Result<Value> {
     Ok(match kind {
         "boundaries" => {
             let schedule = input.schedule()?;
-            let dates = (1..=length("next")?).map(|index| schedule.zone().date_of(schedule.boundary(index)));
+            let dates = (1..=length("next")?).map(|index| schedule.boundary(index).date_in(schedule.zone()));
             json!({"next": dates.collect::<Vec<_>>()})
         }
         "period_of" => json!(input.schedule()?.period_of(input.get("at")?)),
@@ -174,7 +174,7 @@ fn calendar(kind: &str, input: &Fields, expected: &Fields) -> Result<Value> {
         }
         "local_days" => {
             let range = input.get("from")?..Time(input.get::<Time>("through")?.0 + 1);
-            json!({"days": input.get::<Zone>("zone")?.days(&range)})
+            json!({"days": streams_metering::local_days(&range, &input.get::<Zone>("zone")?)})
         }
         "proration" => {
             let anchor = format!("2000-01-{:02}", input.get::<u8>("billing_day")?);

@@ -47,7 +47,8 @@ pub use output::{
 pub use pipeline::{ACCOUNTS_STORE, Metered, Metering, PERIODS_STORE};
 pub use plan::{Charge, Plan};
 pub use price::{Adjustments, Blocks, Item, Percentage, Price, Quantity, Tier};
-pub use schedule::{Schedule, Unit, Zone};
+pub use schedule::{Schedule, Unit, local_days};
+pub use streams_dsl::Zone;
 pub use thresholds::{Levels, Threshold};
 pub use time::Time;
 

@@ -1,13 +1,11 @@
 //! Billing periods: an anchor, a time zone and a length.
 
 use std::ops::Range;
-use std::str::FromStr;
 
 use jiff::Span;
-use jiff::civil::{Date, DateTime};
-use jiff::fmt::temporal::DateTimeParser;
-use jiff::tz::{TimeZone, TimeZoneDatabase};
+use jiff::civil::DateTime;
 use serde::{Deserialize, Serialize};
+use streams_dsl::Zone;
 
 use crate::error::{ensure, quoted};
 use crate::{Error, Time};
@@ -15,68 +13,11 @@ use crate::{Error, Time};
 const HOUR_MS: i64 = 3_600_000;
 const DAY_MS: i64 = 24 * HOUR_MS;
 
-/// A time zone: an IANA name such as `Europe/Berlin`, or an offset such as `+05:30`.
-///
-/// The time zone database is compiled in, so all instances of one build compute the same periods.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
-pub struct Zone {
-    name: String,
-    rules: TimeZone,
-}
-
-impl Zone {
-    /// Returns the local date of an instant, as `2026-01-31`.
-    #[must_use]
-    pub fn date_of(&self, time: Time) -> String {
-        self.date(time).to_string()
-    }
-
-    /// Returns the number of local dates that a non-empty range touches, whatever their length in hours.
-    #[must_use]
-    pub fn days(&self, range: &Range<Time>) -> i64 {
-        let (first, last) = (self.date(range.start), self.date(range.end.plus(-1)));
-        last.duration_since(first).as_hours() / 24 + 1
-    }
-
-    fn date(&self, time: Time) -> Date {
-        self.rules.to_datetime(time.timestamp()).date()
-    }
-}
-
-impl FromStr for Zone {
-    type Err = Error;
-
-    fn from_str(name: &str) -> Result<Self, Error> {
-        let database = TimeZoneDatabase::bundled();
-        // The parser would also accept POSIX rules such as `UTC+3`, which mean the opposite of what they seem to.
-        let rules = match name.starts_with(['+', '-']) {
-            true => DateTimeParser::new().parse_time_zone_with(&database, name),
-            false => database.get(name),
-        };
-        let rules = rules.ok().filter(|rules| !rules.is_unknown()).ok_or_else(|| {
-            let name = quoted(name);
-            Error(format!(
-                "unknown time zone {name}; use an IANA name such as Europe/Berlin, or an offset such as +05:30"
-            ))
-        })?;
-        let name = name.to_owned();
-        Ok(Zone { name, rules })
-    }
-}
-
-impl TryFrom<String> for Zone {
-    type Error = Error;
-
-    fn try_from(name: String) -> Result<Self, Error> {
-        name.parse()
-    }
-}
-
-impl From<Zone> for String {
-    fn from(zone: Zone) -> String {
-        zone.name
-    }
+/// Returns the number of local dates that a non-empty range touches, whatever their length in hours.
+#[must_use]
+pub fn local_days(range: &Range<Time>, zone: &Zone) -> i64 {
+    let date = |time: Time| zone.rules().to_datetime(time.timestamp()).date();
+    date(range.end.plus(-1)).duration_since(date(range.start)).as_hours() / 24 + 1
 }
 
 /// The unit of a period's length.
@@ -145,7 +86,7 @@ impl From<Schedule> for Fields {
     fn from(schedule: Schedule) -> Fields {
         Fields {
             anchor: schedule.anchor.to_string(),
-            zone: schedule.zone.name,
+            zone: schedule.zone.into(),
             every: schedule.every,
             unit: schedule.unit,
         }
@@ -169,7 +110,7 @@ impl Schedule {
                 "the anchor {anchor} is not a local time; write it without an offset, like 2026-01-31T00:00:00"
             ))
         })?;
-        let zone = zone.parse()?;
+        let zone = zone.parse::<Zone>().map_err(|error| Error(error.to_string()))?;
         Ok(Schedule {
             anchor,
             zone,
@@ -202,7 +143,7 @@ impl Schedule {
             Unit::Year => (Span::new().try_years(units), 0),
         };
         let local = self.anchor.checked_add(span.ok()?).ok()?;
-        let start_ms = self.zone.rules.to_timestamp(local).ok()?.as_millisecond();
+        let start_ms = self.zone.rules().to_timestamp(local).ok()?.as_millisecond();
         start_ms.checked_add(hours.checked_mul(HOUR_MS)?).map(Time)
     }
 
@@ -230,7 +171,10 @@ impl Schedule {
     /// Returns the local days of `part` and of the period in which it starts, to prorate by days.
     #[must_use]
     pub fn share_in_days(&self, part: &Range<Time>) -> (i64, i64) {
-        (self.zone.days(part), self.zone.days(&self.period_of(part.start)))
+        (
+            local_days(part, &self.zone),
+            local_days(&self.period_of(part.start), &self.zone),
+        )
     }
 
     /// Returns the mean length of a period.

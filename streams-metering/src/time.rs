@@ -17,6 +17,12 @@ impl Time {
     /// The start of the year 9999. Later period boundaries are clamped to it.
     pub(crate) const MAX: Time = Time(253_370_764_800_000);
 
+    /// Returns the local date in `zone`, as `2026-01-31`.
+    #[must_use]
+    pub fn date_in(self, zone: &crate::Zone) -> String {
+        zone.rules().to_datetime(self.timestamp()).date().to_string()
+    }
+
     pub(crate) fn plus(self, ms: i64) -> Time {
         Time(self.0.saturating_add(ms).min(Time::MAX.0))
     }

@@ -9,6 +9,11 @@ pub trait WindowRule: fmt::Debug + Send + Sync {
     /// Returns the exclusive end of the window that starts at `start_ms`. Both are ms since the Unix epoch.
     fn end_ms(&self, start_ms: i64) -> i64;
 
+    /// Returns the end of a serialized key's window. A rule whose windows differ by key overrides this.
+    fn end_of_key_ms(&self, _key: &[u8], start_ms: i64) -> i64 {
+        self.end_ms(start_ms)
+    }
+
     /// Returns the maximum window length, in ms.
     fn longest_ms(&self) -> i64;
 }
@@ -29,6 +34,15 @@ impl WindowEnds {
         match self {
             WindowEnds::Size(size_ms) => Window::of_size(start_ms, size_ms),
             WindowEnds::Rule(rule) => Window::new(start_ms, rule.end_ms(start_ms)),
+        }
+    }
+
+    /// Returns the window of a serialized key that starts at `start_ms`.
+    #[must_use]
+    pub fn window_of_key(self, key: &[u8], start_ms: i64) -> Window {
+        match self {
+            WindowEnds::Size(_) => self.window(start_ms),
+            WindowEnds::Rule(rule) => Window::new(start_ms, rule.end_of_key_ms(key, start_ms)),
         }
     }
 

@@ -278,7 +278,7 @@ impl<K, A> CogroupWindows<K, A> for SessionWindows {
 /// Cogrouped streams in time or sliding windows. Java counterpart: `TimeWindowedCogroupedKStream`.
 pub struct TimeWindowedCogroupedKStream<K, A> {
     cogrouped: CogroupedKStream<K, A>,
-    windows: WindowKind,
+    windows: WindowKind<K>,
     problem: Option<String>,
 }
 
@@ -348,7 +348,7 @@ type Merge<K, A> = dyn Fn(&K, A, A) -> A + Send + Sync;
 /// The kind of aggregation.
 enum Kind<K, A> {
     Plain,
-    Windows(WindowKind, i64),
+    Windows(WindowKind<K>, i64),
     Sessions(SessionWindows, i64, Arc<Merge<K, A>>),
 }
 
@@ -445,6 +445,7 @@ where
                     retention_ms: *retention_ms,
                     row,
                     wall: None,
+                    distinct: None,
                 };
                 windowed_aggregate::factory::<K, V, A, _>(*windows, seed, parts)
             }
@@ -459,6 +460,7 @@ where
                     retention_ms: *retention_ms,
                     row: session_aggregate::Functions { add: row, merge },
                     wall: None,
+                    distinct: None,
                 };
                 session_aggregate::factory::<K, V, A, _, _>(*windows, seed, parts)
             }

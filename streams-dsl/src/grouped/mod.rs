@@ -5,8 +5,10 @@ mod aggregate_opt;
 mod cogroup;
 mod count;
 mod count_windows;
+mod distinct;
 mod emission;
 mod late;
+mod pair;
 mod reduce;
 mod session;
 mod session_aggregate;
@@ -14,10 +16,12 @@ mod sliding_aggregate;
 mod spread;
 mod store;
 mod table;
+mod top;
 mod wall_clock;
 mod window_node;
 mod windowed;
 mod windowed_aggregate;
+mod zoned_aggregate;
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -32,6 +36,7 @@ pub use emission::EmitStrategy;
 pub use session::SessionWindowedKStream;
 pub use spread::SpreadKGroupedStream;
 pub use table::KGroupedTable;
+pub use top::{Top, TopSerde};
 pub use windowed::{TimeWindowedKStream, WindowsOf};
 
 /// A stream grouped by key, ready to be counted, reduced or aggregated. Use

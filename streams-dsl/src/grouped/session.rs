@@ -224,6 +224,7 @@ impl<K: Clone + 'static, V: 'static> SessionWindowedKStream<K, V> {
             retention_ms: shape.retention_ms(),
             row: functions,
             wall: self.wall,
+            distinct: None,
         };
         let make = |seed: Seed| factory::<K, V, A, F, M>(self.windows, seed, parts);
         let added = self

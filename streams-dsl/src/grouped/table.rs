@@ -225,7 +225,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
     }
 
     /// Returns the repartition that an aggregation reads, and whether this call created it.
-    fn input(&self, graph: &mut Graph, store: &str, sink: String, source: String) -> (NodeId, bool) {
+    pub(super) fn input(&self, graph: &mut Graph, store: &str, sink: String, source: String) -> (NodeId, bool) {
         let mut known = self.repartition.lock().unwrap_or_else(PoisonError::into_inner);
         if let (Some(node), Some(_)) = (*known, &self.name) {
             return (node, false);

@@ -6,10 +6,14 @@ use std::sync::Arc;
 use streams_core::metrics::meters::NodeMeter;
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, EventTimer, NodeBuilder, TaskContext};
 use streams_core::serde::SharedSerde;
-use streams_core::stores::{FlushListener, InWindows, PendingWindows, TypedStore, ValueAndTimestamp};
+use streams_core::stores::{
+    FlushListener, InWindows, PendingWindows, TypedStore, Update, ValueAndTimestamp, WindowLayout,
+};
 use streams_core::topology::TopologyError;
 use streams_core::{Change, Headers, ProcessResult, Record, Window, Windowed};
 
+use super::aggregate::before_and_time;
+use super::distinct::{AddItem, WindowItems};
 use super::emission::{CloseTimer, EmitsClosed, OpenClocks, WallClock};
 use super::store::Seed;
 use crate::graph::{Kind, Processor};
@@ -23,6 +27,8 @@ pub(super) struct Parts<K, V, F> {
     pub(super) retention_ms: i64,
     pub(super) row: F,
     pub(super) wall: Option<WallClock>,
+    /// Set by `count_distinct`.
+    pub(super) distinct: Option<Arc<dyn WindowItems<K, V>>>,
 }
 
 /// A windowed aggregation in one task, without the logic of its window type. `L` is the layout of its store.
@@ -34,6 +40,7 @@ pub(super) struct WindowNode<K: 'static, V, A, F, L: InWindows<K>> {
     pub(super) store: Rc<TypedStore<L, A>>,
     pub(super) clocks: Rc<OpenClocks>,
     pub(super) parts: Arc<Parts<K, V, F>>,
+    add_item: Option<AddItem<K, V>>,
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<K, V, A, F, L> {
@@ -53,10 +60,15 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
         store.set_listener(Rc::new(listener(Rc::clone(&children))), seed.flags.sends_old());
         let clocks = Rc::new(seed.clocks.open(builder.context(), closing));
         let (observed, retention_ms) = (clocks.observed, parts.retention_ms);
-        store.keep_from(move |cx| {
+        let keep_from = move |cx: &TaskContext| {
             let time_ms = cx.observed(observed);
             (time_ms >= 0).then(|| live_from_ms(closing, span_ms, retention_ms, time_ms))
-        });
+        };
+        store.keep_from(keep_from);
+        let items = parts.distinct.as_ref();
+        let add_item = items
+            .map(|items| items.open(builder, Box::new(keep_from)))
+            .transpose()?;
         Ok(WindowNode {
             name: builder.name(),
             meter: builder.meter(),
@@ -65,6 +77,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             store,
             clocks,
             parts: Arc::clone(parts),
+            add_item,
         })
     }
 
@@ -132,6 +145,45 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, L: InWindows<K>> WindowNode<
             emitted += 1;
         }
         Ok(emitted)
+    }
+}
+
+impl<K: Clone + 'static, V: 'static, A: 'static, F> WindowNode<K, V, A, F, WindowLayout<K>>
+where
+    F: Fn(&K, &V, Option<A>) -> Option<A>,
+{
+    /// Adds a record to an open window and forwards the change, unless results are emitted on close.
+    pub(super) fn add_to(
+        &self,
+        cx: &mut TaskContext,
+        window: Window,
+        record: Record<'_, K, V>,
+        pending: Option<&PendingWindows<WindowLayout<K>, A>>,
+    ) -> ProcessResult {
+        if let Some(add_item) = &self.add_item
+            && !add_item(cx, window, record)?
+        {
+            return Ok(());
+        }
+        // The store keeps no timestamp for a deleted row.
+        let mut time = record.timestamp_ms;
+        let update = self.store.update_window(cx, record.key, window, record, |cx, before| {
+            let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
+            time = timestamp_ms;
+            let row = cx.call_user(&self.name, || (self.parts.row)(record.key, record.value, before))?;
+            Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
+        })?;
+        let Update::Changed(change, _) = update else {
+            return Ok(());
+        };
+        let key = || Windowed::new(record.key.clone(), window);
+        match (self.clocks.emits_on_close(), pending) {
+            (true, Some(pending)) => pending.note(cx, &key(), change.new.is_some()),
+            (true, None) => Ok(()),
+            (false, _) => self
+                .children
+                .forward(cx, record.with_key(&key()).with_value(&change).with_timestamp(time)),
+        }
     }
 }
 

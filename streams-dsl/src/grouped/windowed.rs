@@ -8,7 +8,8 @@ use super::KGroupedStream;
 use super::emission::{EmitStrategy, WallClock};
 use crate::stores::Shape;
 use crate::windows::{
-    CalendarWindows, Closing, Enumerable, SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows, millis,
+    CalendarWindows, Closing, Enumerable, SessionWindows, SlidingWindows, TimeWindows, UnlimitedWindows, Zone, Zoned,
+    ZonedWindows, millis,
 };
 
 /// A stream grouped by key and window. Its aggregations return tables with [`Windowed`](crate::Windowed) keys.
@@ -38,7 +39,7 @@ use crate::windows::{
 /// Java counterparts: `TimeWindowedKStream` and, for the serde, `WindowedSerdes.timeWindowedSerdeFrom`.
 pub struct TimeWindowedKStream<K, V> {
     pub(super) grouped: KGroupedStream<K, V>,
-    pub(super) windows: WindowKind,
+    pub(super) windows: WindowKind<K>,
     pub(super) emit: EmitStrategy,
     pub(super) wall: Option<WallClock>,
 }
@@ -55,12 +56,20 @@ impl<K, V> Clone for TimeWindowedKStream<K, V> {
 }
 
 /// The kind of windows.
-#[derive(Clone, Copy)]
-pub(super) enum WindowKind {
+pub(super) enum WindowKind<K> {
     Time(TimeWindows),
     Calendar(CalendarWindows),
     Unlimited(UnlimitedWindows),
     Sliding(SlidingWindows),
+    Zoned(ZonedWindows, fn(&K) -> &Zone),
+}
+
+impl<K> Copy for WindowKind<K> {}
+
+impl<K> Clone for WindowKind<K> {
+    fn clone(&self) -> Self {
+        *self
+    }
 }
 
 /// The window types that a grouped stream supports.
@@ -76,6 +85,7 @@ mod sealed {
     pub trait Sealed {}
     impl Sealed for super::TimeWindows {}
     impl Sealed for super::CalendarWindows {}
+    impl Sealed for super::ZonedWindows {}
     impl Sealed for super::UnlimitedWindows {}
     impl Sealed for super::SlidingWindows {}
     impl Sealed for super::SessionWindows {}
@@ -94,6 +104,14 @@ impl<K: 'static, V: 'static> WindowsOf<K, V> for CalendarWindows {
 
     fn window(self, grouped: &KGroupedStream<K, V>) -> TimeWindowedKStream<K, V> {
         TimeWindowedKStream::of(grouped, WindowKind::Calendar(self), self.problem())
+    }
+}
+
+impl<K: 'static, V: 'static> WindowsOf<Zoned<K>, V> for ZonedWindows {
+    type Windowed = TimeWindowedKStream<Zoned<K>, V>;
+
+    fn window(self, grouped: &KGroupedStream<Zoned<K>, V>) -> Self::Windowed {
+        TimeWindowedKStream::of(grouped, WindowKind::Zoned(self, |key| &key.zone), None)
     }
 }
 
@@ -147,7 +165,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
 }
 
 impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
-    fn of(grouped: &KGroupedStream<K, V>, windows: WindowKind, problem: Option<String>) -> Self {
+    fn of(grouped: &KGroupedStream<K, V>, windows: WindowKind<K>, problem: Option<String>) -> Self {
         if let Some(problem) = problem {
             grouped.stream.builder.with(|graph| graph.found(problem));
         }
@@ -202,8 +220,8 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
 
 /// Returns the store's shape, the windows' ends and closing rule, and an error message if `retention` is too short. By
 /// default, rows are retained for size + grace; as in Java, sliding windows count twice their difference as size.
-pub(super) fn sizes(
-    windows: WindowKind,
+pub(super) fn sizes<K>(
+    windows: WindowKind<K>,
     on_close: bool,
     retention: Option<Duration>,
 ) -> (Shape, WindowEnds, Closing, Option<String>) {
@@ -223,6 +241,10 @@ pub(super) fn sizes(
             let needed_ms = windows.size_ms().saturating_add(windows.closing().longest_lag_ms());
             let apart = on_close.then(|| windows.advance_ms());
             (windows.ends(), needed_ms, apart, windows.closing())
+        }
+        WindowKind::Zoned(windows, _) => {
+            let (ends, closing) = (windows.ends(), windows.closing());
+            (ends, ends.longest_ms().saturating_add(closing.lag_ms), None, closing)
         }
         WindowKind::Unlimited(windows) => {
             let size_ms = windows.size_ms();

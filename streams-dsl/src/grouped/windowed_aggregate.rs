@@ -4,20 +4,21 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
-use streams_core::stores::{Update, ValueAndTimestamp, WindowLayout};
-use streams_core::{Headers, ProcessResult, Record, Window, Windowed};
+use streams_core::stores::WindowLayout;
+use streams_core::{Headers, ProcessResult, Record, Windowed};
 
-use super::aggregate::{AGGREGATE, before_and_time};
+use super::aggregate::AGGREGATE;
+use super::distinct::WindowItems;
 use super::emission::{EmitStrategy, EmitsClosed};
-use super::sliding_aggregate;
 use super::store::{Names, Seed, some_unless_null};
 use super::window_node::{Parts, WindowNode};
 use super::windowed::{TimeWindowedKStream, WindowKind};
+use super::{sliding_aggregate, zoned_aggregate};
 use crate::config::Materialized;
 use crate::ktable::KTable;
 use crate::node::ForwardChanges;
 use crate::stores::Shape;
-use crate::windows::Enumerable;
+use crate::windows::{Enumerable, ZonedWindows};
 
 impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Keeps an aggregate for each key and window, as `KGroupedStream::aggregate` does for each key.
@@ -50,19 +51,34 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     where
         F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
     {
+        self.aggregate_distinct(names, materialized, None, row)
+    }
+
+    /// With `distinct`, adds only the records that are the first of their kind in a window.
+    pub(super) fn aggregate_distinct<A: 'static>(
+        &self,
+        names: Names,
+        materialized: Materialized<K, A>,
+        distinct: Option<Arc<dyn WindowItems<K, V>>>,
+        row: impl Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+    ) -> KTable<Windowed<K>, A> {
         let materialized = self.emit.configure(materialized);
         let serde = materialized.value.resolve(None);
         let (shape, ends, closing) = self.sizes(materialized.retention);
         let key = self.grouped.store_key(&materialized);
+        if let (WindowKind::Zoned(..), Some(problem)) = (self.windows, ZonedWindows::problem_with(&*key)) {
+            self.grouped.stream.builder.with(|graph| graph.found(problem));
+        }
         let parts = Parts {
             key,
             value: Arc::clone(&self.grouped.value),
             retention_ms: shape.retention_ms(),
             row,
             wall: self.wall,
+            distinct,
         };
         let (windows, on_close) = (self.windows, self.emit == EmitStrategy::OnWindowClose);
-        let make = |seed: Seed| factory::<K, V, A, F>(windows, seed, parts);
+        let make = |seed: Seed| factory::<K, V, A, _>(windows, seed, parts);
         let added = self
             .grouped
             .add(names, &materialized, Arc::clone(&serde), (shape, on_close), make);
@@ -72,7 +88,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
 
 /// The node for a kind of windows.
 pub(super) fn factory<K: Clone + 'static, V: 'static, A: 'static, F>(
-    windows: WindowKind,
+    windows: WindowKind<K>,
     seed: Seed,
     parts: Parts<K, V, F>,
 ) -> Arc<dyn NodeFactory>
@@ -83,6 +99,7 @@ where
         WindowKind::Time(windows) => time_factory::<K, V, A, F, _>(windows, seed, parts),
         WindowKind::Calendar(windows) => time_factory::<K, V, A, F, _>(windows, seed, parts),
         WindowKind::Unlimited(windows) => time_factory::<K, V, A, F, _>(windows, seed, parts),
+        WindowKind::Zoned(windows, zone_of) => zoned_aggregate::factory::<K, V, A, F>(windows, zone_of, seed, parts),
         WindowKind::Sliding(windows) => sliding_aggregate::factory::<K, V, A, F>(windows, seed, parts),
     }
 }
@@ -161,43 +178,13 @@ where
             }
             self.first_end_ms
                 .set(self.first_end_ms.get().map(|end_ms| end_ms.min(window.end_ms)));
-            self.update(cx, window, record)
+            self.node.add_to(cx, window, record, None)
         })?;
         if !has_window {
             // It is before the start of an unlimited window.
             cx.count_loss(DropReason::InvalidTimestamp);
         }
         self.node.clocks.emit_closed(cx, self, record.headers)
-    }
-}
-
-impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> WindowedAggregate<K, V, A, F, W> {
-    fn update(&self, cx: &mut TaskContext, window: Window, record: Record<'_, K, V>) -> ProcessResult
-    where
-        F: Fn(&K, &V, Option<A>) -> Option<A>,
-    {
-        // Of a deleted row too, of which the store keeps no time.
-        let mut time = record.timestamp_ms;
-        let update = self
-            .node
-            .store
-            .update_window(cx, record.key, window, record, |cx, before| {
-                let (before, timestamp_ms) = before_and_time(before, record.timestamp_ms);
-                time = timestamp_ms;
-                let row = cx.call_user(&self.node.name, || {
-                    (self.node.parts.row)(record.key, record.value, before)
-                })?;
-                Ok(row.map(|row| row.map(|value| ValueAndTimestamp { value, timestamp_ms })))
-            })?;
-        match update {
-            Update::Changed(change, _) if !self.node.clocks.emits_on_close() => {
-                let key = Windowed::new(record.key.clone(), window);
-                self.node
-                    .children
-                    .forward(cx, record.with_key(&key).with_value(&change).with_timestamp(time))
-            }
-            Update::Changed(..) | Update::NullKey | Update::Skipped | Update::Deferred => Ok(()),
-        }
     }
 }
 
@@ -245,7 +232,7 @@ impl Shape {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::TimeWindows;
+    use crate::{TimeWindows, Window};
 
     #[test]
     fn the_cutoff_separates_records_that_miss_a_window_from_those_that_do_not() {

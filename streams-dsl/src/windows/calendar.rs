@@ -5,9 +5,11 @@ use std::sync::{Mutex, PoisonError};
 
 use jiff::Timestamp;
 use jiff::civil::Date;
-use jiff::tz::{TimeZone, TimeZoneDatabase};
+use jiff::tz::TimeZone;
 use streams_core::Window;
 use streams_core::stores::{WindowEnds, WindowRule};
+
+use super::{UnknownZone, Zone};
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -19,9 +21,9 @@ pub(super) const LAST_MS: i64 = 253_370_764_800_000;
 /// A day starts at the first instant at which local time reaches midnight. It has 23 hours when clocks go forward and
 /// 25 when they go back.
 ///
-/// Zones have IANA names, such as `Europe/Berlin`, `America/New_York` or `UTC`. The time zone database is compiled into
-/// the application, so every instance and every replay computes the same windows; updating it requires a new build.
-/// `build()` reports an unknown zone.
+/// A zone is an IANA name, such as `Europe/Berlin` or `UTC`, or an offset such as `+05:30`. The time zone database is
+/// compiled into the application, so every instance and every replay computes the same windows; updating it requires a
+/// new build. `build()` reports an unknown zone. For a zone per key, see [`ZonedWindows`](crate::ZonedWindows).
 ///
 /// ```
 /// use streams_dsl::{Calendar, Window};
@@ -37,7 +39,7 @@ pub struct Calendar(&'static Rules);
 
 /// The length of a window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Unit {
+pub(super) enum Unit {
     Day,
     Week,
     Month,
@@ -48,8 +50,7 @@ enum Unit {
 struct Rules {
     unit: Unit,
     name: Box<str>,
-    /// `None` if the zone is unknown.
-    zone: Option<TimeZone>,
+    zone: Result<Zone, UnknownZone>,
 }
 
 static KNOWN: Mutex<Vec<&'static Rules>> = Mutex::new(Vec::new());
@@ -87,7 +88,7 @@ impl Calendar {
         let rules: &'static Rules = Box::leak(Box::new(Rules {
             unit,
             name: name.into(),
-            zone: TimeZoneDatabase::bundled().get(name).ok(),
+            zone: name.parse(),
         }));
         known.push(rules);
         Calendar(rules)
@@ -95,10 +96,20 @@ impl Calendar {
 
     /// Returns the day, week, month or year that contains an event time (ms since the Unix epoch).
     ///
-    /// The end is exclusive. No window starts before the epoch, so the first one can be shorter.
+    /// The end is exclusive. No window starts before the epoch, so the first one can be shorter. If the zone is
+    /// unknown, the result is an empty window at that time; [`try_window_of`](Self::try_window_of) returns an error.
     #[must_use]
     pub fn window_of(self, timestamp_ms: i64) -> Window {
         self.0.window_of(timestamp_ms.max(0))
+    }
+
+    /// Returns the window like [`window_of`](Self::window_of).
+    ///
+    /// # Errors
+    /// Fails if the zone is unknown.
+    pub fn try_window_of(self, timestamp_ms: i64) -> Result<Window, UnknownZone> {
+        let zone = self.0.zone.as_ref().map_err(Clone::clone)?;
+        Ok(self.0.unit.window_of(zone.rules(), timestamp_ms.max(0)))
     }
 
     /// Returns the rule that derives a window's end from its start.
@@ -113,20 +124,12 @@ impl Calendar {
 
     /// Returns the minimum distance between window starts.
     pub(crate) fn least_ms(self) -> i64 {
-        match self.0.unit {
-            Unit::Day => DAY_MS / 2,
-            Unit::Week => 6 * DAY_MS,
-            Unit::Month => 27 * DAY_MS,
-            Unit::Year => 364 * DAY_MS,
-        }
+        self.0.unit.least_ms()
     }
 
     /// Returns an error message if the zone is unknown.
     pub(crate) fn problem(self) -> Option<String> {
-        let Rules { name, zone, .. } = self.0;
-        zone.is_none().then(|| {
-            format!("`{name}` is no time zone: give a name of the IANA database, such as `Europe/Berlin` or `UTC`")
-        })
+        self.0.zone.as_ref().err().map(ToString::to_string)
     }
 }
 
@@ -152,7 +155,34 @@ impl fmt::Debug for Rules {
 
 impl Rules {
     fn window_of(&self, timestamp_ms: i64) -> Window {
-        let dates = self.dates_of(timestamp_ms);
+        match &self.zone {
+            Ok(zone) => self.unit.window_of(zone.rules(), timestamp_ms),
+            Err(_) => Window::new(timestamp_ms, timestamp_ms),
+        }
+    }
+}
+
+impl Unit {
+    pub(super) fn least_ms(self) -> i64 {
+        match self {
+            Unit::Day => DAY_MS / 2,
+            Unit::Week => 6 * DAY_MS,
+            Unit::Month => 27 * DAY_MS,
+            Unit::Year => 364 * DAY_MS,
+        }
+    }
+
+    pub(super) fn longest_ms(self) -> i64 {
+        match self {
+            Unit::Day => 2 * DAY_MS,
+            Unit::Week => 8 * DAY_MS,
+            Unit::Month => 32 * DAY_MS,
+            Unit::Year => 367 * DAY_MS,
+        }
+    }
+
+    pub(super) fn window_of(self, zone: &TimeZone, timestamp_ms: i64) -> Window {
+        let dates = self.dates_of(zone, timestamp_ms);
         let Some((start_ms, end_ms)) = dates.filter(|_| timestamp_ms < LAST_MS) else {
             return Window::new(LAST_MS, i64::MAX);
         };
@@ -161,27 +191,24 @@ impl Rules {
 
     /// Returns the window's start and end. The local date is only a first guess: if clocks changed around midnight, the
     /// instants decide, so that every time is in exactly one window.
-    fn dates_of(&self, timestamp_ms: i64) -> Option<(i64, i64)> {
-        let zone = self.zone.as_ref()?;
+    fn dates_of(self, zone: &TimeZone, timestamp_ms: i64) -> Option<(i64, i64)> {
         let begins = |date: Date| -> Option<i64> {
             let midnight = zone.to_timestamp(date.at(0, 0, 0, 0)).ok()?;
             Some(midnight.as_millisecond())
         };
         let local = zone.to_datetime(Timestamp::from_millisecond(timestamp_ms).ok()?);
-        let mut date = self.unit.first(local.date())?;
+        let mut date = self.first(local.date())?;
         if timestamp_ms < begins(date)? {
-            date = self.unit.first(date.yesterday().ok()?)?;
+            date = self.first(date.yesterday().ok()?)?;
         }
-        let mut next = self.unit.next(date)?;
+        let mut next = self.next(date)?;
         while begins(next)? <= timestamp_ms {
             date = next;
-            next = self.unit.next(date)?;
+            next = self.next(date)?;
         }
         Some((begins(date)?, begins(next)?))
     }
-}
 
-impl Unit {
     /// Returns the first date of the window that contains `date`.
     fn first(self, date: Date) -> Option<Date> {
         match self {
@@ -214,12 +241,7 @@ impl WindowRule for Rules {
     }
 
     fn longest_ms(&self) -> i64 {
-        match self.unit {
-            Unit::Day => 2 * DAY_MS,
-            Unit::Week => 8 * DAY_MS,
-            Unit::Month => 32 * DAY_MS,
-            Unit::Year => 367 * DAY_MS,
-        }
+        self.unit.longest_ms()
     }
 }
 
@@ -343,9 +365,13 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_zone_is_told_and_names_are_kept_once() {
+    fn an_unknown_zone_is_an_error_and_names_are_interned() {
         let problem = Calendar::days("Europe/Atlantis").problem().unwrap();
-        assert!(problem.contains("`Europe/Atlantis` is no time zone"), "{problem}");
+        assert!(problem.contains(r#"unknown time zone "Europe/Atlantis""#), "{problem}");
+        assert!(Calendar::days("Europe/Atlantis").try_window_of(7).is_err());
+        assert_eq!(Calendar::days("Europe/Atlantis").window_of(7), Window::new(7, 7));
+        let india = Calendar::days("+05:30").try_window_of(ms("2025-01-02T00:00:00Z"));
+        assert_eq!(india.unwrap().start_ms, ms("2025-01-01T18:30:00Z"));
         assert_eq!(Calendar::days("UTC"), Calendar::days("UTC"));
         assert_ne!(Calendar::days("UTC"), Calendar::months("UTC"));
         assert!(std::ptr::eq(Calendar::days("UTC").0, Calendar::days("UTC").0));

@@ -8,6 +8,8 @@ mod session;
 mod sliding;
 mod time;
 mod unlimited;
+mod zone;
+mod zoned;
 
 use std::time::Duration;
 
@@ -20,6 +22,8 @@ pub use session::SessionWindows;
 pub use sliding::SlidingWindows;
 pub use time::TimeWindows;
 pub use unlimited::UnlimitedWindows;
+pub use zone::{UnknownZone, Zone};
+pub use zoned::{Zoned, ZonedSerde, ZonedWindows};
 
 /// One millisecond. Multiply for others: `5 * MINUTE`.
 pub const MILLISECOND: Duration = Duration::from_millis(1);

@@ -14,6 +14,8 @@ mod kept;
 mod ordered;
 #[path = "topologies/plain.rs"]
 mod plain;
+#[path = "topologies/ranked.rs"]
+mod ranked;
 #[path = "topologies/tables.rs"]
 mod tables;
 #[path = "topologies/timed.rs"]
@@ -55,6 +57,7 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
         &kept::ALL,
         &calls::ALL,
         &ordered::ALL,
+        &ranked::ALL,
     ];
     lists.into_iter().flatten()
 }

@@ -399,13 +399,13 @@ impl LocalStores {
                 timestamp_ms = Some(i64::from_be_bytes(*time));
                 value.drain(..8);
             }
-            let end_of_window = || Some(ends?.window(start_ms?).end_ms);
+            let end_ms = end_ms.or_else(|| Some(ends?.window_of_key(&key, start_ms?).end_ms));
             QueryRow {
                 key,
                 value,
                 timestamp_ms,
                 start_ms,
-                end_ms: end_ms.or_else(end_of_window),
+                end_ms,
             }
         };
         StoreAnswer {

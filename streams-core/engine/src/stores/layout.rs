@@ -142,8 +142,8 @@ impl<K: 'static> WindowLayout<K> {
     }
 
     /// The window that begins at `start_ms` (ms since the Unix epoch).
-    pub(super) fn window(&self, start_ms: i64) -> Window {
-        self.ends.window(start_ms)
+    pub(super) fn window(&self, key: &[u8], start_ms: i64) -> Window {
+        self.ends.window_of_key(key, start_ms)
     }
 
     /// Appends the identity of a key in the window that starts at `start_ms`; false = the key is null.
@@ -204,7 +204,7 @@ impl<K: 'static> Layout for WindowLayout<K> {
         let (key, start_ms) = split(bytes)?;
         Ok(Windowed {
             key: self.serde.deserialize_guarded(topic, Some(key))?,
-            window: self.window(start_ms),
+            window: self.window(key, start_ms),
         })
     }
 
@@ -226,7 +226,7 @@ impl<K: 'static> Layout for WindowLayout<K> {
 
     fn first_keys(&self, state: &mut TaskState, id: StoreId, count: usize) -> Result<Vec<Vec<u8>>, StateError> {
         first_window_keys(state, id, count, |key, start_ms| {
-            self.identity(key, self.window(start_ms))
+            self.identity(key, self.window(key, start_ms))
         })
     }
 

@@ -37,7 +37,7 @@ pub trait InWindows<K>: Layout<Key = Windowed<K>> {
 impl<K: 'static> InWindows<K> for WindowLayout<K> {
     fn parts<'b>(&self, identity: &'b [u8]) -> (&'b [u8], Window) {
         let (key, start_ms) = super::layout::state_split(identity);
-        (key, self.window(start_ms))
+        (key, self.window(key, start_ms))
     }
 
     fn identity(&self, key: &[u8], window: Window) -> Vec<u8> {
@@ -56,7 +56,7 @@ impl<K: 'static> InWindows<K> for WindowLayout<K> {
             .state()
             .window_fetch_all(id, from_ms, i64::MAX - 1, streams_state::Direction::Forward)?;
         while let Some((row, _)) = rows.next_row()? {
-            let window = self.window(row.start_ms);
+            let window = self.window(row.key, row.start_ms);
             if window.end_ms >= first_end_ms {
                 visit(row.key, window);
             }

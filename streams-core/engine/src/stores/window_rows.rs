@@ -114,7 +114,7 @@ impl<K: 'static, V: 'static> TypedStore<WindowLayout<K>, V> {
             .key_serde()
             .deserialize_guarded(&self.base.topic, Some(parts.key));
         let key = key.map_err(|source| self.unreadable(cx, &source))?;
-        let window = self.layout.window(parts.start_ms);
+        let window = self.layout.window(parts.key, parts.start_ms);
         Ok(Some((Windowed::new(key, window), self.decode_value(cx, value)?)))
     }
 }

@@ -70,10 +70,10 @@ impl<K, S: Serde<K>> Serde<Windowed<K>> for TimeWindowed<S> {
             .ok_or_else(|| {
                 convert_error::<Windowed<K>>("a key in a time window ends with the 8 bytes of the window's start")
             })?;
-        let key = self.inner.deserialize(topic, Some(key))?;
         let start_ms = i64::from_be_bytes(*start);
         let open = Window::new(start_ms, i64::MAX);
-        Ok(Windowed::new(key, self.ends.map_or(open, |ends| ends.window(start_ms))))
+        let window = self.ends.map_or(open, |ends| ends.window_of_key(key, start_ms));
+        Ok(Windowed::new(self.inner.deserialize(topic, Some(key))?, window))
     }
 
     fn is_null(&self, value: &Windowed<K>) -> bool {

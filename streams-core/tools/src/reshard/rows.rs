@@ -114,8 +114,13 @@ impl Rows<'_> {
     /// The key of a row, and the end of its window.
     fn without_window<'k>(&self, key: &'k [u8]) -> Option<(&'k [u8], Option<i64>)> {
         match self.of.store.spec.kind {
-            StoreKind::Window { .. } => WindowKey::from_changelog_key(key)
-                .map(|row| (row.key, self.windows.map(|ends| ends.window(row.start_ms).end_ms))),
+            StoreKind::Window { .. } => WindowKey::from_changelog_key(key).map(|row| {
+                (
+                    row.key,
+                    self.windows
+                        .map(|ends| ends.window_of_key(row.key, row.start_ms).end_ms),
+                )
+            }),
             StoreKind::Session { .. } => SessionKey::from_changelog_key(key).map(|row| (row.key, Some(row.end_ms))),
             _ => Some((key, None)),
         }

@@ -245,5 +245,5 @@ fn an_unknown_zone_is_found_by_the_build() {
         EmitStrategy::OnWindowUpdate,
     );
     let error = builder.build().err().unwrap().to_string();
-    assert!(error.contains("`Europe/Atlantis` is no time zone"), "{error}");
+    assert!(error.contains(r#"unknown time zone "Europe/Atlantis""#), "{error}");
 }

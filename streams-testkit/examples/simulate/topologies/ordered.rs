@@ -59,7 +59,7 @@ enum Feed {
 }
 
 /// Orders the topology, often with reorder buffers of one or a few records.
-fn ordered(rng: &mut Seeded, topology: Topology, inputs: Vec<InputRecord>) -> Simulation {
+pub(super) fn ordered(rng: &mut Seeded, topology: Topology, inputs: Vec<InputRecord>) -> Simulation {
     let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
     let mut topology = topology.with_time_settings(&config);
     topology.time.max_buffer_bytes = match rng.below(3) {

@@ -1,0 +1,209 @@
+//! `count_distinct`, windowed and non-windowed. Each distinct item is a row of its own in a second store.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use streams_core::processor::{AnyNode, Children, Downstream, NodeBuilder, TaskContext};
+use streams_core::serde::{DefaultSerde, SharedSerde};
+use streams_core::stores::{KeyValueStore, Update, ValueAndTimestamp, WindowEnds, WindowStore};
+use streams_core::topology::{StoreDefinition, TopologyError};
+use streams_core::{ProcessResult, Record, Window, Windowed};
+
+use super::count::COUNT;
+use super::pair::PairSerde;
+use super::windowed::WindowKind;
+use super::{KGroupedStream, TimeWindowedKStream};
+use crate::config::Materialized;
+use crate::graph::{Kind, Processor};
+use crate::kstream::KStream;
+use crate::ktable::KTable;
+use crate::names::Step;
+use crate::stores::{Shape, StateStore};
+
+impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
+    /// Counts exactly how many different items each key has had. `item` picks the item from a record; two items are equal
+    /// if their bytes are. A repeated item produces no update. Records with a null key or value are dropped and counted.
+    ///
+    /// The store `<name>-items` has one row per key and item, so an update costs the same however large the set is. Its
+    /// rows never expire; use windows to bound them.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let logins = b.stream::<String, String>("logins").group_by_key();
+    ///     logins.count_distinct(|_tenant, user| user.clone(), "seats").to_stream().to("seats")
+    /// })
+    /// .pipe("logins", [("t", "u1", at(0)), ("t", "u1", at(1)), ("t", "u2", at(2))])
+    /// .gives("seats", [("t", 1, at(0)), ("t", 2, at(2))]);
+    /// ```
+    ///
+    /// Not in Java.
+    pub fn count_distinct<I: DefaultSerde>(
+        &self,
+        item: impl Fn(&K, &V) -> I + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, i64>>,
+    ) -> KTable<K, i64> {
+        let materialized = materialized.into();
+        let (items, definition) = Items::new(self, item, &materialized, Shape::KeyValue);
+        let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
+        let topic = self.name.as_deref().unwrap_or(&items.store);
+        let input = self.stream.for_join(Some(topic), Arc::clone(&key), Arc::clone(&value));
+        let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
+            let node = NewItems {
+                name: builder.name(),
+                children: builder.children::<K, V>()?,
+                store: builder.store::<KeyValueStore<(K, I), bool>>(&items.store)?,
+                serdes: (Arc::clone(&key), Arc::clone(&value)),
+                item: Arc::clone(&items.item),
+            };
+            Ok(AnyNode::new::<K, V>(Rc::new(node)))
+        });
+        let node = input.builder.with(|graph| {
+            let name = graph.names.node(Step::Distinct, None);
+            graph.add(name, &[input.node], Processor::with_store(factory, definition, None))
+        });
+        let stream = KStream { node, ..input };
+        KGroupedStream { stream, ..self.clone() }.count(materialized)
+    }
+}
+
+impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
+    /// Counts exactly how many different items each key has in each window, like [`KGroupedStream::count_distinct`]. The
+    /// items expire with their window. Sliding windows are not supported; `build()` reports them.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let days = b.stream::<String, String>("logins").group_by_key().windowed_by(TimeWindows::of(DAY));
+    ///     days.count_distinct(|_tenant, user| user.clone(), "active").to_stream().to("active")
+    /// })
+    /// .pipe("logins", [("t", "u1", at(0)), ("t", "u1", at(1)), ("t", "u1", at(86_400_000))])
+    /// .gives("active", [(window("t", 0), 1, at(0)), (window("t", 86_400_000), 1, at(86_400_000))]);
+    /// ```
+    ///
+    /// Not in Java.
+    pub fn count_distinct<I: DefaultSerde>(
+        &self,
+        item: impl Fn(&K, &V) -> I + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, i64>>,
+    ) -> KTable<Windowed<K>, i64> {
+        let materialized = materialized.into();
+        let (counts, ends, _) = self.sizes(materialized.retention);
+        let shape = Shape::Window {
+            ends: WindowEnds::Size(ends.longest_ms()),
+            retention_ms: counts.retention_ms(),
+            bucket_ms: None,
+        };
+        let (items, definition) = Items::new(&self.grouped, item, &materialized, shape);
+        let store = Arc::clone(&items.store);
+        let count = |_: &K, _: &V, count: Option<i64>| Some(count.unwrap_or(0) + 1);
+        let table = self.aggregate_distinct(COUNT, materialized, Some(Arc::new(items)), count);
+        table.builder.with(|graph| {
+            if matches!(self.windows, WindowKind::Sliding(_)) {
+                graph.found("`count_distinct` does not support sliding windows; use hopping windows");
+            }
+            graph.stores.push(definition);
+            if let Some(Kind::Processor(processor)) = graph.node_mut(table.node).map(|node| &mut node.kind) {
+                processor.uses.push(store);
+            }
+        });
+        table
+    }
+}
+
+type ItemOf<K, V, I> = Arc<dyn Fn(&K, &V) -> I + Send + Sync>;
+
+/// The store of the items and the function that picks them.
+struct Items<K, V, I> {
+    store: Arc<str>,
+    item: ItemOf<K, V, I>,
+}
+
+impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
+    fn new(
+        grouped: &KGroupedStream<K, V>,
+        item: impl Fn(&K, &V) -> I + Send + Sync + 'static,
+        counts: &Materialized<K, i64>,
+        shape: Shape,
+    ) -> (Self, StoreDefinition) {
+        let name = counts.name.as_ref().map(|name| format!("{name}-items"));
+        let prefix = Step::Distinct.prefix();
+        let store = grouped
+            .stream
+            .builder
+            .with(|graph| graph.names.store(prefix, name.as_deref()));
+        let pair = PairSerde(grouped.store_key(counts), I::shared());
+        let placement = pair.placement();
+        let key: SharedSerde<(K, I)> = Arc::new(pair);
+        let mut rows = Materialized::none(Arc::clone(&key), bool::shared());
+        rows.store = counts.store.clone();
+        // A row is written once, so a cache would save nothing.
+        let definition = StateStore::of(&store, key, bool::shared(), shape, &rows.caching(false));
+        let (store, item) = (store.into(), Arc::new(item));
+        (Items { store, item }, definition.placed(placement).definition())
+    }
+}
+
+/// Stores a record's item in a window, and returns whether it is new there.
+pub(super) type AddItem<K, V> = Box<dyn Fn(&mut TaskContext, Window, Record<'_, K, V>) -> ProcessResult<bool>>;
+/// Returns the earliest window start that a store must keep.
+type KeepFrom = Box<dyn Fn(&TaskContext) -> Option<i64>>;
+
+/// [`Items`] in windows, without the type of the items.
+pub(super) trait WindowItems<K, V>: Send + Sync {
+    fn open(&self, builder: &mut NodeBuilder<'_>, keep_from: KeepFrom) -> Result<AddItem<K, V>, TopologyError>;
+}
+
+impl<K: Clone + 'static, V: 'static, I: 'static> WindowItems<K, V> for Items<K, V, I> {
+    fn open(&self, builder: &mut NodeBuilder<'_>, keep_from: KeepFrom) -> Result<AddItem<K, V>, TopologyError> {
+        let store = builder.store::<WindowStore<(K, I), bool>>(&self.store)?;
+        store.keep_from(keep_from);
+        let (name, item) = (builder.name(), Arc::clone(&self.item));
+        Ok(Box::new(move |cx, window, record| {
+            let Some(item) = cx.call_user(&name, || item(record.key, record.value))? else {
+                return Ok(false);
+            };
+            let key = (record.key.clone(), item);
+            let update =
+                store.update_window(cx, &key, window, record, |_, row| Ok(if_new(row, record.timestamp_ms)))?;
+            Ok(matches!(update, Update::Changed(..)))
+        }))
+    }
+}
+
+type Row = Option<ValueAndTimestamp<bool>>;
+
+/// Returns the row to write, or `None` to leave an existing one.
+fn if_new(row: Row, timestamp_ms: i64) -> Option<Row> {
+    let value = true;
+    row.is_none().then_some(Some(ValueAndTimestamp { value, timestamp_ms }))
+}
+
+/// Forwards the first record of each key and item.
+struct NewItems<K: 'static, V, I: 'static> {
+    name: Arc<str>,
+    children: Children<K, V>,
+    store: Rc<KeyValueStore<(K, I), bool>>,
+    serdes: (SharedSerde<K>, SharedSerde<V>),
+    item: ItemOf<K, V, I>,
+}
+
+impl<K: Clone + 'static, V: 'static, I: 'static> Downstream<K, V> for NewItems<K, V, I> {
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        // The count drops and reports these.
+        if self.serdes.0.is_null(record.key) || self.serdes.1.is_null(record.value) {
+            return self.children.forward(cx, record);
+        }
+        let Some(item) = cx.call_user(&self.name, || (self.item)(record.key, record.value))? else {
+            return Ok(());
+        };
+        let key = (record.key.clone(), item);
+        match self
+            .store
+            .update(cx, &key, record, |_, row| Ok(if_new(row, record.timestamp_ms)))?
+        {
+            Update::Changed(..) => self.children.forward(cx, record),
+            Update::NullKey | Update::Skipped | Update::Deferred => Ok(()),
+        }
+    }
+}

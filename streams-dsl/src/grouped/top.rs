@@ -1,0 +1,224 @@
+//! `top_n`: the values with the highest scores, of a grouped stream, of its windows, or of a grouped table.
+
+use std::ops::Deref;
+use std::sync::Arc;
+use std::time::Duration;
+
+use streams_core::processor::{FixedKeyContext, FixedKeyProcessor, FixedKeyRecord};
+use streams_core::serde::{DefaultSerde, List, Serde, SerdeError, SharedSerde};
+use streams_core::{BoxError, Change, Windowed};
+
+use super::pair::PairSerde;
+use super::{KGroupedStream, KGroupedTable, TimeWindowedKStream};
+use crate::Connect;
+use crate::config::Materialized;
+use crate::graph::Shared;
+use crate::kstream::KStream;
+use crate::ktable::KTable;
+use crate::names::Step;
+use crate::stores::Stores;
+
+/// The result of `top_n`: values by descending score. Its default serde is Java's list format.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Top<V>(pub Vec<V>);
+
+impl<V> Deref for Top<V> {
+    type Target = [V];
+
+    fn deref(&self) -> &[V] {
+        &self.0
+    }
+}
+
+/// The serde of [`Top`], given the serde of one value.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct TopSerde<S>(pub List<S>);
+
+impl<V: DefaultSerde + Clone> DefaultSerde for Top<V> {
+    type Serde = TopSerde<V::Serde>;
+}
+
+impl<V, S: Serde<V>> Serde<Top<V>> for TopSerde<S> {
+    fn serialize(&self, topic: &str, top: &Top<V>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        self.0.serialize(topic, &top.0, out)
+    }
+
+    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Top<V>, SerdeError> {
+        self.0.deserialize(topic, bytes).map(Top)
+    }
+
+    fn format(&self) -> String {
+        Serde::<Vec<V>>::format(&self.0)
+    }
+}
+
+/// The largest `n`. The whole result is one record.
+const MAX_N: usize = 10_000;
+
+fn check(builder: &Shared, n: usize) {
+    if !(1..=MAX_N).contains(&n) {
+        builder.with(|graph| graph.found(format!("`top_n` was given n = {n}; use 1 to {MAX_N}")));
+    }
+}
+
+/// Returns the aggregator for streams. Of equal scores, the earlier record ranks higher.
+fn keep_top<K, V: Clone, S: Ord>(n: usize, score: impl Fn(&V) -> S) -> impl Fn(&K, &V, Top<V>) -> Top<V> {
+    move |_, value, Top(mut values)| {
+        let new = score(value);
+        let rank = values.partition_point(|other| score(other) >= new);
+        if rank < n {
+            values.insert(rank, value.clone());
+        }
+        values.truncate(n);
+        Top(values)
+    }
+}
+
+impl<K: 'static, V: Clone + 'static> KGroupedStream<K, V> {
+    /// Keeps the `n` values of each key that have the highest scores; `n` is 1 to 10,000. Of equal scores, the earlier
+    /// record ranks higher. To rank totals that change, use [`KGroupedTable::top_n`].
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let largest = b.stream::<String, i64>("uploads").group_by_key().top_n(2, |bytes| *bytes, "largest");
+    ///     largest.to_stream().map_values(|_, top| format!("{:?}", top.as_deref().unwrap_or_default())).to("largest")
+    /// })
+    /// .pipe("uploads", [("t", 5, at(0)), ("t", 9, at(1)), ("t", 7, at(2))])
+    /// .gives("largest", [("t", "[5]", at(0)), ("t", "[9, 5]", at(1)), ("t", "[9, 7]", at(2))]);
+    /// ```
+    ///
+    /// Not in Java.
+    pub fn top_n<S: Ord + 'static>(
+        &self,
+        n: usize,
+        score: impl Fn(&V) -> S + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, Top<V>>>,
+    ) -> KTable<K, Top<V>> {
+        check(&self.stream.builder, n);
+        self.aggregate(|| Top(Vec::new()), keep_top(n, score), materialized)
+    }
+}
+
+impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
+    /// Keeps the `n` values of each key and window that have the highest scores, like [`KGroupedStream::top_n`].
+    pub fn top_n<S: Ord + 'static>(
+        &self,
+        n: usize,
+        score: impl Fn(&V) -> S + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, Top<V>>>,
+    ) -> KTable<Windowed<K>, Top<V>> {
+        check(&self.grouped.stream.builder, n);
+        self.aggregate(|| Top(Vec::new()), keep_top(n, score), materialized)
+    }
+}
+
+impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
+    /// Keeps the `n` rows of each group that have the highest scores; `n` is 1 to 10,000. When a row's score falls or the
+    /// row is deleted, the next one takes its place. Equal scores are ordered by the values' bytes, and an empty group is
+    /// deleted. A row's score must depend only on its value.
+    ///
+    /// The store `<name>-ranks` holds all rows in order, so an update reads `n` of them however large the group is.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let totals = b.table::<String, i64>("totals");
+    ///     let top = totals.group_by(|_customer, total| ("all".to_owned(), *total)).top_n(1, |total| *total, "top");
+    ///     top.to_stream().map_values(|_, top| format!("{:?}", top.as_deref().unwrap_or_default())).to("top")
+    /// })
+    /// .pipe("totals", [("a", 9, at(0)), ("b", 5, at(1)), ("a", 2, at(2))])
+    /// .gives("top", [("all", "[9]", at(0)), ("all", "[5]", at(2))]);
+    /// ```
+    ///
+    /// Not in Java.
+    pub fn top_n(
+        &self,
+        n: usize,
+        score: impl Fn(&V) -> i64 + Send + Sync + 'static,
+        materialized: impl Into<Materialized<K, Top<V>>>,
+    ) -> KTable<K, Top<V>> {
+        check(&self.builder, n);
+        let materialized = materialized.into();
+        let name = materialized.name.as_ref().map(|name| format!("{name}-ranks"));
+        let (store, source) = self.builder.with(|graph| {
+            let store = graph.names.store(Step::TableAggregate.prefix(), name.as_deref());
+            let (sink, source) = (graph.names.node(Step::Sink, None), graph.names.node(Step::Source, None));
+            let (source, _) = self.input(graph, &store, sink, source);
+            (store, source)
+        });
+        let ranked: SharedSerde<(i64, V)> = Arc::new(PairSerde(i64::shared(), Arc::clone(&self.value)));
+        let pair = || PairSerde(Arc::clone(&self.key), Arc::clone(&ranked));
+        let ranks = Stores::key_value_with(&store, pair(), <i64 as DefaultSerde>::Serde::default());
+        let ranks = ranks.placed(pair().placement()).definition();
+        self.builder.with(|graph| graph.stores.push(ranks));
+        let changes: KStream<K, Change<V>> = KStream {
+            builder: self.builder.clone(),
+            node: source,
+            key: Some(Arc::clone(&self.key)),
+            value: None,
+            sources: vec![source],
+            key_changed: false,
+        };
+        let connect = Connect::named(&store).store(&store).with_max_delay(Duration::ZERO);
+        let ranking = Arc::new(Ranking {
+            n,
+            store,
+            keys: pair(),
+            score: Box::new(score),
+        });
+        let tops = changes.process_values_with(move || Rank(Arc::clone(&ranking)), connect);
+        tops.to_table(materialized)
+    }
+}
+
+struct Ranking<K, V> {
+    n: usize,
+    /// Maps a group, a rank and a value to the number of table rows that have them.
+    store: String,
+    keys: PairSerde<K, (i64, V)>,
+    score: Box<dyn Fn(&V) -> i64 + Send + Sync>,
+}
+
+struct Rank<K, V>(Arc<Ranking<K, V>>);
+
+impl<K: Clone + 'static, V: Clone + 'static> FixedKeyProcessor<K, Change<V>, Option<Top<V>>> for Rank<K, V> {
+    fn process(
+        &mut self,
+        cx: &mut FixedKeyContext<'_, K, Option<Top<V>>>,
+        record: FixedKeyRecord<'_, K, Change<V>>,
+    ) -> Result<(), BoxError> {
+        let (ranking, change) = (&*self.0, record.value());
+        let ranks = cx.key_value_store::<(K, (i64, V)), i64>(&ranking.store)?;
+        // Both scores come first, so that a panic in the user's function leaves the store unchanged.
+        let steps = [(&change.old, -1), (&change.new, 1)].map(|(value, step)| {
+            let value = value.as_ref()?;
+            Some(((ranking.score)(value), value, step))
+        });
+        for (score, value, step) in steps.into_iter().flatten() {
+            // As unsigned big-endian bytes, this descends with the score.
+            let key = (record.key().clone(), (score ^ i64::MAX, value.clone()));
+            let count = ranks.get(cx, &key)?.map_or(0, |row| row.value) + step;
+            ranks.put(cx, &key, (count > 0).then_some(count), record.as_record())?;
+        }
+        let (topic, mut prefix) = (
+            cx.topics().internal(&format!("{}-changelog", ranking.store)),
+            Vec::new(),
+        );
+        ranking.keys.prefix(&topic, record.key(), &mut prefix)?;
+        let (mut top, mut lowest) = (Vec::new(), i64::MIN);
+        for row in ranks.prefix_scan(cx, &prefix)? {
+            let ((_, (rank, value)), count) = row?;
+            let count = usize::try_from(count.value)?.min(ranking.n - top.len());
+            top.extend(std::iter::repeat_n(value, count));
+            if top.len() == ranking.n {
+                lowest = rank ^ i64::MAX;
+                break;
+            }
+        }
+        if steps.iter().flatten().all(|(score, ..)| *score < lowest) {
+            return Ok(());
+        }
+        Ok(cx.forward(record.with_value(&(!top.is_empty()).then_some(Top(top))))?)
+    }
+}

@@ -1,0 +1,79 @@
+//! The node that aggregates in [`ZonedWindows`]. Windows of different zones do not end in the order of their starts,
+//! so it keeps the open ones sorted by end, as sessions do.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use streams_core::processor::{Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
+use streams_core::stores::{PendingWindows, WindowLayout};
+use streams_core::{Headers, ProcessResult, Record};
+
+use super::emission::EmitsClosed;
+use super::store::Seed;
+use super::window_node::{Parts, WindowNode};
+use crate::node::ForwardChanges;
+use crate::windows::{Zone, ZonedWindows};
+
+pub(super) fn factory<K: Clone + 'static, V: 'static, A: 'static, F>(
+    windows: ZonedWindows,
+    zone_of: fn(&K) -> &Zone,
+    seed: Seed,
+    parts: Parts<K, V, F>,
+) -> Arc<dyn NodeFactory>
+where
+    F: Fn(&K, &V, Option<A>) -> Option<A> + Send + Sync + 'static,
+{
+    let (parts, span_ms) = (Arc::new(parts), windows.ends().longest_ms());
+    Arc::new(move |builder: &mut NodeBuilder<'_>| {
+        let node = WindowNode::open(builder, &seed, &parts, windows.closing(), span_ms, ForwardChanges)?;
+        let pending = node.track_pending(builder);
+        Ok(
+            node.finish(builder, ZonedWindows::LATEST_MS, |node| ZonedAggregate::<K, V, A, F> {
+                node,
+                windows,
+                zone_of,
+                pending,
+            }),
+        )
+    })
+}
+
+struct ZonedAggregate<K: 'static, V, A, F> {
+    node: WindowNode<K, V, A, F, WindowLayout<K>>,
+    windows: ZonedWindows,
+    zone_of: fn(&K) -> &Zone,
+    pending: Rc<PendingWindows<WindowLayout<K>, A>>,
+}
+
+impl<K: Clone + 'static, V: 'static, A: 'static, F> Downstream<K, V> for ZonedAggregate<K, V, A, F>
+where
+    F: Fn(&K, &V, Option<A>) -> Option<A>,
+{
+    fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+        if self.node.parts.key.is_null(record.key) {
+            cx.drop_record(DropReason::NullKey);
+            return Ok(());
+        }
+        let observed = self.node.clocks.observe(cx, record.timestamp_ms);
+        let window = self.windows.window_of((self.zone_of)(record.key), record.timestamp_ms);
+        if self.windows.closing().is_closed(window.end_ms, observed) {
+            self.node.miss(cx, window, record)?;
+        } else {
+            self.node.add_to(cx, window, record, Some(&self.pending))?;
+        }
+        self.node.clocks.emit_closed(cx, self, record.headers)
+    }
+}
+
+impl<K: Clone + 'static, V: 'static, A: 'static, F> EmitsClosed for ZonedAggregate<K, V, A, F> {
+    fn first_end_ms(&self, _: &mut TaskContext) -> ProcessResult<Option<i64>> {
+        Ok(self.pending.first_end_ms())
+    }
+
+    fn emit(&self, cx: &mut TaskContext, _: i64, last_end_ms: i64, headers: &Headers) -> ProcessResult {
+        let next = |cx: &mut TaskContext| self.pending.take_first(cx, last_end_ms);
+        self.node
+            .meter
+            .emit_finals(|| self.node.forward_finals(cx, headers, next))
+    }
+}

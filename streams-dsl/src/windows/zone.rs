@@ -1,0 +1,82 @@
+//! Time zones.
+
+use std::fmt;
+use std::str::FromStr;
+
+use jiff::fmt::temporal::DateTimeParser;
+use jiff::tz::{TimeZone, TimeZoneDatabase};
+use serde::{Deserialize, Serialize};
+
+/// A time zone: an IANA name such as `Europe/Berlin`, or an offset such as `+05:30`. Serde writes it as a string.
+///
+/// The time zone database is compiled in, so all instances of one build compute the same windows.
+///
+/// ```
+/// use streams_dsl::Zone;
+/// assert_eq!("+05:30".parse::<Zone>()?.name(), "+05:30");
+/// assert!("Europe/Atlantis".parse::<Zone>().is_err());
+/// # Ok::<(), streams_dsl::UnknownZone>(())
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Zone {
+    name: String,
+    rules: TimeZone,
+}
+
+/// The error for a name that is not a time zone.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("unknown time zone {0:?}; use an IANA name such as Europe/Berlin, or an offset such as +05:30")]
+pub struct UnknownZone(String);
+
+impl Zone {
+    /// Returns the name as it was given.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns the zone for calculations with the `jiff` crate.
+    #[must_use]
+    pub fn rules(&self) -> &TimeZone {
+        &self.rules
+    }
+}
+
+impl FromStr for Zone {
+    type Err = UnknownZone;
+
+    fn from_str(name: &str) -> Result<Self, UnknownZone> {
+        let database = TimeZoneDatabase::bundled();
+        // The parser would also accept POSIX rules such as `UTC+3`, which mean the opposite of what they seem to.
+        let rules = match name.starts_with(['+', '-']) {
+            true => DateTimeParser::new().parse_time_zone_with(&database, name),
+            false => database.get(name),
+        };
+        let rules = rules.ok().filter(|rules| !rules.is_unknown());
+        Ok(Zone {
+            rules: rules.ok_or_else(|| UnknownZone(name.chars().take(64).collect()))?,
+            name: name.to_owned(),
+        })
+    }
+}
+
+impl TryFrom<String> for Zone {
+    type Error = UnknownZone;
+
+    fn try_from(name: String) -> Result<Self, UnknownZone> {
+        name.parse()
+    }
+}
+
+impl From<Zone> for String {
+    fn from(zone: Zone) -> String {
+        zone.name
+    }
+}
+
+impl fmt::Display for Zone {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}

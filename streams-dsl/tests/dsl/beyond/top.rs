@@ -1,0 +1,71 @@
+//! `top_n`.
+
+use std::collections::BTreeMap;
+
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use streams_dsl::Top;
+use streams_dsl::prelude::*;
+use streams_dsl::testing::{at, run, window};
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 32, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn the_top_rows_of_a_table_equal_a_sort_after_every_change(
+        n in 1..4_usize,
+        changes in prop::collection::vec((0..8_u8, prop::option::weighted(0.8, 0..9_usize)), 1..40),
+    ) {
+        let scores = [i64::MIN, -257, -2, -1, 0, 1, 2, 256, i64::MAX];
+        let group_of = |score: i64| if score % 2 == 0 { "g" } else { "gg" }.to_owned();
+        let builder = StreamsBuilder::new();
+        let grouped = builder.table::<String, i64>("in").group_by(move |_, score| (group_of(*score), *score));
+        grouped.top_n(n, |score| *score, "top").to_stream().to("out");
+        let mut driver = TopologyTestDriver::new(&builder.build()?, DriverOptions::default())?;
+        let (input, output) = (TestInput::<String, Option<i64>>::of("in"), TestOutput::<String, Option<Top<i64>>>::of("out"));
+        let (mut table, mut found) = (BTreeMap::new(), BTreeMap::new());
+        for (row, score) in changes {
+            let score = score.map(|index| scores[index]);
+            table.insert(row, score);
+            input.pipe(&mut driver, row.to_string(), score, 0)?;
+            found.extend(output.read_key_values_to_map(&mut driver)?);
+            for group in ["g", "gg"] {
+                let mut expected = Vec::from_iter(table.values().flatten().copied().filter(|score| group_of(*score) == group));
+                expected.sort_by(|a, b| b.cmp(a));
+                expected.truncate(n);
+                prop_assert_eq!(found.get(group).cloned().flatten(), (!expected.is_empty()).then_some(Top(expected)));
+            }
+        }
+    }
+}
+
+#[test]
+fn a_window_keeps_its_top_values_and_the_earlier_of_equal_ones() {
+    run(|b| {
+        let windows = b
+            .stream::<String, String>("in")
+            .group_by_key()
+            .windowed_by(TimeWindows::of(SECOND));
+        let top = windows
+            .emit_strategy(EmitStrategy::OnWindowClose)
+            .top_n(2, String::len, "longest");
+        top.to_stream()
+            .map_values(|_, top| top.as_deref().unwrap_or_default().join(" "))
+            .to("out")
+    })
+    .pipe("in", [("k", "bb", at(0)), ("k", "c", at(1)), ("k", "aa", at(2))])
+    .restart()
+    .pipe("in", [("k", "ddd", at(3)), ("k", "eeee", at(1_000))])
+    .gives("out", [(window("k", 0), "ddd bb", at(3))]);
+}
+
+#[test]
+fn an_n_of_zero_is_refused() {
+    let builder = StreamsBuilder::new();
+    builder
+        .stream::<String, i64>("in")
+        .group_by_key()
+        .top_n(0, |value| *value, "top");
+    let error = builder.build().err().unwrap().to_string();
+    assert!(error.contains("n = 0; use 1 to 10000"), "{error}");
+}
