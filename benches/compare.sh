@@ -18,6 +18,7 @@
 # The broker first gets WARM_S (120) seconds of commits, half under each guarantee: a run has 30, too few for its compiler, which would run beside it.
 # RESTORE=1 measures restores instead: of KEYS (10,000,000) keys from nothing, and after SIGKILL with the store; see restore.sh.
 # BACKFILL=1 measures runs with an end instead: a count behind a repartition topic, in any order and in that of event time.
+# METERING=1 compares streams-metering with a Java pipeline; METERING=ids measures its deduplication store. See metering.sh.
 # ORDER=1 compares processing.order=event_time with arrival on a repartition and a window; arrival gets a grace period that loses nothing.
 # With RATE, the WHO "arrival" and "event_time" compare their latency through a repartition topic.
 # Wants Java 17, Maven and the tools of `cargo xtask setup`; builds `peer` and `rawloop` as a release build has them.
@@ -39,7 +40,7 @@ export KAFKA_BOOTSTRAP=127.0.0.1:$port
 # The programs, without running them, with the settings of `cargo xtask bench`; or those of another build, from PROGRAMS.
 settings=(--config profile.dev.opt-level=3)
 for crate in libc libz-sys num_enum openssl-sys; do settings+=(--config "profile.dev.package.$crate.opt-level=0"); done
-for crate in streams-core{,-record,-group,-engine,-client,-tools} streams-state streams-dsl benches; do
+for crate in streams-core{,-record,-group,-engine,-client,-tools} streams-state streams-dsl streams-metering benches; do
     for setting in opt-level=3 debug-assertions=false overflow-checks=false codegen-units=16; do
         settings+=(--config "profile.dev.package.$crate.$setting")
     done
@@ -49,7 +50,7 @@ cp "${PROGRAMS:-$target/debug}"/{peer,rawloop,latency,contest} "$work/"
 
 # Java itself is not measured then, but the harness is Java's.
 mvn -q -f tests/peers/pom.xml dependency:copy-dependencies -DoutputDirectory="$work/libs"
-javac -cp "$work/libs/*" -d "$work/classes" tests/peers/StreamsPeer.java
+javac -cp "$work/libs/*" -d "$work/classes" tests/peers/{Streams,Metering}Peer.java
 harness() { java -Xmx1g -cp "$work/classes:$work/libs/*" StreamsPeer "$@"; }
 
 bash tests/peers/broker.sh "$work/broker" "$port" "$work/libs" >"$work/broker.log" 2>&1 &
@@ -131,6 +132,43 @@ if [ -n "${GUARANTEES:-}" ]; then
     done
 fi
 
+failed=0
+pair_of=(ours java)
+if [ -n "${ORDER:-}" ]; then pair_of=(ordered arrival); fi
+
+compare_outputs() { # DIGESTS: checks that both have the same `latest`, then deletes the round's topics and state
+    echo "$1"
+    if [ "$(grep -o ' latest=[^ ]*' <<<"$1" | uniq -d | wc -l)" -ne 1 ]; then
+        echo "the outputs differ" >&2
+        failed=1
+    fi
+    harness delete "out-*" "app-*" >/dev/null
+    rm -rf "${work:?}/state" && mkdir -p "$work/state"
+}
+
+# One line of results: the rate, then CPU-seconds, then peak memory, as "ROUND WHO RATE CPU MB".
+figures() { sed -E "s/.*rate_after_first=([0-9]+).* cpu_s=([0-9.]+) peak_rss_mb=([0-9]+).*/$1 $2 \\1 \\2 \\3/"; }
+
+summary() { # MODE FILE: ours as a part of every other, by round and as the median
+    local other
+    for other in raw "${pair_of[1]}"; do
+        for column in "3 rate" "4 cpu" "5 memory"; do
+            awk -v other="$other" -v who="${pair_of[0]}" -v column="${column% *}" '
+                $2 == who { ours[$1] = $column } $2 == other { theirs[$1] = $column }
+                END { for (round in ours) if (theirs[round] > 0) printf "%.2f\n", ours[round] / theirs[round] }' "$2" >"$work/ratios"
+            if [ -s "$work/ratios" ]; then
+                echo "$1: ${pair_of[0]} / $other, ${column#* }: $(median <"$work/ratios") of $(sort -n "$work/ratios" | tr '\n' ' ')"
+            fi
+        done
+    done
+}
+
+if [ -n "${METERING:-}" ]; then
+    # shellcheck source=benches/metering.sh
+    source benches/metering.sh
+    exit "$failed"
+fi
+
 harness gentable plans 4 10000 >/dev/null
 for keys in $(tr ' ' '\n' <<<"$modes" | cut -d: -f2 | sort -u); do
     harness gen "in-$keys" 4 "$records" "$bytes" "$keys"
@@ -172,10 +210,6 @@ measure() { # WHO MODE IN OUT COMMAND...
     STATE_DIR=$work/state/$out harness bench "app-$out" "$inputs" -- "$@" run "$mode" "app-$out" "$in" "$out" 1 $second
 }
 
-failed=0
-pair_of=(ours java)
-if [ -n "${ORDER:-}" ]; then pair_of=(ordered arrival); fi
-
 one() { # WHO MODE IN ID
     local who=$1 mode=$2 in=$3 id=$4
     case $who in
@@ -189,23 +223,6 @@ one() { # WHO MODE IN ID
             STATE_DIR=$work/state/raw harness bench "app-raw-$id" "$in" -- "$work/rawloop" copy "$in" "out-raw-$id" "app-raw-$id"
             ;;
     esac
-}
-
-# One line of results: the rate, then CPU-seconds, then peak memory, as "ROUND WHO RATE CPU MB".
-figures() { sed -E "s/.*rate_after_first=([0-9]+).* cpu_s=([0-9.]+) peak_rss_mb=([0-9]+).*/$1 $2 \\1 \\2 \\3/"; }
-
-summary() { # MODE FILE: ours as a part of every other, by round and as the median
-    local other
-    for other in raw "${pair_of[1]}"; do
-        for column in "3 rate" "4 cpu" "5 memory"; do
-            awk -v other="$other" -v who="${pair_of[0]}" -v column="${column% *}" '
-                $2 == who { ours[$1] = $column } $2 == other { theirs[$1] = $column }
-                END { for (round in ours) if (theirs[round] > 0) printf "%.2f\n", ours[round] / theirs[round] }' "$2" >"$work/ratios"
-            if [ -s "$work/ratios" ]; then
-                echo "$1: ${pair_of[0]} / $other, ${column#* }: $(median <"$work/ratios") of $(sort -n "$work/ratios" | tr '\n' ' ')"
-            fi
-        done
-    done
 }
 
 for pair in $modes; do
@@ -223,15 +240,7 @@ for pair in $modes; do
             figures "$round" "$who" <<<"$line" >>"$results"
         done
         order=("${order[@]:1}" "${order[0]}")
-        # Two digests, one `latest` between them.
-        digests=$(harness digest "out-${pair_of[0]}-$id" "out-${pair_of[1]}-$id")
-        echo "$digests"
-        if [ "$(grep -o ' latest=[^ ]*' <<<"$digests" | sort -u | wc -l)" -ne 1 ]; then
-            echo "the outputs of $id differ" >&2
-            failed=1
-        fi
-        harness delete "out-*" "app-*" >/dev/null
-        rm -rf "${work:?}/state" && mkdir -p "$work/state"
+        compare_outputs "$(harness digest "out-${pair_of[0]}-$id" "out-${pair_of[1]}-$id")"
     done
     summary "$mode" "$results"
 done

@@ -4,6 +4,7 @@
 
 mod backfill;
 mod changelog;
+mod metering;
 mod modes;
 
 use anyhow::bail;
@@ -35,14 +36,17 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     }
     let [modes, app, input, output, rest @ ..] = &args[..] else {
         bail!(
-            "usage: peer run MODE[,MODE...] APP IN OUT [THREADS [IN2]]; modes: {}",
+            "usage: peer run MODE[,MODE...] APP IN OUT [THREADS [IN2]]; modes: {} metering",
             NAMES.join(" ")
         );
     };
     let threads = rest.first().cloned().unwrap_or_else(|| env("THREADS", "1"));
     let second = rest.get(1).cloned().unwrap_or_else(|| env("IN2", ""));
     let prepared = |mode: &str, app: &str, output: &str| {
-        let topology = topology(mode, input, output, &second)?;
+        let topology = match mode {
+            "metering" => metering::topology(input, output, &second)?,
+            _ => topology(mode, input, output, &second)?,
+        };
         if env("DESCRIBE", "0") != "0" {
             println!("{}", topology.describe());
         }

@@ -1,0 +1,25 @@
+//! The mode `metering`: the whole pipeline of `streams-metering`, as `tests/peers/MeteringPeer.java` has it in Java.
+
+use std::time::Duration;
+
+use streams_dsl::{StreamsBuilder, Topology};
+use streams_metering::{CloudEvent, Meter, Metering};
+
+use crate::application::env;
+
+/// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default.
+pub(super) fn topology(usage: &str, statements: &str, accounts: &str) -> anyhow::Result<Topology> {
+    let builder = StreamsBuilder::new();
+    let metered = Metering::new()
+        .meter(Meter::sum("input_tokens", "input_tokens"))
+        .meter(Meter::sum("output_tokens", "output_tokens"))
+        .meter(Meter::count("requests"))
+        .horizon(Duration::from_secs(env("HORIZON_S", "3024000").parse()?))
+        .attach::<CloudEvent>(&builder, usage, accounts)?;
+    metered.statements.to(statements);
+    // The benchmark's input has none of these, so any that appear make its outputs differ.
+    metered.alerts.to(statements);
+    metered.rejects.to(statements);
+    metered.conflicts.to(statements);
+    Ok(builder.build()?)
+}
