@@ -6,35 +6,36 @@ use super::{Group, Kind, METRICS, Metric, Origin, Unit};
 
 const HEAD: &str = "# Metrics
 
-Written from the table in `streams-core/engine/src/metrics/`; a test compares it with that, another the table with what a running
-application shows.
+This page is generated from the table in `streams-core/engine/src/metrics/`. One test compares the page with the table,
+and another compares the table with the metrics of a running application.
 
-The library publishes through the [`metrics`](https://docs.rs/metrics) facade and installs no recorder: the application
-chooses one, and installs it **before** `KafkaStreams::start`. Counts are handed over every 100 ms by the stream threads
-(once a second for the instance), never record by record. What librdkafka tells (lags, requests) comes every 5 seconds
-(`statistics.interval.ms`; 0 switches it off).
+The library publishes through the [`metrics`](https://docs.rs/metrics) facade and installs no recorder. Choose one and
+install it **before** `KafkaStreams::start`. Stream threads publish their metrics every 100 ms and the instance once a
+second, never per record. Values from librdkafka's statistics (lags, requests) are updated every 5 seconds
+(`statistics.interval.ms`; 0 disables them).
 
-A name is `kafka_streams_`, Java's group without `stream-` and `-metrics`, Java's name, with underscores. Counters end in
-`_total`. Java's pairs `x-avg`, `x-max` are one histogram `x`; `x-rate` is what a query makes of the counter `x_total`.
-Numbers that come with every record (end-to-end latency, and the times of level DEBUG) are sampled: of each 100 ms all up to
-64, then evenly spaced ones, the largest always among them.
+A name consists of `kafka_streams_`, Java's group without `stream-` and `-metrics`, and Java's metric name, with
+underscores for hyphens. Counters end in `_total`. Java's pair `x-avg` and `x-max` is one histogram `x`. Compute Java's
+`x-rate` from the counter `x_total` in your query. Per-record values (end-to-end latency and the DEBUG timings) are
+sampled: each 100 ms interval keeps up to 64 values, evenly spaced if there are more, and always the maximum.
 
-`metrics.recording.level` says how much is measured: `INFO` (the default) reads no clock for a record; `DEBUG` times every
-record and store access. The levels differ from Java's where a number costs nothing here.
+`metrics.recording.level` sets the level of detail. `INFO` (the default) does not read the clock per record; `DEBUG`
+times every record and store access. A metric's level differs from Java's where it costs nothing to record here.
 
-`streams-http` has a recorder for Prometheus and serves it as `/metrics` ([the guide](guide/src/watching.md#metrics)). The series of
-a task or thread disappear from it a minute after the task or thread has gone, and it holds at most 50,000 series;
-`kafka_streams_series_refused_total` appears when more were asked for. No label holds a key, an offset or a message.
+`streams-http` provides a Prometheus recorder and serves it at `/metrics` ([the guide](guide/src/watching.md#metrics)).
+It removes the series of a task or thread one minute after that task or thread closes. It holds at most 50,000 series,
+and `kafka_streams_series_refused_total` appears if more are registered. No label contains a key, an offset or a
+message.
 
-Other recorders keep such series, because the facade can't take one back. The gauges of a task are set to 0 when it leaves, and
-those of living tasks are written even if they did not change, so an idle timeout for counters and gauges is safe. For histograms it
-is not: that of a living task may have no sample for a long time.
+Other recorders keep the series of closed tasks, because the facade cannot unregister a series. A task's gauges are set
+to 0 when it closes, and those of running tasks are written even if unchanged, so an idle timeout is safe for counters
+and gauges. It is not safe for histograms, because a running task may record no sample for a long time.
 
-A dashboard and alerts over these metrics, tested against a real Prometheus, are in `ops/`.
+`ops/` contains a dashboard and alerts for these metrics, tested against a real Prometheus.
 
-RocksDB's statistics (`bytes-written-total`, `memtable-hit-ratio`, …) are per task and have no store's label: a task's stores share one database.
-`idempotent-update-skip` has nothing to count: an update that changes nothing is forwarded, as in Java, whose sensor no class of
-4.3 records.
+RocksDB's statistics (`bytes-written-total`, `memtable-hit-ratio`, …) are per task and have no store label, because a
+task's stores share one database. There is no `idempotent-update-skip` metric, because an update that changes nothing
+is still forwarded. Java does the same, and no class in Kafka Streams 4.3 records that sensor.
 
 ";
 
