@@ -135,7 +135,7 @@ pub static TABLE: &[Key] = &[
     key("processing.exception.handler", Clazz, "LogAndFailProcessingExceptionHandler", Honoured)
         .note("`LogAndFail…` or `LogAndContinue…`; a handler of your own is given in code."),
     key("production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
-        .note("Only the default; a handler of your own is given in code."),
+        .note("The default or `LogAndContinueExceptionHandler`. Set a custom handler in code."),
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
         .note("Deprecated name of `production.exception.handler`, which wins."),
