@@ -58,7 +58,7 @@ pub struct TopicConfig {
     pub is_default: bool,
 }
 
-/// What is set on a topic itself: another one made with it is like it.
+/// Returns the configs that are set on the topic itself, which suffice to create an equivalent topic.
 #[doc(hidden)]
 pub fn own_settings(
     configs: impl IntoIterator<Item = (String, TopicConfig)>,
@@ -406,7 +406,7 @@ pub(super) fn list_offsets(
     let spec = match which {
         OffsetSpec::Earliest => -2,
         OffsetSpec::Latest => -1,
-        // To a broker, negative times are names of other offsets, as above.
+        // Brokers read negative timestamps as the special offsets above.
         OffsetSpec::Timestamp(timestamp_ms) => timestamp_ms.max(0),
     };
     let mut list = PartitionList::with_capacity(partitions.len()).map_err(failed)?;

@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 use super::admin::OffsetSpec;
 use crate::TopicPartition;
 
-/// Of each log the first offset of this time or later (milliseconds since the Unix epoch), else its end; in the order of `ends`.
-/// The ends are listed before: a record that comes between the two questions must not lie in front of the answer.
+/// Returns each log's first offset at or after `time_ms` (milliseconds since the Unix epoch), or its end offset if
+/// there is none, in the order of `ends`. List the end offsets first, so that a record appended between the two
+/// requests is not skipped.
 pub fn offsets_at<Listed: IntoIterator<Item = (TopicPartition, i64)>, E>(
     time_ms: i64,
     ends: impl IntoIterator<Item = (TopicPartition, i64)>,
     list: impl FnOnce(OffsetSpec) -> Result<Listed, E>,
 ) -> Result<Vec<(TopicPartition, i64)>, E> {
-    // -1 = no record is that young.
+    // -1 means that no record is that recent.
     let found = list(OffsetSpec::Timestamp(time_ms))?.into_iter();
     let found: BTreeMap<_, _> = found.filter(|(_, offset)| *offset >= 0).collect();
     let or_end = |(partition, end)| {

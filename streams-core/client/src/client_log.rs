@@ -6,12 +6,12 @@ use std::sync::{Mutex, PoisonError};
 
 use super::deadline::Deadline;
 
-/// Lines of one kind that are told in a while; more are told at level debug.
+/// The maximum number of lines of one kind per interval. Further lines are logged at debug level.
 const MOST_ALIKE: u32 = 5;
-/// How long that is, milliseconds.
+/// The length of that interval in milliseconds.
 const WHILE_MS: u64 = 30_000;
 
-/// How often each kind of line has come.
+/// The number of lines received of each kind.
 #[derive(Debug, Default)]
 struct Repeated(BTreeMap<String, While>);
 
@@ -21,12 +21,12 @@ struct While {
     lines: u32,
 }
 
-/// What is done with a line.
+/// Whether to log a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LogDecision {
-    /// Told, and how many before it were not.
+    /// Log it, with the number of lines suppressed before it.
     Line { held_back: u32 },
-    /// Held back.
+    /// Suppress it.
     Not,
 }
 
@@ -53,11 +53,11 @@ impl Repeated {
 
 static WARNINGS: Mutex<Repeated> = Mutex::new(Repeated(BTreeMap::new()));
 
-/// Tells one line; `level` is syslog's. `facility` is the kind: `FAIL`, `REQTMOUT` and some dozens more.
+/// Logs one line. `level` is a syslog level. `facility` is the kind of line, such as `FAIL` or `REQTMOUT`.
 pub(super) fn tell(level: i32, client: &str, facility: &str, line: &str) {
     match level {
         0..=2 => tracing::error!(target: "librdkafka", client, facility, "{line}"),
-        // Connection failures come as 3 although librdkafka repairs them itself, so 3 is a warning here.
+        // Connection failures have level 3 although librdkafka recovers from them, so 3 is only a warning here.
         3..=4 => {
             let told = WARNINGS.lock().unwrap_or_else(PoisonError::into_inner).look(facility);
             match told {

@@ -21,7 +21,7 @@ impl Clock {
         }
     }
 
-    /// Nanoseconds since some moment before every call; the same for all threads.
+    /// Returns the nanoseconds since a fixed origin that all threads share.
     pub fn now_ns() -> u64 {
         static START: OnceLock<Instant> = OnceLock::new();
         u64::try_from(START.get_or_init(Instant::now).elapsed().as_nanos()).unwrap_or(u64::MAX)
@@ -32,7 +32,7 @@ impl Clock {
     }
 }
 
-/// How long something takes.
+/// A stopwatch.
 #[derive(Clone, Copy, Debug)]
 pub struct Watch(Instant);
 

@@ -56,7 +56,7 @@ pub struct BatchConsumer {
     waker: Arc<Waker>,
     buffer: MessageBuffer,
     group_id: String,
-    /// Handles of the topics that were named, by name.
+    /// Handles of the topics whose metadata was prefetched, by name.
     known: Vec<(String, Topic)>,
 }
 
@@ -200,8 +200,8 @@ impl BatchConsumer {
         self.set_paused(ids, false);
     }
 
-    /// Hands out the records of these partitions without their headers. librdkafka allocates a buffer to look at the headers of a
-    /// record, also where there are none.
+    /// Omits the headers from these partitions' records. librdkafka allocates a buffer to read a record's headers, even
+    /// if it has none.
     #[doc(hidden)]
     pub fn leave_out_headers(&mut self, ids: &[PartitionId]) {
         for slot in self.slots.iter_mut().filter(|slot| ids.contains(&slot.partition.id)) {
@@ -258,7 +258,7 @@ impl BatchConsumer {
         self.client.take_statistics()
     }
 
-    /// What is in the latest [statistics](Self::take_statistics) for the metrics.
+    /// Takes the metric values from the latest [statistics](Self::take_statistics).
     #[doc(hidden)]
     pub fn take_report(&self) -> Option<ClientReport> {
         crate::metrics::statistics::read(&self.take_statistics()?)
@@ -279,8 +279,8 @@ impl BatchConsumer {
         partitions.iter().map(slot).collect()
     }
 
-    /// Lets go of slots whose partitions were just taken away. Their queued records are outdated now: reading the
-    /// queue drops them, where otherwise they would stay in memory and count against the queue's limits.
+    /// Drops the slots of partitions that were just unassigned. Their queues are read to discard the outdated records,
+    /// which would otherwise stay in memory and count against the queue's limits.
     fn discard_slots(&mut self, leaving: impl Fn(&Slot) -> bool) {
         let (gone, kept): (Vec<_>, Vec<_>) = std::mem::take(&mut self.slots)
             .into_iter()
@@ -291,7 +291,7 @@ impl BatchConsumer {
         }
     }
 
-    /// Errors that concern no partition; statistics and log callbacks are served on the way.
+    /// Appends the errors that concern no partition, and serves statistics and log callbacks.
     fn serve_events(&mut self, out: &mut Vec<Fetched>) {
         if !self.events.signal().take() {
             return;
@@ -307,7 +307,7 @@ impl BatchConsumer {
         self.take_errors(None, out);
     }
 
-    /// Hands out the errors that came up while a queue was read, as errors of that queue's partition.
+    /// Appends the errors raised while a queue was read, attributing them to that queue's partition.
     fn take_errors(&self, partition: Option<(PartitionId, u64)>, out: &mut Vec<Fetched>) {
         for error in self.client.take_errors() {
             let kind = fetch_error_kind(error.code, -1);
@@ -319,7 +319,7 @@ impl BatchConsumer {
         }
     }
 
-    /// Reads every partition that has something, each call beginning with the next one, so that none is starved.
+    /// Reads every partition that has messages. Each call starts with the next partition, so that none is starved.
     fn sweep(&mut self, max: usize, out: &mut Vec<Fetched>) -> usize {
         let mut records = 0;
         let count = self.slots.len();

@@ -15,23 +15,23 @@ impl Deadline {
         Instant::now()
     }
 
-    /// In `timeout_ms` milliseconds.
+    /// Returns the deadline `timeout_ms` milliseconds from now.
     pub fn after_ms(timeout_ms: u64) -> Self {
         let now = Self::now();
-        // A timeout beyond what the clock can express is as good as a year.
+        // A timeout that overflows the clock is treated as one year.
         Deadline(
             now.checked_add(Duration::from_millis(timeout_ms))
                 .unwrap_or(now + Duration::from_secs(31_536_000)),
         )
     }
 
-    /// Milliseconds left, rounded up so that a wait never ends early; 0 when passed.
+    /// Returns the remaining milliseconds, rounded up so that a wait never ends early, or 0 after the deadline.
     pub fn remaining_ms(self) -> u64 {
         let left = self.0.saturating_duration_since(Self::now());
         u64::try_from(left.as_micros().div_ceil(1_000)).unwrap_or(u64::MAX)
     }
 
-    /// The smaller of what is left and `slice_ms`, as librdkafka takes it.
+    /// Returns the remaining time as a librdkafka timeout, capped at `slice_ms`.
     pub(crate) fn slice_ms(self, slice_ms: i32) -> i32 {
         i32::try_from(self.remaining_ms()).unwrap_or(i32::MAX).min(slice_ms)
     }
@@ -41,7 +41,7 @@ impl Deadline {
     }
 }
 
-/// A timeout as librdkafka takes it: an `i32`, and never negative, which would mean "for ever".
+/// Converts a timeout to librdkafka's `i32`. The result is never negative, which would mean no timeout.
 pub(crate) fn native_ms(timeout_ms: u64) -> i32 {
     i32::try_from(timeout_ms).unwrap_or(i32::MAX)
 }

@@ -2,24 +2,24 @@
 
 /// Settings of every consumer, overridable.
 ///
-/// Each partition has its own queue (see `consumer.rs`), so the two limits count **per partition**. They are small
-/// because a partition that is not read holds at most this much, and librdkafka asks for the next batch while the
-/// current one is being processed (20,000 records of 100 bytes instead of 50,000: as fast, 50 MB less with four
-/// partitions); the short back-off is what makes small queues fast (its default is a full second).
+/// Each partition has its own queue (see `consumer.rs`), so the two limits apply **per partition**. They are small
+/// because an unread partition holds up to this much, and librdkafka fetches the next batch while the current one is
+/// processed. With 100-byte records, 20,000 is as fast as 50,000 and saves 50 MB with four partitions. Small queues
+/// need the short backoff to be fast; librdkafka's default is a full second.
 pub const CONSUMER: &[(&str, &str)] = &[
     ("queued.min.messages", "20000"),
     ("queued.max.messages.kbytes", "8192"),
     ("fetch.queue.backoff.ms", "5"),
-    // One fetch a broker is under way. One that was sent while the busy partitions were full waits for the quiet ones, and keeps
-    // the busy ones waiting too.
+    // Only one fetch per broker is in flight. A fetch sent while the busy partitions' queues were full waits for the
+    // idle partitions, which delays the busy ones too.
     ("fetch.wait.max.ms", "100"),
     ("fetch.min.bytes", "1"),
     ("fetch.message.max.bytes", "1048576"),
-    // As Java: what was damaged on a disk or on its way must not be taken for a record.
+    // As in Java, data corrupted on disk or in transit must not be accepted as a record.
     ("check.crcs", "true"),
 ];
 
-/// What a consumer of this runtime must have: the runtime owns positions and commits, so the client must not.
+/// Mandatory consumer settings. The runtime manages positions and commits, so the client must not.
 pub const CONSUMER_MANDATORY: &[(&str, &str)] = &[
     ("enable.auto.commit", "false"),
     ("enable.auto.offset.store", "false"),
@@ -28,26 +28,27 @@ pub const CONSUMER_MANDATORY: &[(&str, &str)] = &[
     ("allow.auto.create.topics", "false"),
 ];
 
-/// Settings of every producer, overridable. `partitioner` counts only for records sent without a partition.
+/// Default producer settings. `partitioner` applies only to records sent without a partition.
 pub const PRODUCER: &[(&str, &str)] = &[
     ("linger.ms", "20"),
     ("batch.size", "1000000"),
-    // The topic's limit decides. librdkafka's default is below a broker's, and a broker accepts requests of up to 100 MiB.
+    // Let the topic's limit decide. librdkafka's default is lower than a broker's, and a broker accepts requests of up
+    // to 100 MiB.
     ("message.max.bytes", "100000000"),
     ("batch.num.messages", "10000"),
     ("queue.buffering.max.messages", "500000"),
     ("queue.buffering.max.kbytes", "131072"),
     ("enable.idempotence", "true"),
     ("partitioner", "murmur2_random"),
-    // Before the transaction's time is over, so that a missing topic is named and not the transaction blamed.
+    // Shorter than the transaction timeout, so that the error reports the missing topic instead of a timeout.
     ("topic.metadata.propagation.max.ms", "5000"),
 ];
 
-/// What a producer of this runtime must have: every delivery is reported, because acknowledged changelog offsets are
-/// what a store's position is made of.
+/// Mandatory producer settings. Every delivery must be reported, because a store's position consists of acknowledged
+/// changelog offsets.
 pub const PRODUCER_MANDATORY: &[(&str, &str)] = &[("delivery.report.only.error", "false")];
 
-/// Defaults, then what was given, then what is mandatory; librdkafka lets a later value win.
+/// Concatenates the defaults, the given properties and the mandatory ones. In librdkafka, the last value wins.
 #[doc(hidden)]
 pub fn merge(
     defaults: &[(&str, &str)],

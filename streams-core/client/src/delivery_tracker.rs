@@ -11,13 +11,13 @@ use crate::ffi::produce::Delivery;
 use crate::processor::TOO_LARGE;
 use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP, fingerprint};
 
-/// How many failures of an epoch are kept with their texts; further ones only when they are the first of their kind.
+/// The number of failures per epoch that are kept with their messages. After that, only the first of each kind is kept.
 pub const MAX_FAILURES_KEPT: usize = 64;
 
-/// Slots are small dense numbers; a larger one would make a table of this many entries per epoch.
+/// The slot limit. Slots index a per-epoch table, so they must be small and dense.
 pub const MAX_SLOT: u32 = 1 << 20;
 
-/// How many finished epochs are kept for somebody to ask; the oldest goes first.
+/// The number of finished epochs whose reports are kept. The oldest is evicted first.
 const MAX_EPOCHS: usize = 16;
 
 /// How many rejected records of an epoch are kept. The others are rejected again when the input is processed again.
@@ -27,23 +27,24 @@ pub const MAX_REJECTED_RECORDS: usize = 20_000;
 /// Added to the message of a record that may be valid.
 const MAY_BE_VALID: &str = " (this record or another one of its batch)";
 
-/// What became of the records of one epoch.
+/// The delivery results of one epoch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reports {
     /// How many records were acknowledged.
     pub acked: u64,
-    /// How many were refused or gave up.
+    /// How many records were rejected or otherwise failed.
     pub failed_total: u64,
-    /// The first [`MAX_FAILURES_KEPT`] of them, and the first of each further kind (topic, code, with a slot or not).
+    /// The first [`MAX_FAILURES_KEPT`] failures, plus the first of each further kind (topic, code, with or without a
+    /// slot).
     pub failed: Vec<DeliveryFailure>,
     highest: Vec<i64>,
-    /// Keys and values of the acknowledged records.
+    /// The size of the acknowledged records' keys and values.
     #[doc(hidden)]
     pub acked_bytes: u64,
-    /// Where they went.
+    /// The partitions that they were written to.
     #[doc(hidden)]
     pub partitions: BTreeSet<(usize, i32)>,
-    /// Reports come batch by batch, so most records need no look into the set.
+    /// The last partition seen. Reports arrive in batches, so this saves most lookups in the set.
     last_partition: Option<(usize, i32)>,
     /// The records that may have caused the rejection of a batch.
     #[doc(hidden)]
@@ -106,14 +107,14 @@ pub struct DeliveryFailure {
     pub code: i32,
     /// The number's name, such as `MSG_SIZE_TOO_LARGE`.
     pub name: String,
-    /// The description of the number.
+    /// The error's description.
     pub message: String,
     /// The record's slot.
     pub slot: u32,
 }
 
 impl DeliveryFailure {
-    /// What this failure forces us to do.
+    /// Returns the recovery action for this failure.
     #[must_use]
     pub fn reaction(&self) -> RecoveryAction {
         delivery_reaction(self.code)
@@ -131,21 +132,21 @@ impl DeliveryFailure {
 }
 
 impl Reports {
-    /// The first failure that is not owed to another record of the same batch.
+    /// Returns the first failure that was not caused by another record of the same batch.
     #[doc(hidden)]
     pub fn cause(&self) -> Option<&DeliveryFailure> {
         let own = self.failed.iter().find(|failure| !failure.is_bystander());
         own.or(self.failed.first())
     }
 
-    /// The highest acknowledged offset of a slot; `None` when nothing of it was acknowledged, or only without an offset
-    /// (an idempotent retry that the broker had already).
+    /// Returns the highest acknowledged offset of a slot, or `None` if no record was acknowledged with an offset. An
+    /// idempotent retry of a record that the broker already has is acknowledged without one.
     #[must_use]
     pub fn highest(&self, slot: u32) -> Option<i64> {
         self.highest.get(slot as usize).copied().filter(|offset| *offset >= 0)
     }
 
-    /// All slots with an acknowledged offset, in ascending order.
+    /// Returns all slots with an acknowledged offset, in ascending order.
     pub fn slots(&self) -> impl Iterator<Item = (u32, i64)> {
         (0u32..)
             .zip(&self.highest)
@@ -206,7 +207,7 @@ impl Reports {
     }
 }
 
-/// The reports of the epochs that still matter.
+/// The delivery reports of recent epochs.
 #[derive(Debug, Default)]
 pub(crate) struct DeliveryTracker {
     epochs: VecDeque<(u32, Reports)>,
@@ -222,13 +223,13 @@ impl DeliveryTracker {
         }
     }
 
-    /// Forgets everything up to and including `epoch`, also what still comes in.
+    /// Discards the reports up to and including `epoch`, including those that arrive later.
     pub(crate) fn drop_through(&mut self, epoch: u32) {
         self.first_valid = self.first_valid.max(epoch.saturating_add(1));
         self.epochs.retain(|(known, _)| *known > epoch);
     }
 
-    /// The reports of an epoch so far.
+    /// Returns the reports received for an epoch.
     pub(crate) fn get(&self, epoch: u32) -> Reports {
         let found = self.epochs.iter().find(|(known, _)| *known == epoch);
         found.map(|(_, reports)| reports.clone()).unwrap_or_default()
@@ -250,7 +251,7 @@ impl DeliveryTracker {
     }
 }
 
-/// Epoch and slot as the opaque number of a record.
+/// Packs an epoch and a slot into a record's opaque value.
 pub(crate) fn pack(epoch: u32, slot: u32) -> u64 {
     (u64::from(epoch) << 32) | u64::from(slot)
 }

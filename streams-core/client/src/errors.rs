@@ -130,7 +130,7 @@ const GROUP: &str = "Read on the consumer group";
 const CLUSTER: &str = "Create or Alter on the cluster";
 const TRANSACTIONAL_ID: &str = "Write and Describe on the transactional id";
 
-/// The topic that a partition (`topic-3`) or a topic is of.
+/// Returns the topic name in a subject, which is a partition (`topic-3`) or a topic.
 fn topic_of(subject: &str) -> &str {
     match subject.rsplit_once('-') {
         Some((topic, number)) if !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()) => topic,
@@ -148,7 +148,7 @@ fn topic_operations(operation: &'static str) -> &'static [&'static str] {
     }
 }
 
-/// Which permission on a topic an operation of ours needs.
+/// Returns the topic permission that an operation requires.
 fn topic_permission(operation: &'static str) -> &'static str {
     match operation {
         CREATE_TOPICS => "Create on the topic (or on the cluster)",
@@ -167,7 +167,7 @@ const DESCRIBE_OUTPUT: &str = "describing output topic";
 pub(crate) const DESCRIBE_CONFIGS: &str = "reading the settings of topic";
 
 impl ClientError {
-    /// The same for a topic that is written: who may not look at it needs Write, and is not to be told to ask for Read.
+    /// Adapts the error for an output topic, where the missing permission is Write instead of Read.
     #[doc(hidden)]
     pub fn of_output(self) -> Self {
         match self.kind {
@@ -219,7 +219,7 @@ pub struct TxnError {
     pub class: TxnErrorClass,
 }
 
-/// What to change, where the client's words don't say it.
+/// Returns a remedy for errors whose librdkafka message gives none.
 fn advice(code: i32) -> &'static str {
     match code {
         code::INVALID_TRANSACTION_TIMEOUT => {
@@ -243,7 +243,8 @@ pub enum TxnErrorClass {
 }
 
 impl TxnError {
-    /// `fatal` is the error that made the producer unusable, if it did: it has the code that the call only hints at.
+    /// Creates the error. `fatal` is the error that made the producer unusable, if any; its code is more specific than
+    /// the call's.
     pub(crate) fn new(call: &'static str, error: NativeError, fatal: Option<(i32, String)>) -> Self {
         let class = match &error {
             NativeError { fatal: true, .. } => TxnErrorClass::Fatal,
@@ -324,7 +325,7 @@ pub enum RecoveryAction {
     Ignore,
 }
 
-/// The reaction to an error that made the transaction abortable.
+/// Returns the recovery action for an error that made the transaction abortable.
 fn after_abort(code: i32) -> RecoveryAction {
     match code {
         code::ILLEGAL_GENERATION | code::UNKNOWN_MEMBER_ID | code::STALE_MEMBER_EPOCH | code::FENCED_MEMBER_EPOCH => {
@@ -346,13 +347,13 @@ fn after_abort(code: i32) -> RecoveryAction {
         | code::UNSUPPORTED_FOR_MESSAGE_FORMAT
         | code::POLICY_VIOLATION
         | code::TOPIC_EXCEPTION => RecoveryAction::AbortAndStop,
-        // A broker that comes back from a long pause says so too. Whether it did what it was asked for is not known.
+        // A broker also returns this after a long pause. Whether it executed the request is unknown.
         UNKNOWN_SERVER_ERROR => RecoveryAction::ReplaceProducer,
         _ => RecoveryAction::AbortAndRewind,
     }
 }
 
-/// The broker's "something unexpected happened".
+/// The broker's code for an unexpected error.
 const UNKNOWN_SERVER_ERROR: i32 = -1;
 
 /// Returns the recovery action for a delivery report's error code.
@@ -367,7 +368,7 @@ pub fn delivery_reaction(error_code: i32) -> RecoveryAction {
     }
 }
 
-/// The kind of an error met while fetching. `offset` is where the error stands, negative when unknown.
+/// Classifies a fetch error. `offset` is the offset of the error, or negative if unknown.
 pub(crate) fn fetch_error_kind(error_code: i32, offset: i64) -> FetchErrorKind {
     match error_code {
         code::OFFSET_OUT_OF_RANGE | code::AUTO_OFFSET_RESET | code::NO_OFFSET => FetchErrorKind::OutOfRange { offset },
@@ -381,7 +382,7 @@ pub(crate) fn fetch_error_kind(error_code: i32, offset: i64) -> FetchErrorKind {
             FetchErrorKind::Transport
         }
         code::FATAL | code::FENCED => FetchErrorKind::Fatal,
-        // librdkafka tells of these and then, for some, goes on behind what it could not read.
+        // librdkafka reports these and, for some of them, skips the unreadable data.
         code::BAD_MSG
         | code::BAD_COMPRESSION
         | code::NOT_IMPLEMENTED
@@ -472,8 +473,8 @@ mod tests {
         }
     }
 
-    /// What Kafka marks as retriable (`org.apache.kafka.common.protocol.Errors`), as far as a question can get it, and what
-    /// librdkafka says of brokers that it can't reach.
+    /// Covers the errors that Kafka marks as retriable (`org.apache.kafka.common.protocol.Errors`) and that these
+    /// requests can return, and librdkafka's errors for unreachable brokers.
     #[test]
     fn what_passes_by_itself_is_asked_again() {
         let brokers = [

@@ -29,13 +29,13 @@ pub use types::{GroupIdentity, OffsetCommit, SendError};
 
 pub use crate::delivery_tracker::{DeliveryFailure, MAX_FAILURES_KEPT, MAX_SLOT, Reports};
 
-/// How long the event thread waits for an event before it looks whether it should end.
+/// How long the event thread waits for an event before it checks whether to stop.
 const EVENT_WAIT_MS: i32 = 100;
 
 /// The longest single wait inside librdkafka; between slices a deadline or a failure can be noticed.
 const SLICE_MS: i32 = 1_000;
 
-/// The pause before a call that failed at once with a retriable error is made again.
+/// The pause before retrying a call that failed immediately with a retriable error.
 const RETRY_PAUSE_MS: u64 = 10;
 
 /// The default time that a send may wait for space in librdkafka's queue.
@@ -56,7 +56,7 @@ pub struct TransactionalProducer {
     thread: Option<JoinHandle<()>>,
     events: Arc<EventQueue>,
     epoch: AtomicU32,
-    /// Records of this epoch that librdkafka has taken.
+    /// The number of records that librdkafka has accepted in this epoch.
     taken: AtomicU64,
     transactional: bool,
     standing: TransactionState,
@@ -77,7 +77,7 @@ impl Shared {
         self.tally.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits until reports came in, at most `timeout_ms`.
+    /// Waits up to `timeout_ms` for delivery reports.
     fn wait_progress(&self, timeout_ms: u64) {
         let guard = self
             .progress
@@ -125,7 +125,7 @@ impl TransactionalProducer {
         self
     }
 
-    /// Where such waits are measured.
+    /// Sets the metrics that record waits for queue space.
     #[doc(hidden)]
     pub fn with_buffer_metrics(mut self, metrics: &BufferMetrics) -> Self {
         self.buffer_metrics = metrics.clone();
@@ -229,7 +229,7 @@ impl TransactionalProducer {
         self.client.take_statistics()
     }
 
-    /// What is in the latest [statistics](Self::take_statistics) for the metrics.
+    /// Takes the metric values from the latest [statistics](Self::take_statistics).
     #[doc(hidden)]
     pub fn take_report(&self) -> Option<ClientReport> {
         crate::metrics::statistics::read(&self.take_statistics()?)
@@ -265,7 +265,7 @@ impl TransactionalProducer {
         }
     }
 
-    /// Waits for the event thread to make room and tries again, up to the send wait.
+    /// Retries a record as the event thread frees queue space, up to the send wait.
     fn produce_when_room(&self, topic: &Topic, record: &OutRecord<'_>, opaque: u64) -> Result<(), NativeError> {
         let deadline = Deadline::after_ms(self.send_wait_ms);
         loop {
@@ -313,7 +313,8 @@ impl TransactionalProducer {
         self.until(call, deadline, || once(deadline.slice_ms(SLICE_MS)))
     }
 
-    /// Not in slices: a call that ran into its timeout leaves its request behind, so each gets all the time left.
+    /// Retries a call, giving each attempt all the remaining time instead of a slice, because a call that times out
+    /// leaves its request pending.
     fn whole(
         &self,
         call: &'static str,
@@ -324,7 +325,7 @@ impl TransactionalProducer {
         self.until(call, deadline, || once(native_ms(deadline.remaining_ms())))
     }
 
-    /// Makes a call again while its error is retriable and time is left.
+    /// Retries a call while its error is retriable and time remains.
     fn until(
         &self,
         call: &'static str,
@@ -358,14 +359,14 @@ impl Drop for TransactionalProducer {
         self.shared.stop.store(true, Ordering::Release);
         self.events.interrupt();
         if let Some(thread) = self.thread.take() {
-            // It ends within one event wait at the latest; a panic there was reported by its own hook.
+            // The thread exits within one event wait. The panic hook has already reported any panic.
             let _ = thread.join();
         }
         self.topics.clear();
     }
 }
 
-/// The event thread: counts delivery reports, and serves callbacks on the way.
+/// Runs the event thread, which counts delivery reports and serves callbacks.
 fn serve(client: &Client, queue: &EventQueue, shared: &Shared) {
     while !shared.stop.load(Ordering::Acquire) {
         client.keep_a_broker();

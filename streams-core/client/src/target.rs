@@ -6,12 +6,13 @@ use crate::group::GroupTarget;
 use crate::properties::ClientProperties;
 use crate::security::Security;
 
-/// The properties of a client, with the application's function for tokens.
+/// Returns a client's properties with the application's token callback.
 pub fn with_tokens(config: &StreamsConfig, properties: Vec<(String, String)>) -> ClientProperties {
     ClientProperties::new(properties, config.oauthbearer_token_callback())
 }
 
-/// Where the group of a stream thread is: its main consumer's servers, security and request time, as in Java.
+/// Returns a stream thread's group target. As in Java, it uses the main consumer's servers, security and request
+/// timeout.
 pub fn group_target(config: &StreamsConfig, ids: &ClientIds, thread: usize) -> ProcessResult<GroupTarget> {
     let properties = with_tokens(config, config.main_consumer_properties(ids, thread));
     let bootstrap = properties.get("bootstrap.servers").unwrap_or(&config.bootstrap_servers);

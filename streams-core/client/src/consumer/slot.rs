@@ -15,7 +15,7 @@ pub(super) struct Slot {
 }
 
 impl Slot {
-    /// Takes up to `max` messages and hands them out as runs of records with marks and errors between them.
+    /// Reads up to `max` messages and appends them to `out` as runs of records, separated by marks and errors.
     pub(super) fn read(&self, buffer: &mut MessageBuffer, max: usize, out: &mut Vec<Fetched>) -> usize {
         let max = max.min(MAX_BATCH_RECORDS);
         let messages = self.queue.take(buffer, max);
@@ -40,7 +40,7 @@ impl Slot {
                         }
                     }
                 }
-                // Below the start: can only be left over from an assignment before this one.
+                // A record below the start offset can only be left over from an earlier assignment.
                 code::NO_ERROR => {}
                 code::PARTITION_EOF => {
                     hand_out(&mut run, out);
@@ -94,7 +94,7 @@ pub(super) fn fetch_error(partition: Option<(PartitionId, u64)>, message: &Messa
     }
 }
 
-/// A record that does not fit into memory structures although Kafka let it through (2 GiB of headers).
+/// Creates the error for a record that Kafka accepted but that is too large to represent (2 GiB of headers).
 fn unreadable(slot: &Slot, message: &MessageRef<'_>) -> FetchError {
     let partition = &slot.partition;
     FetchError {

@@ -15,10 +15,10 @@ use super::sys::{self, b};
 /// The source of a value that is set on the topic. Higher numbers are broker settings and defaults; 0 is unknown.
 const SOURCE_TOPIC: i32 = b::rd_kafka_ConfigSource_t::RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG as i32;
 
-/// A result of one item (topic, partition) inside an answer.
+/// The result for one topic or partition in a response.
 pub(crate) type PerItem<T> = (String, Result<T, NativeError>);
 
-/// A topic to be made. Negative numbers leave partitions or replication to the broker.
+/// A topic to create. A negative partition count or replication factor uses the broker's default.
 pub(crate) struct TopicSpec<'a> {
     pub(crate) name: &'a str,
     pub(crate) partitions: i32,
@@ -26,19 +26,19 @@ pub(crate) struct TopicSpec<'a> {
     pub(crate) configs: &'a [(String, String)],
 }
 
-/// What a broker says about a topic.
+/// A broker's description of a topic.
 #[derive(Clone, Debug)]
 pub(crate) struct DescribedTopic {
     pub(crate) topic_id: [u8; 16],
     pub(crate) partitions: i32,
     pub(crate) internal: bool,
-    /// How many replicas each partition shall have and how many are in sync, in the broker's order.
+    /// The numbers of assigned and in-sync replicas of each partition, in the broker's order.
     pub(crate) replicas: Vec<(usize, usize)>,
-    /// Numbers of the operations that this client may do with it; none unless they were asked for.
+    /// The codes of the operations that this client may perform on the topic. Empty unless requested.
     pub(crate) authorized: Vec<i32>,
 }
 
-/// One setting of a topic; `is_default` says that it was not set on the topic itself.
+/// One topic config. `is_default` means that it is not set on the topic itself.
 #[derive(Clone, Debug)]
 pub(crate) struct ConfigEntry {
     pub(crate) name: String,
@@ -59,7 +59,7 @@ pub(crate) fn create_topics(
         b::rd_kafka_admin_op_t::RD_KAFKA_ADMIN_OP_CREATETOPICS,
         timeout_ms,
     )?;
-    // The broker's own waiting for the topics to exist everywhere is part of the bound.
+    // The timeout includes the broker's wait for the topics to propagate.
     request.set_operation_timeout(timeout_ms)?;
     request.set_validate_only(validate_only)?;
     // SAFETY: all handles are alive during the call, which copies the specifications.
@@ -135,7 +135,7 @@ fn outcome(code: i32, said: String) -> Result<(), NativeError> {
     }
 }
 
-/// Describes topics, with what this client may do with them if `authorized`.
+/// Describes topics. If `authorized` is set, includes the operations that this client may perform.
 pub(crate) fn describe_topics(
     client: &Client,
     names: &[&str],
@@ -210,7 +210,7 @@ unsafe fn described_topic(topic: *const b::rd_kafka_TopicDescription_t) -> PerIt
         let internal = b::rd_kafka_TopicDescription_is_internal(topic) != 0;
         let mut count = 0;
         let operations = b::rd_kafka_TopicDescription_authorized_operations(topic, &raw mut count);
-        // As numbers: a newer broker may know an operation that the enum does not have.
+        // Read as integers, because a newer broker may return an operation that the enum lacks.
         let operation = |index| *operations.cast::<i32>().add(index);
         let authorized = match operations.is_null() {
             true => Vec::new(),
@@ -290,7 +290,7 @@ unsafe fn described_configs(
     }
 }
 
-/// Deletes the records below the offsets in `before`; answers with the new log starts.
+/// Deletes the records below the offsets in `before`. Returns the new log start offsets.
 pub(crate) fn delete_records(
     client: &Client,
     before: &PartitionList,
@@ -316,8 +316,8 @@ pub(crate) fn delete_records(
     }
 }
 
-/// librdkafka asks each leader. When one of them does not answer, its partitions come back without an offset and without an
-/// error (`rd_kafka_ListOffsets_response_merge`), which would pass for the end of an empty log.
+/// Turns a missing offset into an error. If a leader does not respond, librdkafka returns its partitions with neither
+/// an offset nor an error (`rd_kafka_ListOffsets_response_merge`), which would look like an empty log.
 fn answered(mut entry: ListEntry) -> ListEntry {
     if entry.code == code::NO_ERROR && entry.offset == OFFSET_INVALID {
         entry.code = code::OFFSET_NOT_AVAILABLE;
@@ -325,8 +325,8 @@ fn answered(mut entry: ListEntry) -> ListEntry {
     entry
 }
 
-/// Lists offsets. In `specs` an offset of -2 asks for the start of the log, -1 for its end, and a value ≥ 0 for the
-/// first record with at least that timestamp.
+/// Lists offsets. In `specs`, -2 requests the log start offset, -1 the end offset, and a value ≥ 0 the first record
+/// with at least that timestamp.
 pub(crate) fn list_offsets(
     client: &Client,
     specs: &PartitionList,
@@ -382,7 +382,7 @@ mod tests {
         };
         assert_eq!(code_of(OFFSET_INVALID, code::NO_ERROR), code::OFFSET_NOT_AVAILABLE);
         assert_eq!(code_of(OFFSET_INVALID, code::NOT_LEADER), code::NOT_LEADER);
-        // No record has the timestamp that was asked for.
+        // No record matches the requested timestamp.
         assert_eq!(code_of(-1, code::NO_ERROR), code::NO_ERROR);
         assert_eq!(code_of(0, code::NO_ERROR), code::NO_ERROR);
     }

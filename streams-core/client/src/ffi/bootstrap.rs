@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 use super::sys::b;
 use crate::deadline::Deadline;
 
-/// Between two looks, milliseconds. librdkafka keeps a copy of the servers each time that it is given them.
+/// The interval between checks, in milliseconds. librdkafka keeps a copy of the servers each time they are added.
 const LOOK_MS: u64 = 5_000;
 
 #[derive(Debug)]
@@ -29,7 +29,7 @@ impl Bootstrap {
         }
     }
 
-    /// The servers, when it is time to look.
+    /// Returns the bootstrap servers if a check is due.
     fn due(&self) -> Option<&CString> {
         let mut next_look = self.next_look.lock().unwrap_or_else(PoisonError::into_inner);
         next_look
@@ -40,7 +40,8 @@ impl Bootstrap {
 }
 
 impl super::client::Client {
-    /// To be called wherever the client is waited for. Positions and transactions stay as they are.
+    /// Adds the bootstrap servers again if the client has no broker left. Call it wherever the client is waited on.
+    /// Positions and transactions are unaffected.
     pub(crate) fn keep_a_broker(&self) {
         let Some(servers) = self.bootstrap.due() else { return };
         let mut known = 0;
@@ -53,7 +54,7 @@ impl super::client::Client {
         };
         if known == 0 {
             tracing::debug!("a client knows no broker; it begins again with bootstrap.servers");
-            // SAFETY: the handle is alive and the text is copied.
+            // SAFETY: the handle is alive and the string is copied.
             unsafe { b::rd_kafka_brokers_add(self.as_ptr(), servers.as_ptr()) };
         }
     }

@@ -15,8 +15,8 @@ use super::token;
 use crate::client_log;
 use crate::config::OAuthBearerTokenCallback;
 
-/// How long dropping a client may take. librdkafka joins its broker threads, and one of them may be inside a
-/// connection attempt; after this the rest goes on in the background.
+/// The maximum time that dropping a client blocks. librdkafka joins its broker threads, one of which may be connecting.
+/// After this time, destruction continues in the background.
 const DESTROY_TIMEOUT_MS: u64 = 5_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,17 +25,17 @@ pub(crate) enum Kind {
     Consumer,
     /// Its main queue is polled, and has delivery reports as events.
     Producer,
-    /// Nobody polls its main queue, so it gets no callbacks that would pile up there.
+    /// Its main queue is never polled, so it gets no callbacks, which would pile up there.
     Admin,
 }
 
-/// What callbacks write to; librdkafka's opaque pointer of the instance points here.
+/// The state that callbacks write to. The instance's opaque pointer points here.
 #[derive(Debug, Default)]
 pub(super) struct Shared {
     statistics: Mutex<Option<String>>,
-    /// Errors met while a queue was read, for its reader to take; `None` where nobody takes them.
+    /// Errors raised while a queue was read, for its reader to take; `None` if the client has no such reader.
     errors: Option<Mutex<Vec<NativeError>>>,
-    /// What gets tokens, for clients that log in by them.
+    /// The token callback, for clients that authenticate with OAUTHBEARER.
     pub(super) tokens: Option<OAuthBearerTokenCallback>,
 }
 
@@ -45,11 +45,10 @@ impl Shared {
     }
 }
 
-/// How many errors are kept between two takes; more only repeat what these say.
+/// The maximum number of errors kept between two takes. Further errors only repeat these.
 const MAX_ERRORS_KEPT: usize = 64;
 
-/// An owned `rd_kafka_t`. Everything made from it (queues, topics) holds it in an `Arc`, so it is destroyed last and
-/// never while a call is under way.
+/// An owned `rd_kafka_t`. Its queues and topics hold it in an `Arc`, so it is destroyed last and never during a call.
 #[derive(Debug)]
 pub(crate) struct Client {
     rk: NonNull<b::rd_kafka_t>,
@@ -65,14 +64,14 @@ unsafe impl Send for Client {}
 unsafe impl Sync for Client {}
 
 impl Client {
-    /// Makes a client. A later value of a property overrides an earlier one.
+    /// Creates a client. A later value of a property overrides an earlier one.
     pub(crate) fn new(
         kind: Kind,
         config: &[(String, String)],
         tokens: Option<&OAuthBearerTokenCallback>,
     ) -> Result<Self, NativeError> {
-        // Every thread of librdkafka has a random generator of OpenSSL's. Set up by this call, OpenSSL does not free them when the
-        // process exits, under a client that is still closing.
+        // Every librdkafka thread has an OpenSSL random generator. When initialized by this call, OpenSSL does not free
+        // them at process exit, when a client may still be closing.
         openssl::init();
         let conf = Conf::new(config)?;
         let errors = (kind == Kind::Consumer).then(Mutex::default);
@@ -86,8 +85,8 @@ impl Client {
             Kind::Producer | Kind::Admin => b::rd_kafka_type_t::RD_KAFKA_PRODUCER,
         };
         let mut errstr = ErrStr::new();
-        // SAFETY: `conf` is alive; callbacks have the signatures librdkafka asks for and only touch `shared`, which
-        // is freed after the instance.
+        // SAFETY: `conf` is alive; the callbacks have the signatures that librdkafka expects and only access `shared`,
+        // which is freed after the instance.
         let rk = unsafe {
             b::rd_kafka_conf_set_log_cb(conf.0.as_ptr(), Some(on_log));
             b::rd_kafka_conf_set_opaque(conf.0.as_ptr(), shared.cast());
@@ -104,7 +103,7 @@ impl Client {
             b::rd_kafka_new(rk_type, conf.0.as_ptr(), errstr.as_mut_ptr(), errstr.len())
         };
         let Some(rk) = NonNull::new(rk) else {
-            // SAFETY: no instance was made, so nothing else points to it.
+            // SAFETY: no instance was created, so nothing else points to it.
             drop(unsafe { Box::from_raw(shared) });
             // SAFETY: reads a thread-local number.
             return Err(NativeError::new(unsafe { sys::rd_kafka_last_error() }, errstr.text()));
@@ -117,7 +116,7 @@ impl Client {
             bootstrap: Bootstrap::of(config),
         };
         if tokens.is_some() {
-            // SAFETY: the instance was just made.
+            // SAFETY: the instance was just created.
             unsafe { token::in_background(client.as_ptr()) }?;
         }
         Ok(client)
@@ -127,21 +126,22 @@ impl Client {
         self.rk.as_ptr()
     }
 
-    /// The latest statistics as JSON, if `statistics.interval.ms` is set; each is handed out once.
+    /// Takes the latest statistics as JSON, if `statistics.interval.ms` is set.
     pub(crate) fn take_statistics(&self) -> Option<String> {
         // SAFETY: `shared` lives as long as `self`.
         let shared = unsafe { &*self.shared };
         shared.statistics.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 
-    /// Statistics that came as an event.
+    /// Stores statistics that arrived as an event.
     pub(super) fn keep_statistics(&self, json: String) {
         // SAFETY: `shared` lives as long as `self`.
         unsafe { &*self.shared }.keep_statistics(json);
     }
 
-    /// The errors that librdkafka reported by callback since the last call. Callbacks run inside the reading of a queue,
-    /// so what comes up while a partition's queue is read concerns that partition (an unknown topic comes like this).
+    /// Takes the errors that librdkafka reported by callback since the last call. Callbacks run while a queue is read,
+    /// so an error raised while reading a partition's queue concerns that partition. Unknown topics are reported this
+    /// way.
     pub(crate) fn take_errors(&self) -> Vec<NativeError> {
         // SAFETY: `shared` lives as long as `self`.
         let shared = unsafe { &*self.shared };
@@ -154,7 +154,7 @@ impl Client {
             .unwrap_or_default()
     }
 
-    /// The error that made this client unusable, if there is one: code and text.
+    /// Returns the code and message of the error that made this client unusable, if any.
     pub(crate) fn fatal_error(&self) -> Option<(i32, String)> {
         let mut errstr = ErrStr::new();
         // SAFETY: the handle is alive and the buffer has the length given.
@@ -168,8 +168,8 @@ impl Client {
         check(unsafe { sys::rd_kafka_poll_set_consumer(self.as_ptr()) })
     }
 
-    /// Replaces the whole assignment; `None` empties it. When this returns, what was fetched for the assignment before
-    /// is outdated: librdkafka raised the version of those partitions and drops their queued records.
+    /// Replaces the entire assignment; `None` clears it. Records fetched for the previous assignment become outdated:
+    /// librdkafka increments those partitions' versions and drops their queued records.
     pub(crate) fn assign(&self, partitions: Option<&PartitionList>) -> Result<(), NativeError> {
         let list = partitions.map_or(ptr::null_mut(), PartitionList::as_ptr);
         // SAFETY: handle and list are alive; the list is copied.
@@ -189,11 +189,11 @@ impl Client {
     /// Fills in the committed offsets of the client's group; stable ones if its isolation level is read-committed.
     pub(crate) fn committed(&self, partitions: &mut PartitionList, timeout_ms: i32) -> Result<(), NativeError> {
         self.keep_a_broker();
-        // SAFETY: handle and list are alive, and the list is ours alone during the call.
+        // SAFETY: handle and list are alive, and the list is borrowed exclusively during the call.
         check(unsafe { sys::rd_kafka_committed(self.as_ptr(), partitions.as_ptr(), timeout_ms) })
     }
 
-    /// Names and partition counts of all topics this client may see.
+    /// Returns the names and partition counts of all topics visible to this client.
     pub(crate) fn list_topics(&self, timeout_ms: i32) -> Result<Vec<(String, i32)>, NativeError> {
         self.keep_a_broker();
         let mut metadata = ptr::null();
@@ -219,8 +219,8 @@ impl Client {
         }
     }
 
-    /// Before an admin request is made again. librdkafka sends it to whom it knows as the controller or a partition's leader, and
-    /// believes that for many minutes, although that broker is dead or answers that it leads no more.
+    /// Refreshes the metadata before an admin request is retried. librdkafka caches the controller and the partition
+    /// leaders for many minutes, even if that broker is down or responds that it is no longer the leader.
     pub(crate) fn look_for_brokers(&self) {
         const LIMIT_MS: i32 = 2_000;
         if let Err(error) = self.list_topics(LIMIT_MS) {
@@ -265,7 +265,7 @@ struct Handles {
     kind: Kind,
 }
 
-// SAFETY: whoever holds `Handles` is the only one with access to the instance.
+// SAFETY: the owner of `Handles` has exclusive access to the instance.
 unsafe impl Send for Handles {}
 
 impl Handles {
@@ -275,8 +275,8 @@ impl Handles {
             Kind::Consumer => b::RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE,
             Kind::Producer | Kind::Admin => 0,
         };
-        // SAFETY: `Client` is dropped, so no call is under way and no queue or topic is left; callbacks end with the
-        // instance, and only then what they point to is freed.
+        // SAFETY: `Client` is dropped, so no call is in progress and no queue or topic is left. Callbacks stop when the
+        // instance is destroyed, and their state is freed only afterwards.
         unsafe {
             b::rd_kafka_destroy_flags(self.rk.as_ptr(), flags);
             drop(Box::from_raw(self.shared));
@@ -322,7 +322,7 @@ impl Conf {
         if result == b::rd_kafka_conf_res_t::RD_KAFKA_CONF_OK as c_int {
             return Ok(());
         }
-        // The value is left out of our own words: it may be a password.
+        // The value is left out of this message, because it may be a password.
         Err(NativeError::new(
             code::INVALID_ARG,
             format!("property {name}: {}", errstr.text()),
@@ -337,7 +337,7 @@ impl Drop for Conf {
     }
 }
 
-/// A buffer for librdkafka's error texts.
+/// A buffer for librdkafka's error messages.
 pub(super) struct ErrStr([c_char; 512]);
 
 impl ErrStr {
@@ -359,7 +359,7 @@ impl ErrStr {
     }
 }
 
-/// librdkafka's log lines, on whichever of its threads they arise.
+/// Receives librdkafka's log lines, on any of its threads.
 unsafe extern "C" fn on_log(rk: *const b::rd_kafka_t, level: c_int, facility: *const c_char, line: *const c_char) {
     // SAFETY: the strings are valid during this call, and the name is part of `rk`; all are copied. `rk` is null for lines
     // from before the instance exists.
@@ -374,7 +374,7 @@ unsafe extern "C" fn on_log(rk: *const b::rd_kafka_t, level: c_int, facility: *c
     client_log::tell(level, &client, &facility, &line);
 }
 
-/// Errors that are not elements of a queue; all but fatal ones are information.
+/// Receives errors that are not delivered through a queue. All but fatal ones are informational.
 unsafe extern "C" fn on_error(rk: *mut b::rd_kafka_t, err: c_int, reason: *const c_char, opaque: *mut c_void) {
     // SAFETY: the handle, its name and `reason` are valid during this call and are copied. The opaque is the `Shared` of
     // this client, which is freed only after the instance.

@@ -1,7 +1,7 @@
 //! Reading queues in batches.
 //!
-//! Each assigned partition keeps its own librdkafka queue, not forwarded to a common one. So a partition whose tasks
-//! are full is simply not read: pausing it in librdkafka would throw away what was fetched and fetch it again.
+//! Each assigned partition has its own librdkafka queue, which is not forwarded to the common one. A partition whose
+//! task is full is simply not read. Pausing it in librdkafka would discard the fetched records and fetch them again.
 
 use std::ffi::{CStr, c_void};
 use std::ptr::{self, NonNull};
@@ -24,7 +24,7 @@ pub(crate) struct SignalledQueue {
 unsafe impl Send for SignalledQueue {}
 
 impl SignalledQueue {
-    /// The queue of one partition, cut off from the common consumer queue. Must be made before the partition is
+    /// Returns one partition's queue, detached from the common consumer queue. Call this before the partition is
     /// assigned, or records could still reach the common queue.
     pub(crate) fn of_partition(
         client: &Arc<Client>,
@@ -33,7 +33,7 @@ impl SignalledQueue {
         signal: Signal,
     ) -> Result<Self, NativeError> {
         let name = c_string(topic)?;
-        // SAFETY: the handle is alive and the name is copied; a null queue is refused below.
+        // SAFETY: the handle is alive and the name is copied; a null queue is rejected below.
         let queue = unsafe { b::rd_kafka_queue_get_partition(client.as_ptr(), name.as_ptr(), partition) };
         let queue = Self::new(client, queue, signal)?;
         // SAFETY: the queue is alive; a null destination ends forwarding.
@@ -41,9 +41,9 @@ impl SignalledQueue {
         Ok(queue)
     }
 
-    /// The common consumer queue: errors that concern no partition, statistics.
+    /// Returns the common consumer queue, which receives statistics and errors that concern no partition.
     pub(crate) fn of_consumer(client: &Arc<Client>, signal: Signal) -> Result<Self, NativeError> {
-        // SAFETY: the handle is alive; a null queue is refused below.
+        // SAFETY: the handle is alive; a null queue is rejected below.
         let queue = unsafe { b::rd_kafka_queue_get_consumer(client.as_ptr()) };
         Self::new(client, queue, signal)
     }
@@ -51,7 +51,7 @@ impl SignalledQueue {
     fn new(client: &Arc<Client>, queue: *mut b::rd_kafka_queue_t, signal: Signal) -> Result<Self, NativeError> {
         let queue = NonNull::new(queue).ok_or_else(|| NativeError::from_code(code::UNKNOWN_PARTITION))?;
         let signal = Arc::new(signal);
-        // SAFETY: the signal lives until after the callback was taken back in `drop`.
+        // SAFETY: the signal lives until `drop` has unregistered the callback.
         unsafe {
             let opaque = Arc::as_ptr(&signal).cast_mut().cast::<c_void>();
             b::rd_kafka_queue_cb_event_enable(queue.as_ptr(), Some(on_queue_event), opaque);
@@ -67,8 +67,8 @@ impl SignalledQueue {
         &self.signal
     }
 
-    /// Takes up to `max` messages without waiting, serving the client's callbacks on the way. librdkafka drops records
-    /// of an outdated assignment here.
+    /// Takes up to `max` messages without waiting, and serves the client's callbacks. librdkafka drops the records of
+    /// an outdated assignment here.
     pub(crate) fn take<'b>(&'b self, buffer: &'b mut MessageBuffer, max: usize) -> Messages<'b> {
         let max = max.min(buffer.0.len());
         // SAFETY: the queue is alive and the buffer has room for `max` pointers; messages put there are ours.
@@ -81,8 +81,8 @@ impl SignalledQueue {
 
 impl Drop for SignalledQueue {
     fn drop(&mut self) {
-        // SAFETY: librdkafka calls back under the queue's lock and takes it to change the callback, so afterwards
-        // nobody uses the signal any more. This is the only owner of the handle.
+        // SAFETY: librdkafka holds the queue's lock both to invoke the callback and to change it, so the signal is
+        // unused afterwards. This is the only owner of the handle.
         unsafe {
             b::rd_kafka_queue_cb_event_enable(self.queue.as_ptr(), None, ptr::null_mut());
             b::rd_kafka_queue_destroy(self.queue.as_ptr());
@@ -91,11 +91,11 @@ impl Drop for SignalledQueue {
 }
 
 unsafe extern "C" fn on_queue_event(_rk: *mut b::rd_kafka_t, opaque: *mut c_void) {
-    // SAFETY: the opaque is the signal of a living `SignalledQueue`.
+    // SAFETY: the opaque is the signal of a live `SignalledQueue`.
     unsafe { (*opaque.cast::<Signal>()).raise() }
 }
 
-/// Room for the message pointers of one batch, reused from call to call.
+/// A reusable buffer for the message pointers of one batch.
 pub(crate) struct MessageBuffer(Vec<*mut sys::Message>);
 
 // SAFETY: between calls the buffer holds no live message, only stale pointers that are never read.
@@ -107,7 +107,7 @@ impl MessageBuffer {
     }
 }
 
-/// Messages taken from a queue; given back to librdkafka when dropped. They refer to the client, so they borrow the queue.
+/// Messages taken from a queue and destroyed on drop. They refer to the client, so they borrow the queue.
 pub(crate) struct Messages<'b>(&'b [*mut sys::Message]);
 
 impl Messages<'_> {
@@ -152,9 +152,9 @@ impl<'m> MessageRef<'m> {
         self.0.offset
     }
 
-    /// librdkafka's text of an error message.
+    /// Returns librdkafka's description of an error message.
     pub(crate) fn error_text(&self) -> String {
-        // The payload of an error is its text. `rd_kafka_message_errstr` returns the same pointer without a length.
+        // An error's payload is its description. `rd_kafka_message_errstr` returns the same pointer without a length.
         let described = String::from_utf8_lossy(self.value().unwrap_or_default()).into_owned();
         if described.is_empty() {
             error::describe(self.0.err)
@@ -173,9 +173,9 @@ impl<'m> MessageRef<'m> {
         unsafe { bytes(self.0.payload, self.0.len) }
     }
 
-    /// Milliseconds since the Unix epoch; -1 when the broker sent none.
+    /// Returns the timestamp in milliseconds since the Unix epoch, or -1 if the broker sent none.
     pub(crate) fn timestamp_ms(&self) -> i64 {
-        // SAFETY: the message is alive; the type of timestamp is not asked for.
+        // SAFETY: the message is alive; the timestamp type is not requested.
         unsafe { b::rd_kafka_message_timestamp(self.as_ptr(), ptr::null_mut()) }
     }
 
@@ -193,7 +193,7 @@ impl<'m> MessageRef<'m> {
         unsafe { b::rd_kafka_message_leader_epoch(self.as_ptr()) }
     }
 
-    /// The headers in order; bytes that are not UTF-8 in a name are replaced, as Java does.
+    /// Returns the headers in order. Invalid UTF-8 in a name is replaced, as in Java.
     pub(crate) fn headers(&self) -> Headers<'m> {
         let mut headers = ptr::null_mut();
         // SAFETY: the message is alive. It parses its headers once and frees them with itself. Any error means that there
@@ -216,7 +216,7 @@ impl<'m> MessageRef<'m> {
     }
 }
 
-/// The bytes of a key or value; a null pointer is Kafka's null.
+/// Returns the bytes of a key or value. A null pointer is Kafka's null.
 ///
 /// # Safety
 /// `ptr` must be null or point to `len` bytes that live for `'m`.

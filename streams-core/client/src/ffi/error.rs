@@ -4,7 +4,7 @@ use std::ffi::{CStr, c_char, c_int};
 
 use super::sys::{self, b};
 
-/// librdkafka's error numbers that are looked at by name. Negative ones are made by the client, others by a broker.
+/// The librdkafka error codes that this crate checks for. Negative codes come from the client, others from a broker.
 #[doc(hidden)]
 pub mod code {
     use rdkafka::bindings::rd_kafka_resp_err_t as E;
@@ -72,7 +72,7 @@ pub mod code {
     pub const ELIGIBLE_LEADERS_NOT_AVAILABLE: i32 = E::RD_KAFKA_RESP_ERR_ELIGIBLE_LEADERS_NOT_AVAILABLE as i32;
     pub const THROTTLING_QUOTA_EXCEEDED: i32 = E::RD_KAFKA_RESP_ERR_THROTTLING_QUOTA_EXCEEDED as i32;
     pub const NOT_CONTROLLER: i32 = E::RD_KAFKA_RESP_ERR_NOT_CONTROLLER as i32;
-    /// The broker's own files are damaged.
+    /// The broker's log files are corrupt.
     pub const INVALID_MSG: i32 = E::RD_KAFKA_RESP_ERR_INVALID_MSG as i32;
     pub const UNSUPPORTED_COMPRESSION: i32 = E::RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE as i32;
     pub const MSG_SIZE_TOO_LARGE: i32 = E::RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE as i32;
@@ -107,7 +107,7 @@ pub mod code {
     pub const STALE_MEMBER_EPOCH: i32 = E::RD_KAFKA_RESP_ERR_STALE_MEMBER_EPOCH as i32;
 }
 
-/// What librdkafka said: the code, its text, and for transactional calls what may be done next.
+/// A librdkafka error: its code, its message and, for transactional calls, which calls may follow.
 #[derive(Clone, Debug)]
 #[doc(hidden)]
 pub struct NativeError {
@@ -135,7 +135,7 @@ impl NativeError {
     }
 }
 
-/// `Ok` for code 0.
+/// Returns `Ok` for code 0 and an error otherwise.
 pub(crate) fn check(code: c_int) -> Result<(), NativeError> {
     if code == code::NO_ERROR {
         Ok(())
@@ -144,7 +144,7 @@ pub(crate) fn check(code: c_int) -> Result<(), NativeError> {
     }
 }
 
-/// The symbolic name of a code, such as `_FENCED`.
+/// Returns the symbolic name of a code, such as `_FENCED`.
 #[doc(hidden)]
 pub fn name(code: i32) -> String {
     // SAFETY: the string is static, or for an unknown number a thread-local buffer that is valid until this thread's
@@ -152,13 +152,13 @@ pub fn name(code: i32) -> String {
     unsafe { text(sys::rd_kafka_err2name(code)) }
 }
 
-/// librdkafka's description of a code.
+/// Returns librdkafka's description of a code.
 pub(crate) fn describe(code: i32) -> String {
     // SAFETY: as in `name`.
     unsafe { text(sys::rd_kafka_err2str(code)) }
 }
 
-/// Copies a C string; null gives the empty string, invalid UTF-8 is replaced.
+/// Copies a C string. Null becomes the empty string, and invalid UTF-8 is replaced.
 ///
 /// # Safety
 /// `ptr` must be null or a NUL-terminated string that stays valid during the call.

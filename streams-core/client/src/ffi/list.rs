@@ -7,10 +7,10 @@ use super::client::Client;
 use super::error::{NativeError, code, text};
 use super::sys::{self, b};
 
-/// `RD_KAFKA_OFFSET_INVALID`: nobody has set it.
+/// `RD_KAFKA_OFFSET_INVALID`: the offset is not set.
 pub(crate) const OFFSET_INVALID: i64 = -1001;
 
-/// One element of a list: what goes in, or what came back.
+/// One list element, in a request or a response.
 #[derive(Clone, Debug)]
 pub(crate) struct ListEntry {
     pub(crate) topic: String,
@@ -61,8 +61,8 @@ impl PartitionList {
         if metadata.is_empty() {
             return Ok(());
         }
-        // SAFETY: the list frees its elements' metadata with librdkafka's allocator, so it must come from there; the
-        // new block has the length of the text, and `element` was just made by this list.
+        // SAFETY: the list frees its elements' metadata with librdkafka's allocator, so the block is allocated there.
+        // It has the length of the string, and this list just created `element`.
         unsafe {
             let copy = b::rd_kafka_mem_malloc(client.as_ptr(), metadata.len());
             if copy.is_null() {
@@ -101,7 +101,7 @@ impl PartitionList {
         self.0.as_ptr()
     }
 
-    /// Copies of all elements.
+    /// Returns copies of all elements.
     pub(crate) fn entries(&self) -> Vec<ListEntry> {
         // SAFETY: the list is alive during the call.
         unsafe { read_list(self.0.as_ptr()) }
@@ -155,7 +155,7 @@ pub(super) unsafe fn read_element(element: *const b::rd_kafka_topic_partition_t)
     }
 }
 
-/// A C string of a name; a NUL inside is refused.
+/// Converts a name to a C string. Fails if it contains a NUL.
 pub(super) fn c_string(name: &str) -> Result<CString, NativeError> {
     CString::new(name).map_err(|_| NativeError::new(code::INVALID_ARG, format!("{name:?} contains a NUL character")))
 }

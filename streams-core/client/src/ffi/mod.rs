@@ -1,13 +1,13 @@
-//! The only place with `unsafe`: owned, typed handles over librdkafka's C functions.
+//! The only module with `unsafe` code: owned, typed handles over librdkafka's C functions.
 //!
-//! Rules kept here, so that everything above is safe code:
-//! * every pointer has one owner whose `Drop` frees it, and everything made from a client keeps that client alive;
-//! * a borrowed pointer is copied at once or wrapped in a type that borrows its owner, and its SAFETY comment names that owner
-//!   as librdkafka's source has it, which is not always what its header promises;
+//! These rules let all other modules be safe code:
+//! * every pointer has one owner whose `Drop` frees it, and every object created from a client keeps that client alive;
+//! * a borrowed pointer is copied immediately or wrapped in a type that borrows its owner. Its SAFETY comment
+//!   identifies the owner according to librdkafka's source, which does not always match its header;
 //! * an error code is an `i32`, never librdkafka's enum: a broker may send a number that the enum does not have, and a
 //!   Rust enum with an unknown number is undefined behaviour (see [`sys`]);
 //! * callbacks only set flags or log, and never call back into librdkafka;
-//! * nothing waits without a bound.
+//! * every wait has a timeout.
 #![allow(unsafe_code)]
 
 pub(crate) mod admin;

@@ -44,7 +44,7 @@ impl Topic {
         }
     }
 
-    /// Hands one record to librdkafka, which copies it. `opaque` comes back in its delivery report.
+    /// Enqueues a copy of one record. `opaque` is returned in its delivery report.
     ///
     /// A timestamp of 0 means "now" in librdkafka's interface, so the first millisecond of 1970 is sent as 1.
     pub(crate) fn produce(&self, record: &OutRecord<'_>, opaque: u64) -> Result<(), NativeError> {
@@ -202,12 +202,13 @@ pub(crate) struct Batch {
 }
 
 impl Delivery<'_> {
-    /// Bytes of key and value.
+    /// Returns the size of the key and value in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         (self.record.0.key_len + self.record.0.len) as u64
     }
 
-    /// Tells the partitions of one producer apart without copying a name: it keeps one handle for each topic.
+    /// Returns a key that identifies the partition within one producer, without copying the topic name. This works
+    /// because a producer keeps one handle per topic.
     pub(crate) fn partition_key(&self) -> (usize, i32) {
         (self.record.0.rkt.addr(), self.partition)
     }
@@ -218,7 +219,7 @@ impl Delivery<'_> {
     }
 }
 
-/// The main queue of a producer: delivery reports as events, callbacks served on the way.
+/// A producer's main queue. Polling it returns delivery reports as events and serves callbacks.
 #[derive(Debug)]
 pub(crate) struct EventQueue {
     queue: NonNull<b::rd_kafka_queue_t>,
@@ -241,7 +242,8 @@ impl EventQueue {
         })
     }
 
-    /// Waits up to `timeout_ms` for an event; `None` when there was none, or only callbacks and statistics.
+    /// Waits up to `timeout_ms` for a delivery event. Returns `None` on timeout, or after only callbacks and
+    /// statistics.
     pub(crate) fn poll(&self, timeout_ms: i32) -> Option<DeliveryEvent<'_>> {
         // SAFETY: the queue is alive; the event is ours.
         let event = NonNull::new(unsafe { b::rd_kafka_queue_poll(self.queue.as_ptr(), timeout_ms) });
@@ -257,7 +259,7 @@ impl EventQueue {
         Some(event)
     }
 
-    /// Ends a `poll` that is waiting in another thread.
+    /// Interrupts a `poll` that is waiting in another thread.
     pub(crate) fn interrupt(&self) {
         // SAFETY: the queue is alive.
         unsafe { b::rd_kafka_queue_yield(self.queue.as_ptr()) }
@@ -271,8 +273,8 @@ impl Drop for EventQueue {
     }
 }
 
-/// An event with delivery reports. librdkafka counts its records as outstanding until it is dropped, so what is done
-/// with the reports before that has happened when a flush returns.
+/// An event with delivery reports. librdkafka counts its records as outstanding until it is dropped, so a flush returns
+/// only after the reports have been handled.
 pub(crate) struct DeliveryEvent<'q>(NonNull<b::rd_kafka_event_t>, PhantomData<&'q EventQueue>);
 
 impl DeliveryEvent<'_> {
@@ -337,7 +339,7 @@ impl Drop for DeliveryEvent<'_> {
     }
 }
 
-/// Who commits: the group and its member, as of the membership event applied last.
+/// The group and member that commit offsets, as of the last applied membership event.
 pub(crate) struct GroupMetadata(NonNull<b::rd_kafka_consumer_group_metadata_t>);
 
 impl GroupMetadata {
@@ -372,8 +374,8 @@ impl Drop for GroupMetadata {
     }
 }
 
-// Transactional calls block inside librdkafka and need another thread that serves the event queue. Each is bounded by
-// its timeout; -1 ("for ever") is never passed.
+// Transactional calls block inside librdkafka and need another thread to serve the event queue. Each is bounded by its
+// timeout; -1 (no timeout) is never passed.
 impl Client {
     pub(crate) fn init_transactions(&self, timeout_ms: i32) -> Result<(), NativeError> {
         // SAFETY: the handle is alive; the error is ours.
@@ -418,14 +420,14 @@ impl Client {
         check(unsafe { sys::rd_kafka_flush(self.as_ptr(), timeout_ms.max(0)) })
     }
 
-    /// Gives up every record that is queued or in flight, without waiting.
+    /// Discards every queued or in-flight record without waiting.
     pub(crate) fn purge(&self) -> Result<(), NativeError> {
         let flags = b::RD_KAFKA_PURGE_F_QUEUE | b::RD_KAFKA_PURGE_F_INFLIGHT | b::RD_KAFKA_PURGE_F_NON_BLOCKING;
         // SAFETY: the handle is alive.
         check(unsafe { sys::rd_kafka_purge(self.as_ptr(), flags) })
     }
 
-    /// How many records and requests are on their way.
+    /// Returns the number of records and requests in flight.
     pub(crate) fn outstanding(&self) -> usize {
         // SAFETY: the handle is alive.
         usize::try_from(unsafe { b::rd_kafka_outq_len(self.as_ptr()) }).unwrap_or(0)

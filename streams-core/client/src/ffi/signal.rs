@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
-/// A thread waits here until any of its queues has something.
+/// Lets a thread wait until any of its queues is non-empty.
 #[derive(Debug, Default)]
 pub(crate) struct Waker {
     state: Mutex<State>,
@@ -31,13 +31,13 @@ impl Waker {
         self.changed.notify_one();
     }
 
-    /// Ends the running wait, or else the next one.
+    /// Interrupts the current wait, or else the next one.
     pub(crate) fn interrupt(&self) {
         self.state.lock().unwrap_or_else(PoisonError::into_inner).interrupted = true;
         self.changed.notify_one();
     }
 
-    /// Waits until woken or interrupted, at most `timeout_ms`, and forgets what ended the wait.
+    /// Waits up to `timeout_ms` until woken or interrupted, then resets that state.
     pub(crate) fn wait(&self, timeout_ms: u64) -> Woken {
         let state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
         let waiting = |state: &mut State| !state.woken && !state.interrupted;
@@ -53,7 +53,7 @@ impl Waker {
     }
 }
 
-/// Says that one queue is not empty. Raised by librdkafka's threads when the queue goes from empty to not empty.
+/// A flag that librdkafka's threads raise when a queue goes from empty to non-empty.
 #[derive(Debug)]
 pub(crate) struct Signal {
     ready: AtomicBool,
@@ -62,7 +62,7 @@ pub(crate) struct Signal {
 
 impl Signal {
     pub(crate) fn new(waker: Arc<Waker>) -> Self {
-        // Ready from the start: the queue may have had elements before the signal was put in place.
+        // Initially raised, because the queue may have had elements before the signal was installed.
         Signal {
             ready: AtomicBool::new(true),
             waker,
@@ -74,12 +74,13 @@ impl Signal {
         self.waker.wake();
     }
 
-    /// Marks the queue as not empty without waking anybody: its reader stopped before the end.
+    /// Marks the queue as non-empty without waking a thread. Used when the reader stops before the end.
     pub(crate) fn keep(&self) {
         self.ready.store(true, Ordering::Release);
     }
 
-    /// Whether there is something to read; lowered *before* reading, so that no element is missed.
+    /// Returns whether the queue may have elements, and clears the flag. Call it *before* reading, so that no element
+    /// is missed.
     pub(crate) fn take(&self) -> bool {
         self.ready.load(Ordering::Relaxed) && self.ready.swap(false, Ordering::Acquire)
     }

@@ -44,7 +44,7 @@ pub(super) struct MetadataTopic {
     pub(super) err: c_int,
 }
 
-// The mirrors must have the layout of the originals, or the build stops.
+// Fail the build if the mirror types' layouts differ from the originals'.
 const _: () = {
     assert!(size_of::<Message>() == size_of::<b::rd_kafka_message_t>());
     assert!(std::mem::offset_of!(Message, offset) == std::mem::offset_of!(b::rd_kafka_message_t, offset));

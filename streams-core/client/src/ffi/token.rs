@@ -12,22 +12,22 @@ use super::list::c_string;
 use super::sys::{self, b};
 use crate::config::{OAuthBearerToken, OAuthBearerTokenCallback};
 
-/// Lets the configuration ask us for tokens.
+/// Registers the token refresh callback in the configuration.
 ///
 /// # Safety
-/// `conf` is alive, and the opaque that it is given points to a [`Shared`] that outlives the instance.
+/// `conf` must be alive, and its opaque must point to a [`Shared`] that outlives the instance.
 pub(super) unsafe fn ask_us(conf: *mut b::rd_kafka_conf_t) {
-    // SAFETY: the caller's promise; the callback has the signature that librdkafka asks for.
+    // SAFETY: the caller guarantees this; the callback has the signature that librdkafka expects.
     unsafe {
         b::rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf, Some(on_token));
         b::rd_kafka_conf_enable_sasl_queue(conf, 1);
     }
 }
 
-/// Lets the instance ask on its background thread.
+/// Makes the instance request tokens on its background thread.
 ///
 /// # Safety
-/// `rk` is alive.
+/// `rk` must be alive.
 pub(super) unsafe fn in_background(rk: *mut b::rd_kafka_t) -> Result<(), NativeError> {
     // SAFETY: the caller's promise; the error is ours.
     unsafe { super::error::take(b::rd_kafka_sasl_background_callbacks_enable(rk)) }
@@ -52,7 +52,7 @@ unsafe extern "C" fn on_token(rk: *mut b::rd_kafka_t, _config: *const c_char, op
     }
 }
 
-/// Asks the application. A panic of it must not run through librdkafka's frames.
+/// Calls the application's token callback. Catches panics, which must not unwind through librdkafka's frames.
 fn get(tokens: &OAuthBearerTokenCallback) -> Result<OAuthBearerToken, String> {
     match catch_unwind(AssertUnwindSafe(|| tokens.token())) {
         Ok(token) => token.map_err(|error| error.to_string()),
@@ -61,10 +61,10 @@ fn get(tokens: &OAuthBearerTokenCallback) -> Result<OAuthBearerToken, String> {
 }
 
 /// # Safety
-/// `rk` is alive.
+/// `rk` must be alive.
 unsafe fn set(rk: *mut b::rd_kafka_t, token: &OAuthBearerToken) -> Result<(), NativeError> {
     let nul = |_| NativeError::new(code::INVALID_ARG, "the token has a NUL character".to_owned());
-    // Not by `c_string`, whose error shows the text.
+    // Avoid `c_string`, whose error would reveal the token.
     let value = CString::new(token.value.as_str()).map_err(nul)?;
     let principal = c_string(&token.principal_name)?;
     let mut extensions = Vec::new();
@@ -74,7 +74,7 @@ unsafe fn set(rk: *mut b::rd_kafka_t, token: &OAuthBearerToken) -> Result<(), Na
     }
     let mut pointers: Vec<*const c_char> = extensions.iter().map(|text| text.as_ptr()).collect();
     let mut errstr = ErrStr::new();
-    // SAFETY: the caller's promise; all texts are alive during the call, which copies them.
+    // SAFETY: the caller guarantees the handle; all strings are alive during the call, which copies them.
     let result = unsafe {
         sys::rd_kafka_oauthbearer_set_token(
             rk,

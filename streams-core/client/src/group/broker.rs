@@ -20,7 +20,7 @@ use crate::membership::codec::transactions::{
     ListTransactionsRequest, ListedTransaction, WriteProbeRequest, WriteTxnMarkersRequest,
 };
 
-/// What is fetched at once to look at the heads of batches.
+/// The number of bytes per fetch when reading batch headers.
 const FETCH_BYTES: i32 = 4 << 20;
 
 const UNKNOWN_TOPIC: i16 = 3;
@@ -38,7 +38,7 @@ pub(super) struct Session {
 }
 
 impl Session {
-    /// To the first bootstrap server that answers.
+    /// Connects to the first bootstrap server that responds.
     pub(super) fn any(target: &GroupTarget) -> Result<Self, SessionError> {
         let mut last = SessionError::Retry("bootstrap.servers names no server".to_owned());
         for server in servers(&target.bootstrap) {
@@ -72,10 +72,11 @@ impl Session {
     }
 }
 
-/// The brokers, and the topics that are named. `operations` = what this client may do with them, too.
+/// Returns the brokers and the given topics. If `operations` is set, includes the operations that this client may
+/// perform.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time. What is wrong with a topic stands in its entry.
+/// [`MembershipError::Unreachable`] if no broker responds in time. A topic's error is reported in its entry.
 pub fn cluster_metadata(target: &GroupTarget, topics: &[&str], operations: bool) -> Result<Metadata, MembershipError> {
     repeat(target, || metadata_of(target, topics, operations))
 }
@@ -88,7 +89,7 @@ fn metadata_of(target: &GroupTarget, topics: &[&str], operations: bool) -> Resul
     Session::any(target)?.ask(&request, metadata::VERSION)
 }
 
-/// The id of each broker, and whether it has the topic: each hears from the controller in its own time.
+/// Returns each broker's id and whether it knows the topic. Metadata reaches the brokers at different times.
 #[doc(hidden)]
 pub fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i32, bool)>, MembershipError> {
     let request = MetadataRequest {
@@ -99,7 +100,7 @@ pub fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i3
         let told = Session::to(&address(&broker.host, broker.port), target)?.ask(&request, metadata::VERSION)?;
         match told.topics.first().map_or(UNKNOWN_TOPIC, |topic| topic.error_code) {
             0 => Ok((broker.id, true)),
-            // What is wrong with a name is told by the attempt to make it.
+            // An invalid name is reported by the attempt to create the topic.
             UNKNOWN_TOPIC | INVALID_TOPIC => Ok((broker.id, false)),
             code => Err(refused_topic(target, topic, code)),
         }
@@ -110,7 +111,7 @@ pub fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i3
     })
 }
 
-/// The requests and features of one broker.
+/// Returns the API versions and features that a broker supports.
 #[doc(hidden)]
 pub fn offers_of(target: &GroupTarget, broker: &Broker) -> Result<ApiVersionsResponse, MembershipError> {
     repeat(target, || {
@@ -118,8 +119,8 @@ pub fn offers_of(target: &GroupTarget, broker: &Broker) -> Result<ApiVersionsRes
     })
 }
 
-/// Whether this client has Read on the group. Listing ACLs takes a permission that applications do not have; a heartbeat of no
-/// member changes nothing, and any broker checks the permission before all else.
+/// Returns whether this client has Read on the group. Listing ACLs needs a permission that applications lack, so this
+/// sends a heartbeat for a nonexistent member. That changes nothing, and every broker checks the permission first.
 #[doc(hidden)]
 pub fn may_read_group(target: &GroupTarget) -> Result<bool, MembershipError> {
     let request = ClassicHeartbeatRequest {
@@ -131,7 +132,7 @@ pub fn may_read_group(target: &GroupTarget) -> Result<bool, MembershipError> {
     Ok(answer.error_code != GROUP_AUTHORIZATION_FAILED)
 }
 
-/// Whether this client has Write on a transactional id. A producer that uses the id notices nothing.
+/// Returns whether this client has Write on a transactional id. A producer that uses the id is unaffected.
 #[doc(hidden)]
 pub fn may_write_transactions(target: &GroupTarget, transactional_id: &str) -> Result<bool, MembershipError> {
     let request = WriteProbeRequest {
@@ -144,10 +145,12 @@ pub fn may_write_transactions(target: &GroupTarget, transactional_id: &str) -> R
     Ok(answer.error_code != TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
 }
 
-/// The transactions of all coordinators, each with the broker that has it; only those in one of these states, if any is named.
+/// Lists the transactions of all coordinators, each with its broker. If any states are given, lists only transactions
+/// in those states.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when a broker does not answer in time; brokers before Kafka 3.0 do not know the question.
+/// [`MembershipError::Unreachable`] if a broker does not respond in time. Brokers before Kafka 3.0 do not support the
+/// request.
 pub fn list_transactions(
     target: &GroupTarget,
     states: &[&str],
@@ -174,10 +177,11 @@ pub fn list_transactions(
     Ok(all)
 }
 
-/// What a coordinator has about transactions that it listed. Those that are gone meanwhile, or may not be looked at, are left out.
+/// Describes transactions that a coordinator listed. Omits those that no longer exist or that this client may not
+/// describe.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when it does not answer in time.
+/// [`MembershipError::Unreachable`] if the coordinator does not respond in time.
 pub fn describe_transactions(
     target: &GroupTarget,
     coordinator: &Broker,
@@ -191,10 +195,11 @@ pub fn describe_transactions(
     Ok(described)
 }
 
-/// The producers that a partition knows.
+/// Returns the active producers of a partition.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when its leader does not answer in time; a topic that is missing or may not be read.
+/// [`MembershipError::Unreachable`] if the leader does not respond in time. Also fails if the topic is missing or may
+/// not be read.
 pub fn producers_of(target: &GroupTarget, partition: &TopicPartition) -> Result<Vec<ActiveProducer>, MembershipError> {
     let request = DescribeProducersRequest {
         topics: vec![one(partition)],
@@ -210,10 +215,10 @@ pub fn producers_of(target: &GroupTarget, partition: &TopicPartition) -> Result<
     })
 }
 
-/// Ends the transaction of a producer in one partition by the marker of an abort, past the coordinator.
+/// Aborts a producer's transaction in one partition by writing an abort marker, bypassing the coordinator.
 ///
 /// # Errors
-/// As [`producers_of`]; it needs the permission Alter on the cluster.
+/// The same as for [`producers_of`]. Requires Alter on the cluster.
 pub fn write_abort_marker(
     target: &GroupTarget,
     partition: &TopicPartition,
@@ -237,11 +242,11 @@ pub fn write_abort_marker(
     })
 }
 
-/// Hands out the heads of the batches of a partition from an offset on, until `take` says that it is enough, the end is reached
-/// or the time is over. Answers whether it was enough or the end.
+/// Passes a partition's batch headers to `take`, starting at an offset, until `take` stops, the log ends or the time is
+/// up. Returns `false` if the time ran out.
 ///
 /// # Errors
-/// As [`producers_of`].
+/// The same as for [`producers_of`].
 pub fn batch_heads(
     target: &GroupTarget,
     partition: &TopicPartition,
@@ -283,7 +288,7 @@ pub fn batch_heads(
     })
 }
 
-/// Asks the broker that leads a partition, another one when it has moved.
+/// Sends a request to a partition's leader, following leader changes.
 fn on_leader<T>(
     target: &GroupTarget,
     partition: &TopicPartition,
@@ -320,7 +325,7 @@ fn refused(target: &GroupTarget, partition: &TopicPartition, code: i16) -> Faile
             code,
             broker_message: format!("there is no {partition}"),
         }),
-        // Moved, loading, without a leader for a moment: passes, or the time is over.
+        // The leader has moved, is loading or is being elected. Retry until the timeout.
         code => Failed::Retry(format!("{partition}: error {code}")),
     }
 }

@@ -13,17 +13,17 @@ use crate::membership::classic::{ClassicConfig, ClassicMember, ClassicStep, Coor
 use crate::membership::codec::classic::{HEARTBEAT_VERSION, JOIN_VERSIONS, LEAVE_VERSIONS, SYNC_VERSION};
 use crate::membership::{MembershipCommand, MembershipError, MembershipEvent};
 
-/// How much longer than the rebalance time-out an answer to a join may take, as in Java (`JOIN_GROUP_TIMEOUT_LAPSE`).
+/// How much longer than the rebalance timeout a join response may take, as in Java (`JOIN_GROUP_TIMEOUT_LAPSE`).
 const LAPSE: Duration = Duration::from_secs(5);
 
-/// Looks after the application's topics on behalf of the member that leads the group: makes internal ones that are missing,
-/// and says which tasks there are.
+/// Manages the application's topics for the group leader: creates missing internal topics and reports which tasks
+/// exist.
 pub trait InternalTopicManager: fmt::Debug + Send + Sync {
-    /// Looks at them, for `timeout_ms` at most.
+    /// Checks the topics, taking at most `timeout_ms`.
     fn look(&self, timeout_ms: u64) -> TopicsReport;
 
-    /// How many standby replicas the brokers' config for the group asks for (`streams.num.standby.replicas`); `None` = they do
-    /// not say it within `timeout_ms`.
+    /// Returns the number of standby replicas in the group's broker-side config (`streams.num.standby.replicas`), or
+    /// `None` if the brokers do not report it within `timeout_ms`.
     fn group_standbys(&self, timeout_ms: u64) -> Option<u32>;
 }
 
@@ -32,9 +32,10 @@ pub(super) struct Classic {
     member: ClassicMember,
     line: MemberConnection,
     topics: Arc<dyn InternalTopicManager>,
-    /// A join is held back until all members have joined, and a sync until the leader has shared the tasks out.
+    /// How long to wait for a delayed response. A join completes when all members have joined, and a sync when the
+    /// leader has assigned the tasks.
     patience: Duration,
-    /// Another protocol is to be tried.
+    /// Whether to try another protocol.
     yielded: bool,
 }
 
@@ -55,12 +56,12 @@ impl Classic {
         }
     }
 
-    /// Goes on for a stream thread behind the event number `assignment` of another protocol's member.
+    /// Takes over from another protocol's member, numbering events after `assignment`.
     pub(super) fn take_over(&mut self, assignment: u64) {
         self.member.take_over(assignment);
     }
 
-    /// The number of the newest event if the group may be one of another protocol, and that is why this one ended.
+    /// Returns the number of the latest event if this member stopped because the group may use another protocol.
     pub(super) fn yielded(&mut self) -> Option<u64> {
         std::mem::take(&mut self.yielded).then(|| self.member.assignment())
     }
@@ -106,7 +107,7 @@ impl Protocol for Classic {
             ClassicStep::Join(request) => {
                 match session.ask_patiently(&request, JOIN_VERSIONS, self.patience, goes_on)? {
                     Some(response) => Ok(self.member.on_joined(response, clock.now_ms())),
-                    // The next one needs a connection on which nothing is awaited.
+                    // The next request needs a connection without a pending response.
                     None => Ok(Coordination::FindAgain),
                 }
             }

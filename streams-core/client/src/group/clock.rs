@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-/// Milliseconds since the membership started; never goes back, and knows nothing of the wall clock.
+/// A monotonic clock in milliseconds since the membership started, independent of the wall clock.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Clock {
     start: Instant,

@@ -12,10 +12,10 @@ use crate::membership::codec::wire::WireError;
 use crate::membership::codec::{Request, decode_response, encode_request};
 use crate::security::{Exchange, LoginFailure, Security, Stream, StreamFailure, connect, log_in};
 
-/// Largest answer that is read. A group of 10,000 tasks with their endpoints stays below a tenth of it.
+/// The maximum response size. A group of 10,000 tasks with their endpoints needs less than a tenth of it.
 const MAX_RESPONSE_BYTES: usize = 64 * 1024 * 1024;
 
-/// Why a request has no answer. The connection is of no use afterwards.
+/// The reason a request got no response. The connection is unusable afterwards.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum ConnectionError {
     #[error("cannot connect to {server}: {source}")]
@@ -26,16 +26,17 @@ pub(super) enum ConnectionError {
     TooLarge { server: String, bytes: i64 },
     #[error("{server}: {source}")]
     Wire { server: String, source: WireError },
-    /// No token for a login.
+    /// No token was available for authentication.
     #[error("no token for the login to {server}: {reason}")]
     NoToken { server: String, reason: String },
-    /// One side refuses the other; trying again changes nothing.
+    /// One side rejected the other. Retrying does not help.
     #[error("{server}: {reason}")]
     Refused { server: String, reason: String },
 }
 
 impl ConnectionError {
-    /// Whether the other side hung up or said something that is not Kafka's: as one does that speaks otherwise.
+    /// Returns whether the peer disconnected or sent data that is not Kafka's protocol, which suggests a security
+    /// protocol mismatch.
     pub(super) fn may_be_a_misunderstanding(&self) -> bool {
         use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, InvalidData, UnexpectedEof};
         match self {
@@ -57,12 +58,12 @@ pub(super) struct Connection {
     security: Security,
     correlation_id: i32,
     timeout: Duration,
-    /// When to log in again; the broker closes the connection some time after that.
+    /// When to reauthenticate. The broker closes the connection some time after that.
     renew_at: Option<Deadline>,
 }
 
 impl Connection {
-    /// Connects to `server` (`host:port`) within `timeout`, encrypted if `security` says so. A login is still to be made.
+    /// Connects to `server` (`host:port`) within `timeout`, with TLS if `security` requires it. Does not authenticate.
     pub(super) fn open(
         server: &str,
         client_id: &str,
@@ -90,13 +91,15 @@ impl Connection {
         &self.server
     }
 
-    /// Logs in, if that is asked for; again on a connection whose login is about to end (KIP-368).
+    /// Authenticates if SASL is configured. Also reauthenticates a connection whose session is about to expire
+    /// (KIP-368).
     pub(super) fn log_in(&mut self) -> Result<(), ConnectionError> {
         let security = self.security.clone();
         let server = self.server.clone();
         match log_in(&security, self) {
             Ok(lifetime_ms) => {
-                // Java renews after 85 to 95 % of the time; the earliest leaves most room for a slow answer.
+                // Java reauthenticates after 85 to 95 % of the lifetime. The earliest leaves the most time for a slow
+                // response.
                 self.renew_at = lifetime_ms.map(|lifetime_ms| Deadline::after_ms(lifetime_ms / 20 * 17));
                 Ok(())
             }
@@ -106,19 +109,19 @@ impl Connection {
         }
     }
 
-    /// In how many milliseconds a new login is due; `None` = never.
+    /// Returns the milliseconds until reauthentication is due, or `None` if it never is.
     pub(super) fn renewal_due_ms(&self) -> Option<u64> {
         self.renew_at.map(Deadline::remaining_ms)
     }
 
-    /// Sends a request and reads its answer.
+    /// Sends a request and reads its response.
     pub(super) fn call<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, ConnectionError> {
         self.send(request, version)?;
         self.receive::<R>(version)
     }
 
-    /// As [`call`](Self::call), for an answer that the broker holds back, for `patience` at most. `goes_on` is asked while it
-    /// does; `None` = it said no, and the connection is of no use any more.
+    /// Like [`call`](Self::call), but waits up to `patience` for a response that the broker delays. Polls `goes_on`
+    /// while waiting and returns `None` if that returns `false`; the connection is then unusable.
     pub(super) fn call_patiently<R: Request>(
         &mut self,
         request: &R,
@@ -126,7 +129,7 @@ impl Connection {
         patience: Duration,
         mut goes_on: impl FnMut() -> bool,
     ) -> Result<Option<R::Response>, ConnectionError> {
-        /// How late a no is heard.
+        /// The interval at which `goes_on` is polled.
         const SLICE: Duration = Duration::from_millis(20);
         self.send(request, version)?;
         let end = after(patience);
@@ -180,7 +183,7 @@ impl Connection {
     fn failed(&self, source: io::Error) -> ConnectionError {
         let server = self.server.clone();
         match source.kind() {
-            // The stream's word for a refusal by TLS.
+            // The stream reports a TLS rejection with this kind.
             io::ErrorKind::PermissionDenied => ConnectionError::Refused {
                 server,
                 reason: source.to_string(),

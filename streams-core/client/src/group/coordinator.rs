@@ -12,7 +12,8 @@ const API_VERSIONS: i16 = 3;
 const UNSUPPORTED_VERSION: i16 = 35;
 const GROUP_AUTHORIZATION_FAILED: i16 = 30;
 
-/// Finds the coordinator through the first bootstrap server that answers, and connects to it; with what it offers.
+/// Finds the coordinator through the first bootstrap server that responds. Returns a connection to it and its API
+/// versions.
 pub(super) fn coordinator_of(target: &GroupTarget) -> Result<(Connection, ApiVersionsResponse), SessionError> {
     let mut last = SessionError::Retry("bootstrap.servers names no server".to_owned());
     for server in servers(&target.bootstrap) {
@@ -34,14 +35,14 @@ fn through(server: &str, target: &GroupTarget) -> Result<(Connection, ApiVersion
     let found = found.map_err(|error| SessionError::of_first(error, server, target))?;
     let coordinator = usable(found, target)?;
     let coordinator = address(&coordinator.host, coordinator.port);
-    // The usual case of a small cluster: the server asked is the coordinator.
+    // In a small cluster, the bootstrap server is often the coordinator itself.
     if coordinator == connection.server() {
         return Ok((connection, offers));
     }
     connect(&coordinator, target)
 }
 
-/// The highest version of a request that both sides know, of those from the first to the second.
+/// Returns the highest version of a request, within the given range, that the broker supports.
 pub(super) fn version_of<R: Request>(
     offers: &ApiVersionsResponse,
     (lowest, highest): (i16, i16),
@@ -56,7 +57,7 @@ pub(super) fn version_of<R: Request>(
     })
 }
 
-/// The servers of a bootstrap list, with the listener prefix that Java also takes off.
+/// Splits a bootstrap list into servers and strips listener prefixes, as Java does.
 pub(super) fn servers(bootstrap: &str) -> Vec<String> {
     let servers = bootstrap
         .split(',')
@@ -72,7 +73,8 @@ pub(super) fn address(host: &str, port: i32) -> String {
     }
 }
 
-/// Connects, asks for the versions and logs in. A broker that does not know our version of that question answers 35.
+/// Connects, requests the API versions and authenticates. A broker that does not support our `ApiVersions` version
+/// returns error 35.
 pub(super) fn connect(server: &str, target: &GroupTarget) -> Result<(Connection, ApiVersionsResponse), SessionError> {
     let greet = || {
         let mut connection = Connection::open(server, &target.client_id, target.request_timeout(), &target.security)?;
@@ -96,7 +98,7 @@ pub(super) fn connect(server: &str, target: &GroupTarget) -> Result<(Connection,
 }
 
 fn usable(found: Vec<Coordinator>, target: &GroupTarget) -> Result<Coordinator, SessionError> {
-    // An answer of version 3 is about the one group that was asked for, and names none.
+    // A version 3 response concerns the one requested group and has no key.
     let ours = |coordinator: &Coordinator| coordinator.key.is_empty() || coordinator.key == target.group_id;
     let coordinator = found.into_iter().find(ours);
     let Some(coordinator) = coordinator else {
@@ -114,7 +116,7 @@ fn usable(found: Vec<Coordinator>, target: &GroupTarget) -> Result<Coordinator, 
                 broker_message,
             }))
         }
-        // 15 for the first moments of a cluster, whose offsets topic is being made.
+        // A new cluster returns error 15 while its offsets topic is being created.
         code => Err(SessionError::Retry(format!(
             "there is no coordinator now (error {code}) {broker_message}"
         ))),

@@ -14,7 +14,7 @@ use crate::membership::codec::describe_consumer::{self, ConsumerGroupState, Desc
 use crate::membership::codec::offset_commit::{self, CommitPartition, CommitTopic, OffsetCommitRequest};
 use crate::membership::codec::offset_fetch::{self, FetchTopic, FetchedPartition, OffsetFetchRequest};
 
-/// Epoch and member id of who is no member.
+/// The member epoch and member id of a non-member.
 const NO_MEMBER: (i32, &str) = (-1, "");
 
 const UNKNOWN_TOPIC: i16 = 3;
@@ -30,19 +30,19 @@ pub struct CommittedOffsets {
     pub undecided: Vec<TopicPartition>,
 }
 
-/// What became of a request that a group with members refuses.
+/// The outcome of a request that only succeeds for an empty group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EmptyGroupOutcome {
-    /// It is done.
+    /// The request succeeded.
     Done,
     /// The group has members.
     HasMembers,
 }
 
-/// The group as one of the classic protocol; its state is `Dead` when there is none.
+/// Describes the group as a classic group. Its state is `Dead` if it does not exist.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time, and what the coordinator refuses.
+/// [`MembershipError::Unreachable`] if no broker responds in time, or the coordinator's error.
 pub fn describe_classic_group(target: &GroupTarget) -> Result<ClassicGroup, MembershipError> {
     let request = DescribeClassicRequest {
         group_id: target.group_id.clone(),
@@ -57,10 +57,11 @@ pub fn describe_classic_group(target: &GroupTarget) -> Result<ClassicGroup, Memb
     })
 }
 
-/// The group as one of the consumer protocol (KIP-848); `None` = there is none, or the brokers have no such groups.
+/// Describes the group as a consumer group (KIP-848). Returns `None` if there is no such group or the brokers do not
+/// support the protocol.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time, and what the coordinator refuses.
+/// [`MembershipError::Unreachable`] if no broker responds in time, or the coordinator's error.
 pub fn describe_consumer_group(target: &GroupTarget) -> Result<Option<ConsumerGroupState>, MembershipError> {
     let request = DescribeConsumerRequest {
         group_id: target.group_id.clone(),
@@ -77,18 +78,18 @@ pub fn describe_consumer_group(target: &GroupTarget) -> Result<Option<ConsumerGr
             .ok_or_else(|| no_answer("ConsumerGroupDescribe"))?;
         match group.error_code {
             0 => Ok(Some(group)),
-            // No such group, or one of another type; or brokers on which the protocol is switched off.
+            // The group does not exist or has another type, or the protocol is disabled on the brokers.
             69 | 35 => Ok(None),
             code => Err(refusal(target, code, group.error_message)),
         }
     })
 }
 
-/// The committed offsets of the group, with their metadata: all (of topics that this client may describe), or those of the
-/// given partitions.
+/// Returns the group's committed offsets and their metadata, for the given partitions or for all topics that this
+/// client may describe.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time, and what the coordinator refuses.
+/// [`MembershipError::Unreachable`] if no broker responds in time, or the coordinator's error.
 pub fn committed_offsets(
     target: &GroupTarget,
     partitions: Option<&[TopicPartition]>,
@@ -108,7 +109,8 @@ pub fn committed_offsets(
     fetch_offsets(target, &request)
 }
 
-/// All offsets of a group that may be running: where a transaction is open, the one before it. To look at, never to go on from.
+/// Returns all offsets of a group that may be running. Where a transaction is open, returns the offset before it. Use
+/// the result only for display, never to resume processing.
 #[doc(hidden)]
 pub fn offsets_so_far(target: &GroupTarget) -> Result<Vec<GroupOffset>, MembershipError> {
     let request = OffsetFetchRequest {
@@ -154,10 +156,10 @@ impl CommittedOffsets {
     }
 }
 
-/// Deletes the group and its offsets. A group that is not there is deleted.
+/// Deletes the group and its offsets. Succeeds if the group does not exist.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time, and what the coordinator refuses.
+/// [`MembershipError::Unreachable`] if no broker responds in time, or the coordinator's error.
 pub fn delete_group(target: &GroupTarget) -> Result<EmptyGroupOutcome, MembershipError> {
     let request = DeleteGroupsRequest {
         group_id: target.group_id.clone(),
@@ -166,7 +168,7 @@ pub fn delete_group(target: &GroupTarget) -> Result<EmptyGroupOutcome, Membershi
         let groups = Session::open(target, SessionProtocol::OfGroups)?.ask(&request, delete_groups::VERSION)?;
         let group = groups.into_iter().next().ok_or_else(|| no_answer("DeleteGroups"))?;
         match group.error_code {
-            // Done; there is none.
+            // Deleted, or no such group.
             0 | 69 => Ok(EmptyGroupOutcome::Done),
             68 => Ok(EmptyGroupOutcome::HasMembers),
             30 => Err(Failed::Fatal(MembershipError::GroupDeletion {
@@ -177,11 +179,11 @@ pub fn delete_group(target: &GroupTarget) -> Result<EmptyGroupOutcome, Membershi
     })
 }
 
-/// Commits offsets for a group without members, as a new group of the classic protocol if there is none.
+/// Commits offsets for an empty group. Creates a classic group if none exists.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time, and what the coordinator refuses. Part of the offsets may
-/// be committed then.
+/// [`MembershipError::Unreachable`] if no broker responds in time, or the coordinator's error. Some offsets may have
+/// been committed.
 pub fn set_offsets(target: &GroupTarget, offsets: &[GroupOffset]) -> Result<EmptyGroupOutcome, MembershipError> {
     let topics = by_topic(offsets, |offset| {
         let commit = CommitPartition {
@@ -238,7 +240,7 @@ pub(super) fn refused_topic(target: &GroupTarget, topic: &str, code: i16) -> Fai
     }
     let said = format!("{} ({code}) for topic {topic}", name(code.into()));
     match code {
-        // It was made just now, and this broker does not know of it yet.
+        // The topic was just created, and this broker does not know it yet.
         UNKNOWN_TOPIC => Failed::Retry(said),
         code => refusal(target, code, Some(said)),
     }

@@ -13,9 +13,9 @@ use crate::query::GroupContact;
 #[derive(Debug)]
 pub(super) struct Mailbox {
     clock: Clock,
-    /// When the stream thread looped last. Not part of the identity of commits, so it may be shared.
+    /// The time of the stream thread's last loop iteration. It is not part of a commit's identity, so it may be shared.
     alive_at_ms: AtomicI64,
-    /// When the coordinator answered last.
+    /// The time of the coordinator's last response.
     answered_at_ms: AtomicI64,
     state: Mutex<State>,
     changed: Condvar,
@@ -24,14 +24,14 @@ pub(super) struct Mailbox {
 #[derive(Debug, Default)]
 struct State {
     owned: Option<MembershipCommand>,
-    /// Told with the next heartbeat; no reason for one.
+    /// Sent with the next heartbeat, without triggering one.
     offsets: Option<MembershipCommand>,
     heartbeat_now: Option<MembershipCommand>,
     leave: Option<MembershipCommand>,
     rejoin: Option<MembershipCommand>,
-    /// An offset commit that is to be made, with its number.
+    /// A pending offset commit and its sequence number.
     commit: Option<(u64, OffsetCommitRequest)>,
-    /// The end of the last one that was made.
+    /// The result of the last offset commit.
     committed: Option<(u64, Result<Vec<CommittedTopic>, OffsetCommitFailure>)>,
     commits: u64,
     /// The stream thread has dropped its end.
@@ -40,7 +40,7 @@ struct State {
     ended: bool,
 }
 
-/// What queries know of a member's heartbeats.
+/// The heartbeat status that queries can read.
 #[derive(Debug)]
 pub(super) struct Contact {
     pub(super) mailbox: Arc<Mailbox>,
@@ -115,11 +115,11 @@ impl Mailbox {
         self.changed.notify_all();
     }
 
-    /// The waiting commands, sign of life first; `None` when the stream thread has dropped its end.
+    /// Takes the pending commands, with `Alive` first. Returns `None` if the stream thread has dropped its end.
     pub(super) fn take(&self) -> Option<Vec<MembershipCommand>> {
         let at_ms = self.alive_at_ms.load(Ordering::Relaxed);
         let mut state = self.lock();
-        // A leave that was commanded is carried out even when the sender is gone by now.
+        // A requested leave is executed even if the sender has since been dropped.
         let leave = state.leave.take();
         if state.closed && leave.is_none() {
             return None;
@@ -138,7 +138,7 @@ impl Mailbox {
         )
     }
 
-    /// Lets the heartbeat thread make an offset commit and waits for its end, for `timeout` at most.
+    /// Passes an offset commit to the heartbeat thread and waits up to `timeout` for the result.
     pub(super) fn commit(
         &self,
         request: OffsetCommitRequest,
@@ -167,12 +167,13 @@ impl Mailbox {
         }
     }
 
-    /// The offset commit that is to be made now.
+    /// Takes the pending offset commit.
     pub(super) fn take_commit(&self) -> Option<(u64, OffsetCommitRequest)> {
         self.lock().commit.take()
     }
 
-    /// How an offset commit ended. Nobody may wait for it any more; then a newer one has another number.
+    /// Stores the result of an offset commit. If the caller has stopped waiting, the number keeps a newer commit from
+    /// taking this result.
     pub(super) fn put_committed(&self, number: u64, result: Result<Vec<CommittedTopic>, OffsetCommitFailure>) {
         let mut state = self.lock();
         if state.commits == number {
@@ -181,7 +182,7 @@ impl Mailbox {
         self.changed.notify_all();
     }
 
-    /// Waits until `until_ms` or until there is something to take.
+    /// Waits until `until_ms` or until a command or commit is pending.
     pub(super) fn wait_call(&self, until_ms: i64) {
         let timeout = u64::try_from(until_ms - self.clock.now_ms()).unwrap_or(0);
         drop(
@@ -190,7 +191,7 @@ impl Mailbox {
         );
     }
 
-    /// Waits until the heartbeat thread has ended; says whether it has.
+    /// Waits up to `timeout` for the heartbeat thread to exit. Returns whether it has.
     pub(super) fn wait_ended(&self, timeout: Duration) -> bool {
         let waited = self
             .changed
@@ -198,7 +199,7 @@ impl Mailbox {
         waited.unwrap_or_else(PoisonError::into_inner).0.ended
     }
 
-    /// The state is whole after a panic too: each change is one assignment.
+    /// Ignores poisoning: each change is a single assignment, so the state is consistent after a panic.
     fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }

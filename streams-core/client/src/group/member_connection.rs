@@ -21,7 +21,7 @@ impl MemberConnection {
         }
     }
 
-    /// The same way for another protocol.
+    /// Returns a connection to the same group for another protocol.
     pub(super) fn speaking(self, speaks: SessionProtocol) -> Self {
         Self::new(self.target, speaks)
     }
@@ -33,12 +33,12 @@ impl MemberConnection {
         }
     }
 
-    /// Whoever needs a connection next looks for the coordinator anew.
+    /// Closes the connection. The next request rediscovers the coordinator.
     pub(super) fn hang_up(&mut self) {
         self.session = None;
     }
 
-    /// Commits offsets with the identity that the request carries. For the membership a failure makes no difference.
+    /// Commits offsets with the identity in the request. A failure does not affect the membership.
     pub(super) fn commit_offsets(
         &mut self,
         request: &OffsetCommitRequest,
@@ -52,18 +52,18 @@ impl MemberConnection {
         result
     }
 
-    /// In how many milliseconds [`renew`](Self::renew) is due; `None` = never.
+    /// Returns the milliseconds until [`renew`](Self::renew) is due, or `None` if it never is.
     pub(super) fn renewal_due_ms(&self) -> Option<u64> {
         self.session.as_ref().and_then(Session::renewal_due_ms)
     }
 
-    /// Logs in again, before the broker ends the login.
+    /// Reauthenticates before the SASL session expires.
     pub(super) fn renew(&mut self) -> Result<(), SessionError> {
         self.session.as_mut().map_or(Ok(()), Session::renew)
     }
 }
 
-/// Whether an offset commit showed that the connection is of no use, or that another broker leads the group.
+/// Returns whether an offset commit showed that the connection is unusable or the coordinator has moved.
 fn is_lost(result: &Result<Vec<CommittedTopic>, OffsetCommitFailure>) -> bool {
     match result {
         Ok(topics) => {

@@ -63,13 +63,14 @@ pub use self::transaction::TransactionWatch;
 #[doc(hidden)]
 pub use self::{EmptyGroupOutcome as WhenEmpty, InternalTopicManager as TopicKeeper};
 
-/// Events that may wait for a stream thread. One that does not read so many has long lost its tasks: its membership ends.
+/// The capacity of a stream thread's event queue. A thread that falls this far behind has long since lost its tasks, so
+/// its membership ends.
 const EVENT_QUEUE_LIMIT: usize = 1024;
 
-/// A group and the way to it.
+/// A group and the settings for connecting to it.
 #[derive(Clone, Debug)]
 pub struct GroupTarget {
-    /// `bootstrap.servers`: `host:port`, several separated by commas.
+    /// `bootstrap.servers`: a comma-separated list of `host:port`.
     pub bootstrap: String,
     /// `application.id`.
     pub group_id: String,
@@ -77,12 +78,12 @@ pub struct GroupTarget {
     pub client_id: String,
     /// How the connections are secured.
     pub security: Security,
-    /// `request.timeout.ms`: bound of one connection attempt and of one request, milliseconds.
+    /// `request.timeout.ms`: the timeout of one connection attempt or request, in milliseconds.
     pub request_timeout_ms: u64,
 }
 
 impl GroupTarget {
-    /// Plain text, ten seconds a request, the group's id as client id.
+    /// Creates a target that uses plaintext, a ten-second request timeout and the group id as the client id.
     pub fn new(bootstrap: impl Into<String>, group_id: impl Into<String>) -> Self {
         let group_id = group_id.into();
         Self {
@@ -99,7 +100,7 @@ impl GroupTarget {
     }
 
     /// # Errors
-    /// [`MembershipError::Setting`] for what this connection cannot do.
+    /// [`MembershipError::Setting`] for a setting that this connection does not support.
     fn check(&self) -> Result<(), MembershipError> {
         if coordinator::servers(&self.bootstrap).is_empty() {
             let reason = "it names no server; give host:port, several separated by commas".to_owned();
@@ -113,10 +114,10 @@ impl GroupTarget {
     }
 }
 
-/// All that a member needs to know.
+/// The configuration of a group member.
 #[derive(Clone, Debug)]
 pub struct MembershipConfig {
-    /// The group and the way to it.
+    /// The group and the settings for connecting to it.
     pub target: GroupTarget,
     /// Member id of the stream thread. Reuse it after a crash only under exactly-once, where the transactional id fences.
     pub member_id: String,
@@ -140,15 +141,15 @@ pub struct MembershipConfig {
     pub topology: GroupTopology,
     /// `group.protocol`.
     pub protocol: GroupProtocol,
-    /// What a classic group needs besides; without it there is none.
+    /// The additional settings for a classic group. Without them, the classic protocol cannot be used.
     pub classic: Option<ClassicMembership>,
 }
 
-/// What a member of a classic group needs besides.
+/// The additional settings of a classic group's member.
 #[derive(Clone, Debug)]
 pub struct ClassicMembership {
-    /// Static identity of the stream thread where `instance_id` names none: kept with the state, so that a restart has its
-    /// tasks back at once. A member that is closed leaves all the same.
+    /// The stream thread's static identity if `instance_id` is not set. It is stored with the state, so a restarted
+    /// thread gets its tasks back immediately. A member that is closed still leaves the group.
     pub identity: String,
     /// `session.timeout.ms`.
     pub session_timeout_ms: i32,
@@ -156,16 +157,16 @@ pub struct ClassicMembership {
     pub heartbeat_interval_ms: i64,
     /// `num.standby.replicas`.
     pub standby_replicas: usize,
-    /// Looks after the topics where this member leads the group.
+    /// Manages the topics while this member is the group leader.
     pub topics: Arc<dyn InternalTopicManager>,
 }
 
-/// `max.poll.interval.ms` when nothing else is said (Java's default), milliseconds.
+/// The default `max.poll.interval.ms`, as in Java.
 const DEFAULT_MAX_POLL_INTERVAL_MS: i32 = 300_000;
 
 impl MembershipConfig {
-    /// A member of a streams group with Java's defaults: five minutes for both time-outs, the coordinator's heartbeat
-    /// interval, no rack, tags or endpoint.
+    /// Creates the configuration of a streams group member with Java's defaults: five minutes for both timeouts, the
+    /// coordinator's heartbeat interval, and no rack, tags or endpoint.
     pub fn new(
         target: GroupTarget,
         member_id: impl Into<String>,
@@ -260,15 +261,15 @@ impl MembershipConfig {
 pub struct StreamsMembership;
 
 impl StreamsMembership {
-    /// Joins the group and keeps the membership, on a thread of its own, until the command to leave or until the
-    /// [`CommandSender`] is dropped. Dropping sends no leave: to the group that looks like a crash, and the member's tasks
-    /// wait for it until the session time-out.
+    /// Joins the group and maintains the membership on a dedicated thread, until it is told to leave or the
+    /// [`CommandSender`] is dropped. Dropping does not leave the group: it looks like a crash, and the member's tasks
+    /// are not reassigned until the session times out.
     ///
-    /// A closed channel of events means that membership is over, as after
-    /// [`Fatal`](MembershipEvent::Fatal) and [`Left`](MembershipEvent::Left).
+    /// A closed event channel means that the membership has ended, as after [`Fatal`](MembershipEvent::Fatal) and
+    /// [`Left`](MembershipEvent::Left).
     ///
     /// # Errors
-    /// [`MembershipError::Setting`] and [`MembershipError::TopologyNotDescribable`]; what the brokers refuse comes as event.
+    /// [`MembershipError::Setting`] or [`MembershipError::TopologyNotDescribable`]. Broker errors arrive as events.
     pub fn start(config: MembershipConfig) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
         config.target.check()?;
         let clock = Clock::start();
@@ -280,14 +281,14 @@ impl StreamsMembership {
     }
 }
 
-/// The stream thread's way to its membership. Sending never blocks.
+/// The stream thread's handle to its membership. Sending never blocks.
 #[derive(Debug)]
 pub struct CommandSender {
     mailbox: Arc<Mailbox>,
 }
 
 impl CommandSender {
-    /// Hands over a command. Only the newest `Owned` counts; `Alive` means now, whatever time it names.
+    /// Sends a command. Only the latest `Owned` takes effect. `Alive` uses the current time and ignores its timestamp.
     pub fn send(&self, command: MembershipCommand) {
         match command {
             MembershipCommand::Alive { .. } => self.alive(),
@@ -295,7 +296,8 @@ impl CommandSender {
         }
     }
 
-    /// Assignment number `assignment` is applied: these tasks are owned, all others committed and released.
+    /// Reports that assignment number `assignment` is applied: these tasks are owned, and all others are committed and
+    /// released.
     pub fn owned(&self, assignment: u64, active: Vec<TaskId>, standby: Vec<TaskId>) {
         self.send(MembershipCommand::Owned {
             assignment,
@@ -304,7 +306,7 @@ impl CommandSender {
         });
     }
 
-    /// Commits offsets on this membership's connection, from any thread.
+    /// Returns a handle that commits offsets on this membership's connection from any thread.
     #[must_use]
     pub fn offsets(&self) -> OffsetCommitter {
         OffsetCommitter {
@@ -312,12 +314,13 @@ impl CommandSender {
         }
     }
 
-    /// The stream thread has looped. Cheap: one store to memory, to be called in every loop.
+    /// Reports that the stream thread is alive. This is a single atomic store; call it in every loop iteration.
     pub fn alive(&self) {
         self.mailbox.stamp_alive();
     }
 
-    /// Tells from any thread whether the group has answered within a session of this length, milliseconds.
+    /// Returns a handle with which any thread can check whether the coordinator has responded within
+    /// `session_timeout_ms`.
     #[doc(hidden)]
     pub fn contact(&self, session_timeout_ms: i32) -> Box<dyn crate::query::GroupContact> {
         Box::new(mailbox::Contact {
@@ -326,37 +329,38 @@ impl CommandSender {
         })
     }
 
-    /// Leaves the group and waits until that is done, for `timeout` at most. Says whether it was done in time; the thread
-    /// goes on trying in its own bounds otherwise.
+    /// Leaves the group, waiting up to `timeout`. Returns whether that completed in time. If not, the heartbeat thread
+    /// keeps trying until its own timeouts expire.
     pub fn leave(&self, shutdown_application: bool, timeout: Duration) -> bool {
         self.send(MembershipCommand::Leave { shutdown_application });
         self.mailbox.wait_ended(timeout)
     }
 }
 
-/// Why an OffsetCommit has no answer.
+/// The reason an `OffsetCommit` request got no response.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OffsetCommitFailure {
     /// It was not sent.
     #[error("the offset commit was not sent: {0}")]
     NotSent(String),
-    /// It was sent, and whether it was carried out is not known; it may still be.
+    /// It was sent, but its outcome is unknown. It may still take effect.
     #[error("it is not known whether the offset commit was carried out: {0}")]
     Unknown(String),
 }
 
-/// Commits offsets on the connection of a membership, between its heartbeats. librdkafka can't do it for a member of a
-/// streams group: it knows no such membership and is refused.
+/// Commits offsets on a membership's connection, between heartbeats. librdkafka cannot do this for a streams group
+/// member: it does not know the membership, so the coordinator rejects its commits.
 #[derive(Clone, Debug)]
 pub struct OffsetCommitter {
     mailbox: Arc<Mailbox>,
 }
 
 impl OffsetCommitter {
-    /// Commits, and waits for the answer for `timeout` at most: the error code of each partition. One call at a time.
+    /// Commits offsets and waits up to `timeout` for the response. Returns each partition's error code. Calls must not
+    /// overlap.
     ///
     /// # Errors
-    /// [`OffsetCommitFailure`] when there is no answer.
+    /// [`OffsetCommitFailure`] if no response arrives.
     pub fn commit(
         &self,
         request: OffsetCommitRequest,

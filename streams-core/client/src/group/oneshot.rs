@@ -12,10 +12,10 @@ use crate::membership::codec::consumer_heartbeat::ConsumerHeartbeatRequest;
 use crate::membership::codec::describe::{DescribeRequest, DescribedGroup};
 use crate::membership::codec::heartbeat::{HeartbeatRequest, LEAVE_EPOCH};
 
-/// Between two tries.
+/// The pause between attempts.
 const PAUSE: Duration = Duration::from_millis(200);
 
-/// How a try ended that did not succeed.
+/// The failure of one attempt.
 pub(super) enum Failed {
     Retry(String),
     Fatal(MembershipError),
@@ -30,10 +30,10 @@ impl From<SessionError> for Failed {
     }
 }
 
-/// Asks the coordinator what it has stored about the group, for `request_timeout_ms` altogether.
+/// Requests the group's description from the coordinator, taking at most `request_timeout_ms` in total.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time, and what the coordinator refuses.
+/// [`MembershipError::Unreachable`] if no broker responds in time, or the coordinator's error.
 pub fn describe_group(target: &GroupTarget) -> Result<DescribedGroup, MembershipError> {
     let request = DescribeRequest {
         group_id: target.group_id.clone(),
@@ -47,11 +47,11 @@ pub fn describe_group(target: &GroupTarget) -> Result<DescribedGroup, Membership
     })
 }
 
-/// Removes a member that will not come back: the identity of a stream thread that the process no longer has. Until then,
-/// or until its session times out, its tasks wait for it. A member or group that is not there is no error.
+/// Removes a stale member, whose stream thread no longer exists in the process. Otherwise its tasks are not reassigned
+/// until its session times out. Succeeds if the member or group does not exist.
 ///
 /// # Errors
-/// [`MembershipError::Unreachable`] when nobody answers in time, and what the coordinator refuses.
+/// [`MembershipError::Unreachable`] if no broker responds in time, or the coordinator's error.
 pub fn leave_surplus(target: &GroupTarget, member_id: &str) -> Result<(), MembershipError> {
     let request = HeartbeatRequest {
         group_id: target.group_id.clone(),
@@ -71,10 +71,10 @@ pub fn leave_surplus(target: &GroupTarget, member_id: &str) -> Result<(), Member
     })
 }
 
-/// As [`leave_surplus`], for a member of a KIP-848 consumer group.
+/// Like [`leave_surplus`], for a member of a KIP-848 consumer group.
 ///
 /// # Errors
-/// As there.
+/// The same as for `leave_surplus`.
 pub fn leave_consumer(target: &GroupTarget, member_id: &str) -> Result<(), MembershipError> {
     target.check()?;
     let request = ConsumerHeartbeatRequest {
@@ -93,10 +93,10 @@ pub fn leave_consumer(target: &GroupTarget, member_id: &str) -> Result<(), Membe
     })
 }
 
-/// As [`leave_surplus`], for a member of a classic group, by its static identity.
+/// Like [`leave_surplus`], for a member of a classic group, identified by its instance id.
 ///
 /// # Errors
-/// As there.
+/// The same as for `leave_surplus`.
 pub fn leave_classic(target: &GroupTarget, instance_id: &str) -> Result<(), MembershipError> {
     target.check()?;
     let request = LeaveGroupRequest {
@@ -119,7 +119,7 @@ pub(super) fn refusal(target: &GroupTarget, code: i16, message: Option<String>) 
     let broker_message = message.unwrap_or_else(|| format!("{} ({code})", name(code.into())));
     let group = target.group_id.clone();
     match code {
-        // Loading, no coordinator, another coordinator: passes.
+        // The coordinator is loading, is unavailable or has moved. These errors are transient.
         14..=16 => Failed::Retry(broker_message),
         30 => Failed::Fatal(MembershipError::GroupAuthorization { group, broker_message }),
         69 => Failed::Fatal(MembershipError::NotAStreamsGroup { group, broker_message }),
@@ -131,7 +131,7 @@ pub(super) fn refusal(target: &GroupTarget, code: i16, message: Option<String>) 
     }
 }
 
-/// Tries until success, a final refusal, or the time-out.
+/// Retries until success, a fatal error or the timeout.
 #[allow(
     clippy::disallowed_methods,
     reason = "a pause between tries at another machine: no condition to wait for"

@@ -10,7 +10,7 @@ use crate::membership::codec::api_versions::ApiVersionsRequest;
 use crate::membership::codec::sasl::{HANDSHAKE_VERSION, SaslHandshakeRequest};
 use crate::security::{Security, speaks_tls};
 
-/// What the listener expects, if it is something else than we speak: what to change.
+/// Returns the setting to change if the listener expects a different security protocol.
 pub(super) fn explain(server: &str, target: &GroupTarget) -> Option<String> {
     let security = &target.security;
     if !security.encrypts() && speaks_tls(server, Deadline::after_ms(target.request_timeout_ms)) {
@@ -38,7 +38,7 @@ pub(super) fn explain(server: &str, target: &GroupTarget) -> Option<String> {
         mechanism: "PLAIN".to_owned(),
     };
     let handshake = connection.call(&request, HANDSHAKE_VERSION).ok()?;
-    // A listener without logins answers "illegal state" and offers nothing.
+    // A listener without SASL responds with "illegal state" and no mechanisms.
     (!handshake.mechanisms.is_empty()).then(|| {
         format!(
             "the listener wants a login: set security.protocol={} and sasl.mechanism to one of {}",
@@ -52,7 +52,7 @@ pub(super) fn explain(server: &str, target: &GroupTarget) -> Option<String> {
     })
 }
 
-/// A connection whose listener tells its versions, which every one does before a login too.
+/// Returns a connection if the listener responds to `ApiVersions`, which needs no authentication.
 fn answers(server: &str, target: &GroupTarget, security: &Security) -> Option<Connection> {
     let mut connection = Connection::open(server, &target.client_id, target.request_timeout(), security).ok()?;
     connection.call(&ApiVersionsRequest, 0).ok()?;

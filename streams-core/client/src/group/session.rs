@@ -1,4 +1,4 @@
-//! A connection to the coordinator of a group, with the versions that both sides know.
+//! A connection to a group's coordinator, with the negotiated API versions.
 
 use std::time::Duration;
 
@@ -17,19 +17,19 @@ use crate::membership::codec::describe::{self, DescribeRequest, DescribedGroup};
 use crate::membership::codec::heartbeat::{self, HeartbeatRequest, HeartbeatResponse};
 use crate::membership::codec::offset_commit::{self, CommittedTopic, OffsetCommitRequest};
 
-/// Why there is no session.
+/// The reason a session failed.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum SessionError {
     /// Try again after a pause.
     #[error("{0}")]
     Retry(String),
-    /// Trying again changes nothing.
+    /// Retrying does not help.
     #[error("{0}")]
     Fatal(MembershipError),
 }
 
 impl SessionError {
-    /// A refusal between the two sides is final; all else may pass.
+    /// Classifies a connection error. A rejection by either side is fatal; all other errors are retriable.
     pub(super) fn of(error: ConnectionError, target: &GroupTarget) -> Self {
         match error {
             ConnectionError::Refused { server, reason } => {
@@ -40,7 +40,7 @@ impl SessionError {
         }
     }
 
-    /// As [`of`](Self::of), for a connection that is not known to be understood: whoever hangs up may expect something else.
+    /// Like [`of`](Self::of), for a new connection, where a disconnect may mean a security protocol mismatch.
     pub(super) fn of_first(error: ConnectionError, server: &str, target: &GroupTarget) -> Self {
         let other = error
             .may_be_a_misunderstanding()
@@ -56,7 +56,7 @@ impl SessionError {
     }
 }
 
-/// What is spoken on a session, and so what the coordinator has to offer.
+/// The protocol of a session, which the coordinator must support.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SessionProtocol {
     /// Streams groups (KIP-1071).
@@ -65,7 +65,7 @@ pub(super) enum SessionProtocol {
     Consumer,
     /// Classic groups.
     Classic,
-    /// Of a group as a whole: what every coordinator has, whatever the protocol of the group's members.
+    /// Requests about an entire group, which every coordinator supports regardless of the members' protocol.
     OfGroups,
 }
 
@@ -102,7 +102,7 @@ impl SessionProtocol {
         }
     }
 
-    /// The lowest version of OffsetCommit that has room for what identifies a member.
+    /// Returns the lowest `OffsetCommit` version that can identify a member of this protocol.
     fn commits_from(self) -> i16 {
         match self {
             Self::Streams | Self::Consumer => offset_commit::VERSION,
@@ -132,18 +132,18 @@ impl Session {
         })
     }
 
-    /// Whether the coordinator knows a request in this version.
+    /// Returns whether the coordinator supports this version of a request.
     pub(super) fn offers<R: Request>(&self, version: i16) -> bool {
         self.offers.highest(R::API_KEY, version) == Some(version)
     }
 
-    /// Sends a request in a version that the coordinator is known to have, and reads its answer.
+    /// Sends a request and reads its response. The coordinator must support `version`.
     pub(super) fn ask<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, SessionError> {
         let answer = self.connection.call(request, version);
         answer.map_err(|error| SessionError::of(error, &self.group))
     }
 
-    /// As [`ask`](Self::ask), in the highest version that both sides know, of those from the first to the second.
+    /// Like [`ask`](Self::ask), using the highest version in the given range that the coordinator supports.
     pub(super) fn ask_in<R: Request>(
         &mut self,
         request: &R,
@@ -153,7 +153,7 @@ impl Session {
         self.ask(request, version)
     }
 
-    /// As [`ask_in`](Self::ask_in), for an answer that the coordinator holds back ([`Connection::call_patiently`]).
+    /// Like [`ask_in`](Self::ask_in), for a response that the coordinator delays ([`Connection::call_patiently`]).
     pub(super) fn ask_patiently<R: Request>(
         &mut self,
         request: &R,
@@ -166,10 +166,10 @@ impl Session {
         answer.map_err(|error| SessionError::of(error, &self.group))
     }
 
-    /// The heartbeat of a member of a streams group.
+    /// Sends a streams group heartbeat.
     pub(super) fn heartbeat(&mut self, request: &HeartbeatRequest) -> Result<HeartbeatResponse, SessionError> {
         let version = version_of::<HeartbeatRequest>(&self.offers, (0, heartbeat::HIGHEST_VERSION), &self.group)?;
-        // Coordinators that know version 0 alone refuse offsets (4.3: INVALID_REQUEST).
+        // Coordinators that support only version 0 reject task offsets (4.3: INVALID_REQUEST).
         let without = (version == 0 && request.task_offsets.is_some()).then(|| HeartbeatRequest {
             task_offsets: None,
             task_end_offsets: None,
@@ -178,7 +178,7 @@ impl Session {
         self.ask(without.as_ref().unwrap_or(request), version)
     }
 
-    /// The heartbeat of a member of a consumer group.
+    /// Sends a consumer group heartbeat.
     pub(super) fn consumer_heartbeat(
         &mut self,
         request: &ConsumerHeartbeatRequest,
@@ -196,12 +196,12 @@ impl Session {
         group.ok_or_else(|| SessionError::Retry(format!("{} described another group", self.connection.server())))
     }
 
-    /// In how many milliseconds [`renew`](Self::renew) is due; `None` = never.
+    /// Returns the milliseconds until [`renew`](Self::renew) is due, or `None` if it never is.
     pub(super) fn renewal_due_ms(&self) -> Option<u64> {
         self.connection.renewal_due_ms()
     }
 
-    /// Logs in again, before the broker ends the login.
+    /// Reauthenticates before the SASL session expires.
     pub(super) fn renew(&mut self) -> Result<(), SessionError> {
         let renewed = self.connection.log_in();
         renewed.map_err(|error| SessionError::of(error, &self.group))
@@ -226,7 +226,7 @@ impl Session {
     }
 }
 
-/// Brokers that have no consumer groups of KIP-848, or have them switched off.
+/// Returns the error for brokers on which KIP-848 consumer groups are unsupported or disabled.
 pub(super) fn no_consumer_groups() -> MembershipError {
     MembershipError::Setting {
         key: "group.protocol",

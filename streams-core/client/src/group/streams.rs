@@ -15,7 +15,7 @@ use crate::membership::consumer::ConsumerGroup;
 use crate::membership::member::{Coordination, Member, Step};
 use crate::membership::{MembershipCommand, MembershipError, MembershipEvent};
 
-/// How long the topics may be looked at between two heartbeats of a member of a consumer group, milliseconds.
+/// How long a consumer group member may spend checking the topics between two heartbeats, in milliseconds.
 const LOOK_MS: u64 = 10_000;
 
 /// A member of a streams group with its connection.
@@ -23,22 +23,24 @@ pub(super) struct Streams {
     member: Member,
     group: String,
     line: MemberConnection,
-    /// Another protocol takes over where the coordinator has no streams group for us.
+    /// Whether to fall back to another protocol if the coordinator cannot provide a streams group.
     yields: bool,
-    /// Why it does.
+    /// The reason for the fallback.
     unfit: Option<String>,
-    /// The log says which protocol it is.
+    /// Whether the protocol has been logged.
     is_told: bool,
-    /// The group has taken this member.
+    /// Whether the group has accepted this member.
     is_member: bool,
-    /// `num.standby.replicas` is set, which the broker decides here: who can tell what it says.
+    /// Reads the group's broker-side config. Present if `num.standby.replicas` is set, which the broker decides under
+    /// this protocol.
     wants_standbys: Option<Arc<dyn InternalTopicManager>>,
-    /// The group is one of consumers.
+    /// Present if the group is a consumer group.
     consumer: Option<(ConsumerGroup, Arc<dyn InternalTopicManager>)>,
 }
 
 impl Streams {
-    /// `yields`: [`unfit`](Self::unfit) may answer instead of an error.
+    /// Creates the member. If `yields` is set, it may report a fallback through [`unfit`](Self::unfit) instead of
+    /// failing.
     pub(super) fn new(
         member: Member,
         target: GroupTarget,
@@ -58,26 +60,27 @@ impl Streams {
         }
     }
 
-    /// The member joins a consumer group instead.
+    /// Makes the member join a consumer group instead.
     pub(super) fn in_consumer_group(mut self, group: ConsumerGroup, topics: Arc<dyn InternalTopicManager>) -> Self {
         self.line = self.line.speaking(SessionProtocol::Consumer);
         self.consumer = Some((group, topics));
         self
     }
 
-    /// Goes on for a stream thread behind the event number `assignment` of another protocol's member.
+    /// Takes over from another protocol's member, numbering events after `assignment`.
     pub(super) fn take_over(&mut self, assignment: u64, now_ms: i64) {
         self.member.take_over(assignment, now_ms);
     }
 
-    /// Why there is no streams group for this member, if that is why it ended; and the number of its newest event.
+    /// Returns the reason and the number of the latest event if this member stopped because it cannot use a streams
+    /// group.
     pub(super) fn unfit(&mut self) -> Option<(String, u64)> {
         let reason = self.unfit.take()?;
         self.line.hang_up();
         Some((reason, self.member.assignment()))
     }
 
-    /// The first tasks, or an epoch: the group has taken this member.
+    /// Records that the group has accepted this member, on its first assignment or member epoch.
     fn joined(&mut self) {
         self.is_member = true;
         let group = &self.group;
@@ -89,7 +92,7 @@ impl Streams {
         }
     }
 
-    /// Says once where the number of standby tasks is set, if there are to be some and the group has none.
+    /// Logs once where to configure standby replicas, if the application wants them and the group has none.
     fn hint(&mut self) {
         let group = &self.group;
         let Some(keeper) = self.wants_standbys.take() else {
@@ -110,7 +113,7 @@ impl Protocol for Streams {
     type Step = Step;
 
     fn on_command(&mut self, command: MembershipCommand, now_ms: i64) {
-        // Whoever leaves needs no other protocol.
+        // A member that is leaving needs no fallback.
         self.yields &= !matches!(command, MembershipCommand::Leave { .. });
         self.member.on_command(command, now_ms);
     }
@@ -119,7 +122,7 @@ impl Protocol for Streams {
         match self.member.next(now_ms) {
             Step::End => Turn::End,
             Step::Wait { until_ms } => {
-                // Now there is time for a question.
+                // There is time for another request now.
                 if self.is_member {
                     self.hint();
                 }
@@ -145,7 +148,7 @@ impl Protocol for Streams {
                 };
                 Ok(self.member.on_answer(response, clock.now_ms()))
             }
-            // The whole assignment comes with a new join.
+            // Rejoining returns the full assignment.
             Step::Describe(_) if self.consumer.is_some() => {
                 Ok(self.member.on_described(&DescribedGroup::default(), clock.now_ms()))
             }
@@ -184,7 +187,8 @@ impl Protocol for Streams {
             MembershipEvent::Fatal {
                 error: MembershipError::NotAStreamsGroup { broker_message, .. },
             } if self.yields => {
-                // The brokers were upgraded while the application ran: the others have still the old protocol.
+                // The brokers were upgraded while the application was running, and the other members still use the old
+                // protocol.
                 self.unfit = Some(format!(
                     "{broker_message} It becomes a streams group when all members are stopped together"
                 ));

@@ -1,4 +1,4 @@
-//! The shell against brokers made of a script.
+//! Tests of the heartbeat thread against scripted brokers.
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
@@ -26,7 +26,7 @@ const HEARTBEAT: i16 = 88;
 const SASL_HANDSHAKE: i16 = 17;
 const SASL_AUTHENTICATE: i16 = 36;
 
-/// A request as it came.
+/// A received request.
 #[derive(Debug)]
 struct Asked {
     key: i16,
@@ -34,8 +34,8 @@ struct Asked {
     body: Vec<u8>,
 }
 
-/// Answers each request by `script`; `None` stays silent. Heartbeats that came are also put into the channel, and so is
-/// the end of a connection, as `None`.
+/// A broker that responds by calling `script`, where `None` sends no response. It also sends each heartbeat to the
+/// channel, and `None` when a connection closes.
 struct Broker {
     port: i32,
     heartbeats: Receiver<Option<HeartbeatRequest>>,
@@ -161,7 +161,7 @@ fn one_task() -> TaskLists {
     }
 }
 
-/// A coordinator that gives one task on join and says yes to everything.
+/// A coordinator that assigns one task on join and accepts every request.
 fn friendly(port: i32, asked: &Asked) -> Option<Vec<u8>> {
     match asked.key {
         API_VERSIONS => Some(api_versions(ALL_KEYS, Some(1))),
@@ -259,7 +259,7 @@ fn an_old_broker_is_asked_for_its_versions_in_the_old_form() {
 #[test]
 fn a_member_joins_acknowledges_and_leaves() {
     let broker = Broker::start(friendly);
-    // The first server of the list is not there; the second answers.
+    // The first server in the list is unreachable; the second responds.
     let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let (events, commands) = StreamsMembership::start(config(format!("{nobody},{}", broker.address()))).unwrap();
     let assignment = match events.recv_timeout(LIMIT).unwrap() {
@@ -318,7 +318,7 @@ fn a_dropped_sender_ends_the_thread_without_a_leave() {
     assert!(events.recv().is_err());
 }
 
-/// The broker gives sessions of 60 ms and is asked for nothing else in that time: heartbeats come once a minute.
+/// The broker's SASL sessions last 60 ms. It gets no other request in that time, because heartbeats are a minute apart.
 #[test]
 fn a_login_is_renewed_on_its_connection_before_the_session_ends() {
     let (sender, logins) = channel();

@@ -13,46 +13,46 @@ use super::streams::Streams;
 use crate::membership::member::Coordination;
 use crate::membership::{MembershipCommand, MembershipError, MembershipEvent};
 
-/// What a group protocol says to the thread and to the coordinator.
+/// A group protocol, as driven by the heartbeat thread.
 pub(super) trait Protocol {
-    /// Something to carry out.
+    /// A step to execute.
     type Step;
-    /// Takes a command of the stream thread.
+    /// Handles a command from the stream thread.
     fn on_command(&mut self, command: MembershipCommand, now_ms: i64);
-    /// What comes next.
+    /// Returns the next action.
     fn next(&mut self, now_ms: i64) -> Turn<Self::Step>;
-    /// Carries a step out, and takes in the answer.
+    /// Executes a step and handles the response.
     fn carry_out(&mut self, step: Self::Step, mailbox: &Mailbox) -> Result<Coordination, SessionError>;
-    /// There was no answer, and there may be one to the next try.
+    /// Handles a retriable failure to get a response.
     fn on_failure(&mut self, cause: &str, now_ms: i64);
-    /// Something that no retry mends.
+    /// Handles a fatal error.
     fn on_fatal(&mut self, error: MembershipError);
-    /// The next event for the stream thread.
+    /// Takes the next event for the stream thread.
     fn pop_event(&mut self) -> Option<MembershipEvent>;
-    /// The connection to the group.
+    /// Returns the connection to the coordinator.
     fn line(&mut self) -> &mut MemberConnection;
 }
 
-/// What comes next.
+/// The heartbeat thread's next action.
 pub(super) enum Turn<Step> {
-    /// Carry this out.
+    /// Execute this step.
     Do(Step),
-    /// Nothing before this time, unless a command comes.
+    /// Wait until this time or until a command arrives.
     Wait {
         /// Milliseconds of the membership's clock.
         until_ms: i64,
     },
-    /// Membership is over.
+    /// The membership has ended.
     End,
 }
 
-/// By which protocol a stream thread is a member.
+/// The protocol with which a stream thread joins.
 pub(super) enum Beginning {
-    /// That of streams groups, or of consumer groups.
+    /// The streams or consumer group protocol.
     Streams(Box<Streams>),
-    /// The classic one.
+    /// The classic protocol.
     Classic(Box<Classic>),
-    /// That of streams groups where the group is or can be one, else the classic one.
+    /// The streams protocol if the group is or can become a streams group, otherwise the classic protocol.
     Auto(Box<Streams>, Box<Classic>),
 }
 
@@ -89,7 +89,7 @@ struct Heartbeats {
     group: String,
     mailbox: Arc<Mailbox>,
     events: SyncSender<MembershipEvent>,
-    /// Commands that came when a protocol had ended, for the one after it.
+    /// Commands that arrived after a protocol stopped, kept for the next one.
     unheard: Vec<MembershipCommand>,
 }
 
@@ -108,9 +108,9 @@ impl Heartbeats {
         }
     }
 
-    /// All members of a group have one protocol, and a group without members takes any. So whoever comes asks which it is, and
-    /// whoever finds himself alone with his goes over to that of the others. It ends: a classic member that is refused for
-    /// longer than dead members stay gives up.
+    /// Finds the group's protocol. All members of a group use the same protocol, and an empty group accepts any. So a
+    /// joining member checks which one is in use, and switches if the others use a different one. This terminates,
+    /// because a classic member fails once it has been rejected for longer than dead members can remain in the group.
     fn find(&mut self, mut streams: Streams, mut classic: Classic) {
         let group = self.group.clone();
         let mut refusals = 0;
@@ -119,7 +119,7 @@ impl Heartbeats {
             let Some((reason, assignment)) = streams.unfit() else {
                 return;
             };
-            // Members of a third kind may be in the way for a while.
+            // Members that use a third protocol may block the join temporarily.
             if refusals < 2 {
                 info!(group, reason, "the classic group protocol is used");
             }
@@ -189,7 +189,7 @@ impl Heartbeats {
         }
     }
 
-    /// Waits for a command or for that time, and logs in anew meanwhile when that is due.
+    /// Waits for a command or until `until_ms`, reauthenticating when that is due.
     fn wait<P: Protocol>(&mut self, protocol: &mut P, until_ms: i64) {
         let now_ms = self.mailbox.clock().now_ms();
         let due_ms = protocol.line().renewal_due_ms();
@@ -205,7 +205,7 @@ impl Heartbeats {
         }
     }
 
-    /// Hands all events over; false when nobody takes them any more.
+    /// Sends all events to the stream thread. Returns `false` if it no longer receives them.
     fn hand_over<P: Protocol>(&mut self, protocol: &mut P) -> bool {
         while let Some(event) = protocol.pop_event() {
             log(&self.group, &event);
@@ -243,7 +243,7 @@ fn log(group: &str, event: &MembershipEvent) {
         MembershipEvent::Status { ready, status } => info!(group, ready, ?status, "the group's status changed"),
         MembershipEvent::Endpoints { endpoints } => debug!(group, endpoints = endpoints.len(), "query endpoints moved"),
         MembershipEvent::Lost { reason, .. } => warn!(group, %reason, "all tasks are lost"),
-        // The stream thread tells it.
+        // The stream thread logs this error.
         MembershipEvent::Refused { error } => debug!(group, %error, "not done yet"),
         MembershipEvent::Fatal { error } => error!(group, %error, "membership has ended"),
         MembershipEvent::Left => info!(group, "the member has left the group"),

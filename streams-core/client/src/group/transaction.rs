@@ -7,7 +7,7 @@ use super::oneshot::Failed;
 use crate::membership::codec::coordinator::{self, FindTransactionCoordinatorRequest};
 use crate::membership::codec::transactions::{self, DescribeTransactionsRequest};
 
-/// Asks with the permission that a producer of the id has: Describe comes with Write.
+/// A watcher of one transactional id. It needs only the producer's permission, because Write implies Describe.
 #[doc(hidden)]
 pub struct TransactionWatch {
     target: GroupTarget,
@@ -16,7 +16,7 @@ pub struct TransactionWatch {
 }
 
 impl TransactionWatch {
-    /// Connects when it is first asked.
+    /// Creates a watcher that connects on first use.
     pub fn new(target: GroupTarget, transactional_id: String) -> Self {
         TransactionWatch {
             target,
@@ -25,10 +25,11 @@ impl TransactionWatch {
         }
     }
 
-    /// Whether the coordinator is still writing the markers of a commit. Each request has `request.timeout.ms`.
+    /// Returns whether the coordinator is still writing a commit's markers. Each request may take `request.timeout.ms`.
     ///
     /// # Errors
-    /// Why that is not known; brokers before Kafka 3.0 do not know the question. The next time the coordinator is looked for anew.
+    /// Fails if the state is unknown. Brokers before Kafka 3.0 do not support the request. The next call rediscovers
+    /// the coordinator.
     pub fn is_committing(&mut self) -> Result<bool, String> {
         self.ask().map_err(|failed| match failed {
             Failed::Retry(cause) => cause,
@@ -37,7 +38,7 @@ impl TransactionWatch {
     }
 
     fn ask(&mut self) -> Result<bool, Failed> {
-        // A login that is about to end goes with its connection.
+        // Drop the connection if its SASL session is about to expire.
         let usable = self
             .session
             .take()

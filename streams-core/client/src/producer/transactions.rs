@@ -29,22 +29,22 @@ use crate::ffi::error::{NativeError, code};
 use crate::ffi::list::PartitionList;
 use crate::ffi::produce::GroupMetadata;
 
-/// How long before a record can run out of its time an abort has to be over, milliseconds.
+/// How long before the earliest record timeout an abort must finish, in milliseconds.
 const ABORT_MARGIN_MS: u64 = 250;
 
-/// What is known of the client's transaction.
+/// The known state of the client's transaction.
 #[derive(Debug)]
 pub(super) struct TransactionState {
-    /// A call has left the client in a state that nobody knows: all that may be done with it is to drop it.
+    /// Whether a call has left the client in an unknown state, so that it can only be dropped.
     given_up: AtomicBool,
     /// How long a record may wait for its delivery.
     record_ms: u64,
-    /// From then on a record of the open transaction may have run out of its time.
+    /// The earliest time at which a record of the open transaction can time out.
     records_end: Mutex<Option<Deadline>>,
 }
 
 impl TransactionState {
-    /// Of a client with these settings.
+    /// Creates the state for a client with these settings.
     pub(super) fn new(settings: &[(String, String)]) -> Self {
         const LIBRDKAFKAS_MS: u64 = 60_000;
         let last = |names: &[&str]| {
@@ -52,7 +52,7 @@ impl TransactionState {
             given.find_map(|(_, value)| value.parse::<u64>().ok())
         };
         let record_ms = last(&["message.timeout.ms", "delivery.timeout.ms"]);
-        // Without a limit of its own a record has as much time as its transaction; 0 is none.
+        // Without a delivery timeout, a record has the transaction's timeout. 0 means no limit.
         let record_ms = record_ms.or_else(|| last(&["transaction.timeout.ms"]));
         TransactionState {
             given_up: AtomicBool::new(false),
@@ -69,7 +69,7 @@ impl TransactionState {
         *self.records_end.lock().unwrap_or_else(PoisonError::into_inner) = Some(end);
     }
 
-    /// How long an abort may take, milliseconds.
+    /// Returns how long an abort may take, in milliseconds.
     fn abort_ms(&self) -> u64 {
         let end = *self.records_end.lock().unwrap_or_else(PoisonError::into_inner);
         end.map_or(u64::MAX, |end| end.remaining_ms().saturating_sub(ABORT_MARGIN_MS))
@@ -192,7 +192,7 @@ impl TransactionalProducer {
         aborted.map_err(|error| {
             let mut error = self.settled_by_another(self.failed(ABORT, error));
             if error.class == TxnErrorClass::Abortable {
-                // An abort that is refused can't be helped by another.
+                // Retrying a rejected abort does not help.
                 self.standing.give_up();
                 error.class = TxnErrorClass::Fatal;
             }
@@ -200,8 +200,8 @@ impl TransactionalProducer {
         })
     }
 
-    /// What failed when a send is answered with "wrong state", which says nothing. The client is asked to begin another
-    /// transaction: it refuses that with the reason, and nothing can be committed by mistake.
+    /// Finds the cause of a send's uninformative "wrong state" error by trying to begin another transaction. The client
+    /// rejects that call with the real reason, and nothing can be committed by mistake.
     #[doc(hidden)]
     pub fn why_not(&self) -> TxnError {
         match self.begin() {
@@ -216,7 +216,7 @@ impl TransactionalProducer {
         }
     }
 
-    /// An error that leaves the state of the transaction open makes the client of no use.
+    /// Marks the client as unusable after an error that leaves the transaction's state unknown.
     fn settled_by_another(&self, mut error: TxnError) -> TxnError {
         if matches!(
             error.reaction(),
@@ -232,7 +232,7 @@ impl TransactionalProducer {
         error
     }
 
-    /// Refuses every call after one that left the client in a state that nobody knows.
+    /// Fails if an earlier call left the client in an unknown state.
     fn usable(&self, call: &'static str) -> Result<(), TxnError> {
         if !self.standing.given_up.load(Ordering::Relaxed) {
             return Ok(());

@@ -15,29 +15,29 @@ use crate::membership::codec::sasl::{
 
 const UNSUPPORTED_SASL_MECHANISM: i16 = 33;
 const ILLEGAL_SASL_STATE: i16 = 34;
-/// Ends a refused OAUTHBEARER exchange (RFC 7628, 3.2.3).
+/// The message that ends a rejected OAUTHBEARER exchange (RFC 7628, 3.2.3).
 const ACKNOWLEDGE_REFUSAL: &[u8] = b"\x01";
 
-/// Carries the messages of a login.
+/// A transport for SASL messages.
 pub(crate) trait Exchange {
-    /// Why a message has no answer.
+    /// The reason a request got no response.
     type Error;
 
-    /// Sends a SaslHandshake and reads its answer.
+    /// Sends a `SaslHandshake` request and reads its response.
     fn handshake(&mut self, request: &SaslHandshakeRequest) -> Result<SaslHandshakeResponse, Self::Error>;
 
-    /// Sends a SaslAuthenticate and reads its answer.
+    /// Sends a `SaslAuthenticate` request and reads its response.
     fn authenticate(&mut self, request: &SaslAuthenticateRequest) -> Result<SaslAuthenticateResponse, Self::Error>;
 }
 
 /// Why a login failed.
 #[derive(Debug)]
 pub(crate) enum LoginFailure<E> {
-    /// The messages did not come through.
+    /// The transport failed.
     Exchange(E),
-    /// No token could be got; may pass.
+    /// No token was available. This may be transient.
     NoToken(String),
-    /// The login is refused: what to change.
+    /// Authentication was rejected. The string gives the remedy.
     Refused(String),
 }
 
@@ -47,7 +47,7 @@ impl<E> From<E> for LoginFailure<E> {
     }
 }
 
-/// Logs in, if the security asks for it. Answers for how many milliseconds the login holds; `None` = without limit.
+/// Authenticates if SASL is configured. Returns the session lifetime in milliseconds, or `None` if it is unlimited.
 pub(crate) fn log_in<X: Exchange>(
     security: &Security,
     exchange: &mut X,
@@ -124,7 +124,7 @@ fn by_token<X: Exchange>(exchange: &mut X, token: &OAuthBearerToken) -> Result<i
     if answer.auth_bytes.is_empty() {
         return Ok(answer.session_lifetime_ms);
     }
-    // The reason comes first; the refusal itself follows its acknowledgement.
+    // The broker sends the reason first, and the error only after the client acknowledges it.
     let why = String::from_utf8_lossy(&answer.auth_bytes).into_owned();
     step(exchange, ACKNOWLEDGE_REFUSAL.to_vec(), &|_| refused(&why))?;
     Err(LoginFailure::Refused(refused(&why)))
@@ -152,7 +152,7 @@ fn wrong_password(mechanism: &str, user: &str, why: &str) -> String {
     )
 }
 
-/// 24 random bytes as text.
+/// Returns 24 random bytes, encoded as a string.
 fn nonce() -> Result<String, String> {
     let mut bytes = [0; 24];
     openssl::rand::rand_bytes(&mut bytes).map_err(|error| format!("no random bytes: {error}"))?;

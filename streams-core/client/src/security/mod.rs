@@ -91,12 +91,12 @@ impl Security {
         settings::read(&settings::Properties(properties), tokens)
     }
 
-    /// Whether connections are encrypted.
+    /// Returns whether connections use TLS.
     pub(crate) fn encrypts(&self) -> bool {
         self.tls.is_some()
     }
 
-    /// Whether connections begin with a login.
+    /// Returns whether connections use SASL.
     pub(crate) fn logs_in(&self) -> bool {
         self.login.is_some()
     }

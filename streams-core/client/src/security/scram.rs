@@ -1,6 +1,6 @@
-//! SCRAM (RFC 5802, RFC 7677) without channel binding, as Kafka has it.
+//! SCRAM (RFC 5802, RFC 7677) without channel binding, as Kafka implements it.
 //!
-//! Source: KIP-84; `ScramFormatter`, which takes user and password as UTF-8 without preparing them.
+//! Source: KIP-84 and `ScramFormatter`, which encodes the user and password as UTF-8 without normalizing them.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -12,7 +12,7 @@ use openssl::sign::Signer;
 use super::settings::ScramHash;
 use crate::membership::codec::scram::{ServerFirst, server_signature};
 
-/// A login under way. No `Debug`: it holds the password.
+/// A SCRAM exchange in progress. It holds the password, so it does not implement `Debug`.
 pub(super) struct Scram<'c> {
     hash: ScramHash,
     password: &'c str,
@@ -22,7 +22,7 @@ pub(super) struct Scram<'c> {
 }
 
 impl<'c> Scram<'c> {
-    /// Begins with a nonce (printable, without a comma) that nobody can foresee.
+    /// Starts an exchange. `nonce` must be unpredictable and printable, and must not contain a comma.
     pub(super) fn new(hash: ScramHash, user: &str, password: &'c str, nonce: String) -> Self {
         let user = user.replace('=', "=3D").replace(',', "=2C");
         let first_bare = format!("n={user},r={nonce}");
@@ -35,15 +35,15 @@ impl<'c> Scram<'c> {
         }
     }
 
-    /// The client's first message.
+    /// Returns the client's first message.
     pub(super) fn first(&self) -> Vec<u8> {
         format!("n,,{}", self.first_bare).into_bytes()
     }
 
-    /// The client's last message, from the server's first.
+    /// Returns the client's final message, given the server's first.
     ///
     /// # Errors
-    /// What is wrong with the server's message.
+    /// Fails if the server's message is invalid.
     pub(super) fn last(&mut self, server_first: &[u8]) -> Result<Vec<u8>, String> {
         let ServerFirst {
             text,
@@ -58,10 +58,10 @@ impl<'c> Scram<'c> {
         Ok(format!("{without_proof},p={}", STANDARD.encode(proof)).into_bytes())
     }
 
-    /// Whether the server's last message proves that it knows the password's verifier.
+    /// Checks that the server's final message proves that it knows the password's verifier.
     ///
     /// # Errors
-    /// That it does not, or the server's own refusal.
+    /// Fails if the proof is wrong or the server reports an error.
     pub(super) fn check(&self, server_last: &[u8]) -> Result<(), String> {
         match (server_signature(server_last)?, &self.server_signature) {
             (Some(theirs), Some(ours)) if theirs.len() == ours.len() && openssl::memcmp::eq(&theirs, ours) => Ok(()),

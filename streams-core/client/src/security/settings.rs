@@ -10,7 +10,7 @@ use crate::config::OAuthBearerTokenCallback;
 pub(super) struct Properties<'p>(pub(super) &'p [(String, String)]);
 
 impl Properties<'_> {
-    /// The value, if it is set and not empty.
+    /// Returns the value if it is set and not empty.
     pub(super) fn get(&self, name: &str) -> Option<&str> {
         let found = self.0.iter().rev().find(|(key, _)| key == name);
         found.map(|(_, value)| value.as_str()).filter(|value| !value.is_empty())
@@ -24,7 +24,7 @@ pub(super) enum ScramHash {
     Sha512,
 }
 
-/// Who logs in, and how. No `Debug`: it holds secrets.
+/// The SASL mechanism and its credentials. They are secret, so this does not implement `Debug`.
 pub(super) enum Credentials {
     Plain {
         user: String,
@@ -39,7 +39,7 @@ pub(super) enum Credentials {
 }
 
 impl Credentials {
-    /// The mechanism's name.
+    /// Returns the mechanism's name.
     pub(super) fn mechanism(&self) -> &'static str {
         match self {
             Self::Plain { .. } => "PLAIN",

@@ -9,7 +9,7 @@ use openssl::ssl::SslStream;
 use super::{Security, tls};
 use crate::deadline::Deadline;
 
-/// A TCP stream that reads and writes until a moment, however many small pieces that takes.
+/// A TCP stream whose reads and writes share one deadline, however many system calls they take.
 #[derive(Debug)]
 pub(crate) struct Timed {
     tcp: TcpStream,
@@ -25,7 +25,7 @@ impl Timed {
     }
 }
 
-/// A socket's own time-out is told as "would block", which OpenSSL would take for "call again".
+/// Converts a socket timeout, which is reported as "would block" and would make OpenSSL retry.
 fn timed_out(error: io::Error) -> io::Error {
     match error.kind() {
         io::ErrorKind::WouldBlock => io::ErrorKind::TimedOut.into(),
@@ -59,7 +59,7 @@ pub(crate) enum Stream {
 }
 
 impl Stream {
-    /// What is read and written from now on ends by then.
+    /// Sets the deadline for subsequent reads and writes.
     pub(crate) fn set_deadline(&mut self, deadline: Deadline) {
         let timed = match self {
             Self::Plain(timed) => timed,
@@ -68,8 +68,8 @@ impl Stream {
         timed.deadline = deadline;
     }
 
-    /// Waits until there is something to read, or the other side hung up; false = neither within this time. Nothing is taken
-    /// from the stream, so that a message is never read in part.
+    /// Waits until data is available or the peer disconnects. Returns `false` on timeout. Consumes nothing, so a
+    /// message is never partially read.
     pub(crate) fn wait_readable(&mut self, timeout: Duration) -> io::Result<bool> {
         let timed = match self {
             Self::Plain(timed) => timed,
@@ -102,12 +102,12 @@ impl Stream {
     }
 }
 
-/// Why there is no stream.
+/// The reason a stream could not be opened.
 #[derive(Debug)]
 pub(crate) enum StreamFailure {
-    /// No connection, or it ended: may pass.
+    /// The connection failed or was closed. This may be transient.
     Io(io::Error),
-    /// One side refuses the other: what to change.
+    /// One side rejected the other. The string gives the remedy.
     Refused(String),
 }
 
@@ -123,7 +123,7 @@ pub(crate) fn connect(server: &str, security: &Security, deadline: Deadline) -> 
     }
 }
 
-/// A TCP connection.
+/// Opens a TCP connection.
 pub(super) fn open(server: &str, deadline: Deadline) -> io::Result<Timed> {
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
     for address in server.to_socket_addrs()? {
@@ -140,7 +140,7 @@ pub(super) fn open(server: &str, deadline: Deadline) -> io::Result<Timed> {
     Err(last)
 }
 
-/// The host of `host:port`, without the brackets of an IPv6 address.
+/// Returns the host of `host:port`, without the brackets of an IPv6 address.
 pub(super) fn host_of(server: &str) -> &str {
     let host = server.rsplit_once(':').map_or(server, |(host, _)| host);
     host.trim_start_matches('[').trim_end_matches(']')

@@ -1,4 +1,4 @@
-//! Settings that cannot be used, and logins against brokers made of a script.
+//! Tests of invalid settings, and of authentication against scripted brokers.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, missing_docs)]
 
 use std::collections::VecDeque;
@@ -41,7 +41,7 @@ fn by_token(answer: Result<OAuthBearerToken, &'static str>) -> Security {
     Security::from_properties(&owned(&pairs), Some(&tokens)).unwrap()
 }
 
-/// Gives prepared answers and keeps what was said.
+/// Returns prepared responses and records the requests.
 #[derive(Default)]
 struct Script {
     handshake: SaslHandshakeResponse,
@@ -205,7 +205,7 @@ fn a_mechanism_that_the_listener_lacks_and_a_listener_without_logins_are_told_ap
     );
 }
 
-/// A broker that does not know the password cannot pass for one that does.
+/// A broker that does not know the password cannot impersonate one that does.
 #[test]
 fn a_broker_without_the_users_verifier_is_refused() {
     struct Impostor(usize);

@@ -21,12 +21,12 @@ use super::stream::{StreamFailure, Timed, open};
 use super::{SecuritySettingError, Tls};
 use crate::deadline::Deadline;
 
-/// Not here: they load code into the process.
+/// Unsupported settings, which would load code into the process.
 const NOT_HERE: [&str; 3] = ["ssl.engine.location", "ssl.engine.id", "ssl.providers"];
 
 type Read<T> = Result<T, SecuritySettingError>;
 
-/// Names the setting and what OpenSSL says of its value, which holds no secret.
+/// Returns a function that builds an error from the setting's name and OpenSSL's message, which contains no secrets.
 fn refused(key: &'static str) -> impl FnOnce(ErrorStack) -> SecuritySettingError {
     move |error| SecuritySettingError::new(key, format!("OpenSSL does not take it: {}", first(&error)))
 }
@@ -77,7 +77,7 @@ fn algorithms(properties: &Properties<'_>, context: &mut SslContextBuilder) -> R
     Ok(())
 }
 
-/// Whom we trust.
+/// Loads the trusted certificate authorities.
 fn authorities(properties: &Properties<'_>, context: &mut SslContextBuilder) -> Read<()> {
     const LOCATION: &str = "ssl.ca.location";
     let location = properties.get(LOCATION).filter(|location| *location != "probe");
@@ -118,7 +118,7 @@ fn authorities(properties: &Properties<'_>, context: &mut SslContextBuilder) -> 
     Ok(())
 }
 
-/// All certificates of a PEM text, at least one.
+/// Parses all certificates in PEM data. There must be at least one.
 fn certificates(key: &'static str, pem: &[u8]) -> Read<Vec<X509>> {
     let certificates = X509::stack_from_pem(pem).map_err(refused(key))?;
     if certificates.is_empty() {
@@ -130,7 +130,7 @@ fn certificates(key: &'static str, pem: &[u8]) -> Read<Vec<X509>> {
     Ok(certificates)
 }
 
-/// Who we are.
+/// Loads the client's certificate and private key.
 fn identity(properties: &Properties<'_>, context: &mut SslContextBuilder) -> Read<()> {
     const STORE: &str = "ssl.keystore.location";
     if let Some(path) = properties.get(STORE) {
@@ -177,7 +177,7 @@ fn identity(properties: &Properties<'_>, context: &mut SslContextBuilder) -> Rea
 }
 
 fn private_key(key: &'static str, pem: &[u8], password: Option<&str>) -> Read<PKey<Private>> {
-    // Never by OpenSSL's default, which asks at the terminal.
+    // Always use a callback, because OpenSSL's default prompts on the terminal.
     let read = PKey::private_key_from_pem_callback(pem, |buffer| {
         let password = password.unwrap_or_default().as_bytes();
         let Some(place) = buffer.get_mut(..password.len()) else {
@@ -231,7 +231,7 @@ pub(super) fn shake_hands(tls: &Tls, host: &str, timed: Timed) -> Result<SslStre
     };
     let mut ssl =
         prepare().map_err(|error| StreamFailure::Refused(format!("TLS cannot be set up: {}", first(&error))))?;
-    // The certificate is gone from the handshake that it has ended.
+    // Record the certificate here, because it is no longer available after it fails the handshake.
     let seen: Arc<Mutex<String>> = Arc::default();
     let mode = tls.context.verify_mode();
     if mode == SslVerifyMode::PEER {
@@ -264,7 +264,7 @@ fn explain(stopped: MidHandshakeSslStream<Timed>, host: &str, names: &str) -> St
         Err(error) => {
             let reason = error.ssl_error().map(first).unwrap_or_else(|| error.to_string());
             match reason.as_str() {
-                // The other side has closed the connection: it may have gone away, or it speaks something else.
+                // The peer closed the connection. It may have stopped, or it may not use TLS.
                 "unexpected eof while reading" | "unexpected EOF" | "no reason given" => {
                     StreamFailure::Io(io::ErrorKind::UnexpectedEof.into())
                 }
@@ -314,7 +314,7 @@ fn names_of(certificate: &X509Ref) -> String {
     }
 }
 
-/// What a broker's alert, or our own finding, asks to change.
+/// Returns the remedy for a TLS alert from the broker or a local verification failure.
 fn refusal_text(reason: &str) -> String {
     let alert = reason.contains("alert");
     let about_us = [
@@ -336,7 +336,8 @@ fn refusal_text(reason: &str) -> String {
     format!("the TLS handshake was refused ({reason}){advice}")
 }
 
-/// What a failed read of an encrypted stream means. With TLS 1.3 a broker's refusal of our certificate comes only here.
+/// Translates a read error on a TLS stream. With TLS 1.3, a broker's rejection of the client certificate only shows up
+/// here.
 pub(super) fn reading_failed(error: io::Error) -> io::Error {
     let Some(inner) = error
         .get_ref()
@@ -353,7 +354,7 @@ pub(super) fn reading_failed(error: io::Error) -> io::Error {
     }
 }
 
-/// Whether something that speaks TLS listens there. Nobody is trusted for it.
+/// Returns whether the server uses TLS, without trusting its certificate.
 pub(crate) fn speaks_tls(server: &str, deadline: Deadline) -> bool {
     let attempt = || -> Option<bool> {
         let context = SslContext::builder(SslMethod::tls_client()).ok()?.build();

@@ -9,10 +9,10 @@ use crate::ffi::error::{NativeError, check, code, text};
 use crate::ffi::list::c_string;
 use crate::ffi::sys::{self, b};
 
-/// How much longer than the request itself the answer is awaited: librdkafka reports its own timeout as an event.
+/// Extra time to wait beyond the request's timeout, because librdkafka reports that timeout as an event.
 const EVENT_MARGIN_MS: i32 = 500;
 
-/// Options and answer queue of one request.
+/// The options and response queue of one request.
 pub(super) struct Request<'c> {
     client: &'c Client,
     options: NonNull<b::rd_kafka_AdminOptions_t>,
@@ -26,7 +26,7 @@ impl<'c> Request<'c> {
         operation: b::rd_kafka_admin_op_t,
         timeout_ms: i32,
     ) -> Result<Self, NativeError> {
-        // SAFETY: the handle is alive; null is checked; what was made first is freed if the second fails.
+        // SAFETY: the handle is alive; null is checked; the first object is freed if creating the second fails.
         unsafe {
             let options = b::rd_kafka_AdminOptions_new(client.as_ptr(), operation);
             let options = NonNull::new(options).ok_or_else(|| NativeError::from_code(code::FAIL))?;
@@ -74,7 +74,7 @@ impl<'c> Request<'c> {
         self.queue.as_ptr()
     }
 
-    /// The answer, or the error of the request as a whole.
+    /// Waits for the response. Fails if the entire request failed.
     pub(super) fn wait(&self) -> Result<Event<'c>, NativeError> {
         self.answer().inspect_err(|error| {
             if error.code == code::TIMED_OUT {
@@ -102,7 +102,7 @@ impl<'c> Request<'c> {
 
 impl Drop for Request<'_> {
     fn drop(&mut self) {
-        // SAFETY: this is the only owner; librdkafka keeps the queue while an answer is still on its way.
+        // SAFETY: this is the only owner; librdkafka keeps the queue alive while a response is pending.
         unsafe {
             b::rd_kafka_AdminOptions_destroy(self.options());
             b::rd_kafka_queue_destroy(self.queue());
@@ -172,7 +172,7 @@ impl Drop for DeleteTopic {
     }
 }
 
-/// What has settings.
+/// The type of a config resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Configured {
     Topic,
