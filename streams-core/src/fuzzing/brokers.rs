@@ -1,4 +1,4 @@
-//! Answers of single brokers about their cluster, its transactions and logs.
+//! Broker responses about the cluster, its transactions and its logs.
 
 use super::Target;
 use super::group::{answer, frame, list_of};

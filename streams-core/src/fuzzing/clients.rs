@@ -1,4 +1,4 @@
-//! What a client hears while it logs in, and what it tells of itself.
+//! The messages that a client receives during authentication, and the client's statistics.
 
 use super::group::{answer, frame};
 use super::{Target, law, valid};

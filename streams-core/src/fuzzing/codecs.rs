@@ -159,13 +159,13 @@ fn table_change_seeds() -> Vec<Vec<u8>> {
     seeds
 }
 
-/// The text as it is, and the bytes as such text.
+/// Decodes the input as commit metadata, both directly and after encoding it in Base64.
 fn commit_metadata(bytes: &[u8]) -> Result<(), String> {
     use base64::Engine as _;
     let encoded = base64::engine::general_purpose::STANDARD.encode(bytes);
     let text = std::str::from_utf8(bytes).ok();
     for text in text.into_iter().chain([encoded.as_str()]) {
-        // What is longer than a broker takes can be read and not be written.
+        // Metadata longer than a broker accepts can be decoded but not encoded.
         let Ok(metadata) = CommitMetadata::decode(text) else {
             continue;
         };
@@ -272,7 +272,7 @@ fn join_side_value(bytes: &[u8]) -> Result<(), String> {
     }
 }
 
-/// Java pads a position with many zeros, so what is written may be far longer than what was read.
+/// Java pads a position with many zeros, so the encoded form may be far longer than the input.
 fn position(bytes: &[u8]) -> Result<(), String> {
     read_back(Position::decode(bytes).ok(), |position| {
         Position::decode(&try_written(|out| position.encode(out).is_ok())).ok()
@@ -385,13 +385,13 @@ fn traceparent(bytes: &[u8]) -> Result<(), String> {
 
 fn task_id(bytes: &[u8]) -> Result<(), String> {
     let id = std::str::from_utf8(bytes).ok().and_then(TaskId::parse);
-    // The global task is written by its name, which is no number.
+    // The global task is formatted by name, not as a number.
     read_back(id.filter(|id| *id != TaskId::GLOBAL), |id| {
         TaskId::parse(&id.to_string())
     })
 }
 
-/// Lines of `key=value`, as they come from files and the environment.
+/// Parses `key=value` lines, as found in files and the environment.
 fn properties(bytes: &[u8]) -> Result<(), String> {
     let Ok(text) = std::str::from_utf8(bytes) else {
         return Ok(());
@@ -413,7 +413,7 @@ fn some_group() -> SavedGroup {
     SavedGroup::new("billing", vec!["0 reads usage".to_owned()], vec![offset])
 }
 
-/// The file of an upgrade that was stopped.
+/// Decodes the file left by an interrupted upgrade.
 fn saved_group(bytes: &[u8]) -> Result<(), String> {
     let Ok(text) = std::str::from_utf8(bytes) else {
         return Ok(());

@@ -1,4 +1,4 @@
-//! Answers of the group's coordinator.
+//! Responses from the group coordinator.
 
 use super::Target;
 use crate::membership::codec::api_versions::ApiVersionsRequest;
@@ -125,7 +125,7 @@ pub(super) const TARGETS: &[Target] = &[
     },
 ];
 
-/// An answer to the request whose correlation id stands in it. A wrong one is a wrong one at once.
+/// Decodes a response using the correlation id that it contains, because a mismatch would be rejected immediately.
 #[allow(clippy::unnecessary_wraps, reason = "the shape of all checks")]
 pub(super) fn answer<R: Request, const VERSION: i16>(bytes: &[u8]) -> Result<(), String> {
     let correlation_id = bytes.first_chunk().map_or(0, |id| i32::from_be_bytes(*id));
@@ -133,7 +133,7 @@ pub(super) fn answer<R: Request, const VERSION: i16>(bytes: &[u8]) -> Result<(),
     Ok(())
 }
 
-/// What was read once reads the same when it is written again.
+/// Checks that a decoded value survives a round trip.
 fn keeps<T: PartialEq>(
     bytes: &[u8],
     read: impl Fn(&[u8]) -> Result<T, WireError>,
@@ -145,7 +145,7 @@ fn keeps<T: PartialEq>(
     }
 }
 
-/// The answers to requests of a key.
+/// Returns the recorded responses for an API key.
 fn recorded(key: &str) -> Vec<Vec<u8>> {
     let frames = RECORDED.lines().filter(|line| !line.starts_with('#'));
     let answers = frames.filter_map(|line| match line.split(' ').collect::<Vec<_>>()[..] {
@@ -166,7 +166,7 @@ fn from_hex(text: &str) -> Vec<u8> {
         .collect()
 }
 
-/// A frame with correlation id 1 and no tags in its header.
+/// Builds a frame with correlation id 1 and no tags in its header.
 pub(super) fn frame(write: impl FnOnce(&mut Writer)) -> Vec<u8> {
     let mut out = Writer::new();
     out.i32(1);
@@ -319,7 +319,7 @@ fn offset_commit() -> Vec<Vec<u8>> {
     })]
 }
 
-/// An answer with a throttle time and a list of one.
+/// Builds a response with a throttle time and a one-element list.
 pub(super) fn list_of(element: impl Wire) -> Vec<Vec<u8>> {
     vec![frame(|out| {
         out.i32(0);

@@ -1,5 +1,5 @@
-//! The decoders of bytes from outside, by name, for the fuzz targets in `fuzz/` and the test that runs the same without a
-//! fuzzer (`tests/decoders.rs`). Not a part of the interface: behind the feature `fuzzing`.
+//! The decoders of external input, by name, for the fuzz targets in `fuzz/` and the test that runs them without a
+//! fuzzer (`tests/decoders.rs`). Not public API; requires the feature `fuzzing`.
 
 mod brokers;
 mod clients;
@@ -12,7 +12,7 @@ mod stored;
 pub use serdes::{seeds as serde_seeds, stable as serde_is_stable};
 pub use streams_state::fuzzing::{Target, law};
 
-/// Every decoder of this crate and of `streams-state`.
+/// Returns every decoder of this crate and of `streams-state`.
 pub fn targets() -> impl Iterator<Item = &'static Target> {
     let parts = [
         streams_state::fuzzing::TARGETS,
@@ -27,16 +27,16 @@ pub fn targets() -> impl Iterator<Item = &'static Target> {
     parts.into_iter().flatten()
 }
 
-/// Seeds that are written by hand. One that does not decode comes out empty, and so differs from the corpus.
+/// Returns literal seeds. A seed that does not decode becomes empty, so it differs from the corpus.
 pub fn valid(seeds: &[impl AsRef<[u8]>], decodes: impl Fn(&[u8]) -> bool) -> Vec<Vec<u8>> {
     let checked = |seed: &[u8]| if decodes(seed) { seed.to_vec() } else { Vec::new() };
     seeds.iter().map(|seed| checked(seed.as_ref())).collect()
 }
 
-/// What is decoded, encoded and decoded again is the same.
+/// Checks that a decoded value is unchanged after it is encoded and decoded again.
 ///
 /// # Errors
-/// That law.
+/// Fails if the value changes.
 pub fn read_back<T: PartialEq>(first: Option<T>, again: impl FnOnce(&T) -> Option<T>) -> Result<(), String> {
     match first {
         Some(value) => law(

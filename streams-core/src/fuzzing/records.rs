@@ -1,4 +1,4 @@
-//! Records that tools read: dead letters, notes of those that were sent back, ids of events.
+//! Records that tools read: dead-letter records, redrive notes and event ids.
 
 use super::{Target, law, read_back, valid};
 use crate::Headers;
@@ -40,7 +40,7 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     bytes.split(|byte| *byte == b'\n')
 }
 
-/// Each line is the value of a header, an empty one a null. The names are given, so that damage falls on the values.
+/// Each line is a header value, and an empty line is a null. The names are fixed, so that mutations affect the values.
 fn letter(bytes: &[u8]) -> Option<FailedRecord> {
     let names = DEAD_LETTER_HEADERS.into_iter().chain([EVENT_ID_HEADER, "own"]).cycle();
     let values = lines(bytes).map(|line| (!line.is_empty()).then_some(line));
@@ -75,7 +75,7 @@ fn redriven_notes(bytes: &[u8]) -> Result<(), String> {
     })
 }
 
-/// The first line names the field; the rest is the record's key, value and header at once.
+/// The first line specifies the field. The rest serves as the record's key, value and header.
 fn ids(bytes: &[u8]) -> Option<Vec<String>> {
     let name = lines(bytes).next()?;
     let field: IdField = String::from_utf8_lossy(name).parse().ok()?;

@@ -1,4 +1,4 @@
-//! Serdes: what any producer may have written to a topic.
+//! Serdes, which must handle anything that a producer may have written to a topic.
 
 use std::collections::BTreeMap;
 
@@ -108,11 +108,11 @@ fn changes() -> [Change<String>; 3] {
     [(new.clone(), None), (None, old.clone()), (new, old)].map(|(new, old)| Change::new(new, old))
 }
 
-/// What is written of a value that was read is read and written to the same bytes. Reading into a value that is there
-/// gives the same value.
+/// Checks that reserializing a deserialized value is stable, and that deserializing into an existing value gives the
+/// same result.
 ///
 /// # Errors
-/// The law that does not hold.
+/// Returns the invariant that is violated.
 pub fn stable<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>, bytes: &[u8]) -> Result<(), String> {
     let read = |bytes: &[u8]| serde.deserialize("topic", Some(bytes)).ok();
     let written = |value: &T| {
@@ -138,7 +138,7 @@ pub fn stable<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>, byt
     )
 }
 
-/// The bytes of these values.
+/// Serializes these values.
 pub fn seeds<T>(serde: &impl Serde<T>, values: impl IntoIterator<Item = T>) -> Vec<Vec<u8>> {
     let written = |value: T| {
         let mut out = Vec::new();

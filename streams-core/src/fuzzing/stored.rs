@@ -1,4 +1,4 @@
-//! What lies in stores, and what a restore makes of a changelog's records.
+//! The formats of stored rows, and the restoration of changelog records.
 
 use std::sync::Arc;
 
@@ -44,7 +44,8 @@ pub(super) const TARGETS: &[Target] = &[
     },
 ];
 
-/// A length of one byte and as many bytes, 255 = null, and what follows; as many as there are, if there are fewer.
+/// Splits off a field with a one-byte length (255 means null) and returns it with the rest. Short input truncates the
+/// field.
 fn piece(bytes: &[u8]) -> Option<(Option<&[u8]>, &[u8])> {
     let (length, rest) = bytes.split_first()?;
     if *length == 255 {
@@ -54,7 +55,7 @@ fn piece(bytes: &[u8]) -> Option<(Option<&[u8]>, &[u8])> {
     Some((Some(piece), rest))
 }
 
-/// The opposite of `piece`.
+/// Encodes a field as `piece` reads it.
 fn sized(bytes: Option<&[u8]>) -> Vec<u8> {
     let length = bytes.map_or(255, |bytes| u8::try_from(bytes.len()).unwrap_or(254));
     std::iter::once(length)
@@ -62,8 +63,8 @@ fn sized(bytes: Option<&[u8]>) -> Vec<u8> {
         .collect()
 }
 
-/// Records of a changelog, replayed into a store of each kind: key, value, eight bytes of time, and what the header with the
-/// end of a row's life holds.
+/// Replays changelog records into a store of each kind. A record is a key, a value, an eight-byte timestamp and the
+/// value of the row's expiry header.
 fn changelog_records(bytes: &[u8]) -> Result<(), String> {
     let (mut batch, mut records, mut rest) = (PartitionBatch::new(PartitionId(0), 0), 0, bytes);
     while let Some((key, after)) = piece(rest) {
@@ -103,7 +104,7 @@ fn changelog_records(bytes: &[u8]) -> Result<(), String> {
             resumed: false,
             timestamped: true,
             rows: None,
-            // As entries of the first version, whose records have no header.
+            // Treated as entries of the first version, whose records have no header.
             buffered: is_buffer.then(|| restore::BufferedRows::new(TaskId::new(0, 0))),
             metadata: StoreMetadata {
                 changelog_topic_id: None,
@@ -115,7 +116,7 @@ fn changelog_records(bytes: &[u8]) -> Result<(), String> {
             oldest_state_ms: None,
         };
         restore::begin(&mut state, &changelog).map_err(|error| error.to_string())?;
-        // A key that the store can't have is an error, and nothing of the batch is applied.
+        // A key that is invalid for the store is an error, and none of the batch is applied.
         let applied = restore::apply(&mut state, &changelog, std::slice::from_ref(&batch), records);
         if let Ok(rows) = applied {
             law(rows <= records.unsigned_abs(), "there are no more rows than records")?;
@@ -157,7 +158,7 @@ fn changelog_records_seeds() -> Vec<Vec<u8>> {
     ]
 }
 
-/// A value with its time in front, and one without.
+/// Decodes a value with and without a timestamp prefix.
 fn stored_value(bytes: &[u8]) -> Result<(), String> {
     for timestamped in [true, false] {
         let Ok(read) = read_stored_value::<String>(&Utf8, "topic", timestamped, 7, bytes) else {
@@ -205,7 +206,7 @@ fn session_store_key_seeds() -> Vec<Vec<u8>> {
     written.into_iter().map(|_| std::mem::take(&mut seed)).collect()
 }
 
-/// The values of one key, side and time that wait for a partner.
+/// Decodes the unmatched join values of one key, side and timestamp.
 fn unmatched_list(bytes: &[u8]) -> Result<(), String> {
     let read = |bytes: &[u8]| -> Option<Vec<Option<(JoinSide, Vec<u8>)>>> {
         let element = |element: Option<&[u8]>| match element {
@@ -242,8 +243,8 @@ fn unmatched_list_seeds() -> Vec<Vec<u8>> {
     written.into_iter().map(|()| std::mem::take(&mut list)).collect()
 }
 
-/// A row of a foreign-key join's subscriptions: both keys, and behind eight bytes of time the subscription. The first byte
-/// is the length of the key.
+/// Decodes a row of a foreign-key join's subscription store: both keys, an eight-byte timestamp and the subscription.
+/// The first byte is the length of the key.
 fn subscription_row(bytes: &[u8]) -> Result<(), String> {
     let Some((Some(key), row)) = piece(bytes) else {
         return Ok(());

@@ -10,7 +10,7 @@ use crate::config::StreamsConfig;
 use crate::error::{Error, ProcessResult};
 use crate::topology::Topology;
 
-/// The least that an application can work with, bytes.
+/// The minimum memory of one application, in bytes.
 const LEAST_BYTES: u64 = 32 << 20;
 
 /// Several applications in one process, under one memory limit. Each has its own group, threads, state and topology.
@@ -91,7 +91,7 @@ impl Applications {
                 .iter()
                 .map(|(_, streams)| scope.spawn(|| streams.close(timeout)))
                 .collect();
-            // The scope waits for those behind one that did not close in time.
+            // If one times out, the scope still waits for the remaining threads.
             closing.into_iter().all(|one| one.join().unwrap_or(false))
         })
     }
@@ -101,7 +101,7 @@ fn refused(message: String) -> Box<Error> {
     Box::new(Error::Config { message })
 }
 
-/// What each application gets.
+/// Returns each application's share of the memory.
 fn parts(total: u64, given: &[Option<i64>]) -> ProcessResult<Vec<u64>> {
     let given: Vec<Option<u64>> = given
         .iter()

@@ -49,7 +49,7 @@ pub struct Reprocess {
     outputs: BTreeMap<String, String>,
     suffix: Option<String>,
     allows_dynamic_sinks: bool,
-    /// Windows lie behind a repartition topic.
+    /// Whether there are windows downstream of a repartition topic.
     needs_one_thread: bool,
 }
 
@@ -60,16 +60,16 @@ impl Reprocess {
     /// join with it.
     #[must_use]
     pub fn new(topology: &Topology, running: &StreamsConfig, application_id: &str, until: RunUntil) -> Self {
-        // Whatever `auto.offset.reset` says to a new application.
+        // This applies regardless of `auto.offset.reset`.
         let until = match until.begin {
             Some(_) => until,
             None => until.from_offsets([]),
         };
         let mut config = running.clone();
         config.application_id = application_id.to_owned();
-        // A name in the log and on the dashboard that is not that of the other application.
+        // Keep the client id distinct from the live application's in logs and dashboards.
         config.client_id = None;
-        // A topology without a plan is refused later, with the reason.
+        // A topology that cannot be planned is rejected later, with the reason.
         let plan = topology.plan(application_id, &InternalTopicDefaults::default());
         let needs_one_thread = plan.is_ok_and(|plan| !feeding_windows(&plan).is_empty());
         if needs_one_thread {
@@ -172,7 +172,7 @@ impl Reprocess {
         KafkaStreams::new(topology, self.with_retention())?.run_until(self.until.clone())
     }
 
-    /// The outputs that are others now: old name, then new one.
+    /// Returns the redirected outputs, as a map from old name to new name.
     fn renamed(&self) -> BTreeMap<String, String> {
         let mut renamed = self.outputs.clone();
         if let Some(suffix) = &self.suffix {
@@ -186,7 +186,7 @@ impl Reprocess {
         renamed
     }
 
-    /// Where this run's dead letters go.
+    /// Returns this run's dead-letter topic.
     fn dead_letters(&self) -> Option<String> {
         let old = self.config.errors_dead_letter_queue_topic_name.clone()?;
         Some(self.renamed().remove(&old).unwrap_or(old))
@@ -237,8 +237,8 @@ impl Reprocess {
         Ok(topology)
     }
 
-    /// The settings, with changelogs that keep rows of old event times. Brokers delete by event time: rows of a window in December
-    /// would be gone in January, and with them the state after a crash.
+    /// Returns the settings with a changelog retention that keeps rows with old event times. Brokers delete by event
+    /// time, so a window from December could be deleted in January, and a crash would then lose its state.
     fn with_retention(&self) -> StreamsConfig {
         let mut config = self.config.clone();
         let old_ms = Clock::new().now_ms() - self.until.oldest_ms().unwrap_or(0);

@@ -7,10 +7,11 @@ use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicSpec, own_settings};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 
-/// How long one question may take, milliseconds.
+/// The timeout of each request, in milliseconds.
 const QUESTION_MS: u64 = 30_000;
 
-/// Makes the new ones that do not exist, each like its old one. Brokers delete by event time, and this one is old: they keep all.
+/// Creates each missing output with the settings of the topic that it replaces, but with unlimited retention, because
+/// brokers delete by event time and these records are old.
 pub(super) fn make(admin: &AdminClient, renamed: &BTreeMap<String, String>) -> ProcessResult {
     let failed = |error: ClientError| Error::Topics {
         message: format!("making the topics for the results: {error}"),
@@ -21,7 +22,7 @@ pub(super) fn make(admin: &AdminClient, renamed: &BTreeMap<String, String>) -> P
     for (old, described) in admin.describe_topics(&olds, QUESTION_MS).map_err(failed)? {
         let described = match described {
             Ok(described) => described,
-            // Nobody has written there yet; brokers may make topics by themselves.
+            // The original topic has not been written to yet. Brokers may create topics automatically.
             Err(error) if error.kind == ClientErrorKind::UnknownTopic => continue,
             Err(error) => return Err(Box::new(failed(error))),
         };

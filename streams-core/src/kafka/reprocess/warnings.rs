@@ -9,7 +9,7 @@ use crate::kafka::admin::{AdminClient, TopicConfig};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use streams_core_client::clock::Clock;
 
-/// How long one question may take, milliseconds.
+/// The timeout of each request, in milliseconds.
 const QUESTION_MS: u64 = 30_000;
 
 type Configs = BTreeMap<String, TopicConfig>;
@@ -47,7 +47,7 @@ pub(super) fn of(
     for (topic, configs) in configs_of(admin, outputs.iter().map(String::as_str))? {
         let is_own = renamed.values().any(|new| *new == topic);
         let Some(configs) = configs else {
-            // One of its own is made.
+            // A redirected output is created by the run.
             if !is_own {
                 warnings.push(ReprocessWarning::OutputMissing { topic });
             }
@@ -77,7 +77,7 @@ pub(in crate::kafka) fn is_compacted(configs: &Configs) -> bool {
     value(configs, "cleanup.policy").is_some_and(|policy| policy.contains("compact"))
 }
 
-/// The settings of topics; `None` for one that does not exist.
+/// Returns each topic's configs, or `None` for a topic that does not exist.
 pub(in crate::kafka) fn configs_of<'t>(
     admin: &AdminClient,
     topics: impl Iterator<Item = &'t str>,

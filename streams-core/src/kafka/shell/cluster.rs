@@ -23,17 +23,17 @@ use streams_core_client::at_time::offsets_at;
 use topic_creation::TopicCreation;
 use topic_limits::LimitCache;
 
-/// How long one question may take, milliseconds.
+/// The timeout of each request, in milliseconds.
 pub(super) const QUESTION_MS: u64 = 10_000;
 
 /// A broker's default `delete.retention.ms`.
 const DEFAULT_DELETE_RETENTION_MS: i64 = 86_400_000;
 
-/// What a client error means for a step of the core.
+/// Converts a client error to the failure of a core step.
 pub(super) fn failure_of(error: &ClientError) -> CallFailure {
     let class = match error.kind {
         ClientErrorKind::TimedOut => FailureClass::Retriable,
-        // A topic that was just made is not known everywhere at once.
+        // A new topic takes time to propagate to all brokers.
         ClientErrorKind::UnknownTopic => FailureClass::Retriable,
         _ => FailureClass::Stop,
     };
@@ -44,7 +44,7 @@ pub(super) fn failure_of(error: &ClientError) -> CallFailure {
     }
 }
 
-/// Every topic that a topology reads or writes.
+/// Returns every topic that a topology reads or writes.
 pub(super) fn topics_of(plan: &TopologyPlan) -> Vec<&str> {
     let mut names: Vec<&str> = Vec::new();
     for sub in &plan.subtopologies {
@@ -57,7 +57,7 @@ pub(super) fn topics_of(plan: &TopologyPlan) -> Vec<&str> {
     names
 }
 
-/// Asks the cluster on behalf of one stream thread.
+/// A stream thread's source of cluster metadata.
 pub(super) struct Cluster {
     admin: AdminClient,
     policies: BTreeMap<String, (Cleanup, i64)>,
@@ -109,7 +109,7 @@ impl Cluster {
         })
     }
 
-    /// Partition counts of every topic of the plan that exists.
+    /// Returns the partition counts of the plan's existing topics.
     pub(super) fn topics(&self, plan: &TopologyPlan) -> Result<Topics, ClientError> {
         let mut topics = Topics::new(&plan.application_id);
         let is_written = |name: &str| {
@@ -129,7 +129,7 @@ impl Cluster {
         Ok(topics)
     }
 
-    /// Partition counts of those of the topics that exist, as far as they are known within `timeout_ms`.
+    /// Returns the partition counts of those topics that exist and are described within `timeout_ms`.
     pub(super) fn partitions_of(&self, topics: &[&str], timeout_ms: u64) -> BTreeMap<String, i32> {
         let described = self.admin.describe_topics(topics, timeout_ms).unwrap_or_else(|error| {
             tracing::debug!(%error, "how many partitions there are is not known yet");
@@ -141,8 +141,8 @@ impl Cluster {
         known.collect()
     }
 
-    /// Names those of the topics on which this client lacks a permission, and what to type; nothing where there is none, or
-    /// the cluster does not tell.
+    /// Returns a message that lists the topics on which this client lacks a permission, with the command to grant it.
+    /// Empty if there are none or the cluster does not report it.
     pub(super) fn lacking(&self, operation: TopicOperation, topics: &[&str]) -> String {
         let forbidden = self.admin.forbidden(operation, topics, QUESTION_MS);
         let forbidden = forbidden.unwrap_or_else(|error| {
@@ -157,7 +157,7 @@ impl Cluster {
         each.collect()
     }
 
-    /// Starts and (uncommitted) ends of changelogs, their ids and policies.
+    /// Returns the changelogs' start offsets, uncommitted end offsets, topic ids and cleanup policies.
     pub(super) fn changelogs(
         &mut self,
         partitions: &[TopicPartition],
@@ -170,7 +170,7 @@ impl Cluster {
             .copied()
             .filter(|name| !self.policies.contains_key(*name))
             .collect();
-        // All questions at once: a start waits for the slowest instead of for their sum.
+        // Send the requests concurrently, so that startup waits only for the slowest.
         let asked = &*self;
         let list = |which| asked.offsets(partitions, which, Isolation::ReadUncommitted);
         let (starts, ends, topics, policies) = std::thread::scope(|scope| {
@@ -230,7 +230,7 @@ impl Cluster {
             .collect())
     }
 
-    /// The offsets of these places, for a reader of committed records.
+    /// Resolves these start positions to offsets, under `read_committed`.
     pub(super) fn starts(
         &self,
         places: Vec<(TopicPartition, StartAt)>,
@@ -267,12 +267,12 @@ impl Cluster {
     }
 }
 
-/// What a question asked beside others was answered; a panic there is this thread's.
+/// Returns the result of a concurrent request, propagating its panic to this thread.
 fn answer<T>(asked: std::thread::Result<Result<T, ClientError>>) -> Result<T, ClientError> {
     asked.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
-/// Makes an admin client, with an error that names what it was for.
+/// Creates an admin client. The error states the client's purpose.
 pub(crate) fn admin(config: crate::kafka::properties::ClientProperties) -> ProcessResult<AdminClient> {
     AdminClient::new(config).map_err(|error| {
         Box::new(crate::Error::Kafka {

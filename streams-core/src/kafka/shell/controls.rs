@@ -10,7 +10,7 @@ use crate::error::BoxError;
 use crate::processor::ErrorHandlers;
 use crate::runtime::Controls;
 
-/// The settings that name handlers.
+/// The settings that select error handlers.
 pub(super) const HANDLERS: [&str; 3] = [
     "deserialization.exception.handler",
     "processing.exception.handler",
@@ -20,10 +20,10 @@ pub(super) const HANDLERS: [&str; 3] = [
 /// A callback that sets the log level and returns the previous one.
 pub type LogLevelSetter = Box<dyn Fn(&str) -> Result<String, BoxError> + Send + Sync>;
 
-/// What the threads of an instance are to do.
+/// The run-time settings that an instance's threads must follow.
 #[derive(Default)]
 pub(super) struct Controlled {
-    /// Raised by every change.
+    /// Incremented by every change.
     version: AtomicU64,
     pub(super) wanted: Mutex<Wanted>,
     pub(super) log_level: Mutex<(Option<LogLevelSetter>, Option<String>)>,
@@ -33,16 +33,16 @@ pub(super) struct Controlled {
 pub(super) struct Wanted {
     pub(super) controls: Controls,
     pub(super) handlers: Option<Arc<ErrorHandlers>>,
-    /// What the handlers are that were changed, by setting.
+    /// The names of the handlers that were changed, by setting.
     pub(super) named: BTreeMap<String, String>,
 }
 
-/// What a thread has taken over: the version of the controls, and among how many threads a limit is divided.
+/// The state that a thread last applied: the version of the controls, and the number of threads that share a limit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Seen(u64, usize);
 
 impl Controlled {
-    /// What is to be done since `seen`, if it is something else; `seen` is brought up to date.
+    /// Returns the controls if they have changed since `seen`, and updates `seen`.
     pub(super) fn news(
         &self,
         shares: &MemoryQuotas,
@@ -60,7 +60,7 @@ impl Controlled {
         Some((controls, wanted.handlers))
     }
 
-    /// The handlers, if they are not those of the configuration any more.
+    /// Returns the handlers if they no longer match the configuration.
     pub(super) fn handlers(&self) -> Option<Arc<ErrorHandlers>> {
         lock(&self.wanted).handlers.clone()
     }
@@ -70,7 +70,7 @@ impl Controlled {
         wanted.controls.paused || !wanted.controls.paused_subtopologies.is_empty()
     }
 
-    /// Handlers were given in code: they have no name.
+    /// Records handlers that were set in code and so have no name.
     pub(super) fn handlers_of_code(&self, handlers: &Arc<ErrorHandlers>) {
         let named = HANDLERS.map(|key| (key.to_owned(), "given in code".to_owned()));
         self.change(|wanted| {

@@ -23,7 +23,7 @@ pub struct ThreadFailure {
     pub message: String,
 }
 
-/// The latest failures of an instance. Two lists, so that a flood of bad records does not push out why a thread died.
+/// The latest failures of an instance. There are two lists so that a flood of bad records cannot evict thread failures.
 #[derive(Default)]
 pub(super) struct RecentFailures {
     pub(super) records: Mutex<Latest<RecordFailure>>,

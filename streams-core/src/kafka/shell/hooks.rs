@@ -4,7 +4,7 @@
 //! immediately, like SIGKILL), `pause` (until the file named by `STREAMS_TEST_HOOKS_GO_ON` exists, or else
 //! indefinitely) or `fail` (the step fails permanently).
 
-/// The points, in the order of a commit and a task's life.
+/// The hook points, in the order of a commit and a task's lifecycle.
 #[cfg(feature = "test-hooks")]
 pub(crate) const POINTS: [&str; 13] = [
     "after-flush-before-offsets",
@@ -15,11 +15,11 @@ pub(crate) const POINTS: [&str; 13] = [
     "during-revoke",
     "after-send",
     "before-acknowledge",
-    // Around the OffsetCommit of the guarantees without transactions.
+    // Around the OffsetCommit request of the non-transactional guarantees.
     "before-offsets",
     "during-offsets",
     "after-offsets",
-    // Each time a snapshot store asks whether it is still wanted: at least between two files.
+    // Each time a snapshot store checks for cancellation, which is at least between files.
     "during-snapshot-save",
     "during-snapshot-load",
 ];
@@ -33,7 +33,7 @@ enum Action {
     Fail,
 }
 
-/// Reaches a point; answers whether the step has to fail.
+/// Triggers a hook point. Returns whether the step must fail.
 #[cfg(feature = "test-hooks")]
 pub(crate) fn reach(point: &str) -> bool {
     match armed::take(point) {
@@ -50,7 +50,7 @@ pub(crate) fn reach(point: &str) -> bool {
     }
 }
 
-/// Reaches a point: nothing without the feature `test-hooks`.
+/// Does nothing without the feature `test-hooks`.
 #[cfg(not(feature = "test-hooks"))]
 #[inline(always)]
 pub(crate) fn reach(_point: &str) -> bool {

@@ -49,7 +49,7 @@ use streams_core_engine::publish::{ClientMetrics, ReplicaMetrics};
 use supervise::Supervisor;
 
 impl Inner {
-    /// Changes the state if that is allowed, and tells the listener.
+    /// Changes the state if the transition is valid, and notifies the listener.
     pub(super) fn become_state(&self, next: State) -> bool {
         let mut old = None;
         self.state.send_if_modified(|state| {
@@ -62,10 +62,11 @@ impl Inner {
         });
         if let Some(old) = old {
             tracing::info!(from = %old, to = %next, "state changed");
-            // Not under the lock: the listener may close the instance.
+            // Call it outside the lock, because the listener may close the instance.
             let listener = lock(&self.listener).clone();
             if let Some(listener) = listener {
-                // On the threads that start, supervise and close: a panic there would leave the others without anybody.
+                // This runs on the threads that start, supervise and close the instance. A panic would leave the other
+                // threads unsupervised.
                 if let Err(panic) = catch_user(|| listener(next, old)) {
                     let message = panic.to_string();
                     tracing::error!(message, "the state listener panicked; the instance goes on");
@@ -118,7 +119,7 @@ impl Inner {
         lock(&self.running).supervisor = Some(supervisor);
         lock(&self.running).started = true;
         if *self.state.borrow() == State::PendingShutdown {
-            // Closed while it started: the threads did not exist yet when they were told to stop.
+            // The instance was closed during startup, before these threads existed to receive the stop signal.
             self.stop_threads();
         }
         Ok(())

@@ -4,14 +4,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use streams_state::MemoryBudget;
 
-/// The least that a thread may hold uncommitted, bytes: one large record must fit.
+/// The minimum uncommitted bytes that a thread may hold. One large record must fit.
 const LEAST_UNCOMMITTED: usize = 1 << 20;
 
 /// How many stream threads share the memory. Java: `KafkaStreams.resizeThreadCache`.
 #[derive(Debug)]
 pub(super) struct MemoryQuotas(AtomicUsize);
 
-/// A stream thread's part, bytes.
+/// A stream thread's share, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Share {
     pub(super) cache_bytes: usize,
@@ -27,12 +27,12 @@ impl MemoryQuotas {
         self.0.store(threads, Ordering::Relaxed);
     }
 
-    /// Among how many threads things are divided.
+    /// Returns the number of threads that share the memory.
     pub(super) fn threads(&self) -> usize {
         self.0.load(Ordering::Relaxed)
     }
 
-    /// A thread's part now. Without threads it is the whole, for the one that comes next.
+    /// Returns a thread's current share. Without threads, this is the entire budget, for the next thread to start.
     pub(super) fn of(&self, memory: &MemoryBudget) -> Share {
         let threads = self.0.load(Ordering::Relaxed).max(1);
         let share = |bytes: u64| usize::try_from(bytes).unwrap_or(usize::MAX) / threads;

@@ -42,10 +42,10 @@ use crate::runtime::{StreamThreadCore, ThreadFailureAction};
 use crate::topology::TopologyPlan;
 use streams_core_engine::publish::ThreadMetrics;
 
-/// How long a leave may take.
+/// The timeout for leaving the group.
 const LEAVE_WAIT: Duration = Duration::from_secs(2);
 
-/// Everything a stream thread is made of.
+/// A stream thread's state and clients.
 pub(super) struct StreamThread {
     pub(super) number: usize,
     pub(super) core: StreamThreadCore,
@@ -62,9 +62,9 @@ pub(super) struct StreamThread {
     pub(super) membership_has_ended: bool,
     pub(super) published_ms: i64,
     pub(super) published_ns: u64,
-    /// When the storage was last asked about itself.
+    /// When the storage statistics were last read.
     pub(super) deep_ms: i64,
-    /// Since when the cluster does not answer.
+    /// When the cluster stopped responding.
     pub(super) unanswered_since_ms: Option<i64>,
     pub(super) counts: Counts,
     pub(super) progress: ProgressPoller,
@@ -73,17 +73,17 @@ pub(super) struct StreamThread {
     pub(super) metrics: ThreadMetrics,
     pub(super) activity: ActivitySampler,
     pub(super) uncaught: Arc<Uncaught>,
-    /// This thread's part of the memory, as the core knows it.
+    /// This thread's share of the memory, as last passed to the core.
     pub(super) share: Share,
     pub(super) shares: Arc<MemoryQuotas>,
     pub(super) memory: MemoryBudget,
     pub(super) controlled: Arc<Controlled>,
-    /// What of it this thread has taken over.
+    /// The version of the controls that this thread has applied.
     pub(super) controls_seen: Seen,
 }
 
 impl StreamThread {
-    /// Runs until told to stop, or until it can't go on; closes what it can either way.
+    /// Runs until told to stop or until it fails. In both cases, closes what it can.
     pub(super) fn run(mut self) {
         let span = tracing::info_span!(
             "stream_thread",
@@ -99,7 +99,7 @@ impl StreamThread {
             Err(panic) => Some(Error::bug(crate::processor::panic_message(&*panic))),
         };
         let reaction = error.map(|error| {
-            // What it had not committed is aborted.
+            // Abort any uncommitted work.
             self.abort();
             let now_ms = self.clock.now_ms();
             self.uncaught.react_to(self.number, Some(&self.core), error, now_ms)
@@ -117,7 +117,7 @@ impl StreamThread {
             );
         }
         let (number, report) = (self.number, self.report.clone());
-        // Stores close, and the producer and consumer go, before the instance hears of the end.
+        // Close the stores, the producer and the consumer before notifying the instance.
         drop(self);
         let _ = report.send(ThreadEvent::Ended {
             thread: number,
@@ -138,7 +138,7 @@ impl StreamThread {
         Ok(())
     }
 
-    /// Ends an open transaction so that nobody has to wait for its timeout; best effort and bounded.
+    /// Aborts an open transaction so that readers need not wait for its timeout. Best effort, with a timeout.
     fn abort(&mut self) {
         const ABORT_MS: u64 = 5_000;
         if let Some(producer) = self.clients.committer.take_back() {

@@ -11,7 +11,7 @@ use crate::runtime::{FailureLog, StreamThreadCore, StreamThreadExceptionResponse
 /// A handler for errors that end a stream thread, run on it. Java: `StreamsUncaughtExceptionHandler` (KIP-671).
 pub type UncaughtExceptionHandler = Box<dyn Fn(&Error) -> StreamThreadExceptionResponse + Send + Sync>;
 
-/// The handler and what failed so far in this client.
+/// The handler and this client's failure history.
 #[derive(Default)]
 pub(super) struct Uncaught {
     handler: Mutex<Option<UncaughtExceptionHandler>>,
@@ -25,7 +25,7 @@ impl Uncaught {
         *self.handler.lock().unwrap_or_else(PoisonError::into_inner) = Some(handler);
     }
 
-    /// How many threads have failed and were to be replaced.
+    /// Returns the number of threads that failed and were due to be replaced.
     pub(super) fn replacements(&self) -> u64 {
         self.replacements.load(Ordering::Relaxed)
     }
@@ -39,12 +39,12 @@ impl Uncaught {
         }
     }
 
-    /// What has to be done about the end of the global thread; without a handler the client stops.
+    /// Returns the action for a failure of the global thread. Without a handler, the client stops.
     pub(super) fn react(&self, thread: usize, error: Box<Error>, now_ms: i64) -> ThreadFailureAction {
         self.react_to(thread, None, error, now_ms)
     }
 
-    /// As [`react`](Self::react), for a stream thread with its core.
+    /// Like [`react`](Self::react), for a stream thread with its core.
     pub(super) fn react_to(
         &self,
         thread: usize,

@@ -1,7 +1,7 @@
-//! Checks the settings of an application's internal topics, and creates the topics where the group does not: under the classic
-//! protocol the leader does.
+//! Checks the settings of an application's internal topics, and creates them where the coordinator does not. Under the
+//! classic protocol, the group leader creates them.
 //!
-//! Names, counts and configs are those of the plan, which are Java's. Java counterpart: `InternalTopicManager`.
+//! Names, partition counts and configs come from the plan and match Java's. Java counterpart: `InternalTopicManager`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -21,16 +21,16 @@ use crate::topics::requirements::{self, Actual};
 use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan};
 use streams_core_client::deadline::Deadline;
 
-/// Between two looks for topics that were just made, milliseconds.
+/// The pause between checks for newly created topics, in milliseconds.
 const PAUSE_MS: u64 = 50;
 /// The group's setting for standby tasks.
 const GROUP_STANDBYS: &str = "streams.num.standby.replicas";
 
-/// Looks after the topics of one application. The stream threads of an instance share it.
+/// The manager of one application's topics, shared by the stream threads of an instance.
 pub(crate) struct InternalTopics {
     plan: Arc<TopologyPlan>,
     properties: ClientProperties,
-    /// Made when a member first leads.
+    /// Created when a member first becomes the leader.
     admin: Mutex<Option<AdminClient>>,
 }
 
@@ -43,11 +43,11 @@ impl fmt::Debug for InternalTopics {
     }
 }
 
-/// What stands in the way of tasks.
+/// A reason why tasks cannot be assigned.
 enum Obstacle {
-    /// Something that a person has to change, or that another look will find changed.
+    /// A condition that an operator must fix, or that may have cleared by the next check.
     Status(StatusCode, String),
-    /// The cluster does not answer now.
+    /// The cluster is not responding.
     Silence(String),
 }
 
@@ -126,7 +126,7 @@ impl InternalTopics {
         Ok(TaskLayout::new(plan, &resolved, topic))
     }
 
-    /// Makes topics and waits until the cluster knows them. Another member may be making them too.
+    /// Creates topics and waits until the cluster reports them. Another member may be creating them concurrently.
     fn make(
         admin: &AdminClient,
         resolved: &ResolvedTopics,
@@ -150,7 +150,7 @@ impl InternalTopics {
             }
         }
         if !denied.is_empty() {
-            // The words of a broker that makes the topics of a streams group.
+            // The same message that a broker returns for a streams group.
             let detail = format!("Unauthorized to CREATE on topics {}.", denied.join(", "));
             return Err(Obstacle::Status(StatusCode::MissingInternalTopics, detail));
         }
@@ -258,7 +258,7 @@ pub(super) fn check_settings(limits: &LimitCache, plan: &TopologyPlan) -> Proces
 /// Topics by name.
 type Known = BTreeMap<String, TopicDescription>;
 
-/// The topics that there are. One that may not be looked at is as good as missing.
+/// Describes the topics that exist. A topic that this client may not describe counts as missing.
 fn describe(admin: &AdminClient, names: &[&str], deadline: Deadline) -> Result<Known, ClientError> {
     let mut known = Known::new();
     for (name, described) in admin.describe_topics(names, deadline.remaining_ms().max(1))? {

@@ -84,7 +84,7 @@ impl TopicCreation {
     }
 }
 
-/// Returns the remedy for an error that will not pass by itself, and `None` while waiting may help.
+/// Returns the remedy for a permanent error, or `None` while waiting may help.
 fn remedy(error: &ClientError, waited_ms: i64, task_timeout_ms: i64) -> Option<&'static str> {
     match error.code {
         code::TOPIC_EXCEPTION => {

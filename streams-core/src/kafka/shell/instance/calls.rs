@@ -17,7 +17,7 @@ use crate::kafka::consumer::WakeHandle;
 use crate::kafka::shell::sync::lock;
 use crate::processor::panic_message;
 
-/// How long the input waits when there is no runtime to be had. That is no fault of a record.
+/// How long the input is paused if the runtime cannot be started. This does not count as a record's failure.
 const NO_RUNTIME_PAUSE: Duration = Duration::from_secs(1);
 
 /// The runtime of an instance. Its thread ends when the sender is dropped.
@@ -25,7 +25,7 @@ const NO_RUNTIME_PAUSE: Duration = Duration::from_secs(1);
 pub(super) struct CallRuntime(Mutex<Option<(Handle, oneshot::Sender<()>)>>);
 
 impl CallRuntime {
-    /// The runner of the stream thread that `wake` wakes.
+    /// Returns a runner for the stream thread that `wake` wakes.
     pub(super) fn runner(self: &Arc<Self>, wake: WakeHandle) -> Arc<dyn CallRunner> {
         Arc::new(Runner {
             runtime: Arc::clone(self),
@@ -61,7 +61,7 @@ impl CallRunner for Runner {
             Ok(handle) => handle,
             Err(error) => return Box::pin(std::future::ready(Err(no_runtime(&error).into()))),
         };
-        // Clients make timers and sockets when their future is made, not only when it runs.
+        // Clients may create timers and sockets when their future is created, before it is polled.
         let _context = handle.enter();
         let task = handle.spawn(tokio::time::timeout(timeout, make()).in_current_span());
         let abort = AbortOnDrop(task.abort_handle());

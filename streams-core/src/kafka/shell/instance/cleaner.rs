@@ -5,7 +5,8 @@ use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
 
-/// Removes state of tasks that are elsewhere now, `state.cleanup.delay.ms` after it was last used, while the instance runs.
+/// Removes the state of tasks that have moved away, `state.cleanup.delay.ms` after its last use, while the instance
+/// runs.
 pub(super) struct Cleaner {
     clock: Clock,
     delay_ms: i64,
@@ -13,7 +14,8 @@ pub(super) struct Cleaner {
 }
 
 impl Cleaner {
-    /// The first time is one delay after the start: the tasks of the last run may well come back.
+    /// Creates a cleaner that first runs one delay after startup, because the previous run's tasks are likely to
+    /// return.
     pub(crate) fn new(delay_ms: i64) -> Self {
         let clock = Clock::new();
         let delay_ms = delay_ms.max(1);

@@ -40,17 +40,17 @@ pub(super) struct Inner {
     pub(super) running: Mutex<Running>,
     pub(super) error: Mutex<Option<Arc<Error>>>,
     pub(super) uncaught: Arc<Uncaught>,
-    /// Among how many stream threads the memory is divided.
+    /// The number of stream threads that share the memory.
     pub(super) shares: Arc<MemoryQuotas>,
-    /// What is here, for who asks the stores.
+    /// The registry of local stores for interactive queries.
     pub(super) queries: Arc<QueryRegistry>,
     pub(super) stores: std::sync::OnceLock<Arc<LocalStores>>,
-    /// What operators have changed.
+    /// The settings that operators have changed at run time.
     pub(super) controlled: Arc<Controlled>,
     pub(super) calls: Arc<CallRuntime>,
-    /// Where the inputs end, for an application that ends by itself.
+    /// The end offsets of a bounded run.
     pub(super) ends: std::sync::OnceLock<Arc<BTreeMap<TopicPartition, i64>>>,
-    /// How many records this instance had processed when the ends were reached.
+    /// This instance's counters at the time the end offsets were reached.
     pub(super) finished: Mutex<Option<crate::processor::TaskCounters>>,
 }
 
@@ -60,13 +60,13 @@ pub(super) struct Running {
     pub(super) started: bool,
     /// The stream threads by number, from 1.
     pub(super) threads: BTreeMap<usize, ThreadHandle>,
-    /// To the supervisor.
+    /// The channel to the supervisor.
     pub(super) orders: Option<Sender<ThreadEvent>>,
     pub(super) global: Option<GlobalThread>,
     pub(super) directory: Option<Arc<StateDirectory>>,
     pub(super) supervisor: Option<JoinHandle<()>>,
     pub(super) replicas: Option<ReplicaWatch>,
-    /// Is disconnected when the thread that looks for the end of the inputs has closed its client.
+    /// Disconnects when the thread that watches for the end of the inputs has closed its client.
     pub(super) end_watch: Option<Receiver<()>>,
     pub(super) snapshots: Option<(Arc<Snapshots>, SnapshotsEnd)>,
 }
@@ -77,8 +77,8 @@ pub(super) struct ThreadHandle {
     pub(super) thread: Option<JoinHandle<()>>,
     pub(super) state: State,
     pub(super) ended: bool,
-    /// It ended, and another will take its place.
+    /// The thread has exited and will be replaced.
     pub(super) replacing: bool,
-    /// It was told to end, and nobody will take its place.
+    /// The thread was told to stop and will not be replaced.
     pub(super) leaving: bool,
 }

@@ -38,7 +38,7 @@ use crate::runtime::{RetainedStores, StreamThreadCore};
 use crate::stores::GlobalStores;
 use streams_core_engine::publish::{BufferMetrics, ThreadMetrics};
 
-/// What every stream thread of an instance is started with.
+/// The shared resources from which an instance starts its stream threads.
 pub(super) struct Launcher {
     pub(super) inner: Arc<Inner>,
     pub(crate) directory: Arc<StateDirectory>,
@@ -86,7 +86,7 @@ impl Launcher {
         Ok(member_id)
     }
 
-    /// Starts the thread of this number, from 1.
+    /// Starts the thread with this number, counting from 1.
     pub(crate) fn start(&self, number: usize) -> ProcessResult<ThreadHandle> {
         let Launcher {
             inner,
@@ -112,7 +112,8 @@ impl Launcher {
             queues.main_consumer(config.main_consumer_properties(ids, number)),
         ))
         .map_err(|error| kafka("making a consumer", error))?;
-        // Leaders are looked for while the thread joins its group, or the first fetch would wait for it.
+        // Look up the partition leaders while the thread joins its group, so that the first fetch need not wait for
+        // them.
         let sources = inner.plan.subtopologies.iter().flat_map(|sub| sub.source_topics.keys());
         consumer.know(sources.map(|topic| &**topic));
         let target = group_target(config, ids, number)?;
@@ -134,7 +135,7 @@ impl Launcher {
         membership.heartbeat_max_ms = config.streams_heartbeat_max_ms;
         membership.rack_id = config.client_rack().map(str::to_owned);
         membership.endpoint = config.application_endpoint();
-        // As Java 4.4 names the static members of an instance.
+        // Java 4.4 names an instance's static members the same way.
         membership.instance_id = config.group_instance_id().map(|id| format!("{id}-{number}"));
         membership.client_tags = config
             .client_tags()
@@ -211,7 +212,7 @@ impl Launcher {
         let name = ids.stream_thread(number);
         let thread_id = name.clone();
         let body = move || {
-            // The core and its tasks are made here and never leave this thread.
+            // The core and its tasks are created here and never leave this thread.
             let clock = Clock::new();
             let mut parts = inner.parts(&directory, &globals);
             parts.kept = kept;

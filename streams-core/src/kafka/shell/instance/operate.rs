@@ -13,15 +13,15 @@ use crate::kafka::shell::sync::lock;
 use crate::operations::{Change, Changed, Operations, OperationsStatus};
 use crate::processor::ErrorHandlers;
 
-/// How long a thread that is one too many may take to end, milliseconds.
+/// How long a surplus thread may take to stop, in milliseconds.
 const REMOVE_LIMIT_MS: u64 = 60_000;
-/// The most stream threads that an operator may ask for, whose number may be a slip.
+/// The maximum number of stream threads that an operator may request. It guards against typos.
 const MOST_STREAM_THREADS: usize = 256;
-/// Who changes what the application itself changes.
+/// The name logged for changes that the application makes itself.
 const APPLICATION: &str = "the application";
 
 impl Inner {
-    /// Whether anything of it stands still because somebody wants it.
+    /// Returns whether any part of the instance is paused.
     pub(crate) fn is_paused(&self) -> bool {
         self.controlled.is_paused()
     }
@@ -29,13 +29,13 @@ impl Inner {
     fn change(&self, who: &str, change: &Change) -> ProcessResult<Changed> {
         let (application_id, what) = (&*self.config.application_id, change.to_string());
         if let Change::LogLevel(new) = change {
-            // Afterwards the line below may be one of those that are not logged any more.
+            // Log first, because the new level may filter out the line below.
             tracing::warn!(application_id, who, new, "an operator changes what is logged");
         }
         let (old, new) = self.carry_out(change).inspect_err(|error| {
             tracing::warn!(application_id, who, what, %error, "an operator's change was refused");
         })?;
-        // A warning, so that the usual quiet level keeps the record of who did what.
+        // Log a warning, so that the usual log level still records who changed what.
         tracing::warn!(
             application_id,
             who,
@@ -47,7 +47,7 @@ impl Inner {
         Ok(Changed { what, old, new })
     }
 
-    /// Answers the old and the new value.
+    /// Applies a change. Returns the old and the new value.
     fn carry_out(&self, change: &Change) -> ProcessResult<(String, String)> {
         let refused = |message: String| Err(Box::new(Error::Config { message }));
         let texts = |old: &dyn std::fmt::Display, new: &dyn std::fmt::Display| Ok((old.to_string(), new.to_string()));
@@ -123,7 +123,7 @@ impl Inner {
                 ),
             }));
         }
-        // No more steps than there are now: threads may fail as fast as they come.
+        // Bound the loop by the current difference, because threads may fail as fast as they are added.
         for _ in 0..self.live_threads().abs_diff(wanted) {
             let changed = match self.live_threads().cmp(&wanted) {
                 std::cmp::Ordering::Less => self.add_thread()?,
@@ -157,7 +157,7 @@ impl Inner {
             })?;
         let given = ErrorHandlers::of(&config);
         let old = self.handler_names().remove(key).unwrap_or_default();
-        // Held to the end: of two changes at the same time the threads get both.
+        // Hold the lock throughout, so that the threads get both of two concurrent changes.
         let mut all = lock(&self.handlers);
         let mut handlers = ErrorHandlers::clone(&all);
         match key {
@@ -165,7 +165,7 @@ impl Inner {
             "processing.exception.handler" => handlers.processing = given.processing,
             _ => handlers.production = given.production,
         }
-        // For threads that come later.
+        // For threads that start later.
         *all = Arc::new(handlers);
         let new = name_of(&config, key).to_owned();
         self.controlled.change(|wanted| {

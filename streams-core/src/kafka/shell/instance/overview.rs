@@ -116,7 +116,7 @@ impl ThreadHandle {
     fn overview(&self, number: usize) -> ThreadOverview {
         let (sampled_ns, mut activity) = lock(&self.shared.activity).clone();
         if Clock::now_ns().saturating_sub(sampled_ns) / 1_000_000 > WINDOW_MS.unsigned_abs() {
-            // A thread that is stuck can't say so itself, and would look as busy as it last was.
+            // A stuck thread cannot report that, and would keep showing its last rates.
             for task in activity.values_mut() {
                 task.records_per_second = 0.0;
                 task.nodes.values_mut().for_each(|node| node.records_per_second = 0.0);

@@ -23,9 +23,9 @@ use crate::query::{
 };
 use crate::serde::SharedSerde;
 
-/// How long a stream thread may take to answer a question about uncommitted state, milliseconds.
+/// How long a stream thread may take to serve a query of uncommitted state, in milliseconds.
 const ANSWER_MS: u64 = 5_000;
-/// What the stores ask of their instance. They do not keep it alive.
+/// The stores' access to their instance. It does not keep the instance alive.
 struct Around {
     inner: Weak<Inner>,
     clock: Clock,
@@ -87,7 +87,7 @@ impl QueryEnvironment for Around {
         let live = running.threads.values().filter(|thread| !thread.ended);
         let threads: Vec<_> = live.map(|thread| Arc::clone(&thread.shared)).collect();
         drop(running);
-        // Which of them has the task only they know for sure.
+        // Only the threads know for certain which of them owns the task.
         let (answer, answers) = sync_channel(threads.len().max(1));
         for thread in &threads {
             thread.asks.push(Ask {

@@ -9,21 +9,21 @@ use crate::kafka::errors::ClientError;
 use crate::kafka::shell::cluster::QUESTION_MS;
 use streams_core_engine::publish::{ReplicaMetrics, TopicReplicas};
 
-/// Until the first look: the internal topics are made by then, and a start is not held up.
+/// The delay before the first check. By then the internal topics exist, and startup is not slowed down.
 const FIRST_LOOK: Duration = Duration::from_secs(5);
-/// Between two looks.
+/// The interval between checks.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
-/// How long a watching thread's end is waited for. A question that is on its way ends by its own bound.
+/// How long to wait for the monitor thread to exit. A request in flight is bounded by its own timeout.
 pub(crate) const END_WAIT: Duration = Duration::from_secs(1);
 
-/// Ends the looking when it is dropped.
+/// A handle that stops the monitor when dropped.
 pub(super) struct ReplicaWatch {
     alive: Sender<()>,
     ended: Receiver<()>,
 }
 
 impl ReplicaWatch {
-    /// Looks after these topics from now on, in a thread of its own, because questions may take seconds.
+    /// Starts monitoring these topics on a dedicated thread, because requests may take seconds.
     pub(crate) fn start(name: String, admin: AdminClient, topics: Vec<String>, metrics: ReplicaMetrics) -> Self {
         let (alive, gone) = channel::<()>();
         let (ending, ended) = channel::<()>();
@@ -43,7 +43,8 @@ impl ReplicaWatch {
         ReplicaWatch { alive, ended }
     }
 
-    /// Waits until its client is closed: the process may exit next, and the libraries below it must not be in use then.
+    /// Stops the monitor and waits for its client to close. The process may exit next, and the native libraries must
+    /// not be in use then.
     pub(crate) fn end(self) {
         drop(self.alive);
         let _ = self.ended.recv_timeout(END_WAIT);
@@ -60,7 +61,7 @@ fn look(admin: &AdminClient, topics: &[String], metrics: &ReplicaMetrics) -> Res
         least.value.as_ref()?.parse::<usize>().ok()
     };
     for (topic, description) in described {
-        // It may not exist yet, or may not be looked at.
+        // The topic may not exist yet, or this client may not describe it.
         let Ok(description) = description else { continue };
         metrics.publish(&topic, assess(&description.replicas, least(&topic)));
     }

@@ -9,12 +9,12 @@ use crate::kafka::producer::TransactionalProducer;
 use crate::kafka::shell::target::{group_target, with_tokens};
 use crate::membership::MembershipError;
 
-/// How long fencing one identity may take: its transaction, if one is open, is aborted by the broker meanwhile.
+/// The timeout for fencing one identity, during which the broker aborts its open transaction, if any.
 const FENCE_MS: u64 = 10_000;
 
-/// Lets stored members of threads above `threads` go, or they would keep their tasks for a session timeout and readers
-/// waiting for their open transactions. Each is fenced first, so that whoever gets its tasks finds them settled. What can't
-/// be done now is told and done at the next start.
+/// Removes the stored members of threads numbered above `threads`. Otherwise they would keep their tasks for a session
+/// timeout, and their open transactions would block readers. Each is fenced first, so that the next owner of its tasks
+/// finds no open transaction. Failures are logged and retried at the next start.
 pub(super) fn let_go(config: &StreamsConfig, ids: &ClientIds, directory: &StateDirectory, threads: usize) {
     for (thread, member) in directory.surplus_members(threads) {
         if let Err(why) = let_one_go(config, ids, thread, &member) {
@@ -47,7 +47,7 @@ fn let_one_go(config: &StreamsConfig, ids: &ClientIds, thread: usize, member: &s
     if protocol == GroupProtocol::Consumer {
         return leave_consumer(&target, member).map_err(|error| error.to_string());
     }
-    // Under `auto` it is not known in which of the two kinds of groups it was.
+    // Under `auto`, the member may have been in either kind of group.
     if protocol != GroupProtocol::Classic {
         match leave_surplus(&target, member) {
             Err(MembershipError::StreamsGroupsUnsupported { .. }) if protocol == GroupProtocol::Auto => {}

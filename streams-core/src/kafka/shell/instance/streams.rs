@@ -120,7 +120,7 @@ impl KafkaStreams {
         let warnings = config.validate().map_err(|error| Error::Config {
             message: error.to_string(),
         })?;
-        // The state directory warns of its place itself when it is opened, by the real path.
+        // The state directory logs this warning itself when it is opened, using the resolved path.
         for warning in warnings.iter().filter(|warning| warning.key != "state.dir") {
             tracing::warn!("{warning}");
         }
@@ -362,7 +362,7 @@ impl KafkaStreams {
     }
 }
 
-/// At least one: 0 means that nobody said.
+/// Converts a timeout to milliseconds. The result is at least 1, because 0 means unspecified.
 fn milliseconds(timeout: Duration) -> u64 {
     u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX).max(1)
 }

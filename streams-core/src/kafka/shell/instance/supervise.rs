@@ -19,9 +19,9 @@ use crate::kafka::shell::thread::{Removal, ThreadEvent};
 use crate::runtime::{CoreStatus, ThreadFailureAction};
 use streams_core_engine::publish::ClientMetrics;
 
-/// How often the metrics of the instance are published at least.
+/// The maximum interval at which the instance's metrics are published.
 const PUBLISH_EVERY: Duration = Duration::from_secs(1);
-/// The longest wait while a thread is to be replaced: the instance may be closed meanwhile.
+/// The longest wait while a replacement is pending, because the instance may be closed during it.
 const REPLACE_LOOK: Duration = Duration::from_millis(50);
 
 /// The supervisor of an instance.
@@ -31,9 +31,9 @@ pub(super) struct Supervisor {
     metrics: ClientMetrics,
     clock: Clock,
     failed: u64,
-    /// When threads are to be replaced, by number, milliseconds since the Unix epoch.
+    /// The time at which each thread is to be replaced, by thread number, in milliseconds since the Unix epoch.
     pub(crate) replacements: BTreeMap<usize, i64>,
-    /// Who waits for the end of threads, by number.
+    /// The callers that are waiting for threads to stop, by thread number.
     pub(super) removals: BTreeMap<usize, Sender<Removal>>,
 }
 
@@ -50,8 +50,8 @@ impl Supervisor {
         }
     }
 
-    /// Runs until the last thread has ended and none is to be replaced. An instance whose threads were all removed goes on
-    /// without any, until it is closed.
+    /// Runs until the last thread has exited and no replacement is pending. An instance whose threads were all removed
+    /// keeps running until it is closed.
     pub(crate) fn run(mut self, reports: &Receiver<ThreadEvent>) {
         let mut cleaner = Cleaner::new(self.inner.config.state_cleanup_delay_ms);
         loop {
@@ -74,7 +74,7 @@ impl Supervisor {
         self.end();
     }
 
-    /// Takes what a thread or the application says.
+    /// Handles an event from a thread or the application.
     fn take(&mut self, event: ThreadEvent) {
         match event {
             ThreadEvent::State { thread, state } => self.inner.thread_state(thread, state),
@@ -95,7 +95,7 @@ impl Supervisor {
         let leaving = self.inner.is_leaving(thread);
         match reaction {
             None => {}
-            // It was to end anyway, and its tasks go to others. What failed in a record they meet too.
+            // The thread was being removed anyway. The next owners of its tasks will encounter any failing record too.
             Some(ThreadFailureAction::Replace { error, .. } | ThreadFailureAction::ShutdownClient(error))
                 if leaving =>
             {
@@ -123,7 +123,7 @@ impl Supervisor {
         }
     }
 
-    /// Starts the threads whose time has come; none when the instance stops.
+    /// Starts the replacement threads that are due, unless the instance is stopping.
     fn replace(&mut self) {
         if self.replacements.is_empty() {
             return;
@@ -148,7 +148,7 @@ impl Supervisor {
                     tracing::info!(thread, "another stream thread takes the place of the one that failed");
                     lock(&self.inner.running).threads.insert(thread, handle);
                     if !self.inner.is_open() {
-                        // Closed meanwhile: this one did not exist yet when the others were told to stop.
+                        // The instance was closed concurrently, before this thread existed to receive the stop signal.
                         self.inner.stop_threads();
                     }
                 }
@@ -175,7 +175,7 @@ impl Supervisor {
 }
 
 impl Inner {
-    /// Ends what a start that failed has begun: there is no supervisor to do it.
+    /// Cleans up after a failed start, when there is no supervisor to do so.
     pub(super) fn undo_start(&self) {
         self.become_state(State::PendingError);
         self.stop_threads();
@@ -186,7 +186,7 @@ impl Inner {
         self.end();
     }
 
-    /// Lets go of all that ran beside the stream threads, and only then takes the last state: the process may exit next.
+    /// Stops the auxiliary threads and only then enters the final state, because the process may exit next.
     fn end(&self) {
         let mut running = lock(&self.running);
         let (global, directory) = (running.global.take(), running.directory.take());
@@ -210,7 +210,7 @@ impl Inner {
         }
     }
 
-    /// Whether it neither stops nor has stopped.
+    /// Returns whether the instance is neither stopping nor stopped.
     pub(crate) fn is_open(&self) -> bool {
         matches!(*self.state.borrow(), State::Rebalancing | State::Running)
     }
@@ -220,7 +220,7 @@ impl Inner {
         let alive = running.threads.values().filter(|thread| !thread.ended).count();
         let directory = running.directory.clone();
         for thread in running.threads.values() {
-            // Of a thread that has ended nobody waits for a poll.
+            // A thread that has exited is not expected to poll.
             let seconds = if thread.ended {
                 0.0
             } else {
@@ -270,7 +270,7 @@ impl Inner {
         self.look_at_threads();
     }
 
-    /// The instance runs when every thread does that stays.
+    /// Updates the instance's state. It is running when every remaining thread is.
     pub(super) fn look_at_threads(&self) {
         let runs = |thread: &ThreadHandle| thread.leaving || thread.ended || thread.state == State::Running;
         let all_run = lock(&self.running)
@@ -287,7 +287,7 @@ impl Inner {
             .is_some_and(|thread| thread.leaving)
     }
 
-    /// Whether every thread has ended and none is to be replaced. An instance that is open and has no thread at all waits
+    /// Returns whether every thread has exited and no replacement is pending. An open instance without threads waits
     /// for one to be added.
     fn is_over(&self) -> bool {
         let running = lock(&self.running);
@@ -301,7 +301,7 @@ impl Inner {
         self.stop_threads();
     }
 
-    /// Notes the end of a thread.
+    /// Records that a thread has exited.
     fn thread_ended(&self, number: usize, replacing: bool) {
         let mut handle = None;
         if let Some(thread) = lock(&self.running).threads.get_mut(&number) {
@@ -321,13 +321,14 @@ impl Inner {
         self.stop_threads_within(0);
     }
 
-    /// As [`stop_threads`](Self::stop_threads), by someone who waits for so many milliseconds (0 = for nothing).
+    /// Like [`stop_threads`](Self::stop_threads), for a caller that waits `within_ms` milliseconds (0 if it does not
+    /// wait).
     pub(super) fn stop_threads_within(&self, within_ms: u64) {
         let running = lock(&self.running);
         for thread in running.threads.values() {
             thread.shared.stop_within(within_ms);
         }
-        // There may be no thread whose end would tell it.
+        // Notify the supervisor directly, because there may be no thread whose exit would do so.
         if let Some(orders) = &running.orders {
             let _ = orders.send(ThreadEvent::Stopping);
         }

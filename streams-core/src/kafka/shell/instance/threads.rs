@@ -18,11 +18,11 @@ impl Inner {
         self.refuse_in_listener()?;
         let (answer, answered) = channel();
         self.order(ThreadEvent::Add { answer });
-        // An instance that has ended answers nothing.
+        // A stopped instance does not reply.
         answered.recv().unwrap_or(Ok(None))
     }
 
-    /// Asks the supervisor to end one thread, and waits for that unless it is the calling thread itself.
+    /// Asks the supervisor to stop one thread, and waits for it unless it is the calling thread.
     pub(super) fn remove_thread(&self, timeout: Duration) -> ProcessResult<Option<String>> {
         self.refuse_in_listener()?;
         let caller = std::thread::current().name().map(str::to_owned);
@@ -53,7 +53,8 @@ impl Inner {
         }
     }
 
-    /// The supervisor calls the state listener, and can't carry out an order while it is in there.
+    /// Returns whether the caller is the state listener. The supervisor calls the listener, so it cannot execute a
+    /// request until the listener returns.
     pub(super) fn is_in_listener(&self) -> bool {
         let running = lock(&self.running);
         let supervisor = running.supervisor.as_ref().map(|handle| handle.thread().id());
@@ -73,12 +74,12 @@ impl Inner {
 
     fn order(&self, order: ThreadEvent) {
         if let Some(orders) = &lock(&self.running).orders {
-            // Nobody listens once the instance has ended: the answer's channel closes with the order.
+            // After the instance has stopped, the request is dropped, which closes the reply channel.
             let _ = orders.send(order);
         }
     }
 
-    /// Stream threads that work or are about to be replaced.
+    /// Returns the number of stream threads that are running or about to be replaced.
     pub(super) fn live_threads(&self) -> usize {
         let counts = |thread: &&ThreadHandle| !thread.leaving && (!thread.ended || thread.replacing);
         lock(&self.running).threads.values().filter(counts).count()
@@ -86,7 +87,7 @@ impl Inner {
 }
 
 impl Supervisor {
-    /// One more thread, under the smallest number that is free, as in Java.
+    /// Adds a thread with the lowest free number, as in Java.
     pub(crate) fn add(&mut self) -> ProcessResult<Option<String>> {
         if !self.inner.is_open() {
             tracing::warn!(state = %*self.inner.state.borrow(), "no stream thread is added");
@@ -107,15 +108,15 @@ impl Supervisor {
         lock(&self.inner.running).threads.insert(number, handle);
         self.inner.become_state(State::Rebalancing);
         if !self.inner.is_open() {
-            // Closed meanwhile: this one did not exist yet when the others were told to stop.
+            // The instance was closed concurrently, before this thread existed to receive the stop signal.
             self.inner.stop_threads();
             return Ok(None);
         }
         Ok(Some(name))
     }
 
-    /// Ends the thread with the highest number that is not the caller's, so that the numbers that stay are those that a
-    /// restart has; the caller's only when there is no other. Java says of none which it is.
+    /// Stops the highest-numbered thread other than the caller, so that the remaining numbers match those after a
+    /// restart. Stops the caller only if there is no other thread. Java does not specify which thread it stops.
     pub(crate) fn remove(&mut self, caller: Option<&str>, answer: Sender<Removal>) {
         let chosen = if self.inner.is_open() {
             self.choose(caller)
@@ -131,7 +132,7 @@ impl Supervisor {
         tracing::info!(thread = number, name, "a stream thread is removed");
         let _ = answer.send(Removal::Told(name));
         if ended {
-            // It has failed, and is not replaced after all.
+            // The thread had failed. Cancel its replacement.
             self.replacements.remove(&number);
             lock(&self.inner.running).threads.remove(&number);
             let _ = answer.send(Removal::Gone);
@@ -141,7 +142,8 @@ impl Supervisor {
         }
     }
 
-    /// Tells a thread to end; answers its number, its name, and whether it had ended already and waits for its replacement.
+    /// Tells a thread to stop. Returns its number, its name and whether it had already exited and was awaiting
+    /// replacement.
     fn choose(&self, caller: Option<&str>) -> Option<(usize, String, bool)> {
         let mut running = lock(&self.inner.running);
         let stays = |thread: &ThreadHandle| thread.leaving || Some(&*thread.name) == caller;
@@ -154,7 +156,7 @@ impl Supervisor {
         Some((number, thread.name.clone(), thread.ended))
     }
 
-    /// A thread that was to be removed has ended.
+    /// Handles the exit of a thread that was being removed.
     pub(super) fn removed(&mut self, number: usize) {
         let handle = lock(&self.inner.running).threads.remove(&number);
         if let Some(thread) = handle.and_then(|handle| handle.thread) {

@@ -27,7 +27,7 @@ use streams_core_engine::publish::GlobalMetrics;
 
 /// Records applied in one batch.
 const BATCH_RECORDS: usize = 10_000;
-/// The longest wait for records before the thread looks whether it has to stop, milliseconds.
+/// The longest wait for records before the thread checks whether to stop, in milliseconds.
 const WAIT_MS: u64 = 100;
 
 /// The running global thread.
@@ -53,8 +53,8 @@ fn client(error: ClientError) -> Box<Error> {
     })
 }
 
-/// Starts the global thread and waits until its stores have what was in the topics, at most `timeout_ms` without
-/// progress. `failed` is called if it dies later.
+/// Starts the global thread and waits until its stores have caught up with their topics, for at most `timeout_ms`
+/// without progress. Calls `failed` if the thread fails later.
 pub(crate) fn start(
     (parts, controlled, uncaught): (CoreParts, Arc<Controlled>, Arc<Uncaught>),
     mut state: GlobalState,
@@ -88,7 +88,7 @@ pub(crate) fn start(
         let result = result.unwrap_or_else(|panic| Err(Error::bug(format!("the global thread: {panic}"))));
         if let Err(error) = result {
             tracing::error!(%error, "the global thread stops");
-            // Whoever still waits for the stores hears it first.
+            // Report the error to the caller of `start` if it is still waiting.
             if let Err(unheard) = ready.send(Progress::Failed(error)) {
                 if let Progress::Failed(error) = unheard.0 {
                     failed(error);
@@ -127,7 +127,7 @@ enum Progress {
     Failed(Box<Error>),
 }
 
-/// Start and end (committed) of a partition.
+/// A partition with its start offset and committed end offset.
 type Log = (TopicPartition, i64, i64);
 
 fn logs(
@@ -148,7 +148,7 @@ fn logs(
         .map_err(client)?;
     let facts = match cluster.changelogs(&partitions) {
         Ok(facts) => facts,
-        // Whoever may read a table may not always look at its settings.
+        // Permission to read a table's topic does not imply permission to read its configs.
         Err(error) if matches!(error.kind, ClientErrorKind::Denied(_)) => {
             tracing::warn!(%error, "the global stores are not compared with their topics: rows that were deleted while this instance was away for longer than delete.retention.ms may stay");
             Vec::new()
@@ -187,11 +187,11 @@ fn run(
     consumer.assign(&assigned.collect::<Vec<_>>()).map_err(client)?;
     let mut fetched = Vec::new();
     let mut waited_for = true;
-    // Stores that have nothing to read were compared with their topics a moment ago.
+    // Stores with nothing to restore were just checked against their topics.
     let is_current = core.is_restored();
     while !stop.load(Ordering::Relaxed) {
         look(&mut core, &consumer, |core| core.logs_wanted(clock.now_ms()))?;
-        // No record is joined with rows that may be of two topics.
+        // Never join a record with rows that may come from two incarnations of a topic.
         if waited_for && core.is_restored() && (is_current || look(&mut core, &consumer, |core| core.logs())?) {
             waited_for = false;
             let _ = progress.send(Progress::Ready);
@@ -200,7 +200,8 @@ fn run(
         if let Some(handlers) = controlled.handlers() {
             core.set_handlers(&handlers);
         }
-        // What comes behind the ends is no progress of the start: a wait for the look above stays bounded.
+        // Records after the initial end offsets are not startup progress, so the wait for the check above stays
+        // bounded.
         let is_filling = waited_for && !core.is_restored();
         let applied = core.apply(&mut fetched, clock.now_ms())?;
         publish(&core.counters(), clock.now_ms());
@@ -211,7 +212,7 @@ fn run(
     Ok(())
 }
 
-/// Tells the core what the brokers answer to its questions; says whether they answered all.
+/// Sends the core's log checks to the brokers and passes it the results. Returns whether all were answered.
 fn look(
     core: &mut GlobalCore,
     consumer: &BatchConsumer,

@@ -8,10 +8,10 @@ use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::errors::ClientErrorKind;
 use crate::restore::{LogCheck, LogStatus, LogsNow};
 
-/// How long each of the two questions may take, milliseconds: the thread applies nothing meanwhile, and does not stop.
+/// The timeout of each of the two requests, in milliseconds. During them the thread neither applies records nor stops.
 const ANSWER_MS: u64 = 1_000;
 
-/// What is not answered in time is left out.
+/// Returns the status of the logs, omitting those without a timely response.
 pub(crate) fn look_at(consumer: &BatchConsumer, questions: &[LogCheck]) -> LogsNow {
     let mut names: Vec<&str> = questions.iter().map(|asked| &*asked.topic_partition.topic).collect();
     names.sort_unstable();

@@ -39,7 +39,7 @@ pub(crate) struct Restorer {
     thread: Option<JoinHandle<()>>,
 }
 
-/// Wakes the worker while it waits for records. There is nobody to wake until it has made its consumer.
+/// Wakes the worker while it waits for records. Empty until the worker has created its consumer.
 #[derive(Default)]
 struct Wake(Mutex<Option<WakeHandle>>);
 
@@ -55,8 +55,8 @@ impl Wake {
     }
 }
 
-/// Whose results are still waited for, by task and lease. A restore that nobody waits for ends at once, so that the next
-/// owner of its task finds the directory free.
+/// The restores whose results are still needed, by task and lease. Any other restore ends immediately, so that the
+/// task's next owner finds the directory free.
 #[derive(Default)]
 struct Wanted(Mutex<BTreeSet<(TaskId, u64)>>);
 
@@ -73,11 +73,11 @@ impl Wanted {
 /// A job, and the span of its task.
 type Ordered = (RestoreJob, Span);
 
-/// What the worker shows: an entry goes with its result.
+/// The status that the worker publishes. An entry is removed when its result is sent.
 #[derive(Default)]
 struct Board {
     progress: ProgressBoard,
-    /// How far the stores of standbys and of restoring tasks are, as of the last round.
+    /// The store positions of standby and restoring tasks, as of the last iteration.
     stores: Mutex<BTreeMap<TaskId, Vec<StorePosition>>>,
 }
 
@@ -91,7 +91,7 @@ impl Board {
     }
 }
 
-/// How far the restores are, by task.
+/// The progress of restores, by task.
 #[derive(Default)]
 struct ProgressBoard(Mutex<BTreeMap<TaskId, RestoreProgress>>);
 
@@ -144,7 +144,7 @@ impl Restorer {
         }
     }
 
-    /// Hands a job over. One that can't be started comes back as failed.
+    /// Submits a job. A job that cannot be started is returned as failed.
     pub(crate) fn submit(&mut self, job: RestoreJob) {
         if !job.standby {
             let changelogs = job.changelogs.iter();
@@ -179,7 +179,7 @@ impl Restorer {
             self.jobs = Some(jobs);
         }
         let unsent = match &self.jobs {
-            // Below the stream thread's span, although another thread enters it.
+            // The span is a child of the stream thread's, although another thread enters it.
             Some(jobs) => jobs.send((job, task)).map_err(|error| error.0.0).err(),
             None => Some(job),
         };
@@ -190,7 +190,7 @@ impl Restorer {
                 "RESTORE_THREAD",
                 "the restore thread could not be started",
             );
-            // Nobody listening means that the stream thread is gone, and the job with it.
+            // A closed channel means that the stream thread has exited, so the job is no longer needed.
             let _ = self.results_in.send(Restored {
                 task: job.task,
                 incarnation: job.incarnation,
@@ -202,14 +202,14 @@ impl Restorer {
         }
     }
 
-    /// Tells the application that a standby has ended.
+    /// Notifies the application's listener that a standby task has stopped.
     pub(crate) fn tell(&self, ended: &SuspendedStandby) {
         if let Some(listener) = &self.listeners.standbys {
             tell_suspended(&**listener, ended);
         }
     }
 
-    /// A finished job, if there is one.
+    /// Returns a finished job, if there is one.
     pub(crate) fn try_result(&self) -> Option<Restored> {
         let restored = self.results.try_recv().ok()?;
         self.wanted.set().remove(&(restored.task, restored.incarnation));
@@ -217,7 +217,7 @@ impl Restorer {
         Some(restored)
     }
 
-    /// Ends the restores that `waited_for` does not confirm any more; each still gives its state back.
+    /// Cancels the restores for which `waited_for` returns `false`. Each still returns its state.
     pub(crate) fn keep(&self, waited_for: impl Fn(TaskId, u64) -> bool) {
         if self.jobs.is_none() {
             return;
@@ -232,12 +232,12 @@ impl Restorer {
         }
     }
 
-    /// How far the restores are that run or wait, by task.
+    /// Returns the progress of running and queued restores, by task.
     pub(crate) fn progress(&self) -> BTreeMap<TaskId, RestoreProgress> {
         self.board.progress.all()
     }
 
-    /// How far the stores of standbys and of restoring tasks are, by task.
+    /// Returns the store positions of standby and restoring tasks, by task.
     pub(crate) fn stores(&self) -> BTreeMap<TaskId, Vec<StorePosition>> {
         self.board.stores()
     }

@@ -19,23 +19,25 @@ use crate::processor::catch_user;
 use crate::runtime::StateOpener;
 use crate::snapshots::{LoadedSnapshot, SnapshotOwner, SnapshotStore, SnapshotWanted, Transfer};
 
-/// A snapshot that no stream thread has asked for that long is not fetched further, nanoseconds: the task went elsewhere.
+/// How long a download continues after a stream thread last asked for it, in nanoseconds. After that, the task has
+/// presumably moved.
 const FORGOTTEN_NS: u64 = 60_000_000_000;
-/// A snapshot of which nothing came for so long is given up, and the changelogs are read, nanoseconds.
+/// How long a download may make no progress, in nanoseconds. After that, the task restores from its changelogs.
 const LONGEST_SILENCE_NS: u64 = 30_000_000_000;
-/// Afterwards no task waits for a snapshot for so long, nanoseconds: the store is away.
+/// How long tasks skip snapshots after a download has stalled, in nanoseconds. The store is assumed to be unavailable.
 const AWAY_NS: u64 = 60_000_000_000;
-/// How long a closing instance waits for calls of the snapshot store, which are told to end.
+/// How long a closing instance waits for cancelled calls to the snapshot store.
 const END_WAIT: Duration = Duration::from_secs(5);
 
-/// What the snapshots of an instance came to, for its metrics.
+/// An instance's snapshot totals, for its metrics.
 #[derive(Debug, Default)]
 pub(crate) struct SnapshotTotals {
     pub(crate) saved_bytes: AtomicU64,
     pub(crate) loaded_bytes: AtomicU64,
     pub(crate) save_failures: AtomicU64,
     pub(crate) load_failures: AtomicU64,
-    /// Since when the running tasks all have a snapshot that is as old, milliseconds since the Unix epoch; 0 = not all have one.
+    /// The time of the oldest of the running tasks' latest snapshots, in milliseconds since the Unix epoch; 0 if a task
+    /// has none.
     pub(crate) oldest_ms: AtomicI64,
 }
 
@@ -45,29 +47,29 @@ impl SnapshotTotals {
     }
 }
 
-/// Saves and brings the snapshots of an instance.
+/// Saves and downloads the snapshots of an instance.
 pub(crate) struct Snapshots {
     store: Arc<dyn SnapshotStore>,
     application_id: String,
     directory: Arc<StateDirectory>,
     stop: Arc<AtomicBool>,
     loading: Mutex<BTreeMap<TaskId, Loading>>,
-    /// When the store was given up last, nanoseconds; 0 = never.
+    /// When a stalled download was last abandoned, in nanoseconds; 0 if never.
     given_up_ns: AtomicU64,
     pub(crate) totals: Arc<SnapshotTotals>,
-    /// Last, so that all else is gone when this is: each thread holds the whole.
+    /// Declared last, so that it is dropped after the other fields. Each thread holds the entire struct.
     _alive: Sender<()>,
 }
 
-/// A task whose state is looked for elsewhere.
+/// The state of a task's snapshot download.
 enum Loading {
-    /// Its thread is at work.
+    /// The download is in progress.
     UnderWay(Arc<TransferActivity>),
-    /// That is over since then (nanoseconds), well or not: what is there now is opened.
+    /// The download succeeded or failed at this time (nanoseconds). The task opens whatever state is there.
     Over(u64),
 }
 
-/// When somebody asked for a snapshot last, and when something of it came; nanoseconds.
+/// When a snapshot was last asked for and when its download last made progress, in nanoseconds.
 #[derive(Debug)]
 struct TransferActivity {
     asked_ns: AtomicU64,
@@ -91,14 +93,14 @@ impl TransferActivity {
     }
 }
 
-/// Ends the threads of the snapshots.
+/// A handle that stops the snapshot threads.
 pub(crate) struct SnapshotsEnd {
     snapshots: Arc<Snapshots>,
     gone: Receiver<()>,
 }
 
 impl SnapshotsEnd {
-    /// Tells the calls that are on their way to end, and waits for it, but not for long.
+    /// Cancels the calls in progress and waits briefly for them to return.
     pub(crate) fn end(self) {
         self.snapshots.stop.store(true, Relaxed);
         drop(self.snapshots);
@@ -146,7 +148,7 @@ impl Snapshots {
         lock(&self.loading)
     }
 
-    /// Whether a task's state is on its way; begins to look for it when there is none here.
+    /// Returns whether a task's state is being downloaded. Starts a download if there is no local state.
     fn bring(self: &Arc<Self>, task: TaskId, changelogs: &[(String, ChangelogFacts)], now_ms: i64) -> bool {
         let mut loading = self.loading();
         let now_ns = Clock::now_ns();
@@ -162,7 +164,7 @@ impl Snapshots {
         if given_up_ns > 0 && now_ns.saturating_sub(given_up_ns) < AWAY_NS {
             return false;
         }
-        // Busy or broken: whoever opens the state learns of it.
+        // The directory is busy or broken. Opening the state will report that.
         let Ok(Some(incoming)) = self.directory.incoming(&task.to_string()) else {
             return false;
         };
@@ -228,7 +230,7 @@ impl Snapshots {
                 tracing::info!(task_id = %task, "there is no snapshot that fits: the changelogs are read");
                 incoming.discard()
             }
-            // What was fetched is there for the next attempt.
+            // The downloaded files are kept for the next attempt.
             Err(error) if !is_wanted() => {
                 tracing::debug!(task_id = %task, %error, "the snapshot is not wanted any more");
                 Ok(())
@@ -249,12 +251,12 @@ impl Snapshots {
     }
 }
 
-/// A store of the application's own may panic.
+/// Catches panics, because the snapshot store may be application code.
 fn guarded<T>(call: impl FnOnce() -> Result<T, streams_state::BoxError>) -> Result<T, streams_state::BoxError> {
     catch_user(call).unwrap_or_else(|panic| Err(format!("the snapshot store panicked: {panic}").into()))
 }
 
-/// Opens the states of an instance.
+/// Opens the task states of an instance.
 pub(crate) struct Opener {
     pub(crate) directory: Arc<StateDirectory>,
     pub(crate) snapshots: Option<Arc<Snapshots>>,

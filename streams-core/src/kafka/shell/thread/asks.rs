@@ -12,20 +12,20 @@ use crate::kafka::shell::sync::lock;
 use crate::query::{QueryError, StoreRequest};
 use crate::runtime::StreamThreadCore;
 
-/// So many questions may wait for one stream thread.
+/// The maximum number of queries queued for one stream thread.
 const MOST_WAITING: usize = 1_000;
 
 pub(crate) type Answered = Option<Result<StorePage, QueryError>>;
 
-/// A question about uncommitted state.
+/// A query of uncommitted state.
 pub(crate) struct Ask {
     pub(crate) task: TaskId,
     pub(crate) request: StoreRequest,
-    /// `None` = the task is not the thread's.
+    /// Receives `None` if the thread does not own the task.
     pub(crate) answer: SyncSender<Answered>,
 }
 
-/// The questions that wait for one stream thread. While there are none it looks at a flag, once a round.
+/// The queries queued for one stream thread. While there are none, the thread only checks a flag once per iteration.
 #[derive(Default)]
 pub(crate) struct Asks {
     any: AtomicBool,
@@ -34,7 +34,7 @@ pub(crate) struct Asks {
 }
 
 impl Asks {
-    /// The thread can be woken while it waits for records.
+    /// Sets the handle that wakes the thread while it waits for records.
     pub(crate) fn wake_by(&self, handle: WakeHandle) {
         let _ = self.wake.set(handle);
     }
@@ -42,7 +42,7 @@ impl Asks {
     pub(crate) fn push(&self, ask: Ask) {
         let mut waiting = lock(&self.waiting);
         if waiting.len() < MOST_WAITING {
-            // One that is not taken is dropped, and its asker hears that at once.
+            // A query that is not queued is dropped, which its caller notices immediately.
             waiting.push(ask);
         }
         drop(waiting);
@@ -52,14 +52,14 @@ impl Asks {
         }
     }
 
-    /// Answers what waits; called by the stream thread between two rounds of records.
+    /// Serves the queued queries. The stream thread calls this between iterations.
     pub(crate) fn answer(&self, core: &mut StreamThreadCore) {
         if !self.any.load(Ordering::Relaxed) || !self.any.swap(false, Ordering::Acquire) {
             return;
         }
         let waiting = std::mem::take(&mut *lock(&self.waiting));
         for ask in waiting {
-            // Whoever waits no more hears nothing.
+            // The caller may have stopped waiting.
             let _ = ask.answer.try_send(core.query(ask.task, &ask.request));
         }
     }

@@ -7,41 +7,41 @@ use crate::kafka::defaults;
 use crate::kafka::shell::cluster::Cluster;
 use crate::topology::TopologyPlan;
 
-/// How long partition counts are asked for at the start, milliseconds: a broker that is away must not hold it up.
+/// The timeout for partition counts at startup, in milliseconds. An unavailable broker must not delay startup.
 const QUESTION_MS: u64 = 1_000;
-/// Partitions that are reckoned with where the count is not known.
+/// The assumed partition count where the real one is unknown.
 const USUAL_PARTITIONS: u64 = 64;
-/// What a fetched record takes beside its bytes, about: librdkafka has a structure for each.
+/// The approximate overhead of a fetched record, for which librdkafka allocates a structure.
 const RECORD_BYTES: u64 = 400;
-/// The bytes that a record is reckoned with.
+/// The assumed size of a record, in bytes.
 const USUAL_RECORD_BYTES: u64 = 100;
-/// How often a partition's limit is held at worst: a queue just below it gets a whole fetch more, and both may wait in front of the
-/// task while librdkafka fills up again.
+/// The worst-case multiple of a partition's limit that is held in memory. A queue just below the limit receives another
+/// full fetch, and both may be buffered for the task while librdkafka refills the queue.
 const TIMES_HELD: u64 = 4;
-/// Less than this is not given to a partition: a batch has to fit.
+/// The minimum per partition. A batch must fit.
 const LEAST_PARTITION_BYTES: u64 = 64 << 10;
-/// Records that wait for a restore, where memory allows. Rows are small: one fetch would fill the usual queue, and fetching and
-/// restoring would take turns.
+/// The number of records queued for a restore, if memory allows. Rows are small, so one fetch would fill the default
+/// queue, and fetching and restoring would not overlap.
 const RESTORE_RECORDS: u64 = 70_000;
-/// The least that a producer may hold: several batches for several topics.
+/// The minimum size of a producer's queue: several batches for several topics.
 const LEAST_PRODUCER_BYTES: u64 = 8 << 20;
 
-/// Properties of librdkafka.
+/// A list of librdkafka properties.
 pub(super) type Properties = Vec<(String, String)>;
 
-/// What the clients of each stream thread may hold.
+/// The memory limits of each stream thread's clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ClientQueues {
     /// Bytes for each thread's consumer, and for its producer.
     consumer: u64,
     producer: u64,
-    /// Partitions that a thread reads when each has as many, and changelogs that it restores.
+    /// The number of partitions that a thread reads under an even assignment, and of changelogs that it restores.
     inputs: u64,
     changelogs: u64,
 }
 
 impl ClientQueues {
-    /// Asks for the partition counts of what is read.
+    /// Computes the limits after requesting the inputs' partition counts.
     pub(crate) fn ask(memory: &MemoryBudget, threads: usize, plan: &TopologyPlan, cluster: &Cluster) -> Self {
         let sources: Vec<&str> = plan
             .subtopologies
@@ -57,7 +57,7 @@ impl ClientQueues {
         };
         let largest = partitions(known.values().copied().max());
         let external: u64 = sources.iter().map(|name| partitions(known.get(*name).copied())).sum();
-        // Internal topics have the partitions of what feeds them.
+        // Internal topics have as many partitions as their upstream topics.
         let internal = |count: usize| largest * count as u64;
         let repartitions = plan.subtopologies.iter().map(|sub| sub.repartition_sources.len()).sum();
         let changelogs = plan.subtopologies.iter().map(|sub| sub.changelogs.len()).sum();
@@ -75,12 +75,13 @@ impl ClientQueues {
         }
     }
 
-    /// For the consumer of inputs. What is given by the user wins.
+    /// Adds the limits to the main consumer's properties. User settings take precedence.
     pub(crate) fn main_consumer(&self, given: Properties) -> Properties {
         consumer(self.consumer, self.inputs, given)
     }
 
-    /// For the consumer that restores. It has its own part while it runs: tasks that restore have no inputs yet.
+    /// Adds the limits to the restore consumer's properties. It gets its own share while it runs, because restoring
+    /// tasks read no input yet.
     pub(crate) fn restore_consumer(&self, given: Properties) -> Properties {
         let records = records_in(of_partition(self.consumer, self.changelogs)).min(RESTORE_RECORDS);
         let deeper = ("queued.min.messages".to_owned(), records.to_string());
@@ -91,7 +92,7 @@ impl ClientQueues {
         )
     }
 
-    /// For the producer.
+    /// Adds the limits to the producer's properties.
     pub(crate) fn producer(&self, given: Properties) -> Properties {
         let bytes = self.producer.max(LEAST_PRODUCER_BYTES);
         smaller(defaults::PRODUCER, [("queue.buffering.max.kbytes", bytes >> 10)], given)
@@ -116,7 +117,7 @@ fn consumer(bytes: u64, partitions: u64, given: Properties) -> Properties {
     smaller(defaults::CONSUMER, limits, given)
 }
 
-/// Puts those limits in front that are below our defaults: a later value wins.
+/// Prepends the limits that are below the library's defaults. A later value takes precedence.
 fn smaller<const N: usize>(defaults: &[(&str, &str)], limits: [(&str, u64); N], given: Properties) -> Properties {
     let usual = |name: &str| {
         defaults

@@ -12,15 +12,15 @@ use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::{GroupTarget, committed_offsets};
 
-/// A partition and what is committed for it: the offset and its metadata.
+/// A partition with its committed offset and metadata.
 type Committed = (TopicPartition, Option<(i64, String)>);
 
-/// Committed offsets wait for pending transactions; between slices commits of other tasks go on.
+/// Reading committed offsets waits for pending transactions. Other tasks can commit between slices.
 const SLICE_MS: u64 = 500;
-/// Questions without an answer before it is asked on a connection of its own. librdkafka was seen to answer none for minutes
-/// after its coordinator had stood still, while the coordinator answered everybody else.
+/// The number of unanswered requests before a separate connection is used. After its coordinator stalls, librdkafka can
+/// go minutes without a result, even though the coordinator responds to other clients.
 const MOST_UNANSWERED: u32 = 10;
-/// How long that may take, milliseconds.
+/// The timeout on that connection, in milliseconds.
 const OWN_MS: u64 = 3_000;
 
 /// Reads the offsets that a group has committed.
@@ -35,10 +35,10 @@ impl CommittedReader {
         CommittedReader { target, unanswered: 0 }
     }
 
-    /// The offsets of these partitions, none of them pending in a transaction.
+    /// Returns the stable committed offsets of these partitions.
     ///
     /// # Errors
-    /// When they are not known.
+    /// Fails if the offsets are unknown.
     pub(crate) fn read(
         &mut self,
         consumer: &BatchConsumer,
@@ -65,7 +65,7 @@ impl CommittedReader {
         self.ask(partitions).ok_or(error)
     }
 
-    /// `None`: the coordinator does not answer, or a transaction is still open.
+    /// Returns `None` if the coordinator does not respond or a transaction is still open.
     fn ask(&self, partitions: &[TopicPartition]) -> Option<Vec<Committed>> {
         match committed_offsets(&self.target, Some(partitions)) {
             Ok(found) if found.undecided.is_empty() => {

@@ -18,14 +18,15 @@ use crate::kafka::shell::clock::Clock;
 use crate::membership::codec::offset_commit::OffsetCommitRequest;
 use crate::runtime::CallFailure;
 
-/// One slice of a call that may be made again, milliseconds.
+/// The timeout of one attempt of a retriable call, in milliseconds.
 pub(super) const SLICE_MS: u64 = 2_000;
-/// The longest that a commit is waited for, milliseconds. It is asked for once, so it gets the time that its transaction has:
-/// a coordinator that fails over answers late, and giving up costs what was processed.
+/// The longest wait for a commit, in milliseconds. A commit is requested only once, so it gets the transaction's
+/// timeout: a coordinator responds late during a failover, and giving up discards the processed work.
 const MOST_COMMIT_MS: u64 = 30_000;
-/// How long a thread that ends waits for a call that is on its way, milliseconds.
+/// How long a stopping thread waits for a call in flight, in milliseconds.
 const LAST_WAIT_MS: u64 = 5_000;
-/// How long a call whose time is over is still waited for, milliseconds: where the whole process stood still, it is about to return.
+/// The grace period after a call's timeout, in milliseconds. If the entire process was paused, the call is about to
+/// return.
 pub(super) const GRACE_MS: u64 = 200;
 
 /// A call of the producer that waits for the broker.
@@ -38,15 +39,15 @@ pub(super) enum ProducerCall {
     Commit,
 }
 
-/// A call with what makes it.
+/// A call, with the client that makes it.
 pub(super) enum CommitCall {
     Producer(TransactionalProducer, ProducerCall),
-    /// Commit offsets outside of transactions, on the group's own connection. The producer stays with the stream thread, and is not
-    /// lost with a call that never returns.
+    /// Commit offsets without a transaction, on the group's connection. The producer stays with the stream thread, so
+    /// it is not lost if the call never returns.
     Offsets(OffsetCommitter, OffsetCommitRequest),
 }
 
-/// What a call came to.
+/// The result of a call.
 #[allow(clippy::large_enum_variant, reason = "there is one at a time")]
 pub(super) enum Returned {
     Producer(TransactionalProducer, ProducerCall, Result<(), TxnError>),
@@ -54,7 +55,7 @@ pub(super) enum Returned {
 }
 
 impl CommitCall {
-    /// The name of the effect that it carries out.
+    /// Returns the name of the effect that the call executes.
     fn name(&self) -> &'static str {
         match self {
             CommitCall::Producer(_, ProducerCall::Flush) => "flush",
@@ -91,18 +92,18 @@ pub(super) struct Finished {
     pub(crate) took_ns: u64,
 }
 
-/// Makes one call at a time on a thread of its own.
+/// Makes one call at a time on a dedicated thread.
 pub(crate) struct Committer {
     name: String,
     wake: WakeHandle,
     /// How long a commit may take, milliseconds.
     commit_ms: u64,
     line: Line,
-    /// The call that is on its way, and since when, ns.
+    /// The call in flight and its start time in nanoseconds.
     busy: Option<(&'static str, u64)>,
 }
 
-/// The way to the thread and back.
+/// The channels to and from the thread.
 struct Line {
     calls: Option<Sender<CommitCall>>,
     finished: Receiver<Finished>,
@@ -151,7 +152,7 @@ impl Committer {
         })
     }
 
-    /// Hands over a call. The producer comes back with its result.
+    /// Submits a call. The producer is returned with its result.
     pub(super) fn submit(&mut self, call: CommitCall) -> ProcessResult {
         let name = call.name();
         let calls = self.line.calls.as_ref().ok_or_else(ended)?;
@@ -160,35 +161,35 @@ impl Committer {
         Ok(())
     }
 
-    /// How long a call may take in all, milliseconds. Offsets wait for answers that are on their way, from two coordinators;
-    /// nothing else takes longer than a commit.
+    /// Returns the total time that a call may take, in milliseconds. Sending offsets waits for in-flight responses from
+    /// two coordinators; no other call takes longer than a commit.
     pub(super) fn bound_ms(&self) -> u64 {
         self.commit_ms * 2 + SLICE_MS
     }
 
-    /// The name of the call that is on its way, if its time is over.
+    /// Returns the name of the call in flight if it has timed out.
     pub(super) fn overdue(&self) -> Option<&'static str> {
         let (call, since_ns) = self.busy?;
         ((Clock::now_ns() - since_ns) / 1_000_000 >= self.bound_ms()).then_some(call)
     }
 
-    /// Gives up the call that is on its way. Its thread keeps the producer, if it has it, and ends when it returns;
-    /// another takes its place.
+    /// Abandons the call in flight and starts a new thread. The old thread keeps the producer, if it has it, and exits
+    /// when the call returns.
     ///
     /// # Errors
-    /// When no thread can be started.
+    /// Fails if the new thread cannot be started.
     pub(crate) fn give_up(&mut self) -> ProcessResult {
         self.line = Line::open(&self.name, self.wake.clone(), self.commit_ms)?;
         self.busy = None;
         Ok(())
     }
 
-    /// Whether a call is on its way.
+    /// Returns whether a call is in flight.
     pub(super) fn is_busy(&self) -> bool {
         self.busy.is_some()
     }
 
-    /// The call that has returned, if one has.
+    /// Returns the finished call, if any.
     pub(super) fn try_finished(&mut self) -> ProcessResult<Option<Finished>> {
         if self.busy.is_none() {
             return Ok(None);
@@ -203,7 +204,7 @@ impl Committer {
         }
     }
 
-    /// Waits for the call that is on its way, up to `timeout_ms`.
+    /// Waits up to `timeout_ms` for the call in flight.
     pub(super) fn wait_finished(&mut self, timeout_ms: u64) -> ProcessResult<Option<Finished>> {
         if self.busy.is_none() {
             return Ok(None);
@@ -218,8 +219,8 @@ impl Committer {
         }
     }
 
-    /// The producer back, whatever its call came to; `None` when there is none out, or it does not come in time. Then its
-    /// thread is left to end by itself.
+    /// Takes the producer back, regardless of its call's result. Returns `None` if this does not hold the producer or
+    /// the call does not return in time. In the latter case the thread is detached.
     pub(super) fn take_back(&mut self) -> Option<TransactionalProducer> {
         let (call, _) = self.busy?;
         let finished = self.wait_finished(LAST_WAIT_MS).ok().flatten();
@@ -240,12 +241,12 @@ impl Committer {
 }
 
 impl Drop for Committer {
-    /// Ends the thread, unless it is in a call that does not return in time.
+    /// Stops the thread, unless it is in a call that does not return in time.
     fn drop(&mut self) {
         drop(self.take_back());
         self.line.calls = None;
         if let Some(thread) = self.line.thread.take() {
-            // A panic there was reported by its own hook.
+            // The panic hook has already reported any panic.
             let _ = thread.join();
         }
     }

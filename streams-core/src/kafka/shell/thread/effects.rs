@@ -31,12 +31,12 @@ use streams_core_engine::publish::BufferMetrics;
 pub(crate) struct Clients {
     pub(crate) group_id: String,
     pub(crate) consumer: BatchConsumer,
-    /// Away while the committer makes a call with it.
+    /// `None` while the committer is using it.
     pub(crate) producer: Option<TransactionalProducer>,
     pub(crate) committer: Committer,
-    /// Where there are transactions.
+    /// Present only with transactions.
     pub(crate) markers: Option<MarkersWatch>,
-    /// `commit.pipelined`: whether the stream thread goes on while the committer works.
+    /// `commit.pipelined`: whether the stream thread keeps processing during a commit.
     pub(crate) pipelined: bool,
     /// Whether there are transactions (exactly once).
     pub(crate) transactional: bool,
@@ -50,25 +50,25 @@ pub(crate) struct Clients {
     pub(crate) membership: CommandSender,
     /// The assignment that is being applied.
     pub(crate) assignment: u64,
-    /// Calls of commits that the committer has made, with the time they took, ns, until somebody takes them.
+    /// The committer's finished calls and their durations in nanoseconds, until they are taken.
     pub(crate) took_ns: Vec<(&'static str, u64)>,
-    /// The producer's number of the open epoch.
+    /// The producer's number for the open epoch.
     pub(crate) producer_epoch: u32,
-    /// Without transactions nothing is begun: the core's epoch that the producer's number belongs to.
+    /// The core's epoch that `producer_epoch` belongs to. Needed without transactions, where there is no begin step.
     pub(crate) sent_epoch: Option<u32>,
     /// The core's epoch that is being flushed.
     pub(crate) flushing_epoch: u32,
 }
 
 impl Clients {
-    /// Carries out one effect and tells the core how it ended.
+    /// Executes one effect and reports its outcome to the core.
     pub(super) fn perform(&mut self, effect: Effect, core: &mut StreamThreadCore, clock: Clock) -> ProcessResult {
         if let Effect::Restore(job) = effect {
             tracing::trace!(effect = "restore", task_id = %job.task, "handed over");
             self.restorer.submit(job);
             return Ok(());
         }
-        // What a slow commit is made of, for those who look.
+        // Trace each step, to help diagnose slow commits.
         let traced = tracing::enabled!(tracing::Level::TRACE).then(|| (effect.name(), Watch::start()));
         let now_ms = clock.now_ms();
         let applies = matches!(effect, Effect::Apply { .. });
@@ -77,7 +77,8 @@ impl Clients {
             tracing::trace!(effect, took_us = watch.elapsed_us(), "carried out");
         }
         if let Some(outcome) = outcome {
-            // A call that fails has often waited. The pause before the next try, and a transaction's age, go by its end.
+            // A failed call has often waited, so measure the retry backoff and the transaction's age from when it
+            // returned.
             let has_failed = matches!(outcome, Outcome::Failed(_));
             core.on_outcome(outcome, if has_failed { clock.now_ms() } else { now_ms })?;
             if let Some(markers) = self.markers.as_mut().filter(|_| applies && !has_failed) {
@@ -91,7 +92,7 @@ impl Clients {
         Ok(())
     }
 
-    /// `None`: the core was told already, or will be when the committer is done.
+    /// Returns `None` if the core already has the outcome, or gets it when the committer finishes.
     fn outcome_of(
         &mut self,
         effect: Effect,
@@ -202,7 +203,7 @@ impl Clients {
         Ok(Some(outcome))
     }
 
-    /// Lets the committer make a call; its end comes by [`look_at_commit`](Self::look_at_commit).
+    /// Submits a call to the committer. [`look_at_commit`](Self::look_at_commit) collects the result.
     fn hand_over(&mut self, call: ProducerCall) -> ProcessResult<Option<Outcome>> {
         let producer = self.producer.take().ok_or_else(no_producer)?;
         self.committer
@@ -210,8 +211,8 @@ impl Clients {
             .map(|()| None)
     }
 
-    /// Tells the core how a call of a commit ended, if one has; answers whether one has. Waits up to `timeout_ms` for it. Tells it
-    /// of the last commit's markers too.
+    /// Waits up to `timeout_ms` for the committer's call and reports its outcome to the core. Returns whether a call
+    /// finished. Also reports the status of the last commit's markers.
     pub(super) fn look_at_commit(
         &mut self,
         core: &mut StreamThreadCore,
@@ -260,7 +261,8 @@ impl Clients {
         Ok(true)
     }
 
-    /// A producer that is left behind with its call is replaced. Of offsets without one it is only not known what became of them.
+    /// Abandons the call in flight. A producer that is stuck in it is replaced. For an offset commit without a
+    /// producer, the outcome is simply unknown.
     fn give_up(&mut self, call: &str) -> ProcessResult<Outcome> {
         self.committer.give_up()?;
         Ok(Outcome::Failed(CallFailure {
@@ -297,7 +299,7 @@ impl Clients {
         }
     }
 
-    /// A producer without transactions is ready when it is made.
+    /// A non-transactional producer is ready as soon as it is created.
     fn open(&mut self) -> Outcome {
         if self.producer.is_some() {
             return Outcome::Done;
@@ -311,7 +313,7 @@ impl Clients {
         }
     }
 
-    /// What a failed call of the producer means. librdkafka does not say which topic may not be written to.
+    /// Converts a producer error to an outcome. librdkafka does not report which topic lacks the Write permission.
     fn refused(&self, error: &TxnError) -> Outcome {
         let mut outcome = refused(error);
         if let Outcome::Failed(failure) = &mut outcome {

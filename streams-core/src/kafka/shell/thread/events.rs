@@ -15,55 +15,56 @@ use crate::metrics::TaskActivity;
 use crate::restore::StorePosition;
 use crate::runtime::{CoreStatus, RestoreProgress, ThreadFailureAction};
 
-/// What a stream thread tells the instance.
+/// An event for the instance's supervisor.
 #[derive(Debug)]
 pub(crate) enum ThreadEvent {
-    /// Its state as seen from outside.
+    /// The thread's externally visible state has changed.
     State { thread: usize, state: State },
-    /// It ended, well or with an error about which something has to be done.
+    /// The thread has exited, either normally or with an error that needs an action.
     Ended {
         thread: usize,
         reaction: Option<ThreadFailureAction>,
     },
     /// The group wants every instance to stop.
     ShutdownApplication { detail: String },
-    /// The application wants one more thread; answered with its name, `None` while the instance does not run.
+    /// The application requests another thread. The reply is its name, or `None` if the instance is not running.
     Add {
         answer: Sender<ProcessResult<Option<String>>>,
     },
-    /// The application wants one thread less. `caller` is the name of the thread that asks.
+    /// The application requests that a thread be removed. `caller` is the name of the requesting thread.
     Remove {
         caller: Option<String>,
         answer: Sender<Removal>,
     },
-    /// The threads were told to stop: look whether all is over.
+    /// The threads were told to stop. Check whether all have exited.
     Stopping,
 }
 
-/// How the removal of a thread goes.
+/// The progress of a thread's removal.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Removal {
-    /// There is none to remove.
+    /// There is no thread to remove.
     NoThread,
-    /// This one was told to end.
+    /// This thread was told to stop.
     Told(String),
-    /// It has ended.
+    /// The thread has exited.
     Gone,
 }
 
-/// What a thread and the instance share.
+/// The state that a thread shares with the instance.
 #[derive(Default)]
 pub(crate) struct Shared {
     pub(crate) stop: AtomicBool,
-    /// How long who stops it waits for its end, milliseconds; 0 = nobody said.
+    /// How long the caller waits for the thread to stop, in milliseconds; 0 if unspecified.
     stop_within_ms: AtomicU64,
-    /// When the thread last polled, nanoseconds of its clock; 0 = it has not begun.
+    /// When the thread last polled, in nanoseconds of its clock; 0 before it starts.
     polled_ns: AtomicU64,
-    /// When the group gives the thread up unless it gives a sign of life, nanoseconds of its clock; 0 = it has not begun.
+    /// When the group evicts the thread unless it reports that it is alive, in nanoseconds of its clock; 0 before it
+    /// starts.
     lost_at_ns: AtomicU64,
-    /// Questions about uncommitted state.
+    /// Queries of uncommitted state.
     pub(crate) asks: Asks,
-    /// When the running tasks were last sampled, nanoseconds of the clock, and what they did.
+    /// When the running tasks were last sampled, in nanoseconds of the clock, and their activity.
     pub(crate) activity: Mutex<(u64, BTreeMap<TaskId, TaskActivity>)>,
     status: Mutex<Option<CoreStatus>>,
     restores: Mutex<BTreeMap<TaskId, RestoreProgress>>,
@@ -71,24 +72,24 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    /// Tells the thread to end, and how long that is waited for (milliseconds).
+    /// Tells the thread to stop within `within_ms` milliseconds.
     pub(crate) fn stop_within(&self, within_ms: u64) {
         self.stop_within_ms.store(within_ms, Ordering::Relaxed);
         self.stop.store(true, Ordering::Relaxed);
     }
 
-    /// How long the end may take, milliseconds, if somebody said.
+    /// Returns the shutdown timeout in milliseconds, if one was specified.
     pub(super) fn within_ms(&self) -> Option<i64> {
         let within_ms = self.stop_within_ms.load(Ordering::Relaxed);
         (within_ms > 0).then(|| i64::try_from(within_ms).unwrap_or(i64::MAX))
     }
 
-    /// The thread polls now.
+    /// Records a poll.
     pub(super) fn polled(&self, now_ns: u64) {
         self.polled_ns.store(now_ns.max(1), Ordering::Relaxed);
     }
 
-    /// How long ago that was, seconds.
+    /// Returns the seconds since the last poll.
     pub(crate) fn silent_seconds(&self) -> f64 {
         match self.polled_ns.load(Ordering::Relaxed) {
             0 => 0.0,
@@ -96,14 +97,15 @@ impl Shared {
         }
     }
 
-    /// The thread gives a sign of life, and owes the next within so many milliseconds.
+    /// Records that the thread is alive and must report again within `most_ms` milliseconds.
     pub(super) fn alive_for(&self, most_ms: i64) {
         let most_ns = u64::try_from(most_ms).unwrap_or(0).saturating_mul(1_000_000);
         self.lost_at_ns
             .store(Clock::now_ns().saturating_add(most_ns), Ordering::Relaxed);
     }
 
-    /// Whether that sign is overdue. Such a thread can't say so itself, and its last status says that all is well.
+    /// Returns whether that report is overdue. A stuck thread cannot report this itself, and its last status looks
+    /// healthy.
     pub(crate) fn is_stuck(&self) -> bool {
         (1..=Clock::now_ns()).contains(&self.lost_at_ns.load(Ordering::Relaxed))
     }

@@ -16,7 +16,7 @@ use crate::query::HostMap;
 use crate::runtime::FailureClass;
 use crate::topics::Topics;
 
-/// How long the broker that is asked may know less of the inputs than the group's coordinator, milliseconds.
+/// How long a broker's metadata about the inputs may lag behind the coordinator's, in milliseconds.
 const BEHIND_MS: i64 = 10_000;
 
 impl StreamThread {
@@ -76,7 +76,7 @@ impl StreamThread {
         }
     }
 
-    /// A refusal with the topics that it is about, which the group does not name.
+    /// Returns the error's message with the affected topics, which the coordinator does not list.
     fn with_topics(&self, error: &MembershipError) -> String {
         let topics = match error {
             MembershipError::TopicAuthorization { .. } => {
@@ -111,7 +111,7 @@ impl StreamThread {
                     self.clients.group_id
                 ),
             })),
-            // The group would say so for ever (`KafkaApis`: "Unauthorized to CREATE on topics").
+            // The coordinator would report this indefinitely (`KafkaApis`: "Unauthorized to CREATE on topics").
             StatusCode::MissingInternalTopics if status.detail.contains("Unauthorized to CREATE") => {
                 let prefix = format!("{}-", self.clients.group_id);
                 let resource = format!("--resource-pattern-type prefixed --topic {prefix}");
@@ -141,8 +141,8 @@ impl StreamThread {
         }
     }
 
-    /// The first record for an output may come days after the start. No error: brokers may make topics at their first use, and
-    /// somebody may be about to.
+    /// Warns of missing outputs, whose first record may come days after startup. This is not an error, because brokers
+    /// may create topics on first use, or an operator may be about to.
     fn warn_of_missing_outputs(&self, topics: &Topics) {
         let outputs = self.plan.subtopologies.iter().flat_map(|sub| &sub.sink_topics);
         for topic in outputs.filter(|topic| topics.partitions(topic).is_none()) {
@@ -153,7 +153,8 @@ impl StreamThread {
         }
     }
 
-    /// Learns the partition counts; false = the cluster does not answer now, or does not know the inputs of these tasks yet.
+    /// Reads the partition counts. Returns `false` if the cluster is not responding or does not know these tasks'
+    /// inputs yet.
     pub(super) fn learn_topics(&mut self, tasks: &[TaskId]) -> ProcessResult<bool> {
         let answer = self.clients.cluster.checked_topics(&self.plan)?;
         let now_ms = self.clock.now_ms();

@@ -10,27 +10,27 @@ use crate::kafka::group::TransactionWatch;
 use crate::runtime::WATCHED_MARKERS_MS;
 use streams_core_client::deadline::Deadline;
 
-/// Before the first question: markers take longer than that, and each question is work for the broker.
+/// The pause before the first request. Markers take longer than this, and each request costs the broker work.
 const FIRST_PAUSE: Duration = Duration::from_micros(700);
-/// How long nothing is asked after a question that failed, milliseconds.
+/// The pause after a failed request, in milliseconds.
 const REST_MS: u64 = 10_000;
 
-/// The stream thread's end.
+/// The stream thread's handle to the watcher.
 pub(crate) struct MarkersWatch {
     questions: Sender<()>,
-    /// Whether they are written, or why that is not known.
+    /// Whether the markers are written, or the reason that this is unknown.
     answers: Receiver<Result<bool, String>>,
     is_asked: bool,
     rest: Deadline,
 }
 
 impl MarkersWatch {
-    /// Starts the thread, if one can be had. It ends behind this, or behind the question that it has asked.
+    /// Starts the thread, if possible. It exits when this handle is dropped and any request in flight has returned.
     pub(crate) fn start(name: &str, mut watch: TransactionWatch, wake: WakeHandle) -> Option<Self> {
         Self::asking(name, move || watch.is_committing(), move || wake.wake())
     }
 
-    /// `wake` is called with each answer.
+    /// Calls `wake` with each result.
     fn asking(
         name: &str,
         mut is_committing: impl FnMut() -> Result<bool, String> + Send + 'static,
@@ -54,14 +54,15 @@ impl MarkersWatch {
         })
     }
 
-    /// Whether an answer will come. None does while the last is missing, so a coordinator that hangs is waited for once.
+    /// Requests a check and returns whether a result will follow. None does while the previous one is outstanding, so a
+    /// hanging coordinator is waited for only once.
     pub(crate) fn ask(&mut self) -> bool {
         let asks = !self.is_asked && self.rest.has_passed() && self.questions.send(()).is_ok();
         self.is_asked |= asks;
         asks
     }
 
-    /// The answer, if it has come: whether the markers are known to be written.
+    /// Returns the result if it has arrived: whether the markers are known to be written.
     pub(crate) fn answer(&mut self) -> Option<bool> {
         let answer = self.answers.try_recv().ok()?;
         self.is_asked = false;
@@ -95,7 +96,7 @@ mod tests {
 
     const LIMIT: Duration = Duration::from_secs(60);
 
-    /// A watch, what its coordinator answers, and its wake-ups.
+    /// Returns a watcher, a channel for its coordinator's responses, and a channel of its wake-ups.
     fn watch() -> (MarkersWatch, Sender<Result<bool, String>>, Receiver<()>) {
         let ((coordinator, said), (wake, woken)) = (mpsc::channel(), mpsc::channel());
         let is_committing = move || said.recv().unwrap_or(Ok(true));

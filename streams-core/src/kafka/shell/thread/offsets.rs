@@ -9,7 +9,7 @@ use crate::runtime::{
     CallFailure, CommittedOffset, FailureClass, GroupIdentity, Outcome, Reports, Undelivered, class_of_offset_commit,
 };
 
-/// The request that commits these offsets as this member.
+/// Builds the request that commits these offsets as this member.
 pub(super) fn request_of(group_id: &str, offsets: Vec<CommittedOffset>, group: GroupIdentity) -> OffsetCommitRequest {
     let mut topics: Vec<CommitTopic> = Vec::new();
     for offset in offsets {
@@ -42,7 +42,7 @@ pub(super) fn request_of(group_id: &str, offsets: Vec<CommittedOffset>, group: G
     }
 }
 
-/// What became of a commit: of several refusals the one that forces the most.
+/// Returns the outcome of a commit. Among several errors, the one with the most severe recovery wins.
 pub(super) fn result_of(answer: Result<Vec<CommittedTopic>, OffsetCommitFailure>) -> Result<(), CallFailure> {
     let topics = answer.map_err(|failure| CallFailure {
         class: match &failure {
@@ -77,7 +77,7 @@ pub(super) fn result_of(answer: Result<Vec<CommittedTopic>, OffsetCommitFailure>
     }
 }
 
-/// A record that failed because the producer is of no use any more.
+/// Returns a delivery failure that requires a new producer, if any.
 pub(crate) fn replacing(reports: &DeliveryReports) -> Option<&DeliveryFailure> {
     reports
         .failed
@@ -85,7 +85,7 @@ pub(crate) fn replacing(reports: &DeliveryReports) -> Option<&DeliveryFailure> {
         .find(|failure| failure.reaction() == RecoveryAction::ReplaceProducer)
 }
 
-/// The end of a flush outside of transactions.
+/// Returns the outcome of a non-transactional flush.
 pub(super) fn flushed(reports: &DeliveryReports) -> Outcome {
     let acknowledged = reports_of(reports);
     if reports.failed_total == 0 {

@@ -18,17 +18,17 @@ use crate::topology::TopologyPlan;
 
 /// The default of `metadata.max.age.ms`.
 const MAX_AGE_MS: i64 = 300_000;
-/// How long a thread that has counts waits for newer ones, milliseconds.
+/// How long a thread that already has counts waits for newer ones, in milliseconds.
 const LOOK_MS: u64 = 1_000;
 
-/// When a stream thread asks for the counts again.
+/// The schedule on which a stream thread refreshes partition counts.
 pub(crate) struct Counts {
     max_age_ms: i64,
     next_ms: i64,
 }
 
 impl Counts {
-    /// As often as a producer of these settings renews its metadata; never, if it does not.
+    /// Creates a schedule that matches the producer's metadata refresh, or never fires if that is disabled.
     pub(crate) fn new(producer: &ClientProperties) -> Self {
         let given = producer.get("topic.metadata.refresh.interval.ms");
         let given_ms = given.and_then(|text| text.parse().ok()).unwrap_or(MAX_AGE_MS);
@@ -38,7 +38,7 @@ impl Counts {
         }
     }
 
-    /// Who finds the counts that the plan does not give.
+    /// Returns the source of counts for topics that are not in the plan.
     pub(crate) fn source(&self, cluster: &Cluster) -> Arc<dyn PartitionSource> {
         Arc::new(OtherTopics {
             admin: cluster.admin().clone(),
@@ -48,17 +48,17 @@ impl Counts {
         })
     }
 
-    /// The counts were asked for now.
+    /// Records that the counts were just requested.
     pub(crate) fn asked(&mut self, now_ms: i64) {
         self.next_ms = now_ms.saturating_add(self.max_age_ms);
     }
 
-    /// The group has a new epoch, as it has when an input grew.
+    /// Marks the counts as stale after a new group epoch, which may mean that an input gained partitions.
     pub(super) fn doubt(&mut self) {
         self.next_ms = i64::MIN;
     }
 
-    /// Tells the core the counts if that is due. Where there is no answer, what was known stays.
+    /// Refreshes the core's counts if that is due. Without a response, the known counts are kept.
     pub(crate) fn look(&mut self, cluster: &Cluster, plan: &TopologyPlan, core: &mut StreamThreadCore, now_ms: i64) {
         if now_ms < self.next_ms {
             return;
@@ -66,20 +66,20 @@ impl Counts {
         self.asked(now_ms);
         let mut topics = Topics::clone(core.topics());
         for (topic, count) in cluster.partitions_of(&topics_of(plan), LOOK_MS) {
-            // Partitions are never taken away: a broker that tells of fewer is behind.
+            // Partitions are never removed, so a broker that reports fewer has stale metadata.
             topics.set_partitions(&topic, count.max(topics.partitions(&topic).unwrap_or(0)));
         }
         core.set_topics(Arc::new(topics));
     }
 }
 
-/// Asks for a topic when the first record needs its count, as Java's `KafkaProducer.partitionsFor` does.
+/// Looks up a topic's partition count when a record first needs it, like Java's `KafkaProducer.partitionsFor`.
 #[derive(Debug)]
 struct OtherTopics {
     admin: AdminClient,
     clock: Clock,
     max_age_ms: i64,
-    /// Counts, with when they were asked for.
+    /// The counts and when they were requested.
     known: Mutex<BTreeMap<String, (i32, i64)>>,
 }
 

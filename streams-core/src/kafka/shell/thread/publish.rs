@@ -14,7 +14,7 @@ use streams_core_engine::publish::Phase;
 
 /// How often the thread's status is published, milliseconds.
 const PUBLISH_MS: i64 = 100;
-/// How often the storage is asked about itself for metrics, milliseconds.
+/// How often the storage statistics are read for metrics, in milliseconds.
 const DEEP_MS: i64 = 10_000;
 
 impl StreamThread {
@@ -33,7 +33,7 @@ impl StreamThread {
         self.tell(if running { State::Running } else { State::Rebalancing });
     }
 
-    /// Takes another part of the memory when threads came or went.
+    /// Updates the thread's share of the memory after threads were added or removed.
     fn look_at_share(&mut self) {
         let share = self.shares.of(&self.memory);
         if share != self.share {
@@ -86,21 +86,21 @@ impl StreamThread {
         }
     }
 
-    /// What librdkafka tells of itself every few seconds.
+    /// Publishes the statistics that librdkafka emits every few seconds.
     fn publish_clients(&mut self) {
         if let Some(report) = self.clients.consumer.take_report() {
             self.metrics.publish_consumer(&report, self.core.positions());
             self.activity.note_ends(&report.ends, self.core.positions());
         }
         self.clients.buffer_metrics.idle();
-        // It may be with the committer now; then the next time.
+        // If the committer has the producer, publish its statistics next time.
         let producer = self.clients.producer.as_ref();
         if let Some(report) = producer.and_then(|producer| producer.take_report()) {
             self.metrics.publish_producer(&report);
         }
     }
 
-    /// The group hears how far the copies are, with its heartbeats.
+    /// Reports the tasks' changelog offsets to the group, with the heartbeats.
     fn tell_offsets(&self, status: &CoreStatus, stores: &BTreeMap<TaskId, Vec<StorePosition>>) {
         let of = |task: &TaskId| {
             let stores = stores.get(task)?;

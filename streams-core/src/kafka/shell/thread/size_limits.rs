@@ -24,16 +24,16 @@ const RESTAMPED_FLUSHES: u32 = 3;
 
 /// The limits of a stream thread's producer.
 pub(crate) struct Sizes {
-    /// Topics that are written to, as far as they are known before a record comes.
+    /// The output topics that are known in advance.
     written: Vec<String>,
     /// The internal topics that must keep the timestamps of their records.
     create_time: Vec<Arc<str>>,
     restamped_flushes: u32,
-    /// Whether batches are compressed: then nobody but the broker knows how large one is.
+    /// Whether batches are compressed, in which case only the broker knows their size.
     compressed: bool,
     /// `batch.size` as it is configured, or less after a topic with an unknown limit has rejected a batch.
     max_batch_bytes: usize,
-    /// `batch.size` of the producer that there is.
+    /// The current producer's `batch.size`.
     batch_bytes: usize,
     /// `message.max.bytes` as it is configured.
     request_bytes: usize,
@@ -57,7 +57,7 @@ fn number(config: &[(String, String)], key: &str) -> usize {
 }
 
 impl Sizes {
-    /// For a producer of this configuration.
+    /// Creates the limits for a producer with this configuration.
     pub(crate) fn new(plan: &TopologyPlan, dead_letters: Option<&str>, producer: &[(String, String)]) -> Self {
         let subs = || plan.subtopologies.iter();
         let sinks = subs().flat_map(|sub| &sub.sink_topics).map(|topic| &**topic);
@@ -116,7 +116,7 @@ impl Sizes {
         defaults::merge(&[], &config, self.rejections.producer_settings())
     }
 
-    /// Topics that are written to.
+    /// Returns the topics that are written to.
     pub(crate) fn written(&self) -> Vec<&str> {
         self.written.iter().map(String::as_str).collect()
     }
@@ -175,7 +175,7 @@ impl Sizes {
         Ok(self.restamped_flushes > 0)
     }
 
-    /// What is added to a refusal of this code.
+    /// Returns the explanation to append to a rejection with this code.
     pub(super) fn explain(&self, cluster: &Cluster, topic: &str, code: &str) -> String {
         if [INVALID_TIMESTAMP, INVALID_RECORD].contains(&code) {
             let permission = match cluster.limits().is_denied(topic) {
@@ -202,7 +202,7 @@ impl Sizes {
         )
     }
 
-    /// A record that the client itself does not take.
+    /// Creates the error for a record that exceeds the client's own limit.
     pub(super) fn above_the_clients(&self, at: TopicPartition, record: Option<&OutRecord<'_>>) -> String {
         let refused = TooLarge {
             topic_partition: at,

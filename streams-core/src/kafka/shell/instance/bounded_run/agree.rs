@@ -21,19 +21,19 @@ use crate::topology::{Topology, TopologyPlan};
 use streams_core_client::at_time::offsets_at;
 use streams_core_client::deadline::Deadline;
 
-/// How long one question may take, milliseconds.
+/// The timeout of each request, in milliseconds.
 const QUESTION_MS: u64 = 30_000;
-/// How long all of it may take, milliseconds: other instances may be at it too.
+/// The overall timeout, in milliseconds. Other instances may be competing.
 const AGREE_MS: u64 = 120_000;
-/// Between two tries. Instances that fence each other have to fall out of step.
+/// The pause between attempts. Instances that fence each other must not retry in lockstep.
 const PAUSE_MS: u64 = 100;
 
-/// What a run reads of a partition.
+/// The offset range that a run reads from a partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct InputRange {
     /// The oldest offset that the brokers still have.
     pub(crate) oldest: i64,
-    /// Where reading begins; `None` = where the group stands.
+    /// The first offset to read, or `None` to start at the group's committed offset.
     pub(crate) begin: Option<i64>,
     /// The first offset that is not read.
     pub(crate) end: i64,
@@ -41,14 +41,15 @@ pub(crate) struct InputRange {
 
 type Ends = BTreeMap<TopicPartition, i64>;
 
-/// Settles the ends among instances.
+/// The protocol by which instances agree on the end offsets.
 pub(super) struct Agreement {
     config: StreamsConfig,
     admin: AdminClient,
     application: GroupTarget,
-    /// The group that keeps the ends; also the transactional id, by which one instance alone decides.
+    /// The group that stores the end offsets. Its id is also the transactional id, which ensures that only one instance
+    /// decides.
     group: GroupTarget,
-    /// Whether ends that were reached are still the ends.
+    /// Whether the end offsets stay in force after they are reached.
     for_ever: bool,
     /// The application's own changelog topics.
     changelogs: Vec<String>,
@@ -76,7 +77,7 @@ impl Agreement {
         })
     }
 
-    /// The ends that hold for every instance.
+    /// Returns the end offsets that apply to every instance.
     #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
     pub(super) fn reach(&self, topology: &Topology, inputs: &EndingInputs, until: &RunUntil) -> ProcessResult<Ends> {
         let deadline = Deadline::after_ms(AGREE_MS);
@@ -97,15 +98,16 @@ impl Agreement {
         }
     }
 
-    /// The ends that somebody has kept, if they hold.
+    /// Returns the stored end offsets if they are still in force.
     fn kept(&self, ranges: &BTreeMap<TopicPartition, InputRange>, until: &RunUntil) -> ProcessResult<Option<Ends>> {
-        // In this order: with begins that somebody has just set, the ends are the new ones too.
+        // Read in this order, so that newly committed start offsets are always seen with the new end offsets.
         let committed = offsets_of(&self.application)?;
         let kept = offsets_of(&self.group)?;
         if kept.is_empty() {
             return Ok(None);
         }
-        // Begins are committed with the ends: without them the application's group was deleted, and that run is no more.
+        // Start offsets are committed with the end offsets. If they are missing, the application's group was deleted
+        // and that run is void.
         if until.begin.is_some() && committed.is_empty() {
             return Ok(None);
         }
@@ -121,7 +123,7 @@ impl Agreement {
         }
         for (partition, (_, request)) in &kept {
             let wanted = until.request(partition);
-            // Ends that were set by hand say nothing.
+            // End offsets that were set manually carry no request to compare.
             if !request.is_empty() && *request != wanted {
                 return Err(self.other_run(until, &format!("to read {partition} {request}, not {wanted},")));
             }
@@ -142,8 +144,8 @@ impl Agreement {
         })
     }
 
-    /// Keeps these ends, and sets where to begin, in one transaction. Whoever was about to do the same is fenced by the
-    /// transactional id: it has committed before, or never will.
+    /// Commits the end offsets and the start offsets in one transaction. The transactional id fences any competing
+    /// instance, which has either committed already or never will.
     fn decide(
         &self,
         ranges: &BTreeMap<TopicPartition, InputRange>,
@@ -180,7 +182,8 @@ impl Agreement {
         Ok(committed.map(|()| ends))
     }
 
-    /// Offsets of an application that has worked are not set: its state contains what it has read.
+    /// Fails if the application has run before. Its offsets must not be changed, because its state reflects what it has
+    /// read.
     fn check_unused(&self) -> ProcessResult {
         if offsets_of(&self.application)?.is_empty() {
             return self.check_no_rows();
@@ -194,7 +197,7 @@ impl Agreement {
         }))
     }
 
-    /// Nor those of one whose group is gone and whose changelogs are not.
+    /// Fails if the application's changelogs have records although its group no longer exists.
     fn check_no_rows(&self) -> ProcessResult {
         let client = |error: ClientError| failed("looking for what an earlier run has left", &error);
         for topic in &self.changelogs {
@@ -249,7 +252,7 @@ fn commit(
     producer.send_offsets(&offsets, &nobody, QUESTION_MS)
 }
 
-/// The committed offsets of a group with their metadata, when no transaction is about to change them.
+/// Returns a group's stable committed offsets with their metadata.
 #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
 fn offsets_of(group: &GroupTarget) -> ProcessResult<BTreeMap<TopicPartition, (i64, String)>> {
     let deadline = Deadline::after_ms(AGREE_MS);
@@ -279,8 +282,9 @@ fn offsets_of(group: &GroupTarget) -> ProcessResult<BTreeMap<TopicPartition, (i6
     }
 }
 
-/// A commit is answered before its markers are written, and until then its records look like those of an open transaction: a run
-/// that starts right behind the one that feeds it would end before them. One that stays open is not waited out.
+/// Waits briefly for transaction markers. A commit is acknowledged before its markers are written, and until then its
+/// records look uncommitted. A run started right after its producer would therefore end before them. Does not wait for
+/// a transaction that stays open.
 #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
 fn wait_for_markers(admin: &AdminClient, partitions: &[TopicPartition]) -> Result<(), ClientError> {
     const MARKERS_MS: u64 = 2_000;
@@ -295,7 +299,7 @@ fn wait_for_markers(admin: &AdminClient, partitions: &[TopicPartition]) -> Resul
     }
 }
 
-/// What a run would read, partition by partition.
+/// Returns the range that a run would read from each partition.
 pub(crate) fn ranges(
     admin: &AdminClient,
     topology: &Topology,
@@ -337,7 +341,7 @@ pub(crate) fn ranges(
     let ends = place(&until.end, &latest)?;
     let mut begins = until.begin.as_ref().map(|begin| place(begin, &oldest)).transpose()?;
     if let (Some(begins), Some(Place::TimeMs(_))) = (&mut begins, &until.begin) {
-        // A row of a table may be older than the records that meet it.
+        // A table's row may be older than the records that join with it.
         let tables = topology.table_inputs();
         for (topic, configs) in configs_of(admin, names.iter().copied())? {
             if tables.contains(&*topic) || configs.is_some_and(|configs| is_compacted(&configs)) {

@@ -19,19 +19,19 @@ use crate::runtime::{EndingInputs, feeding_windows};
 use agree::Agreement;
 pub(crate) use agree::ranges;
 
-/// How long an application may stand still before its end, if nothing else is said, milliseconds.
+/// The default time that a run may stall before it fails, in milliseconds.
 const STALL_LIMIT_MS: u64 = 300_000;
 
-/// A place in every input.
+/// A position in every input.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Place {
-    /// Behind what is there now and decided.
+    /// The current end offset, excluding open transactions.
     #[default]
     Latest,
-    /// At the first record with at least this timestamp, milliseconds since the Unix epoch; [`Latest`](Self::Latest) where there
-    /// is none.
+    /// The first record with at least this timestamp (milliseconds since the Unix epoch), or [`Latest`](Self::Latest)
+    /// if there is none.
     TimeMs(i64),
-    /// At these offsets; partitions that are not named as [`Latest`](Self::Latest).
+    /// These offsets. Unlisted partitions use [`Latest`](Self::Latest).
     Offsets(BTreeMap<TopicPartition, i64>),
 }
 
@@ -103,7 +103,7 @@ impl RunUntil {
         self
     }
 
-    /// The event time of the oldest records that are wanted, where it is known; milliseconds since the Unix epoch.
+    /// Returns the earliest requested event time, if known, in milliseconds since the Unix epoch.
     pub(crate) fn oldest_ms(&self) -> Option<i64> {
         match &self.begin {
             Some(Place::TimeMs(time_ms)) => Some(*time_ms),
@@ -111,7 +111,8 @@ impl RunUntil {
         }
     }
 
-    /// What is asked for in a partition, in words. It is kept with the end, and compared by whoever finds that.
+    /// Describes the requested range of a partition. The description is stored with the end offset, for later runs to
+    /// compare.
     fn request(&self, partition: &TopicPartition) -> String {
         let words = |place: &Place, usual: &str| match place {
             Place::Latest => usual.to_owned(),

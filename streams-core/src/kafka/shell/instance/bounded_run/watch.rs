@@ -18,16 +18,16 @@ use crate::processor::TaskCounters;
 use crate::runtime::{EndingInputs, offsets_left};
 use streams_core_client::deadline::Deadline;
 
-/// Between two looks.
+/// The pause between checks.
 const PAUSE: Duration = Duration::from_millis(50);
-/// How long one question may take, milliseconds.
+/// The timeout of each request, in milliseconds.
 const QUESTION_MS: u64 = 10_000;
 
 struct Watch {
     inner: Arc<Inner>,
     consumer: BatchConsumer,
     ends: Arc<BTreeMap<TopicPartition, i64>>,
-    /// Topics that have to be empty.
+    /// The topics that must be drained.
     drained: Vec<String>,
     stall_limit: Duration,
 }
@@ -36,19 +36,20 @@ struct Watch {
 #[derive(Clone, Copy)]
 struct Left {
     given: u64,
-    /// Of the application's own topics, where every abort adds some, and one for each timer that is due.
+    /// Those of the application's own topics, where every abort adds some, plus one for each timer that is due.
     own: u64,
 }
 
-/// Threads that fail. Their replacements rebalance and process again, which looks like progress: only commits count.
+/// Tracks failing threads. Their replacements rebalance and reprocess, which looks like progress, so only commits
+/// count.
 #[derive(Default)]
 struct Failing {
     seen: u64,
-    /// What was left at the first failure since the last progress, and until when there has to be more.
+    /// The remaining offsets at the first failure since the last progress, and the deadline for further progress.
     since: Option<(Left, Deadline)>,
 }
 
-/// Watches on a thread of its own, which ends with the instance.
+/// Starts watching on a dedicated thread, which exits with the instance.
 pub(super) fn start(
     inner: &Arc<Inner>,
     inputs: EndingInputs,
@@ -57,7 +58,7 @@ pub(super) fn start(
 ) -> ProcessResult {
     let ids = ClientIds::new(&inner.config, "until");
     let mut properties = inner.config.main_consumer_properties(&ids, 1);
-    // Offsets that a transaction is about to commit are waited for.
+    // Wait for offsets that a transaction is about to commit.
     properties.push(("isolation.level".to_owned(), "read_committed".to_owned()));
     let consumer = BatchConsumer::new(with_tokens(&inner.config, properties)).map_err(|error| Error::Kafka {
         what: "making the consumer that looks for the end".to_owned(),
@@ -94,13 +95,13 @@ impl Watch {
                 return self.give_up("threads kept failing (see the log) and nothing was committed", limit_ms);
             }
             if *self.inner.state.borrow() != State::Running || self.inner.is_paused() {
-                // Restores and rebalances take their time.
+                // Restores and rebalances do not count as a stall.
                 deadline = Deadline::after_ms(limit_ms);
                 continue;
             }
             if !self.inner.is_drained() {
                 let records = self.inner.counters().processed_records;
-                // Slow user code is no standstill, as long as it gets on.
+                // Slow user code is not a stall as long as it makes progress.
                 if records != left_before {
                     (left_before, deadline) = (records, Deadline::after_ms(limit_ms));
                 }
@@ -121,7 +122,7 @@ impl Watch {
         }
     }
 
-    /// Whether another thread has failed, and nothing was committed since one did more than `limit_ms` ago.
+    /// Returns whether another thread has failed with no commit since a failure more than `limit_ms` ago.
     fn keeps_failing(&self, failing: &mut Failing, limit_ms: u64) -> bool {
         let replacements = self.inner.uncaught.replacements();
         if std::mem::replace(&mut failing.seen, replacements) == replacements {
@@ -148,7 +149,7 @@ impl Watch {
         });
     }
 
-    /// What no instance has committed yet. The committed offsets come first: see [`offsets_left`].
+    /// Returns the offsets that no instance has committed yet. Reads the committed offsets first; see [`offsets_left`].
     fn left(&self) -> Result<Left, ClientError> {
         let names: Vec<&str> = self.drained.iter().map(String::as_str).collect();
         let mut own = Vec::new();
@@ -192,13 +193,13 @@ impl Watch {
 }
 
 impl Inner {
-    /// Whether no thread of this instance has a record in hand.
+    /// Returns whether no thread of this instance holds a record.
     fn is_drained(&self) -> bool {
         self.statuses()
             .all(|status| status.settled && status.tasks.iter().all(|task| task.buffered == 0))
     }
 
-    /// What the threads that run have counted.
+    /// Returns the summed counters of the running threads.
     fn counters(&self) -> TaskCounters {
         let mut all = TaskCounters::default();
         self.statuses().for_each(|status| all.add(status.counters));

@@ -23,15 +23,15 @@ use crate::runtime::{Assignment, CallFailure, FailureClass, Restored};
 use crate::{TaskId, TopicPartition};
 use streams_core_engine::publish::store_restored;
 
-/// Records taken from the client in one round.
+/// The maximum number of records fetched per iteration.
 const BATCH_RECORDS: usize = 10_000;
-/// The longest wait for a job before the thread looks whether it has to stop.
+/// The longest wait for a job before the thread checks whether to stop.
 const IDLE: Duration = Duration::from_millis(100);
 /// The longest wait for records while a task restores.
 const WAIT_MS: u64 = 20;
-/// The longest wait for records while there are only standbys. A new job, or one that is taken back, wakes the thread.
+/// The longest wait for records while there are only standby tasks. A new or cancelled job wakes the thread.
 const FOLLOW_MS: u64 = 100;
-/// How long committed offsets of source topics are waited for. What is not known now is asked again.
+/// The timeout for reading the committed offsets of source topics. Missing offsets are requested again.
 const COMMITTED_MS: u64 = 200;
 
 pub(super) struct Worker {
@@ -45,7 +45,7 @@ pub(super) struct Worker {
     listeners: RestoreListeners,
     consumer: Option<BatchConsumer>,
     restores: ChangelogReader,
-    /// When each began, ns.
+    /// The start time of each restore, in nanoseconds.
     started_ns: BTreeMap<(TaskId, u64), u64>,
     clock: Clock,
 }
@@ -82,7 +82,7 @@ impl Worker {
         }
     }
 
-    /// Works until it is told to stop, or nobody hands out jobs any more.
+    /// Runs until told to stop or until the job channel closes.
     pub(super) fn run(mut self, jobs: &Receiver<Ordered>) {
         while !self.stop.load(Ordering::Relaxed) {
             if self.restores.is_empty() {
@@ -197,7 +197,7 @@ impl Worker {
             self.end(ended);
         }
         if is_any_remade {
-            // librdkafka keeps the leader epochs of the old topic, and would take those of the new one for outdated.
+            // librdkafka keeps the old topic's leader epochs, and would treat the new topic's as stale.
             let message = "a changelog was deleted and made again, and so is the consumer that read it";
             self.drop_consumer(&failed(FailureClass::Retriable, "CHANGELOG_CHANGED", message));
         }
@@ -216,8 +216,8 @@ impl Worker {
         }
     }
 
-    /// The consumer is of no use any more: the next job gets a new one. What was fetched so far is applied; the restores
-    /// begin again behind it.
+    /// Drops an unusable consumer; the next job creates a new one. Records already fetched are applied, and the
+    /// restores resume after them.
     fn lose_consumer(&mut self, error: &ClientError) {
         self.drop_consumer(&failure_of(error));
     }
@@ -236,13 +236,13 @@ impl Worker {
         }
     }
 
-    /// Gives the state back with the result.
+    /// Sends the state back with the result.
     fn end(&mut self, ended: EndedRestore) {
         let task_span = ended.span.clone();
         let _task = task_span.enter();
         self.publish(&ended);
         self.unassign(&ended.partitions);
-        // Nobody listening means that the stream thread is gone.
+        // A closed channel means that the stream thread has exited.
         let _ = self.results.send(ended.restored);
     }
 
@@ -254,8 +254,8 @@ impl Worker {
         }
     }
 
-    /// How long a restore took is told under the names of its stores. They are restored together, so it is counted from the
-    /// job's begin.
+    /// Publishes a restore's duration for each of its stores. They are restored together, so it is measured from the
+    /// start of the job.
     fn publish(&mut self, ended: &EndedRestore) {
         let restored = &ended.restored;
         let started_ns = self.started_ns.remove(&(restored.task, restored.incarnation));

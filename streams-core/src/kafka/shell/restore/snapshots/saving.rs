@@ -14,19 +14,19 @@ use crate::kafka::shell::hooks;
 use crate::query::QueryRegistry;
 use crate::snapshots::{TaskSnapshot, Transfer};
 
-/// How often the thread looks whether it has to do something.
+/// How often the thread checks whether a snapshot is due.
 const LOOK: Duration = Duration::from_millis(100);
 
-/// What was saved of a task last.
+/// A task's last saved snapshot.
 struct Saved {
     at_ms: i64,
     stores: Vec<StateMark>,
 }
 
 impl Snapshots {
-    /// Begins to save: the first ones after one interval.
+    /// Starts saving snapshots, the first after one interval.
     pub(crate) fn keep_saving(self: &Arc<Self>, name: String, interval_ms: i64, queries: Arc<QueryRegistry>) {
-        // Only looked at: an instance that fails to start is dropped without an end.
+        // Hold only a weak reference, because an instance that fails to start is dropped without stopping this thread.
         let (stop, this) = (Arc::clone(&self.stop), Arc::downgrade(self));
         let work = move || {
             let clock = Clock::new();
@@ -85,7 +85,7 @@ impl Snapshots {
                 };
                 self.store.save(snapshot, Transfer::new(&goes_on, &moved)).map(Some)
             };
-            // Its files would keep those on disk that the database has merged.
+            // The checkpoint would keep files on disk that the database has since compacted.
             std::fs::remove_dir_all(&folder)?;
             result.map(|result| Some((result, stores)))
         });
@@ -108,7 +108,7 @@ impl Snapshots {
     }
 }
 
-/// Whether nothing was applied in between.
+/// Returns whether nothing was applied between the two sets of marks.
 fn is_at(before: &[StateMark], now: &[StateMark]) -> bool {
     let place = |mark: &StateMark| {
         (

@@ -73,7 +73,7 @@ impl Auditor {
         }
     }
 
-    /// Requires another audit: while the thread was no member, the group may have been deleted or retired.
+    /// Requires another audit, because the group may have been deleted or retired while the thread was not a member.
     pub(crate) fn membership_lost(&mut self) {
         self.has_passed = false;
     }
@@ -81,7 +81,7 @@ impl Auditor {
     /// Audits the application before `task` and others start from `committed`. The inner error means that there is no verdict yet.
     ///
     /// # Errors
-    /// The audit has a finding.
+    /// Fails if the audit finds a problem.
     pub(crate) fn check(
         &mut self,
         cluster: &Cluster,
@@ -119,7 +119,7 @@ impl Auditor {
     }
 
     fn audit(&mut self, cluster: &Cluster, task: TaskId) -> Result<Option<Finding>, CallFailure> {
-        // The history first: what it holds was committed before the offsets are read.
+        // Read the history first, so that everything in it was committed before the offsets are read.
         let history = self.history.get();
         // Stable offsets of all partitions might never arrive while other members commit.
         let found = match offsets_so_far(&self.target) {

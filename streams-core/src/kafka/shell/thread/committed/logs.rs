@@ -1,4 +1,4 @@
-//! The facts about logs that an audit requests, from the brokers.
+//! Reads the facts about logs that an audit needs from the brokers.
 
 use crate::TopicPartition;
 use crate::config::StreamsConfig;

@@ -9,14 +9,14 @@ use crate::kafka::shell::thread::committer::SLICE_MS;
 use crate::kafka::shell::thread::offsets;
 use crate::runtime::{CallFailure, FailureClass, Outcome, StreamThreadCore};
 
-/// How librdkafka refuses a record in a transaction that has to be aborted.
+/// librdkafka's error for a record sent in a transaction that must be aborted.
 const WRONG_STATE: &str = "_STATE";
-/// Refusals that are the record's own fault: the production handler is asked.
+/// Rejections caused by the record itself, which go to the production handler.
 const TOO_LARGE: [&str; 2] = ["MSG_SIZE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"];
 
 impl Clients {
-    /// Sends every outbox. A record that the client itself refuses (too large) never reached the broker, so the production
-    /// handler may let it pass.
+    /// Sends every output buffer. A record that the client rejects as too large never reached the broker, so the
+    /// production handler may skip it.
     pub(super) fn send(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
         let producer = self.producer.as_mut().ok_or_else(no_producer)?;
         let (mut dropped, mut failed_before) = (0, false);
@@ -38,7 +38,7 @@ impl Clients {
                     false => error.message + &self.sizes.explain(&self.cluster, &error.topic, &error.name),
                 };
                 if record.is_some_and(|record| record.slot > 0) || !too_large {
-                    // A store must never be ahead of its changelog, whatever the handler says.
+                    // A store must never be ahead of its changelog, whatever the handler decides.
                     return Err(Box::new(Error::Produce {
                         topic_partition,
                         code: error.name,
@@ -58,11 +58,11 @@ impl Clients {
         Ok(Some(hooked("after-send", Outcome::Done)))
     }
 
-    /// Something that was sent before has failed, and the transaction takes no more. What it was decides: it would be met
-    /// again and again if the transaction were only aborted.
+    /// Handles a transaction that accepts no more records because an earlier one failed. That failure determines the
+    /// recovery, because it would recur if the transaction were only aborted.
     fn failed_before(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
         let producer = self.producer()?;
-        // librdkafka gives up what is on its way, so this is short.
+        // librdkafka discards the records in flight, so this returns quickly.
         if let Err(error) = producer.flush(SLICE_MS) {
             tracing::debug!(%error, "records of a failed transaction are still on their way");
         }
@@ -73,14 +73,14 @@ impl Clients {
         if let Some(failure) = reports.cause() {
             return self.undelivered(core, failure);
         }
-        // Not a record: a partition that may not be written to, for example.
+        // No record failed. The cause may be a partition without Write permission, for example.
         let error = self.producer()?.why_not();
         Ok(Some(self.refused(&error)))
     }
 
-    /// Looks at the delivery reports of the epoch, which are all in. `None`: the core was told.
+    /// Checks the epoch's complete delivery reports. Returns `None` if the core already has the outcome.
     pub(super) fn flushed(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
-        // Without transactions an epoch in which nothing was sent has no number of its own.
+        // Without transactions, an epoch that sent nothing has no producer epoch.
         let reports = match self.transactional || self.sent_epoch == Some(self.flushing_epoch) {
             true => self.producer()?.reports(self.producer_epoch),
             false => DeliveryReports::default(),
@@ -95,7 +95,7 @@ impl Clients {
             };
             return Ok(Some(match offsets::replacing(&reports) {
                 Some(failure) => class_failed(TxnErrorClass::Fatal, &failure.name, &failure.message),
-                // Whatever became of them, they are sent again.
+                // Their outcome is unknown, so they are sent again.
                 None if unreported > 0 => {
                     let message = format!("{unreported} records were sent and nothing was heard of them");
                     class_failed(TxnErrorClass::Fatal, "_NO_REPORT", &message)
@@ -107,7 +107,7 @@ impl Clients {
             return self.undelivered(core, failure);
         }
         if self.producer()?.unreported(&reports) > 0 {
-            // The client has given the transaction up, and says why when it is asked.
+            // The client has abandoned the transaction. Ask it for the reason.
             let error = self.producer()?.why_not();
             return Ok(Some(self.refused(&error)));
         }
@@ -146,7 +146,7 @@ impl Clients {
         Ok(Some(class_failed(TxnErrorClass::Fatal, &failure.name, &message)))
     }
 
-    /// A record of the transaction was not delivered. `None`: the core was told.
+    /// Handles a record that was not delivered. Returns `None` if the core already has the outcome.
     fn undelivered(
         &mut self,
         core: &mut StreamThreadCore,
@@ -170,11 +170,11 @@ impl Clients {
 
 fn class_failed(class: TxnErrorClass, code: &str, message: &str) -> Outcome {
     let class = match class {
-        // The second is how the leader of a partition says it.
+        // A partition leader reports fencing with the second code.
         TxnErrorClass::Fatal if code.contains("FENCED") || code == "INVALID_PRODUCER_EPOCH" => FailureClass::Fenced,
         TxnErrorClass::Fatal => FailureClass::Fatal,
         TxnErrorClass::Abortable => FailureClass::Abortable,
-        // A send is not repeated as a whole: part of the outbox is taken already.
+        // A send cannot be retried as a whole, because part of the output buffer is already enqueued.
         TxnErrorClass::Retriable => FailureClass::Abortable,
         TxnErrorClass::Other => FailureClass::Stop,
     };
