@@ -159,7 +159,7 @@ fn long_crash_tests(calls: &[Invocation], target_dir: &Path) -> Vec<Stage> {
     let [call] = calls else { return Vec::new() };
     let one = |test: &str| call.clone().args([test]);
     let of_the_night = |test: &str| one(test).args(["--", "--ignored"]);
-    let eos = one("eos::kafkas_own_exactly_once_test").env("STREAMS_CRASH_EOS_SECONDS", "180");
+    let eos = of_the_night("eos::kafkas_own_exactly_once_test").env("STREAMS_CRASH_EOS_SECONDS", "180");
     // `STREAMS_SOAK_MINUTES=5` in front makes it shorter.
     let minutes = std::env::var("STREAMS_SOAK_MINUTES").unwrap_or_else(|_| "120".to_owned());
     let soak = of_the_night("soak::memory_handles_and_threads_are_flat").env("STREAMS_SOAK_MINUTES", &minutes);
@@ -171,7 +171,7 @@ fn long_crash_tests(calls: &[Invocation], target_dir: &Path) -> Vec<Stage> {
     let relational =
         of_the_night("relational::kafkas_own_relational_test").env("STREAMS_CRASH_RELATIONAL_SECONDS", "120");
     let moves = of_the_night("moves::applications_move").env("STREAMS_CRASH_MODES", "all");
-    let mixed = one("mixed::java_and_rust").env("STREAMS_CRASH_MODES", "all");
+    let mixed = of_the_night("mixed::java_and_rust").env("STREAMS_CRASH_MODES", "all");
     let scale = one("rebalance::case_reb_scale_1_2_1").env("STREAMS_CRASH_SCALE_ROUNDS", "2000");
     let keys = one("kills::cached_counts_of_many_keys").env("STREAMS_CRASH_KEYS", "1000000");
     // Under SIGKILLs, and with a death inside each step.

@@ -11,6 +11,7 @@ use crate::system::{Second, SystemTest, setting};
 const APP: &str = "eos::client";
 
 #[test]
+#[ignore = "run by cargo xtask nightly kafka-eos"]
 fn kafkas_own_exactly_once_test_passes_with_two_instances_and_kills() {
     let test = SystemTest {
         name: "eos",

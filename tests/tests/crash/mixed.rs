@@ -15,6 +15,7 @@ const RECORDS: usize = 20;
 const LATE_MS: u64 = 4_000;
 
 #[test]
+#[ignore = "run by cargo xtask nightly java-mixed"]
 fn java_and_rust_serve_one_group_together_and_take_over_from_each_other() {
     let Some(mut peers) = Peers::new("mixed") else { return };
     // Java's process runs the same applications under another name besides, where nobody helps.
