@@ -3,11 +3,14 @@
 use std::time::Duration;
 
 use saas_billing::{offline, sample, service};
+use serde_json::Value;
 use streams_dsl::{KafkaStreams, ProcessingOrder, State, StreamsConfig};
-use streams_metering::{Alert, Statement, Time};
+use streams_http::StateServer;
+use streams_metering::{Account, Alert, Period, Statement, StatementKind, Time};
 use streams_outbox::{BlockingDatabase, Database, OutboxError};
 use streams_testkit::{ChildApp, Exit, NewRecord, Seeded, is_child_of_test, wait_until};
 use streams_tests::postgres::postgres;
+use streams_tests::prometheus::get;
 use streams_tests::{broker, unique};
 
 use crate::application::LIMIT;
@@ -88,6 +91,51 @@ fn statements_equal_those_of_a_live_run_on_two_instances_under_sigkills() {
     let mut alerts: Vec<Alert> = alerts.iter().map(|record| record.value_json().unwrap()).collect();
     alerts.sort_by(|a, b| a.id.cmp(&b.id));
     assert_eq!(alerts, live.alerts);
+
+    let addresses = running.each_ref().map(|app| {
+        let lines = app.lines();
+        lines
+            .iter()
+            .find_map(|line| Some(line.strip_prefix("HTTP ")?.to_owned()))
+            .unwrap()
+    });
+    let query = |target: &str| {
+        // Only the instance that has the key answers.
+        let answers = addresses.iter().map(|address| get(address, target).1);
+        let mut rows = answers.filter_map(|body| {
+            serde_json::from_str::<Value>(&body)
+                .ok()?
+                .pointer("/rows/0/value")
+                .cloned()
+        });
+        rows.next()
+    };
+    let first = live
+        .statements
+        .iter()
+        .find(|statement| statement.kind == StatementKind::Final)
+        .unwrap();
+    let (mut account, mut period) = (None, None);
+    wait_until("answers to queries", LIMIT, || {
+        account = query(&format!("/stores/metering-accounts?key={}", first.customer))?;
+        period = query(&format!(
+            "/stores/metering-periods?key={}/{}",
+            first.customer, first.start
+        ));
+        Ok(account.is_some() && period.is_some())
+    })
+    .unwrap();
+    let account: Account = serde_json::from_value(account.unwrap()).unwrap();
+    let period: Period = serde_json::from_value(period.unwrap()).unwrap();
+    assert!(account.balance.is_zero(), "the trial credit is used up: {account:?}");
+    assert!(
+        account.periods.last().unwrap().quantity("requests").is_positive(),
+        "{account:?}"
+    );
+    assert!(
+        period.counts.duplicate > 0 && period.counts.is_conserved(),
+        "{period:?}"
+    );
 }
 
 #[test]
@@ -111,6 +159,10 @@ fn app() {
         streams.start().unwrap();
         streams
     });
+    let server = StateServer::of(&applications[1])
+        .listen(([127, 0, 0, 1], 0).into())
+        .unwrap();
+    println!("HTTP {}", server.address());
     while !applications
         .iter()
         .any(|streams| streams.wait_for(Duration::from_secs(1), State::is_final))
