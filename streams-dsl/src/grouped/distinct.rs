@@ -1,4 +1,4 @@
-//! `count_distinct`, windowed and non-windowed. Each distinct item is a row of its own in a second store.
+//! `count_distinct`, windowed and non-windowed. Each distinct item is a separate row in a second store.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -18,14 +18,14 @@ use crate::graph::{Kind, Processor};
 use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::Step;
-use crate::stores::{Shape, StateStore};
+use crate::stores::Shape;
 
 impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     /// Counts exactly how many different items each key has had. `item` picks the item from a record; two items are equal
     /// if their bytes are. A repeated item produces no update. Records with a null key or value are dropped and counted.
     ///
     /// The store `<name>-items` has one row per key and item, so an update costs the same however large the set is. Its
-    /// rows never expire; use windows to bound them.
+    /// rows never expire; use windows to bound them. The result cannot be versioned.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -46,8 +46,7 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
         let materialized = materialized.into();
         let (items, definition) = Items::new(self, item, &materialized, Shape::KeyValue);
         let (key, value) = (Arc::clone(&self.key), Arc::clone(&self.value));
-        let topic = self.name.as_deref().unwrap_or(&items.store);
-        let input = self.stream.for_join(Some(topic), Arc::clone(&key), Arc::clone(&value));
+        let store = Arc::clone(&items.store);
         let factory = Arc::new(move |builder: &mut NodeBuilder<'_>| {
             let node = NewItems {
                 name: builder.name(),
@@ -58,18 +57,28 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
             };
             Ok(AnyNode::new::<K, V>(Rc::new(node)))
         });
-        let node = input.builder.with(|graph| {
+        let (node, sources) = self.stream.builder.with(|graph| {
             let name = graph.names.node(Step::Distinct, None);
-            graph.add(name, &[input.node], Processor::with_store(factory, definition, None))
+            let (parent, sources) = self.input(graph, &store);
+            (
+                graph.add(name, &[parent], Processor::with_store(factory, definition, None)),
+                sources,
+            )
         });
-        let stream = KStream { node, ..input };
+        let stream = KStream {
+            node,
+            sources,
+            key_changed: false,
+            ..self.stream.clone()
+        };
         KGroupedStream { stream, ..self.clone() }.count(materialized)
     }
 }
 
 impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Counts exactly how many different items each key has in each window, like [`KGroupedStream::count_distinct`]. The
-    /// items expire with their window. Sliding windows are not supported; `build()` reports them.
+    /// items expire with their window. As in [`count`](Self::count), null values are included. Sliding windows are not
+    /// supported; `build()` reports them.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};
@@ -126,6 +135,7 @@ impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
         counts: &Materialized<K, i64>,
         shape: Shape,
     ) -> (Self, StoreDefinition) {
+        counts.reject_versioned(&grouped.stream.builder, "count_distinct");
         let name = counts.name.as_ref().map(|name| format!("{name}-items"));
         let prefix = Step::Distinct.prefix();
         let store = grouped
@@ -135,10 +145,7 @@ impl<K: 'static, V: 'static, I: DefaultSerde> Items<K, V, I> {
         let pair = PairSerde(grouped.store_key(counts), I::shared());
         let placement = pair.placement();
         let key: SharedSerde<(K, I)> = Arc::new(pair);
-        let mut rows = Materialized::none(Arc::clone(&key), bool::shared());
-        rows.store = counts.store.clone();
-        // A row is written once, so a cache would save nothing.
-        let definition = StateStore::of(&store, key, bool::shared(), shape, &rows.caching(false));
+        let definition = counts.companion(&store, key, bool::shared(), shape);
         let (store, item) = (store.into(), Arc::new(item));
         (Items { store, item }, definition.placed(placement).definition())
     }

@@ -40,6 +40,32 @@ pub(super) struct Seed {
     pub(super) clocks: Clocks,
 }
 
+impl<K: 'static, A: 'static> Materialized<K, A> {
+    /// Returns a second store of the operator, without a cache, that is kept and logged like the result's.
+    pub(super) fn companion<K2: 'static, V2: 'static>(
+        &self,
+        name: &str,
+        key: SharedSerde<K2>,
+        value: SharedSerde<V2>,
+        shape: Shape,
+    ) -> StateStore<K2, V2> {
+        let mut rows = Materialized::none(Arc::clone(&key), Arc::clone(&value));
+        rows.store = self.store.clone();
+        StateStore::of(name, key, value, shape, &rows.caching(false))
+    }
+
+    /// Reports a versioned result, which could drop an update that the operator's other store has taken.
+    pub(super) fn reject_versioned(&self, builder: &Shared, operator: &str) {
+        if self.history.is_some() {
+            builder.with(|graph| {
+                graph.found(format!(
+                    "the result of `{operator}` cannot be versioned; remove `versioned`"
+                ))
+            });
+        }
+    }
+}
+
 impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     /// Adds an aggregation: store, node and, if need be, repartition; numbers in Java's order
     /// (`KGroupedStreamImpl`, `GroupedStreamAggregateBuilder`).

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use streams_core::processor::{FixedKeyContext, FixedKeyProcessor, FixedKeyRecord};
-use streams_core::serde::{DefaultSerde, List, Serde, SerdeError, SharedSerde};
+use streams_core::serde::{DefaultSerde, List, Part, PartOfValue, Serde, SerdeError, SharedSerde};
 use streams_core::{BoxError, Change, Windowed};
 
 use super::pair::PairSerde;
@@ -16,7 +16,7 @@ use crate::graph::Shared;
 use crate::kstream::KStream;
 use crate::ktable::KTable;
 use crate::names::Step;
-use crate::stores::Stores;
+use crate::stores::Shape;
 
 /// The result of `top_n`: values by descending score. Its default serde is Java's list format.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,6 +49,10 @@ impl<V, S: Serde<V>> Serde<Top<V>> for TopSerde<S> {
 
     fn format(&self) -> String {
         Serde::<Vec<V>>::format(&self.0)
+    }
+
+    fn older_formats(&self) -> Vec<String> {
+        Serde::<Vec<V>>::older_formats(&self.0)
     }
 }
 
@@ -115,8 +119,11 @@ impl<K: Clone + 'static, V: Clone + 'static> TimeWindowedKStream<K, V> {
 
 impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
     /// Keeps the `n` rows of each group that have the highest scores; `n` is 1 to 10,000. When a row's score falls or the
-    /// row is deleted, the next one takes its place. Equal scores are ordered by the values' bytes, and an empty group is
-    /// deleted. A row's score must depend only on its value.
+    /// row is deleted, the next one takes its place. An empty group is deleted. The result cannot be versioned, and has the
+    /// timestamp of the change that caused it.
+    ///
+    /// `rank` returns a row's score and its id, such as the customer. Equal scores are ordered by the bytes of their ids,
+    /// and rows with the same score and id count as copies of each other. `rank` must always give the same result for a value.
     ///
     /// The store `<name>-ranks` holds all rows in order, so an update reads `n` of them however large the group is.
     ///
@@ -124,7 +131,7 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
     /// use streams_dsl::{prelude::*, testing::*};
     /// run(|b| {
     ///     let totals = b.table::<String, i64>("totals");
-    ///     let top = totals.group_by(|_customer, total| ("all".to_owned(), *total)).top_n(1, |total| *total, "top");
+    ///     let top = totals.group_by(|_customer, total| ("all".to_owned(), *total)).top_n(1, |total| (*total, ()), "top");
     ///     top.to_stream().map_values(|_, top| format!("{:?}", top.as_deref().unwrap_or_default())).to("top")
     /// })
     /// .pipe("totals", [("a", 9, at(0)), ("b", 5, at(1)), ("a", 2, at(2))])
@@ -132,14 +139,15 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
     /// ```
     ///
     /// Not in Java.
-    pub fn top_n(
+    pub fn top_n<I: DefaultSerde>(
         &self,
         n: usize,
-        score: impl Fn(&V) -> i64 + Send + Sync + 'static,
+        rank: impl Fn(&V) -> (i64, I) + Send + Sync + 'static,
         materialized: impl Into<Materialized<K, Top<V>>>,
     ) -> KTable<K, Top<V>> {
         check(&self.builder, n);
         let materialized = materialized.into();
+        materialized.reject_versioned(&self.builder, "top_n");
         let name = materialized.name.as_ref().map(|name| format!("{name}-ranks"));
         let (store, source) = self.builder.with(|graph| {
             let store = graph.names.store(Step::TableAggregate.prefix(), name.as_deref());
@@ -147,9 +155,10 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
             let (source, _) = self.input(graph, &store, sink, source);
             (store, source)
         });
-        let ranked: SharedSerde<(i64, V)> = Arc::new(PairSerde(i64::shared(), Arc::clone(&self.value)));
+        let ranked: SharedSerde<(i64, I)> = Arc::new(PairSerde(i64::shared(), I::shared()));
         let pair = || PairSerde(Arc::clone(&self.key), Arc::clone(&ranked));
-        let ranks = Stores::key_value_with(&store, pair(), <i64 as DefaultSerde>::Serde::default());
+        let copies: SharedSerde<Copies<V>> = Arc::new(PartOfValue(Arc::clone(&self.value)));
+        let ranks = materialized.companion(&store, Arc::new(pair()), copies, Shape::KeyValue);
         let ranks = ranks.placed(pair().placement()).definition();
         self.builder.with(|graph| graph.stores.push(ranks));
         let changes: KStream<K, Change<V>> = KStream {
@@ -165,59 +174,76 @@ impl<K: DefaultSerde + Clone, V: Clone + 'static> KGroupedTable<K, V> {
             n,
             store,
             keys: pair(),
-            score: Box::new(score),
+            rank: Box::new(rank),
         });
         let tops = changes.process_values_with(move || Rank(Arc::clone(&ranking)), connect);
         tops.to_table(materialized)
     }
 }
 
-struct Ranking<K, V> {
+/// A value and the number of table rows that have its rank.
+type Copies<V> = Part<Option<V>>;
+type RankOf<V, I> = Box<dyn Fn(&V) -> (i64, I) + Send + Sync>;
+
+struct Ranking<K, V, I> {
     n: usize,
-    /// Maps a group, a rank and a value to the number of table rows that have them.
+    /// Maps a group, an inverted score and an id to [`Copies`].
     store: String,
-    keys: PairSerde<K, (i64, V)>,
-    score: Box<dyn Fn(&V) -> i64 + Send + Sync>,
+    keys: PairSerde<K, (i64, I)>,
+    rank: RankOf<V, I>,
 }
 
-struct Rank<K, V>(Arc<Ranking<K, V>>);
+struct Rank<K, V, I>(Arc<Ranking<K, V, I>>);
 
-impl<K: Clone + 'static, V: Clone + 'static> FixedKeyProcessor<K, Change<V>, Option<Top<V>>> for Rank<K, V> {
+/// Maps scores to numbers whose big-endian bytes are in descending order of the scores, and back.
+fn invert(score: i64) -> i64 {
+    score ^ i64::MAX
+}
+
+impl<K: Clone + 'static, V: Clone + 'static, I: 'static> FixedKeyProcessor<K, Change<V>, Option<Top<V>>>
+    for Rank<K, V, I>
+{
     fn process(
         &mut self,
         cx: &mut FixedKeyContext<'_, K, Option<Top<V>>>,
         record: FixedKeyRecord<'_, K, Change<V>>,
     ) -> Result<(), BoxError> {
         let (ranking, change) = (&*self.0, record.value());
-        let ranks = cx.key_value_store::<(K, (i64, V)), i64>(&ranking.store)?;
-        // Both scores come first, so that a panic in the user's function leaves the store unchanged.
+        let ranks = cx.key_value_store::<(K, (i64, I)), Copies<V>>(&ranking.store)?;
+        // Both ranks come first, so that a panic in the user's function leaves the store unchanged.
         let steps = [(&change.old, -1), (&change.new, 1)].map(|(value, step)| {
             let value = value.as_ref()?;
-            Some(((ranking.score)(value), value, step))
+            Some(((ranking.rank)(value), value, step))
         });
-        for (score, value, step) in steps.into_iter().flatten() {
-            // As unsigned big-endian bytes, this descends with the score.
-            let key = (record.key().clone(), (score ^ i64::MAX, value.clone()));
-            let count = ranks.get(cx, &key)?.map_or(0, |row| row.value) + step;
-            ranks.put(cx, &key, (count > 0).then_some(count), record.as_record())?;
+        let mut highest_changed = i64::MIN;
+        for ((score, id), value, step) in steps.into_iter().flatten() {
+            let key = (record.key().clone(), (invert(score), id));
+            let before = ranks.get(cx, &key)?.map_or(0, |row| row.value.number);
+            let (number, of) = (before.saturating_add_signed(step), Some(value.clone()));
+            ranks.put(
+                cx,
+                &key,
+                (number > 0).then_some(Part { number, of }),
+                record.as_record(),
+            )?;
+            highest_changed = highest_changed.max(score);
         }
         let (topic, mut prefix) = (
             cx.topics().internal(&format!("{}-changelog", ranking.store)),
             Vec::new(),
         );
         ranking.keys.prefix(&topic, record.key(), &mut prefix)?;
-        let (mut top, mut lowest) = (Vec::new(), i64::MIN);
+        let mut top = Vec::new();
         for row in ranks.prefix_scan(cx, &prefix)? {
-            let ((_, (rank, value)), count) = row?;
-            let count = usize::try_from(count.value)?.min(ranking.n - top.len());
-            top.extend(std::iter::repeat_n(value, count));
+            let ((_, (inverted, _)), row) = row?;
+            let copies = usize::try_from(row.value.number)?.min(ranking.n - top.len());
+            top.extend(std::iter::repeat_n(row.value.of, copies).flatten());
             if top.len() == ranking.n {
-                lowest = rank ^ i64::MAX;
+                if highest_changed < invert(inverted) {
+                    return Ok(());
+                }
                 break;
             }
-        }
-        if steps.iter().flatten().all(|(score, ..)| *score < lowest) {
-            return Ok(());
         }
         Ok(cx.forward(record.with_value(&(!top.is_empty()).then_some(Top(top))))?)
     }

@@ -54,7 +54,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
         self.aggregate_distinct(names, materialized, None, row)
     }
 
-    /// With `distinct`, adds only the records that are the first of their kind in a window.
+    /// With `distinct`, adds only the records that are the first with their item in a window.
     pub(super) fn aggregate_distinct<A: 'static>(
         &self,
         names: Names,

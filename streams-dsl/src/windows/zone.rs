@@ -3,9 +3,11 @@
 use std::fmt;
 use std::str::FromStr;
 
+use jiff::Timestamp;
 use jiff::fmt::temporal::DateTimeParser;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde::{Deserialize, Serialize};
+use streams_core::serde::{DefaultSerde, Json};
 
 /// A time zone: an IANA name such as `Europe/Berlin`, or an offset such as `+05:30`. Serde writes it as a string.
 ///
@@ -30,7 +32,7 @@ pub struct Zone {
 pub struct UnknownZone(String);
 
 impl Zone {
-    /// Returns the name as it was given.
+    /// Returns the name in its standard spelling, so that `europe/berlin` and `Europe/Berlin` give the same key.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
@@ -54,11 +56,20 @@ impl FromStr for Zone {
             false => database.get(name),
         };
         let rules = rules.ok().filter(|rules| !rules.is_unknown());
-        Ok(Zone {
-            rules: rules.ok_or_else(|| UnknownZone(name.chars().take(64).collect()))?,
-            name: name.to_owned(),
-        })
+        let rules = rules.ok_or_else(|| UnknownZone(name.chars().take(64).collect()))?;
+        let offset = || {
+            Timestamp::UNIX_EPOCH
+                .to_zoned(rules.clone())
+                .strftime("%:z")
+                .to_string()
+        };
+        let name = rules.iana_name().map_or_else(offset, str::to_owned);
+        Ok(Zone { name, rules })
     }
+}
+
+impl DefaultSerde for Zone {
+    type Serde = Json<Self>;
 }
 
 impl TryFrom<String> for Zone {

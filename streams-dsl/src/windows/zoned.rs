@@ -99,40 +99,40 @@ const ZONED: &str = "zoned ";
 /// Not in Java.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ZonedWindows {
-    rule: &'static InZoneOfKey,
+    rule: &'static ZonePerKey,
     grace_ms: i64,
 }
 
 /// Derives a window's end from its start and the zone in its key.
 #[derive(Debug, PartialEq, Eq)]
-struct InZoneOfKey(Unit);
+struct ZonePerKey(Unit);
 
 impl ZonedWindows {
     /// Creates daily windows with no grace period.
     #[must_use]
     pub fn days() -> Self {
-        Self::of(&InZoneOfKey(Unit::Day))
+        Self::of(&ZonePerKey(Unit::Day))
     }
 
     /// Creates weekly windows, which start on Monday.
     #[must_use]
     pub fn weeks() -> Self {
-        Self::of(&InZoneOfKey(Unit::Week))
+        Self::of(&ZonePerKey(Unit::Week))
     }
 
     /// Creates monthly windows.
     #[must_use]
     pub fn months() -> Self {
-        Self::of(&InZoneOfKey(Unit::Month))
+        Self::of(&ZonePerKey(Unit::Month))
     }
 
     /// Creates yearly windows.
     #[must_use]
     pub fn years() -> Self {
-        Self::of(&InZoneOfKey(Unit::Year))
+        Self::of(&ZonePerKey(Unit::Year))
     }
 
-    fn of(rule: &'static InZoneOfKey) -> Self {
+    fn of(rule: &'static ZonePerKey) -> Self {
         ZonedWindows { rule, grace_ms: 0 }
     }
 
@@ -177,7 +177,7 @@ impl ZonedWindows {
     pub(crate) const LATEST_MS: i64 = LAST_MS - 1;
 }
 
-impl WindowRule for InZoneOfKey {
+impl WindowRule for ZonePerKey {
     fn end_ms(&self, start_ms: i64) -> i64 {
         start_ms.saturating_add(self.longest_ms())
     }

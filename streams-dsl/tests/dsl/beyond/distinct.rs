@@ -100,7 +100,7 @@ fn a_null_value_is_dropped_and_counted_but_a_null_item_counts() {
 }
 
 #[test]
-fn sliding_windows_are_refused() {
+fn sliding_windows_are_rejected() {
     let builder = StreamsBuilder::new();
     let windows = builder
         .stream::<String, i64>("in")
@@ -109,4 +109,27 @@ fn sliding_windows_are_refused() {
     windows.count_distinct(|_, item| *item, "counts");
     let error = builder.build().err().unwrap().to_string();
     assert!(error.contains("does not support sliding windows"), "{error}");
+}
+
+#[test]
+fn a_versioned_result_is_rejected() {
+    let builder = StreamsBuilder::new();
+    let grouped = builder.stream::<String, i64>("in").group_by_key();
+    grouped.count_distinct(|_, item| *item, Materialized::named("counts").versioned(HOUR));
+    let error = builder.build().err().unwrap().to_string();
+    assert!(error.contains("`count_distinct` cannot be versioned"), "{error}");
+}
+
+#[test]
+fn a_named_grouping_is_shared_with_other_aggregations() {
+    run(|b| {
+        let grouped = b
+            .stream::<String, i64>("in")
+            .group_by_with(|_, _| "k".to_owned(), Grouped::named("g"));
+        grouped.count("records").to_stream().to("records");
+        grouped.count_distinct(|_, item| *item, "items").to_stream().to("items");
+    })
+    .pipe("in", [("a", 7, at(0)), ("b", 7, at(1))])
+    .gives("records", [("k", 1, at(0)), ("k", 2, at(1))])
+    .gives("items", [("k", 1, at(0))]);
 }

@@ -1,6 +1,7 @@
 //! The examples of `docs/beyond-java.md`, compiled and built, and compared with the page to the letter.
 
 use streams_dsl::prelude::*;
+use streams_dsl::{Zone, Zoned, ZonedWindows};
 
 /// Another system, as far as the examples know it.
 fn charge(_customer: &str, _cents: i64, _event_id: &EventId) -> Result<String, BoxError> {
@@ -62,6 +63,13 @@ mod examples {
             .to("daily");
     }
 
+    pub(super) fn zone_per_key(b: &StreamsBuilder) {
+        b.stream::<String, Zone>("requests-with-zone")
+            .group_by(|customer, zone| Zoned::new(customer.clone(), zone.clone()))
+            .windowed_by(ZonedWindows::months().grace(HOUR))
+            .count("monthly-requests");
+    }
+
     pub(super) fn closing_by_calendar(b: &StreamsBuilder) {
         let days = CalendarWindows::of(Calendar::days("UTC")).close_with(Calendar::months("UTC"));
         let hours = TimeWindows::of(HOUR).close_with(Calendar::months("Europe/Berlin")).grace(2 * DAY);
@@ -113,7 +121,7 @@ mod examples {
 
 type Example = (&'static str, fn(&StreamsBuilder));
 
-const EXAMPLES: [Example; 14] = [
+const EXAMPLES: [Example; 15] = [
     ("Event ids", examples::event_ids),
     ("Drop duplicates", examples::drop_duplicates),
     ("Late records", examples::late_records),
@@ -121,6 +129,7 @@ const EXAMPLES: [Example; 14] = [
     ("Retries", examples::retries),
     ("Dead letters", examples::dead_letters),
     ("Calendar windows", examples::calendar_windows),
+    ("A time zone per key", examples::zone_per_key),
     ("Closing by calendar", examples::closing_by_calendar),
     ("Closing by wall clock", examples::closing_by_wall_clock),
     ("Count windows", examples::count_windows),

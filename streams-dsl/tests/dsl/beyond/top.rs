@@ -20,7 +20,7 @@ proptest! {
         let group_of = |score: i64| if score % 2 == 0 { "g" } else { "gg" }.to_owned();
         let builder = StreamsBuilder::new();
         let grouped = builder.table::<String, i64>("in").group_by(move |_, score| (group_of(*score), *score));
-        grouped.top_n(n, |score| *score, "top").to_stream().to("out");
+        grouped.top_n(n, |score| (*score, ()), "top").to_stream().to("out");
         let mut driver = TopologyTestDriver::new(&builder.build()?, DriverOptions::default())?;
         let (input, output) = (TestInput::<String, Option<i64>>::of("in"), TestOutput::<String, Option<Top<i64>>>::of("out"));
         let (mut table, mut found) = (BTreeMap::new(), BTreeMap::new());
@@ -60,7 +60,7 @@ fn a_window_keeps_its_top_values_and_the_earlier_of_equal_ones() {
 }
 
 #[test]
-fn an_n_of_zero_is_refused() {
+fn an_n_of_zero_is_rejected() {
     let builder = StreamsBuilder::new();
     builder
         .stream::<String, i64>("in")
@@ -68,4 +68,27 @@ fn an_n_of_zero_is_refused() {
         .top_n(0, |value| *value, "top");
     let error = builder.build().err().unwrap().to_string();
     assert!(error.contains("n = 0; use 1 to 10000"), "{error}");
+}
+
+#[test]
+fn rows_with_equal_scores_are_ordered_by_id_and_may_change_their_other_fields() {
+    run(|b| {
+        let rows = b
+            .table::<String, String>("in")
+            .group_by(|id, text| ("all".to_owned(), format!("{id}:{text}")));
+        let top = rows.top_n(2, |row| (0, row[..1].to_owned()), "top").to_stream();
+        top.map_values(|_, top| top.as_deref().unwrap_or_default().join(" "))
+            .to("out")
+    })
+    .pipe("in", [("b", "x", at(0)), ("a", "y", at(1))])
+    .restart()
+    .pipe("in", [("b", "z", at(2))])
+    .gives(
+        "out",
+        [
+            ("all", "b:x", at(0)),
+            ("all", "a:y b:x", at(1)),
+            ("all", "a:y b:z", at(2)),
+        ],
+    );
 }

@@ -78,7 +78,7 @@ fn suppression_keeps_the_end_of_each_window() {
 }
 
 #[test]
-fn the_key_serde_restores_the_end_and_refuses_an_unknown_zone() {
+fn the_key_serde_restores_the_end_and_rejects_an_unknown_zone() {
     let (months, zone) = (ZonedWindows::months(), "+05:30".parse().unwrap());
     let window = months.window_of(&zone, SPRING_MS);
     assert_eq!((window.start_ms, window.end_ms), (1_740_767_400_000, 1_743_445_800_000));
@@ -89,4 +89,16 @@ fn the_key_serde_restores_the_end_and_refuses_an_unknown_zone() {
     assert_eq!(serde.deserialize("t", Some(&bytes)).ok(), Some(key));
     bytes[0] = b'x';
     assert!(Serde::<Windowed<Zoned<String>>>::deserialize(&serde, "t", Some(&bytes)).is_err());
+}
+
+#[test]
+fn spellings_of_a_zone_give_the_same_key() {
+    for (given, name) in [
+        ("europe/berlin", BERLIN),
+        ("+0530", "+05:30"),
+        ("-01", "-01:00"),
+        ("+00:00", "UTC"),
+    ] {
+        assert_eq!(given.parse::<streams_dsl::Zone>().unwrap().name(), name);
+    }
 }

@@ -33,7 +33,7 @@ fn ranks(rng: &mut Seeded) -> Simulation {
             .count_distinct(move |_, value| item(value), "distinct");
         let top = counts
             .group_by(|_, count| ("all".to_owned(), *count))
-            .top_n(2, |count| *count, "top");
+            .top_n(2, |count| (*count, ()), "top");
         top.to_stream().map_values(|_, top| format!("{top:?}")).to("top");
     });
     let count = some(rng);
