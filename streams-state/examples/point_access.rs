@@ -1,8 +1,8 @@
-//! How fast a task's state is: 1 million keys of 8 bytes, values of 100 bytes.
+//! Measures point access to a task's state, with 1 million keys of 8 bytes and values of 100 bytes.
 //!
-//! `cargo run -p streams-state --example point_access [-- KEYS]`; with `--no-default-features` it measures memory. Prints
-//! nanoseconds per operation: of the calling thread's processor time where the kernel tells it (so that a busy machine
-//! disturbs little), else of wall-clock time.
+//! Run `cargo run -p streams-state --example point_access [-- KEYS]`. With `--no-default-features` it measures the
+//! in-memory store. Prints nanoseconds per operation, using the calling thread's CPU time if the kernel reports it
+//! (which other load barely affects) and wall-clock time otherwise.
 
 #![allow(clippy::disallowed_methods, reason = "a measurement reads the clock")]
 #![allow(clippy::unwrap_used, reason = "an example may fail loudly")]
@@ -68,7 +68,7 @@ fn report(what: &str, begin: Stopwatch, operations: u32) {
     );
 }
 
-/// Processor time of this thread, or wall-clock time.
+/// Measures this thread's CPU time, or else wall-clock time.
 struct Stopwatch {
     wall: Instant,
     busy_ns: Option<u64>,
@@ -99,7 +99,7 @@ fn busy_ns() -> Option<u64> {
         .ok()
 }
 
-/// A key of 8 bytes in an order that is not the insertion's.
+/// Returns an 8-byte key. Key order differs from insertion order.
 fn key(n: u32) -> [u8; 8] {
     u64::from(n).wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes()
 }

@@ -1,10 +1,10 @@
-//! How fast a restore from zero writes, without Kafka: what `streams-state` costs of it.
+//! Measures the write speed of a full restore without Kafka, which isolates the cost of `streams-state`.
 //!
 //! ```text
 //! cargo run -p streams-state --example restore_path --config profile.dev.package.streams-state.opt-level=3 [ROWS [BATCH]]
 //! ```
-//! Rows are sums by customer as `benches/compare.sh` with `RESTORE=1` has them: keys `customer-N` in an order that is none, values of 8
-//! bytes behind a time. It tells the rows per second, processor time, bytes written and peak memory.
+//! The rows are per-customer sums, as in `benches/compare.sh` with `RESTORE=1`: keys `customer-N` in scrambled order,
+//! and 8-byte values with a timestamp prefix. Prints rows per second, CPU time, bytes written and peak memory.
 #![allow(clippy::disallowed_methods, reason = "a benchmark measures time")]
 
 use std::io::Write;
@@ -14,7 +14,7 @@ use streams_state::{
     BoxError, MemoryBudget, RestoredRow, StateDirectory, StateDirectoryConfig, StoreMetadata, StoreSpec, TaskState,
 };
 
-/// Steps through all customers in an order that is none; a prime, so that each comes once.
+/// The stride that scrambles the customers. It is prime, so each is visited once.
 const STEP: u64 = 7_368_787;
 
 fn main() -> Result<(), BoxError> {
@@ -84,7 +84,7 @@ struct Used {
     peak_kb: u64,
 }
 
-/// Of this process, from Linux's accounting.
+/// Returns this process's resource usage, as reported by Linux.
 fn used() -> Result<Used, BoxError> {
     let number = |file: &str, name: &str| -> Result<u64, BoxError> {
         let text = std::fs::read_to_string(file)?;

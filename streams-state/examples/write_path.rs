@@ -1,10 +1,10 @@
-//! Which write path of RocksDB an apply should use: a log without fsync, or no log and atomic flushes; levels or
-//! universal compaction. `docs/performance.md` has the results.
+//! Compares RocksDB write paths for an apply: a write-ahead log without fsync against atomic flushes without a log, and
+//! leveled against universal compaction. `docs/performance.md` has the results.
 //!
-//! `cargo run -p streams-state --example write_path [-- KEYS EPOCHS]`. Each way writes the same epochs (10,000 rows of
-//! 8 + 100 bytes over three families and a metadata row, keys drawn from KEYS) into a new database, is then left as a
-//! crash would leave it, and is opened again. `us/row` and `get ns` are processor time of the calling thread, `cpu s` is the
-//! process's with its background threads.
+//! Run `cargo run -p streams-state --example write_path [-- KEYS EPOCHS]`. Each variant writes the same epochs (10,000
+//! rows of 8 + 100 bytes over three column families plus a metadata row, with keys drawn from KEYS) to a new database,
+//! which is then left as after a crash and reopened. `us/row` and `get ns` are the calling thread's CPU time. `cpu s`
+//! is the process's, including background threads.
 
 #![allow(clippy::disallowed_methods, reason = "a measurement reads the clock")]
 #![allow(clippy::unwrap_used, reason = "an example may fail loudly")]
@@ -63,7 +63,7 @@ fn main() {
         "{:<27} rows/s  cpu s  written MB  disk MB  get ns  reopen ms  epochs lost",
         "way"
     );
-    // In turn, twice: what the machine does beside shows as a difference between the rounds.
+    // Run all variants twice, so that other load on the host shows up as a difference between the rounds.
     for way in ways.iter().chain(&ways) {
         measure(*way, keys, epochs);
     }
@@ -112,7 +112,7 @@ fn measure(way: Way, keys: u32, epochs: u32) {
     let get_ns = measure_gets(&db, keys);
     let (cpu, written) = (cpu_seconds() - cpu, written_bytes() - written);
     let disk = size_of_folder(&path);
-    // What a kill would leave: the files as they are, without closing.
+    // Simulate a kill by copying the files without closing the database.
     copy_folder(&path, &copy);
     drop(db);
     let begin = Instant::now();
@@ -140,7 +140,7 @@ fn key(n: u32) -> [u8; 8] {
     u64::from(n).wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes()
 }
 
-/// Bytes that compress about as well as small records do.
+/// Returns bytes that compress about as well as small records do.
 fn value(n: u32) -> [u8; 100] {
     let mut value = [b'0'; 100];
     let digits = format!(
@@ -183,7 +183,7 @@ fn measure_gets(db: &DB, keys: u32) -> f64 {
     (busy_ns() - begin) as f64 / f64::from(times)
 }
 
-/// Processor time of the calling thread: a busy machine disturbs it little.
+/// Returns the calling thread's CPU time, which other load barely affects.
 fn busy_ns() -> u64 {
     let stat = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
     stat.split_whitespace()
@@ -192,7 +192,7 @@ fn busy_ns() -> u64 {
         .unwrap_or(0)
 }
 
-/// User and system time of this process, from the kernel (clock ticks of 10 ms).
+/// Returns this process's user and system time, which the kernel reports in 10 ms ticks.
 fn cpu_seconds() -> f64 {
     let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
     let fields: Vec<f64> = stat
@@ -225,7 +225,7 @@ fn copy_folder(from: &Path, to: &Path) {
     std::fs::create_dir_all(to).unwrap();
     for entry in std::fs::read_dir(from).unwrap() {
         let entry = entry.unwrap();
-        // Compaction may remove a file in between; one that matters would fail the opening.
+        // Compaction may remove a file concurrently. If the file was needed, opening the copy fails.
         let _ = std::fs::copy(entry.path(), to.join(entry.file_name()));
     }
 }

@@ -50,11 +50,13 @@ impl ChangelogFacts {
         (self.cleanup != Cleanup::Delete && !trimmed).then_some(self.delete_retention_ms / 2)
     }
 
-    /// Whether a store that stands before the log's start is better than what the log would make of an empty one.
+    /// Returns whether a store whose position is before the log start offset is better than a full restore from that
+    /// log.
     fn keeps_rows_over_gap(&self, is_old: bool) -> bool {
         match (self.cleanup, self.store) {
             (Cleanup::Delete, _) | (Cleanup::CompactDelete, StoreKind::Window { .. }) => true,
-            // Retention goes by the wall clock and takes open sessions too. An empty log has none that they were merged into.
+            // Retention uses the wall clock and deletes open sessions too. An empty log has no session that they were
+            // merged into.
             (Cleanup::CompactDelete, StoreKind::Session { .. }) => !is_old || self.log_start >= self.high_watermark,
             (Cleanup::Compact | Cleanup::CompactDelete, _) => false,
         }
@@ -187,7 +189,8 @@ pub fn assess(metadata: Option<&StoreMetadata>, log: &ChangelogFacts, now_ms: i6
         from: log.log_start,
         to: to.max(log.log_start),
     };
-    // Joins would meet rows of the future. At least once too: there the rows may be ahead of the group, the position never is.
+    // Joins would see rows from the future. This also holds under at-least-once, where the rows may be ahead of the
+    // group but the position never is.
     if position > to.max(log.log_start) {
         return full(RestoreReason::AheadOfGroup);
     }
@@ -251,9 +254,9 @@ impl std::fmt::Display for InputDisagreement {
 /// expired or were reset. If there are any, the caller must stop and report the options: continue from the state's
 /// offsets, rebuild, or accept the duplicates.
 ///
-/// `in_state` is [`crate::TaskState::input_offsets`]; `committed` has an entry for each input the task has now, `None`
-/// where nothing is committed. Inputs that the task has no more are ignored; a higher committed offset is normal (a crash
-/// before the apply, or work of another instance).
+/// `in_state` is [`crate::TaskState::input_offsets`]. `committed` has an entry for each of the task's current inputs,
+/// with `None` if nothing is committed. Inputs that the task no longer has are ignored. A higher committed offset is
+/// normal after a crash before the apply, or after work by another instance.
 #[must_use]
 pub fn disagreeing_inputs(
     in_state: &BTreeMap<(String, i32), i64>,

@@ -28,13 +28,14 @@ pub struct MemoryBudget {
     source: MemorySource,
 }
 
-/// Memory when neither a control group nor the machine tells.
+/// The budget if neither a cgroup limit nor the host's memory is known.
 const FALLBACK_BYTES: u64 = 1 << 30;
 
-/// What a process takes before it holds a record: code, stacks, clients, open databases. Never more than a quarter of the whole.
+/// The fixed overhead of a process: code, stacks, clients and open databases. Capped at a quarter of the total.
 const PROGRAM_BYTES: u64 = 64 << 20;
 
-/// What is free and still resident, between the blocks that are in use: measured with glibc's allocator after an hour at full load.
+/// The allocator's fragmentation, which is free but still resident. Measured with glibc's allocator after an hour at
+/// full load.
 const ALLOCATOR_PERCENT: u64 = 25;
 
 /// The number of copies of an overlay's bytes that can exist while it is applied: overlay, write batch and memtable.
@@ -51,7 +52,7 @@ impl MemoryBudget {
     #[must_use]
     pub fn detect_in(root: &Path) -> Self {
         let machine = machine_memory(root);
-        // A limit above the machine's memory is none (version 1 says "unlimited" with a huge number).
+        // A limit above the host's memory is no limit. Cgroup v1 reports "unlimited" as a huge number.
         let limit = group_limit(root).filter(|limit| machine.is_none_or(|machine| *limit < machine));
         match (limit, machine) {
             (Some(limit), _) => Self::divide(limit / 10 * 6, MemorySource::ControlGroup),
@@ -199,7 +200,7 @@ fn machine_memory(root: &Path) -> Option<u64> {
     kibibytes(&std::fs::read_to_string(root.join("proc/meminfo")).ok()?, "MemTotal:")
 }
 
-/// The smallest limit on the way from our control group to the root, version 2 or 1.
+/// Returns the smallest limit on the path from this process's cgroup to the root, for cgroup v2 or v1.
 fn group_limit(root: &Path) -> Option<u64> {
     let groups = std::fs::read_to_string(root.join("proc/self/cgroup")).unwrap_or_default();
     let of_kind = |wanted: fn(&str) -> bool| {

@@ -1,18 +1,18 @@
 //! Buffers the rows of a full restore without allocating per row. Their index is sorted once there are enough rows for
 //! a file.
 
-/// Marks the length of a value that is none: a deletion.
+/// The value length that marks a deletion.
 const DELETED: u32 = u32::MAX;
-/// So deep the bytes of keys are looked at eight at a time; what is still equal then is compared as a whole.
+/// The depth up to which keys are compared eight bytes at a time. Keys that are still equal are then compared in full.
 const DEEPEST: usize = 32;
-/// So many rows are fetched from memory together.
+/// The number of rows that are prefetched together.
 const AHEAD: usize = 64;
 
-/// A row: where its bytes lie, and eight bytes of its key to sort by.
+/// A row's location, and eight bytes of its key to sort by.
 #[derive(Clone, Copy, Debug)]
 struct Row {
     order: u64,
-    /// Where its key begins; the value lies behind it. A later record of a key lies behind an earlier one.
+    /// The offset of the key, which the value follows. A later record has a higher offset.
     at: usize,
     key_len: u32,
     value_len: u32,
@@ -30,19 +30,19 @@ impl Row {
     }
 }
 
-/// The records since the last file; of each key the last one counts.
+/// The records buffered since the last file. The last record of each key wins.
 #[derive(Debug, Default)]
 pub(crate) struct BulkRows {
     bytes: Vec<u8>,
     rows: Vec<Row>,
-    /// A file was written already: deletions may concern its rows.
+    /// Whether a file has been written, in which case deletions may apply to its rows.
     pub(crate) has_files: bool,
 }
 
 impl BulkRows {
-    /// Adds a record behind all others: `key` writes the key's bytes, the value follows in two parts; `None` deletes.
+    /// Appends a record. `key` writes the key's bytes. The value is given in two parts, and `None` deletes.
     ///
-    /// Answers false, and adds nothing, when `key` refuses or a part is longer than any record of Kafka.
+    /// Returns `false` and adds nothing if `key` returns `false` or a part is longer than any Kafka record.
     pub(crate) fn add_with(&mut self, key: impl FnOnce(&mut Vec<u8>) -> bool, value: Option<(&[u8], &[u8])>) -> bool {
         let at = self.bytes.len();
         let written = key(&mut self.bytes);
@@ -61,7 +61,8 @@ impl BulkRows {
             return false;
         };
         if self.bytes.len() == at {
-            // An empty key without a value: the next record would begin at the same place, and the sort could take it for the earlier.
+            // After an empty key without a value, the next record would have the same offset, and the sort could swap
+            // the two.
             self.bytes.push(0);
         }
         self.rows.push(Row {
@@ -73,7 +74,7 @@ impl BulkRows {
         true
     }
 
-    /// Adds a record behind all others; `None` deletes.
+    /// Appends a record. `None` deletes.
     pub(crate) fn add(&mut self, key: &[u8], value: Option<&[u8]>) {
         let copied = |out: &mut Vec<u8>| {
             out.extend_from_slice(key);
@@ -82,12 +83,12 @@ impl BulkRows {
         self.add_with(copied, value.map(|value| (&[][..], value)));
     }
 
-    /// The memory that the rows hold.
+    /// Returns the memory that the rows use.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes.len() + self.rows.len() * size_of::<Row>()
     }
 
-    /// The bytes of the rows' keys and values: after [`sort`](Self::sort) of those that count.
+    /// Returns the size of the keys and values. After [`sort`](Self::sort), only the remaining rows count.
     pub(crate) fn row_bytes(&self) -> usize {
         let value = |row: &Row| {
             if row.value_len == DELETED {
@@ -103,7 +104,7 @@ impl BulkRows {
         self.rows.len()
     }
 
-    /// Forgets the records behind the first `len`.
+    /// Discards all but the first `len` records.
     pub(crate) fn truncate(&mut self, len: usize) {
         if let Some(row) = self.rows.get(len) {
             self.bytes.truncate(row.at);
@@ -111,7 +112,7 @@ impl BulkRows {
         }
     }
 
-    /// Takes the records out; a next one knows that there are files.
+    /// Takes the records out, and remembers that a file now exists.
     pub(crate) fn take(&mut self) -> Self {
         let next = BulkRows {
             has_files: true,
@@ -120,24 +121,23 @@ impl BulkRows {
         std::mem::replace(self, next)
     }
 
-    /// Takes back records that were taken out before those that are here now, and could not be written.
+    /// Prepends records that were taken out earlier and could not be written.
     pub(crate) fn put_back(&mut self, mut before: Self) {
         before.append(self);
         before.has_files = true;
         *self = before;
     }
 
-    /// Adds the records of another behind those here.
+    /// Appends the records of `later`.
     pub(crate) fn append(&mut self, later: &Self) {
         later.iter().for_each(|(key, value)| self.add(key, value));
     }
 
-    /// Puts the rows into the order of their keys, and leaves the last one of each. Deletions are left out as long as there is
-    /// nothing to delete.
+    /// Sorts the rows by key and keeps the last one of each key. Drops deletions if there is no earlier file.
     pub(crate) fn sort(&mut self) {
         let (bytes, keep_deletions) = (&self.bytes, self.has_files);
         sort(bytes, &mut self.rows, 0, 0);
-        // The later one of two stands behind.
+        // Of two rows with the same key, the later one comes second.
         self.rows.dedup_by(|later, kept| {
             let same = later.order == kept.order && later.key(bytes) == kept.key(bytes);
             if same {
@@ -150,8 +150,8 @@ impl BulkRows {
         }
     }
 
-    /// The rows as they stand now. In the order of keys each lies somewhere else: they are looked at a few ahead, because the
-    /// processor waits for many such reads at once as long as for one (measured: 35 % of a restore's writing was that wait).
+    /// Returns the rows in their current order. Sorted rows are scattered in memory, so they are prefetched in groups,
+    /// whose cache misses overlap. Without that, the misses take 35 % of a restore's write time.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&[u8], Option<&[u8]>)> {
         self.rows.chunks(AHEAD).flat_map(|rows| {
             let byte = |at: usize| self.bytes.get(at).copied().unwrap_or_default();
@@ -172,14 +172,14 @@ impl BulkRows {
         })
     }
 
-    /// Forgets everything.
+    /// Removes all records.
     pub(crate) fn clear(&mut self) {
         *self = Self::default();
     }
 }
 
-/// Sorts rows whose keys are equal in their first `shared` bytes, and those of one key in the order in which they came. What
-/// all of them share is skipped, and of the rest eight bytes are compared as a number, so that most comparisons read no key.
+/// Stably sorts rows whose keys are equal in their first `shared` bytes. It skips the common prefix and compares the
+/// next eight bytes as a number, so that most comparisons read no key.
 fn sort(bytes: &[u8], rows: &mut [Row], shared: usize, depth: usize) {
     let Some((first, rest)) = rows.split_first() else {
         return;
@@ -221,7 +221,7 @@ fn shared_prefix(one: &[u8], other: &[u8]) -> usize {
     one.iter().zip(other).take_while(|(one, other)| one == other).count()
 }
 
-/// Eight bytes of a key from a place on; what it does not have is 0.
+/// Returns eight bytes of a key, starting at `at` and padded with zeros.
 fn number_at(key: &[u8], at: usize) -> u64 {
     let rest = key.get(at..).unwrap_or_default();
     if let Some(eight) = rest.first_chunk::<8>() {
@@ -263,7 +263,7 @@ mod tests {
         );
     }
 
-    /// Among many: few rows are sorted in a way that leaves equal ones as they came.
+    /// Uses many rows, because the sort happens to be stable for a few.
     #[test]
     fn records_without_any_byte_keep_their_order() {
         let values = [None, Some(&b""[..]), Some(&b"1"[..])];
@@ -309,7 +309,7 @@ mod tests {
         assert_eq!(taken(&mut rows), [(b"a".to_vec(), Some(b"1".to_vec()))]);
     }
 
-    /// Keys that are alike: of few bytes, with long equal beginnings, zeros and equal ends.
+    /// Generates similar keys: few distinct bytes, long common prefixes, zeros and common suffixes.
     fn key() -> impl Strategy<Value = Vec<u8>> {
         let beginning = prop::sample::select(vec![
             &b""[..],

@@ -20,15 +20,15 @@ mod absent {
     #[derive(Debug)]
     enum Never {}
 
-    /// No database: this build keeps state in memory only.
+    /// A placeholder for the database in builds that keep state only in memory.
     #[derive(Debug)]
     pub(crate) struct Database(Never);
 
-    /// No batch either.
+    /// A placeholder for a write batch.
     #[derive(Debug)]
     pub(crate) struct Batch(Never);
 
-    /// And nothing to take a snapshot of.
+    /// A placeholder for a database snapshot.
     #[derive(Debug)]
     pub(crate) struct DatabaseSnapshot(Never);
 

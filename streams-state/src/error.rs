@@ -131,7 +131,7 @@ pub enum StateError {
         /// The store's name or number.
         store: String,
     },
-    /// The store is of another kind than the call or the files need.
+    /// The store's kind differs from the one that the call or the files require.
     #[error(
         "store {store} of task {task} is a {found} store, not a {wanted} store: rename the store, or remove its state"
     )]
@@ -178,7 +178,7 @@ pub enum StateError {
 }
 
 impl StateError {
-    /// Names a file-system error for what it means: full, forbidden, or another failure.
+    /// Classifies a file system error as a full disk, denied access or another failure.
     pub(crate) fn io(action: &'static str, path: &Path, source: std::io::Error) -> Self {
         let path = path.to_path_buf();
         match source.kind() {

@@ -154,7 +154,7 @@ pub(crate) fn split_row(row: &[u8]) -> Option<(i64, &[u8])> {
     Some((i64::from_be_bytes(*dies_at), value))
 }
 
-/// A row as it lies on disk; `None` = one that says when another dies.
+/// Parses a stored row. Returns `None` for an entry of the expiry index.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn stored_row<'a>(key: &'a [u8], row: &'a [u8]) -> Option<crate::StoredRow<'a>> {
     let key = key.strip_prefix(&[ROW])?;

@@ -8,14 +8,14 @@ use crate::memory::MemoryStore;
 use crate::overlay::{Change, CommittedStore};
 use crate::range::{Cursor, Direction, KeyRange};
 
-/// What is committed and not in the database: the in-memory stores and the position of the whole.
+/// The committed state outside the database: the in-memory stores and the task's position.
 #[derive(Debug, Default)]
 pub(crate) struct Committed {
     pub(crate) stores: Vec<MemoryStore>,
     pub(crate) input_offsets: Arc<BTreeMap<(String, i32), i64>>,
 }
 
-/// The committed part that readers on other threads see. One lock for all: a snapshot takes everything at one commit.
+/// The committed state that other threads read. It has a single lock, so that a snapshot sees exactly one commit.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Published(Arc<RwLock<Committed>>);
 

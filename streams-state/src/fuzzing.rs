@@ -1,5 +1,5 @@
-//! The decoders of bytes from outside, by name, for the fuzz targets in `fuzz/` and the test that runs the same without a
-//! fuzzer. Not a part of the interface: behind the feature `fuzzing`.
+//! The decoders of external input, by name, for the fuzz targets in `fuzz/` and the test that runs them without a
+//! fuzzer. Not public API; requires the feature `fuzzing`.
 
 mod files;
 mod timed;
@@ -12,24 +12,24 @@ use crate::range::Direction;
 use crate::spec::StoreSpec;
 use crate::task::TaskState;
 
-/// A decoder of bytes from outside.
+/// A decoder of external input.
 #[derive(Clone, Copy, Debug)]
 pub struct Target {
     /// The value of `DECODER` that selects it, and the name of its corpus directory.
     pub name: &'static str,
-    /// Decodes. No input may make it panic, nor make room for much more than the input holds. What is decoded is encoded
-    /// again where there is an encoder.
+    /// Decodes the input, and encodes it again if there is an encoder. No input may cause a panic or an allocation much
+    /// larger than the input.
     ///
-    /// The error is a law that does not hold, such as "what is decoded is encoded to the same".
+    /// The error describes a violated invariant, such as a failed round trip.
     pub check: fn(&[u8]) -> Result<(), String>,
     /// Inputs that decode.
     pub seeds: fn() -> Vec<Vec<u8>>,
 }
 
-/// An error unless the law holds.
+/// Checks an invariant.
 ///
 /// # Errors
-/// The law.
+/// Returns `law` unless `holds` is `true`.
 pub fn law(holds: bool, law: &str) -> Result<(), String> {
     if holds { Ok(()) } else { Err(law.to_owned()) }
 }
@@ -198,7 +198,7 @@ fn restored_rows(bytes: &[u8]) -> Result<(), String> {
         let Some(id) = state.store_id(name) else {
             return Err("a store is missing".to_owned());
         };
-        // A window key that is none is an error, and nothing of the batch is applied.
+        // An invalid window key is an error, and none of the batch is applied.
         if state.restore(id, records.iter().copied(), metadata).is_err() {
             continue;
         }
@@ -238,13 +238,13 @@ fn restored_rows_seeds() -> Vec<Vec<u8>> {
     ]
 }
 
-/// A length of one byte and as many bytes, and what follows; as many as there are, if there are fewer.
+/// Splits off a field with a one-byte length and returns it with the rest. Short input truncates the field.
 fn piece(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = bytes.split_first()?;
     Some(rest.split_at_checked(usize::from(*length)).unwrap_or((rest, &[])))
 }
 
-/// The opposite of `piece`, for fewer than 255 bytes.
+/// Encodes a field of fewer than 255 bytes as `piece` reads it.
 fn sized(bytes: &[u8]) -> Vec<u8> {
     let length = u8::try_from(bytes.len()).unwrap_or(254);
     std::iter::once(length).chain(bytes.iter().copied()).collect()

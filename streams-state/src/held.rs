@@ -8,9 +8,9 @@ use crate::error::StateError;
 use crate::query::{PageOf, StorePage, StoreQuery};
 use crate::snapshot::StateSnapshot;
 
-/// A snapshot is taken back by the first commit after it was held for so long: it keeps what was deleted since on disk.
+/// The first commit after a snapshot has been held this long revokes it, because it keeps deleted data on disk.
 const MOST_MS: i64 = 60_000;
-/// So many are held of one task; the oldest goes for one more.
+/// The maximum number of held snapshots per task. Holding another revokes the oldest.
 const MOST: usize = 1_000;
 
 type Slot = Mutex<Option<StateSnapshot>>;
@@ -26,7 +26,7 @@ pub(crate) struct HeldSnapshots(Mutex<List>);
 #[derive(Debug, Default)]
 struct List {
     closed: bool,
-    /// Each with the time of the first commit that met it.
+    /// Each snapshot, with the time of the first commit after it was taken.
     held: Vec<(Weak<Slot>, Option<i64>)>,
 }
 
@@ -50,7 +50,7 @@ impl HeldSnapshots {
         })
     }
 
-    /// A commit at this time (ms): what has been held for too long is taken back.
+    /// Records a commit at `now_ms` and revokes the snapshots that have been held too long.
     pub(crate) fn committed(&self, now_ms: i64) {
         let mut list = lock(&self.0);
         list.held.retain_mut(|(slot, since_ms)| {
@@ -66,13 +66,13 @@ impl HeldSnapshots {
 
 fn take_back(slot: &Weak<Slot>) {
     if let Some(slot) = slot.upgrade() {
-        // Dropped outside the lock: a reader waits for a pointer at most.
+        // Drop the snapshot outside the lock, so that a reader waits only for a pointer swap.
         let snapshot = lock(&slot).take();
         drop(snapshot);
     }
 }
 
-/// The task's side: closes the list with the task.
+/// The task's handle, which revokes all held snapshots when the task closes.
 #[derive(Debug, Default)]
 pub(crate) struct HeldOwner(pub(crate) Arc<HeldSnapshots>);
 
@@ -106,7 +106,7 @@ impl HeldSnapshot {
     /// [`StateError::Closed`] if the snapshot was revoked; also if the store is unknown or of the wrong kind, or the
     /// storage cannot be read.
     pub fn query(&self, store: &str, query: &StoreQuery, of: &PageOf) -> Result<StorePage, StateError> {
-        // A copy of the pointers: the task need not wait for the page.
+        // Clone the pointers, so that the task need not wait for the query.
         let snapshot = lock(&self.slot).clone();
         let snapshot = snapshot.ok_or_else(|| StateError::Closed {
             task: self.task.clone(),

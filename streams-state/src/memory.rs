@@ -65,7 +65,7 @@ impl MemoryStore {
         }
     }
 
-    /// The last leaf whose first key is not above `key`.
+    /// Returns the last leaf whose first key is not above `key`.
     fn leaf_of(&self, key: &[u8]) -> usize {
         let after = self
             .leaves
@@ -190,7 +190,7 @@ impl KeyValueStore for MemoryStore {
     }
 }
 
-/// Ordered reading of a snapshot.
+/// An ordered cursor over a snapshot.
 pub(crate) struct MemoryCursor {
     leaves: Arc<Vec<Arc<Vec<Row>>>>,
     range: KeyRange,

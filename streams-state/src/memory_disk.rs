@@ -8,13 +8,13 @@ use crate::error::StateError;
 use crate::memory::MemoryStore;
 use crate::metadata::StoreMetadata;
 
-/// Writes of a task that a power failure can take back.
+/// The number of a task's latest writes that a power failure can undo.
 const KEPT_WRITES: usize = 4;
 
-/// A disk in memory; clones are the same disk.
+/// An in-memory disk. Clones share the same disk.
 ///
-/// What a task applies is there in the order of its writes, as with a write-ahead log: a crash of the process loses
-/// nothing of it, and [`MemoryDisk::lose_power`] takes back a number of last writes.
+/// A task's writes are stored in order, as with a write-ahead log. A process crash loses none of them, and
+/// [`MemoryDisk::lose_power`] undoes the latest few.
 ///
 /// # Example
 /// ```
@@ -44,37 +44,38 @@ struct Disk {
     writes: u64,
 }
 
-/// All that is on the disk of one task at one moment.
+/// One task's on-disk state at one moment.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SavedTask {
     pub(crate) rows: BTreeMap<String, MemoryStore>,
     pub(crate) positions: BTreeMap<String, StoreMetadata>,
-    /// Stores in the middle of a restore from zero, with how far the rows go that are in files.
+    /// The stores with a full restore in progress, and the position of the rows already written to files.
     pub(crate) from_zero: BTreeMap<String, Option<StoreMetadata>>,
     pub(crate) input_offsets: BTreeMap<(String, i32), i64>,
     pub(crate) operator_times: BTreeMap<String, i64>,
-    /// It comes from another disk, and nobody has compared it yet.
+    /// Whether the state was imported from another disk and has not been validated yet.
     pub(crate) brought: bool,
 }
 
 impl MemoryDisk {
-    /// From now on nothing can be written (`true`), or it can again.
+    /// Sets whether the disk is full. A full disk rejects all writes.
     pub fn set_full(&self, full: bool) {
         self.lock().full = full;
     }
 
-    /// The next `writes` writes fail, whatever is written, as with a device that has errors.
+    /// Makes the next `writes` writes fail, like a faulty device.
     pub fn fail_writes(&self, writes: usize) {
         self.lock().failing = writes;
     }
 
-    /// Rows of a restore from zero go to the disk as a file when they hold so many bytes of memory; what is restored after
-    /// this uses it. Without it files are as large as on a real disk, and a simulation would never see one.
+    /// Sets the memory size at which later full restores write their buffered rows as a file. By default, files are as
+    /// large as on a real disk, so a simulation would never write one.
     pub fn set_file_bytes(&self, bytes: usize) {
         self.lock().file_bytes = Some(bytes);
     }
 
-    /// The power fails: of each task up to `writes` last writes are gone, at most 4 of them. Call it while no task is open.
+    /// Simulates a power failure, which loses up to `writes` of each task's latest writes (at most 4). No task may be
+    /// open.
     pub fn lose_power(&self, writes: usize) {
         for saved in self.lock().tasks.values_mut() {
             let kept = saved.len().saturating_sub(writes).max(1);
@@ -82,8 +83,8 @@ impl MemoryDisk {
         }
     }
 
-    /// What a task has here becomes what it has on another disk, as state that was [brought](crate::IncomingState); with `None` it is
-    /// gone. Call it while the task is not open here.
+    /// Replaces a task's state with its state on another disk, marked as [imported](crate::IncomingState). `None`
+    /// deletes the state. The task must not be open on this disk.
     pub fn bring(&self, task: &str, from: Option<&MemoryDisk>) {
         let brought = from.and_then(|from| from.lock().tasks.get(task)?.last().cloned());
         let mut disk = self.lock();
@@ -94,7 +95,7 @@ impl MemoryDisk {
         }
     }
 
-    /// Writes since the disk was made, those that were refused left out.
+    /// Returns the number of successful writes since the disk was created.
     #[must_use]
     pub fn writes(&self) -> u64 {
         self.lock().writes
@@ -119,7 +120,7 @@ impl MemoryDisk {
     }
 }
 
-/// A task that is open on a disk in memory.
+/// A task that is open on an in-memory disk.
 #[derive(Debug)]
 pub(crate) struct DiskTask {
     disk: MemoryDisk,
@@ -276,7 +277,7 @@ mod tests {
         let kept: StoreId = state.store_id("kept").unwrap();
         state.begin_full_restore(kept).unwrap();
         state.restore(kept, [(&b"a"[..], Some(&b"1"[..]))], at(1)).unwrap();
-        // The restore ends before it is done, while the disk is full, and goes on with the same state.
+        // The restore is suspended while the disk is full, then resumes with the same state.
         disk.fail_writes(1);
         assert!(state.keep_full_restore(kept).is_err());
         assert_eq!(state.store_metadata(kept), Some(&at(1)));

@@ -11,8 +11,9 @@ use crate::spec::StoreId;
 pub struct StoreMetadata {
     /// The changelog's topic id, if the broker reported it. It detects a deleted and recreated topic.
     pub changelog_topic_id: Option<[u8; 16]>,
-    /// The next offset to apply: everything below it is in the store. After a restore the consumer's position (at most
-    /// the listed end of the log), after a commit 1 + the highest acknowledged offset of the epoch's changelog records.
+    /// The next offset to apply; all earlier records are in the store. After a restore, it is the consumer's position
+    /// (at most the listed end offset). After a commit, it is 1 + the highest acknowledged offset of the epoch's
+    /// changelog records.
     pub position: i64,
     /// Whether the last apply followed this task's exactly-once commit, whose transaction marker is at `position`.
     pub own_commit: bool,
@@ -43,7 +44,7 @@ pub struct EpochMetadata {
     pub now_ms: i64,
 }
 
-/// The metadata of a whole task.
+/// The metadata of an entire task.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct TaskMetadata {
     pub(crate) stores: Vec<Option<StoreMetadata>>,
@@ -59,7 +60,7 @@ impl TaskMetadata {
         }
     }
 
-    /// Takes over what an epoch brought.
+    /// Merges an epoch's metadata into this.
     pub(crate) fn merge(&mut self, epoch: &EpochMetadata) {
         for (id, metadata) in &epoch.stores {
             self.set_store(*id, Some(*metadata));

@@ -98,7 +98,7 @@ impl StoreQuery {
         }
     }
 
-    /// The kind of store that can answer.
+    /// Returns the kind of store that supports this query.
     pub(crate) fn kind(&self) -> &'static str {
         match self {
             Self::Get { .. } | Self::Range { .. } | Self::Prefix { .. } => "key-value",

@@ -67,7 +67,7 @@ impl KeyRange {
         key >= self.from.as_slice() && self.until.as_ref().is_none_or(|until| key < until.as_slice())
     }
 
-    /// The part of the range at or above `bound`.
+    /// Returns the part of the range at or above `bound`.
     pub(crate) fn at_least(&self, bound: Option<&[u8]>) -> Self {
         let mut range = self.clone();
         if let Some(bound) = bound
@@ -79,7 +79,7 @@ impl KeyRange {
     }
 }
 
-/// The smallest key greater than `key`.
+/// Returns the smallest key greater than `key`.
 fn successor(key: &[u8]) -> Vec<u8> {
     let mut next = Vec::with_capacity(key.len() + 1);
     next.extend_from_slice(key);
@@ -87,7 +87,7 @@ fn successor(key: &[u8]) -> Vec<u8> {
     next
 }
 
-/// The smallest key greater than every key that begins with `prefix`; `None` if there is none.
+/// Returns the smallest key greater than every key that starts with `prefix`, or `None` if there is none.
 fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {
@@ -134,7 +134,7 @@ pub struct RangeIter {
     /// Newest layer first.
     layers: Vec<Box<dyn Cursor>>,
     direction: Direction,
-    /// The layer whose current row was handed out last.
+    /// The layer whose current row was returned last.
     handed_out: Option<usize>,
     failed: bool,
 }
@@ -181,7 +181,7 @@ impl RangeIter {
         self.layers.iter_mut().try_for_each(|layer| layer.seek(key))
     }
 
-    /// Goes to the first row beyond `key` in the iterator's direction, where an earlier reading ended.
+    /// Moves to the first row strictly beyond `key` in the iterator's direction, to resume an earlier read.
     pub(crate) fn pass_to(&mut self, key: &[u8]) -> Result<(), StateError> {
         self.seek(key)?;
         if self.peek()?.is_some_and(|(found, _)| found == key) {
@@ -201,7 +201,7 @@ impl RangeIter {
         Some((row.key, row.value?))
     }
 
-    /// Leaves the row that was handed out.
+    /// Advances past the row that was returned last.
     fn pass(&mut self) -> Result<(), StateError> {
         match self.handed_out.take().and_then(|layer| self.layers.get_mut(layer)) {
             Some(layer) => layer.advance(),
@@ -228,7 +228,7 @@ impl RangeIter {
         }
     }
 
-    /// The layer whose row comes next; the newest one if several stand on that key.
+    /// Returns the layer with the next row. If several are at that key, the newest wins.
     fn foremost(&self) -> Option<usize> {
         let mut best: Option<(usize, &[u8])> = None;
         for (number, layer) in self.layers.iter().enumerate() {

@@ -23,21 +23,21 @@ impl SessionLayout {
     }
 }
 
-/// Which sessions are wanted.
+/// The sessions that a query selects.
 #[derive(Debug, Clone)]
 pub(crate) struct SessionSlice {
-    /// Of this key alone.
+    /// Only sessions of this key.
     pub(crate) key: Option<Vec<u8>>,
-    /// Ends from here on, inclusive.
+    /// The earliest end, inclusive.
     pub(crate) from_end_ms: i64,
-    /// Ends up to here, inclusive.
+    /// The latest end, inclusive.
     pub(crate) to_end_ms: i64,
-    /// Starts up to here, inclusive.
+    /// The latest start, inclusive.
     pub(crate) to_start_ms: i64,
 }
 
 impl SessionSlice {
-    /// The sessions of a key that end from a time on and start up to one.
+    /// Selects a key's sessions with end ≥ `from_end_ms` and start ≤ `to_start_ms`.
     pub(crate) fn of_key(key: &[u8], from_end_ms: i64, to_start_ms: i64) -> Self {
         SessionSlice {
             key: Some(key.to_vec()),
@@ -53,7 +53,7 @@ impl SessionSlice {
             && session.start_ms <= self.to_start_ms
     }
 
-    /// The first bytes behind the bucket that can be wanted.
+    /// Returns the lower bound of the selected keys, without the bucket prefix.
     fn first(&self) -> Vec<u8> {
         let first = |key| SessionKey {
             key,
@@ -66,7 +66,7 @@ impl SessionSlice {
             .unwrap_or_default()
     }
 
-    /// The last bytes behind the bucket that can be wanted; `None`: any.
+    /// Returns the upper bound of the selected keys, without the bucket prefix, or `None` if unbounded.
     fn last(&self) -> Option<Vec<u8>> {
         let last = |key| SessionKey {
             key,
@@ -76,7 +76,7 @@ impl SessionSlice {
         self.key.as_deref().map(|key| last(key).to_changelog_key())
     }
 
-    /// The local rows that hold everything wanted.
+    /// Returns the range of local keys that contains all selected sessions.
     pub(crate) fn bounds(&self, layout: &SessionLayout) -> (Vec<u8>, Vec<u8>) {
         let first = bucketed(bucket_of(self.from_end_ms, layout.segment_interval_ms), &self.first());
         let last = bucket_of(self.to_end_ms.max(0), layout.segment_interval_ms).saturating_add(1);
@@ -197,7 +197,7 @@ impl SessionIter {
         Ok(row.and_then(|(key, value)| Some((SessionKey::from_local_key(key)?.1, value))))
     }
 
-    /// Stops before the next row that is wanted; false if there is none.
+    /// Advances to just before the next selected row. Returns `false` if there is none.
     fn find(&mut self) -> Result<bool, StateError> {
         while !self.done {
             let Some((key, _)) = self.rows.peek()? else { break };

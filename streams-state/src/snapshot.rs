@@ -27,7 +27,7 @@ pub(crate) enum Place {
     Durable(usize),
 }
 
-/// What readers need to know of a task; never changes.
+/// The immutable description of a task that readers need.
 #[derive(Debug)]
 pub(crate) struct Shape {
     pub(crate) task: String,
@@ -95,7 +95,7 @@ impl Shape {
         }
     }
 
-    /// The bucket width of a window or session store.
+    /// Returns the bucket width of a window or session store.
     pub(crate) fn bucket_ms(&self, id: StoreId) -> Result<i64, StateError> {
         let (spec, _) = self.store(id)?;
         match spec.kind {
@@ -117,7 +117,7 @@ impl Shape {
         }
     }
 
-    /// The store of this name, for a question.
+    /// Looks up the store that a query specifies.
     pub(crate) fn asked(&self, store: &str) -> Result<StoreId, StateError> {
         self.id(store).ok_or_else(|| StateError::UnknownStore {
             task: self.task.clone(),
@@ -125,7 +125,7 @@ impl Shape {
         })
     }
 
-    /// A question that this store can't answer.
+    /// Creates the error for a query that this kind of store does not support.
     pub(crate) fn not_of_this_kind(&self, id: StoreId, query: &StoreQuery) -> StateError {
         match self.store(id) {
             Ok((spec, _)) => self.wrong_kind(spec, spec.kind.label(), query.kind()),
@@ -149,7 +149,7 @@ pub struct StateReader {
     pub(crate) shape: Arc<Shape>,
     pub(crate) published: Published,
     pub(crate) database: Option<Weak<Database>>,
-    /// Held by the task alone; gone when the task was closed.
+    /// Only the task holds a strong reference, so this expires when the task closes.
     pub(crate) alive: Weak<()>,
     pub(crate) held: Arc<HeldSnapshots>,
 }
@@ -170,7 +170,8 @@ impl StateReader {
             Some(database) => Some(database.upgrade().ok_or_else(closed)?),
             None => None,
         };
-        // Under the lock that an apply holds from its batch to its in-memory rows: both parts are of one commit.
+        // An apply holds this lock from writing its batch until it has updated the in-memory rows, so both parts are
+        // from the same commit.
         Ok(self.published.read(|committed| StateSnapshot {
             shape: Arc::clone(&self.shape),
             memory: committed.stores.clone(),
@@ -203,7 +204,7 @@ impl StateReader {
         let on_disk: Vec<&str> = on_disk.map(|(spec, _)| spec.name.as_str()).collect();
         let marks = database.checkpoint(folder, &on_disk);
         if !matches!(marks, Ok(Some(_))) {
-            // Best effort: it goes with the next copy.
+            // Best effort. The next copy removes any leftovers.
             let _ = std::fs::remove_dir_all(folder);
         }
         marks

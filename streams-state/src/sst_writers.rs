@@ -5,25 +5,25 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use crate::budget::MemoryBudget;
 
-/// The rows of one file hold at most so much memory, and at least so much, within the bound of the process. Few large files
-/// are better than many: each lookup asks each of them, and they are merged one day.
+/// The maximum and minimum memory for the rows of one file, within the process's limit. A few large files are better
+/// than many small ones, because every lookup checks each file and all are compacted eventually.
 const LARGEST: usize = 64 << 20;
 const SMALLEST: usize = 128 << 10;
-/// The most threads that write files at once.
+/// The maximum number of threads that write files concurrently.
 const MOST_WRITERS: usize = 8;
 
-/// What the restores from zero of a process share: memory, and threads that write.
+/// The memory and writer threads that a process's full restores share.
 #[derive(Debug)]
 pub(crate) struct SstWriterPool {
-    /// What all rows on their way to files may hold, bytes.
+    /// The memory limit for all rows that are not in files yet, in bytes.
     bytes: usize,
-    /// Stores that gather rows.
+    /// The number of stores that are buffering rows.
     stores: AtomicUsize,
     writing: AtomicUsize,
     most_writing: usize,
 }
 
-/// Counts while it lives.
+/// A guard that is counted until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Counted(Arc<SstWriterPool>, fn(&SstWriterPool) -> &AtomicUsize);
 
@@ -33,11 +33,11 @@ impl Drop for Counted {
     }
 }
 
-/// A store that gathers rows.
+/// A store that is buffering rows.
 #[derive(Debug)]
 pub(crate) struct Gathering {
     counted: Counted,
-    /// How many gathered before it.
+    /// The number of stores that started buffering before it.
     turn: usize,
 }
 
@@ -58,7 +58,7 @@ impl SstWriterPool {
     pub(crate) fn new(budget: &MemoryBudget) -> Self {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         SstWriterPool {
-            // The place of overlays, which tasks that restore do not have.
+            // Use the overlays' share, because restoring tasks have no overlays.
             bytes: usize::try_from(budget.overlays()).unwrap_or(usize::MAX),
             stores: AtomicUsize::new(0),
             writing: AtomicUsize::new(0),
@@ -66,7 +66,7 @@ impl SstWriterPool {
         }
     }
 
-    /// One more store gathers rows.
+    /// Registers another store that buffers rows.
     pub(crate) fn gather(self: &Arc<Self>) -> Gathering {
         Gathering {
             turn: self.stores.fetch_add(1, Ordering::AcqRel),
@@ -74,7 +74,7 @@ impl SstWriterPool {
         }
     }
 
-    /// A place among the threads that write, if there is one.
+    /// Reserves a writer slot, if one is free.
     fn place(self: &Arc<Self>) -> Option<Counted> {
         let one_more = |writing: usize| (writing < self.most_writing).then_some(writing + 1);
         let taken = self
@@ -86,8 +86,9 @@ impl SstWriterPool {
 }
 
 impl Gathering {
-    /// With so much memory the rows of one file are enough: as many are being written meanwhile.
-    /// First files differ in size, or stores that began together would all write at once, and nobody would read.
+    /// Returns the memory size at which buffered rows are written as a file, allowing for the same amount being written
+    /// concurrently. First files differ in size; otherwise stores that started together would all write at the same
+    /// time, and none would read.
     pub(crate) fn file_bytes(&self, is_first: bool) -> usize {
         let pool = &self.counted.0;
         let stores = pool.stores.load(Ordering::Acquire).max(1);

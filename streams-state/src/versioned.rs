@@ -55,7 +55,7 @@ pub enum VersionPut {
 pub struct Versioned<S> {
     rows: S,
     layout: VersionLayout,
-    /// The history counts from this time at the latest.
+    /// The latest time from which the history counts.
     latest_ms: i64,
 }
 
@@ -99,7 +99,7 @@ impl<S: KeyValueStore> Versioned<S> {
         Ok(observed)
     }
 
-    /// The oldest time that can still be asked for and put.
+    /// Returns the oldest time that can still be queried or written.
     fn history_from(&self, observed_ms: i64) -> i64 {
         observed_ms
             .min(self.latest_ms)
@@ -155,13 +155,13 @@ impl<S: KeyValueStore> Versioned<S> {
         }
         self.rows.put(&latest_key, Some(&encode_row(from_ms, value)))?;
         if value.is_none() {
-            // The newest version dies with its bucket only if it is a tombstone.
+            // The latest version expires with its bucket only if it is a tombstone.
             self.rows.put(&self.layout.tombstone_key(key, from_ms), Some(&[]))?;
         }
         Ok(VersionPut::Latest)
     }
 
-    /// Puts a version into the history; answers to when it is valid.
+    /// Inserts a version into the history. Returns the end of its validity.
     fn put_before(
         &mut self,
         key: &[u8],
@@ -171,7 +171,7 @@ impl<S: KeyValueStore> Versioned<S> {
     ) -> Result<i64, StateError> {
         let row = encode_row(from_ms, value);
         let Some(next) = self.first_ending_after(key, from_ms)? else {
-            // Before everything that is known.
+            // It precedes all known versions.
             let local_key = self.layout.history_key(key, latest_ms);
             self.rows.put(&local_key, Some(&row))?;
             return Ok(latest_ms);
@@ -182,7 +182,7 @@ impl<S: KeyValueStore> Versioned<S> {
             return Ok(next.from_ms);
         }
         if next.from_ms < from_ms {
-            // Inside that version: its first part ends here now.
+            // It falls inside that version, which now ends here.
             let local_key = self.layout.history_key(key, from_ms);
             let first_part = encode_row(next.from_ms, next.value.as_deref());
             self.rows.put(&local_key, Some(&first_part))?;
@@ -307,7 +307,7 @@ impl<S: KeyValueStore> Versioned<S> {
         Ok(())
     }
 
-    /// Begin and value of the newest version.
+    /// Returns the start and value of the latest version.
     #[allow(clippy::type_complexity, reason = "one private answer")]
     fn latest_row(&self, latest_key: &[u8]) -> Result<Option<(i64, Option<Box<[u8]>>)>, StateError> {
         let mut latest = None;
@@ -319,7 +319,7 @@ impl<S: KeyValueStore> Versioned<S> {
         Ok(latest)
     }
 
-    /// The first version of the history that ends after a time. One seek for each bucket that has rows.
+    /// Returns the first version in the history that ends after `after_ms`. Costs one seek per non-empty bucket.
     fn first_ending_after(&mut self, key: &[u8], after_ms: i64) -> Result<Option<Found>, StateError> {
         let wanted_ms = after_ms.saturating_add(1);
         let mut bucket = self.layout.bucket_of(wanted_ms);
@@ -336,7 +336,7 @@ impl<S: KeyValueStore> Versioned<S> {
                 if local_key >= end.as_slice() {
                     break;
                 }
-                // Rows of longer keys may lie between those of this one.
+                // Rows of longer keys may be interleaved with this key's.
                 if let Some(VersionKey::History { key: of, to_ms, .. }) = VersionKey::decode(local_key)
                     && of == key
                 {

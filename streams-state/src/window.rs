@@ -28,7 +28,7 @@ impl WindowLayout {
         row.to_local_key(bucket_of(row.start_ms, self.segment_interval_ms))
     }
 
-    /// The local key of the only row of a key and start, where duplicates are not retained.
+    /// Returns the local key of the row for a key and start, in a store that does not retain duplicates.
     pub(crate) fn row_key(&self, key: &[u8], start_ms: i64) -> Vec<u8> {
         self.local_key(&WindowKey {
             key,
@@ -37,7 +37,7 @@ impl WindowLayout {
         })
     }
 
-    /// The first bucket that is kept when windows from `live_from_ms` on are live.
+    /// Returns the first bucket to keep if windows that start at or after `live_from_ms` are live.
     pub(crate) fn first_live_bucket(&self, live_from_ms: i64) -> u64 {
         bucket_of(live_from_ms, self.segment_interval_ms)
     }
@@ -73,7 +73,7 @@ impl<S: KeyValueStore> Windowed<S> {
             .rows
             .range(Bound::Included(&first), Bound::Included(&last), Direction::Reverse)?;
         while let Some((local_key, _)) = rows.next_row()? {
-            // A longer key may lie between the two: its bytes are no row of this key.
+            // Rows of a longer key may sort between the two bounds. Skip them.
             match WindowKey::from_local_key(local_key) {
                 Some((_, row)) if row.key == key && row.start_ms == start_ms => return Ok(next_after(row.sequence)),
                 _ => {}
@@ -82,8 +82,8 @@ impl<S: KeyValueStore> Windowed<S> {
         Ok(1)
     }
 
-    /// As [`WindowStore::expire`], for one who knows that no row lies in a bucket below `first`: a database steps over
-    /// rows that were deleted before one by one, and there may be millions.
+    /// Like [`WindowStore::expire`], for a caller that knows that all buckets below `first` are empty. RocksDB steps
+    /// over earlier tombstones one by one, and there may be millions.
     pub(crate) fn expire_from(&mut self, first: u64, live_from_ms: i64) -> Result<u64, StateError> {
         let (first, bound) = (
             first.to_be_bytes(),

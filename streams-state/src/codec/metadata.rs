@@ -112,7 +112,7 @@ impl MetadataRow<'_> {
 }
 
 impl<'a> MetadataRow<'a> {
-    /// Reads a row; `None` if it is none of ours.
+    /// Decodes a row. Returns `None` if it is not a metadata row of this library.
     pub(crate) fn decode(key: &'a [u8], value: &[u8]) -> Option<Self> {
         let (letter, rest) = key.split_first()?;
         let number = || Some(i64::from_be_bytes(value.try_into().ok()?));

@@ -95,7 +95,7 @@ pub fn epochs<T: TaskUnderTest>(cases: u32, make: impl Fn() -> T) -> Result<(), 
     })
 }
 
-/// Everything a task can see at one moment.
+/// The state that a task can see at one moment.
 #[derive(Debug, Clone)]
 struct View {
     rows: BTreeMap<Bytes, Bytes>,
@@ -190,7 +190,7 @@ impl<T: TaskUnderTest> World<T> {
         };
         match op {
             WindowOp::Expire(live_from_ms) => {
-                // Buckets of the frozen epoch wait; and a bound that did not move drops nothing.
+                // Buckets written in the frozen epoch are not dropped yet, and an unchanged bound drops nothing.
                 let bound = (live_from_ms.max(&0) / WIDTH_MS).min(frozen.first().copied().unwrap_or(i64::MAX));
                 let dropped = if bound > *expired_below { model.expire(bound) } else { 0 };
                 *expired_below = (*expired_below).max(bound);

@@ -1,6 +1,7 @@
 //! A conformance suite for every store: random operations are compared with a simple reference model.
 //!
-//! Behind the feature `conformance`. For stores of your own, call [`key_value_store`] or [`window_store`] from a test:
+//! Requires the feature `conformance`. To test a custom store, call [`key_value_store`] or [`window_store`] from a
+//! test:
 //!
 //! ```
 //! use streams_state::{MemoryStore, conformance};
@@ -45,7 +46,7 @@ fn run<I: std::fmt::Debug>(
     })
 }
 
-/// Says what differs; the text is only made when something does.
+/// Fails with a description of the difference, which is built only if there is one.
 fn same<T: PartialEq + std::fmt::Debug>(what: &str, found: &T, wanted: &T) -> Result<(), String> {
     if found == wanted {
         Ok(())

@@ -11,7 +11,7 @@ use crate::range::Direction;
 pub(super) type Bytes = Vec<u8>;
 pub(super) type Bounds = (Bound<Bytes>, Bound<Bytes>);
 
-/// Keys that collide, share prefixes, and touch the ends of the byte order.
+/// Generates keys that collide, share prefixes and include the extreme byte values.
 pub(super) fn key() -> impl Strategy<Value = Bytes> {
     vec(
         prop_oneof![Just(0_u8), Just(1), Just(0x7f), Just(0xfe), Just(0xff)],
@@ -89,7 +89,7 @@ pub(super) fn directed<T>(mut rows: Vec<T>, direction: Direction) -> Vec<T> {
     rows
 }
 
-/// The rows of a key-value model that a range must give.
+/// Returns the rows of a key-value model that a range must yield.
 pub(super) fn rows_of(
     model: &BTreeMap<Bytes, Bytes>,
     direction: Direction,
@@ -123,7 +123,7 @@ fn moment() -> impl Strategy<Value = i64> {
     prop_oneof![1 => Just(i64::MIN), 1 => -5_i64..0, 8 => 0_i64..70, 1 => Just(i64::MAX)]
 }
 
-/// Some keys look like another key with a start behind it.
+/// Generates keys, some of which look like another key followed by a window start.
 fn window_key() -> impl Strategy<Value = Bytes> {
     prop_oneof![
         4 => key(),
@@ -149,7 +149,7 @@ pub(super) fn window_op() -> impl Strategy<Value = WindowOp> {
     ]
 }
 
-/// Rows by (bucket, bytes of key, start and number): the order in which a window store gives them.
+/// Rows by bucket, then by the bytes of key, start and sequence number. A window store returns them in this order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct WindowModel {
     rows: BTreeMap<(i64, Bytes), WindowModelRow>,

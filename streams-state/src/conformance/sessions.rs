@@ -31,7 +31,7 @@ fn moment() -> impl Strategy<Value = i64> {
     prop_oneof![1 => Just(i64::MIN), 1 => -5_i64..0, 8 => 0_i64..70, 1 => Just(i64::MAX)]
 }
 
-/// Some keys look like another key with times behind it.
+/// Generates keys, some of which look like another key followed by session times.
 fn session_key() -> impl Strategy<Value = Bytes> {
     prop_oneof![
         4 => key(),
@@ -50,7 +50,7 @@ fn session_op() -> impl Strategy<Value = SessionOp> {
     ]
 }
 
-/// Rows by (bucket, bytes of key, end and start): the order in which a session store gives them.
+/// Rows by bucket, then by the bytes of key, end and start. A session store returns them in this order.
 type Model = BTreeMap<(i64, Bytes), Row>;
 
 fn place(key: &[u8], start_ms: i64, end_ms: i64) -> (i64, Bytes) {

@@ -102,7 +102,7 @@ fn collect(rows: RangeIter) -> Result<Vec<(Bytes, Bytes)>, String> {
         .collect()
 }
 
-/// Iterators made long ago still give what was there then.
+/// Checks that old iterators still yield the rows from when they were created.
 pub(super) fn check_held(held: Held) -> Result<(), String> {
     held.into_iter()
         .try_for_each(|(rows, wanted)| same("an iterator kept over later writes", &collect(rows)?, &wanted))

@@ -152,7 +152,7 @@ fn step(store: &mut impl VersionsUnderTest, model: &mut Model, op: &Op) -> Resul
     }
 }
 
-/// Every version of every key by its begin.
+/// Every version of every key, by start time.
 #[derive(Debug)]
 struct Model {
     keys: BTreeMap<Bytes, BTreeMap<i64, Option<Bytes>>>,
@@ -182,7 +182,7 @@ impl Model {
         }
     }
 
-    /// All versions: begin, end, value.
+    /// Returns all versions as (start, end, value).
     fn all(&self, key: &[u8]) -> Vec<(i64, Option<i64>, Option<Bytes>)> {
         let Some(versions) = self.keys.get(key) else {
             return Vec::new();
@@ -244,7 +244,7 @@ mod tests {
         .unwrap();
     }
 
-    /// A task's store whose epochs end, and which is restored from the changelog into another task, between operations.
+    /// A task's store that, between operations, ends epochs or is restored from the changelog into another task.
     struct OfTask {
         state: TaskState,
         log: Vec<(Bytes, i64, Option<Bytes>)>,
@@ -313,7 +313,7 @@ mod tests {
             self.turn += 1;
             match (self.turn % 4, self.state.has_frozen()) {
                 (0, false) => {
-                    // Another owner, from the changelog alone, some of it twice.
+                    // A new owner restores from the changelog only, and reads some records twice.
                     let mut other = TaskState::in_memory("0_0", vec![spec()])?;
                     let metadata = StoreMetadata {
                         changelog_topic_id: None,

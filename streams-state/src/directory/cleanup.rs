@@ -8,7 +8,8 @@ use super::files::names;
 use super::incoming::{COPY, INCOMING};
 use crate::error::StateError;
 
-/// Folders on their way out: renamed first, so that a crash leaves no half-removed database under a task's name.
+/// The marker of directories being removed. They are renamed first, so that a crash leaves no half-removed database
+/// under a task's name.
 const REMOVED: &str = ".removed-";
 const BROKEN: &str = ".broken-";
 
@@ -68,7 +69,7 @@ impl StateDirectory {
             if directory.open || now_ms.saturating_sub(directory.changed_at_ms) <= delay_ms {
                 continue;
             }
-            // A task that is opened in this moment is in use after all, as is the folder into which state is being brought.
+            // Skip a task that is being opened right now, and a directory into which state is being imported.
             let name = directory.path.file_name().unwrap_or_default().to_string_lossy();
             let held = if name.contains(INCOMING) {
                 &*name
@@ -96,7 +97,7 @@ impl StateDirectory {
     }
 }
 
-/// The newest change among a folder's own time and its files'.
+/// Returns the latest modification time of a directory and its files.
 fn changed_at_ms(folder: &Path) -> Result<i64, StateError> {
     let mut newest = 0;
     let children = names(folder)?.into_iter().map(|name| folder.join(name));
@@ -118,7 +119,7 @@ fn remove(path: &Path) -> Result<(), StateError> {
     std::fs::remove_dir_all(&aside).map_err(|error| StateError::io("remove", &aside, error))
 }
 
-/// Renames a folder to the first free name with this ending and a number.
+/// Renames a directory to the first free name with this suffix and a number.
 fn rename_aside(path: &Path, ending: &str) -> Result<PathBuf, StateError> {
     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let free = (1_u32..)
@@ -129,7 +130,7 @@ fn rename_aside(path: &Path, ending: &str) -> Result<PathBuf, StateError> {
     Ok(aside)
 }
 
-/// Puts a database aside that cannot be opened; nothing of it is deleted.
+/// Sets aside a database that cannot be opened, without deleting anything.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn set_aside(path: &Path) -> Result<PathBuf, StateError> {
     rename_aside(path, BROKEN)

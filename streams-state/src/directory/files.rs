@@ -11,10 +11,10 @@ pub const FORMAT: u32 = 1;
 const MARKER: &str = "format";
 const MARKER_TEXT: &str = "kafka streams for rust, state format ";
 const LOCK: &str = "lock";
-/// Files that may be there before the marker is, after a crash at the very first start.
+/// Files that may exist without the marker, after a crash during the first start.
 const BEFORE_MARKER: [&str; 2] = [LOCK, "format.new"];
 
-/// Refuses a `state.dir` that is an application's directory of Kafka Streams for Java (`StateDirectory`).
+/// Rejects a `state.dir` that is an application directory of Kafka Streams for Java (`StateDirectory`).
 pub(super) fn refuse_java(state_dir: &Path) -> Result<(), StateError> {
     let java = |found: &str| StateError::JavaDirectory {
         path: state_dir.to_path_buf(),
@@ -33,14 +33,14 @@ pub(super) fn refuse_java(state_dir: &Path) -> Result<(), StateError> {
     Ok(())
 }
 
-/// `<subtopology>_<partition>`.
+/// Returns whether `name` has the form `<subtopology>_<partition>`.
 fn is_task_name(name: &str) -> bool {
     let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     name.split_once('_')
         .is_some_and(|(subtopology, partition)| digits(subtopology) && digits(partition))
 }
 
-/// The application id becomes a folder's name.
+/// Checks that the application id is a valid directory name.
 pub(super) fn check_application_id(id: &str) -> Result<(), StateError> {
     let safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
     if id.is_empty() || id == "." || id == ".." || !id.chars().all(safe) {
@@ -53,7 +53,7 @@ pub(super) fn check_application_id(id: &str) -> Result<(), StateError> {
     Ok(())
 }
 
-/// True if our marker is there, false if the folder is missing or new.
+/// Returns `true` if the format marker exists, and `false` if the directory is missing or new.
 pub(super) fn check_marker(folder: &Path) -> Result<bool, StateError> {
     let marker = folder.join(MARKER);
     let text = match std::fs::read_to_string(&marker) {
@@ -76,13 +76,13 @@ pub(super) fn check_marker(folder: &Path) -> Result<bool, StateError> {
     }
 }
 
-/// The format that a marker's text names; `None` if it is another text.
+/// Parses the format number from a marker. Returns `None` if the content is not a marker.
 pub(crate) fn marked_format(text: &str) -> Option<u32> {
     let rest = text.strip_prefix(MARKER_TEXT)?;
     rest.lines().next()?.trim().parse().ok()
 }
 
-/// A marker's text.
+/// Returns a marker's content.
 pub(crate) fn marker_text(format: u32) -> String {
     format!("{MARKER_TEXT}{format}\n")
 }
@@ -104,7 +104,8 @@ pub(super) fn write_marker(folder: &Path) -> Result<(), StateError> {
     write_atomically(folder, MARKER, |_| Ok(marker_text(FORMAT).into_bytes()))
 }
 
-/// Writes a file so that a reader sees the old one or the new one, whole. The content may depend on the new file itself.
+/// Writes a file atomically, so that a reader sees either the old or the new content. The content may depend on the new
+/// file itself.
 pub(super) fn write_atomically(
     folder: &Path,
     name: &str,
@@ -118,13 +119,13 @@ pub(super) fn write_atomically(
         file.write_all(&bytes)?;
         file.sync_all()?;
         std::fs::rename(&new, &path)?;
-        // The rename itself is made durable by the folder; where folders cannot be opened, the system does it.
+        // Sync the directory to make the rename durable. Where directories cannot be opened, the OS does this itself.
         File::open(folder).and_then(|folder| folder.sync_all()).or(Ok(()))
     };
     write().map_err(|error: std::io::Error| StateError::io("write", &path, error))
 }
 
-/// Makes our folder and those above it, closed to others as in Java (`rwxr-x---`).
+/// Creates the directory and its parents, inaccessible to other users as in Java (`rwxr-x---`).
 pub(super) fn create_folder(folder: &Path) -> Result<(), StateError> {
     let mut builder = std::fs::DirBuilder::new();
     builder.recursive(true);
@@ -135,8 +136,8 @@ pub(super) fn create_folder(folder: &Path) -> Result<(), StateError> {
         .map_err(|error| StateError::io("create", folder, error))
 }
 
-/// The lock of a directory. Dropping it unlocks, and does not leave that to the closing of the file: a child process that
-/// is just being started has a copy of the open file until its own program begins, and would keep the lock that long.
+/// A directory lock. Dropping it unlocks explicitly instead of relying on closing the file, because a newly forked
+/// child process has a copy of the descriptor and would hold the lock until it calls `exec`.
 #[derive(Debug)]
 pub(super) struct DirectoryLock(pub(super) File);
 
@@ -148,7 +149,7 @@ impl Drop for DirectoryLock {
     }
 }
 
-/// Takes the lock, or says who has it.
+/// Takes the lock. The error identifies the current holder.
 pub(super) fn lock(folder: &Path) -> Result<DirectoryLock, StateError> {
     let path = folder.join(LOCK);
     let opened = OpenOptions::new()
@@ -160,7 +161,7 @@ pub(super) fn lock(folder: &Path) -> Result<DirectoryLock, StateError> {
     let mut file = opened.map_err(|error| StateError::io("open", &path, error))?;
     match file.try_lock() {
         Ok(()) => {
-            // For the message of the next one who tries; nothing depends on it.
+            // This is only used in the next contender's error message.
             let text = format!("process {} on {}\n", std::process::id(), host_name());
             let noted = file
                 .set_len(0)
@@ -177,12 +178,12 @@ pub(super) fn lock(folder: &Path) -> Result<DirectoryLock, StateError> {
     }
 }
 
-/// Who a lock file says has it.
+/// Returns the holder recorded in a lock file.
 pub(crate) fn holder(lock: &mut impl Read) -> String {
     /// A host's name has at most 253 characters.
     const MOST_BYTES: u64 = 512;
     let mut text = Vec::new();
-    // What can't be read names nobody.
+    // An unreadable file means an unknown holder.
     let _ = lock.take(MOST_BYTES).read_to_end(&mut text);
     let text = String::from_utf8_lossy(&text);
     match text.lines().next().map(str::trim) {
@@ -191,7 +192,7 @@ pub(crate) fn holder(lock: &mut impl Read) -> String {
     }
 }
 
-/// The host's name, as far as it can be read.
+/// Returns the host's name, if it can be read.
 pub(super) fn host_name() -> String {
     let kernel =
         std::fs::read_to_string("/proc/sys/kernel/hostname").or_else(|_| std::fs::read_to_string("/etc/hostname"));
@@ -204,7 +205,7 @@ pub(super) fn host_name() -> String {
         .unwrap_or_default()
 }
 
-/// A temporary folder loses the state, or keeps it on a memory file system.
+/// Returns a warning if the state is in a temporary directory, which may be wiped or held in memory.
 pub(super) fn temporary_folder_warning(state_dir: &Path) -> Option<String> {
     let real = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_path_buf());
     let state_dir = real(state_dir);
@@ -219,7 +220,7 @@ pub(super) fn temporary_folder_warning(state_dir: &Path) -> Option<String> {
     ))
 }
 
-/// Names in a folder; none if it does not exist.
+/// Returns the names in a directory, or none if it does not exist.
 pub(super) fn names(folder: &Path) -> Result<Vec<String>, StateError> {
     let entries = match std::fs::read_dir(folder) {
         Ok(entries) => entries,

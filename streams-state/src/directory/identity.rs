@@ -54,7 +54,7 @@ impl ProcessIdentity {
     }
 }
 
-/// A random id that nobody had before.
+/// Returns a new random id.
 pub(super) fn fresh_id() -> String {
     uuid::Uuid::new_v4().to_string()
 }
@@ -67,12 +67,12 @@ pub(crate) struct IdentityFile {
     /// Member ids by number of the stream thread, from 1.
     members: BTreeMap<usize, String>,
     fingerprint: Fingerprint,
-    /// The process id was given: the fingerprint is not asked.
+    /// Whether the process id was configured, in which case the fingerprint is not checked.
     #[serde(default)]
     given: bool,
 }
 
-/// What a copy of the file cannot copy.
+/// The properties of the file that copying does not preserve.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Fingerprint {
     host: String,
@@ -129,7 +129,7 @@ impl IdentityFile {
         let origin = match found {
             None => IdentityOrigin::Created,
             Some(Err(reason)) => IdentityOrigin::Replaced { reason },
-            // A given id must not live on when it is not given any more: it may be another process's by now.
+            // Do not reuse an id that is no longer configured, because another process may have it by now.
             Some(Ok((file, _))) if file.given => IdentityOrigin::Created,
             Some(Ok((file, here))) => match file.fingerprint.difference(&here) {
                 None => return Ok((file, IdentityOrigin::Kept)),
@@ -152,7 +152,7 @@ impl IdentityFile {
         }
     }
 
-    /// The file and the fingerprint of the place where it was found; `Some(Err)` if it is not readable.
+    /// Returns the file and the fingerprint of its current location, or `Some(Err)` if it is unreadable.
     #[allow(clippy::type_complexity)] // three outcomes, used once
     fn load(folder: &Path) -> Result<Option<Result<(Self, Fingerprint), String>>, StateError> {
         let path = folder.join(NAME);
@@ -196,7 +196,7 @@ impl IdentityFile {
         serde_json::to_vec_pretty(self)
     }
 
-    /// An identity with a member, of no place.
+    /// Returns an identity with one member that is not tied to a location.
     #[cfg(feature = "fuzzing")]
     pub(crate) fn example() -> Self {
         let mut file = Self::new("7f6c0a3e-1d5e-4c53-9d0c-0f6f8f6f1a01".to_owned());
@@ -213,7 +213,7 @@ impl IdentityFile {
         if let Some(member) = self.members.get(&thread) {
             return Ok(member.clone());
         }
-        // From a given process id the member ids follow, so that they are the same where no volume keeps them.
+        // Member ids derive from a configured process id, so that they are stable without a volume.
         let member = if self.given {
             format!("{}-{thread}", self.process_id)
         } else {
@@ -226,7 +226,7 @@ impl IdentityFile {
         Ok(member)
     }
 
-    /// A new member id for a thread, stored in place of the one it had, which is answered too.
+    /// Stores a new member id for a thread, and returns it with the previous one.
     pub(super) fn renew(&mut self, folder: &Path, thread: usize) -> Result<(String, Option<String>), StateError> {
         let member = fresh_id();
         let mut changed = self.clone();

@@ -7,11 +7,11 @@ use super::files::{create_folder, names};
 use super::{StateDirectory, TaskLease};
 use crate::error::StateError;
 
-/// A copy of a task's files, for as long as it is read.
+/// The suffix of a temporary copy of a task's files.
 pub(super) const COPY: &str = ".copy";
-/// State that is being brought.
+/// The suffix of state that is being imported.
 pub(super) const INCOMING: &str = ".incoming";
-/// A file in a task's folder that says: brought from elsewhere, and not yet compared with the changelogs.
+/// The marker file of imported state that has not been validated against the changelogs yet.
 const BROUGHT: &str = "brought-from-elsewhere";
 
 /// A staging directory for importing the state of a task that has none locally. If the task is opened in the meantime,
@@ -21,7 +21,7 @@ pub struct IncomingState {
     folder: PathBuf,
     task: String,
     directory: Arc<StateDirectory>,
-    /// Of the folder, not of the task.
+    /// The lease on the staging directory, not on the task.
     _lease: Arc<TaskLease>,
 }
 
@@ -113,13 +113,13 @@ impl IncomingState {
     }
 }
 
-/// Whether a task's state was brought, and nobody has compared it yet.
+/// Returns whether a task's state was imported and has not been validated yet.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn is_from_copy(task: &Path) -> bool {
     task.join(BROUGHT).exists()
 }
 
-/// It was compared: from now on it is the task's own.
+/// Marks imported state as validated.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn trust_copy(task: &Path) -> Result<(), StateError> {
     let mark = task.join(BROUGHT);

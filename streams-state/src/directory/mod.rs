@@ -26,7 +26,7 @@ pub use incoming::IncomingState;
 #[cfg(feature = "rocksdb")]
 pub(crate) use incoming::{is_from_copy, trust_copy};
 
-/// Name of our folder in the application's directory; the number is the format's.
+/// The name of this library's subdirectory in the application's directory. The number is the format version.
 pub(crate) const FOLDER: &str = "rust-v1";
 
 /// The location and memory budget of a process's state.
@@ -70,7 +70,7 @@ pub struct StateDirectory {
     identity_file: Mutex<IdentityFile>,
     open_tasks: Mutex<BTreeSet<String>>,
     set_aside: AtomicU64,
-    /// Where restores from zero write their files.
+    /// The pool that writes the SST files of full restores.
     #[cfg(feature = "rocksdb")]
     sst_writers: Arc<crate::sst_writers::SstWriterPool>,
     #[cfg(feature = "rocksdb")]
@@ -92,12 +92,12 @@ impl StateDirectory {
         files::check_marker(&folder)?;
         files::create_folder(&folder)?;
         let lock = files::lock(&folder)?;
-        // Again, now that nobody else can be about to write it.
+        // Check again, now that the lock excludes other writers.
         if !files::check_marker(&folder)? {
             files::write_marker(&folder)?;
         }
         cleanup::remove_leftovers(&folder)?;
-        // Before the identity: an identity without a history shows a run whose commits are unknown.
+        // Write the history first, because an identity without a history indicates a run whose commits are unknown.
         if !IdentityFile::exists(&folder) {
             InputHistory::default().store(&folder)?;
         }

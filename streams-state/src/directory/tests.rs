@@ -34,7 +34,7 @@ impl Place {
     }
 }
 
-/// Every file below a folder with its bytes.
+/// Returns every file under a directory, with its content.
 fn contents(folder: &Path) -> BTreeSet<(PathBuf, Vec<u8>)> {
     let mut found = BTreeSet::new();
     for entry in fs::read_dir(folder).into_iter().flatten() {
@@ -62,7 +62,7 @@ fn rule_6_4_a_second_process_is_refused_and_told_who_has_the_directory() {
     place.open().unwrap();
 }
 
-/// A child process has the open files of its parent until its own program begins.
+/// A child process shares its parent's open files until it calls `exec`.
 #[test]
 fn a_directory_is_free_when_it_is_dropped_although_a_copy_of_the_lock_file_is_still_open() {
     let place = Place::new();
@@ -260,7 +260,7 @@ fn rule_6_1_every_process_of_a_baked_image_gets_an_identity_of_its_own() {
         let directory = pod.open().unwrap();
         processes.insert(directory.identity().process_id.clone());
         members.insert(directory.member_id(1).unwrap());
-        // Its own from now on: the next start is a restart, not another copy.
+        // The copy now has its own identity, so the next start is an ordinary restart.
         let identity = directory.identity().process_id.clone();
         drop(directory);
         let again = pod.open().unwrap();
@@ -279,7 +279,7 @@ fn rule_6_1_an_identity_made_on_another_host_is_replaced() {
     let path = place.folder().join("identity.json");
     let mut file: serde_json::Value = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
     file["fingerprint"]["host"] = "the-build-machine".into();
-    // In place: the inode and the birth stay what they were.
+    // Overwrite in place, which preserves the inode and the creation time.
     fs::write(&path, serde_json::to_vec(&file).unwrap()).unwrap();
     let directory = place.open().unwrap();
     assert_ne!(directory.identity().process_id, before);
@@ -305,7 +305,7 @@ fn rule_6_1_a_renewed_member_has_an_id_of_its_own_and_the_one_before_is_told_to_
     let second = place.open().unwrap().renew_member_id(1).unwrap();
     assert_eq!(second.1.as_ref(), Some(&first.0));
     assert_ne!(second.0, first.0);
-    // Exactly-once goes on with it: this process is the only one that has it.
+    // Exactly-once reuses this id, because only this process has it.
     assert_eq!(place.open().unwrap().member_id(1).unwrap(), second.0);
 }
 

@@ -1,4 +1,4 @@
-//! What the files of a process's directory are read from.
+//! The decoders of the files in a state directory.
 
 use super::law;
 use crate::directory::files::{holder, marked_format, marker_text};

@@ -1,4 +1,4 @@
-//! Rows with times: versions, rows that die, sessions.
+//! Rows with times: versions, expiring rows and sessions.
 
 use super::{law, piece, sized};
 use crate::codec::session_key::SessionKey;
@@ -15,7 +15,7 @@ pub(super) fn version_row(bytes: &[u8]) -> Result<(), String> {
     };
     let again = match VersionKey::decode(key) {
         Some(VersionKey::History { bucket, key, to_ms }) => Some(local_key(bucket, HISTORY, key, to_ms)),
-        // Its bucket is that of its begin, and not read.
+        // A tombstone's bucket derives from its start and is not decoded.
         Some(VersionKey::Tombstone { .. }) | None => None,
     };
     law(
@@ -63,11 +63,11 @@ pub(super) fn expiring_row_seeds() -> Vec<Vec<u8>> {
     ]
 }
 
-/// A record with a time of its own.
+/// A record with a timestamp.
 type Timed<'a> = (&'a [u8], i64, Option<&'a [u8]>);
 
-/// Changelog records, restored into a store of versions, one of rows that die and one of sessions: a length and a key, a
-/// length and a value, where the length 255 is a null, and eight bytes of time.
+/// Restores changelog records into a versioned, an expiring and a session store. A record is a length-prefixed key, a
+/// length-prefixed value (255 means null) and an eight-byte timestamp.
 pub(super) fn restored_timed_rows(bytes: &[u8]) -> Result<(), String> {
     let mut records: Vec<Timed<'_>> = Vec::new();
     let mut rest = bytes;
@@ -104,12 +104,12 @@ const METADATA: StoreMetadata = StoreMetadata {
 fn versions(state: &mut TaskState, records: &[Timed<'_>]) -> Result<(), String> {
     let text = |error: crate::StateError| error.to_string();
     let id = state.store_id("versions").ok_or("a store is missing")?;
-    // A time that no version can have is an error, and nothing of the batch is applied.
+    // An invalid version time is an error, and none of the batch is applied.
     if state.restore_versions(id, records.iter().copied(), METADATA).is_err() {
         return Ok(());
     }
     for (key, time_ms, _) in records {
-        // As every time before the Unix epoch, it is one at it.
+        // Times before the Unix epoch are clamped to it.
         let time_ms = (*time_ms).max(0);
         if let Some(found) = state.version_as_of(id, key, time_ms).map_err(text)? {
             let from_ms = found.from_ms;
@@ -148,7 +148,7 @@ fn sessions(state: &mut TaskState, records: &[Timed<'_>]) -> Result<(), String> 
     let text = |error: crate::StateError| error.to_string();
     let id = state.store_id("sessions").ok_or("a store is missing")?;
     let rows = records.iter().map(|(key, _, value)| (*key, *value));
-    // A session key that is none is an error, and nothing of the batch is applied.
+    // An invalid session key is an error, and none of the batch is applied.
     if state.restore(id, rows, METADATA).is_err() {
         return Ok(());
     }

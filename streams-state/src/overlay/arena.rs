@@ -1,6 +1,6 @@
 //! Bytes of an epoch, allocated in growing chunks and freed together.
 
-/// Where some bytes lie.
+/// The location of a byte string in the arena.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Place {
     chunk: u32,
@@ -18,12 +18,12 @@ pub(super) struct Arena {
 }
 
 impl Arena {
-    /// Memory held, in bytes.
+    /// Returns the allocated memory in bytes.
     pub(super) fn allocated(&self) -> usize {
         self.allocated
     }
 
-    /// Stores the two strings one behind the other.
+    /// Stores the two strings contiguously.
     pub(super) fn push(&mut self, first: &[u8], second: &[u8]) -> Place {
         let needed = first.len() + second.len();
         if self
@@ -37,7 +37,7 @@ impl Arena {
         let Some(chunk) = self.chunks.last_mut() else {
             return Place { chunk: 0, offset: 0 };
         };
-        // Chunks are at most 256 KiB unless one string is larger, and then it begins at 0: the casts lose nothing.
+        // The casts are lossless: a chunk is at most 256 KiB, unless it holds one larger string, which starts at 0.
         let place = Place {
             chunk: number as u32,
             offset: chunk.len() as u32,
@@ -47,7 +47,7 @@ impl Arena {
         place
     }
 
-    /// `len` bytes that begin `skip` bytes behind `place`.
+    /// Returns `len` bytes, starting `skip` bytes after `place`.
     pub(super) fn get(&self, place: Place, skip: u32, len: u32) -> &[u8] {
         let start = place.offset as usize + skip as usize;
         self.chunks
@@ -56,7 +56,7 @@ impl Arena {
             .unwrap_or_default()
     }
 
-    /// Overwrites bytes that begin `skip` bytes behind `place`.
+    /// Overwrites bytes, starting `skip` bytes after `place`.
     pub(super) fn overwrite(&mut self, place: Place, skip: u32, bytes: &[u8]) {
         let start = place.offset as usize + skip as usize;
         let target = self

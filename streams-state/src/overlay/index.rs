@@ -10,7 +10,7 @@ pub(super) struct SlotIndex {
     len: usize,
 }
 
-/// A place in the index.
+/// A position in the index.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Position {
     chunk: usize,
@@ -18,7 +18,7 @@ pub(super) struct Position {
 }
 
 impl SlotIndex {
-    /// From slots that are in the order of their keys already.
+    /// Creates an index from slots that are already sorted by key.
     pub(super) fn from_sorted(slots: &[u32]) -> Self {
         Self {
             chunks: slots.chunks(CHUNK / 2).map(<[u32]>::to_vec).collect(),
@@ -33,7 +33,7 @@ impl SlotIndex {
     /// Adds a slot whose key is not in the index yet.
     pub(super) fn insert<'k>(&mut self, slot: u32, key: &[u8], key_of: impl Fn(u32) -> &'k [u8]) {
         self.len += 1;
-        // The last chunk whose first key is not above the new one takes it.
+        // Insert into the last chunk whose first key is not above the new key.
         let after = self
             .chunks
             .partition_point(|chunk| chunk.first().is_some_and(|first| key_of(*first) <= key));
@@ -50,12 +50,12 @@ impl SlotIndex {
         }
     }
 
-    /// The slot at a position.
+    /// Returns the slot at a position.
     pub(super) fn slot(&self, position: Position) -> Option<u32> {
         self.chunks.get(position.chunk)?.get(position.at).copied()
     }
 
-    /// The first position whose key is at or above `key`; the end if there is none.
+    /// Returns the first position whose key is at or above `key`, or the end if there is none.
     pub(super) fn lower_bound<'k>(&self, key: &[u8], key_of: impl Fn(u32) -> &'k [u8]) -> Position {
         let after = self
             .chunks
@@ -82,7 +82,7 @@ impl SlotIndex {
         }
     }
 
-    /// The next position; the end stays the end.
+    /// Returns the next position, saturating at the end.
     pub(super) fn next(&self, position: Position) -> Position {
         match self.chunks.get(position.chunk) {
             Some(chunk) if position.at + 1 < chunk.len() => Position {
@@ -97,7 +97,7 @@ impl SlotIndex {
         }
     }
 
-    /// The position before; `None` before the first.
+    /// Returns the previous position, or `None` at the first.
     pub(super) fn previous(&self, position: Position) -> Option<Position> {
         if position.at > 0 {
             return Some(Position {

@@ -21,23 +21,23 @@ pub enum Change<'a> {
     Delete(&'a [u8]),
 }
 
-/// What a layer says about a key.
+/// The result of a lookup in one layer.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Found<'a> {
     Value(&'a [u8]),
     Deleted,
-    /// Ask the layer below.
+    /// The layer has no entry. Check the layer below.
     Nothing,
 }
 
-/// Hash of a key in every layer, so that a lookup hashes once.
+/// Hashes a key. All layers use this hash, so a lookup hashes only once.
 pub(super) fn hash_key(key: &[u8]) -> u64 {
     let mut hasher = rustc_hash::FxHasher::default();
     hasher.write(key);
     hasher.finish()
 }
 
-/// Value length that says "deleted".
+/// The value length that marks a deletion.
 const TOMBSTONE: u32 = u32::MAX;
 
 #[derive(Debug, Clone, Copy)]
@@ -46,7 +46,7 @@ struct Slot {
     place: Place,
     key_len: u32,
     value_len: u32,
-    /// Bytes kept for the value behind the key.
+    /// The bytes reserved for the value, after the key.
     room: u32,
 }
 
@@ -57,7 +57,7 @@ pub(super) struct Layer {
     slots: Vec<Slot>,
     arena: Arena,
     index: Option<SlotIndex>,
-    /// Rows below this key are gone in every layer beneath.
+    /// Rows below this key are deleted in all older layers.
     deleted_below: Option<Vec<u8>>,
 }
 
@@ -125,7 +125,7 @@ impl Layer {
         }
     }
 
-    /// Everything below `bound` is gone, here and beneath.
+    /// Deletes every key below `bound`, in this layer and all older ones.
     pub(super) fn delete_below(&mut self, bound: &[u8]) {
         let hidden = (0..self.slots.len() as u32)
             .filter(|slot| self.key(*slot) < bound)
@@ -140,7 +140,7 @@ impl Layer {
         }
     }
 
-    /// Takes over the writes of a newer layer.
+    /// Merges the writes of a newer layer into this one.
     pub(super) fn absorb(&mut self, newer: &Layer) {
         newer.changes(&mut |change| match change {
             Change::DeleteBelow(bound) => self.delete_below(bound),
@@ -149,7 +149,7 @@ impl Layer {
         });
     }
 
-    /// The layer's writes: the deletion of old keys first, then the rows.
+    /// Passes the layer's writes to `sink`: first the range deletion, then the rows.
     pub(super) fn changes(&self, sink: &mut dyn FnMut(Change<'_>)) {
         if let Some(bound) = self.deleted_below() {
             sink(Change::DeleteBelow(bound));
@@ -158,14 +158,14 @@ impl Layer {
             let key = self.key(number);
             match self.value(number) {
                 Some(value) => sink(Change::Put(key, value)),
-                // What lies below the bound was deleted with it.
+                // The range deletion already covers keys below the bound.
                 None if self.deleted_below().is_some_and(|bound| key < bound) => {}
                 None => sink(Change::Delete(key)),
             }
         }
     }
 
-    /// The slots by key: what is written in this order is inserted with less searching.
+    /// Returns the slots sorted by key. Writing in this order makes insertion cheaper.
     fn in_order(&self) -> Vec<u32> {
         let mut order: Vec<u32> = (0..self.slots.len() as u32).collect();
         order.sort_unstable_by(|a, b| self.key(*a).cmp(self.key(*b)));
@@ -176,7 +176,7 @@ impl Layer {
         (0..self.slots.len() as u32).map(|slot| self.key(slot)).min()
     }
 
-    /// Makes the ordered index, if it is not there yet.
+    /// Builds the ordered index if it does not exist yet.
     pub(super) fn make_index(&mut self) {
         if self.index.is_none() {
             let order = self.in_order();
@@ -210,7 +210,7 @@ impl Layer {
     }
 }
 
-/// Ordered reading of a sealed layer.
+/// An ordered cursor over a sealed layer.
 pub(super) struct LayerCursor {
     layer: Arc<Layer>,
     range: KeyRange,
@@ -219,7 +219,7 @@ pub(super) struct LayerCursor {
 }
 
 impl LayerCursor {
-    /// A cursor over a layer that has its index; without one it sees nothing.
+    /// Creates a cursor. The layer must have its index, or the cursor yields nothing.
     pub(super) fn new(layer: Arc<Layer>, range: KeyRange, direction: Direction) -> Self {
         let mut cursor = Self {
             layer,

@@ -44,7 +44,7 @@ impl Layers {
         self.writable().delete_below(bound);
     }
 
-    /// All writes, oldest layer first.
+    /// Passes all writes to `sink`, oldest layer first.
     pub(super) fn changes(&self, sink: &mut dyn FnMut(Change<'_>)) {
         self.oldest_first().for_each(|layer| layer.changes(sink));
     }
@@ -53,7 +53,7 @@ impl Layers {
         self.oldest_first().filter_map(|layer| layer.min_key()).min()
     }
 
-    /// Adds a cursor per layer, the newest first, and narrows `visible` to what the layers leave of those below.
+    /// Adds a cursor per layer, newest first, and narrows `visible` to exclude the ranges that the layers delete.
     pub(super) fn push_cursors(
         &mut self,
         visible: &mut KeyRange,
@@ -62,7 +62,7 @@ impl Layers {
     ) {
         self.merge_unwatched();
         for layer in self.sealed.iter_mut().chain(std::iter::once(&mut self.top)) {
-            // Fails only for a layer that an iterator holds, and that has its index for this reason.
+            // This fails only for a layer that an iterator holds, which already has its index.
             if let Some(layer) = Arc::get_mut(layer) {
                 layer.make_index();
             }
@@ -79,17 +79,17 @@ impl Layers {
         }
     }
 
-    /// The newest layer, or a new one above it while an iterator holds it.
+    /// Returns the newest layer, first adding a new one if an iterator holds it.
     fn writable(&mut self) -> &mut Layer {
         if Arc::strong_count(&self.top) > 1 {
             let held = std::mem::take(&mut self.top);
             self.sealed.push(held);
         }
-        // The layer is ours alone here: only this type makes new references. So nothing is copied.
+        // Nothing is copied: the layer is unshared here, and only this type creates new references.
         Arc::make_mut(&mut self.top)
     }
 
-    /// Merges the newest layers that no iterator holds any more.
+    /// Merges the newest layers that iterators no longer hold.
     fn merge_unwatched(&mut self) {
         while let Some(mut below) = self.sealed.pop() {
             let (Some(older), Some(_)) = (Arc::get_mut(&mut below), Arc::get_mut(&mut self.top)) else {

@@ -90,7 +90,7 @@ impl<B: CommittedStore> Overlay<B> {
         Ok(())
     }
 
-    /// The frozen epoch's writes, oldest first.
+    /// Passes the frozen epoch's writes to `sink`, oldest first.
     pub(crate) fn frozen_changes(&self, sink: &mut dyn FnMut(Change<'_>)) {
         self.frozen.changes(sink);
     }
@@ -134,7 +134,7 @@ impl<B: CommittedStore> Overlay<B> {
         self.open.rows() + self.frozen.rows()
     }
 
-    /// The smallest key that the frozen epoch wrote.
+    /// Returns the smallest key that the frozen epoch wrote.
     pub(crate) fn frozen_min(&self) -> Option<&[u8]> {
         self.frozen.min_key()
     }

@@ -10,7 +10,7 @@ fn overlay() -> Overlay<MemoryStore> {
     Overlay::new(MemoryStore::new())
 }
 
-/// An overlay with rows already committed below it and others frozen, all of them deleted again above.
+/// Returns an overlay with committed and frozen rows, all of which are deleted in the open epoch.
 fn used_overlay() -> Overlay<MemoryStore> {
     let mut store = overlay();
     for key in [&b""[..], b"\0", b"\xff\xff", b"\x01\x7f"] {

@@ -12,7 +12,7 @@ use crate::store::{KeyValueStore, WindowStore};
 use crate::versioned::{VersionLayout, VersionRow, Versioned};
 use crate::window::{WindowIter, WindowLayout, WindowSlice, Windowed};
 
-/// Gathers a page.
+/// A page under construction.
 struct Gathered<'p> {
     of: &'p PageOf,
     page: StorePage,
@@ -25,7 +25,7 @@ impl<'p> Gathered<'p> {
         Gathered { of, page, bytes: 0 }
     }
 
-    /// Takes a row; `at` is where it lies. True = the page is full.
+    /// Adds a row, whose cursor `at` computes. Returns `true` if the page is full.
     fn add(&mut self, row: StoreRow, at: impl FnOnce(&StoreRow) -> Vec<u8>) -> bool {
         self.bytes += row.key.len() + row.value.len();
         let full = self.page.rows.len() + 1 >= self.of.rows || self.bytes >= self.of.bytes;
@@ -42,7 +42,7 @@ impl<'p> Gathered<'p> {
     }
 }
 
-/// Answers from the local rows of a store of this kind; `None` = the query is for another kind.
+/// Executes a query against the local rows of a store of this kind. Returns `None` if the query is for another kind.
 pub(crate) fn answer<S: KeyValueStore>(
     mut rows: S,
     kind: StoreKind,
@@ -211,7 +211,7 @@ fn versioned<S: KeyValueStore>(
             to_ms,
             direction,
         } => {
-            // A page ends at the begin of its last version, which no other version has.
+            // A page's cursor is the start time of its last version, which is unique.
             let after = page.of.after.as_deref().and_then(|after| after.try_into().ok());
             let after_ms = after.map(i64::from_be_bytes);
             let is_behind = |version: &VersionRow| match (after_ms, direction) {

@@ -2,7 +2,7 @@
 use super::*;
 use crate::{EpochMetadata, StateError, StoreSpec, TaskState};
 
-/// A task with a store of each kind, all with rows of the keys `a` to `e`.
+/// Returns a task with one store of each kind, all with rows for the keys `a` to `e`.
 fn state() -> TaskState {
     let specs = vec![
         StoreSpec::key_value("plain"),

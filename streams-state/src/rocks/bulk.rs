@@ -8,15 +8,16 @@ use super::Database;
 use crate::bulk_rows::BulkRows;
 use crate::error::StateError;
 
-/// Where files are written before the database takes them over.
+/// The directory in which files are written before they are ingested.
 const FOLDER: &str = "ingest";
 
-/// How many files of a store lie side by side before they are merged: RocksDB's own number, and the one during a restore. A
-/// merge writes rows again that the next files follow at once. Below 20, where RocksDB makes writers wait.
+/// The number of level-0 files that triggers a compaction: RocksDB's default, and the value during a restore.
+/// Compacting during a restore rewrites rows just before more files arrive. Both are below 20, where RocksDB slows down
+/// writers.
 const MERGED_FROM: (&str, &str) = ("4", "12");
 
 impl Database {
-    /// Writes rows that are in the order of their keys into a file that [`ingest`](Self::ingest) can take over; `None` deletes.
+    /// Writes sorted rows to a file for [`ingest`](Self::ingest). `None` deletes.
     pub(crate) fn make_file(&self, family: usize, number: u64, rows: &BulkRows) -> Result<PathBuf, StateError> {
         let folder = self.path().join(FOLDER);
         let file = folder.join(format!("{family}-{number}.sst"));
@@ -49,8 +50,8 @@ impl Database {
         ingested.map_err(|error| self.scope.error("take over a file of rows", error))
     }
 
-    /// Whether the files of a store are merged as soon as a few lie side by side, or only when there are many: while more are
-    /// to come. A database that is opened begins with the first. Best effort.
+    /// Sets whether a store is compacted after a few files, or only after many because more will follow. A newly opened
+    /// database compacts eagerly. Best effort.
     pub(crate) fn merge_eagerly(&self, family: usize, eagerly: bool) {
         let files = if eagerly { MERGED_FROM.0 } else { MERGED_FROM.1 };
         let options = [("level0_file_num_compaction_trigger", files)];
@@ -63,7 +64,7 @@ impl Database {
     }
 }
 
-/// A process that was killed before files were taken over leaves them.
+/// Removes the files that a killed process left before it could ingest them.
 pub(super) fn remove_left_over(database: &Path) -> Result<(), StateError> {
     let folder = database.join(FOLDER);
     match std::fs::remove_dir_all(&folder) {

@@ -1,4 +1,4 @@
-//! Restores from zero in files, killed and gone on with anywhere, against a map.
+//! Tests full restores through SST files against a map, killing and resuming them at any point.
 #![allow(clippy::unwrap_used, clippy::panic, missing_docs)]
 
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ fn rows(state: &mut TaskState, id: StoreId) -> BTreeMap<Vec<u8>, Vec<u8>> {
         .collect()
 }
 
-/// Where a restore goes on after an open: behind what is in files, else from an empty store.
+/// Returns where a restore resumes after opening: after the rows in files, or else from an empty store.
 fn go_on(state: &mut TaskState, id: StoreId) -> usize {
     if state.is_restoring_from_zero(id).unwrap() {
         return usize::try_from(state.store_metadata(id).unwrap().position).unwrap();
@@ -54,7 +54,7 @@ fn feed(state: &mut TaskState, id: StoreId, log: &[Record], from: usize, to: usi
         .unwrap();
 }
 
-/// A restore can go on with the state whose file could not be written: it does not read those records again.
+/// A restore can continue with a state whose file could not be written, without reading those records again.
 #[test]
 fn rule_2_9_rows_whose_file_could_not_be_written_are_in_the_next_one() {
     let root = tempfile::tempdir().unwrap();
@@ -63,12 +63,12 @@ fn rule_2_9_rows_whose_file_could_not_be_written_are_in_the_next_one() {
     state.begin_full_restore(id).unwrap();
     feed(&mut state, id, &log, 0, 1);
     let path = state.database().unwrap().path().join("ingest");
-    // In the place of the folder for such files there is a file.
+    // Put a file where the ingest directory should be.
     std::fs::remove_dir_all(&path).ok();
     std::fs::write(&path, b"").unwrap();
     let keys: Vec<_> = (1..10).map(key).collect();
     let records = keys.iter().map(|key| (key.as_slice(), Some(&[1_u8; 30][..])));
-    // It is written beside the caller, who learns of it later.
+    // The file is written in the background, so the error is reported later.
     let told = state
         .restore(id, records, at(10))
         .and_then(|()| state.keep_full_restore(id));
@@ -91,7 +91,7 @@ proptest! {
     ) {
         let root = tempfile::tempdir().unwrap();
         let (mut state, id) = open(root.path(), 2_000);
-        // What an earlier life left, which must be gone.
+        // Rows from an earlier incarnation, which must be deleted.
         for number in &old {
             state.put(id, &key(*number), Some(b"old")).unwrap();
         }
@@ -152,7 +152,7 @@ fn rule_2_9_a_restore_goes_on_behind_its_last_file_and_not_from_the_start() {
     assert!((60..200).contains(&resumed), "{resumed}");
 }
 
-/// Rows that are too few for a file, and one that is deleted behind them.
+/// Writes too few rows for a file, then deletes one.
 #[test]
 fn rule_2_9_a_restore_that_ends_early_in_an_orderly_way_loses_nothing_of_what_it_has_read() {
     let root = tempfile::tempdir().unwrap();
@@ -188,11 +188,11 @@ fn rule_2_9_a_second_begin_forgets_the_files_of_the_first() {
     assert_eq!(rows(&mut state, id), BTreeMap::from([(key(1), vec![1])]));
 }
 
-/// Files that are written beside the caller, several at once, come into the store in their order.
+/// Files that are written concurrently in the background are ingested in order.
 #[test]
 fn rule_2_9_files_written_side_by_side_leave_the_last_value_of_each_key() {
     let root = tempfile::tempdir().unwrap();
-    // So small that the rows of a few batches fill a file; large enough to be files.
+    // Small enough that a few batches fill a file, but large enough that files are used.
     let (mut state, id) = open(root.path(), 20_000);
     state.begin_full_restore(id).unwrap();
     let value = |position: usize| Some(vec![u8::try_from(position % 251).unwrap(); 100]);
@@ -202,7 +202,7 @@ fn rule_2_9_files_written_side_by_side_leave_the_last_value_of_each_key() {
     for from in (0..log.len()).step_by(50) {
         feed(&mut state, id, &log, from, from + 50);
     }
-    // The last file is on its way while others would still be read.
+    // The last file is written in the background while other stores could still be read.
     while !state.settle_full_restore(id).unwrap() {
         std::thread::yield_now();
     }
@@ -239,19 +239,21 @@ fn rule_2_9_windows_that_are_over_are_not_restored() {
         starts
     };
     state.begin_full_restore(id).unwrap();
-    // The bucket in which the time lies stays whole, as when it expires.
+    // The bucket that contains the time is kept entirely, as with expiry.
     state.restore_from(id, 6_900).unwrap();
     let records = keys.iter().map(|key| (key.as_slice(), Some(&b"v"[..])));
     state.restore(id, records, at(10)).unwrap();
     state.finish_full_restore(id, at(10)).unwrap();
     assert_eq!(starts(&mut state), [6_500, 7_500, 8_500, 9_500]);
-    // Behind rows that are there already a deletion counts, however old its window is: its row would stay for ever.
+    // If the store already has rows, a deletion applies however old its window is. Otherwise its row would stay
+    // indefinitely.
     state.restore_from(id, 9_900).unwrap();
     state.restore(id, [(keys[7].as_slice(), None)], at(11)).unwrap();
     assert_eq!(starts(&mut state), [6_500, 8_500, 9_500]);
 }
 
-/// A file that is being merged stays when the others are dropped. Here one stays because it reaches beyond every range.
+/// A file that is being compacted survives when the others are dropped. Here one survives because it extends beyond
+/// every range.
 #[test]
 fn rule_2_9_no_deleted_row_comes_back_when_the_files_of_an_emptied_store_are_dropped() {
     let (large, far) = (vec![7; 5_000], [0xff; 65]);
@@ -260,7 +262,7 @@ fn rule_2_9_no_deleted_row_comes_back_when_the_files_of_an_emptied_store_are_dro
         let here = super::tests::directory(root.path());
         let mut state = TaskState::open(&here, "0_0", vec![StoreSpec::key_value("s")]).unwrap();
         let (id, database) = (state.store_id("s").unwrap(), state.database().unwrap());
-        // So small that the deletions get a level of their own above the rows.
+        // Small enough that the deletions get a separate level above the rows.
         let levels = [
             ("disable_auto_compactions", "true"),
             ("max_bytes_for_level_base", "1024"),

@@ -11,14 +11,14 @@ use crate::error::StateError;
 use crate::metadata::StateMark;
 
 impl Database {
-    /// Copies the database as it is now into a folder that must not exist, on the same file system: files of rows are hard links.
-    /// Answers how far its stores are; `None` when one of `stores` is in the middle of a restore, so that the copy is worth nothing.
-    /// A store that the task has no more bears the same mark for ever, and does not count.
+    /// Copies the database into a directory that must not exist and must be on the same file system. SST files are
+    /// hard-linked. Returns the stores' positions, or `None` if one of `stores` is being restored, which makes the copy
+    /// useless. Stores that the task no longer has carry the same mark permanently and are ignored.
     pub(crate) fn checkpoint(&self, folder: &Path, stores: &[&str]) -> Result<Option<Vec<StateMark>>, StateError> {
         let failed = |error| self.scope.error("copy", error);
         let checkpoint = Checkpoint::new(self.db()).map_err(failed)?;
         checkpoint.create_checkpoint(folder).map_err(failed)?;
-        // From the copy itself: the database has gone on.
+        // Read the positions from the copy, because the database may have advanced.
         let options = self.lease.directory().shared().database_options(1);
         let copy = DB::open_for_read_only(&options, folder, false).map_err(failed)?;
         let mut marks = Vec::new();
@@ -38,7 +38,7 @@ impl Database {
         rows.status().map_err(failed)?;
         drop(rows);
         drop(copy);
-        // What opening it has left is no part of the state.
+        // Remove the files that opening the copy created. They are not part of the state.
         for name in ["LOG", "LOCK"] {
             let _ = std::fs::remove_file(folder.join(name));
         }

@@ -1,4 +1,4 @@
-//! Copies of a state that is written meanwhile, and what becomes of them on another machine.
+//! Tests checkpoints of a state that is being written, and their import on another host.
 #![allow(clippy::unwrap_used, clippy::panic, missing_docs)]
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -58,7 +58,7 @@ fn a_copy_taken_while_epochs_are_applied_is_at_one_of_them_in_all_its_stores() {
                 marks.iter().map(|mark| mark.metadata.position).collect::<Vec<_>>(),
                 [position; 2]
             );
-            // As it comes to another machine.
+            // Import the copy as another host would.
             let there = directory(&other.path().join(round.to_string()));
             let incoming = there.incoming("0_0").unwrap().unwrap();
             for file in std::fs::read_dir(&folder).unwrap().map(|file| file.unwrap()) {
@@ -122,7 +122,7 @@ fn a_state_is_still_copied_after_a_store_has_left_its_disk() {
 fn state_comes_from_elsewhere_only_where_there_is_none() {
     let root = tempfile::tempdir().unwrap();
     let here = directory(root.path());
-    // An attempt that was broken off leaves its files to the next one, and the task without state.
+    // An interrupted attempt leaves its files for the next one, and the task without state.
     let incoming = here.incoming("0_0").unwrap().unwrap();
     std::fs::write(incoming.folder().join("1.sst"), b"half").unwrap();
     assert!(matches!(here.incoming("0_0"), Err(crate::StateError::TaskBusy { .. })));
@@ -130,7 +130,7 @@ fn state_comes_from_elsewhere_only_where_there_is_none() {
     let incoming = here.incoming("0_0").unwrap().unwrap();
     assert!(incoming.folder().join("1.sst").exists());
     incoming.discard().unwrap();
-    // Nobody has to wait for it: a task that was opened meanwhile keeps what it has.
+    // An import blocks nothing: a task that was opened in the meantime keeps its own state.
     let (late, later) = (here.incoming("0_0").unwrap().unwrap(), |late: crate::IncomingState| {
         let folder = late.folder().to_path_buf();
         assert!(matches!(late.accept(), Err(crate::StateError::TaskBusy { .. })));

@@ -28,7 +28,7 @@ fn open(home: &Path) -> TaskState {
     TaskState::open(&directory(home), "0_0", specs()).unwrap()
 }
 
-/// Writes epoch `n`: the same keys in each store with `n` as value, and one row of its own.
+/// Writes epoch `n`: the same keys in each store with the value `n`, plus one row unique to the epoch.
 fn write_epoch(state: &mut TaskState, n: i64) {
     let value = n.to_be_bytes();
     for key in 0..KEYS {
@@ -104,7 +104,7 @@ fn run_and_kill(home: &Path, acknowledged: u32, moment: u32) -> i64 {
     (0..moment).for_each(|_| std::hint::spin_loop());
     child.kill().unwrap();
     child.wait().unwrap();
-    // What it could still say before it died counts too.
+    // Acknowledgements that the child sent just before it died count too.
     last = applied.last().unwrap_or(last);
     last
 }
@@ -152,7 +152,7 @@ fn check(home: &Path, acknowledged: i64) {
 fn rule_2_11_a_kill_at_any_moment_leaves_a_prefix_of_the_epochs_with_every_acknowledged_one() {
     let home = tempfile::tempdir().unwrap();
     for kill in 0..KILLS {
-        // Spread over the length of a few epochs; where exactly it hits is the scheduler's choice.
+        // Spread the kills over a few epochs. The exact moment depends on the scheduler.
         let moment = kill.wrapping_mul(2_654_435_761) % 200_000;
         let acknowledged = run_and_kill(home.path(), kill % 7, moment);
         check(home.path(), acknowledged);

@@ -13,11 +13,11 @@ pub(super) struct Scope {
     pub(super) path: PathBuf,
 }
 
-/// A file in the database's folder that says: found corrupt while it was read. The next opening puts the folder aside.
+/// The marker file of a database that was found corrupt during a read. The next open sets the directory aside.
 pub(super) const CORRUPT: &str = "found-corrupt";
 
 impl Scope {
-    /// The error of a read or write of an open database.
+    /// Classifies a read or write error of an open database.
     pub(super) fn error(&self, action: &'static str, error: Error) -> StateError {
         let path = self.path.clone();
         let text = error.as_ref();
@@ -34,7 +34,7 @@ impl Scope {
             };
         }
         if error.kind() == ErrorKind::Corruption {
-            // If this fails, the next start meets the same error and tries again.
+            // If this fails, the next start encounters the same error and tries again.
             let noted = std::fs::write(self.path.join(CORRUPT), format!("{error}\n"));
             tracing::error!(task = %self.task, path = %path.display(), %error, noted = noted.is_ok(),
                 "state is corrupt: the next start puts it aside and restores it");
@@ -54,9 +54,9 @@ impl Scope {
 
 /// Why a database could not be opened.
 pub(super) enum OpenError {
-    /// Its files are damaged or incomplete: to be put aside.
+    /// Its files are corrupt or incomplete, so it must be set aside.
     Broken(String),
-    /// Anything else: nothing is touched.
+    /// Any other error. Nothing is changed.
     Refused(StateError),
 }
 
@@ -76,7 +76,8 @@ impl Scope {
                 source: error.into(),
             });
         }
-        // Our own lock is held, so whoever holds RocksDB's came around it (a tool, a restored lock).
+        // This process holds the directory lock, so the holder of RocksDB's lock bypassed it (a tool, or a restored
+        // lock).
         if text.contains("lock hold by") || text.contains("While lock file") {
             return OpenError::Refused(StateError::Locked {
                 path,

@@ -1,4 +1,4 @@
-//! A RocksDB iterator that owns what it reads. An iterator of RocksDB sees the state at its creation.
+//! A RocksDB iterator that owns its source. It sees the state as of its creation.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use super::{Database, DatabaseSnapshot};
 use crate::error::StateError;
 use crate::range::{Cursor, Direction, KeyRange, LayerRow};
 
-/// What an iterator reads, and keeps open.
+/// The source that an iterator reads and keeps open.
 pub(super) enum Source {
     Live(Arc<Database>),
     Snapshot(Arc<DatabaseSnapshot>),
@@ -42,7 +42,7 @@ self_cell!(
     }
 );
 
-/// Ordered reading of a family.
+/// An ordered cursor over a column family.
 pub(super) struct RocksCursor {
     iterator: OwnedIterator,
     direction: Direction,
@@ -96,7 +96,7 @@ impl Cursor for RocksCursor {
 
     fn advance(&mut self) -> Result<(), StateError> {
         self.step(|iterator, direction| match direction {
-            // Stepping beyond the end is not allowed there.
+            // RocksDB does not allow advancing an invalid iterator.
             _ if !iterator.valid() => {}
             Direction::Forward => iterator.next(),
             Direction::Reverse => iterator.prev(),

@@ -54,14 +54,14 @@ self_cell!(
     }
 );
 
-/// A task's database. Closed when the last iterator or snapshot of it is gone.
+/// A task's database. It closes when its last iterator or snapshot is dropped.
 pub(crate) struct Database {
     db: OpenDb,
     scope: Scope,
     read_options: ReadOptions,
     /// The options that it was opened with, if they keep statistics.
     statistics: Option<rocksdb::Options>,
-    /// Snapshots that live.
+    /// The number of live snapshots.
     snapshots: AtomicUsize,
     /// Released after the database: fields are dropped in this order.
     lease: Arc<TaskLease>,
@@ -108,7 +108,7 @@ impl Database {
         Batch(WriteBatch::default())
     }
 
-    /// Adds a change of a store. A family that is not there cannot occur: families are made with the stores.
+    /// Adds a store's change to the batch. The column family always exists, because it is created with the store.
     pub(crate) fn add(&self, batch: &mut Batch, family: usize, change: Change<'_>) {
         let Ok(family) = self.family(family) else { return };
         match change {
@@ -126,7 +126,7 @@ impl Database {
         batch.0.delete_cf(self.metadata(), row.key());
     }
 
-    /// Adds the removal of every row of a store; answers its last key, for [`reclaim`](Self::reclaim).
+    /// Adds the deletion of all of a store's rows. Returns its last key, for [`reclaim`](Self::reclaim).
     pub(crate) fn clear(&self, batch: &mut Batch, family: usize) -> Result<Option<Vec<u8>>, StateError> {
         let last = self.last_key(family)?;
         if let Some(last) = &last {
@@ -136,7 +136,7 @@ impl Database {
         Ok(last)
     }
 
-    /// `None` if the store has no row.
+    /// Returns the store's last key, or `None` if it is empty.
     fn last_key(&self, family: usize) -> Result<Option<Vec<u8>>, StateError> {
         let mut iterator = self.db().raw_iterator_cf(self.family(family)?);
         iterator.seek_to_last();
@@ -144,7 +144,7 @@ impl Database {
         Ok(iterator.key().map(<[u8]>::to_vec))
     }
 
-    /// Writes a batch: all or nothing, into the log of the operating system, without fsync.
+    /// Writes a batch atomically. The write-ahead log is passed to the OS but not fsynced.
     pub(crate) fn write(&self, batch: Batch) -> Result<(), StateError> {
         let options = options::write_options();
         self.db()
@@ -152,15 +152,15 @@ impl Database {
             .map_err(|error| self.scope.error("write", error))
     }
 
-    /// Gives the disk space of a cleared store back at once, if nobody can be reading it. Best effort.
+    /// Frees a cleared store's disk space immediately, if it has no readers. Best effort.
     ///
-    /// Only up to the `last` key that was cleared. Behind it a file may hold the deletion of a row in another one, and RocksDB
-    /// leaves files alone that it is merging: the row would be back.
+    /// Covers only keys up to `last`, the last key that was cleared. Beyond it, one file may hold the tombstone of a
+    /// row in another. RocksDB does not drop files that it is compacting, so that row could reappear.
     pub(crate) fn reclaim(self: &Arc<Self>, family: usize, last: &[u8]) {
         if self.snapshots.load(Ordering::Acquire) > 0 {
             return;
         }
-        // Dropping whole files is durable at once; the batch that emptied the store must be so before.
+        // Dropping files is durable immediately, so the batch that cleared the store must be made durable first.
         let reclaimed = self
             .db()
             .flush_wal(true)
@@ -176,7 +176,7 @@ impl Database {
         }
     }
 
-    /// Makes everything written so far durable against a power failure.
+    /// Makes all earlier writes durable against a power failure.
     pub(crate) fn sync(&self) -> Result<(), StateError> {
         self.db()
             .flush_wal(true)
@@ -202,7 +202,7 @@ impl Database {
         DatabaseSnapshot(SnapshotCell::new(Arc::clone(self), |database| database.db().snapshot()))
     }
 
-    /// A property by its metric's name in Kafka Streams.
+    /// Returns a property by its Kafka Streams metric name.
     pub(crate) fn property(&self, family: usize, name: &str) -> Option<u64> {
         if !crate::spec::PROPERTY_NAMES.contains(&name) {
             return None;
@@ -308,7 +308,7 @@ impl CommittedStore for RocksFamily {
     }
 }
 
-/// Without an overlay: every write is a batch of its own.
+/// Writes without an overlay, so every write is a separate batch.
 impl KeyValueStore for RocksFamily {
     fn get(&self, key: &[u8], read: &mut dyn FnMut(Option<&[u8]>)) -> Result<(), StateError> {
         CommittedStore::get(self, key, read)
@@ -339,7 +339,7 @@ impl KeyValueStore for RocksFamily {
     }
 }
 
-/// A database that was opened, and where the one before it was put if that could not be opened.
+/// An opened database, and where its predecessor was set aside if that could not be opened.
 #[derive(Debug)]
 pub(crate) struct Opened {
     pub(crate) database: Arc<Database>,

@@ -30,7 +30,7 @@ use crate::metadata::StoreMetadata;
 pub struct StoredTask {
     name: String,
     path: PathBuf,
-    /// Before the folder of its log, which is removed when this is dropped.
+    /// Declared before the log directory, so that it closes before that is removed.
     db: DB,
     stores: Vec<StoredStore>,
     input_offsets: BTreeMap<(String, i32), i64>,
@@ -112,7 +112,7 @@ impl StoredTask {
         };
         let log = LogFolder::new();
         let mut options = Options::default();
-        // RocksDB begins a new log file also where it only reads: not in the folder of somebody else.
+        // RocksDB starts a new info log even in read-only mode. Keep it out of the application's directory.
         options.set_db_log_dir(&log.0);
         let families = DB::list_cf(&options, path).map_err(failed("look at its stores"))?;
         let db = DB::open_cf_for_read_only(&options, path, &families, false).map_err(failed("open it for reading"))?;
@@ -164,7 +164,7 @@ impl StoredTask {
         }
         rows.status().map_err(|error| self.unreadable(error))?;
         drop(rows);
-        // One that lives in memory has no family.
+        // An in-memory store has no column family.
         stores.retain(|name, store| {
             let family = self.db.cf_handle(&family_name(name));
             let count = family.and_then(|family| {
@@ -257,7 +257,7 @@ impl<'a> StoredRow<'a> {
     }
 }
 
-/// `None` = a row that only helps to find others.
+/// Parses a stored row. Returns `None` for an index entry.
 fn row_of<'a>(kind: &str, key: &'a [u8], value: &'a [u8]) -> Option<StoredRow<'a>> {
     let row = |key: &'a [u8], from_ms, to_ms| StoredRow {
         key,
@@ -280,7 +280,7 @@ fn row_of<'a>(kind: &str, key: &'a [u8], value: &'a [u8]) -> Option<StoredRow<'a
     }
 }
 
-/// Where RocksDB writes what it does; removed in the end.
+/// A temporary directory for RocksDB's info log, removed on drop.
 struct LogFolder(PathBuf);
 
 impl LogFolder {
@@ -294,7 +294,7 @@ impl LogFolder {
 
 impl Drop for LogFolder {
     fn drop(&mut self) {
-        // It may never have been made.
+        // It may never have been created.
         let _ = std::fs::remove_dir_all(&self.0);
     }
 }

@@ -12,7 +12,7 @@ use super::{Database, Families, OpenDb, Opened};
 use crate::directory::TaskLease;
 use crate::error::StateError;
 
-/// Opens the database of a task with a family for each store, making what is missing.
+/// Opens a task's database with one column family per store, creating any that are missing.
 pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&str]) -> Result<Opened, StateError> {
     let path = lease.directory().folder().join(task);
     let scope = Scope {
@@ -60,7 +60,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&str]) -> Result<Ar
         }
         Folder::Empty => vec![DEFAULT_COLUMN_FAMILY_NAME.to_owned()],
     };
-    // Families of stores that the topology has no more stay as they are.
+    // The column families of stores that the topology no longer has are left unchanged.
     for family in stores.iter().map(|store| family_name(store)) {
         if !families.contains(&family) {
             families.push(family);
@@ -92,7 +92,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&str]) -> Result<Ar
     }))
 }
 
-/// The default family is the metadata's, whatever a store is called.
+/// Returns a store's column family name. It never collides with the default family, which holds the metadata.
 pub(super) fn family_name(store: &str) -> String {
     format!("store-{store}")
 }
@@ -102,7 +102,8 @@ enum Folder {
     Empty,
 }
 
-/// RocksDB itself would make a new database of a folder that lost its `CURRENT`, and delete what is left in it.
+/// Classifies the directory. If `CURRENT` is lost, RocksDB itself would create a new database and delete the remaining
+/// files.
 fn state_of(path: &Path) -> Result<Folder, OpenError> {
     let entries = match std::fs::read_dir(path) {
         Ok(entries) => entries,

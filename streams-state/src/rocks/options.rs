@@ -1,6 +1,6 @@
-//! How RocksDB is tuned: point lookups and overwrites of small values, bounded memory, fast opening.
+//! RocksDB tuning for point lookups, overwrites of small values, bounded memory and fast opening.
 //!
-//! The choices that were measured are in the example `write_path`; the results are in `docs/performance.md`.
+//! The example `write_path` measures the alternatives, and `docs/performance.md` has the results.
 
 use rocksdb::{
     BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, Options, WriteBufferManager,
@@ -13,17 +13,17 @@ use crate::budget::MemoryBudget;
 /// size is divided among the tasks of a process, but each task gets at least `SMALLEST_LOG`.
 const LOG_BYTES: u64 = 32 << 20;
 const SMALLEST_LOG: u64 = 4 << 20;
-/// Memtables of one family, within the bound that all share.
+/// The maximum memtable size of one column family, within the shared limit.
 const LARGEST_MEMTABLE: u64 = 32 << 20;
 const SMALLEST_MEMTABLE: u64 = 1 << 20;
-/// RocksDB's own choice is up to a megabyte.
+/// RocksDB's default is up to a megabyte.
 const ARENA_BLOCK_BYTES: usize = 64 << 10;
-/// The buffer of a database's log stays as large as it has ever been, by default a megabyte.
+/// The write-ahead log's buffer never shrinks, and by default grows to a megabyte.
 const FILE_BUFFER_BYTES: u64 = 128 << 10;
-/// The list of a database's files gets a line for every flush, and opening reads it all. It is begun anew at this size.
+/// The size at which the manifest is rolled over. Every flush appends to it, and opening reads all of it.
 const MANIFEST_BYTES: usize = 4 << 20;
 
-/// Block cache and memtables of all tasks, under one bound.
+/// The block cache and memtables of all tasks, under one limit.
 pub(crate) struct SharedMemory {
     cache: Cache,
     memtables: WriteBufferManager,
@@ -66,7 +66,7 @@ impl SharedMemory {
         ]
     }
 
-    /// Options of a database in a process that has `tasks` open, this one included.
+    /// Returns the database options for a process with `tasks` open tasks, including this one.
     pub(super) fn database_options(&self, tasks: usize) -> Options {
         let mut options = Options::default();
         options.create_if_missing(true);
@@ -86,12 +86,12 @@ impl SharedMemory {
         options
     }
 
-    /// How much of a memtable its filter takes. It is there from the start, also of a family without rows, and all of them
-    /// together must not be what the memory is used for.
+    /// Returns the fraction of a memtable used for its Bloom filter. The filter is allocated up front, even for an
+    /// empty column family, so all filters together must not dominate memory use.
     fn filter_ratio(&self, tasks: usize) -> f64 {
-        /// Families of a task: its stores and the metadata.
+        /// The assumed number of column families per task: its stores and the metadata.
         const FAMILIES: u64 = 4;
-        /// Tasks that may still be opened.
+        /// An allowance for tasks that may be opened later.
         const TASKS: u64 = 16;
         let families = FAMILIES * TASKS.max(tasks as u64);
         let bytes = self.storage_bytes / 8 / families;
@@ -100,14 +100,14 @@ impl SharedMemory {
         ratio.min(0.05)
     }
 
-    /// Options of a family in a process that has `tasks` open, its own included.
+    /// Returns the column family options for a process with `tasks` open tasks, including this one.
     pub(crate) fn family_options(&self, tasks: usize) -> Options {
         let mut table = BlockBasedOptions::default();
         table.set_block_cache(&self.cache);
         table.set_bloom_filter(10.0, false);
         table.set_whole_key_filtering(true);
         table.set_optimize_filters_for_memory(true);
-        // Index and filters count in the one memory number; the newest level's stay.
+        // Charge index and filter blocks to the shared memory limit. Those of level 0 are pinned.
         table.set_cache_index_and_filter_blocks(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);
         table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
@@ -119,16 +119,16 @@ impl SharedMemory {
         options.set_max_write_buffer_number(3);
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_level_compaction_dynamic_level_bytes(true);
-        // A lookup of a key that is not in the memtable costs no search in it.
+        // Lets a lookup skip the memtable search for a key that is not in it.
         options.set_memtable_prefix_bloom_ratio(self.filter_ratio(tasks));
-        // What a family with a few rows takes at least: there may be hundreds of them.
+        // This is the minimum memory of a column family with a few rows, and there may be hundreds of those.
         options.set_arena_block_size(ARENA_BLOCK_BYTES);
         options.set_memtable_whole_key_filtering(true);
         options
     }
 }
 
-/// In the log, without fsync.
+/// Returns options that write to the write-ahead log without fsync.
 pub(super) fn write_options() -> WriteOptions {
     let mut options = WriteOptions::default();
     options.set_sync(false);
@@ -143,7 +143,7 @@ mod tests {
 
     use crate::{EpochMetadata, MemoryBudget, StateDirectory, StateDirectoryConfig, StoreSpec, TaskState};
 
-    /// RocksDB removes old logs meanwhile.
+    /// Returns the size of the largest write-ahead log. RocksDB may remove old logs concurrently.
     fn longest_log(folder: &Path) -> u64 {
         let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
         let lengths = paths.map(|path| match path.metadata() {
@@ -160,7 +160,7 @@ mod tests {
         for (tasks, share) in [(4, 8_u64 << 20), (16, 4 << 20)] {
             let root = tempfile::tempdir().unwrap();
             let config = StateDirectoryConfig {
-                // So much that no full memtable ends the log.
+                // Large enough that no full memtable rolls the log over.
                 memory: MemoryBudget::of(1 << 30),
                 ..StateDirectoryConfig::new(root.path(), "app")
             };

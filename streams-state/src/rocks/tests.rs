@@ -65,7 +65,7 @@ fn commit(state: &mut TaskState, key: &[u8], value: Option<&[u8]>, at: i64) {
         .unwrap();
 }
 
-/// A family of its own in one shared database, so that a random run costs no opening.
+/// Gives each run a separate column family in one shared database, to avoid opening a database per run.
 pub(super) struct Families {
     _root: tempfile::TempDir,
     opened: Opened,
@@ -192,7 +192,7 @@ fn a_store_that_another_version_did_not_have_begins_from_zero_when_it_comes_back
     assert_eq!(state.store_metadata(id), None);
     assert_eq!(state.get_vec(id, b"old").unwrap(), None);
     drop(state);
-    // Also when it is of another kind now.
+    // This also holds if its kind has changed.
     drop(home.try_open(vec![StoreSpec::key_value("totals")]).unwrap());
     let kind = StoreKind::Window {
         retention_ms: 60_000,
@@ -400,7 +400,7 @@ fn errors_are_named_for_what_they_mean() {
         task: "0_0".to_owned(),
         path: PathBuf::from("/state/app/rust-v1/0_0"),
     };
-    // RocksDB's own errors cannot be made by hand: a database below a file gives a real one.
+    // RocksDB errors cannot be constructed directly. Opening a database under a regular file produces a real one.
     let file = tempfile::NamedTempFile::new().unwrap();
     let error = rocksdb::DB::open_default(file.path().join("db")).unwrap_err();
     let told = scope.error("write", error).to_string();

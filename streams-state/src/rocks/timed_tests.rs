@@ -1,4 +1,4 @@
-//! Versions, and rows that die, on disk.
+//! Tests of versioned and expiring stores on disk.
 #![allow(clippy::unwrap_used, missing_docs)]
 
 use std::sync::Arc;

@@ -8,7 +8,7 @@ use crate::snapshot::Place;
 use crate::spec::StoreId;
 
 impl TaskState {
-    /// Writes what `gather` puts into a store, and the position behind it, in one batch; nothing of it if that fails.
+    /// Writes the rows that `gather` produces, and the position after them, in one batch. Writes nothing on failure.
     pub(super) fn restore_gathered(
         &mut self,
         id: StoreId,

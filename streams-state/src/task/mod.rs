@@ -50,21 +50,21 @@ pub struct TaskState {
     /// Tests only: in-memory rows that outlive this value.
     disk: Option<DiskTask>,
     metadata: TaskMetadata,
-    /// An epoch was frozen, with rows or without.
+    /// Whether an epoch is frozen, even an empty one.
     frozen: bool,
-    /// From when the histories of versioned stores count at the latest.
+    /// The latest time from which the histories of versioned stores count.
     history_from_ms: i64,
     set_aside: Option<PathBuf>,
-    /// The files were brought from elsewhere, and were not compared with the changelogs yet.
+    /// Whether the files were imported and have not been validated against the changelogs yet.
     brought: bool,
-    /// Where restores from zero write their files.
+    /// The pool that writes the SST files of full restores.
     sst_writers: Arc<SstWriterPool>,
-    /// Rows of a restore from zero are written as a file when they hold so much memory; `None` = as the process has it.
+    /// The memory size at which a full restore writes its rows as a file. `None` uses the pool's size.
     bulk_bytes: Option<usize>,
     alive: Arc<()>,
-    /// Snapshots that readers keep, taken back with the task.
+    /// Snapshots held by readers, revoked when the task closes.
     held: HeldOwner,
-    /// Keeps the task from being opened twice in this process; the database holds one of its own.
+    /// Keeps the task from being opened twice in this process. The database holds a separate reference.
     lease: Option<Arc<crate::directory::TaskLease>>,
 }
 
@@ -73,21 +73,21 @@ struct Store {
     overlay: Overlay<Family>,
     /// Buckets below this one were dropped already (window stores).
     expired_below: u64,
-    /// No row lies in a bucket below this one, so that looking for dead buckets does not pass what was deleted before.
+    /// All buckets below this one are empty, so the search for expired buckets can skip earlier deletions.
     rows_from: u64,
-    /// Restores leave rows out whose bucket lies below this one.
+    /// Restores skip rows in buckets below this one.
     restored_from: u64,
-    /// Being restored from zero.
+    /// Whether a full restore is in progress.
     from_zero: bool,
     /// Rows of that restore that are in no file yet.
     bulk: BulkRows,
-    /// Its share of what restores may hold.
+    /// The store's share of the memory for restores.
     gathering: Option<Gathering>,
-    /// The last file that is on its way to disk.
+    /// The latest file that is being written.
     writing: Option<sst_file::Writing>,
-    /// How many files there were.
+    /// The number of files written.
     files: u64,
-    /// On a disk in memory: how far the rows go that are in files.
+    /// On an in-memory disk, the position of the rows that are in files.
     in_files: Option<StoreMetadata>,
 }
 
@@ -426,7 +426,7 @@ fn unknown(shape: &Shape, id: StoreId) -> StateError {
     }
 }
 
-/// The task's name is a folder's name, store names are unique.
+/// Checks that the task's name is a valid directory name and that store names are unique.
 fn check_specs(task: &str, specs: &[StoreSpec]) -> Result<(), StateError> {
     let safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
     if task.is_empty() || !task.chars().all(safe) {

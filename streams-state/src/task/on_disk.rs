@@ -34,7 +34,7 @@ impl TaskState {
                 continue;
             }
             let position = match saved.from_zero.get(&spec.name) {
-                // Rows are in files: the restore goes on behind them, as on a real disk.
+                // Some rows are in files, so the restore resumes after them, as on a real disk.
                 Some(Some(progress)) => {
                     if let Some(store) = state.stores.get_mut(StoreId(id).index()) {
                         store.from_zero = true;

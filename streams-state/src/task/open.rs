@@ -106,7 +106,7 @@ impl TaskState {
     }
 }
 
-/// What the metadata family says.
+/// The contents of the metadata column family.
 #[cfg(feature = "rocksdb")]
 #[derive(Debug, Default)]
 struct Known {
@@ -150,13 +150,14 @@ impl Known {
         Ok(known)
     }
 
-    /// Stores whose restore from zero goes on where it was.
+    /// Returns the stores whose full restore can resume.
     fn resumable(&self) -> impl Iterator<Item = &str> {
         let begun = self.from_zero.iter();
         begun.filter_map(|(store, progress)| progress.is_some().then_some(store.as_str()))
     }
 
-    /// Brings specs and disk together: layouts are kept or noted, stores left in a restore from zero are emptied.
+    /// Reconciles the specs with the disk: adopts or records layouts, and clears stores with an interrupted full
+    /// restore.
     fn settle(
         mut self,
         task: &str,
@@ -189,8 +190,8 @@ impl Known {
             }
             metadata.set_store(StoreId(id), position.map(|position| self.with_task_time(position)));
         }
-        // Stores of another version: from now on nobody applies their changelogs, so their rows are as old as the last apply, and
-        // what was deleted since may be gone from the log. If they come back they begin from zero.
+        // These stores belong to another version of the topology. Their changelogs are no longer applied, so their rows
+        // go stale and later tombstones may be removed from the log. If they return, they need a full restore.
         let is_ours = |name: &str| {
             let mut on_disk = places.iter().filter(|(_, place)| matches!(place, Place::Durable(_)));
             on_disk.any(|(spec, _)| spec.name == name)
@@ -208,7 +209,7 @@ impl Known {
         Ok(metadata)
     }
 
-    /// The last apply of the task counts for each of its stores.
+    /// Applies the time of the task's last apply to a store's position, because it counts for all stores.
     fn with_task_time(&self, position: StoreMetadata) -> StoreMetadata {
         StoreMetadata {
             applied_at_ms: position.applied_at_ms.max(self.applied_at_ms),

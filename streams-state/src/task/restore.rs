@@ -64,7 +64,7 @@ impl TaskState {
         self.check_idle(id)?;
         self.check_disk()?;
         let (spec, place) = self.shape.store(id)?;
-        // Behind rows that the store has already, everything counts: left out, a deletion would leave its row there for ever.
+        // If the store already has rows, apply every record. A skipped deletion would leave its row there indefinitely.
         let store = self.store(id)?;
         let restored_from = if store.from_zero { store.restored_from } else { 0 };
         let (layout, place) = (Layout::of(spec.kind, restored_from), *place);
@@ -94,7 +94,7 @@ impl TaskState {
         Ok(())
     }
 
-    /// Gathers the rows, and hands them over to be written as a file when they hold enough memory.
+    /// Buffers the rows, and submits them to be written as a file once they use enough memory.
     fn restore_in_bulk<'r>(
         &mut self,
         id: StoreId,
@@ -141,7 +141,7 @@ impl TaskState {
         Ok(())
     }
 
-    /// How much memory the rows of one file hold.
+    /// Returns the memory size of one file's rows.
     fn file_bytes(&mut self, id: StoreId) -> Result<usize, StateError> {
         if let Some(bytes) = self.bulk_bytes {
             return Ok(bytes);
@@ -154,8 +154,9 @@ impl TaskState {
             .file_bytes(store.files == 0))
     }
 
-    /// The rows gathered go to disk, and behind them how far they go; that may go on when this returns. What could not be
-    /// written stays gathered: the position in memory is behind it, and whoever goes on with this state does not read it again.
+    /// Writes the buffered rows and then their position, possibly in the background. Rows that cannot be written stay
+    /// buffered, because the in-memory position is already past them and a restore that continues with this state does
+    /// not read them again.
     fn write_bulk(&mut self, id: StoreId, place: Place) -> Result<(), StateError> {
         let few_bytes = FEW.min(self.file_bytes(id)?);
         let Some(progress) = self.store_metadata(id).copied() else {
@@ -203,7 +204,7 @@ impl TaskState {
         Ok(())
     }
 
-    /// Learns of a file that has ended badly meanwhile.
+    /// Checks whether a background write has failed.
     fn look_at_writing(&mut self, id: StoreId) -> Result<(), StateError> {
         let store = self.store_mut(id)?;
         match store.writing.take() {
@@ -225,7 +226,7 @@ impl TaskState {
     #[cold]
     fn take_back(&mut self, id: StoreId, Unwritten { rows, error }: Unwritten) -> StateError {
         if rows.is_none() {
-            // There is a gap in what was read: the restore begins again.
+            // Rows were lost, so the restore must start over.
             self.metadata.set_store(id, None);
         }
         if let Ok(store) = self.store_mut(id) {
@@ -277,7 +278,7 @@ impl TaskState {
         self.check_idle(id)?;
         self.check_disk()?;
         if let Some(writing) = self.store_mut(id)?.writing.take() {
-            // Of an earlier restore: its rows are not wanted any more, written or not.
+            // This write belongs to an earlier restore, whose rows are no longer needed.
             let _ = writing.wait();
         }
         let (spec, place) = self.shape.store(id)?;
@@ -357,7 +358,7 @@ impl TaskState {
     }
 }
 
-/// Only its key counts where a row is removed.
+/// A placeholder for deleting a metadata row, where only the key matters.
 pub(super) const NO_METADATA: StoreMetadata = StoreMetadata {
     changelog_topic_id: None,
     position: 0,
@@ -369,7 +370,7 @@ fn change_of<'a>(key: &'a [u8], value: Option<&'a [u8]>) -> Change<'a> {
     value.map_or(Change::Delete(key), |value| Change::Put(key, value))
 }
 
-/// The bytes that a store keeps of a record: its time in front of the value, where it keeps it.
+/// Returns a record's stored value, with its timestamp as a prefix if the store keeps timestamps.
 fn stored_value<'r>(record: &RestoredRow<'r>) -> Option<Cow<'r, [u8]>> {
     let value = record.value?;
     Some(match record.time_ms {
@@ -378,7 +379,7 @@ fn stored_value<'r>(record: &RestoredRow<'r>) -> Option<Cow<'r, [u8]>> {
     })
 }
 
-/// How changelog keys become local ones: those of windows and sessions get a time bucket in front.
+/// The mapping from changelog keys to local keys. Window and session keys get a time bucket prefix.
 #[derive(Clone, Copy)]
 enum Layout {
     Plain,
@@ -386,14 +387,14 @@ enum Layout {
     Session { bucket_ms: i64, from: u64 },
 }
 
-/// What a changelog key is to a store.
+/// The classification of a changelog key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Found {
-    /// A row.
+    /// A live row.
     Live,
-    /// A row that nobody needs any more.
+    /// An expired row.
     Dead,
-    /// None that this store can have.
+    /// A key that is invalid for this store.
     Wrong,
 }
 
@@ -444,7 +445,7 @@ impl Layout {
         Found::Live
     }
 
-    /// `None`: nobody needs the row any more.
+    /// Returns the local key, or `None` if the row has expired.
     fn local_key<'k>(self, store: &str, key: &'k [u8]) -> Result<Option<Cow<'k, [u8]>>, StateError> {
         if matches!(self, Self::Plain) {
             return Ok(Some(Cow::Borrowed(key)));

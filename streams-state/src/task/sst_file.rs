@@ -12,16 +12,16 @@ use crate::metadata::StoreMetadata;
 use crate::overlay::Change;
 use crate::sst_writers::Gathering;
 
-/// Below this a file costs more than it saves: the rows go through the log.
+/// Below this size a file costs more than it saves, so the rows go through the write-ahead log.
 pub(super) const FEW: usize = 1 << 20;
 
 impl Gathering {
-    /// Writes a file beside the caller, behind the one `before`; when all threads are busy the caller writes it itself.
+    /// Writes a file in the background, to be ingested after `before`. If all threads are busy, the caller writes it.
     pub(super) fn write(&self, file: File, before: Option<Writing>) -> Result<Option<Writing>, Box<Unwritten>> {
         let Some(place) = self.reserve() else {
             return file.write(before).map(|()| None);
         };
-        // Kept here too until the thread has it: it may not start.
+        // Keep a reference here too, in case the thread fails to start.
         let order = Arc::new(Mutex::new(Some((file, before))));
         let theirs = Arc::clone(&order);
         let thread = std::thread::Builder::new().name("restore-file".to_owned());
@@ -36,23 +36,23 @@ impl Gathering {
     }
 }
 
-/// Writes the file, if nobody else has taken it.
+/// Writes the file, unless another thread has taken it.
 fn carry_out(order: &Mutex<Option<(File, Option<Writing>)>>) -> Result<(), Box<Unwritten>> {
     let order = order.lock().unwrap_or_else(PoisonError::into_inner).take();
     order.map_or(Ok(()), |(file, before)| file.write(before))
 }
 
-/// A file that is being written. Dropping it waits too: the thread holds the database.
+/// A file that is being written. Dropping this waits for the write, because the thread holds the database.
 #[derive(Debug)]
 pub(super) struct Writing(Option<JoinHandle<Result<(), Box<Unwritten>>>>);
 
 impl Writing {
-    /// Whether [`wait`](Self::wait) answers at once.
+    /// Returns whether [`wait`](Self::wait) would return immediately.
     pub(super) fn is_done(&self) -> bool {
         self.0.as_ref().is_none_or(JoinHandle::is_finished)
     }
 
-    /// Waits until it is written: as long as the disk takes.
+    /// Waits until the file is written, without a timeout.
     pub(super) fn wait(mut self) -> Result<(), Box<Unwritten>> {
         self.join()
     }
@@ -70,32 +70,32 @@ impl Writing {
 
 impl Drop for Writing {
     fn drop(&mut self) {
-        // Whoever wants to know asks before.
+        // A caller that needs the result calls `wait` first.
         let _ = self.join();
     }
 }
 
-/// Rows that could not be written, in the order in which they came.
+/// Rows that could not be written, in their original order.
 #[derive(Debug)]
 pub(super) struct Unwritten {
-    /// `None`: they are lost, and the restore has to begin again.
+    /// `None` if the rows are lost and the restore must start over.
     pub(super) rows: Option<BulkRows>,
-    /// `None`: the thread that wrote has panicked.
+    /// `None` if the writer thread panicked.
     pub(super) error: Option<StateError>,
 }
 
-/// Rows on their way into a store, and how far they go.
+/// Rows to be written to a store, and their changelog position.
 #[derive(Debug)]
 pub(super) struct File {
     pub(super) database: Arc<Database>,
     pub(super) family: usize,
     pub(super) store: String,
-    /// Counts the files of a restore from 1.
+    /// The file's number within the restore, starting at 1.
     pub(super) number: u64,
     pub(super) rows: BulkRows,
-    /// Fewer bytes go through the log.
+    /// Below this size, the rows go through the write-ahead log.
     pub(super) few_bytes: usize,
-    /// Behind the rows, so that a kill in between only reads some of them again.
+    /// Written after the rows, so that a crash in between only causes some to be read again.
     pub(super) progress: StoreMetadata,
 }
 
@@ -107,13 +107,13 @@ impl File {
         } else {
             self.database.make_file(self.family, self.number, &self.rows).map(Some)
         };
-        // Only behind the file before: what is taken over later hides what was earlier.
+        // Wait for the previous file, because a file that is ingested later overrides earlier ones.
         let before = before.map_or(Ok(()), Writing::wait);
         let written = match (before, made) {
             (Ok(()), made) => made.and_then(|file| self.take_over(file.as_deref())),
             (Err(mut unwritten), made) => {
                 if let Ok(Some(file)) = made {
-                    // Its rows are given back.
+                    // The rows are returned to the caller.
                     let _ = std::fs::remove_file(file);
                 }
                 if let Some(mut earlier) = unwritten.rows.take() {

@@ -12,7 +12,7 @@ use crate::store::KeyValueStore;
 #[derive(Debug)]
 pub struct StoreView<'a> {
     pub(super) overlay: &'a mut Overlay<Family>,
-    /// Only of window stores ever above 0.
+    /// Always 0 except for window stores.
     pub(super) rows_from: &'a mut u64,
 }
 

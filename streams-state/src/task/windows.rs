@@ -117,7 +117,7 @@ impl TaskState {
     /// # Errors
     /// Unknown store, neither a window nor a session store, or the storage could not be read.
     pub fn expire_windows(&mut self, id: StoreId, live_from_ms: i64) -> Result<u64, StateError> {
-        // Buckets lie before all else in the keys of window and of session stores alike.
+        // The bucket is the key prefix in both window and session stores.
         let layout = WindowLayout {
             segment_interval_ms: self.shape.bucket_ms(id)?,
             retain_duplicates: false,

@@ -12,7 +12,7 @@
 
 use crate::codec::window_key::bucket_of;
 
-/// Key of the row with the highest time that was put.
+/// The key of the row that holds the highest time written.
 pub(super) const OBSERVED: [u8; 8] = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xfe];
 const LATEST: [u8; 8] = [0xff; 8];
 const TOMBSTONE: u8 = 0;
@@ -32,7 +32,7 @@ impl VersionLayout {
         bucket_of(time_ms, self.segment_interval_ms)
     }
 
-    /// The first bucket that is kept when versions that end at `live_from_ms` or later are live.
+    /// Returns the first bucket to keep if versions that end at or after `live_from_ms` are live.
     pub(crate) fn first_live_bucket(&self, live_from_ms: i64) -> u64 {
         self.bucket_of(live_from_ms)
     }
@@ -45,12 +45,12 @@ impl VersionLayout {
         local_key(self.bucket_of(from_ms), TOMBSTONE, key, from_ms)
     }
 
-    /// The first key at which a version of a bucket that ends at `to_ms` or later can lie.
+    /// Returns the smallest possible key, within a bucket, of a version that ends at or after `to_ms`.
     pub(super) fn first_in_bucket(&self, key: &[u8], bucket: u64, to_ms: i64) -> Vec<u8> {
         local_key(bucket, HISTORY, key, to_ms.max(self.start_of(bucket)))
     }
 
-    /// The first key behind those of a bucket's versions of `key`.
+    /// Returns the first key after a bucket's versions of `key`.
     pub(super) fn end_of_bucket(&self, key: &[u8], bucket: u64) -> Vec<u8> {
         match self.start_of(bucket).checked_add(self.segment_interval_ms) {
             Some(end_ms) => local_key(bucket, HISTORY, key, end_ms),
@@ -82,7 +82,7 @@ pub(super) fn latest_key(key: &[u8]) -> Vec<u8> {
     [&LATEST, key].concat()
 }
 
-/// A local key of the dying part, taken apart.
+/// A parsed local key from the expiring part of the store.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum VersionKey<'a> {
     History { bucket: u64, key: &'a [u8], to_ms: i64 },
@@ -107,7 +107,7 @@ impl<'a> VersionKey<'a> {
     }
 }
 
-/// The stored form of a version: its begin, whether there is a value, the value.
+/// Encodes a version as its start, a flag for whether it has a value, and the value.
 pub(crate) fn encode_row(from_ms: i64, value: Option<&[u8]>) -> Vec<u8> {
     let mut row = Vec::with_capacity(9 + value.map_or(0, <[u8]>::len));
     row.extend_from_slice(&from_ms.to_be_bytes());
@@ -116,14 +116,14 @@ pub(crate) fn encode_row(from_ms: i64, value: Option<&[u8]>) -> Vec<u8> {
     row
 }
 
-/// Begin and value of a stored version.
+/// Decodes the start and value of a stored version.
 pub(crate) fn decode_row(row: &[u8]) -> Option<(i64, Option<&[u8]>)> {
     let (from, rest) = row.split_first_chunk::<8>()?;
     let (has_value, value) = rest.split_first()?;
     Some((i64::from_be_bytes(*from), (*has_value != 0).then_some(value)))
 }
 
-/// A version as it lies on disk; `None` = a row that is none.
+/// Parses a stored version. Returns `None` for a row that is not a version.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn stored_version<'a>(key: &'a [u8], row: &'a [u8]) -> Option<crate::StoredRow<'a>> {
     let (key, to_ms) = match key.strip_prefix(&LATEST) {

@@ -1,4 +1,4 @@
-//! Rules of versioned stores, on memory.
+//! Tests of versioned stores in memory.
 #![allow(clippy::unwrap_used, missing_docs)]
 
 use super::*;

@@ -8,13 +8,13 @@ use crate::codec::window_key::{MAX_SEQUENCE, WindowKey, bucket_of};
 use crate::error::StateError;
 use crate::range::{Direction, KeyRange, RangeIter};
 
-/// Which rows a fetch wants: keys between two bounds, starts between two times.
+/// The rows that a fetch selects: a key range and a range of start times.
 #[derive(Debug)]
 pub(crate) struct WindowSlice {
     keys: (Bound<Vec<u8>>, Bound<Vec<u8>>),
     from_ms: i64,
     to_ms: i64,
-    /// What the rows' keys begin at and end with inside a bucket.
+    /// The lower and upper bounds of the rows' keys within a bucket.
     first: Vec<u8>,
     last: Option<Vec<u8>>,
 }
@@ -95,7 +95,7 @@ impl WindowSlice {
         above && below && (self.from_ms..=self.to_ms).contains(&row.start_ms)
     }
 
-    /// Where to go on when `inside` (the part of a local key behind its bucket) is outside the wanted keys.
+    /// Returns where to continue if `inside` (a local key without its bucket prefix) is outside the selected keys.
     fn detour(&self, bucket: u64, inside: &[u8], direction: Direction) -> Detour {
         let too_low = inside < self.first.as_slice();
         let too_high = self.last.as_ref().is_some_and(|last| inside > last.as_slice());
@@ -127,8 +127,8 @@ fn bucketed(bucket: u64, inside: &[u8]) -> Vec<u8> {
     bytes
 }
 
-/// The greatest bytes that a row of a key up to `key` and a start up to `to_ms` can have inside its bucket. A row of a
-/// shorter key (a prefix of `key`) may be greater than all rows of `key` itself, because a time follows its key.
+/// Returns the greatest bytes, within a bucket, of a row with a key up to `key` and a start up to `to_ms`. A row of a
+/// shorter key (a prefix of `key`) may sort after all rows of `key` itself, because a time follows its key.
 fn last_row(key: &[u8], to_ms: i64) -> Vec<u8> {
     (0..=key.len())
         .filter_map(|len| key.get(..len))
@@ -186,7 +186,7 @@ impl WindowIter {
         Ok(row.and_then(|(key, value)| Some((WindowKey::from_local_key(key)?.1, value))))
     }
 
-    /// Stops before the next row that is wanted; false if there is none.
+    /// Advances to just before the next selected row. Returns `false` if there is none.
     fn find(&mut self) -> Result<bool, StateError> {
         let direction = self.rows.direction();
         while !self.done {
