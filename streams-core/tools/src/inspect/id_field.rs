@@ -88,7 +88,7 @@ impl IdField {
     }
 }
 
-/// What is no text is told in hexadecimal digits.
+/// Converts bytes to a string, using hexadecimal if they are not valid UTF-8.
 fn text(bytes: &[u8]) -> String {
     match std::str::from_utf8(bytes) {
         Ok(text) => text.to_owned(),

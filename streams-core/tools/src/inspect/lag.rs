@@ -69,7 +69,7 @@ impl LagReport {
             .collect();
         let partition = |(partition, ends): &(TopicPartition, LogEnds)| {
             let committed = committed.get(&(&*partition.topic, partition.partition)).copied();
-            // What was deleted before it was read is not waited for any more.
+            // Records that were deleted before they were read do not count as lag.
             let next = committed.unwrap_or(ends.start).max(ends.start);
             PartitionLag {
                 topic: partition.topic.to_string(),

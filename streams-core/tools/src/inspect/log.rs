@@ -39,12 +39,12 @@ pub enum RecordState {
 /// ```
 #[derive(Clone, Debug, Default)]
 pub struct Ledger {
-    /// Where the open transaction of a producer begins.
+    /// The start offset of each producer's open transaction.
     open: BTreeMap<i64, i64>,
     spans: Vec<Span>,
-    /// Batches whose transaction has ended, with the marker still to come; by producer, as indices into `spans`.
+    /// Batches of ended transactions whose marker has not been read yet, by producer, as indices into `spans`.
     awaited: BTreeMap<i64, Vec<usize>>,
-    /// The same for transactions that were open a moment ago: they may have ended since.
+    /// The same for transactions that were reported as open, and may have ended since.
     unfinished: BTreeMap<i64, Vec<usize>>,
 }
 

@@ -20,7 +20,7 @@ pub enum Resource {
 }
 
 impl Resource {
-    /// Its option of `kafka-acls.sh`.
+    /// Returns the resource's option for `kafka-acls.sh`.
     pub(crate) fn option(self) -> &'static str {
         match self {
             Resource::Topic => "topic",

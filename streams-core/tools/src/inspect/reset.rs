@@ -77,7 +77,7 @@ impl OwnTopics {
                 .filter(|topic| !looks_own(topic));
             sorted.inputs.extend(inputs.cloned());
         }
-        // An input may serve as a changelog: it is not the application's own.
+        // An input that serves as a changelog is not an internal topic.
         sorted.own = changelogs
             .difference(&sorted.inputs)
             .filter(|topic| looks_own(topic))

@@ -18,7 +18,8 @@ pub struct GroupReport {
     pub application_id: String,
     /// The group's protocol: `streams`, `consumer` or `classic`.
     pub protocol: &'static str,
-    /// Stable, Reconciling, Assigning, NotReady, Empty or Dead; of a classic group PreparingRebalance, CompletingRebalance too.
+    /// The state: `Stable`, `Reconciling`, `Assigning`, `NotReady`, `Empty` or `Dead`. A classic group can also be
+    /// `PreparingRebalance` or `CompletingRebalance`.
     pub state: String,
     /// The epoch of the group; `None` in a classic one.
     pub epoch: Option<i32>,
@@ -165,7 +166,7 @@ fn names(topics: &[TopicPartitions]) -> Vec<String> {
     topics.iter().flat_map(of).collect()
 }
 
-/// A sub-topology has as many tasks as the largest of its topics has partitions.
+/// Returns the tasks. A sub-topology has one for each partition of its largest topic.
 fn tasks_of(topology: &DescribedTopology, partitions: &BTreeMap<String, i32>) -> BTreeSet<TaskId> {
     let subtopologies = topology.subtopologies.iter().flatten();
     let tasks = subtopologies.flat_map(|subtopology| {

@@ -162,13 +162,13 @@ impl Reset {
         Ok(plan)
     }
 
-    /// The changelogs first: local state that is left over by a crash does not fit new ones, and an instance that starts too early
-    /// stops and says so.
+    /// Applies the plan, changelogs first. Local state left by a crash then does not match the new changelogs, so an
+    /// instance that starts too early stops with an error.
     fn carry_out(&self, clients: &Clients, plan: &ResetPlan) -> Result<(), ResetError> {
         for topic in &plan.deleted_topics {
             clients.delete_everywhere(topic)?;
         }
-        // A streams group keeps its topology, and what was committed for its own topics.
+        // A streams group keeps its topology and the offsets of its internal topics.
         let live = || UpgradeError::Live {
             group: plan.application_id.clone(),
             members: vec!["one that joined just now".to_owned()],
@@ -191,14 +191,14 @@ impl Reset {
             return Err(live().into());
         }
         if let Some(state) = self.state()? {
-            // None is open: this process holds the directory.
+            // No task is open, because this process holds the directory lock.
             state.clean_up(i64::MAX, 0)?;
             state.store_input_history(&InputHistory::default())?;
         }
         Ok(())
     }
 
-    /// The application's directory on this machine, if it has one; taken, so that no instance uses it.
+    /// Locks and returns the application's state directory on this host, if it has one, so that no instance can use it.
     fn state(&self) -> Result<Option<Arc<StateDirectory>>, ResetError> {
         let config = StateDirectoryConfig::new(&self.config.state_dir, &self.config.application_id);
         match StateDirectory::exists(&config) {

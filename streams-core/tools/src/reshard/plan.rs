@@ -104,7 +104,7 @@ impl Planner<'_> {
         }
     }
 
-    /// An input that has another name without anybody saying so would lose its last records, and its clocks.
+    /// Detects inputs that were replaced without a declaration, which would lose their last records and their clocks.
     fn replaced_inputs(&mut self) {
         let Facts {
             offsets,
@@ -177,7 +177,7 @@ impl Planner<'_> {
         self.plan.inputs.extend(inputs);
     }
 
-    /// Whether an input is known to have the partitions that it had: one that was added has no offset.
+    /// Returns whether an input's partition count is known to be unchanged. An added partition has no offset.
     fn stays(&self, input: &Input) -> bool {
         let last = self.facts.partitions.get(&input.topic).map_or(0, |count| count - 1);
         match self.counts_of(&input.topic) {
@@ -190,7 +190,7 @@ impl Planner<'_> {
         self.plan.topics.get(internal).map(|(_, counts)| *counts)
     }
 
-    /// `tasks` are those of a sub-topology with changelogs.
+    /// Plans one input. `tasks` has the task counts of a sub-topology with changelogs.
     fn input(&self, topic: &str, source: usize, tasks: Option<Counts>) -> Input {
         let (instead_of, partitions) = match self.plan.topics.get(topic) {
             Some((old, counts)) => (Some(old), Some(&counts.new)),
@@ -232,7 +232,7 @@ impl Planner<'_> {
             }
             _ => None,
         };
-        // How far final results are emitted stands under the store's name, as in Java.
+        // The progress of final results is stored under the store's name, as in Java.
         let emitted = |clocks: &CommitMetadata| clocks.entries.get(name).copied().unwrap_or(-1);
         self.plan.moves.push(Move {
             store: store.clone(),
@@ -259,7 +259,8 @@ impl Facts {
         latest((0..*self.partitions.get(topic)?).map(|partition| self.clocks(topic, partition))).partition_time_ms
     }
 
-    /// The old task has a copy of its clocks on its disk; the new one would have none.
+    /// Returns a blocker for an offset without clocks. The old task has a copy of them on disk, but the new one would
+    /// not.
     fn without_clocks(&self, input: &Input) -> Option<ReshardBlocker> {
         let mut offsets = self
             .offsets
@@ -284,7 +285,7 @@ impl Facts {
     }
 }
 
-/// Any earlier clock would open windows again whose final results are out.
+/// Returns the latest of each clock. An earlier one would reopen windows whose final results were emitted.
 fn latest(all: impl Iterator<Item = CommitMetadata>) -> CommitMetadata {
     all.fold(CommitMetadata::default(), |mut latest, one| {
         latest.merge_entries(&one);

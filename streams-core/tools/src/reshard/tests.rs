@@ -19,7 +19,7 @@ fn with_store(spec: StoreSpec) -> Topology {
     topology
 }
 
-/// Two tasks, which have emitted up to 100 and 200, and an input that has so many partitions now.
+/// Returns facts for two tasks that have emitted up to 100 and 200, and an input that now has `partitions` partitions.
 fn facts(partitions: i32) -> Facts {
     let offset = |partition, time_ms| GroupOffset {
         topic: "in".into(),
@@ -55,7 +55,7 @@ fn key_of(task: i32) -> Vec<u8> {
         .unwrap()
 }
 
-/// To how many partitions a record goes, and in which order.
+/// Returns the number of partitions that a record goes to, and the order.
 fn take(rows: &mut Rows<'_>, task: i32, key: &[u8], time_ms: i64) -> Result<(usize, Option<i64>), ReshardBlocker> {
     let mut batch = PartitionBatch::new(PartitionId(0), 0);
     assert!(batch.push(0, time_ms, -1, Some(key), Some(b"v"), []));

@@ -105,11 +105,11 @@ pub struct Plan {
     pub obstacles: Vec<UpgradeBlocker>,
 }
 
-/// How the topics that an application makes for itself end; those of foreign-key joins end with `-topic`.
+/// The suffixes of an application's internal topics. Those of foreign-key joins end with `-topic`.
 const CHANGELOG: &str = "-changelog";
 const REPARTITIONS: [&str; 2] = ["-repartition", "-topic"];
 
-/// The repartition topics of an application among others, by their names.
+/// Selects an application's repartition topics by name.
 pub(crate) fn repartitions_of<'t>(application_id: &str, topics: impl Iterator<Item = &'t String>) -> Vec<&'t str> {
     let own = own_topics(application_id, topics);
     own.filter(|topic| REPARTITIONS.iter().any(|end| topic.ends_with(end)))
@@ -132,7 +132,7 @@ impl Plan {
             for finding in new.compare(old).findings {
                 match finding.verdict {
                     LockVerdict::NeedsReset => plan.obstacles.push(UpgradeBlocker::Unusable(finding)),
-                    // What is renamed is carried over, and stands below.
+                    // Renamed stores and topics are carried over, and are handled below.
                     LockVerdict::Rename => {}
                     LockVerdict::Compatible => plan.findings.push(finding),
                 }
@@ -153,7 +153,7 @@ impl Plan {
     #[must_use]
     pub fn allows(&self, outcome: Outcome) -> bool {
         match outcome {
-            // Topics are as the new version has them; what their rows are like no group knows.
+            // The topics match the new version, but a group knows nothing about the format of their rows.
             Outcome::SameTopology => !self
                 .obstacles
                 .iter()
@@ -164,11 +164,11 @@ impl Plan {
         }
     }
 
-    /// The fates of what exists, with names of topics.
+    /// Determines the outcome of each existing topic, by topic name.
     fn fates(&mut self, versions: Versions<'_>, facts: &ClusterFacts, kind: Kind) -> Vec<TopicAction> {
         let app = versions.application_id;
         let Some(new) = versions.new else {
-            // Whatever has the name of a store of the new version is found by it.
+            // The new version uses any topic that is named after one of its stores.
             let topics = kind.of_cluster(app, facts).into_iter();
             return topics
                 .map(|topic| TopicAction {
@@ -222,7 +222,7 @@ impl Plan {
         for changelog in &self.changelogs {
             let Fate::Renamed(to) = &changelog.fate else { continue };
             let from = changelog.topic.clone();
-            // Numbers of generated names that moved by one: each would be written over the next.
+            // If the numbers in generated names have shifted by one, each copy would overwrite the next changelog.
             let of_old = self.changelogs.iter().any(|old| old.topic == *to);
             if of_old || facts.filled.contains(to) {
                 self.obstacles.push(UpgradeBlocker::Taken { from, to: to.clone() });
@@ -232,8 +232,8 @@ impl Plan {
         }
     }
 
-    /// Records on their way between tasks, in topics that the new version does not read. Those of a topic that has another name
-    /// now go there; others only the old version can process.
+    /// Handles unprocessed records in repartition topics that the new version does not read. Those of a renamed topic
+    /// are copied to it. Only the old version can process the others.
     fn unread(&mut self, versions: Versions<'_>, facts: &ClusterFacts) {
         let known = versions.new.is_some();
         for repartition in &self.repartitions {
@@ -251,7 +251,7 @@ impl Plan {
         }
     }
 
-    /// The new topic that the same steps read in place of this one, with the same partitions.
+    /// Returns the new topic that the same steps read in place of this one, with the same partition count.
     fn taker(&self, topic: &str, versions: Versions<'_>, facts: &ClusterFacts) -> Option<String> {
         let (old, new) = (versions.old?, versions.new?);
         let begin = self
@@ -264,11 +264,11 @@ impl Plan {
         fits.then(|| begin.topic.clone())
     }
 
-    /// Repartition topics that the group has not read.
+    /// Plans the repartition topics that the group has not read.
     fn begin(&mut self, app: &str, new: &TopologyLock, facts: &ClusterFacts) {
         let mut sizes = facts.partitions.clone();
         let repartitions = new.repartitions();
-        // One may feed the next: as many rounds as there can be links in such a chain.
+        // One topic may feed the next, so repeat for the longest possible chain.
         for _ in &repartitions {
             for repartition in &repartitions {
                 let fed_by = repartition
@@ -285,7 +285,7 @@ impl Plan {
         }
         for repartition in repartitions {
             let topic = format!("{app}-{}", repartition.topic);
-            // One that the old version writes too may hold records before anything of it is committed.
+            // A topic that the old version also writes may hold records before any offset is committed for it.
             let is_kept = |old: &TopicAction| old.topic == topic && old.fate == Fate::Kept;
             let is_new = !facts.committed.contains(&topic) && !self.repartitions.iter().any(is_kept);
             let Some(partitions) = sizes.get(&topic).copied().filter(|_| is_new) else {
@@ -302,7 +302,7 @@ impl Plan {
         }
     }
 
-    /// Topics that exist with another number of partitions than the new version has tasks.
+    /// Finds existing topics whose partition count differs from the new version's task count.
     fn partitions(&mut self, app: &str, new: &TopologyLock, facts: &ClusterFacts) {
         let largest = |topics: &[LockedTopic]| {
             let counts: Option<Vec<i32>> = topics
@@ -333,7 +333,7 @@ enum Kind {
 }
 
 impl Kind {
-    /// The topics of a lock, by the name of the store or of the repartition.
+    /// Returns a lockfile's topics, by store or repartition name.
     fn of_lock(self, app: &str, lock: &TopologyLock) -> BTreeMap<String, String> {
         let named = |name: String, topic: &str| (name, format!("{app}-{topic}"));
         match self {
@@ -348,7 +348,7 @@ impl Kind {
         }
     }
 
-    /// The topics of the application that exist.
+    /// Returns the application's existing topics.
     fn of_cluster(self, app: &str, facts: &ClusterFacts) -> Vec<String> {
         let topics = facts.partitions.keys();
         let found: Vec<&str> = match self {

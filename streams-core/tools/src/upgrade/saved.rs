@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::GroupOffset;
 
-/// The version of the file's format. Others are refused.
+/// The version of the file format. Other versions are rejected.
 const VERSION: u32 = 1;
 
 /// The data that must survive the deletion of a group.
@@ -19,7 +19,7 @@ const VERSION: u32 = 1;
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedGroup {
-    /// For whoever finds the file.
+    /// Instructions for an operator who finds the file.
     how_to_go_on: String,
     version: u32,
     /// The application, which is the group's id.
@@ -83,7 +83,7 @@ impl SavedGroup {
     /// Returns the file's text.
     #[must_use]
     pub fn to_text(&self) -> String {
-        // Strings and numbers in maps with text keys can always be written.
+        // Serializing strings and numbers in maps with string keys cannot fail.
         let mut text = serde_json::to_string_pretty(self).unwrap_or_default();
         text.push('\n');
         text

@@ -129,13 +129,14 @@ pub fn next_step(saved: Option<&SavedGroup>, now: &GroupNow, wanted: Option<&[St
         });
     };
     let as_saved = match &now.kind {
-        // One that is not shown may be the old one: to begin again costs nothing, to stop would leave it.
+        // A topology that is not shown may be the old one. Starting over is harmless, whereas stopping would leave it
+        // in place.
         GroupType::Streams { topology } => *topology == saved.topology || topology.is_empty(),
         GroupType::Consumer => saved.topology.is_empty(),
         GroupType::Classic => saved.classic_is_old,
         GroupType::Absent => false,
     };
-    // The old version has no use for offsets of the new one's topics.
+    // The old version does not need offsets for the new version's topics.
     let begins = if as_saved { &[][..] } else { &saved.begins };
     let stays = |offset: &&GroupOffset| {
         begins
@@ -163,7 +164,7 @@ pub fn next_step(saved: Option<&SavedGroup>, now: &GroupNow, wanted: Option<&[St
     })
 }
 
-/// The group's offsets beside the saved ones.
+/// A comparison of the group's offsets with the saved ones.
 #[derive(Default)]
 struct Comparison {
     missing: Vec<GroupOffset>,
@@ -192,7 +193,8 @@ impl Comparison {
     }
 }
 
-/// The saved offsets lack the marks of stores that the upgrade renames or drops. That is no progress of the group.
+/// Compares only the clocks. The saved offsets lack the marks of stores that the upgrade renames or drops, and that
+/// difference is not progress.
 fn has_same_clocks(one: &GroupOffset, other: &GroupOffset) -> bool {
     let clocks = |offset: &GroupOffset| CommitMetadata::decode(&offset.metadata).map(CommitMetadata::without_marks);
     one.metadata == other.metadata || matches!((clocks(one), clocks(other)), (Ok(one), Ok(other)) if one == other)

@@ -70,7 +70,7 @@ pub(super) fn permissions(facts: &Facts) -> Vec<Finding> {
     let of_topics = of_topics.map(|topic| Permission::on_topic(&topic.name, &topic.lacking));
     let found = of_topics.chain(facts.lacking.iter().cloned()).map(|permission| {
         let operations: Vec<&str> = permission.operations.iter().copied().collect();
-        // Brokers tell what is allowed on a topic without regard to the cluster's permissions.
+        // Brokers report the operations allowed on a topic without considering cluster permissions.
         let (severity, unless) = match operations.as_slice() {
             ["Create"] => (Severity::Warning, ", and needs it unless it has Create on the cluster"),
             _ => (Severity::Error, ""),

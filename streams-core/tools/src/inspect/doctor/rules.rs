@@ -57,7 +57,7 @@ fn guarantee(facts: &Facts) -> Vec<Finding> {
     if facts.is_exactly_once { Vec::new() } else { vec![found] }
 }
 
-/// Whoever has committed an offset behind the last stable one has read records that may still be aborted.
+/// Finds readers that have committed past the last stable offset, and so have read records that may still be aborted.
 fn readers(facts: &Facts) -> Vec<Finding> {
     let uncommitted = facts
         .readers
@@ -76,7 +76,7 @@ fn readers(facts: &Facts) -> Vec<Finding> {
 
 fn settings(facts: &Facts) -> Vec<Finding> {
     let found = facts.settings.iter().map(|(key, message)| {
-        // Offsets that a client commits by itself belong to no transaction.
+        // Offsets that a client auto-commits are not part of a transaction.
         let is_auto_commit = key.ends_with("enable.auto.commit");
         let (rule, severity) = match is_auto_commit {
             true => ("auto-commit", Severity::Warning),
@@ -121,11 +121,11 @@ fn shared_identity(facts: &Facts) -> Vec<Finding> {
 }
 
 fn tiny_transactions(facts: &Facts) -> Vec<Finding> {
-    /// Fewer say nothing.
+    /// The minimum sample size for a finding.
     const ENOUGH: u64 = 50;
-    /// Records of a transaction.
+    /// The threshold for too few records per transaction.
     const FEW: u64 = 5;
-    /// Transactions in a second.
+    /// The threshold for too many transactions per second.
     const MANY: i64 = 50;
     let is_tiny = |topic: &&TopicFacts| {
         let sample = &topic.sample;
@@ -173,7 +173,7 @@ fn random_ids(facts: &Facts) -> Vec<Finding> {
 }
 
 fn slow_transactions(facts: &Facts) -> Vec<Finding> {
-    /// Below it a transaction is never called slow, milliseconds.
+    /// The minimum age at which a transaction can count as slow, in milliseconds.
     const LEAST_MS: i64 = 5_000;
     let prefix = format!("{}-", facts.application_id);
     let limit_ms = facts.commit_interval_ms.saturating_mul(10).max(LEAST_MS);
@@ -233,7 +233,7 @@ fn timeouts(facts: &Facts) -> Vec<Finding> {
     found
 }
 
-/// Records keep the time of their events, and topics delete by it.
+/// Checks retention. Records carry their event time, and brokers delete by that time.
 fn retention(facts: &Facts) -> Vec<Finding> {
     let oldest_ms = facts
         .topics_of(Role::Input)
@@ -284,7 +284,7 @@ fn split_keys(facts: &Facts) -> Vec<Finding> {
 }
 
 fn held_back(facts: &Facts) -> Vec<Finding> {
-    /// A younger transaction is nothing to worry about.
+    /// The age below which an open transaction is not reported.
     const OLD_MS: i64 = 60_000;
     let mut found = Vec::new();
     for holder in facts.topics.iter().filter_map(|topic| topic.holders.first()) {
@@ -353,7 +353,7 @@ fn replicas(facts: &Facts) -> Vec<Finding> {
     found
 }
 
-/// Stream time follows the greatest event time.
+/// Checks event times, because stream time follows the highest one.
 fn clock(facts: &Facts) -> Vec<Finding> {
     const TOLERATED_MS: i64 = 60_000;
     let ahead = |topic: &TopicFacts| {
@@ -374,7 +374,7 @@ fn clock(facts: &Facts) -> Vec<Finding> {
 }
 
 fn missing(facts: &Facts) -> Vec<Finding> {
-    // Its own topics are made when it starts.
+    // The application creates its internal topics when it starts.
     let missing = facts
         .topics
         .iter()

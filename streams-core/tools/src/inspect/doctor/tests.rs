@@ -1,4 +1,4 @@
-//! The ten classic mistakes of exactly-once, one test each; then the other rules.
+//! One test for each of ten common exactly-once mistakes, followed by tests of the other rules.
 #![allow(clippy::unwrap_used, missing_docs)]
 
 use super::*;
@@ -6,7 +6,7 @@ use crate::inspect::MemberReport;
 
 const NOW_MS: i64 = 1_800_000_000_000;
 
-/// An application without a fault.
+/// Returns the facts of a healthy application.
 fn healthy() -> Facts {
     let topic = |name: &str, role| TopicFacts {
         name: name.to_owned(),
@@ -45,7 +45,7 @@ fn healthy() -> Facts {
     }
 }
 
-/// What is found after a change, and that it is found by this rule alone.
+/// Returns the finding that a change causes, and asserts that only this rule reports it.
 #[track_caller]
 fn finds(rule: &str, mistake: impl FnOnce(&mut Facts)) -> Finding {
     let mut facts = healthy();
@@ -263,7 +263,7 @@ fn an_event_of_the_future_is_told() {
     });
 }
 
-/// Every link of a rule is a heading of the guide.
+/// Every rule links to a heading of the guide.
 #[test]
 fn links_lead_somewhere() {
     let source = concat!(include_str!("rules.rs"), include_str!("cluster.rs"));

@@ -13,7 +13,7 @@ use crate::topology::{TopologyError, TopologyPlan};
 
 pub(super) const TOPIC_AUTHORIZATION_FAILED: i16 = 29;
 
-/// Name and number in `AclOperation`.
+/// An `AclOperation`'s name and code.
 type Operation = (&'static str, u32);
 pub(super) const READ: Operation = ("Read", 3);
 const WRITE: Operation = ("Write", 4);
@@ -34,7 +34,7 @@ impl Inspector {
         if matches!(may_read_group(target), Ok(false)) {
             facts.lacking.push(Permission::on_group(&config.application_id));
         }
-        // Where the process has a fixed id, the permission may have been granted for that alone.
+        // If the process has a fixed id, the permission may have been granted only for that id.
         let id = ClientIds::new(config, config.process_id.as_deref().unwrap_or("doctor")).transactional_id(1);
         if facts.is_exactly_once && matches!(may_write_transactions(target, &id), Ok(false)) {
             facts.lacking.push(Permission::on_transactions(&config.application_id));
@@ -42,12 +42,12 @@ impl Inspector {
     }
 }
 
-/// Brokers do not tell their release, only what they can do.
+/// Derives a broker's features from its API versions. Brokers do not report their release.
 fn broker_facts(name: String, offers: &ApiVersionsResponse) -> BrokerFacts {
     let mut features = offers.finalized_features.iter().flatten();
     BrokerFacts {
         name,
-        // The request came with 2.8.
+        // This request was added in Kafka 2.8.
         is_supported: offers.highest(DescribeProducersRequest::API_KEY, i16::MAX).is_some(),
         has_consumer_groups: features.any(|feature| feature.name == "group.version" && feature.level > 0),
         has_streams_groups: offers.streams_version() > Some(0),
@@ -55,7 +55,7 @@ fn broker_facts(name: String, offers: &ApiVersionsResponse) -> BrokerFacts {
     }
 }
 
-/// What a start would say about the partition counts. Missing topics have a rule of their own.
+/// Returns the error that startup would report for the partition counts. Missing topics have a separate rule.
 pub(super) fn partition_mismatch(plan: &TopologyPlan, metadata: &Metadata) -> Option<String> {
     let count = |name: &str| {
         let topic = metadata.topics.iter().find(|topic| topic.name == name)?;
@@ -67,7 +67,7 @@ pub(super) fn partition_mismatch(plan: &TopologyPlan, metadata: &Metadata) -> Op
     }
 }
 
-/// What the application needs of a topic and this client may not do.
+/// Returns the operations on a topic that the application needs and this client may not perform.
 pub(super) fn lacking(role: Role, topic: &TopicMetadata, plan: Option<&TopologyPlan>) -> Vec<&'static str> {
     let (name, is_own) = (topic.name.as_str(), role == Role::Own);
     let parts = || plan.into_iter().flat_map(|plan| &plan.subtopologies);
@@ -89,7 +89,7 @@ pub(super) fn lacking(role: Role, topic: &TopicMetadata, plan: Option<&TopologyP
     lacking.map(|((name, _), _)| name).collect()
 }
 
-/// True also where the broker does not say.
+/// Returns whether the operation is allowed, or `true` if the broker does not report it.
 pub(super) fn may(topic: &TopicMetadata, (_, bit): Operation) -> bool {
     topic.error_code != TOPIC_AUTHORIZATION_FAILED
         && (topic.operations == NOT_ASKED || topic.operations & (1 << bit) != 0)

@@ -15,9 +15,9 @@ use crate::membership::codec::metadata::{Metadata, TopicMetadata};
 use crate::topology::{InternalTopicDefaults, Topology, TopologyPlan};
 use crate::upgrade::topics;
 
-/// Batches of a partition whose heads are looked at, in offsets before the end.
+/// How many offsets before the end of each partition the batch headers are inspected.
 const HEADS: i64 = 1_000;
-/// Keys that are shown of those in several partitions.
+/// The number of example keys shown among those that occur in several partitions.
 const SHOWN_KEYS: usize = 3;
 
 /// What the doctor checks in addition to the group's description.
@@ -176,7 +176,7 @@ impl Inspector {
         facts.lacking = lacking(role, found, plan);
         facts.partitions = found.partitions.len();
         if facts.partitions == 0 {
-            // One that may not be looked at is there, for all that is known.
+            // Assume that a topic exists if this client may not describe it.
             facts.partitions = usize::from(found.error_code == TOPIC_AUTHORIZATION_FAILED);
             return Ok(facts);
         }
@@ -234,7 +234,7 @@ impl Inspector {
                 match batch.kind {
                     BatchKind::Marker { .. } => {
                         sample.transactions += 1;
-                        // Records have the time of their events, markers that of the broker.
+                        // Records carry event time, and markers carry the broker's time.
                         first_ms = first_ms.min(batch.timestamp_ms);
                         last_ms = last_ms.max(batch.timestamp_ms);
                     }

@@ -12,7 +12,7 @@ impl Inspector {
     /// task's commit; `Health::overview` has them.
     ///
     /// # Errors
-    /// When the group's offsets cannot be read.
+    /// Fails if the group's offsets cannot be read.
     pub fn dropped_records(&self) -> Result<Option<Vec<DroppedRecords>>, InspectError> {
         let offsets = offsets_so_far(&self.clients.target)?;
         let metadata = offsets

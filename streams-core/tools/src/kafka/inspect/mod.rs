@@ -41,7 +41,7 @@ pub use self::{
     ApplicationSummary as Card, BlockingProducer as Holder, DoctorOptions as Examination, ReadFrom as Stretch,
 };
 
-/// How long the look at the heads of batches may take, milliseconds.
+/// The timeout for reading batch headers, in milliseconds.
 const HEADS_MS: u64 = 20_000;
 
 /// A client that inspects an application and its topics from outside, using the application's settings. Only
@@ -95,7 +95,7 @@ impl Inspector {
     /// [`InspectError::NoGroup`]; also if a broker request fails.
     pub fn lag(&self) -> Result<LagReport, InspectError> {
         let application_id = &self.clients.target.group_id;
-        // First: whatever is committed now is below the ends that are asked for afterwards.
+        // Read these first, so that they are not above the end offsets that are requested afterwards.
         let committed = offsets_so_far(&self.clients.target)?;
         let mut names: Vec<String> = match self.streams_group()? {
             Some(group) => sources(&group),
@@ -145,7 +145,7 @@ impl Inspector {
         }
     }
 
-    /// `None` = the group is of another type, or there is none.
+    /// Describes the streams group. Returns `None` if the group has another type or does not exist.
     fn streams_group(&self) -> Result<Option<DescribedGroup>, InspectError> {
         match describe_group(&self.clients.target) {
             Ok(group) => Ok(Some(group)),
@@ -175,13 +175,13 @@ impl Inspector {
     }
 }
 
-/// What the group holds of its topology; nothing while a source topic is missing.
+/// Returns the outline of the group's topology, which is empty while a source topic is missing.
 fn outline_of(group: &DescribedGroup) -> Vec<String> {
     let topology = group.topology.as_ref().and_then(GroupTopology::from_described);
     topology.map(|topology| outline(&topology)).unwrap_or_default()
 }
 
-/// The topics that a group reads; not its changelogs.
+/// Returns the topics that a group reads, excluding its changelogs.
 fn sources(group: &DescribedGroup) -> Vec<String> {
     let read: Vec<String> = outline_of(group)
         .into_iter()

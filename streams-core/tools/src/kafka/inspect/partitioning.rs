@@ -18,7 +18,7 @@ impl Inspector {
     /// [`DoctorOptions::topology`].
     ///
     /// # Errors
-    /// Brokers that do not respond.
+    /// Fails if the brokers do not respond.
     pub fn examine_partitioning(&self, examination: &DoctorOptions) -> Result<Option<Finding>, InspectError> {
         let Some(topology) = examination.topology.as_ref().filter(|_| examination.sample > 0) else {
             return Ok(None);
@@ -29,7 +29,7 @@ impl Inspector {
             &plan.map_err(|error| InspectError::Topology(error.to_string()))?,
         );
         for (topic, is_table) in checks.external_topics() {
-            // Missing topics and permissions have findings of their own.
+            // Missing topics and permissions have separate findings.
             if let Err(error) = self.sample_keys(&checks, topic, is_table) {
                 tracing::warn!(topic, %error, "failed to sample a joined topic; its partitioning is not checked");
             }

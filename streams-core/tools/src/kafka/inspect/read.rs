@@ -180,8 +180,8 @@ impl Inspector {
             true => Audit::default().once(),
             false => Audit::default(),
         };
-        // In this order: what is committed now has gone out below the ends that are asked for next, and what went out by then had
-        // come in below those that are asked for last.
+        // The order matters. The output of the committed input is below the output end offsets, which are requested
+        // next, and the input of that output is below the input end offsets, which are requested last.
         let committed = offsets_so_far(&self.clients.target)?;
         let outputs = (&*topics.outputs, &topics.output_id, Isolation::ReadUncommitted);
         self.each_id(outputs, topics, |_, _, id| match id {
@@ -205,8 +205,8 @@ impl Inspector {
         Ok(audit)
     }
 
-    /// The ids in committed records, up to the end that a reader of this isolation sees now. What is to be committed before the end
-    /// of all is waited for.
+    /// Visits the ids in committed records, up to the current end offset under this isolation level. Waits for
+    /// transactions that are open before that offset.
     fn each_id(
         &self,
         (names, field, end): (&[String], &IdField, Isolation),
@@ -271,7 +271,7 @@ impl Inspector {
             .collect())
     }
 
-    /// Finds out what became of records that were read.
+    /// Determines the transaction outcome of the records that were read.
     fn judge(&self, partition: &TopicPartition, records: &mut [ReadRecord]) -> Result<(), InspectError> {
         let (Some(first), Some(last)) = (records.first(), records.last()) else {
             return Ok(());

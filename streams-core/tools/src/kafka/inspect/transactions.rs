@@ -10,10 +10,10 @@ use crate::kafka::group::{describe_transactions, list_transactions, producers_of
 use crate::kafka::producer::TransactionalProducer;
 use crate::membership::codec::metadata::Broker;
 
-/// States of transactions that hold their partitions.
+/// The states in which a transaction blocks its partitions.
 const OPEN: [&str; 4] = ["Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"];
 
-/// How long the end of a transaction may take, milliseconds.
+/// The timeout for ending a transaction, in milliseconds.
 const END_MS: u64 = 60_000;
 
 /// The transaction to abort.
@@ -70,7 +70,7 @@ impl Inspector {
     }
 
     pub(super) fn holders(&self, partition: &TopicPartition) -> Result<Vec<BlockingProducer>, InspectError> {
-        // First: one that is begun in between is known to its coordinator already.
+        // Read the producers first, so that every open transaction found is already known to its coordinator.
         let producers = producers_of(&self.clients.target, partition)?;
         if producers.iter().all(|producer| producer.txn_start_offset < 0) {
             return Ok(Vec::new());
@@ -105,7 +105,7 @@ impl Inspector {
                 }
                 if apply {
                     let epoch = i16::try_from(holder.producer_epoch).unwrap_or(i16::MAX);
-                    // A partition without any marker of this producer takes that of every coordinator.
+                    // A partition without a marker from this producer accepts any coordinator epoch.
                     let coordinator_epoch = holder.coordinator_epoch.max(0);
                     write_abort_marker(
                         &self.clients.target,
@@ -120,7 +120,8 @@ impl Inspector {
         }
     }
 
-    /// Takes the transactional id over, as a restarted application does: its coordinator ends what is open.
+    /// Takes over the transactional id, as a restarted application does, so that the coordinator ends its open
+    /// transaction.
     fn fence(&self, transactional_id: &str) -> Result<(), InspectError> {
         let failed = |source| InspectError::Fencing {
             transactional_id: transactional_id.to_owned(),

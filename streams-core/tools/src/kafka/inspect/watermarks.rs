@@ -29,7 +29,7 @@ impl Inspector {
     /// No instance has to be running.
     ///
     /// # Errors
-    /// When the group's offsets or the ends of the partitions cannot be read.
+    /// Fails if the group's offsets or the partitions' end offsets cannot be read.
     pub fn watermarks(&self) -> Result<Vec<InputWatermark>, InspectError> {
         let offsets = offsets_so_far(&self.clients.target)?;
         let decode = |text: &str| CommitMetadata::decode(text).unwrap_or_default();

@@ -78,7 +78,7 @@ impl Migrate {
     /// row then still has its value, in the old or the new format.
     pub fn run(&self) -> Result<MigrateReport, MigrateError> {
         let clients = Clients::new(&self.config, "migrate")?;
-        // Refuses a group with members, and waits for the transactions of those that are gone.
+        // Rejects a group with members, and waits for the transactions of departed members.
         clients.group_now()?;
         self.stores(&clients, Some(Writer::new(&clients, self.transaction_bytes)?))
     }
@@ -124,7 +124,8 @@ impl Migrate {
     }
 }
 
-/// The changelog of a store, without the application id, and its serdes; or why its rows can't be written again.
+/// Returns a store's changelog name (without the application id) and its serdes, or the reason that its rows cannot be
+/// rewritten.
 fn rewritable(store: &StoreDefinition, lock: &TopologyLock) -> Result<(String, StoreSerdes), &'static str> {
     const WAITING: &str = "it holds records that wait, which leave by themselves when their time is over";
     let own = lock.changelogs().into_iter().find(|log| *log.store == *store.spec.name);
@@ -148,7 +149,7 @@ struct Changelog<'a> {
 }
 
 impl Changelog<'_> {
-    /// Answers how many rows were old.
+    /// Migrates the partition. Returns the number of rows in an older format.
     fn migrate(&self, start: i64, mut writer: Option<&mut Writer<'_>>) -> Result<u64, MigrateError> {
         let (old, end) = self.old_rows(start)?;
         let (mut count, mut expected_end) = (0, end);
@@ -177,11 +178,13 @@ impl Changelog<'_> {
         Ok(count)
     }
 
-    /// The offsets, in order, of the records that are the last of their key and may be old; and the end up to which that is so.
+    /// Returns the sorted offsets of the records that are the latest of their key and may be in an older format, and
+    /// the end offset up to which that holds.
     fn old_rows(&self, start: i64) -> Result<(Vec<i64>, i64), MigrateError> {
         let mut old: HashMap<Vec<u8>, i64> = HashMap::new();
         let mut read_to = start;
-        // Twice: the first reading waits for transactions that are open, and their markers lie behind the end that it was given.
+        // Read twice. The first pass waits for open transactions, whose markers are then after the end offset that it
+        // used.
         for _ in 0..2 {
             let end = end_of(self.clients, &self.partition)?;
             self.read(read_to, end, |record| {
@@ -215,7 +218,7 @@ impl Changelog<'_> {
     }
 }
 
-/// The offset that the next record gets.
+/// Returns the offset that the next record will get.
 fn end_of(clients: &Clients, partition: &TopicPartition) -> Result<i64, MigrateError> {
     let ends = clients.offsets(std::slice::from_ref(partition), OffsetSpec::Latest)?;
     let end = ends.first().map(|(_, end)| *end);

@@ -11,7 +11,7 @@ use crate::kafka::producer::TransactionalProducer;
 use crate::kafka::upgrade::Clients;
 use crate::output::OutputBuffer;
 
-/// How long a call of a transaction may take, milliseconds.
+/// The timeout of a transactional call, in milliseconds.
 const CALL_MS: u64 = 60_000;
 
 pub(super) struct Writer<'a> {
@@ -23,7 +23,8 @@ pub(super) struct Writer<'a> {
 }
 
 impl<'a> Writer<'a> {
-    /// Settles what an earlier run left open, and ends one that still runs.
+    /// Creates a writer. This resolves any transaction that an earlier run left open, and fences a run that is still
+    /// active.
     pub(super) fn new(clients: &'a Clients, transaction_bytes: usize) -> Result<Self, MigrateError> {
         let id = format!("{}-migrate", clients.config.application_id);
         let producer = TransactionalProducer::new(clients.transactional_properties(&id)).map_err(sending)?;
@@ -37,7 +38,8 @@ impl<'a> Writer<'a> {
         })
     }
 
-    /// The record again, with another value. `end` is where the partition ends if nobody else writes.
+    /// Appends a copy of a record with a new value. `end` is the partition's expected end offset if no other producer
+    /// writes.
     pub(super) fn add(
         &mut self,
         to: &TopicPartition,
@@ -63,12 +65,12 @@ impl<'a> Writer<'a> {
         }
         *end += std::mem::take(&mut self.records);
         if let Err(error) = self.send(to, *end) {
-            // Should this fail too, the brokers abort at the transaction's time-out.
+            // If this fails too, the brokers abort the transaction when it times out.
             let _ = self.producer.abort(CALL_MS);
             return Err(error);
         }
         self.producer.commit(CALL_MS).map_err(sending)?;
-        // The marker, which the brokers write before they take a record of the next transaction.
+        // Count the marker, which the brokers write before they accept a record of the next transaction.
         *end += 1;
         self.outbox.clear();
         Ok(())
@@ -81,7 +83,8 @@ impl<'a> Writer<'a> {
         if let Some(failed) = self.producer.reports(epoch).cause() {
             return Err(sending(failed));
         }
-        // An instance that has restored meanwhile would keep the old rows on its disk. One that comes later waits for this transaction.
+        // An instance that restored during the migration would keep the old rows on its disk. One that starts later
+        // waits for this transaction.
         self.clients.group_now()?;
         match end_of(self.clients, to)? == end {
             true => Ok(()),

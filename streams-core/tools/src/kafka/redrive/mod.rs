@@ -24,9 +24,9 @@ pub use crate::inspect::RedriveRisk;
 pub use outcome::RedriveOutcome;
 pub use report::{RedriveError, RedriveReport};
 
-/// The most that one transaction sends, bytes.
+/// The maximum size of one transaction, in bytes.
 const TRANSACTION_BYTES: usize = 8 << 20;
-/// How long a call of a transaction may take, milliseconds.
+/// The timeout of a transactional call, in milliseconds.
 const CALL_MS: u64 = 60_000;
 
 /// A tool that sends failed records back to the topics in which they failed. Each is sent once, even if it has several
@@ -159,7 +159,8 @@ impl Redrive {
     /// As [`list`](Self::list); also if a topic rejects a record or a concurrent run takes over. Records that were
     /// already committed are not sent again.
     pub fn apply(&self) -> Result<RedriveOutcome, RedriveError> {
-        // First: it settles what an earlier run left open, and nothing of another one is committed afterwards.
+        // Create the sender first. That resolves any transaction left open by an earlier run, and keeps a concurrent
+        // run from committing afterwards.
         let mut sender = Sender::new(self, self.topic()?)?;
         let outcome = self.execute(Some(&mut sender), |_, _, _| {})?;
         sender.commit()?;
@@ -176,7 +177,7 @@ impl Redrive {
         let mut held = Redriven::default();
         letters.sort(&self.filter, |letter, fate| {
             let RedriveDecision::Send { partition } = fate else {
-                // The sorter takes a record for sent after its first dead-letter record.
+                // The planner considers a record sent after its first dead-letter record.
                 if fate == RedriveDecision::Sent && held.holds_letter(letter) {
                     let (risk, _) = letters.check.check(letter, self.bypass);
                     let partition = letter.place.partition;
@@ -211,7 +212,7 @@ impl Redrive {
     }
 }
 
-/// A dead-letter topic as it is now.
+/// The current contents of a dead-letter topic.
 struct Letters {
     clients: Clients,
     topic: String,
@@ -222,7 +223,7 @@ struct Letters {
 }
 
 impl Letters {
-    /// Reads the topic once, for its notes and for the topics that records go back to.
+    /// Reads the topic to collect its notes and the topics to which records are sent back.
     fn of(redrive: &Redrive) -> Result<Self, RedriveError> {
         let topic = redrive.topic()?;
         let clients = Clients::new(&redrive.config, "redrive")?;
@@ -265,7 +266,7 @@ impl Letters {
         })
     }
 
-    /// Reads it again, and says of each letter what becomes of it.
+    /// Reads the topic again and reports the decision for each dead-letter record.
     fn sort(
         &self,
         filter: &LetterFilter,
@@ -292,13 +293,13 @@ impl Letters {
     }
 }
 
-/// The letter that a record is; notes and what others write there are none.
+/// Parses a dead-letter record. Returns `None` for notes and other records.
 fn letter(record: &FetchedRecord<'_>, headers: &Headers) -> Option<FailedRecord> {
     let (key, value) = (record.key.map(<[u8]>::to_vec), record.value.map(<[u8]>::to_vec));
     FailedRecord::of(key, value, record.timestamp_ms, headers)
 }
 
-/// Sends in transactions of a bounded size, each with the notes about what it sends.
+/// A sender that uses transactions of bounded size, each including the notes about the records that it sends.
 struct Sender {
     producer: TransactionalProducer,
     outbox: OutputBuffer,
@@ -309,7 +310,7 @@ struct Sender {
 impl Sender {
     fn new(redrive: &Redrive, topic: &str) -> Result<Self, RedriveError> {
         let clients = Clients::new(&redrive.config, "redrive")?;
-        // Of two runs at the same time the second ends the first.
+        // Of two concurrent runs, the second fences the first.
         let id = format!("{}-redrive-{topic}", redrive.config.application_id);
         let producer = TransactionalProducer::new(clients.transactional_properties(&id)).map_err(sending)?;
         producer.init_transactions(CALL_MS).map_err(sending)?;
@@ -342,7 +343,7 @@ impl Sender {
         }
         let sent = std::mem::take(&mut self.sent);
         let notes = self.outbox.topic(&self.topic);
-        // A note has to outlive the letters that it is about: theirs is event time.
+        // A note must outlive the dead-letter records that it covers, whose timestamps are event time.
         let now_ms = Clock::new().now_ms();
         for note in sent.notes() {
             let header = [(REDRIVEN_HEADER, Some(note.as_bytes()))];

@@ -11,7 +11,7 @@ use crate::reshard::{Facts, Input, Plan};
 use crate::topology::{InternalTopicDefaults, NodeKind, SubtopologyPlan};
 use crate::upgrade::GroupOffset;
 
-/// Both applications as they are now, and what follows.
+/// The current state of both applications, and the resulting plan.
 pub(super) struct ClusterState<'a> {
     asked: &'a Reshard,
     facts: Facts,
@@ -81,7 +81,7 @@ impl<'a> ClusterState<'a> {
         Ok((waiting > 0).then_some(ReshardBlocker::DeadLetters(waiting)))
     }
 
-    /// Records that nobody would process, or not with the rows of their key.
+    /// Returns blockers for records that would never be processed, or not together with their key's rows.
     fn unread(&self) -> Result<Vec<ReshardBlocker>, ReshardError> {
         let inputs = &self.plan.inputs;
         let left: Vec<&str> = inputs.iter().filter_map(|input| input.instead_of.as_deref()).collect();
@@ -121,7 +121,7 @@ impl<'a> ClusterState<'a> {
         Ok(found)
     }
 
-    /// Producers that move one after the other write to both topics for a while.
+    /// Checks the overlap of two inputs. Producers that migrate one by one write to both topics for a while.
     fn overlap(&self, old: &str, new: &str) -> Result<Option<ReshardBlocker>, ReshardError> {
         let mut first_ms = i64::MAX;
         self.old.read_while(&self.old.behind(&[new], &[])?, |_, record| {
@@ -135,7 +135,8 @@ impl<'a> ClusterState<'a> {
         Ok((behind_ms > self.asked.overlap_ms).then_some(ReshardBlocker::Overlap { topic, behind_ms }))
     }
 
-    /// An offset for every partition, so that none is left to `auto.offset.reset`, and each task has its clocks.
+    /// Returns an offset for every partition, so that none falls back to `auto.offset.reset` and each task has its
+    /// clocks.
     pub(super) fn first_offsets(&self) -> Result<Vec<GroupOffset>, ReshardError> {
         let mut offsets = Vec::new();
         for Input { topic, clocks, .. } in &self.plan.inputs {
@@ -157,7 +158,7 @@ impl<'a> ClusterState<'a> {
         Ok(offsets)
     }
 
-    /// Marks every offset of the old id, so that it does not start again.
+    /// Marks every offset of the old id as retired, so that it cannot start again.
     pub(super) fn retire_old_id(&self) -> Result<(), ReshardError> {
         let mut offsets = self.facts.offsets.clone();
         for offset in &mut offsets {
@@ -168,7 +169,7 @@ impl<'a> ClusterState<'a> {
         Ok(self.old.commit(&offsets)?)
     }
 
-    /// Nothing keeps an instance or a producer from starting while rows are copied.
+    /// Checks that no instance or producer ran while rows were copied, which nothing prevents.
     pub(super) fn is_undisturbed(&self) -> Result<(), ReshardError> {
         for (clients, expected) in [(&self.old, &self.facts.offsets[..]), (&self.new, &[])] {
             if clients.group_now()?.offsets != expected {

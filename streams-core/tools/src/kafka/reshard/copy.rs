@@ -7,10 +7,10 @@ use crate::kafka::upgrade::{Clients, Copier};
 use crate::reshard::{Move, Moved};
 use crate::{Headers, TopicPartition};
 
-/// Records between two words of progress.
+/// The number of records between progress reports.
 const TELL_EVERY: u64 = 1_000_000;
 
-/// A record that waits for those of other partitions.
+/// A record that is buffered until the other partitions have been read.
 struct Held {
     order_ms: i64,
     partition: i32,
@@ -20,12 +20,12 @@ struct Held {
     headers: Headers,
 }
 
-/// Finds a place for every record, and writes none.
+/// Checks that every record can be placed, without writing any.
 pub(super) fn check(clients: &Clients, moving: &Move) -> Result<ReshardedStore, ReshardError> {
     each_record(clients, moving, &mut |_| {}, |_, _| Ok(()))
 }
 
-/// Fills the new changelog, which is empty.
+/// Fills the new changelog, which must be empty.
 pub(super) fn write(
     clients: &Clients,
     moving: &Move,

@@ -131,7 +131,7 @@ impl Reshard {
         }
         let offsets = look.first_offsets()?;
         look.is_undisturbed()?;
-        // In this order there is no moment at which both ids can start.
+        // In this order, there is no moment at which both ids can start.
         look.retire_old_id()?;
         look.new.commit(&offsets)?;
         report.applied = true;

@@ -4,7 +4,7 @@ use super::{Clients, UpgradeError, WRITE_LIMIT_MS};
 use crate::kafka::producer::TransactionalProducer;
 use crate::output::OutputBuffer;
 
-/// What is sent at once.
+/// The number of bytes that are sent together.
 const COPY_BYTES: usize = 8 << 20;
 
 pub(in crate::kafka) struct Copier<'a> {
@@ -49,7 +49,7 @@ impl<'a> Copier<'a> {
         Ok(())
     }
 
-    /// Answers how many records were written.
+    /// Finishes the copy and returns the number of records written.
     pub(in crate::kafka) fn finish(mut self) -> Result<u64, UpgradeError> {
         self.send()?;
         self.producer

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::UpgradeError;
 use crate::upgrade::SavedGroup;
 
-/// Reads the file; `None` = no upgrade was begun.
+/// Reads the file. Returns `None` if no upgrade was started.
 pub(super) fn read(path: &Path, application_id: &str) -> Result<Option<SavedGroup>, UpgradeError> {
     let text = match std::fs::read_to_string(path) {
         Ok(text) => text,
@@ -21,7 +21,7 @@ pub(super) fn read(path: &Path, application_id: &str) -> Result<Option<SavedGrou
     Ok(Some(saved))
 }
 
-/// Writes it beside its place, through to the disk, and moves it there.
+/// Writes a temporary file, syncs it and renames it into place.
 pub(super) fn write(path: &Path, saved: &SavedGroup) -> Result<(), UpgradeError> {
     let beside = with_ending(path, "new");
     let written = || {
@@ -34,7 +34,7 @@ pub(super) fn write(path: &Path, saved: &SavedGroup) -> Result<(), UpgradeError>
     written().map_err(|error| failed(path, error))
 }
 
-/// Takes it out of the way of the next upgrade, and keeps it.
+/// Archives the file, so that it does not affect the next upgrade.
 pub(super) fn finish(path: &Path) -> Result<Option<PathBuf>, UpgradeError> {
     let done = with_ending(path, "done");
     match std::fs::rename(path, &done) {
@@ -51,7 +51,7 @@ fn with_ending(path: &Path, ending: &str) -> PathBuf {
     name.into()
 }
 
-/// The name is in the folder, which has a cache of its own.
+/// Syncs the parent directory, which makes the file's name durable.
 fn sync_folder(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     File::open(folder.unwrap_or(Path::new(".")))?.sync_all()

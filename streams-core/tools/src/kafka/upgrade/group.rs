@@ -13,13 +13,13 @@ use crate::kafka::group::{
 use crate::membership::{GroupTopology, MembershipError};
 use crate::upgrade::{GroupNow, GroupOffset, GroupType, outline, topics};
 
-/// How long transactions of members that are gone are waited for, milliseconds; their own limit is mostly shorter.
+/// How long to wait for the transactions of departed members, in milliseconds. Their own timeout is usually shorter.
 const UNDECIDED_LIMIT_MS: u64 = 90_000;
-/// Between two looks at them.
+/// The pause between checks of those transactions.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(500);
-/// The most that is committed by one request, in bytes of metadata and names: a coordinator writes it as one batch of records.
+/// The maximum bytes of metadata and names per commit request. The coordinator writes a request as one record batch.
 const COMMIT_BYTES: usize = 256 << 10;
-/// What an offset takes beside them.
+/// The additional size of one offset.
 const OFFSET_BYTES: usize = 64;
 
 impl Clients {
@@ -31,7 +31,7 @@ impl Clients {
             _ => Vec::new(),
         };
         let offsets = self.decided_offsets(&read)?;
-        // An empty group of the consumer protocol and none look the same, but for the offsets.
+        // Only the offsets distinguish an empty consumer group from a missing group.
         let kind = match kind {
             GroupType::Absent if !offsets.is_empty() => GroupType::Consumer,
             kind => kind,
@@ -49,11 +49,11 @@ impl Clients {
                 let members = members.map(|one| member(&one.client_id, &one.member_id, &one.client_host));
                 (GroupType::Streams { topology }, members.collect())
             }
-            // Older brokers have none.
+            // Older brokers do not support streams groups.
             Err(MembershipError::NotAStreamsGroup { .. } | MembershipError::StreamsGroupsUnsupported { .. }) => {
                 let group = describe_classic_group(&self.target)?;
                 if group.state == "Dead" {
-                    // That is said of a group of the consumer protocol too, whoever is in it.
+                    // This is also reported for a consumer group, even one with members.
                     let members = describe_consumer_group(&self.target)?
                         .into_iter()
                         .flat_map(|group| group.members);
@@ -74,9 +74,9 @@ impl Clients {
         Err(UpgradeError::Live { group, members })
     }
 
-    /// All offsets, once no transaction is about to change them. `read` are partitions that are asked for by name: there a
-    /// missing permission is an error, while the question for all leaves such topics out; and a first offset that is still in a
-    /// transaction shows.
+    /// Returns all offsets once they are stable. The partitions in `read` are requested by name. That makes a missing
+    /// permission an error, whereas a request for all offsets omits such topics, and it reveals a first offset that is
+    /// still in a transaction.
     #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
     fn decided_offsets(&self, read: &[TopicPartition]) -> Result<Vec<GroupOffset>, UpgradeError> {
         let deadline = Deadline::after_ms(UNDECIDED_LIMIT_MS);
@@ -102,7 +102,7 @@ impl Clients {
         }
     }
 
-    /// The partitions of those of the topics that exist.
+    /// Returns the partitions of those topics that exist.
     pub(in crate::kafka) fn partitions_of<'t>(
         &self,
         topics: impl Iterator<Item = &'t str>,
@@ -121,7 +121,7 @@ impl Clients {
         Ok(partitions)
     }
 
-    /// Gives offsets to the group, if nobody is in it.
+    /// Commits offsets for the group, provided that it has no members.
     pub(in crate::kafka) fn commit(&self, offsets: &[GroupOffset]) -> Result<(), UpgradeError> {
         for part in parts(offsets) {
             if set_offsets(&self.target, part)? == EmptyGroupOutcome::HasMembers {
@@ -139,7 +139,7 @@ impl Clients {
     }
 }
 
-/// Adds what is not there.
+/// Adds the entries of `named` that `all` lacks.
 fn merge(all: &mut CommittedOffsets, named: CommittedOffsets) {
     let known: BTreeSet<(String, i32)> = all
         .offsets
@@ -152,7 +152,7 @@ fn merge(all: &mut CommittedOffsets, named: CommittedOffsets) {
     all.undecided.extend(undecided);
 }
 
-/// Slices that a coordinator takes at once.
+/// Splits offsets into slices that each fit in one commit request.
 fn parts(offsets: &[GroupOffset]) -> Vec<&[GroupOffset]> {
     let mut parts = Vec::new();
     let (mut first, mut bytes) = (0, 0);

@@ -33,9 +33,9 @@ pub use report::{Event, Preview};
 #[doc(hidden)]
 pub use self::{TopicAction as TopicFate, UpgradeBlocker as Obstacle};
 
-/// The most steps of one run. An upgrade takes five; more when somebody starts the application meanwhile.
+/// The maximum number of steps in one run. An upgrade takes five, or more if the application is started concurrently.
 const MAX_STEPS: usize = 20;
-/// How long sent records and new topics are waited for, milliseconds.
+/// How long to wait for deliveries and new topics, in milliseconds.
 const WRITE_LIMIT_MS: u64 = 60_000;
 
 /// A tool that changes the topology of an application's group. It saves the committed offsets to a file, deletes the
@@ -65,11 +65,11 @@ pub struct Upgrade {
     file: PathBuf,
     read_by_new: BTreeSet<String>,
     given_up: BTreeSet<String>,
-    /// Also for a group that seems to have the topology.
+    /// Whether to upgrade even a group that appears to have the new topology.
     anyway: bool,
 }
 
-/// The way to the brokers, with the settings of the application.
+/// The Kafka clients, configured with the application's settings.
 #[doc(hidden)]
 pub struct Clients {
     pub(super) target: GroupTarget,
@@ -82,7 +82,7 @@ pub struct Clients {
     pub(super) timeout_ms: u64,
 }
 
-/// How long one question may take, milliseconds.
+/// The timeout of each request, in milliseconds.
 const QUESTION_MS: u64 = 30_000;
 
 fn admin_of(config: &StreamsConfig, ids: &ClientIds) -> Result<AdminClient, UpgradeError> {
@@ -229,7 +229,7 @@ impl Upgrade {
                     let (file, partitions) = (self.file.clone(), group.offsets.len());
                     tell(&Event::Saved { file, partitions });
                 }
-                // The group may have run until it was stopped just now: its changelogs are copied as of its last offsets.
+                // The application may have run until just now, so copy its changelogs as of its latest offsets.
                 Step::Delete if copied.as_ref() != Some(&group.offsets) => {
                     let plan = self.checked_plan(&clients, &group, saved.as_ref())?;
                     for carry in &plan.carried {
@@ -273,8 +273,8 @@ impl Upgrade {
         Err(UpgradeError::Restless { group })
     }
 
-    /// Takes what was on its way between tasks to where the new version reads it. Where that begins is saved before the group is
-    /// deleted: whoever goes on after that has it.
+    /// Copies unprocessed repartition records to the topics that the new version reads. Their start offsets are saved
+    /// before the group is deleted, so that a resumed run has them.
     fn hand_on(
         &self,
         clients: &Clients,
@@ -284,7 +284,7 @@ impl Upgrade {
         tell: &mut impl FnMut(&Event),
     ) -> Result<(), UpgradeError> {
         for Pending { topic, to, .. } in &plan.pending {
-            // Whether they are handed on or given up, the old topic has no unprocessed records afterwards.
+            // Whether the records are copied or abandoned, the old topic has no unprocessed records afterwards.
             let read = clients.partitions_of(std::iter::once(&**topic))?;
             saved.begins.retain(|old| old.topic != *topic);
             saved.begins.extend(clients.ends(&read, Some(topic), offsets)?);
@@ -303,12 +303,12 @@ impl Upgrade {
         Ok(())
     }
 
-    /// What is saved, what the group has, and what follows.
+    /// Reads the saved file and the group's state, and derives the plan and the next step.
     fn look(&self, clients: &Clients) -> Result<(Option<SavedGroup>, GroupNow, Step), UpgradeError> {
         let mut saved = file::read(&self.file, &self.config.application_id)?;
         let group = clients.group_now()?;
         if let Some(saved) = &mut saved {
-            // Offsets of a topic that was deleted since can't be committed, and are of no use.
+            // Offsets of a topic that has since been deleted cannot be committed and are not needed.
             let all = saved.offsets.iter().chain(&saved.begins);
             let names: BTreeSet<&str> = all.map(|offset| &*offset.topic).collect();
             let there = clients.partitions_of(names.into_iter())?;
@@ -403,7 +403,7 @@ impl Upgrade {
         if let GroupType::Streams { topology } = &group.kind
             && !topology.is_empty()
         {
-            // A group that has the new topology already shows the old stores only in its offsets.
+            // If the group already has the new topology, only its offsets reveal the old stores.
             let mut of_group = topics(topology);
             of_group.extend(marked_changelogs(versions.application_id, &group.offsets));
             facts.of_group = Some(of_group);
@@ -422,7 +422,7 @@ impl Upgrade {
             }
             return Ok(plan);
         }
-        // What an attempt that was stopped has copied is no one else's.
+        // Copies left by an interrupted attempt belong to this upgrade.
         let is_ours = |topic: &str| saved.is_some_and(|saved| saved.copies.iter().any(|copy| copy == topic));
         let targets = plan.carried.iter().map(|carry| &*carry.to);
         let targets: Vec<&str> = targets.filter(|topic| !is_ours(topic)).collect();

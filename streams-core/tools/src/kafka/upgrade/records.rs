@@ -12,15 +12,15 @@ use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::upgrade::{GroupOffset, NewRepartitionTopic};
 
-/// How long a topic may bring nothing before its end, milliseconds.
+/// How long a read may make no progress before the end of a topic, in milliseconds.
 const STALLED_MS: u64 = 90_000;
 const FETCH_MS: u64 = 500;
 const FETCH_RECORDS: usize = 4_096;
-/// Between two questions about a topic that has no leaders yet.
+/// The pause between requests about a topic that has no leaders yet.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(200);
 
 impl Clients {
-    /// Committed records of each of the topics that the group has not processed; transaction markers are none.
+    /// Counts each topic's committed records that the group has not processed, excluding transaction markers.
     pub(in crate::kafka) fn unread(
         &self,
         topics: &[&str],
@@ -34,7 +34,7 @@ impl Clients {
         Ok(unread)
     }
 
-    /// The partitions of the topics, and where the records begin that lie behind these offsets.
+    /// Returns the topics' partitions, each with the first offset to read after the given offsets.
     pub(in crate::kafka) fn behind(
         &self,
         topics: &[&str],
@@ -54,7 +54,7 @@ impl Clients {
         Ok(behind.collect())
     }
 
-    /// Those of the topics that hold anything.
+    /// Returns those topics that are not empty.
     pub(super) fn filled(&self, topics: &[&str]) -> Result<Vec<String>, UpgradeError> {
         let partitions = self.partitions_of(topics.iter().copied())?;
         let starts = self.offsets(&partitions, OffsetSpec::Earliest)?;
@@ -66,8 +66,8 @@ impl Clients {
         Ok(names)
     }
 
-    /// Makes `to` anew, like `from`, and writes all committed records of `from` there: same partitions, order, timestamps
-    /// and headers. Answers how many they were.
+    /// Recreates `to` like `from` and copies all committed records, preserving partitions, order, timestamps and
+    /// headers. Returns the number of records.
     pub(super) fn copy(&self, from: &str, to: &str) -> Result<u64, UpgradeError> {
         let starts = self.behind(&[from], &[])?;
         let made = self.make_like(from, to, i32::try_from(starts.len()).unwrap_or(i32::MAX));
@@ -77,8 +77,8 @@ impl Clients {
         all_arrived(from, to, written, ends.iter().map(|(_, end)| end.unsigned_abs()).sum())
     }
 
-    /// Writes the records of a repartition topic that the group has not processed to the end of another one, and answers where
-    /// they begin there and how many they are. An earlier attempt that was stopped may have left some: those lie before.
+    /// Appends a repartition topic's unprocessed records to another topic. Returns their start offsets there and their
+    /// number. Records left by an interrupted attempt are before those offsets.
     pub(super) fn hand_on(
         &self,
         from: &str,
@@ -91,7 +91,7 @@ impl Clients {
         Ok((begins, all_arrived(from, &to.topic, written, found)?))
     }
 
-    /// Writes all committed records from these offsets on to the same partitions of another topic.
+    /// Copies all committed records, starting at these offsets, to the same partitions of another topic.
     fn write(&self, from: &str, starts: &[(TopicPartition, i64)], to: &str) -> Result<u64, UpgradeError> {
         let mut copier = Copier::new(self, from, to)?;
         self.read(starts, |at, record| {
@@ -106,8 +106,8 @@ impl Clients {
         copier.finish()
     }
 
-    /// Makes a repartition topic of the new version, if it is not there, and answers where reading it begins: at its end.
-    /// What an older version has left in it was processed then, or was an obstacle.
+    /// Creates a repartition topic of the new version if it is missing, and returns its end offsets as the place to
+    /// start reading. Records that an older version left in it were either processed then or reported as a blocker.
     pub(super) fn begin(
         &self,
         begin: &NewRepartitionTopic,
@@ -126,7 +126,8 @@ impl Clients {
         self.ends(&partitions, begin.instead_of.as_ref(), offsets)
     }
 
-    /// The ends of partitions as offsets to commit, with the operators' times that were committed for the topic `times_of`.
+    /// Returns the partitions' end offsets as offsets to commit, with the operator times committed for the topic
+    /// `times_of`.
     pub(super) fn ends(
         &self,
         partitions: &[TopicPartition],
@@ -148,8 +149,8 @@ impl Clients {
         Ok(begins.collect())
     }
 
-    /// Asks again while a topic that was just made is not known everywhere: each time a client that remembers
-    /// nothing of topics, because one that has asked for a topic before it was there does not hear of it for a minute and more.
+    /// Retries a request until a new topic has propagated. Each attempt uses a client without cached topic metadata,
+    /// because one that requested a topic before it existed does not see it for a minute or more.
     #[allow(clippy::disallowed_methods, reason = "a pause between tries at another machine")]
     fn settled<T>(&self, ask: impl Fn(&AdminClient) -> Result<T, UpgradeError>) -> Result<T, UpgradeError> {
         use ClientErrorKind::{TimedOut, UnknownTopic};
@@ -165,7 +166,7 @@ impl Clients {
         answer
     }
 
-    /// Offsets of partitions that are there, although not every broker may have heard of them.
+    /// Lists the offsets of partitions that exist, even if some brokers do not know them yet.
     pub(in crate::kafka) fn offsets(
         &self,
         partitions: &[TopicPartition],
@@ -178,7 +179,7 @@ impl Clients {
         })
     }
 
-    /// Hands out all committed records from the given offsets to the ends of now. An open transaction is waited for.
+    /// Visits all committed records from the given offsets to the current end offsets. Waits for open transactions.
     pub(in crate::kafka) fn read(
         &self,
         from: &[(TopicPartition, i64)],
@@ -187,7 +188,7 @@ impl Clients {
         self.read_while(from, |partition, record| visit(partition, record).map(|()| true))
     }
 
-    /// As [`read`](Self::read); of a partition only until `visit` answers that it is enough.
+    /// Like [`read`](Self::read), but `visit` can end a partition early.
     pub(in crate::kafka) fn read_while(
         &self,
         from: &[(TopicPartition, i64)],
@@ -210,7 +211,7 @@ impl Clients {
     ) -> Result<(), UpgradeError> {
         let partitions: Vec<&TopicPartition> = from.iter().map(|(partition, _)| partition).collect();
         let parts = from.iter().zip(ends).zip(0..);
-        // Number, end.
+        // The end offset of each unfinished partition, by number.
         let mut open: BTreeMap<u32, i64> = BTreeMap::new();
         let mut assigned = Vec::new();
         for (((partition, start), end), id) in parts {

@@ -10,34 +10,35 @@ use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::known_by_each_broker;
 
-/// Between two looks at the brokers.
+/// The pause between checks of the brokers.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(50);
 
-/// The topics of a cluster whose brokers may be behind.
+/// The topics of a cluster whose brokers may have stale metadata.
 pub(in crate::kafka) trait Topics {
-    /// `false` when the controller has one of that name.
+    /// Creates a topic. Returns `false` if the controller already has one with that name.
     fn create(&self, spec: &TopicSpec) -> Result<bool, UpgradeError>;
-    /// A topic that is not there is no error.
+    /// Deletes a topic. A missing topic is not an error.
     fn delete(&self, topic: &str) -> Result<(), UpgradeError>;
-    /// The id of each broker, and whether it has the topic.
+    /// Returns each broker's id and whether it has the topic.
     fn known(&self, topic: &str) -> Result<Vec<(i32, bool)>, UpgradeError>;
 
-    /// As [`create`](Self::create), and returns when every broker has the topic.
+    /// Like [`create`](Self::create), but waits until every broker has the topic.
     fn create_everywhere(&self, spec: &TopicSpec) -> Result<bool, UpgradeError> {
         let is_new = self.create(spec)?;
         wait_for_brokers(self, &spec.name, Some(true)).map(|_| is_new)
     }
 
-    /// Deletes a topic, and returns when no broker has it any more.
+    /// Deletes a topic and waits until no broker has it.
     fn delete_everywhere(&self, topic: &str) -> Result<(), UpgradeError> {
         self.delete(topic)?;
         wait_for_brokers(self, topic, Some(false)).map(drop)
     }
 
-    /// Returns when every broker has the topic, and none an earlier one of its name.
+    /// Recreates a topic. Waits until every broker has the new topic and none has an earlier one with its name.
     fn make_anew(&self, spec: &TopicSpec) -> Result<(), UpgradeError> {
-        // A run that was killed may have left a change on its way. A broker that has not heard of a creation looks like one that
-        // has heard of the deletion behind it, so they have to agree first; and if none has heard of it, there is a second turn.
+        // A killed run may have left a change in flight. A broker that has not seen a creation looks like one that has
+        // seen the deletion after it, so the brokers must agree first. If none has seen the creation, a second round is
+        // needed.
         for _ in 0..2 {
             if wait_for_brokers(self, &spec.name, None)? {
                 self.delete_everywhere(&spec.name)?;
@@ -53,7 +54,7 @@ pub(in crate::kafka) trait Topics {
     }
 }
 
-/// Whether the brokers have the topic, once they all say the same, and what is `expected`.
+/// Waits until all brokers agree with each other and with `expected`. Returns whether they have the topic.
 #[allow(clippy::disallowed_methods, reason = "a pause between looks at other machines")]
 fn wait_for_brokers(
     topics: &(impl Topics + ?Sized),
@@ -101,7 +102,7 @@ impl Topics for Clients {
 }
 
 impl Clients {
-    /// Makes `to` anew with the settings of `from`, also those that somebody has changed by hand.
+    /// Recreates `to` with the settings of `from`, including any that were changed manually.
     pub(in crate::kafka) fn make_like(&self, from: &str, to: &str, partitions: i32) -> Result<(), UpgradeError> {
         self.make_anew(&TopicSpec {
             name: to.to_owned(),
@@ -118,12 +119,13 @@ mod tests {
 
     use super::*;
 
-    /// Changes make and delete the topic in turn, so it is there after an odd number of them.
+    /// A cluster with lagging brokers. Changes alternately create and delete the topic, so it exists after an odd
+    /// number.
     struct Lagging {
-        /// After how many looks each change was made.
+        /// The number of checks after which each change was made.
         changes: RefCell<Vec<i32>>,
         looks: Cell<i32>,
-        /// How many looks each broker is behind.
+        /// The number of checks by which each broker lags.
         lags: [i32; 2],
     }
 

@@ -148,7 +148,7 @@ fn records_between_tasks_go_on_under_the_new_name_of_their_topic() {
     };
     let moved = plan(Some(OLD), Some(&renamed), &facts);
     assert_eq!((moved.pending, moved.obstacles), (vec![pending], vec![]));
-    // What the new topic will have follows the inputs, and these have grown.
+    // The new topic's partition count follows the inputs, which have grown.
     facts.partitions.insert("orders".into(), 6);
     let grown = plan(Some(OLD), Some(&renamed), &facts);
     assert_eq!(grown.pending, []);

@@ -17,7 +17,7 @@ fn streams(topology: &str) -> GroupType {
     }
 }
 
-/// Brokers with one group, and the file: what an upgrade changes. It can be stopped between any two steps.
+/// A model of the group and the file, which an upgrade changes. It can be interrupted between any two steps.
 #[derive(Clone, Debug, PartialEq)]
 struct World {
     group: GroupNow,
@@ -35,7 +35,7 @@ impl World {
         }
     }
 
-    /// One step; `Some` when there is no other.
+    /// Runs one step. Returns `Some` if it was the last.
     fn step(&mut self) -> Option<Outcome> {
         match next_step(self.file.as_ref(), &self.group, None).unwrap() {
             Step::Save => {
@@ -52,7 +52,7 @@ impl World {
                 if self.group.kind == GroupType::Absent {
                     self.group.kind = GroupType::Classic;
                 }
-                // The worst case: the first alone gets through.
+                // The worst case: only the first offset is committed.
                 self.group.offsets.push(offsets[0].clone());
             }
             Step::Done(outcome) => return Some(outcome),
@@ -93,7 +93,7 @@ fn an_upgrade_that_is_stopped_after_any_step_goes_on_to_the_same_end() {
     );
     let mut stopped = start;
     while stopped.step().is_none() {
-        // The file is all that is left of the program; the old version may run in between as long as its group is there.
+        // Only the file survives the interruption. The old version may run in between, as long as its group exists.
         assert_eq!(stopped.clone().run().1, end);
     }
 }
@@ -166,10 +166,10 @@ fn a_group_with_the_wanted_topology_is_left_as_it_is() {
     let same = Step::Done(Outcome::SameTopology);
     let wanted = ["new".to_owned()];
     assert_eq!(next_step(None, &group, Some(&wanted)).unwrap(), same);
-    // An upgrade that was begun and is no longer wanted.
+    // An upgrade that was started and is no longer wanted.
     let saved = SavedGroup::new("app", vec!["new".into()], group.offsets.clone());
     assert_eq!(next_step(Some(&saved), &group, Some(&wanted)).unwrap(), same);
-    // Offsets that are gone come first.
+    // Missing offsets take precedence.
     let empty = GroupNow {
         offsets: Vec::new(),
         ..group
