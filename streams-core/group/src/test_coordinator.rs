@@ -34,9 +34,9 @@ struct Known {
     instance: String,
     metadata: Vec<u8>,
     assignment: Vec<u8>,
-    /// The connection on which it waits for the end of its join.
+    /// The connection on which it waits for its join response.
     joins: Option<u64>,
-    /// The same of its sync.
+    /// The connection on which it waits for its sync response.
     syncs: Option<u64>,
     has_synced: bool,
     seen_ms: i64,
@@ -44,7 +44,7 @@ struct Known {
     rebalance_ms: i64,
 }
 
-/// What a new coordinator reads.
+/// The persisted state that a new coordinator reads.
 #[derive(Clone, Debug, Default)]
 struct Written {
     generation: i32,
@@ -52,18 +52,18 @@ struct Written {
     members: BTreeMap<String, Known>,
 }
 
-/// An answer that the coordinator holds back until the group is as far.
+/// A response that the coordinator delays until the group is ready.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum HeldAnswer {
-    /// To a join.
+    /// A join response.
     Joined(JoinGroupResponse),
-    /// To a sync.
+    /// A sync response.
     Synced(SyncGroupResponse),
 }
 
-/// The coordinator of one classic group whose members are static (KIP-345), for tests of members and for simulators: it is told
-/// the time and requests, and answers. A request that it holds back comes on a connection, named by a number; whoever has hung
-/// up ignores what comes on it.
+/// A mock coordinator of one classic group with static members (KIP-345), for member tests and simulators. It is passed
+/// the time and requests, and returns responses. A delayed response is tied to a numbered connection, and a member that
+/// has disconnected ignores it.
 ///
 /// # Example
 /// ```
@@ -83,7 +83,7 @@ pub struct ClassicCoordinator {
     leader: String,
     members: BTreeMap<String, Known>,
     written: Written,
-    /// Members that there ever were.
+    /// The number of members ever created.
     made: u32,
     answers: Vec<(u64, HeldAnswer)>,
 }
@@ -119,31 +119,31 @@ fn synced(error_code: i16, assignment: Vec<u8>) -> HeldAnswer {
 }
 
 impl ClassicCoordinator {
-    /// The answers that are due, with their connections.
+    /// Takes the responses that are due, with their connections.
     pub fn take_answers(&mut self) -> Vec<(u64, HeldAnswer)> {
         std::mem::take(&mut self.answers)
     }
 
-    /// Whether the members have their assignment and none is about to join.
+    /// Returns whether the members have their assignment and none is about to join.
     #[must_use]
     pub fn is_stable(&self) -> bool {
         self.state == State::Stable
     }
 
-    /// The generation.
+    /// Returns the generation.
     #[must_use]
     pub fn generation(&self) -> i32 {
         self.generation
     }
 
-    /// The ids of the members, with their static identities.
+    /// Returns the members' ids with their static identities.
     pub fn members(&self) -> impl Iterator<Item = (&str, &str)> {
         self.members
             .iter()
             .map(|(id, member)| (id.as_str(), member.instance.as_str()))
     }
 
-    /// Whether the group takes a commit with this identity; the error's name otherwise.
+    /// Checks whether the group accepts a commit with this identity. Fails with the error's name.
     ///
     /// # Errors
     /// `UNKNOWN_MEMBER_ID`, `ILLEGAL_GENERATION`; without a transaction also `REBALANCE_IN_PROGRESS`.
@@ -160,7 +160,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// Takes a join.
+    /// Handles a join request.
     pub fn join(&mut self, connection: u64, request: &JoinGroupRequest, now_ms: i64) {
         let instance = request.instance_id.as_deref().unwrap_or_default();
         let known = self.members.iter().find(|(_, member)| member.instance == instance);
@@ -181,7 +181,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// Gives a member a new id, and the connection on which it waits.
+    /// Gives a member a new id and records the connection on which it waits.
     fn enter(&mut self, mut member: Known, connection: u64, request: &JoinGroupRequest, now_ms: i64) -> String {
         self.made += 1;
         let id = format!("m{}", self.made);
@@ -190,7 +190,8 @@ impl ClassicCoordinator {
         id
     }
 
-    /// The same static identity comes as a new member: the old one is fenced. A stable group goes on as it is.
+    /// Replaces a member with a new one of the same static identity, fencing the old one. A stable group does not
+    /// rebalance.
     fn replace(&mut self, old: &str, connection: u64, request: &JoinGroupRequest, now_ms: i64) {
         let Some(mut member) = self.members.remove(old) else {
             return;
@@ -225,7 +226,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// A member waits for a rebalance, which begins with that.
+    /// Handles a member that is waiting to join, which starts a rebalance.
     fn joined(&mut self, now_ms: i64) {
         match self.state {
             State::Preparing { .. } => self.complete_if_all(now_ms),
@@ -233,7 +234,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// Answers the join of a member.
+    /// Sends a member its join response.
     fn tell(&mut self, id: &str, skip_assignment: bool) {
         let response = self.response(id, skip_assignment);
         let connection = self.members.get_mut(id).and_then(|member| member.joins.take());
@@ -263,7 +264,7 @@ impl ClassicCoordinator {
         all.max().unwrap_or(0)
     }
 
-    /// All members are to join. An assignment that was awaited is void.
+    /// Requires all members to rejoin. A pending assignment becomes void.
     fn prepare(&mut self, now_ms: i64) {
         if matches!(self.state, State::Completing { .. }) {
             for member in self.members.values_mut() {
@@ -284,7 +285,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// Begins a generation. Static members that have not joined stay as they were.
+    /// Starts a generation. Static members that have not rejoined are unchanged.
     fn complete(&mut self, now_ms: i64) {
         let until_ms = now_ms + self.longest_rebalance_ms();
         let joins = |member: &Known| member.joins.is_some();
@@ -310,7 +311,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// Takes a sync.
+    /// Handles a sync request.
     pub fn sync(&mut self, connection: u64, request: &SyncGroupRequest, now_ms: i64) {
         let refused = self.refusal(&request.member_id, request.instance_id.as_deref(), request.generation);
         let refused = refused.or(matches!(self.state, State::Preparing { .. }).then_some(REBALANCING));
@@ -339,7 +340,7 @@ impl ClassicCoordinator {
         self.write();
     }
 
-    /// Answers a heartbeat.
+    /// Handles a heartbeat.
     pub fn heartbeat(&mut self, request: &ClassicHeartbeatRequest, now_ms: i64) -> i16 {
         let refused = self.refusal(&request.member_id, request.instance_id.as_deref(), request.generation);
         if let Some(code) = refused {
@@ -363,7 +364,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// Answers a leave. Without a member id it is by the static identity alone.
+    /// Handles a leave request. Without a member id, the static identity selects the member.
     pub fn leave(&mut self, request: &LeaveGroupRequest, now_ms: i64) -> i16 {
         let instance = request.instance_id.as_deref().unwrap_or_default();
         let fits = |id: &str, member: &Known| {
@@ -376,7 +377,7 @@ impl ClassicCoordinator {
         }
     }
 
-    /// Removes members; those that wait are told, and the others rebalance.
+    /// Removes members. Those that are waiting are notified, and the others rebalance.
     fn remove(&mut self, is_gone: impl Fn(&str, &Known) -> bool, now_ms: i64) -> Vec<String> {
         let gone = self.members.iter().filter(|(id, member)| is_gone(id, member));
         let gone: Vec<String> = gone.map(|(id, _)| id.clone()).collect();
@@ -395,8 +396,8 @@ impl ClassicCoordinator {
         gone
     }
 
-    /// What the coordinator does by itself: whoever was silent for too long is removed, and a rebalance goes on without those
-    /// who do not come. Answers who was removed.
+    /// Advances time: removes members whose sessions have expired, and completes a timed-out rebalance without the
+    /// missing members. Returns the removed members.
     pub fn tick(&mut self, now_ms: i64) -> Vec<String> {
         let is_silent = |_: &str, member: &Known| {
             member.joins.is_none() && member.syncs.is_none() && now_ms - member.seen_ms > member.session_ms
@@ -412,7 +413,7 @@ impl ClassicCoordinator {
         gone
     }
 
-    /// Nobody is a member any more, and no one is told.
+    /// Removes all members without notifying them.
     pub fn forget_members(&mut self) {
         self.members.clear();
         self.leader.clear();
@@ -421,15 +422,15 @@ impl ClassicCoordinator {
         self.write();
     }
 
-    /// Begins a rebalance, as when a member says something new about itself.
+    /// Starts a rebalance, as when a member's metadata changes.
     pub fn disturb(&mut self, now_ms: i64) {
         if matches!(self.state, State::Stable | State::Completing { .. }) {
             self.prepare(now_ms);
         }
     }
 
-    /// Another broker leads the group from now on: it has read what was written, and begins every session anew. Whoever waited
-    /// for an answer gets none.
+    /// Simulates a coordinator failover. The new coordinator reads the persisted state and restarts every session.
+    /// Pending requests get no response.
     pub fn move_to_another_broker(&mut self, now_ms: i64) {
         let Written {
             generation,

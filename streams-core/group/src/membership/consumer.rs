@@ -19,11 +19,11 @@ use crate::record::TaskId;
 
 /// The coordinator's assignor: equal ranges of all topics, so that tasks are spread evenly.
 const ASSIGNOR: &str = "range";
-/// How often the topics are looked at while some are missing, and afterwards, milliseconds.
+/// How often the topics are checked while some are missing, and afterwards, in milliseconds.
 const LOOK_SOON_MS: i64 = 500;
 const LOOK_MS: i64 = 10_000;
 
-/// What the translation has to remember.
+/// The state needed to translate between the two protocols.
 #[derive(Debug)]
 pub struct ConsumerGroup {
     /// All source topics.
@@ -32,12 +32,12 @@ pub struct ConsumerGroup {
     look_at_ms: i64,
     /// The newest assignment.
     assigned: BTreeMap<TopicId, BTreeSet<i32>>,
-    /// Tasks and statuses as last said to the member.
+    /// The tasks and statuses last reported to the member.
     said: Option<(BTreeSet<TaskId>, Vec<WireStatus>)>,
 }
 
 impl ConsumerGroup {
-    /// `topics`: every topic that is read, repartition topics among them.
+    /// Creates the adapter. `topics` lists every topic that is read, including repartition topics.
     #[must_use]
     pub fn new(topics: Vec<String>) -> Self {
         Self {
@@ -49,13 +49,13 @@ impl ConsumerGroup {
         }
     }
 
-    /// Whether the topics are to be looked at before the next heartbeat. Missing internal ones have to be made by a member.
+    /// Returns whether to check the topics before the next heartbeat. A member must create missing internal topics.
     #[must_use]
     pub fn wants_topics(&self, now_ms: i64) -> bool {
         now_ms >= self.look_at_ms
     }
 
-    /// Takes what was seen of the topics.
+    /// Handles the result of a topic check.
     pub fn on_topics(&mut self, report: TopicsReport, now_ms: i64) {
         let is_ready = matches!(report, TopicsReport::Ready(_));
         self.look_at_ms = now_ms + if is_ready { LOOK_MS } else { LOOK_SOON_MS };
@@ -72,7 +72,7 @@ impl ConsumerGroup {
         }
     }
 
-    /// The member's heartbeat in the words of a consumer group.
+    /// Translates the member's heartbeat to a consumer group heartbeat.
     #[must_use]
     pub fn request(&self, request: &HeartbeatRequest) -> ConsumerHeartbeatRequest {
         let joins = request.member_epoch == JOIN_EPOCH;
@@ -95,8 +95,8 @@ impl ConsumerGroup {
         }
     }
 
-    /// What a member with these tasks owns: of the topics that tasks follow the partitions of these, of others what was
-    /// assigned.
+    /// Returns the partitions that a member with these tasks owns: the tasks' partitions of the topics that tasks
+    /// follow, and the assigned partitions of other topics.
     fn owned(&self, tasks: &BTreeSet<TaskId>) -> Vec<IdPartitions> {
         let leading = self.layout().map(leading).unwrap_or_default();
         let mut owned = self.assigned.clone();
@@ -115,7 +115,7 @@ impl ConsumerGroup {
         owned.collect()
     }
 
-    /// The coordinator's answer in the words of a streams group.
+    /// Translates the coordinator's response to a streams group response.
     pub fn response(&mut self, response: ConsumerHeartbeatResponse) -> HeartbeatResponse {
         let joined = response.assignment.is_some();
         if let Some(assignment) = response.assignment {
@@ -134,7 +134,7 @@ impl ConsumerGroup {
             ..HeartbeatResponse::default()
         };
         if response.error_code != 0 {
-            // A member that is not one any more hears everything anew.
+            // A member that was removed must be sent everything again.
             self.said = None;
             return answer;
         }
@@ -184,8 +184,8 @@ impl ConsumerGroup {
     }
 }
 
-/// The topic that the tasks of each sub-topology follow: the one with most partitions, of several the first by name. It has a
-/// partition for each task.
+/// Returns the topic that each sub-topology's tasks follow: the one with the most partitions, with ties broken by name.
+/// It has one partition per task.
 fn leading(layout: &TaskLayout) -> BTreeMap<TopicId, u32> {
     let of_subtopology = |(id, sub): (&u32, &super::classic::SubtopologyLayout)| {
         let leading = sub.sources.iter().rev().max_by_key(|(_, count)| **count);

@@ -1,13 +1,13 @@
 //! Membership errors and their remedies.
 
-/// A refusal that a person has to act on.
+/// A membership error that needs an operator's action.
 ///
-/// Reported by [`MembershipEvent::Fatal`](super::MembershipEvent::Fatal) or, where the member goes on trying, by
-/// [`MembershipEvent::Refused`](super::MembershipEvent::Refused).
+/// Reported by [`MembershipEvent::Fatal`](super::MembershipEvent::Fatal), or by
+/// [`MembershipEvent::Refused`](super::MembershipEvent::Refused) if the member keeps retrying.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum MembershipError {
-    /// The broker cannot host streams groups, or they are switched off (error 35).
+    /// The broker does not support streams groups, or they are disabled (error 35).
     #[error(
         "the brokers cannot host the streams group `{group}`: {reason}. Use brokers of version 4.2 or newer with the feature \
          streams.version at 1 (bin/kafka-features.sh --bootstrap-server … upgrade --feature streams.version=1), \
@@ -16,7 +16,7 @@ pub enum MembershipError {
     StreamsGroupsUnsupported {
         /// The group.
         group: String,
-        /// How it was noticed.
+        /// How this was detected.
         reason: String,
     },
     /// The group has another topology (error 42). It keeps it even when all members have left.
@@ -31,9 +31,9 @@ pub enum MembershipError {
     TopologyChanged {
         /// The group.
         group: String,
-        /// What differs; empty when the broker does not show it.
+        /// The differences; empty if the broker does not report its topology.
         differences: Vec<String>,
-        /// The broker's words.
+        /// The broker's error message.
         broker_message: String,
     },
     /// The group id belongs to a group of another type (error 69).
@@ -45,7 +45,7 @@ pub enum MembershipError {
     NotAStreamsGroup {
         /// The group.
         group: String,
-        /// The broker's words.
+        /// The broker's error message.
         broker_message: String,
     },
     /// Live members of the group have another protocol (error 23): Java's Kafka Streams, plain consumers, or a streams group.
@@ -59,12 +59,12 @@ pub enum MembershipError {
         /// The group.
         group: String,
     },
-    /// The brokers are too old for any protocol of ours.
+    /// The brokers are too old for any supported protocol.
     #[error("the brokers are too old for the group `{group}`: {reason}. Kafka 2.8 or newer is needed")]
     BrokersTooOld {
         /// The group.
         group: String,
-        /// How it was noticed.
+        /// How this was detected.
         reason: String,
     },
     /// A permission on the group is missing (error 30).
@@ -75,7 +75,7 @@ pub enum MembershipError {
     GroupAuthorization {
         /// The group.
         group: String,
-        /// The broker's words.
+        /// The broker's error message.
         broker_message: String,
     },
     /// The permission to delete the group is missing (error 30).
@@ -96,7 +96,7 @@ pub enum MembershipError {
     TopicAuthorization {
         /// The group.
         group: String,
-        /// The broker's words.
+        /// The broker's error message.
         broker_message: String,
     },
     /// The group has as many members as the brokers allow (error 81).
@@ -106,26 +106,26 @@ pub enum MembershipError {
     GroupFull {
         /// The group.
         group: String,
-        /// The broker's words.
+        /// The broker's error message.
         broker_message: String,
     },
-    /// The topology is refused (errors 130, 131, 132).
+    /// The topology was rejected (errors 130, 131, 132).
     #[error("the brokers refuse the topology of the group `{group}` (error {code}): {broker_message}")]
     InvalidTopology {
         /// The group.
         group: String,
         /// Error code.
         code: i16,
-        /// The broker's words.
+        /// The broker's error message.
         broker_message: String,
     },
-    /// The topology cannot be told to a coordinator at all.
+    /// The topology cannot be encoded for a coordinator.
     #[error("the topology cannot be described to the group: {reason}")]
     TopologyNotDescribable {
-        /// What is wrong in it.
+        /// The problem with it.
         reason: String,
     },
-    /// A request was not what the broker expects, or its answer not what we expect: a defect on one side.
+    /// A request or response violated the protocol, which is a bug on one side.
     #[error(
         "the coordinator of the group `{group}` and this client do not understand each other: {reason}. Please report it with the broker's version"
     )]
@@ -135,38 +135,39 @@ pub enum MembershipError {
         /// What happened.
         reason: String,
     },
-    /// The coordinator gave an error that is not foreseen.
+    /// The coordinator returned an unexpected error.
     #[error("the coordinator of the group `{group}` answered with error {code}: {broker_message}")]
     Unexpected {
         /// The group.
         group: String,
         /// Error code.
         code: i16,
-        /// The broker's words.
+        /// The broker's error message.
         broker_message: String,
     },
-    /// No coordinator answers; the member goes on trying.
+    /// No coordinator responds. The member keeps retrying.
     #[error(
         "no coordinator of the group `{group}` could be reached for {failing_ms} ms (bootstrap.servers {bootstrap}): {cause}. Check the address, the network, and that the brokers run"
     )]
     Unreachable {
         /// The group.
         group: String,
-        /// Where we look for it.
+        /// The bootstrap servers.
         bootstrap: String,
-        /// How long, milliseconds.
+        /// How long requests have been failing, in milliseconds.
         failing_ms: i64,
         /// The last failure.
         cause: String,
     },
-    /// The broker and this client do not let each other in: certificates, logins, or different security protocols.
+    /// The broker or this client rejected the other because of certificates, credentials or mismatched security
+    /// protocols.
     #[error("no secure connection to {server} for the group `{group}`: {reason}")]
     Security {
         /// The group.
         group: String,
         /// The broker.
         server: String,
-        /// Why, and what to change.
+        /// The cause and its remedy.
         reason: String,
     },
     /// The permission to end the transaction of another producer is missing (error 31).
@@ -175,7 +176,7 @@ pub enum MembershipError {
         grant_text("Alter on the cluster", &["Alter"], "--cluster")
     )]
     ClusterAuthorization,
-    /// A broker does not know a request that only operators need.
+    /// A broker does not support a request that only operators need.
     #[error(
         "{server} does not know request {request} in version {version}: questions about transactions need Kafka 3.0 or newer"
     )]
@@ -194,7 +195,7 @@ pub enum MembershipError {
         key: &'static str,
         /// Its value.
         value: String,
-        /// Why, and what to do.
+        /// The problem and its remedy.
         reason: String,
     },
 }
@@ -208,7 +209,7 @@ fn describe_differences(differences: &[String]) -> String {
     differences.join("; ")
 }
 
-/// Names a permission and what to type for it: `; grant …`.
+/// Returns a message suffix, `; grant …`, with a permission and the command that grants it.
 #[doc(hidden)]
 pub fn grant_text(permission: &str, operations: &[&str], resource: &str) -> String {
     let operations: String = operations

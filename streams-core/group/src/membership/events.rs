@@ -16,36 +16,36 @@ pub struct MemberEpoch {
     pub epoch: i32,
 }
 
-/// What the group tells a stream thread. Events are in order and each is applied whole before the next.
+/// An event from the group for a stream thread. Events are ordered, and each is applied completely before the next.
 #[derive(Clone, Debug)]
 pub enum MembershipEvent {
-    /// The whole assignment, not a difference. Tasks that are owned and not listed are to be stopped, committed and
-    /// released; then the thread answers with [`MembershipCommand::Owned`] and this `assignment` number. Of several
-    /// waiting ones only the newest needs to be applied.
+    /// The full assignment, not a delta. The thread must stop, commit and release owned tasks that are not listed, then
+    /// acknowledge with [`MembershipCommand::Owned`] and this `assignment` number. If several are queued, only the
+    /// latest needs to be applied.
     Assigned {
-        /// Number of the assignment; rises with every `Assigned` and `Lost`.
+        /// The assignment's number, which increases with every `Assigned` and `Lost`.
         assignment: u64,
-        /// Identity for commits from now on. While tasks are being given up the epoch is still the old one.
+        /// The identity for subsequent commits. While tasks are being revoked, the epoch is still the old one.
         member: MemberEpoch,
         /// Active tasks, sorted.
         active: Vec<TaskId>,
         /// Standby and warm-up tasks, sorted.
         standby: Vec<TaskId>,
-        /// Whether the tasks may run; false while source topics are missing or the topology is not valid yet. An
-        /// assignment that is not ready is acknowledged all the same.
+        /// Whether the tasks may run; `false` while source topics are missing or the topology is not valid yet. An
+        /// assignment that is not ready must still be acknowledged.
         ready: bool,
         /// Statuses of the group.
         status: Vec<Status>,
     },
-    /// The group rebalances and its epoch is about to move (classic groups). The thread goes on with its tasks and begins no
-    /// commit until the next event with an epoch; then it answers with [`MembershipCommand::Owned`] and this `assignment`
-    /// number, when no commit is on its way. The group does not wait long for that: a commit that meets the new epoch is
-    /// refused, and its records are processed again.
+    /// The group is rebalancing and its epoch is about to change (classic groups). The thread keeps processing, but
+    /// starts no commit until the next event with an epoch. Once no commit is in flight, it acknowledges with
+    /// [`MembershipCommand::Owned`] and this `assignment` number. The group waits only briefly: a commit that arrives
+    /// in the new epoch is rejected, and its records are processed again.
     Rebalancing {
         /// Number; see `Assigned`.
         assignment: u64,
     },
-    /// The epoch moved and the tasks did not.
+    /// The epoch changed and the tasks did not.
     Epoch {
         /// Identity for commits from now on.
         member: MemberEpoch,
@@ -54,38 +54,38 @@ pub enum MembershipEvent {
     Status {
         /// As in `Assigned`.
         ready: bool,
-        /// All statuses that hold now.
+        /// All current statuses.
         status: Vec<Status>,
     },
     /// Which partitions the group's query endpoints have (`application.server`); replaces the last such map.
     Endpoints {
-        /// Rows; several members of a process repeat an endpoint, their rows belong together.
+        /// The entries. Members of one process repeat its endpoint, and their entries must be merged.
         endpoints: Vec<EndpointPartitions>,
     },
-    /// Every task is lost: close without commit. The member rejoins by itself, unless the reason says otherwise. A commit
-    /// begun before this event must not be sent any more.
+    /// Every task is lost and must be closed without a commit. The member rejoins automatically, unless the reason says
+    /// otherwise. A commit that was started before this event must not be sent.
     Lost {
         /// Number; see `Assigned`.
         assignment: u64,
-        /// Why.
+        /// The reason.
         reason: LostReason,
     },
-    /// The coordinator refuses something, or is out of reach; the member keeps its tasks and tries again.
+    /// The coordinator rejected a request or is unreachable. The member keeps its tasks and retries.
     Refused {
-        /// What, and what to do.
+        /// The error and its remedy.
         error: MembershipError,
     },
-    /// Membership is over and every task is lost; nothing follows.
+    /// The membership has ended and every task is lost. No event follows.
     Fatal {
-        /// Why, and what to do.
+        /// The error and its remedy.
         error: MembershipError,
     },
-    /// The member has left, as commanded; nothing follows.
+    /// The member has left, as commanded. No event follows.
     Left,
 }
 
-/// Events that a stream thread can't apply yet may have a loss behind them, and that must not wait: what was given before it is
-/// dropped from `events`. Answers whether there is one.
+/// Returns whether `events` contains a loss, and drops the assignments before it. A loss must not wait behind events
+/// that the stream thread cannot apply yet.
 ///
 /// ```
 /// use std::collections::VecDeque;
@@ -122,16 +122,16 @@ pub fn overtaken_by_loss(events: &mut VecDeque<MembershipEvent>) -> bool {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum LostReason {
-    /// The coordinator does not know the member or its epoch any more (it was silent for the session timeout, or did not
-    /// give up revoked tasks in time).
+    /// The coordinator no longer knows the member or its epoch, because its session timed out or it did not release
+    /// revoked tasks in time.
     Fenced,
     /// The group was deleted.
     GroupDeleted,
     /// The stream thread did not loop for `max.poll.interval.ms`. The member rejoins when the thread loops again.
     PollIntervalExceeded,
-    /// The coordinator's state could not be learned after an answer was lost.
+    /// The coordinator's state could not be determined after a response was lost.
     OutOfStep,
-    /// The stream thread asked for a new member: a claim of this one may still be on its way.
+    /// The stream thread requested a new member, because a claim of this one may still be in flight.
     ClaimInDoubt,
 }
 
@@ -150,9 +150,9 @@ impl fmt::Display for LostReason {
 /// A condition of the group. Java counterpart: `StreamsGroupHeartbeatResponse.Status`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
-    /// Which.
+    /// The kind of status.
     pub code: StatusCode,
-    /// The coordinator's text, with topic names.
+    /// The coordinator's message, with topic names.
     pub detail: String,
 }
 
@@ -177,7 +177,7 @@ pub enum StatusCode {
 }
 
 impl StatusCode {
-    /// The code on the wire.
+    /// Returns the code on the wire.
     #[must_use]
     pub fn number(self) -> i8 {
         match self {
@@ -193,7 +193,8 @@ impl StatusCode {
 }
 
 impl Status {
-    /// Whether tasks may run in spite of it. A delayed assignment stops nothing that is already assigned.
+    /// Returns whether tasks may run despite this status. A delayed assignment does not stop tasks that are already
+    /// assigned.
     pub fn lets_tasks_run(&self) -> bool {
         !matches!(
             self.code,
@@ -222,35 +223,35 @@ impl From<&WireStatus> for Status {
     }
 }
 
-/// What a stream thread tells its group.
+/// A command from a stream thread to its group membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MembershipCommand {
-    /// Assignment number `assignment` is applied: these tasks are owned, all others are committed and released.
-    /// An answer to anything but the newest assignment says nothing and is ignored.
+    /// Assignment number `assignment` is applied: these tasks are owned, and all others are committed and released. An
+    /// acknowledgement of any assignment but the latest is ignored.
     Owned {
-        /// Number of the assignment this answers.
+        /// The number of the acknowledged assignment.
         assignment: u64,
         /// Active tasks.
         active: Vec<TaskId>,
         /// Standby tasks.
         standby: Vec<TaskId>,
     },
-    /// How far the copies of standby and warm-up tasks are: the next offsets to be applied and the ends of the changelogs,
-    /// summed over a task's stores. Of several the newest counts. The coordinator hears of them with the next task lists,
-    /// and then in the interval that it asks for.
+    /// The positions of standby and warm-up tasks: the next offsets to apply and the changelog end offsets, summed over
+    /// a task's stores. Only the latest command counts. They are sent to the coordinator with the next task lists, and
+    /// then at the interval that it requests.
     TaskOffsets {
         /// Task, sum of offsets, sum of end offsets.
         offsets: Vec<(TaskId, i64, i64)>,
     },
-    /// Ask the coordinator at once, for example because it has refused a commit.
+    /// Send a heartbeat immediately, for example because the coordinator has rejected a commit.
     HeartbeatNow,
     /// The stream thread has looped at this time (milliseconds of the clock that the membership runs by).
     Alive {
-        /// When.
+        /// The time.
         at_ms: i64,
     },
-    /// Leave the group and join it again under this id, which nobody had before: what this member sent, and what may still
-    /// be on its way, must not count any more. [`Lost`](MembershipEvent::Lost) follows.
+    /// Leave the group and rejoin with this previously unused id, so that the old member's requests are void, including
+    /// those in flight. [`Lost`](MembershipEvent::Lost) follows.
     Rejoin {
         /// The new member id.
         member_id: String,

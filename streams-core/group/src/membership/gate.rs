@@ -3,19 +3,19 @@
 use super::{Status, StatusCode};
 use crate::TaskId;
 
-/// A member without tasks calls itself running after so long without news, milliseconds: nothing tells it that its tasks are
-/// still being made or still held by others.
+/// How long a member without tasks waits for changes before it counts as running, in milliseconds. It cannot know
+/// whether its tasks are still being created or are held by other members.
 const WITHOUT_TASKS_MS: i64 = 5_000;
-/// Source topics may be missing for so long before that is an error, milliseconds: two of the brokers' default heartbeat
+/// How long source topics may be missing before that is an error, in milliseconds. This is two default heartbeat
 /// intervals, as in Java (`StreamThread.handleMissingSourceTopicsWithTimeout`).
 const MISSING_MS: i64 = 10_000;
 
-/// The tasks that a member is given.
+/// The tasks that are assigned to a member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct GivenTasks {
-    /// To be processed.
+    /// The active tasks.
     pub active: Vec<TaskId>,
-    /// To be kept warm: standby and warm-up tasks.
+    /// The standby and warm-up tasks.
     pub standby: Vec<TaskId>,
 }
 
@@ -25,8 +25,8 @@ impl GivenTasks {
     }
 }
 
-/// Holds tasks back while the group is not ready (topics are missing), and says whether a member may call itself running.
-/// Times are milliseconds of one clock.
+/// A gate that holds tasks back while the group is not ready (topics are missing), and decides whether a member counts
+/// as running. Times are milliseconds of one clock.
 ///
 /// ```
 /// use streams_core::{TaskId, membership::{GivenTasks, TaskGate}};
@@ -41,14 +41,14 @@ impl GivenTasks {
 pub struct TaskGate {
     withheld: Option<GivenTasks>,
     has_tasks: bool,
-    /// Since when what was given may run.
+    /// The time since which the assigned tasks may run.
     final_since_ms: Option<i64>,
-    /// Since when source topics are missing, and what the coordinator says about them.
+    /// The time since which source topics are missing, and the coordinator's message about them.
     missing: Option<(i64, String)>,
 }
 
 impl TaskGate {
-    /// The group assigned tasks; answers those that may run now.
+    /// Handles an assignment. Returns the tasks that may run now.
     pub fn assigned(&mut self, given: GivenTasks, ready: bool, status: &[Status], now_ms: i64) -> GivenTasks {
         self.has_tasks = !given.active.is_empty();
         self.note(ready, status, now_ms);
@@ -61,11 +61,11 @@ impl TaskGate {
         GivenTasks::default()
     }
 
-    /// The group's statuses changed and the tasks did not; `Some` = these tasks may run from now on.
+    /// Handles a change of the group's statuses. Returns the tasks that may run from now on, if any were released.
     pub fn changed(&mut self, ready: bool, status: &[Status], now_ms: i64) -> Option<GivenTasks> {
         self.note_missing(status, now_ms);
         if !ready {
-            // Tasks that run go on; what is missing concerns them only when they reach for it.
+            // Running tasks continue. A missing topic affects them only when they access it.
             return None;
         }
         self.note(ready, status, now_ms);
@@ -85,8 +85,8 @@ impl TaskGate {
         });
     }
 
-    /// What the coordinator says about missing source topics, once they have been missing for two heartbeat intervals
-    /// (10 s): then nobody is just about to make them.
+    /// Returns the coordinator's message about source topics that have been missing for two heartbeat intervals (10 s).
+    /// By then, they are unlikely to be about to be created.
     ///
     /// ```
     /// use streams_core::membership::{Status, StatusCode, TaskGate};
@@ -104,12 +104,13 @@ impl TaskGate {
         (now_ms - since_ms >= MISSING_MS).then_some(detail)
     }
 
-    /// Every task is lost.
+    /// Records that every task is lost.
     pub fn lost(&mut self) {
         *self = TaskGate::default();
     }
 
-    /// Whether what the group has given is all for now: a member that has its tasks, or has waited for some long enough.
+    /// Returns whether the assignment is complete for now: the member has its tasks, or has waited long enough for
+    /// some.
     #[must_use]
     pub fn is_open(&self, now_ms: i64) -> bool {
         let since_ms = self.final_since_ms;
@@ -145,7 +146,7 @@ mod tests {
         assert!(!gate.is_open(0));
         gate.assigned(GivenTasks::default(), false, &[], 0);
         assert!(!gate.is_open(60_000));
-        // The topics are made, the tasks come with the next answer.
+        // The topics now exist, and the tasks arrive with the next response.
         assert_eq!(gate.changed(true, &[], 100), None);
         assert!(!gate.is_open(600));
         gate.assigned(GivenTasks::default(), true, &delayed(), 700);
@@ -180,7 +181,7 @@ mod tests {
         }];
         let mut gate = TaskGate::default();
         gate.assigned(GivenTasks::default(), false, &missing, 0);
-        // The same again is no new beginning.
+        // A repeated status does not restart the timer.
         gate.changed(false, &missing, 9_000);
         assert_eq!(gate.missing_source_topics(9_999), None);
         assert!(gate.missing_source_topics(10_000).is_some());

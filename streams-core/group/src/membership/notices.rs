@@ -5,12 +5,12 @@ use std::collections::VecDeque;
 use super::member::cadence::Cadence;
 use super::{LostReason, MembershipError, MembershipEvent};
 
-/// What a member tells its stream thread, in order, and the numbers that the thread answers with.
+/// A member's ordered events for its stream thread, and the numbers with which the thread acknowledges them.
 #[derive(Debug)]
 pub(super) struct Notices {
     group_id: String,
     bootstrap: String,
-    /// Number of the newest event that asks for an answer, or `Lost`.
+    /// The number of the latest event that needs an acknowledgement, or of the latest `Lost`.
     assignment: u64,
     waiting: VecDeque<MembershipEvent>,
 }
@@ -37,14 +37,14 @@ impl Notices {
         self.assignment
     }
 
-    /// The number of an event that is about to be told.
+    /// Returns the number for the next event.
     pub(super) fn number(&mut self) -> u64 {
         self.assignment += 1;
         self.assignment
     }
 
-    /// Goes on behind the numbers of another member, whose stream thread this one takes over: an answer to that one's
-    /// assignment must not pass for one to ours.
+    /// Continues numbering after the member that this one replaces, so that an acknowledgement of its assignment cannot
+    /// be mistaken for one of this member's.
     pub(super) fn go_on_behind(&mut self, assignment: u64) {
         self.assignment = self.assignment.max(assignment);
     }
@@ -54,7 +54,7 @@ impl Notices {
         self.tell(MembershipEvent::Lost { assignment, reason });
     }
 
-    /// Says from time to time that no coordinator answers.
+    /// Reports periodically that no coordinator responds.
     pub(super) fn failing(&mut self, cadence: &mut Cadence, cause: &str, now_ms: i64) {
         if let Some(failing_ms) = cadence.failing_to_report(now_ms) {
             let error = MembershipError::Unreachable {
@@ -67,7 +67,7 @@ impl Notices {
         }
     }
 
-    /// The end of a member whose coordinator says what there can't be.
+    /// Returns the fatal event for an invalid response from the coordinator.
     pub(super) fn misunderstood(&self, reason: &str) -> MembershipEvent {
         let error = MembershipError::Protocol {
             group: self.group_id.clone(),
@@ -77,7 +77,7 @@ impl Notices {
     }
 }
 
-/// The signs of life of a stream thread.
+/// The liveness of a stream thread.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pulse {
     alive_at_ms: i64,
@@ -97,7 +97,7 @@ impl Pulse {
         self.alive_at_ms = self.alive_at_ms.max(at_ms);
     }
 
-    /// When a thread that stays silent has lost its tasks.
+    /// Returns the time at which a silent thread loses its tasks.
     pub(super) fn deadline_ms(&self) -> i64 {
         self.alive_at_ms.saturating_add(self.most_ms)
     }

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use crate::membership::{GroupTopology, Subtopology, TopicInfo};
 
-/// What a coordinator holds of a topology, one line for each thing, sorted. Partition counts are left out: they follow from
-/// the source topics and may grow under the same topology.
+/// Returns the parts of a topology that a coordinator stores, as sorted lines. Partition counts are omitted, because
+/// they follow from the source topics and may grow while the topology stays the same.
 ///
 /// # Example
 /// ```
@@ -41,7 +41,7 @@ fn line_of(id: u32, kind: &str, topic: &TopicInfo) -> String {
     format!("{id} {kind} {}{configs}", topic.name)
 }
 
-/// The topics in an outline: all that are read, and the changelogs.
+/// Returns the topics in an outline: all that are read, and the changelogs.
 #[must_use]
 pub fn topics(outline: &[String]) -> BTreeSet<String> {
     let names = outline

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use super::topology_wire::{GroupTopology, Subtopology, TopicInfo};
 
-/// Says how `ours` differs from what a coordinator has `stored`, one finding per entry, empty when nothing differs.
+/// Returns the differences between `ours` and the coordinator's `stored` topology, one per entry.
 ///
-/// Compared is what a coordinator shows: not co-partition groups, and not partition counts that were left to it. Lists that
-/// have equal elements in another order differ too, because the coordinator compares them so.
+/// Only what a coordinator reports is compared, which excludes co-partition groups and partition counts that it chose.
+/// Lists with the same elements in another order also differ, because the coordinator compares them that way.
 ///
 /// # Example
 /// ```
@@ -108,7 +108,7 @@ fn compare_topics(
             found.push(format!("{place} is not in the group"));
             continue;
         };
-        // A count that was left to the coordinator is shown as it turned out.
+        // A count that was left to the coordinator is reported with its resolved value.
         if with_partitions && topic.partitions != 0 && topic.partitions != theirs.partitions {
             found.push(different(&place, "partitions", topic.partitions, theirs.partitions));
         }

@@ -48,8 +48,8 @@ pub struct Subtopology {
     pub repartition_source_topics: Vec<TopicInfo>,
     /// Changelogs of its stores; a source topic reused as changelog is listed too (Kafka 4.4).
     pub state_changelog_topics: Vec<TopicInfo>,
-    /// Sets of two or more of its source topics that were joined. A topic's place matters where two names fall into one
-    /// bucket of Java's table: keep the order in which Java's builder meets them.
+    /// Sets of two or more of its source topics that are joined. Order matters where two names share a bucket of Java's
+    /// hash table, so keep the order in which Java's builder encounters them.
     pub copartition_groups: Vec<CopartitionGroup>,
 }
 
@@ -75,7 +75,7 @@ pub struct CopartitionGroup {
     pub repartition_topics: Vec<String>,
 }
 
-/// Why a topology has no form on the wire.
+/// The reason why a topology cannot be encoded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum TopologyError {
@@ -87,7 +87,7 @@ pub enum TopologyError {
         /// The topic.
         topic: String,
     },
-    /// More topics than indices of 16 bits can tell apart.
+    /// There are more topics than 16-bit indices can address.
     #[error("sub-topology {subtopology} has more than 32767 topics in one list")]
     TooManyTopics {
         /// The sub-topology.
@@ -96,7 +96,7 @@ pub enum TopologyError {
 }
 
 impl GroupTopology {
-    /// Every topic that is read, repartition topics among them, sorted.
+    /// Returns every topic that is read, including repartition topics, sorted.
     #[must_use]
     pub fn source_topics(&self) -> Vec<String> {
         let read = self.subtopologies.iter().flat_map(|sub| {
@@ -107,7 +107,7 @@ impl GroupTopology {
         read.into_iter().cloned().collect()
     }
 
-    /// The form that is sent.
+    /// Converts the topology to its wire format.
     ///
     /// # Errors
     /// [`TopologyError`] when a co-partition group does not fit its sub-topology.
@@ -132,8 +132,8 @@ impl GroupTopology {
         })
     }
 
-    /// What a coordinator shows of its stored topology, in the stored order; `None` while it shows none. Co-partition
-    /// groups are not shown, and partition counts are those in force.
+    /// Converts a coordinator's description of its stored topology, keeping the order. Returns `None` while it reports
+    /// none. The description omits co-partition groups and has the effective partition counts.
     pub fn from_described(described: &DescribedTopology) -> Option<Self> {
         let subtopologies = described.subtopologies.as_ref()?.iter().map(|stored| {
             Some(Subtopology {
@@ -171,8 +171,8 @@ impl Subtopology {
         })
     }
 
-    /// The groups of this sub-topology in the order of Java's set of all groups. Groups of other sub-topologies do not
-    /// change the order of these among themselves, only the size of the table.
+    /// Returns this sub-topology's groups in the order of Java's set of all groups. Groups of other sub-topologies
+    /// affect that order only through the size of the table.
     fn groups_in_java_order(&self, copartition_entries: usize) -> Vec<JavaHashSet<&str>> {
         let mut groups = JavaHashSet::sized_for(copartition_entries);
         for group in &self.copartition_groups {
@@ -182,7 +182,7 @@ impl Subtopology {
         groups.into_iter().collect()
     }
 
-    /// Indices of the topics, in the order of one walk over the group's set.
+    /// Returns the topics' indices, in the iteration order of the group's set.
     fn group_to_wire(
         &self,
         group: &JavaHashSet<&str>,

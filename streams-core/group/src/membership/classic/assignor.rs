@@ -17,32 +17,32 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::layout::TaskLayout;
 use crate::record::TaskId;
 
-/// A member as the assignment sees it.
+/// A member as the assignor sees it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Candidate {
     /// Its id.
     pub member_id: String,
     /// Its process.
     pub process_id: String,
-    /// Active tasks that it may still be working on.
+    /// Active tasks that it may still be processing.
     pub active: BTreeSet<TaskId>,
     /// Standby tasks that it has.
     pub standby: BTreeSet<TaskId>,
 }
 
-/// What a member gets.
+/// One member's assignment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Share {
     /// Active tasks.
     pub active: BTreeSet<TaskId>,
     /// Standby tasks.
     pub standby: BTreeSet<TaskId>,
-    /// Others wait for what it gives up: it has to join again when it has.
+    /// Whether it must rejoin after releasing its revoked tasks, because other members are waiting for them.
     pub join_again: bool,
 }
 
-/// Shares the tasks out; `replicas` is `num.standby.replicas`. The answer has one share for each member, in their order,
-/// and depends on nothing but the arguments.
+/// Assigns the tasks. `replicas` is `num.standby.replicas`. Returns one assignment per member, in the same order. The
+/// result depends only on the arguments.
 #[must_use]
 pub fn assign(layout: &TaskLayout, members: &[Candidate], replicas: usize) -> Vec<Share> {
     let mut plan = Plan::new(members);
@@ -58,9 +58,9 @@ struct Plan<'a> {
     /// The process of each member, and the members and active tasks of each process.
     process_of: Vec<usize>,
     processes: Vec<Load>,
-    /// Who is to have which active tasks in the end.
+    /// The target assignment of active tasks, by member.
     tasks: Vec<BTreeSet<TaskId>>,
-    /// Who may still be working on a task.
+    /// The members that may still be processing each task.
     holders: BTreeMap<TaskId, Vec<usize>>,
 }
 
@@ -72,12 +72,12 @@ struct Load {
 }
 
 impl Load {
-    /// Compares what one task less here, and one more there, is worth: sums of squares of tasks by thread.
+    /// Returns whether moving one task from this process to `other` lowers the sum of their `tasks * tasks / threads`.
     fn presses_more_than(self, other: Load) -> bool {
         (2 * self.tasks).saturating_sub(1) * other.threads > (2 * other.tasks + 1) * self.threads
     }
 
-    /// By tasks for each thread.
+    /// Compares by tasks per thread.
     fn compare(self, other: Load) -> Ordering {
         (self.tasks * other.threads).cmp(&(other.tasks * self.threads))
     }
@@ -137,8 +137,8 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// Every task stays where it is. One that is nowhere goes to a copy of its state, if its member has room, else to
-    /// whoever has least.
+    /// Keeps every task with its owner. An unowned task goes to a member with a standby replica if that member has
+    /// capacity, and otherwise to the least loaded member.
     fn keep_and_allot(&mut self, layout: &TaskLayout) {
         let all: Vec<TaskId> = layout.task_ids().collect();
         let room = all.len().div_ceil(self.members.len().max(1));
@@ -172,7 +172,7 @@ impl<'a> Plan<'a> {
             .is_some_and(|member| member.standby.contains(&task))
     }
 
-    /// Who has less: itself, its process for each thread, then of the task's sub-topology.
+    /// Orders members by their own load, then their process's load per thread, then their tasks of this sub-topology.
     fn by_load(&self, a: usize, b: usize, task: TaskId) -> Ordering {
         let alike = |member: usize| self.of_subtopology(member, task.subtopology);
         let by_member = self.load(a).cmp(&self.load(b));
@@ -191,8 +191,8 @@ impl<'a> Plan<'a> {
         self.tasks.get(member).map_or(0, |tasks| tasks.range(range).count())
     }
 
-    /// Moves tasks one by one from who has most to who has least, as long as that makes members more equal, or processes
-    /// without making members less equal. Each move lowers a sum of squares, so it ends.
+    /// Moves tasks one by one from the most to the least loaded member, as long as that balances the members, or
+    /// balances the processes without unbalancing the members. Each move lowers a sum of squares, so this terminates.
     fn balance(&mut self) {
         loop {
             let members = || 0..self.members.len();
@@ -217,8 +217,9 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// The task whose move costs least: one that nobody has yet, one of which there is a copy, one of a sub-topology of
-    /// which the giver has more than the taker.
+    /// Returns the cheapest task to move. It prefers one that `to` already holds, then an unowned one, then one of
+    /// which `to` has a standby replica, then one from the sub-topology in which `from` has the largest surplus over
+    /// `to`.
     fn cheapest(&self, from: usize, to: usize) -> Option<TaskId> {
         let tasks = self.tasks.get(from)?.iter().copied();
         let surplus = |task: TaskId| {
@@ -235,7 +236,7 @@ impl<'a> Plan<'a> {
         })
     }
 
-    /// Gives out what no other member may still be working on, and asks those for the rest.
+    /// Assigns the tasks that no other member may still be processing, and revokes the rest from their holders.
     fn hand_out(&self) -> Vec<Share> {
         let mut shares = vec![Share::default(); self.members.len()];
         for (index, tasks) in self.tasks.iter().enumerate() {
@@ -248,7 +249,7 @@ impl<'a> Plan<'a> {
                     }
                     continue;
                 }
-                // All who may have it give it up: of several it is not known who is right.
+                // Revoke it from all members that claim it, because it is unknown which claim is valid.
                 for holder in holders {
                     if let Some(share) = shares.get_mut(*holder) {
                         share.join_again = true;
@@ -259,7 +260,7 @@ impl<'a> Plan<'a> {
         shares
     }
 
-    /// Adds the copies: where there is one already, then where there are least.
+    /// Adds the standby replicas, preferring members that already have one, then those with the fewest.
     fn copy(&self, layout: &TaskLayout, replicas: usize, shares: &mut [Share]) {
         let replicas = replicas.min(self.processes.len().saturating_sub(1));
         let stateful: Vec<TaskId> = layout.stateful_ids().collect();

@@ -1,4 +1,4 @@
-//! The laws of an assignment, for any layout and any history.
+//! Tests the assignment invariants for any layout and any history.
 #![cfg(test)]
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, missing_docs)]
 
@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use super::super::layout::{SubtopologyLayout, TaskLayout};
 use super::*;
 
-/// Sub-topologies with these numbers of tasks; those with an odd number have state.
+/// Returns sub-topologies with these task counts. Those with an odd number are stateful.
 fn layout(tasks: &[i32]) -> TaskLayout {
     let subtopologies = (0..).zip(tasks).map(|(id, tasks)| {
         let layout = SubtopologyLayout {
@@ -25,7 +25,7 @@ fn layout(tasks: &[i32]) -> TaskLayout {
     }
 }
 
-/// A member of each given process.
+/// Returns one member for each given process.
 fn members(processes: &[u8]) -> Vec<Candidate> {
     let member = |(index, process): (usize, &u8)| Candidate {
         member_id: format!("m{index:02}"),
@@ -35,7 +35,7 @@ fn members(processes: &[u8]) -> Vec<Candidate> {
     processes.iter().enumerate().map(member).collect()
 }
 
-/// What the members say the next time, when they have done what the shares ask for.
+/// Returns the members as they rejoin after applying these assignments.
 fn follow(members: &[Candidate], shares: &[Share]) -> Vec<Candidate> {
     let next = |(member, share): (&Candidate, &Share)| Candidate {
         active: share.active.clone(),
@@ -45,7 +45,7 @@ fn follow(members: &[Candidate], shares: &[Share]) -> Vec<Candidate> {
     members.iter().zip(shares).map(next).collect()
 }
 
-/// Rounds until nobody has to join again; the members as they are then.
+/// Rebalances until no member must rejoin, and returns the resulting members.
 fn settle(layout: &TaskLayout, members: &[Candidate], replicas: usize) -> (usize, Vec<Candidate>) {
     let mut members = members.to_vec();
     for round in 1..10 {
@@ -66,7 +66,7 @@ fn task(subtopology: u32, partition: i32) -> TaskId {
     TaskId::new(subtopology, partition)
 }
 
-/// The laws that every assignment has, of members who say the truth.
+/// Checks the invariants of every assignment, assuming that members report their tasks truthfully.
 fn check(layout: &TaskLayout, before: &[Candidate], shares: &[Share], replicas: usize) {
     let all: BTreeSet<TaskId> = layout.task_ids().collect();
     let mut given: BTreeMap<TaskId, usize> = BTreeMap::new();
@@ -160,7 +160,7 @@ proptest! {
         let (rounds, members) = settle(&layout, &members, replicas);
         prop_assert!(rounds <= 3, "{} rounds", rounds);
         check_balance(&members);
-        // Nothing moves any more.
+        // The assignment is stable.
         let again = assign(&layout, &members, replicas);
         prop_assert_eq!(follow(&members, &again), members);
     }
@@ -216,7 +216,7 @@ fn few_tasks_are_spread_over_processes_before_threads() {
     let (_, settled) = settle(&layout(&[2]), &members(&[0, 0, 1, 1]), 0);
     assert_eq!(active(&settled[..2]).iter().sum::<usize>(), 1);
     assert_eq!(active(&settled[2..]).iter().sum::<usize>(), 1);
-    // Also when they are all in one process already.
+    // This also holds if they all start in one process.
     let mut crowded = members(&[0, 0, 1, 1]);
     crowded[0].active.insert(task(0, 0));
     crowded[1].active.insert(task(0, 1));

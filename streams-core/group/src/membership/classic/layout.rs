@@ -1,4 +1,4 @@
-//! The tasks that a topology has on this cluster, and what they read.
+//! A topology's tasks on this cluster, and the topics that they read.
 
 use std::collections::BTreeMap;
 use std::ops::Deref;
@@ -20,9 +20,9 @@ pub struct TaskLayout {
 /// The tasks of one sub-topology.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SubtopologyLayout {
-    /// How many.
+    /// The number of tasks.
     pub tasks: i32,
-    /// Whether they have state in changelogs, so that copies can be kept.
+    /// Whether they have changelogs, and so can have standby replicas.
     pub is_stateful: bool,
     /// The topics that they read, with their partition counts.
     pub sources: BTreeMap<String, i32>,
@@ -55,7 +55,7 @@ impl<D: Deref<Target: TaskPlan>> TaskPlan for D {
 }
 
 impl TaskLayout {
-    /// The tasks of a plan. `topic` gives the partition count and the id of a topic.
+    /// Derives the tasks of a plan. `topic` returns a topic's partition count and id.
     #[must_use]
     pub fn new<P: TaskPlan>(plan: &P, resolved: &P::Resolved, topic: impl Fn(&str) -> Option<(i32, TopicId)>) -> Self {
         let count = |name: &str| topic(name).map_or(0, |(partitions, _)| partitions);
@@ -68,12 +68,12 @@ impl TaskLayout {
         }
     }
 
-    /// All tasks, ascending.
+    /// Returns all tasks in ascending order.
     pub fn task_ids(&self) -> impl Iterator<Item = TaskId> {
         self.ids(|_| true)
     }
 
-    /// The tasks with state, ascending.
+    /// Returns the stateful tasks in ascending order.
     pub fn stateful_ids(&self) -> impl Iterator<Item = TaskId> {
         self.ids(|sub| sub.is_stateful)
     }
@@ -83,8 +83,8 @@ impl TaskLayout {
         wanted.flat_map(|(id, sub)| (0..sub.tasks).map(|partition| TaskId::new(*id, partition)))
     }
 
-    /// The partitions that these tasks read, by topic. A topic with fewer partitions than its sub-topology has tasks is
-    /// read by the first of them.
+    /// Returns the partitions that these tasks read, by topic. If a topic has fewer partitions than its sub-topology
+    /// has tasks, only the first tasks read it.
     #[must_use]
     pub fn partitions_of<'a>(&self, tasks: impl IntoIterator<Item = &'a TaskId>) -> Vec<TopicPartitions> {
         let mut read: BTreeMap<&str, Vec<i32>> = BTreeMap::new();
@@ -104,8 +104,8 @@ impl TaskLayout {
     }
 }
 
-/// Tells topologies apart whose tasks are not the same: sub-topologies, what they read, and where their state is. Members
-/// compare it, so it must never change for a topology that does not. Configs of topics are not part of it.
+/// Returns a hash that distinguishes topologies with different tasks. It covers the sub-topologies, their sources and
+/// their changelogs, but not topic configs. Members compare it, so it must stay stable for an unchanged topology.
 #[must_use]
 pub fn fingerprint(topology: &GroupTopology) -> i64 {
     let mut lines: Vec<String> = Vec::new();

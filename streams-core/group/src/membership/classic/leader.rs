@@ -12,25 +12,25 @@ use crate::membership::codec::structs::{Endpoint, EndpointPartitions, WireStatus
 use crate::membership::member::tasks::{grouped, ids};
 use crate::record::TaskId;
 
-/// How often the leader looks whether topics came or grew, milliseconds.
+/// How often the leader checks for new topics and partitions, in milliseconds.
 const LOOK_MS: i64 = 10_000;
-/// How often while some are missing.
+/// The interval while topics are missing.
 const LOOK_SOON_MS: i64 = 500;
-/// The longest that the cluster may take to answer, milliseconds.
+/// The maximum timeout of that check, in milliseconds.
 const MOST_ANSWER_MS: i32 = 10_000;
 
-/// A member with what it said.
+/// A member and the data that it reported.
 struct Known {
     candidate: Candidate,
-    /// It has the leader's topology.
+    /// Whether it has the leader's topology.
     is_alike: bool,
-    /// Where it answers queries.
+    /// Its endpoint for queries.
     endpoint: Option<Endpoint>,
-    /// It asks all to stop.
+    /// Whether it requests a shutdown of the application.
     alarms: bool,
 }
 
-/// What every member is told.
+/// The data that is sent to every member.
 struct ForAll<'a> {
     layout: &'a TaskLayout,
     status: Vec<WireStatus>,
@@ -39,7 +39,7 @@ struct ForAll<'a> {
 
 impl ClassicMember {
     pub(super) fn look_at_topics(&self) -> ClassicStep {
-        // The leader is silent meanwhile, and must not lose its session by it.
+        // The leader sends no heartbeats during the check, and must not let its session expire.
         let timeout_ms = (self.config.session_timeout_ms / 3).clamp(1, MOST_ANSWER_MS);
         ClassicStep::Topics {
             timeout_ms: u64::try_from(timeout_ms).unwrap_or(1),
@@ -54,7 +54,7 @@ impl ClassicMember {
         self.look_at_ms = now_ms + pause_ms;
     }
 
-    /// The assignments of all members.
+    /// Computes the assignments of all members.
     pub(super) fn share_out(
         &mut self,
         members: &[JoinedMember],
@@ -64,7 +64,7 @@ impl ClassicMember {
         self.look_again(&report, now_ms);
         let known: Vec<Known> = members.iter().map(|member| self.know(member)).collect();
         let report = match (report, self.topics.take()) {
-            // The tasks are still those of the last look.
+            // Keep the tasks from the last check.
             (TopicsReport::Unknown(_), Some(before @ TopicsReport::Ready(_))) => before,
             (report, _) => report,
         };
@@ -77,7 +77,7 @@ impl ClassicMember {
         }
         let shares = match &report {
             TopicsReport::Ready(layout) => self.shares(layout, &known),
-            // Tasks that run go on.
+            // Running tasks continue.
             _ => known.iter().map(keeps).collect(),
         };
         let empty = TaskLayout::default();
@@ -105,8 +105,8 @@ impl ClassicMember {
         assignments
     }
 
-    /// Tasks of another topology are other tasks, on the same partitions: as long as a member has any, nothing new is given
-    /// to those of ours.
+    /// Computes the shares. Another topology's tasks read the same partitions, so while any member holds one, members
+    /// with this topology get no new tasks.
     fn shares(&self, layout: &TaskLayout, known: &[Known]) -> Vec<Share> {
         let works_on_others = |member: &Known| !member.is_alike && !member.candidate.active.is_empty();
         if known.iter().any(works_on_others) {
@@ -130,7 +130,7 @@ impl ClassicMember {
     }
 
     fn know(&self, member: &JoinedMember) -> Known {
-        // A member that says nothing readable has nothing of ours, and gets nothing.
+        // A member with an unreadable subscription holds none of these tasks and gets none.
         let subscription = Subscription::read(&member.metadata).unwrap_or_default();
         let counts = claims_count(subscription.generation, self.generation);
         let data = subscription.data;

@@ -42,25 +42,25 @@ pub use self::assignor::{Candidate, Share, assign};
 pub use self::layout::{SubtopologyLayout, TaskLayout, TaskPlan, fingerprint};
 pub use super::member::Coordination;
 
-/// Name of the assignment strategy. Members with another one, such as Java's `stream`, can't be in the same group.
+/// The name of the assignment strategy. Members with another one, such as Java's `stream`, cannot join the same group.
 pub const PROTOCOL: &str = "streams-rust";
 
-/// How long a rebalance waits for the stream thread's answer, milliseconds. A thread in slow user code must not hold up the
-/// group; it begins no commit before it has heard of the new generation.
+/// How long a rebalance waits for the stream thread's acknowledgement, in milliseconds. A thread in slow user code must
+/// not delay the group. It starts no commit before it has learned of the new generation.
 const QUIET_MS: i64 = 500;
-/// How often the stream thread's stamp is looked at while it has overslept, milliseconds.
+/// How often the stream thread's liveness is checked after it has exceeded `max.poll.interval.ms`, in milliseconds.
 const OVERSLEPT_CHECK_MS: i64 = 100;
-/// How often a leave is tried.
+/// The number of attempts to leave the group.
 const LEAVE_ATTEMPTS: u32 = 2;
-/// How long a member that stops the application tries to say so before it leaves, milliseconds.
+/// How long a member tries to announce an application shutdown before it leaves, in milliseconds.
 const ALARM_MS: i64 = 5_000;
 
-/// What a member says about itself when it joins, and how long it waits.
+/// A member's identity, join data and timeouts.
 #[derive(Clone, Debug)]
 pub struct ClassicConfig {
     /// The group (application id).
     pub group_id: String,
-    /// Where the brokers are, for messages.
+    /// The bootstrap servers, for error messages.
     pub bootstrap: String,
     /// Process id, shared by the stream threads of a process.
     pub process_id: String,
@@ -68,7 +68,8 @@ pub struct ClassicConfig {
     pub instance_id: String,
     /// `application.server`: host and port.
     pub endpoint: Option<(String, u16)>,
-    /// The application named the identity (`group.instance.id`): the member is expected back, and closing it moves no task.
+    /// Whether the application set the identity (`group.instance.id`). If so, the member is expected to return, and
+    /// closing it moves no task.
     pub comes_back: bool,
     /// `session.timeout.ms`.
     pub session_timeout_ms: i32,
@@ -78,9 +79,9 @@ pub struct ClassicConfig {
     pub rebalance_timeout_ms: i32,
     /// `max.poll.interval.ms`: a stream thread silent for longer loses its tasks.
     pub max_poll_interval_ms: i64,
-    /// `num.standby.replicas`. The leader's counts.
+    /// `num.standby.replicas`. Only the leader's value is used.
     pub standby_replicas: usize,
-    /// `group.protocol=auto`: a group that refuses this protocol may be a streams group by now, which is looked at
+    /// `group.protocol=auto`: if the group rejects this protocol, check whether it has become a streams group
     /// ([`ClassicStep::Elsewhere`]).
     pub yields: bool,
     /// The topology.
@@ -90,40 +91,41 @@ pub struct ClassicConfig {
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClassicStep {
-    /// Send this and report by [`on_joined`](ClassicMember::on_joined). The answer may take the rebalance time-out of the
-    /// slowest member; commands and the time are told meanwhile, and [`gives_up`](ClassicMember::gives_up) asked.
+    /// Send this and pass the response to [`on_joined`](ClassicMember::on_joined). The response may take the slowest
+    /// member's rebalance timeout. While waiting, keep passing commands and the time, and poll
+    /// [`gives_up`](ClassicMember::gives_up).
     Join(JoinGroupRequest),
-    /// Send this and report by [`on_synced`](ClassicMember::on_synced); as long as a join.
+    /// Send this and pass the response to [`on_synced`](ClassicMember::on_synced). It may take as long as a join.
     Sync(SyncGroupRequest),
-    /// Send this and report by [`on_heartbeat`](ClassicMember::on_heartbeat).
+    /// Send this and pass the response to [`on_heartbeat`](ClassicMember::on_heartbeat).
     Heartbeat(ClassicHeartbeatRequest),
-    /// Send this and report by [`on_left`](ClassicMember::on_left).
+    /// Send this and pass the response to [`on_left`](ClassicMember::on_left).
     Leave(LeaveGroupRequest),
-    /// Look at the topics, make internal ones that are missing, and report by [`on_topics`](ClassicMember::on_topics).
+    /// Check the topics, create missing internal ones, and pass the result to [`on_topics`](ClassicMember::on_topics).
     Topics {
-        /// How long that may take; the member is silent meanwhile.
+        /// The timeout of the check, during which the member sends no heartbeats.
         timeout_ms: u64,
     },
-    /// Nothing before this time, unless a command comes.
+    /// Wait until this time or until a command arrives.
     Wait {
         /// Milliseconds of the clock that `now_ms` is read from.
         until_ms: i64,
     },
-    /// Live members of another protocol are in the group: join it as a streams group. Where it is none, this member goes on
-    /// ([`take_over`](ClassicMember::take_over)).
+    /// The group has live members with another protocol, so try to join it as a streams group. If it is not one, this
+    /// member resumes ([`take_over`](ClassicMember::take_over)).
     Elsewhere,
-    /// Membership is over.
+    /// The membership has ended.
     End,
 }
 
-/// What the leader learns about the topics.
+/// The result of the leader's topic check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TopicsReport {
-    /// All are there, and these are the tasks.
+    /// All topics exist, and these are the tasks.
     Ready(TaskLayout),
-    /// Something is missing or does not fit: no task can be given out.
+    /// A topic is missing or does not fit, so no task can be assigned.
     NotReady(Vec<Status>),
-    /// The cluster does not say it now.
+    /// The cluster did not respond.
     Unknown(String),
 }
 
@@ -131,19 +133,19 @@ pub enum TopicsReport {
 enum Phase {
     /// The next request joins.
     Joining,
-    /// The group rebalances, and the stream thread was told.
+    /// The group is rebalancing, and the stream thread was notified.
     Quieting { until_ms: i64 },
-    /// This member leads the rebalance: the topics are looked at.
+    /// This member leads the rebalance and is checking the topics.
     Leading { members: Vec<JoinedMember> },
     /// The next request asks for the assignment.
     Syncing { assignments: Vec<MemberAssignment> },
     /// A member with an assignment.
     Stable,
-    /// The stream thread stood still for too long; its leave is to be sent, or sent.
+    /// The stream thread exceeded `max.poll.interval.ms`. The leave request is due or was sent.
     Overslept { leave_due: bool },
     /// A leave is to be sent.
     Leaving { attempts_left: u32 },
-    /// Over.
+    /// The membership has ended.
     Ended,
 }
 
@@ -167,50 +169,50 @@ pub struct ClassicMember {
     config: ClassicConfig,
     topology: i64,
     phase: Phase,
-    /// Given by the coordinator; empty before.
+    /// Assigned by the coordinator; empty until then.
     member_id: String,
-    /// The coordinator has written that id down: another broker that takes its place knows it too.
+    /// Whether the coordinator has persisted that id, so that it survives a coordinator failover.
     is_stored: bool,
-    /// How often an id that may not have been written down was refused since the last that was.
+    /// The number of times that a possibly unpersisted id was rejected since the last persisted one.
     fences: u32,
     /// -1 before the first join, and when everything is lost.
     generation: i32,
-    /// What the last join said about the age of its claims.
+    /// The generation of the claims in the last join.
     claimed: i32,
     assigned: Tasks,
-    /// Whatever the stream thread may be working on: what it has acknowledged, and what was assigned since.
+    /// The tasks that the stream thread may be processing: those it acknowledged, and those assigned since.
     held: Tasks,
-    /// Others wait for what this member gives up.
+    /// Whether other members are waiting for tasks that this member must release.
     join_again: bool,
-    /// This member shares the tasks out.
+    /// Whether this member is the leader.
     leads: bool,
-    /// The topics by which the leader has shared the tasks out, and when it looks at them again.
+    /// The topics on which the leader based the assignment, and the time of the next check.
     topics: Option<TopicsReport>,
     look_at_ms: i64,
     statuses: Vec<Status>,
-    /// Who answers queries about what, as told last.
+    /// The query endpoints and their partitions, as last reported.
     endpoints: Vec<EndpointPartitions>,
-    /// All members are to stop, which is told with a last join; until when that is tried.
+    /// The deadline for announcing an application shutdown, which is done with a final join.
     alarm_until_ms: Option<i64>,
     cadence: Cadence,
-    /// Members of another protocol are in the way.
+    /// Set while members with another protocol block the join.
     barred: Option<Barred>,
-    /// What they have may be a streams group, which is to be looked at next.
+    /// Whether to check next if their group is a streams group.
     looks_elsewhere: bool,
     pulse: Pulse,
-    /// The answer that is awaited belongs to a member that is given up.
+    /// Whether the pending response belongs to an abandoned member.
     void: bool,
     notices: Notices,
 }
 
-/// Whether claims that a member made in generation `claimed` count in the rebalance that began generation `generation`.
+/// Returns whether claims made in generation `claimed` count in the rebalance that started generation `generation`.
 #[must_use]
 pub fn claims_count(claimed: i32, generation: i32) -> bool {
     claimed >= 0 && claimed.checked_add(1) == Some(generation)
 }
 
 impl ClassicMember {
-    /// A member that has not joined yet. `now_ms` counts as the stream thread's first sign of life.
+    /// Creates a member that has not joined yet. The stream thread counts as alive at `now_ms`.
     #[must_use]
     pub fn new(config: ClassicConfig, now_ms: i64) -> Self {
         Self {
@@ -240,28 +242,28 @@ impl ClassicMember {
         }
     }
 
-    /// Goes on for a stream thread whose last member was of another protocol, which the group does not have. `assignment` is
-    /// the number of that one's newest event.
+    /// Takes over from a member whose protocol the group does not use. `assignment` is the number of that member's
+    /// latest event.
     pub fn take_over(&mut self, assignment: u64) {
         if assignment > self.notices.assignment() {
-            // The group had taken it, so whoever is in the way now came later.
+            // The group had accepted that member, so any members that block this one joined later.
             self.barred = None;
         }
         self.notices.go_on_behind(assignment);
     }
 
-    /// The number of the newest event that asks for an answer.
+    /// Returns the number of the latest event that needs an acknowledgement.
     #[must_use]
     pub fn assignment(&self) -> u64 {
         self.notices.assignment()
     }
 
-    /// The next event for the stream thread.
+    /// Takes the next event for the stream thread.
     pub fn pop_event(&mut self) -> Option<MembershipEvent> {
         self.notices.pop()
     }
 
-    /// The next step; `now_ms` never goes back. One request is under way at a time.
+    /// Returns the next step. `now_ms` must not decrease. At most one request is in flight.
     pub fn next(&mut self, now_ms: i64) -> ClassicStep {
         self.check_poll_interval(now_ms);
         self.void = false;
@@ -305,7 +307,8 @@ impl ClassicMember {
         }
     }
 
-    /// Whether the answer that is awaited is of no use any more: the member leaves, or joins as another.
+    /// Returns whether the pending response is no longer needed, because the member is leaving or rejoining as a new
+    /// member.
     #[must_use]
     pub fn gives_up(&mut self, now_ms: i64) -> bool {
         self.check_poll_interval(now_ms);
@@ -319,7 +322,7 @@ impl ClassicMember {
         over || self.void
     }
 
-    /// Takes a command of the stream thread.
+    /// Handles a command from the stream thread.
     pub fn on_command(&mut self, command: MembershipCommand, now_ms: i64) {
         match command {
             MembershipCommand::Owned {
@@ -327,7 +330,7 @@ impl ClassicMember {
                 active,
                 standby,
             } => self.on_owned(assignment, GivenTasks { active, standby }, now_ms),
-            // The leader does not go by how far copies are.
+            // The leader does not use standby positions.
             MembershipCommand::TaskOffsets { .. } => {}
             MembershipCommand::HeartbeatNow => self.cadence.hurry(now_ms),
             MembershipCommand::Alive { at_ms } => self.on_alive(at_ms, now_ms),
@@ -345,7 +348,7 @@ impl ClassicMember {
             standby: owned.standby.into_iter().collect(),
         };
         let released = owned.active.is_subset(&self.assigned.active);
-        // The answer may be older than the newest assignment, which the thread is then about to take up.
+        // The acknowledgement may predate the latest assignment, which the thread is then about to apply.
         owned.active.extend(&self.assigned.active);
         owned.standby.extend(&self.assigned.standby);
         match self.phase {
@@ -373,8 +376,8 @@ impl ClassicMember {
         }
     }
 
-    /// A join without a member id replaces the member by a new one of the same static identity: what the old one sent, and
-    /// what may still be on its way, is refused from then on.
+    /// Rejoins without a member id, which replaces the member with a new one of the same static identity. From then on,
+    /// the old member's requests are rejected, including those in flight.
     fn on_rejoin(&mut self, now_ms: i64) {
         if !matches!(
             self.phase,
@@ -391,10 +394,10 @@ impl ClassicMember {
     fn on_leave(&mut self, shutdown_application: bool, now_ms: i64) {
         match self.phase {
             Phase::Ended | Phase::Leaving { .. } => {}
-            // The coordinator has our leave already.
+            // The coordinator has already received the leave request.
             Phase::Overslept { leave_due: false } => self.end(MembershipEvent::Left),
             _ if shutdown_application && self.generation >= 0 => {
-                // The tasks are closed. The leader hears of it by a last join, and tells all.
+                // The tasks are closed. A final join informs the leader, which notifies all members.
                 self.held = Tasks::default();
                 self.alarm_until_ms = Some(now_ms + ALARM_MS);
                 self.phase = Phase::Joining;
@@ -427,7 +430,7 @@ impl ClassicMember {
         }
     }
 
-    /// Takes part in a rebalance: the stream thread is asked to begin no commit and to say what it has.
+    /// Joins a rebalance. The stream thread is asked to start no commit and to report its tasks.
     fn rebalance(&mut self, now_ms: i64) {
         self.phase = Phase::Quieting {
             until_ms: now_ms + QUIET_MS,
@@ -436,7 +439,7 @@ impl ClassicMember {
         self.notices.tell(MembershipEvent::Rebalancing { assignment });
     }
 
-    /// Forgets all tasks and the generation, and tells the stream thread.
+    /// Drops all tasks and the generation, and notifies the stream thread.
     fn lose(&mut self, reason: LostReason) {
         self.generation = -1;
         self.assigned = Tasks::default();

@@ -6,25 +6,25 @@ use crate::membership::codec::consumer_protocol::{AssignedData, Assignment};
 use crate::membership::member::tasks::ids;
 use crate::membership::{LostReason, MembershipError, MembershipEvent, Status, StatusCode};
 
-/// Members of another protocol may be dead ones that the coordinator keeps for their session: for so long beyond our own
-/// session time-out they are waited for, milliseconds.
+/// How long to wait beyond this member's session timeout for members with another protocol, in milliseconds. They may
+/// be dead members whose sessions have not expired yet.
 const BARRED_MORE_MS: i64 = 5_000;
 
-/// How often an identity that is refused may be taken again. Two processes that share one would do that for ever.
+/// How often a fenced identity may be reclaimed. Two processes that share one would otherwise do so indefinitely.
 const MOST_FENCES: u32 = 5;
 
-/// Error codes, by what they make the member do. Source: `AbstractCoordinator`.
+/// Error codes, grouped by the member's reaction. Source: `AbstractCoordinator`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Answer {
     /// 0.
     Accepted,
-    /// 15, 16: another broker leads the group.
+    /// 15, 16: the coordinator is unavailable or has moved.
     OtherCoordinator,
-    /// 7, 13, 14, 89: a passing condition.
+    /// 7, 13, 14, 89: a transient error.
     Retry,
     /// 27: the group rebalances.
     Rebalancing,
-    /// 22: the group went on without this member.
+    /// 22: the group has moved to a new generation without this member.
     OldGeneration,
     /// 25: the coordinator has removed the member.
     Unknown,
@@ -53,7 +53,7 @@ impl From<i16> for Answer {
 }
 
 impl ClassicMember {
-    /// Takes the answer to a join.
+    /// Handles a join response.
     pub fn on_joined(&mut self, response: JoinGroupResponse, now_ms: i64) -> Coordination {
         if self.phase != Phase::Joining {
             return Coordination::Keep;
@@ -66,7 +66,7 @@ impl ClassicMember {
         let works = !(self.held.active.is_empty() && self.held.standby.is_empty());
         let same = response.member_id == self.member_id;
         if works && !(same && claims_count(self.claimed, response.generation)) {
-            // The group has gone on without this member's claims: others may have its tasks.
+            // The group has rebalanced without this member's claims, so other members may have its tasks.
             self.lose(LostReason::Fenced);
         }
         self.is_stored &= same;
@@ -87,13 +87,13 @@ impl ClassicMember {
         Coordination::Keep
     }
 
-    /// Takes the answer to a sync.
+    /// Handles a sync response.
     pub fn on_synced(&mut self, response: &SyncGroupResponse, now_ms: i64) -> Coordination {
         if !matches!(self.phase, Phase::Syncing { .. }) {
             return Coordination::Keep;
         }
         if self.alarm_until_ms.is_some() {
-            // The leader knows, or never will.
+            // The leader either knows by now or never will.
             self.leave_now();
             return Coordination::Keep;
         }
@@ -101,7 +101,7 @@ impl ClassicMember {
         if answer != Answer::Accepted {
             return self.refused(answer, response.throttle_time_ms, now_ms);
         }
-        // An assignment is given out when it is written, and the members with it.
+        // The coordinator sends an assignment only after persisting it, together with the members.
         (self.is_stored, self.fences) = (true, 0);
         self.phase = Phase::Stable;
         match Assignment::read(&response.assignment) {
@@ -122,12 +122,12 @@ impl ClassicMember {
         let mut given = super::Tasks { active, standby };
         let mut status: Vec<Status> = data.status.iter().map(Status::from).collect();
         if self.claimed < 0 {
-            // Said before this member was there; a static one gets the assignment of the process before it.
+            // This status predates the member. A static member receives the previous process's assignment.
             status.retain(|status| status.code != StatusCode::ShutdownApplication);
         }
         self.join_again = data.join_again;
         if data.topology != self.topology && given != super::Tasks::default() {
-            // This process has another topology than the one before it, for which these tasks were.
+            // These tasks were assigned to the previous process, which had a different topology.
             given = super::Tasks::default();
             self.join_again = true;
         }
@@ -154,7 +154,7 @@ impl ClassicMember {
             .succeeded(now_ms, self.config.heartbeat_interval_ms, !ready, true);
     }
 
-    /// Takes the answer to a heartbeat.
+    /// Handles a heartbeat response.
     pub fn on_heartbeat(&mut self, response: CodeResponse, now_ms: i64) -> Coordination {
         if self.phase != Phase::Stable {
             return Coordination::Keep;
@@ -174,16 +174,17 @@ impl ClassicMember {
         Coordination::Keep
     }
 
-    /// Takes the answer to a leave.
+    /// Handles a leave response.
     pub fn on_left(&mut self, response: CodeResponse) -> Coordination {
         let Phase::Leaving { attempts_left } = &mut self.phase else {
-            // Of a thread that overslept; whatever it is, there is nothing more to send.
+            // The leave was for a thread that exceeded its poll interval. There is nothing more to send, whatever the
+            // result.
             return Coordination::Keep;
         };
         *attempts_left = attempts_left.saturating_sub(1);
         match Answer::from(response.error_code) {
             Answer::OtherCoordinator | Answer::Retry if *attempts_left > 0 => Coordination::FindAgain,
-            // Left, or not a member. Any other refusal ends in the session time-out.
+            // The member has left or was not a member. After any other error, the session timeout removes it.
             _ => {
                 self.end(MembershipEvent::Left);
                 Coordination::Keep
@@ -191,7 +192,7 @@ impl ClassicMember {
         }
     }
 
-    /// Takes what the leader asked about the topics.
+    /// Handles the result of the leader's topic check.
     pub fn on_topics(&mut self, report: TopicsReport, now_ms: i64) {
         match &self.phase {
             Phase::Leading { members } => {
@@ -204,7 +205,7 @@ impl ClassicMember {
                 let known = !matches!(report, TopicsReport::Unknown(_));
                 let changed = match &self.topics {
                     Some(before) => *before != report,
-                    // A leader that came back knows only whether there was something to wait for.
+                    // A returning leader knows only whether the group was waiting for something.
                     None => !self.statuses.is_empty(),
                 };
                 if known {
@@ -218,7 +219,7 @@ impl ClassicMember {
         }
     }
 
-    /// The last request failed without an answer. The coordinator may have carried it out.
+    /// Handles a request that got no response. The coordinator may still have executed it.
     pub fn on_failure(&mut self, cause: &str, now_ms: i64) {
         match &mut self.phase {
             Phase::Leaving { attempts_left } => {
@@ -230,7 +231,7 @@ impl ClassicMember {
             }
             Phase::Ended | Phase::Overslept { .. } => return,
             _ if self.alarm_until_ms.is_some() => return self.leave_now(),
-            // A join is safe to repeat, and says where the group is.
+            // A join is safe to repeat, and its response reveals the group's state.
             Phase::Leading { .. } | Phase::Syncing { .. } => self.rebalance(now_ms),
             Phase::Joining | Phase::Quieting { .. } | Phase::Stable => {}
         }
@@ -238,7 +239,7 @@ impl ClassicMember {
         self.notices.failing(&mut self.cadence, cause, now_ms);
     }
 
-    /// The caller found something that no retry mends.
+    /// Handles a fatal error that the caller detected.
     pub fn on_fatal(&mut self, error: MembershipError) {
         if self.phase != Phase::Ended {
             self.end(MembershipEvent::Fatal { error });
@@ -276,15 +277,15 @@ impl ClassicMember {
                     self.lose(LostReason::Fenced);
                 }
                 self.phase = Phase::Joining;
-                // The first join comes at once, further ones after a pause.
+                // Rejoin immediately the first time, and after a backoff from then on.
                 if joining && !was_member {
                     self.cadence.failed(now_ms);
                 } else {
                     self.cadence.restart(now_ms);
                 }
             }
-            // The coordinator has moved to a broker that has not read this id: there the identity still is the member's that was
-            // before.
+            // The coordinator has moved to a broker that never read this id, so there the identity still belongs to the
+            // previous member.
             Answer::Replaced if !self.is_stored && self.fences < MOST_FENCES => {
                 self.fences += 1;
                 if self.generation >= 0 {
@@ -312,13 +313,14 @@ impl ClassicMember {
         Coordination::Keep
     }
 
-    /// Members of another protocol are in the group. Those of a process that was killed go with their session.
+    /// Handles members with another protocol in the group. Those of a killed process disappear when their sessions
+    /// expire.
     fn barred(&mut self, now_ms: i64) {
         let error = MembershipError::OtherProtocol {
             group: self.config.group_id.clone(),
         };
         if self.generation >= 0 {
-            // They have the whole group, and so whatever this member had.
+            // They own the entire group, including this member's former tasks.
             self.lose(LostReason::Fenced);
         }
         let patience_ms = i64::from(self.config.session_timeout_ms) + BARRED_MORE_MS;
@@ -330,7 +332,7 @@ impl ClassicMember {
             return self.end(MembershipEvent::Fatal { error });
         }
         let yields = self.config.yields;
-        // A streams group takes this member at once: then nobody has to know of the first refusal.
+        // A streams group accepts this member immediately, so the first rejection need not be reported.
         if refusals == u32::from(yields) {
             self.notices.tell(MembershipEvent::Refused { error });
         }

@@ -1,4 +1,4 @@
-//! A member against a scripted coordinator, and whole groups against a model of one.
+//! Tests a member against a scripted coordinator, and entire groups against a model coordinator.
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
@@ -100,7 +100,7 @@ fn events(member: &mut ClassicMember) -> Vec<MembershipEvent> {
     std::iter::from_fn(|| member.pop_event()).collect()
 }
 
-/// What the join that comes next says.
+/// Returns the next join request and its member data.
 fn join(member: &mut ClassicMember, now_ms: i64) -> (JoinGroupRequest, Subscription) {
     match member.next(now_ms) {
         ClassicStep::Join(request) => {
@@ -111,7 +111,7 @@ fn join(member: &mut ClassicMember, now_ms: i64) -> (JoinGroupRequest, Subscript
     }
 }
 
-/// A follower that owns these tasks in generation 4.
+/// Returns a follower that owns these tasks in generation 4.
 fn follower(partitions: &[i32]) -> ClassicMember {
     let mut member = ClassicMember::new(config("p"), 0);
     join(&mut member, 0);
@@ -135,7 +135,7 @@ fn owned(assignment: u64, active: &[TaskId]) -> MembershipCommand {
     }
 }
 
-/// The group rebalances, and the thread answers.
+/// Starts a rebalance, which the thread acknowledges.
 fn rebalance(member: &mut ClassicMember, active: &[TaskId], now_ms: i64) {
     assert!(matches!(member.next(now_ms), ClassicStep::Heartbeat(_)));
     member.on_heartbeat(code(27), now_ms);
@@ -185,7 +185,7 @@ fn a_member_that_missed_a_generation_has_lost_its_tasks_before_it_has_the_new_on
 
 #[test]
 fn a_generation_number_that_is_used_again_counts_as_missed() {
-    // The coordinator moved before it had stored generation 4, and begins it a second time.
+    // The coordinator moved before it had persisted generation 4, and starts that generation again.
     let mut member = follower(&[0]);
     rebalance(&mut member, &[task(0)], 1_000);
     join(&mut member, 1_000);
@@ -205,7 +205,7 @@ fn who_has_to_give_up_a_task_joins_again_when_it_has_and_not_before() {
     let MembershipEvent::Assigned { assignment, .. } = told[1] else {
         panic!("{told:?}")
     };
-    // An answer that was on its way when the assignment came.
+    // An acknowledgement that was in flight when the assignment arrived.
     member.on_command(owned(assignment, &[task(0), task(1)]), 1_001);
     assert!(events(&mut member).is_empty());
     member.on_command(owned(assignment, &[task(0)]), 1_002);
@@ -317,7 +317,7 @@ fn a_member_whose_group_belongs_to_others_has_lost_its_tasks() {
     );
 }
 
-/// `group.protocol=auto`: the brokers were upgraded, and all others have come back as members of a streams group.
+/// `group.protocol=auto`: the brokers were upgraded, and all other members have rejoined as a streams group.
 #[test]
 fn a_member_that_may_have_another_protocol_looks_for_it_and_goes_on_where_there_is_none() {
     let config = ClassicConfig {
@@ -413,7 +413,7 @@ fn a_claim_in_doubt_makes_a_new_member_at_once_also_while_a_join_is_awaited() {
     assert!(said.data.unwrap().active.is_empty());
 }
 
-/// The leader of a group of one, asked to share out what `report` says.
+/// Returns the leader of a one-member group, and its assignment for the topics in `report`.
 fn leader(report: TopicsReport) -> (ClassicMember, Assignment) {
     let mut member = ClassicMember::new(config("p"), 0);
     let (request, _) = join(&mut member, 0);

@@ -1,30 +1,30 @@
-//! ApiVersions: what a broker offers, and whether its streams groups are switched on.
+//! `ApiVersions`: the requests that a broker supports, and whether streams groups are enabled.
 //!
 //! Source: `ApiVersionsRequest.json`, `ApiVersionsResponse.json`, KIP-511, KIP-584 (finalized features).
 
 use super::Request;
 use super::wire::{Reader, Wire, WireError, Writer};
 
-/// Asks for the offered versions. Version 3 names this library; version 0 has no body.
+/// A request for the supported versions. Version 3 identifies this library; version 0 has no body.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ApiVersionsRequest;
 
-/// The feature whose level 1 switches streams groups on (`StreamsVersion`).
+/// The feature whose level 1 enables streams groups (`StreamsVersion`).
 pub const STREAMS_FEATURE: &str = "streams.version";
 
-/// `UNSUPPORTED_VERSION`: the answer is then in the form of version 0.
+/// `UNSUPPORTED_VERSION`. The response then has the format of version 0.
 const UNSUPPORTED_VERSION: i16 = 35;
-/// Tag of the finalized features in the answer.
+/// The tag of the finalized features in the response.
 const FINALIZED_FEATURES_TAG: u32 = 2;
 
-/// What the broker offers.
+/// The versions and features that a broker supports.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ApiVersionsResponse {
-    /// Error code; 35 means that the asked version is too new, `api_keys` then has at least ApiVersions itself.
+    /// The error code. 35 means that the requested version is too new; `api_keys` then includes at least `ApiVersions`.
     pub error_code: i16,
-    /// Offered requests.
+    /// The supported requests.
     pub api_keys: Vec<ApiVersion>,
-    /// Finalized features with their level; `None` when the answer has no room for them (version 0).
+    /// The finalized features and their levels; `None` in version 0, which lacks the field.
     pub finalized_features: Option<Vec<Feature>>,
 }
 
@@ -49,16 +49,17 @@ pub struct Feature {
 }
 
 impl ApiVersionsResponse {
-    /// The highest version of `api_key` that the broker offers and that is not above `ours`.
+    /// Returns the highest version of `api_key` that the broker supports, up to `ours`.
     pub fn highest(&self, api_key: i16, ours: i16) -> Option<i16> {
         let offered = self.api_keys.iter().find(|offered| offered.api_key == api_key)?;
         let version = offered.max.min(ours);
         (version >= offered.min && version >= 0).then_some(version)
     }
 
-    /// Level of `streams.version`: 0 when it is not finalized, `None` when the answer cannot tell.
+    /// Returns the level of `streams.version`: 0 if it is not finalized, or `None` if the response lacks features.
     ///
-    /// The key of the heartbeat is no proof: a 4.4 broker lists it with `streams.version=0` too, and then refuses it.
+    /// Support for the heartbeat's API key proves nothing: a 4.4 broker lists it even with `streams.version=0`, and
+    /// then rejects the request.
     pub fn streams_version(&self) -> Option<i16> {
         let features = self.finalized_features.as_ref()?;
         Some(
@@ -156,7 +157,7 @@ impl Wire for Feature {
 
     fn read(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
         let name = bytes.string()?;
-        // The level is the maximum of a range whose minimum says nothing to us.
+        // The level is the maximum of a range. The minimum is not needed.
         let level = bytes.i16()?;
         let _min = bytes.i16()?;
         bytes.skip_tags()?;

@@ -7,43 +7,44 @@
 use super::Request;
 use super::wire::{Reader, Wire, WireError, Writer};
 
-/// Highest and lowest version of JoinGroup here.
+/// The lowest and highest supported versions of `JoinGroup`.
 pub const JOIN_VERSIONS: (i16, i16) = (7, 9);
-/// The version of SyncGroup here.
+/// The supported version of `SyncGroup`.
 pub const SYNC_VERSION: i16 = 5;
-/// The version of Heartbeat here.
+/// The supported version of `Heartbeat`.
 pub const HEARTBEAT_VERSION: i16 = 4;
-/// Highest and lowest version of LeaveGroup here.
+/// The lowest and highest supported versions of `LeaveGroup`.
 pub const LEAVE_VERSIONS: (i16, i16) = (4, 5);
 
-/// Type of all groups of consumers; others can't be joined by them.
+/// The protocol type of all consumer groups. Consumers cannot join groups of another type.
 pub const PROTOCOL_TYPE: &str = "consumer";
 
-/// Joins the group, or takes part in a rebalance. The answer comes when all members have joined, or the time is up.
+/// A request to join the group or take part in a rebalance. The response arrives when all members have joined or the
+/// rebalance times out.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct JoinGroupRequest {
     /// The group.
     pub group_id: String,
-    /// Silence after which the member counts as gone, milliseconds.
+    /// The time without heartbeats after which the member is removed, in milliseconds.
     pub session_timeout_ms: i32,
     /// How long the coordinator waits for this member in a rebalance, milliseconds.
     pub rebalance_timeout_ms: i32,
-    /// The id that the coordinator gave; empty at first.
+    /// The id that the coordinator assigned; empty at first.
     pub member_id: String,
     /// Static identity.
     pub instance_id: Option<String>,
-    /// Name of the assignment strategy. A group has one that all members know.
+    /// The name of the assignment strategy. A group uses one that all members support.
     pub protocol: String,
-    /// What the leader is to know of this member.
+    /// This member's metadata, for the leader.
     pub metadata: Vec<u8>,
-    /// For the broker's log; version 8 on.
+    /// The reason, for the broker's log. Since version 8.
     pub reason: String,
 }
 
 /// The group as it is after a rebalance.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct JoinGroupResponse {
-    /// Milliseconds for which the broker wants silence.
+    /// The throttle time in milliseconds.
     pub throttle_time_ms: i32,
     /// Error code.
     pub error_code: i16,
@@ -53,7 +54,8 @@ pub struct JoinGroupResponse {
     pub protocol: Option<String>,
     /// Member id of the leader.
     pub leader: String,
-    /// The leader came back and the assignment holds: it must not make another. Version 9 on.
+    /// Whether the leader must skip the assignment, because it has returned and the current one is still valid. Since
+    /// version 9.
     pub skip_assignment: bool,
     /// This member's id.
     pub member_id: String,
@@ -68,7 +70,7 @@ pub struct JoinedMember {
     pub member_id: String,
     /// Its static identity.
     pub instance_id: Option<String>,
-    /// What it said of itself.
+    /// Its metadata.
     pub metadata: Vec<u8>,
 }
 
@@ -113,7 +115,7 @@ impl Request for JoinGroupRequest {
 }
 
 impl JoinGroupResponse {
-    /// Writes the body; tests and coordinators made for tests need it.
+    /// Writes the body, for tests and mock coordinators.
     pub fn write(&self, version: i16, out: &mut Writer) {
         out.i32(self.throttle_time_ms);
         out.i16(self.error_code);
@@ -149,7 +151,8 @@ impl Wire for JoinedMember {
     }
 }
 
-/// Asks for this member's assignment; the leader brings those of all. The answer comes when the leader has.
+/// A request for this member's assignment. The leader's request carries all assignments, and the response arrives after
+/// that.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SyncGroupRequest {
     /// The group.
@@ -162,11 +165,11 @@ pub struct SyncGroupRequest {
     pub instance_id: Option<String>,
     /// The strategy.
     pub protocol: String,
-    /// Member ids and their assignments; of the leader only.
+    /// Member ids and their assignments. Only the leader sends them.
     pub assignments: Vec<MemberAssignment>,
 }
 
-/// What one member gets.
+/// One member's assignment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemberAssignment {
     /// The member.
@@ -178,7 +181,7 @@ pub struct MemberAssignment {
 /// This member's assignment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SyncGroupResponse {
-    /// Milliseconds for which the broker wants silence.
+    /// The throttle time in milliseconds.
     pub throttle_time_ms: i32,
     /// Error code.
     pub error_code: i16,
@@ -215,7 +218,7 @@ impl Request for SyncGroupRequest {
 }
 
 impl SyncGroupResponse {
-    /// Writes the body; tests and coordinators made for tests need it.
+    /// Writes the body, for tests and mock coordinators.
     pub fn write(&self, out: &mut Writer) {
         out.i32(self.throttle_time_ms);
         out.i16(self.error_code);
@@ -243,7 +246,7 @@ impl Wire for MemberAssignment {
     }
 }
 
-/// A sign of life; the answer says whether the group rebalances.
+/// A heartbeat. The response reports whether the group is rebalancing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ClassicHeartbeatRequest {
     /// The group.
@@ -256,10 +259,10 @@ pub struct ClassicHeartbeatRequest {
     pub instance_id: Option<String>,
 }
 
-/// An answer that has no more than an error code.
+/// A response that contains only an error code.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CodeResponse {
-    /// Milliseconds for which the broker wants silence.
+    /// The throttle time in milliseconds.
     pub throttle_time_ms: i32,
     /// Error code.
     pub error_code: i16,
@@ -287,7 +290,7 @@ impl Request for ClassicHeartbeatRequest {
     }
 }
 
-/// Takes a member out of the group at once, a static one too: its tasks do not wait for it.
+/// A request that removes a member immediately, even a static one, so that its tasks are reassigned without delay.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LeaveGroupRequest {
     /// The group.
@@ -296,7 +299,7 @@ pub struct LeaveGroupRequest {
     pub member_id: String,
     /// Static identity.
     pub instance_id: Option<String>,
-    /// For the broker's log; version 5 on.
+    /// The reason, for the broker's log. Since version 5.
     pub reason: String,
 }
 
@@ -330,7 +333,7 @@ impl Request for LeaveGroupRequest {
     }
 }
 
-/// How the leave of one member ended.
+/// The result of one member's leave.
 struct LeftMember {
     error_code: i16,
 }

@@ -8,40 +8,40 @@ use super::wire::{Reader, Wire, WireError, Writer};
 /// Highest version of this codec.
 pub const HIGHEST_VERSION: i16 = 1;
 
-/// Id of a topic; another one when it is deleted and made again.
+/// A topic id, which changes when the topic is recreated.
 pub type TopicId = [u8; 16];
 
-/// A heartbeat. Null means "as last said".
+/// A heartbeat. A null field is unchanged since the last one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConsumerHeartbeatRequest {
     /// The group.
     pub group_id: String,
     /// The member.
     pub member_id: String,
-    /// 0 joins, -1 leaves, -2 leaves for a while, otherwise the last epoch received.
+    /// 0 joins, -1 leaves, -2 leaves temporarily. Otherwise, the last epoch received.
     pub member_epoch: i32,
     /// Static identity.
     pub instance_id: Option<String>,
     /// Rack, on join.
     pub rack_id: Option<String>,
-    /// Time to give up revoked partitions, milliseconds; -1 except on join.
+    /// The time allowed for releasing revoked partitions, in milliseconds; -1 except on join.
     pub rebalance_timeout_ms: i32,
     /// Topics, on join.
     pub topics: Option<Vec<String>>,
     /// The coordinator's assignor, on join.
     pub assignor: Option<String>,
-    /// Owned partitions: empty on join, null when unchanged since last said.
+    /// The owned partitions: empty on join, and null if unchanged.
     pub owned: Option<Vec<IdPartitions>>,
 }
 
-/// The answer to a heartbeat.
+/// The response to a heartbeat.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConsumerHeartbeatResponse {
-    /// Milliseconds for which the broker wants silence.
+    /// The throttle time in milliseconds.
     pub throttle_time_ms: i32,
     /// Error code.
     pub error_code: i16,
-    /// Error text.
+    /// The error message.
     pub error_message: Option<String>,
     /// The member.
     pub member_id: Option<String>,
@@ -49,7 +49,7 @@ pub struct ConsumerHeartbeatResponse {
     pub member_epoch: i32,
     /// Time to the next heartbeat, milliseconds.
     pub heartbeat_interval_ms: i32,
-    /// The whole assignment, or null when this heartbeat did not change it.
+    /// The full assignment, or null if this heartbeat did not change it.
     pub assignment: Option<Vec<IdPartitions>>,
 }
 
@@ -112,7 +112,7 @@ impl ConsumerHeartbeatResponse {
     }
 }
 
-/// The partitions inside the struct that the answer has around them.
+/// The struct that wraps the assigned partitions in the response.
 struct Assigned(Vec<IdPartitions>);
 
 impl Wire for Assigned {

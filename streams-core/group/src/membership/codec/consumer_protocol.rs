@@ -9,49 +9,49 @@
 use super::structs::{Endpoint, EndpointPartitions, TaskIds, TopicPartitions, WireStatus};
 use super::wire::{Reader, Wire, WireError, Writer};
 
-/// Version of Kafka's part; readers of an older one stop before what they do not know.
+/// The version of Kafka's part. Older readers ignore the fields that they do not know.
 const VERSION: i16 = 3;
-/// Version of our part. A reader takes any that is not above it; what is added goes into tagged fields.
+/// The version of this library's part. Readers accept any version up to this one. New data goes into tagged fields.
 const DATA_VERSION: i16 = 1;
 
-/// What a member says of itself when it joins.
+/// The metadata that a member sends when it joins.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Subscription {
-    /// Source topics. The coordinator keeps the offsets of these for as long as the group lives.
+    /// The source topics. The coordinator keeps their offsets for as long as the group exists.
     pub topics: Vec<String>,
-    /// Our part; `None` where it is missing or not of ours.
+    /// This library's part; `None` if it is missing or has another format.
     pub data: Option<MemberData>,
-    /// The generation that the claims in `data` come from; -1 of a member that has none.
+    /// The generation of the claims in `data`; -1 if the member has none.
     pub generation: i32,
 }
 
-/// Our part of a subscription.
+/// This library's part of a subscription.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemberData {
     /// The process, shared by its stream threads.
     pub process_id: String,
-    /// Fingerprint of the topology: tasks of another one are other tasks.
+    /// The topology's fingerprint. Tasks of different topologies are not interchangeable.
     pub topology: i64,
-    /// Active tasks that the member may still be working on.
+    /// Active tasks that the member may still be processing.
     pub active: Vec<TaskIds>,
     /// Standby tasks that it has.
     pub standby: Vec<TaskIds>,
-    /// Where it answers queries.
+    /// Its endpoint for queries.
     pub endpoint: Option<Endpoint>,
-    /// It asks all members to stop.
+    /// Whether it asks all members to stop.
     pub shutdown_application: bool,
 }
 
-/// What a member gets.
+/// A member's assignment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Assignment {
     /// Source partitions of its active tasks, for Kafka's tools.
     pub partitions: Vec<TopicPartitions>,
-    /// Our part; `None` where it is missing or not of ours.
+    /// This library's part; `None` if it is missing or has another format.
     pub data: Option<AssignedData>,
 }
 
-/// Our part of an assignment.
+/// This library's part of an assignment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AssignedData {
     /// Fingerprint of the leader's topology.
@@ -60,23 +60,24 @@ pub struct AssignedData {
     pub active: Vec<TaskIds>,
     /// Standby tasks.
     pub standby: Vec<TaskIds>,
-    /// Others wait for tasks that this member gives up: it joins again as soon as it has.
+    /// Whether the member must rejoin as soon as it has released its revoked tasks, which other members are waiting
+    /// for.
     pub join_again: bool,
-    /// What holds for the group.
+    /// The group's statuses.
     pub status: Vec<WireStatus>,
     /// Which source partitions the members with an endpoint have.
     pub endpoints: Vec<EndpointPartitions>,
 }
 
 impl Subscription {
-    /// The bytes.
+    /// Encodes the subscription.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = Writer::new();
         out.i16(VERSION);
         old_list(&self.topics, &mut out, |topic, out| out.short_string(topic));
         old_data(self.data.as_ref(), &mut out);
-        // Partitions that are owned: what is owned here are tasks, and they stand in the data.
+        // No owned partitions. Members own tasks, which are in the user data.
         out.i32(0);
         out.i32(self.generation);
         // No rack.
@@ -84,10 +85,10 @@ impl Subscription {
         out.into_bytes()
     }
 
-    /// Reads a subscription, also one of an older version.
+    /// Decodes a subscription of this or an older version.
     ///
     /// # Errors
-    /// [`WireError`] when the bytes are no subscription.
+    /// [`WireError`] if the bytes are not a subscription.
     pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
         let mut bytes = Reader::new(bytes);
         let version = bytes.i16()?;
@@ -109,7 +110,7 @@ impl Subscription {
 }
 
 impl Assignment {
-    /// The bytes.
+    /// Encodes the assignment.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = Writer::new();
@@ -122,10 +123,10 @@ impl Assignment {
         out.into_bytes()
     }
 
-    /// Reads an assignment. No bytes at all are an empty one: the leader knew nothing of the member.
+    /// Decodes an assignment. Empty input is an empty assignment, which means that the leader did not know the member.
     ///
     /// # Errors
-    /// [`WireError`] when the bytes are no assignment.
+    /// [`WireError`] if the bytes are not an assignment.
     pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
         if bytes.is_empty() {
             return Ok(Self::default());
@@ -139,7 +140,7 @@ impl Assignment {
     }
 }
 
-/// An array of the old form: an int32 count.
+/// Writes a non-compact array, which has an int32 count.
 fn old_list<T>(items: &[T], out: &mut Writer, write: impl Fn(&T, &mut Writer)) {
     out.i32(i32::try_from(items.len()).unwrap_or(i32::MAX));
     for item in items {
@@ -147,7 +148,7 @@ fn old_list<T>(items: &[T], out: &mut Writer, write: impl Fn(&T, &mut Writer)) {
     }
 }
 
-/// Reads such an array. It grows with what is read, so that a count alone takes no memory.
+/// Reads a non-compact array. The vector grows as elements are read, so a large count alone allocates nothing.
 fn read_list<'a, T>(
     bytes: &mut Reader<'a>,
     read: impl Fn(&mut Reader<'a>) -> Result<T, WireError>,
@@ -166,7 +167,7 @@ fn read_partitions(bytes: &mut Reader<'_>) -> Result<TopicPartitions, WireError>
     })
 }
 
-/// Bytes of the old form: an int32 length, -1 for null.
+/// Writes non-compact bytes, which have an int32 length; -1 is null.
 fn old_data<T: Wire>(data: Option<&T>, out: &mut Writer) {
     let Some(data) = data else {
         return out.i32(-1);

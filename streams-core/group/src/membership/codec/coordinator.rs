@@ -1,11 +1,12 @@
-//! FindCoordinator v3 and v4: which broker leads a group, or a transactional id.
+//! `FindCoordinator` v3 and v4: finds the coordinator of a group or a transactional id.
 //!
-//! Source: `FindCoordinatorRequest.json`, `FindCoordinatorResponse.json`, KIP-699 (several keys a request, from 3.0 on).
+//! Source: `FindCoordinatorRequest.json`, `FindCoordinatorResponse.json`, KIP-699 (several keys per request, since
+//! 3.0).
 
 use super::Request;
 use super::wire::{Reader, Wire, WireError, Writer};
 
-/// The lowest and the highest version here.
+/// The lowest and highest supported versions.
 pub const VERSIONS: (i16, i16) = (3, 4);
 /// Key type of groups.
 const GROUP: i8 = 0;
@@ -39,12 +40,12 @@ pub struct Coordinator {
     pub port: i32,
     /// Error code.
     pub error_code: i16,
-    /// Error text.
+    /// The error message.
     pub error_message: Option<String>,
 }
 
 impl Request for FindCoordinatorRequest {
-    /// One entry per asked group.
+    /// One entry per requested group.
     type Response = Vec<Coordinator>;
     const API_KEY: i16 = 10;
 
@@ -87,7 +88,7 @@ fn write_key(key_type: i8, key: &String, version: i16, out: &mut Writer) {
     out.no_tags();
 }
 
-/// The answer about the one group that was asked for, which it does not name.
+/// Reads a version 3 response, which concerns the one requested group and omits its key.
 fn read_v3(bytes: &mut Reader<'_>) -> Result<Coordinator, WireError> {
     let (error_code, error_message) = (bytes.i16()?, bytes.opt_string()?);
     let coordinator = Coordinator {

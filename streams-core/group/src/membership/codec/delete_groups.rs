@@ -8,24 +8,24 @@ use super::wire::{Reader, Wire, WireError, Writer};
 /// The only version of this codec.
 pub const VERSION: i16 = 2;
 
-/// Deletes one group. A group with members is refused.
+/// A request to delete one group. It is rejected if the group has members.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeleteGroupsRequest {
     /// The group.
     pub group_id: String,
 }
 
-/// What became of a group.
+/// The result of deleting a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeletedGroup {
     /// The group.
     pub group_id: String,
-    /// 0, or why it is still there: 68 it has members, 69 there is none.
+    /// The error code: 0 for success, 68 if the group has members, 69 if it does not exist.
     pub error_code: i16,
 }
 
 impl Request for DeleteGroupsRequest {
-    /// One entry per asked group.
+    /// One entry per requested group.
     type Response = Vec<DeletedGroup>;
     const API_KEY: i16 = 42;
 

@@ -1,4 +1,4 @@
-//! StreamsGroupDescribe v0 and v1: what the coordinator has stored about a group.
+//! `StreamsGroupDescribe` v0 and v1: the coordinator's stored state of a group.
 //!
 //! Source: `StreamsGroupDescribeRequest.json`, `StreamsGroupDescribeResponse.json`, KIP-1071.
 
@@ -21,7 +21,7 @@ pub struct DescribeRequest {
 pub struct DescribedGroup {
     /// Error code; everything but the id is then empty.
     pub error_code: i16,
-    /// Error text.
+    /// The error message.
     pub error_message: Option<String>,
     /// The group.
     pub group_id: String,
@@ -39,7 +39,8 @@ pub struct DescribedGroup {
     pub assignor_name: Option<String>,
 }
 
-/// The stored topology. Partition counts are those in force, not those that were sent; co-partition groups are not told.
+/// The stored topology. It has the effective partition counts instead of those that were sent, and omits co-partition
+/// groups.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DescribedTopology {
     /// Topology epoch.
@@ -76,7 +77,7 @@ pub struct DescribedMember {
     pub rack_id: Option<String>,
     /// Client id.
     pub client_id: String,
-    /// Address it speaks from.
+    /// The client's host address.
     pub client_host: String,
     /// Its topology epoch.
     pub topology_epoch: i32,
@@ -88,12 +89,12 @@ pub struct DescribedMember {
     pub client_tags: Vec<KeyValue>,
     /// The tasks it has.
     pub assignment: TaskLists,
-    /// The tasks it shall have.
+    /// Its target assignment.
     pub target_assignment: TaskLists,
 }
 
 impl Request for DescribeRequest {
-    /// One entry per asked group.
+    /// One entry per requested group.
     type Response = Vec<DescribedGroup>;
     const API_KEY: i16 = 89;
 
@@ -131,11 +132,11 @@ impl<const VERSION: i16> Wire for InVersion<VERSION> {
     }
 }
 
-/// `AuthorizedOperations` when they were not asked for.
+/// The value of `AuthorizedOperations` if they were not requested.
 const NOT_ASKED: i32 = i32::MIN;
 
 impl DescribedGroup {
-    /// Writes the group; tests and coordinators made for tests need it.
+    /// Writes the group, for tests and mock coordinators.
     pub fn write(&self, version: i16, out: &mut Writer) {
         out.i16(self.error_code);
         out.opt_string(self.error_message.as_deref());
@@ -147,7 +148,7 @@ impl DescribedGroup {
         out.list(&self.members);
         out.i32(NOT_ASKED);
         if version >= 1 {
-            // No description of the topology, because it was not asked for (status 0).
+            // No topology description, because none was requested (status 0).
             out.i8(-1);
             out.i8(0);
             out.opt_string(self.assignor_name.as_deref());

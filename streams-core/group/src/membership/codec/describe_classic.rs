@@ -37,14 +37,14 @@ pub struct ClassicMember {
     pub instance_id: Option<String>,
     /// Client id.
     pub client_id: String,
-    /// Address it speaks from.
+    /// The client's host address.
     pub client_host: String,
-    /// What it has been given, as the members of its protocol write it.
+    /// Its assignment, in the encoding of its protocol.
     pub assignment: Vec<u8>,
 }
 
 impl Request for DescribeClassicRequest {
-    /// One entry per asked group.
+    /// One entry per requested group.
     type Response = Vec<ClassicGroup>;
     const API_KEY: i16 = 15;
 

@@ -19,9 +19,9 @@ pub struct DescribeConsumerRequest {
 /// A group of the consumer protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConsumerGroupState {
-    /// Error code; everything but the id is then empty: 69 there is no such group.
+    /// The error code; 69 if the group does not exist. On error, all fields but the id are empty.
     pub error_code: i16,
-    /// Error text.
+    /// The error message.
     pub error_message: Option<String>,
     /// The group.
     pub group_id: String,
@@ -44,14 +44,14 @@ pub struct ConsumerMember {
     pub epoch: i32,
     /// Client id.
     pub client_id: String,
-    /// Address it speaks from.
+    /// The client's host address.
     pub client_host: String,
     /// The partitions that it has.
     pub assignment: Vec<TopicPartitions>,
 }
 
 impl Request for DescribeConsumerRequest {
-    /// One entry per asked group.
+    /// One entry per requested group.
     type Response = Vec<ConsumerGroupState>;
     const API_KEY: i16 = 69;
 
@@ -76,7 +76,7 @@ impl Wire for ConsumerGroupState {
         out.string(&self.group_id);
         out.string(&self.state);
         out.i32(self.epoch);
-        // The epoch of the assignment, and who made it.
+        // The assignment's epoch and assignor.
         out.i32(self.epoch);
         out.string("uniform");
         out.list(&self.members);
@@ -137,7 +137,7 @@ impl Wire for ConsumerMember {
     }
 }
 
-/// Partitions of a topic with its id in front.
+/// A topic's partitions, preceded by the topic id.
 struct WithId(TopicPartitions);
 
 impl Wire for WithId {

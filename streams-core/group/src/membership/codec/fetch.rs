@@ -6,10 +6,10 @@
 use super::Request;
 use super::wire::{Reader, WireError, Writer};
 
-/// The only version of this codec: the last one with names of topics, from 2.7 on.
+/// The only supported version, which is the last with topic names. Brokers support it since 2.7.
 pub const VERSION: i16 = 12;
 
-/// How long a broker may wait for records, milliseconds. There are some, or nobody asks.
+/// How long a broker may wait for records, in milliseconds. This codec only fetches offsets that have records.
 const MAX_WAIT_MS: i32 = 500;
 
 /// Asks the leader of a partition for batches, up to the high watermark.
@@ -19,28 +19,28 @@ pub struct FetchRequest {
     pub topic: String,
     /// The partition.
     pub partition: i32,
-    /// Where to begin. The first batch is the one that has this offset, so it may begin earlier.
+    /// The offset to start at. The first batch is the one that contains it, so that batch may start earlier.
     pub offset: i64,
-    /// About how much comes at once; a first batch that is larger comes whole.
+    /// The approximate response size. A larger first batch is still returned in full.
     pub max_bytes: i32,
 }
 
-/// A stretch of a log.
+/// A fetched range of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FetchedLog {
-    /// 0, or why nothing is told: 1 the offset is not there, 6 another broker leads the partition.
+    /// The error code: 0 for success, 1 if the offset is out of range, 6 if another broker leads the partition.
     pub error_code: i16,
-    /// The end of what all replicas have.
+    /// The high watermark: the end of the records that all in-sync replicas have.
     pub high_watermark: i64,
-    /// Below it every transaction is decided.
+    /// The last stable offset, below which every transaction is resolved.
     pub last_stable_offset: i64,
-    /// The first offset that is still there.
+    /// The log start offset.
     pub start: i64,
-    /// The heads of its batches.
+    /// The batch headers.
     pub batches: Vec<BatchHead>,
 }
 
-/// What stands at the head of a batch.
+/// The header of a record batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BatchHead {
     /// The offset of its first record. Compaction may have removed that one.
@@ -49,18 +49,18 @@ pub struct BatchHead {
     pub last_offset: i64,
     /// The time of its first record, milliseconds since the Unix epoch.
     pub timestamp_ms: i64,
-    /// Who wrote it; -1 = a producer without idempotence.
+    /// The producer id; -1 for a non-idempotent producer.
     pub producer_id: i64,
     /// That producer's epoch.
     pub producer_epoch: i16,
-    /// What it is.
+    /// The kind of batch.
     pub kind: BatchKind,
 }
 
-/// What a batch is.
+/// The kind of a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BatchKind {
-    /// Records that count as soon as they are written.
+    /// Non-transactional records.
     Plain,
     /// Records of a transaction.
     Transactional,
@@ -90,7 +90,7 @@ impl Request for FetchRequest {
         out.string(&self.topic);
         out.uvarint(2);
         out.i32(self.partition);
-        // The epoch of the leader and of the last record are not known; the log start is for followers.
+        // The current leader epoch and the last fetched epoch are unknown. The log start offset is only for followers.
         out.i32(-1);
         out.i64(self.offset);
         out.i32(-1);
@@ -136,7 +136,7 @@ fn read_partition(bytes: &mut Reader<'_>) -> Result<FetchedLog, WireError> {
         start: bytes.i64()?,
         batches: Vec::new(),
     };
-    // Aborted transactions come to who reads committed records alone: the array is null.
+    // Aborted transactions are only sent to `read_committed` consumers, so this array is null.
     for _ in 1..bytes.uvarint()? {
         let _producer_and_offset = bytes.take(16)?;
         bytes.skip_tags()?;
@@ -148,10 +148,10 @@ fn read_partition(bytes: &mut Reader<'_>) -> Result<FetchedLog, WireError> {
     Ok(log)
 }
 
-/// The heads of the batches in a stretch of log. The last batch may be cut off: it is left out then.
+/// Returns the batch headers in a range of a log. Omits the last batch if it is truncated.
 ///
 /// # Errors
-/// [`WireError`] when the bytes are no batches.
+/// [`WireError`] if the bytes are not record batches.
 pub fn batch_heads(log: &[u8]) -> Result<Vec<BatchHead>, WireError> {
     /// Offset and length.
     const FRONT: usize = 12;
@@ -175,7 +175,7 @@ pub fn batch_heads(log: &[u8]) -> Result<Vec<BatchHead>, WireError> {
     Ok(heads)
 }
 
-/// From the leader epoch on.
+/// Parses a batch header, starting at the leader epoch.
 fn head(first_offset: i64, batch: &[u8]) -> Result<BatchHead, WireError> {
     const MAGIC: i8 = 2;
     const TRANSACTIONAL: i16 = 0x10;
@@ -218,7 +218,7 @@ fn head(first_offset: i64, batch: &[u8]) -> Result<BatchHead, WireError> {
     })
 }
 
-/// The one record of a marker: its key has a version, then 0 for an abort and 1 for a commit.
+/// Returns whether a marker commits. The key of its one record has a version, then 0 for an abort or 1 for a commit.
 fn marker_commits(bytes: &mut Reader<'_>) -> Result<bool, WireError> {
     let _length = bytes.uvarint()?;
     let _attributes = bytes.i8()?;
@@ -231,7 +231,7 @@ fn marker_commits(bytes: &mut Reader<'_>) -> Result<bool, WireError> {
 mod tests {
     use super::*;
 
-    /// A batch as a broker stores it.
+    /// Builds a batch as a broker stores it.
     pub(super) fn batch(first_offset: i64, records: i32, producer_id: i64, attributes: i16, tail: &[u8]) -> Vec<u8> {
         let mut out = Writer::new();
         out.i32(0);

@@ -10,12 +10,12 @@ use super::wire::{Reader, WireError, Writer};
 pub const JOIN_EPOCH: i32 = 0;
 /// Member epoch of a leave.
 pub const LEAVE_EPOCH: i32 = -1;
-/// Member epoch by which a static member leaves that is expected back (brokers from 4.4).
+/// The member epoch with which a static member leaves temporarily (brokers 4.4 and later).
 pub const STATIC_LEAVE_EPOCH: i32 = -2;
 /// Highest version of this codec.
 pub const HIGHEST_VERSION: i16 = 1;
 
-/// A heartbeat. Null means "as last said".
+/// A heartbeat. A null field is unchanged since the last one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HeartbeatRequest {
     /// The group (application id).
@@ -30,11 +30,11 @@ pub struct HeartbeatRequest {
     pub instance_id: Option<String>,
     /// Rack, on join.
     pub rack_id: Option<String>,
-    /// Time to give up revoked tasks, milliseconds; -1 except on join.
+    /// The time allowed for releasing revoked tasks, in milliseconds; -1 except on join.
     pub rebalance_timeout_ms: i32,
-    /// The topology; on join and only there.
+    /// The topology, only on join.
     pub topology: Option<WireTopology>,
-    /// Owned tasks: empty on join, null when unchanged since last said.
+    /// The owned tasks: empty on join, and null if unchanged.
     pub tasks: Option<TaskLists>,
     /// The process, on join.
     pub process_id: Option<String>,
@@ -50,14 +50,14 @@ pub struct HeartbeatRequest {
     pub shutdown_application: bool,
 }
 
-/// The answer to a heartbeat.
+/// The response to a heartbeat.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HeartbeatResponse {
-    /// Milliseconds for which the broker wants silence.
+    /// The throttle time in milliseconds.
     pub throttle_time_ms: i32,
     /// Error code.
     pub error_code: i16,
-    /// Error text.
+    /// The error message.
     pub error_message: Option<String>,
     /// The member.
     pub member_id: String,
@@ -67,11 +67,11 @@ pub struct HeartbeatResponse {
     pub heartbeat_interval_ms: i32,
     /// Lag in offsets up to which a task counts as caught up.
     pub acceptable_recovery_lag: i64,
-    /// How often task offsets are wanted, milliseconds.
+    /// The interval at which the coordinator wants task offsets, in milliseconds.
     pub task_offset_interval_ms: i32,
-    /// Statuses; null leaves the known ones.
+    /// The statuses; null if unchanged.
     pub status: Option<Vec<WireStatus>>,
-    /// The whole assignment, or null when this heartbeat did not change it.
+    /// The full assignment, or null if this heartbeat did not change it.
     pub tasks: Option<TaskLists>,
     /// The broker wants the topology's description (v1, with a plugin only).
     pub topology_description_required: bool,
@@ -139,7 +139,7 @@ impl Request for HeartbeatRequest {
 }
 
 impl HeartbeatResponse {
-    /// Writes the body; tests and coordinators made for tests need it.
+    /// Writes the body, for tests and mock coordinators.
     pub fn write(&self, version: i16, out: &mut Writer) {
         out.i32(self.throttle_time_ms);
         out.i16(self.error_code);
@@ -164,7 +164,7 @@ impl HeartbeatResponse {
         out.no_tags();
     }
 
-    /// Reads the body. Version 1 moved the recovery lag behind the offset interval and made it an int64.
+    /// Reads the body. Version 1 moved the recovery lag after the offset interval and made it an int64.
     fn read(version: i16, bytes: &mut Reader<'_>) -> Result<Self, WireError> {
         let mut response = Self {
             throttle_time_ms: bytes.i32()?,

@@ -1,4 +1,4 @@
-//! Metadata v9: the brokers, the leaders of partitions, and what this client may do with topics.
+//! `Metadata` v9: the brokers, the partition leaders, and this client's authorized operations on topics.
 //!
 //! Source: `MetadataRequest.json`, `MetadataResponse.json`, KIP-430 (authorized operations).
 
@@ -9,12 +9,12 @@ use super::wire::{Reader, Wire, WireError, Writer};
 /// The only version of this codec.
 pub const VERSION: i16 = 9;
 
-/// Asks about topics, and never makes one.
+/// A request for topic metadata. It never creates a topic.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MetadataRequest {
-    /// The topics; none = only about the brokers.
+    /// The topics. If empty, only the brokers are returned.
     pub topics: Vec<String>,
-    /// Whether to tell what this client may do.
+    /// Whether to include the authorized operations.
     pub operations: bool,
 }
 
@@ -25,13 +25,13 @@ pub struct Metadata {
     pub brokers: Vec<Broker>,
     /// Its id.
     pub cluster_id: Option<String>,
-    /// The topics asked for.
+    /// The requested topics.
     pub topics: Vec<TopicMetadata>,
-    /// What this client may do with the cluster, one bit for each `AclOperation`; [`NOT_ASKED`] when nobody asked.
+    /// This client's authorized operations on the cluster, one bit per `AclOperation`; [`NOT_ASKED`] if not requested.
     pub operations: i32,
 }
 
-/// In place of operations that were not asked for.
+/// The value of the authorized operations if they were not requested.
 pub const NOT_ASKED: i32 = i32::MIN;
 
 /// A broker.
@@ -50,7 +50,7 @@ pub struct Broker {
 wire_struct! {
     /// A topic.
     TopicMetadata {
-        /// 0, or why nothing is told: 3 there is none, 29 a permission is missing.
+        /// The error code: 0 for success, 3 if the topic does not exist, 29 if a permission is missing.
         error_code: i16 => i16,
         /// Its name.
         name: String => string by &,
@@ -58,7 +58,7 @@ wire_struct! {
         is_internal: bool => bool,
         /// Its partitions.
         partitions: Vec<PartitionMetadata> => list by &,
-        /// What this client may do with it, one bit for each `AclOperation`; [`NOT_ASKED`] when nobody asked.
+        /// This client's authorized operations on it, one bit per `AclOperation`; [`NOT_ASKED`] if not requested.
         operations: i32 => i32,
     }
 }
@@ -66,19 +66,19 @@ wire_struct! {
 wire_struct! {
     /// A partition.
     PartitionMetadata {
-        /// 0, or what is wrong with it: 5 it has no leader.
+        /// The error code: 0 for success, 5 if the partition has no leader.
         error_code: i16 => i16,
         /// Its number.
         partition: i32 => i32,
-        /// The broker that leads it; -1 = none does.
+        /// Its leader; -1 if it has none.
         leader: i32 => i32,
         /// Its leader epoch.
         leader_epoch: i32 => i32,
-        /// The brokers that shall have it.
+        /// Its assigned replicas.
         replicas: Vec<i32> => list by &,
-        /// Those that have all of it.
+        /// Its in-sync replicas.
         in_sync: Vec<i32> => list by &,
-        /// Those that are away.
+        /// Its offline replicas.
         offline: Vec<i32> => list by &,
     }
 }
@@ -90,7 +90,7 @@ impl Request for MetadataRequest {
     fn write(&self, _version: i16, out: &mut Writer) {
         let named: Vec<Named> = self.topics.iter().cloned().map(|name| Named { name }).collect();
         out.list(&named);
-        // A question makes no topic.
+        // Do not auto-create topics.
         out.bool(false);
         out.bool(self.operations);
         out.bool(self.operations);
@@ -115,7 +115,7 @@ impl Request for MetadataRequest {
 }
 
 wire_struct! {
-    /// A topic that is asked for.
+    /// A requested topic.
     Named {
         /// Its name.
         name: String => string by &,

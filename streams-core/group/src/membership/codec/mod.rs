@@ -1,5 +1,5 @@
-//! A small codec for the requests that groups need; all other traffic goes through librdkafka, which does not
-//! know streams groups, nor the requests about transactions that an operator needs.
+//! A small codec for the requests that librdkafka lacks: those of streams groups, and the transaction requests that
+//! operators need. All other traffic goes through librdkafka.
 //!
 //! | request | key | versions |
 //! |---|---|---|
@@ -57,17 +57,17 @@ mod tests;
 
 use wire::{Reader, WireError, Writer};
 
-/// A request: which one it is and how its answer is read.
+/// A request type, with its API key and the decoding of its response.
 pub trait Request {
-    /// What the broker answers.
+    /// The broker's response.
     type Response;
     /// Key of the request.
     const API_KEY: i16;
 
-    /// Whether the answer's header ends with tagged fields (header v1). ApiVersions never has them (KIP-511).
+    /// Whether the response header ends with tagged fields (header v1). `ApiVersions` never has them (KIP-511).
     const TAGS_IN_RESPONSE_HEADER: bool = true;
 
-    /// Whether the request of `version` has the header with tagged fields (header v2).
+    /// Returns whether this version of the request uses the header with tagged fields (header v2).
     fn flexible(_version: i16) -> bool {
         true
     }
@@ -75,14 +75,14 @@ pub trait Request {
     /// Writes the body.
     fn write(&self, version: i16, out: &mut Writer);
 
-    /// Reads the body of the answer.
+    /// Reads the body of the response.
     ///
     /// # Errors
-    /// [`WireError`] when the bytes are not such an answer.
+    /// [`WireError`] if the bytes are not such a response.
     fn read_response(version: i16, bytes: &mut Reader<'_>) -> Result<Self::Response, WireError>;
 }
 
-/// The whole frame of a request, its int32 length in front.
+/// Encodes a request as a frame, including its int32 length prefix.
 ///
 /// # Example
 /// ```
@@ -95,7 +95,7 @@ pub fn encode_request<R: Request>(request: &R, version: i16, correlation_id: i32
     body.i16(R::API_KEY);
     body.i16(version);
     body.i32(correlation_id);
-    // The client id keeps the old form of a string in every header version.
+    // The client id is a non-compact string in every header version.
     body.short_string(client_id);
     if R::flexible(version) {
         body.no_tags();
@@ -108,10 +108,10 @@ pub fn encode_request<R: Request>(request: &R, version: i16, correlation_id: i32
     frame.into_bytes()
 }
 
-/// Reads an answer from its frame, the length already taken off.
+/// Decodes a response from its frame, without the length prefix.
 ///
 /// # Errors
-/// [`WireError`] when it is not the answer to the request `correlation_id` of this version.
+/// [`WireError`] if it is not the response to the request `correlation_id` in this version.
 pub fn decode_response<R: Request>(version: i16, correlation_id: i32, frame: &[u8]) -> Result<R::Response, WireError> {
     let mut bytes = Reader::new(frame);
     let got = bytes.i32()?;

@@ -54,7 +54,7 @@ pub type CommittedTopic = TopicOf<CommittedPartition>;
 pub struct CommittedPartition {
     /// The partition.
     pub partition: i32,
-    /// 0, or why it was refused: 113 the epoch is old, 25 the member is unknown.
+    /// The error code: 0 for success, 113 if the member epoch is stale, 25 if the member is unknown.
     pub error_code: i16,
 }
 

@@ -32,7 +32,7 @@ pub struct FetchedGroup {
     pub group_id: String,
     /// The offsets, by topic.
     pub topics: Vec<FetchedTopic>,
-    /// 0, or why there is no answer for the whole group.
+    /// The error code for the entire group; 0 for success.
     pub error_code: i16,
 }
 
@@ -50,12 +50,12 @@ pub struct FetchedPartition {
     pub leader_epoch: i32,
     /// The metadata committed with it.
     pub metadata: Option<String>,
-    /// 0, or why there is no offset: 88 a transaction that commits one is still open.
+    /// The error code: 0 for success, 88 if a transaction that commits this offset is still open.
     pub error_code: i16,
 }
 
 impl Request for OffsetFetchRequest {
-    /// One entry per asked group.
+    /// One entry per requested group.
     type Response = Vec<FetchedGroup>;
     const API_KEY: i16 = 9;
 
@@ -85,7 +85,7 @@ impl Wire for OffsetFetchRequest {
         let group = Self {
             group_id: bytes.string()?,
             topics: bytes.opt_list()?,
-            // It stands behind the groups.
+            // This field follows the groups.
             require_stable: true,
         };
         bytes.skip_tags()?;

@@ -1,8 +1,8 @@
-//! Reading of the primitive types of Kafka's protocol, flexible (compact) forms first.
+//! Reads the primitive types of Kafka's protocol, mainly their flexible (compact) forms.
 
 use super::wire::{Wire, WireError};
 
-/// Walks through a received message. Every read can fail; none panics or allocates more than the message's own size.
+/// A cursor over a received message. Every read can fail; none panics or allocates more than the message's size.
 #[derive(Debug)]
 pub struct Reader<'a> {
     bytes: &'a [u8],
@@ -19,7 +19,7 @@ impl<'a> Reader<'a> {
         self.bytes.len().saturating_sub(self.at)
     }
 
-    /// The next `needed` bytes.
+    /// Reads the next `needed` bytes.
     ///
     /// # Errors
     /// [`WireError::Truncated`], like every method of this type when the bytes end early.
@@ -45,7 +45,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// int8.
+    /// Reads an int8.
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -53,7 +53,7 @@ impl<'a> Reader<'a> {
         Ok(i8::from_be_bytes(self.array()?))
     }
 
-    /// int16.
+    /// Reads an int16.
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -61,7 +61,7 @@ impl<'a> Reader<'a> {
         Ok(i16::from_be_bytes(self.array()?))
     }
 
-    /// uint16.
+    /// Reads a uint16.
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -69,7 +69,7 @@ impl<'a> Reader<'a> {
         Ok(u16::from_be_bytes(self.array()?))
     }
 
-    /// int32.
+    /// Reads an int32.
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -77,7 +77,7 @@ impl<'a> Reader<'a> {
         Ok(i32::from_be_bytes(self.array()?))
     }
 
-    /// int64.
+    /// Reads an int64.
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -85,7 +85,7 @@ impl<'a> Reader<'a> {
         Ok(i64::from_be_bytes(self.array()?))
     }
 
-    /// boolean; every value but 0 is true, as in Java's reader.
+    /// Reads a boolean. Every value but 0 is `true`, as in Java's reader.
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -93,7 +93,7 @@ impl<'a> Reader<'a> {
         Ok(self.i8()? != 0)
     }
 
-    /// Unsigned varint of at most five bytes.
+    /// Reads an unsigned varint of at most five bytes.
     ///
     /// # Errors
     /// [`WireError::Impossible`] beyond 32 bits.
@@ -118,7 +118,8 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Length of something compact; `None` is null. Bounded by what is left, so that no length makes us allocate.
+    /// Reads a compact length, where `None` is null. It is bounded by the remaining bytes, so it cannot cause a large
+    /// allocation.
     fn compact_len(&mut self, what: &'static str) -> Result<Option<usize>, WireError> {
         let at = self.at;
         let Some(len) = self.uvarint()?.checked_sub(1) else {
@@ -135,7 +136,7 @@ impl<'a> Reader<'a> {
         Ok(Some(len as usize))
     }
 
-    /// Compact nullable string.
+    /// Reads a compact nullable string.
     ///
     /// # Errors
     /// [`WireError::NotUtf8`], [`WireError::Impossible`] for a length beyond the message.
@@ -148,7 +149,7 @@ impl<'a> Reader<'a> {
         Ok(Some(text.to_owned()))
     }
 
-    /// Compact string.
+    /// Reads a compact string.
     ///
     /// # Errors
     /// As [`Reader::opt_string`], and [`WireError::Impossible`] for null.
@@ -161,7 +162,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// String with an int16 length; -1 is null.
+    /// Reads a string with an int16 length; -1 is null.
     ///
     /// # Errors
     /// As [`Reader::opt_string`].
@@ -174,7 +175,7 @@ impl<'a> Reader<'a> {
         Ok(Some(text.to_owned()))
     }
 
-    /// Compact bytes; null reads as none.
+    /// Reads compact bytes. Null is read as empty.
     ///
     /// # Errors
     /// [`WireError::Impossible`] for a length beyond the message.
@@ -183,10 +184,10 @@ impl<'a> Reader<'a> {
         self.take(len).map(<[u8]>::to_vec)
     }
 
-    /// Compact nullable array.
+    /// Reads a compact nullable array.
     ///
     /// # Errors
-    /// [`WireError::Impossible`] for a count beyond the message, and what the elements give.
+    /// [`WireError::Impossible`] for a count beyond the message, or an element's error.
     pub fn opt_list<T: Wire>(&mut self) -> Result<Option<Vec<T>>, WireError> {
         let Some(len) = self.compact_len("array length")? else {
             return Ok(None);
@@ -194,7 +195,7 @@ impl<'a> Reader<'a> {
         (0..len).map(|_| T::read(self)).collect::<Result<Vec<T>, _>>().map(Some)
     }
 
-    /// Compact array.
+    /// Reads a compact array.
     ///
     /// # Errors
     /// As [`Reader::opt_list`], and [`WireError::Impossible`] for null.
@@ -207,10 +208,10 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Nullable struct.
+    /// Reads a nullable struct.
     ///
     /// # Errors
-    /// [`WireError::Impossible`] for a flag that is neither -1 nor 1, and what the struct gives.
+    /// [`WireError::Impossible`] for a flag that is neither -1 nor 1, or the struct's error.
     pub fn opt_struct<T: Wire>(&mut self) -> Result<Option<T>, WireError> {
         let at = self.at;
         match self.i8()? {
@@ -224,7 +225,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Tagged fields at the end of a struct, as (tag, bytes).
+    /// Reads the tagged fields at the end of a struct, as (tag, bytes).
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -239,7 +240,7 @@ impl<'a> Reader<'a> {
         Ok(tags)
     }
 
-    /// Tagged fields that nobody needs.
+    /// Skips the tagged fields.
     ///
     /// # Errors
     /// See [`Reader::take`].
@@ -258,10 +259,10 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// A struct inside a struct.
+    /// Reads a nested struct.
     ///
     /// # Errors
-    /// What the struct gives.
+    /// Returns the struct's error.
     pub fn nested<T: Wire>(&mut self) -> Result<T, WireError> {
         T::read(self)
     }

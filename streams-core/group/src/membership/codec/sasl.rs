@@ -1,4 +1,4 @@
-//! SaslHandshake v1 and SaslAuthenticate v2: the login that a listener may ask for before anything else.
+//! `SaslHandshake` v1 and `SaslAuthenticate` v2: the authentication that a listener may require before other requests.
 //!
 //! Source: `SaslHandshakeRequest.json`, `SaslAuthenticateRequest.json` and their responses, KIP-43, KIP-152, KIP-368.
 
@@ -7,55 +7,55 @@ use std::fmt;
 use super::Request;
 use super::wire::{Reader, WireError, Writer};
 
-/// The only version of the handshake here: from it on the login is framed as [`SaslAuthenticateRequest`].
+/// The only supported handshake version. From this version on, SASL messages are framed as [`SaslAuthenticateRequest`].
 pub const HANDSHAKE_VERSION: i16 = 1;
-/// The only version of the login here.
+/// The only supported version of `SaslAuthenticate`.
 pub const AUTHENTICATE_VERSION: i16 = 2;
 
-/// Names the mechanism of the login that follows.
+/// A request that selects the SASL mechanism.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SaslHandshakeRequest {
     /// `PLAIN`, `SCRAM-SHA-256`, …
     pub mechanism: String,
 }
 
-/// Whether the listener takes it.
+/// The response, which reports whether the listener supports the mechanism.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SaslHandshakeResponse {
-    /// 0; 33 when the mechanism is not enabled; 34 when the listener asks for no login.
+    /// The error code: 0 for success, 33 if the mechanism is not enabled, 34 if the listener does not use SASL.
     pub error_code: i16,
     /// The mechanisms that the listener has.
     pub mechanisms: Vec<String>,
 }
 
-/// One message of the login.
+/// A SASL message from the client.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SaslAuthenticateRequest {
-    /// What the mechanism says. Holds secrets.
+    /// The mechanism's payload, which contains secrets.
     pub auth_bytes: Vec<u8>,
 }
 
-/// The broker's message of the login.
+/// A SASL message from the broker.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct SaslAuthenticateResponse {
-    /// 0; 58 when the login is refused.
+    /// The error code: 0 for success, 58 if authentication failed.
     pub error_code: i16,
-    /// Why.
+    /// The error message.
     pub error_message: Option<String>,
-    /// What the mechanism says.
+    /// The mechanism's payload.
     pub auth_bytes: Vec<u8>,
-    /// How long the connection may be used before a new login, milliseconds; 0 = without limit.
+    /// The time until reauthentication is required, in milliseconds; 0 if unlimited.
     pub session_lifetime_ms: i64,
 }
 
-/// The bytes are secrets.
+/// Hides the payload, which is secret.
 impl fmt::Debug for SaslAuthenticateRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("SaslAuthenticateRequest").finish_non_exhaustive()
     }
 }
 
-/// The bytes belong to secrets.
+/// Hides the payload, which is derived from secrets.
 impl fmt::Debug for SaslAuthenticateResponse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("SaslAuthenticateResponse")

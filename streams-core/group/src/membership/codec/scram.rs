@@ -3,14 +3,14 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
-/// Fewer make a captured login cheap to guess from; Kafka's own minimum.
+/// Kafka's minimum. Fewer iterations would make a captured exchange cheap to brute-force.
 const MIN_ITERATIONS: u32 = 4_096;
-/// More would only keep this process busy; Kafka's own maximum is 16,384.
+/// More iterations would only waste this process's time. Kafka's maximum is 16,384.
 const MAX_ITERATIONS: u32 = 1_000_000;
 
 /// The server's first message.
 pub struct ServerFirst<'m> {
-    /// All of it: both proofs sign it.
+    /// The entire message, which both proofs sign.
     pub text: &'m str,
     pub nonce: &'m str,
     pub salt: Vec<u8>,
@@ -18,7 +18,7 @@ pub struct ServerFirst<'m> {
 }
 
 impl<'m> ServerFirst<'m> {
-    /// The error says what is wrong with the message.
+    /// Parses the message. The error describes the problem.
     pub fn read(message: &'m [u8], our_nonce: &str) -> Result<Self, String> {
         let text = std::str::from_utf8(message).map_err(|_| "its first message is not text".to_owned())?;
         let nonce = field(text, "r=").ok_or("its first message has no nonce")?;
@@ -43,7 +43,8 @@ impl<'m> ServerFirst<'m> {
     }
 }
 
-/// The signature in the server's last message; `None` = it has none. The error is its refusal, or that it is no text.
+/// Returns the signature in the server's final message, or `None` if it has none. Fails if the server reports an error
+/// or the message is not text.
 pub fn server_signature(message: &[u8]) -> Result<Option<Vec<u8>>, String> {
     let text = std::str::from_utf8(message).map_err(|_| "its last message is not text".to_owned())?;
     if let Some(error) = field(text, "e=") {
@@ -52,7 +53,7 @@ pub fn server_signature(message: &[u8]) -> Result<Option<Vec<u8>>, String> {
     Ok(field(text, "v=").and_then(|signature| STANDARD.decode(signature).ok()))
 }
 
-/// The value of a field of a message.
+/// Returns the value of a field of a message.
 fn field<'m>(message: &'m str, name: &str) -> Option<&'m str> {
     message.split(',').find_map(|field| field.strip_prefix(name))
 }

@@ -4,7 +4,7 @@
 
 use super::wire::{Reader, Wire, WireError, Writer};
 
-/// Writes the `Wire` implementation of a struct whose fields follow one another in the order given, all versions alike.
+/// Implements `Wire` for a struct whose fields are encoded in the given order in all versions.
 macro_rules! wire_struct {
     ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty => $method:ident $(by $borrow:tt)?),+ $(,)? }) => {
         $(#[$doc])*
@@ -40,7 +40,7 @@ wire_struct! {
 }
 
 wire_struct! {
-    /// Where a member answers queries (`application.server`).
+    /// A member's endpoint for queries (`application.server`).
     Endpoint {
         /// Host name or address.
         host: String => string by &,
@@ -72,7 +72,7 @@ wire_struct! {
 }
 
 wire_struct! {
-    /// An internal topic that the broker makes.
+    /// An internal topic that the broker creates.
     WireTopicInfo {
         /// Full name.
         name: String => string by &,
@@ -90,7 +90,7 @@ wire_struct! {
     WireCopartitionGroup {
         /// Indices into the source topics.
         source_topics: Vec<i16> => list by &,
-        /// Indices into the source patterns; always empty, brokers refuse patterns.
+        /// Indices into the source patterns. Always empty, because brokers reject patterns.
         source_topic_regex: Vec<i16> => list by &,
         /// Indices into the repartition source topics.
         repartition_source_topics: Vec<i16> => list by &,
@@ -104,7 +104,7 @@ wire_struct! {
         id: String => string by &,
         /// External source topics.
         source_topics: Vec<String> => list by &,
-        /// Source patterns; always empty, brokers refuse them.
+        /// Source patterns. Always empty, because brokers reject them.
         source_topic_regex: Vec<String> => list by &,
         /// Changelog topics.
         state_changelog_topics: Vec<WireTopicInfo> => list by &,
@@ -154,7 +154,7 @@ wire_struct! {
     WireStatus {
         /// Status code.
         code: i8 => i8,
-        /// Text.
+        /// The status message.
         detail: String => string by &,
     }
 }
@@ -172,7 +172,7 @@ wire_struct! {
 }
 
 impl TaskLists {
-    /// Writes the lists the way heartbeats have them: three nullable arrays, no struct around.
+    /// Writes the lists as heartbeats encode them: three nullable arrays without an enclosing struct.
     pub(super) fn write_nullable(lists: Option<&Self>, out: &mut Writer) {
         out.opt_list(lists.map(|lists| lists.active.as_slice()));
         out.opt_list(lists.map(|lists| lists.standby.as_slice()));
@@ -198,7 +198,7 @@ impl TaskLists {
     }
 }
 
-/// A topic with something for each of its partitions, as offsets are asked for, committed and answered.
+/// A topic with an entry for each partition, as used in offset requests and responses.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TopicOf<P> {
     /// The topic.

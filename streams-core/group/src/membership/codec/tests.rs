@@ -24,7 +24,7 @@ use super::structs::*;
 use super::wire::{Reader, Wire, WireError, Writer};
 use super::{Request, decode_response, encode_request};
 
-/// Bytes of hex text; spaces, bars and line ends are for the reader.
+/// Decodes hexadecimal text, ignoring spaces, bars and line breaks.
 fn hex(text: &str) -> Vec<u8> {
     let digits: Vec<u32> = text.chars().filter_map(|digit| digit.to_digit(16)).collect();
     digits.chunks(2).map(|pair| (pair[0] * 16 + pair[1]) as u8).collect()
@@ -398,7 +398,7 @@ fn an_answer_to_another_request_or_with_bytes_left_is_refused() {
     );
 }
 
-/// A group with something in every field.
+/// Returns a group with every field set.
 fn described() -> DescribedGroup {
     let topic = WireTopicInfo {
         name: "c".into(),
@@ -582,7 +582,7 @@ proptest! {
 
     #[test]
     fn random_bytes_are_errors_or_small_values(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
-        // A value is never larger than the bytes it came from: no length field makes us allocate.
+        // A value is never larger than its encoding, so no length field can cause a large allocation.
         let mut reader = Reader::new(&bytes);
         if let Ok(list) = reader.list::<String>() {
             prop_assert!(list.iter().map(String::len).sum::<usize>() + list.len() <= bytes.len());

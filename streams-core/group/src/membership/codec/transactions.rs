@@ -18,8 +18,9 @@ pub const MARKERS_VERSION: i16 = 1;
 /// The only version of [`WriteProbeRequest`], known to all brokers since 2.8.
 pub const PROBE_VERSION: i16 = 3;
 
-/// AddOffsetsToTxn in the name of no producer. It changes nothing and is always refused; the code tells whether for want of
-/// Write on the transactional id, which brokers check first. Source: `AddOffsetsToTxnRequest.json`.
+/// An `AddOffsetsToTxn` request for a nonexistent producer. It changes nothing and is always rejected. The error code
+/// reveals whether Write on the transactional id is missing, which brokers check first. Source:
+/// `AddOffsetsToTxnRequest.json`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WriteProbeRequest {
     /// The transactional id.
@@ -42,7 +43,7 @@ impl Request for WriteProbeRequest {
     }
 
     fn read_response(version: i16, bytes: &mut Reader<'_>) -> Result<CodeResponse, WireError> {
-        // The two answers have one layout.
+        // The two responses have the same layout.
         ClassicHeartbeatRequest::read_response(version, bytes)
     }
 }
@@ -59,14 +60,14 @@ pub struct ListTransactionsRequest {
 /// The transactions of a coordinator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListTransactionsResponse {
-    /// 0, or why there is no answer: 14 the coordinator is still loading.
+    /// The error code: 0 for success, 14 if the coordinator is still loading.
     pub error_code: i16,
     /// The transactions. A transactional id stays for a week after its last one.
     pub transactions: Vec<ListedTransaction>,
 }
 
 wire_struct! {
-    /// A transaction, briefly.
+    /// A summary of a transaction.
     ListedTransaction {
         /// The transactional id.
         transactional_id: String => string by &,
@@ -110,13 +111,13 @@ pub struct DescribeTransactionsRequest {
 wire_struct! {
     /// A transaction as its coordinator sees it.
     DescribedTransaction {
-        /// 0, or why nothing is told: 53 a permission is missing, 105 there is none.
+        /// The error code: 0 for success, 53 if a permission is missing, 105 if the id does not exist.
         error_code: i16 => i16,
         /// The transactional id.
         transactional_id: String => string by &,
         /// As in [`ListedTransaction::state`].
         state: String => string by &,
-        /// After how long the coordinator aborts it, milliseconds.
+        /// The timeout after which the coordinator aborts it, in milliseconds.
         timeout_ms: i32 => i32,
         /// When it began, milliseconds since the Unix epoch; -1 when none is open.
         start_time_ms: i64 => i64,
@@ -146,7 +147,7 @@ impl Request for DescribeTransactionsRequest {
     }
 }
 
-/// Asks the leader of partitions who writes there.
+/// A request to the partitions' leader for their active producers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DescribeProducersRequest {
     /// The partitions.
@@ -158,11 +159,11 @@ pub struct DescribeProducersRequest {
 pub struct PartitionProducers {
     /// The partition.
     pub partition: i32,
-    /// 0, or why nothing is told.
+    /// The error code; 0 for success.
     pub error_code: i16,
-    /// The broker's words.
+    /// The broker's error message.
     pub error_message: Option<String>,
-    /// Those of the last days, and all with an open transaction.
+    /// The recently active producers, and all with an open transaction.
     pub producers: Vec<ActiveProducer>,
 }
 
@@ -222,14 +223,14 @@ impl Wire for PartitionProducers {
     }
 }
 
-/// Writes the marker of an aborted transaction to one partition, past the coordinator. Goes to the leader.
+/// A request to a partition's leader to write an abort marker, bypassing the coordinator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WriteTxnMarkersRequest {
     /// The producer whose transaction it is.
     pub producer_id: i64,
     /// Its epoch.
     pub producer_epoch: i16,
-    /// At least the epoch that the partition knows of the coordinator.
+    /// At least the coordinator epoch that the partition knows.
     pub coordinator_epoch: i32,
     /// The partition.
     pub topic: TopicOf<i32>,
@@ -261,7 +262,7 @@ impl Request for WriteTxnMarkersRequest {
 }
 
 wire_struct! {
-    /// What became of a marker.
+    /// The result of writing a marker.
     MarkerResult {
         /// The producer.
         producer_id: i64 => i64,

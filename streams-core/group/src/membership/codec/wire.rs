@@ -5,9 +5,9 @@
 pub use super::reader::Reader;
 pub use super::writer::Writer;
 
-/// Why received bytes are not the message they should be.
+/// An error in decoding a received message.
 ///
-/// None of these can be mended by asking again on the same connection: the connection is closed and opened anew.
+/// Retrying on the same connection does not help. The connection is closed and reopened.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum WireError {
@@ -21,7 +21,7 @@ pub enum WireError {
         /// Bytes that are there.
         left: usize,
     },
-    /// A length or a flag has a value that the format does not know.
+    /// A length or a flag has a value that the format does not allow.
     #[error("message has an impossible {what} ({value}) at byte {at}")]
     Impossible {
         /// The field.
@@ -37,18 +37,18 @@ pub enum WireError {
         /// Position of the string.
         at: usize,
     },
-    /// Bytes are left over behind the message.
+    /// Bytes remain after the end of the message.
     #[error("message has {left} bytes more than its format")]
     LeftOver {
         /// Number of bytes.
         left: usize,
     },
-    /// The answer belongs to another request.
+    /// The response belongs to another request.
     #[error("answer has correlation id {got} where {expected} was asked")]
     Correlation {
         /// The id that was sent.
         expected: i32,
-        /// The id that came.
+        /// The id that was received.
         got: i32,
     },
 }

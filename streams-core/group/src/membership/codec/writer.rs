@@ -1,55 +1,55 @@
-//! Writing of the primitive types of Kafka's protocol, flexible (compact) forms first.
+//! Writes the primitive types of Kafka's protocol, mainly their flexible (compact) forms.
 
 use super::wire::Wire;
 
-/// Collects a message.
+/// A buffer for building a message.
 #[derive(Debug, Default)]
 pub struct Writer {
     bytes: Vec<u8>,
 }
 
 impl Writer {
-    /// An empty message.
+    /// Creates an empty message.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// The bytes written so far.
+    /// Returns the bytes written.
     pub fn into_bytes(self) -> Vec<u8> {
         self.bytes
     }
 
-    /// int8.
+    /// Writes an int8.
     pub fn i8(&mut self, value: i8) {
         self.bytes.extend(value.to_be_bytes());
     }
 
-    /// int16.
+    /// Writes an int16.
     pub fn i16(&mut self, value: i16) {
         self.bytes.extend(value.to_be_bytes());
     }
 
-    /// uint16.
+    /// Writes a uint16.
     pub fn u16(&mut self, value: u16) {
         self.bytes.extend(value.to_be_bytes());
     }
 
-    /// int32.
+    /// Writes an int32.
     pub fn i32(&mut self, value: i32) {
         self.bytes.extend(value.to_be_bytes());
     }
 
-    /// int64.
+    /// Writes an int64.
     pub fn i64(&mut self, value: i64) {
         self.bytes.extend(value.to_be_bytes());
     }
 
-    /// boolean.
+    /// Writes a boolean.
     pub fn bool(&mut self, value: bool) {
         self.bytes.push(u8::from(value));
     }
 
-    /// Unsigned varint, seven bits a byte, lowest first.
+    /// Writes an unsigned varint: seven bits per byte, least significant first.
     pub fn uvarint(&mut self, mut value: u32) {
         while value >= 0x80 {
             self.bytes.push((value & 0x7f) as u8 | 0x80);
@@ -58,18 +58,18 @@ impl Writer {
         self.bytes.push(value as u8);
     }
 
-    /// Length of a compact string, array or of bytes: length + 1.
+    /// Writes the length of a compact string, array or byte sequence, as length + 1.
     fn compact_len(&mut self, len: usize) {
         self.uvarint(u32::try_from(len).unwrap_or(u32::MAX - 1) + 1);
     }
 
-    /// Compact string.
+    /// Writes a compact string.
     pub fn string(&mut self, value: &str) {
         self.compact_len(value.len());
         self.bytes.extend(value.as_bytes());
     }
 
-    /// Compact nullable string; null is length 0.
+    /// Writes a compact nullable string. Null is encoded as length 0.
     pub fn opt_string(&mut self, value: Option<&str>) {
         match value {
             Some(value) => self.string(value),
@@ -77,13 +77,14 @@ impl Writer {
         }
     }
 
-    /// Compact bytes.
+    /// Writes compact bytes.
     pub fn bytes(&mut self, value: &[u8]) {
         self.compact_len(value.len());
         self.bytes.extend(value);
     }
 
-    /// String with an int16 length, as request headers have it. Longer than an int16 can say: cut at a character.
+    /// Writes a string with an int16 length, as in request headers. A longer string is truncated at a character
+    /// boundary.
     pub fn short_string(&mut self, value: &str) {
         let mut end = value.len().min(i16::MAX as usize);
         while !value.is_char_boundary(end) {
@@ -94,7 +95,7 @@ impl Writer {
         self.bytes.extend(value.as_bytes());
     }
 
-    /// Compact array of `items`.
+    /// Writes a compact array of `items`.
     pub fn list<T: Wire>(&mut self, items: &[T]) {
         self.compact_len(items.len());
         for item in items {
@@ -102,7 +103,7 @@ impl Writer {
         }
     }
 
-    /// Compact nullable array.
+    /// Writes a compact nullable array.
     pub fn opt_list<T: Wire>(&mut self, items: Option<&[T]>) {
         match items {
             Some(items) => self.list(items),
@@ -110,7 +111,7 @@ impl Writer {
         }
     }
 
-    /// Nullable struct: one byte -1 for null, 1 before the struct otherwise.
+    /// Writes a nullable struct: the byte -1 for null, or 1 followed by the struct.
     pub fn opt_struct<T: Wire>(&mut self, value: Option<&T>) {
         match value {
             Some(value) => {
@@ -121,17 +122,17 @@ impl Writer {
         }
     }
 
-    /// End of a struct without tagged fields.
+    /// Ends a struct that has no tagged fields.
     pub fn no_tags(&mut self) {
         self.bytes.push(0);
     }
 
-    /// Bytes without a length.
+    /// Writes bytes without a length.
     pub fn raw(&mut self, bytes: &[u8]) {
         self.bytes.extend(bytes);
     }
 
-    /// A struct inside a struct.
+    /// Writes a nested struct.
     pub fn nested<T: Wire>(&mut self, value: &T) {
         value.write(self);
     }

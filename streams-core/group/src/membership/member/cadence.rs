@@ -6,44 +6,44 @@
 
 use crate::java_hash::JavaHash;
 
-/// Between heartbeats while joining, while the group is not ready, and until the first tasks come.
+/// The heartbeat interval while joining, while the group is not ready, and until the first tasks arrive.
 const WAITING_MS: i64 = 100;
-/// For so long; a spare member or a missing topic may make it wait for ever.
+/// How long that interval applies. A spare member, or one with a missing topic, may wait indefinitely.
 const WAITING_FOR_MS: i64 = 30_000;
-/// Between heartbeats after that.
+/// The heartbeat interval after that.
 const WAITING_LONG_MS: i64 = 1_000;
-/// Between heartbeats after the epoch changed or a commit was refused.
+/// The heartbeat interval after the epoch changed or a commit was rejected.
 const SETTLING_MS: i64 = 200;
-/// For so long.
+/// How long that interval applies.
 const SETTLING_FOR_MS: i64 = 10_000;
-/// First pause after a failure; doubles with every further one.
+/// The backoff after the first failure. It doubles with each further one.
 const BACKOFF_MS: i64 = 100;
-/// Longest pause after a failure.
+/// The maximum backoff.
 const BACKOFF_MAX_MS: i64 = 2_000;
-/// Interval before a coordinator has said one (its default).
+/// The interval until the coordinator specifies one. This is its default.
 const DEFAULT_INTERVAL_MS: i64 = 5_000;
-/// Failing for so long is worth a report.
+/// How long requests must fail before that is reported.
 const REPORT_AFTER_MS: i64 = 10_000;
-/// Between such reports.
+/// The interval between such reports.
 const REPORT_EVERY_MS: i64 = 30_000;
 
 #[derive(Debug)]
 pub(in crate::membership) struct Cadence {
     next_at_ms: i64,
-    /// What the coordinator wants.
+    /// The interval that the coordinator requests.
     interval_ms: i64,
-    /// What the user wants at most.
+    /// The configured maximum interval.
     max_ms: i64,
     waiting_since_ms: Option<i64>,
     settling_until_ms: i64,
     failures: u32,
     failing_since_ms: Option<i64>,
     reported_at_ms: Option<i64>,
-    /// The stream thread wants to hear that this is still a member.
+    /// Whether the stream thread has requested confirmation that this is still a member.
     asked: bool,
-    /// The heartbeat under way was sent after that.
+    /// Whether the heartbeat in flight was sent after that request.
     asking: bool,
-    /// Spreads the members of a group that all fail at one moment, 0–49 ms.
+    /// A jitter of 0–49 ms, for members of a group that all fail at the same time.
     spread_ms: i64,
 }
 
@@ -68,45 +68,47 @@ impl Cadence {
         self.next_at_ms
     }
 
-    /// Whether the last try succeeded.
+    /// Returns whether the last attempt succeeded.
     pub(in crate::membership) fn calm(&self) -> bool {
         self.failures == 0
     }
 
-    /// The next heartbeat is due now.
+    /// Makes the next heartbeat due now.
     pub(in crate::membership) fn at_once(&mut self, now_ms: i64) {
-        // Not while backing off: a coordinator that is loading or gone must not be asked in a busy loop.
+        // Keep any backoff, so that a loading or unavailable coordinator is not polled in a busy loop.
         if self.calm() {
             self.next_at_ms = now_ms;
         }
     }
 
-    /// A heartbeat is sent.
+    /// Records that a heartbeat is being sent.
     pub(in crate::membership) fn sends(&mut self) {
         self.asking |= std::mem::take(&mut self.asked);
     }
 
-    /// A heartbeat was accepted. Answers whether the stream thread waits to hear it. An answer to what was sent before it asked
-    /// does not count: process and answer may have slept for long.
+    /// Records an accepted heartbeat and returns whether the stream thread is waiting for this confirmation. A
+    /// heartbeat sent before its request does not count, because the process or the response may have been delayed for
+    /// a long time.
     pub(in crate::membership) fn is_awaited(&mut self) -> bool {
         std::mem::take(&mut self.asking)
     }
 
-    /// The stream thread wants to know now whether this is still a member, and more heartbeats will be soon: a commit was
-    /// refused, or the thread stood still.
+    /// Requests immediate confirmation of the membership and speeds up the following heartbeats. Used after a commit
+    /// was rejected or the thread stalled.
     pub(in crate::membership) fn hurry(&mut self, now_ms: i64) {
         self.asked = true;
         self.settling_until_ms = now_ms + SETTLING_FOR_MS;
         self.at_once(now_ms);
     }
 
-    /// The member joins anew.
+    /// Restarts the schedule for a new join.
     pub(in crate::membership) fn restart(&mut self, now_ms: i64) {
         self.waiting_since_ms = Some(now_ms);
         self.at_once(now_ms);
     }
 
-    /// A heartbeat succeeded. `waiting`: not ready, or no tasks since the join.
+    /// Records a successful heartbeat. `waiting` means that the group is not ready, or no tasks have arrived since the
+    /// join.
     pub(in crate::membership) fn succeeded(
         &mut self,
         now_ms: i64,
@@ -142,7 +144,7 @@ impl Cadence {
         wanted.min(steady)
     }
 
-    /// A try failed; the next one comes after a growing, bounded pause.
+    /// Records a failed attempt. The next one follows after a bounded exponential backoff.
     pub(in crate::membership) fn failed(&mut self, now_ms: i64) {
         self.asked |= std::mem::take(&mut self.asking);
         let doubled = BACKOFF_MS << self.failures.min(10);
@@ -151,12 +153,12 @@ impl Cadence {
         self.next_at_ms = now_ms + doubled.min(BACKOFF_MAX_MS) + self.spread_ms;
     }
 
-    /// The broker wants silence until then.
+    /// Delays the next heartbeat by the broker's throttle time.
     pub(in crate::membership) fn throttle(&mut self, now_ms: i64, throttle_ms: i64) {
         self.next_at_ms = self.next_at_ms.max(now_ms.saturating_add(throttle_ms));
     }
 
-    /// How long everything has failed, when that is due to be reported.
+    /// Returns how long requests have been failing, if a report is due.
     pub(in crate::membership) fn failing_to_report(&mut self, now_ms: i64) -> Option<i64> {
         let failing_ms = now_ms - self.failing_since_ms?;
         let due = match self.reported_at_ms {
@@ -174,7 +176,7 @@ impl Cadence {
 mod tests {
     use super::*;
 
-    /// The pause after a success at `now_ms`.
+    /// Returns the pause after a success at `now_ms`.
     fn pause(cadence: &mut Cadence, now_ms: i64, waiting: bool, epoch_changed: bool) -> i64 {
         cadence.succeeded(now_ms, 5_000, waiting, epoch_changed);
         cadence.next_at_ms() - now_ms

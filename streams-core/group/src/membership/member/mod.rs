@@ -31,7 +31,7 @@ use crate::record::TaskId;
 
 pub use self::responses::{Answer, Coordination};
 
-/// What a member says about itself when it joins, and how long it waits.
+/// A member's identity, join data and timeouts.
 #[derive(Clone, Debug)]
 pub struct MemberConfig {
     /// The group (application id).
@@ -40,8 +40,8 @@ pub struct MemberConfig {
     pub member_id: String,
     /// Process id, shared by the stream threads of a process.
     pub process_id: String,
-    /// Static identity of the stream thread: when it leaves, its tasks wait for it until the session time-out. Brokers before
-    /// 4.4 have none; then the member goes on without, and says so.
+    /// The stream thread's static identity. When it leaves, its tasks wait for it until the session times out. Brokers
+    /// before 4.4 do not support this; the member then continues without it and logs that.
     pub instance_id: Option<String>,
     /// `client.rack`.
     pub rack_id: Option<String>,
@@ -57,29 +57,29 @@ pub struct MemberConfig {
     pub heartbeat_max_ms: Option<i64>,
     /// The topology.
     pub topology: GroupTopology,
-    /// Where the brokers are, for messages.
+    /// The bootstrap servers, for error messages.
     pub bootstrap: String,
 }
 
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Send this heartbeat and report the answer by [`Member::on_answer`] or [`Member::on_failure`].
+    /// Send this heartbeat and report the result to [`Member::on_answer`] or [`Member::on_failure`].
     Heartbeat(Box<HeartbeatRequest>),
-    /// Describe the group and report by [`Member::on_described`] or [`Member::on_failure`].
+    /// Describe the group and report the result to [`Member::on_described`] or [`Member::on_failure`].
     Describe(DescribeRequest),
-    /// Nothing before this time, unless a command comes.
+    /// Wait until this time or until a command arrives.
     Wait {
         /// Milliseconds of the clock that `now_ms` is read from.
         until_ms: i64,
     },
-    /// Membership is over.
+    /// The membership has ended.
     End,
 }
 
-/// How often the stream thread's stamp is looked at while it has overslept, milliseconds.
+/// How often the stream thread's liveness is checked after it has exceeded `max.poll.interval.ms`, in milliseconds.
 const OVERSLEPT_CHECK_MS: i64 = 100;
-/// How often a leave is tried.
+/// The number of attempts to leave the group.
 const LEAVE_ATTEMPTS: u32 = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,16 +88,16 @@ enum Phase {
     Joining,
     /// A member with an epoch.
     Joined,
-    /// The stream thread stood still for too long; its leave is to be sent, or sent.
+    /// The stream thread exceeded `max.poll.interval.ms`. The leave request is due or was sent.
     Overslept { leave_due: bool },
     /// A leave is to be sent.
     Leaving {
         attempts_left: u32,
         shutdown_application: bool,
     },
-    /// The broker refused our topology; the group is described to say why.
+    /// The broker rejected the topology. The group is described to find out why.
     Explaining { broker_message: String },
-    /// Over.
+    /// The membership has ended.
     Ended,
 }
 
@@ -111,27 +111,27 @@ pub struct Member {
     endpoint_epoch: i32,
     /// The newest assignment.
     assigned: TaskSet,
-    /// Whatever the stream thread may hold: what it has acknowledged, and what was assigned since.
+    /// The tasks that the stream thread may hold: those it acknowledged, and those assigned since.
     held: TaskSet,
     /// The next heartbeat carries the task lists.
     say_tasks: bool,
     statuses: Vec<Status>,
-    /// An answer was lost, so the coordinator may have assigned something that we do not know.
+    /// Whether a response was lost, so that the coordinator may have made an assignment that this member has not seen.
     in_doubt: bool,
-    /// The doubt is ripe: a heartbeat succeeded since.
+    /// Whether to describe the group now, because a heartbeat has succeeded since the loss.
     describe_due: bool,
-    /// What changed since the doubt began.
+    /// The changes since the response was lost.
     untold: DeferredEvents,
     cadence: Cadence,
     pulse: Pulse,
-    /// How far the copies are, as told last.
+    /// The standby positions, as last reported.
     offsets: Offsets,
-    /// Under which id the next join is, where it is not the same.
+    /// The member id for the next join, if it differs.
     next_member_id: Option<String>,
     notices: Notices,
 }
 
-/// What the stream thread is not told while its assignment is in doubt.
+/// The events that are withheld from the stream thread while its assignment is in doubt.
 #[derive(Debug, Default)]
 struct DeferredEvents {
     epoch: bool,
@@ -139,10 +139,11 @@ struct DeferredEvents {
 }
 
 impl Member {
-    /// A member that has not joined yet. `now_ms` counts as the stream thread's first sign of life.
+    /// Creates a member that has not joined yet. The stream thread counts as alive at `now_ms`.
     ///
     /// # Errors
-    /// [`MembershipError::TopologyNotDescribable`]; [`MembershipError::Setting`] for an empty id, which coordinators refuse.
+    /// [`MembershipError::TopologyNotDescribable`]; [`MembershipError::Setting`] for an empty id, which coordinators
+    /// reject.
     pub fn new(config: MemberConfig, now_ms: i64) -> Result<Self, MembershipError> {
         for (key, value) in [
             ("application.id", &config.group_id),
@@ -185,8 +186,8 @@ impl Member {
         })
     }
 
-    /// Joins for a stream thread whose last member was of another protocol, also when membership had ended because the group
-    /// was of that one. `assignment` is the number of that member's newest event.
+    /// Takes over from a member with another protocol, even if this membership had ended because the group used that
+    /// protocol. `assignment` is the number of that member's latest event.
     pub fn take_over(&mut self, assignment: u64, now_ms: i64) {
         self.notices.go_on_behind(assignment);
         self.forget();
@@ -194,18 +195,18 @@ impl Member {
         self.cadence.restart(now_ms);
     }
 
-    /// The number of the newest `Assigned` or `Lost`.
+    /// Returns the number of the latest `Assigned` or `Lost` event.
     #[must_use]
     pub fn assignment(&self) -> u64 {
         self.notices.assignment()
     }
 
-    /// The next event for the stream thread.
+    /// Takes the next event for the stream thread.
     pub fn pop_event(&mut self) -> Option<MembershipEvent> {
         self.notices.pop()
     }
 
-    /// The next step; `now_ms` never goes back. One request is under way at a time.
+    /// Returns the next step. `now_ms` must not decrease. At most one request is in flight.
     pub fn next(&mut self, now_ms: i64) -> Step {
         self.check_poll_interval(now_ms);
         match &self.phase {
@@ -231,7 +232,7 @@ impl Member {
         }
     }
 
-    /// Takes a command of the stream thread.
+    /// Handles a command from the stream thread.
     pub fn on_command(&mut self, command: MembershipCommand, now_ms: i64) {
         match command {
             MembershipCommand::Owned {
@@ -248,8 +249,8 @@ impl Member {
     }
 
     fn on_owned(&mut self, assignment: u64, active: Vec<TaskId>, standby: Vec<TaskId>, now_ms: i64) {
-        // An older assignment's answer could release, in the coordinator's eyes, what a newer one takes away and the
-        // stream thread still runs.
+        // Acknowledging an older assignment could make the coordinator consider a task released that a newer assignment
+        // revokes and the stream thread still runs.
         if assignment != self.notices.assignment() || self.phase != Phase::Joined {
             return;
         }
@@ -258,7 +259,7 @@ impl Member {
             standby: standby.into_iter().collect(),
             ..self.assigned.clone()
         };
-        // Said even when equal to the lists said last: only lists, never nulls, release revoked tasks.
+        // Send the lists even if they are unchanged. Only explicit lists release revoked tasks; nulls do not.
         self.say_tasks = true;
         self.cadence.at_once(now_ms);
     }
@@ -274,8 +275,9 @@ impl Member {
         }
     }
 
-    /// The old member leaves as one that overslept does: its leave is sent once. Where that is lost, the coordinator keeps it,
-    /// and its tasks with it, for the session time-out; the new member has them only after that.
+    /// Rejoins with a new id. The old member's leave is sent once, as after an exceeded poll interval. If it is lost,
+    /// the coordinator keeps that member and its tasks until the session times out, and only then can the new member
+    /// get them.
     fn on_rejoin(&mut self, member_id: String) {
         match self.phase {
             Phase::Joining | Phase::Joined => {
@@ -283,7 +285,7 @@ impl Member {
                 self.next_member_id = Some(member_id);
                 self.phase = Phase::Overslept { leave_due: true };
             }
-            // The next join is to be under the new id.
+            // The next join uses the new id.
             Phase::Overslept { .. } => self.next_member_id = Some(member_id),
             Phase::Leaving { .. } | Phase::Explaining { .. } | Phase::Ended => {}
         }
@@ -292,7 +294,7 @@ impl Member {
     fn on_leave(&mut self, shutdown_application: bool) {
         match self.phase {
             Phase::Ended | Phase::Leaving { .. } => {}
-            // The coordinator has our leave already, or never took us in.
+            // The coordinator has already received the leave, or never accepted this member.
             Phase::Overslept { leave_due: false } | Phase::Explaining { .. } => self.end(MembershipEvent::Left),
             _ => {
                 self.phase = Phase::Leaving {
@@ -310,7 +312,7 @@ impl Member {
         }
     }
 
-    /// Forgets all tasks and the epoch, and tells the stream thread.
+    /// Drops all tasks and the epoch, and notifies the stream thread.
     fn lose(&mut self, reason: LostReason) {
         self.forget();
         self.notices.lost(reason);
@@ -356,7 +358,7 @@ impl Member {
         }
     }
 
-    /// A static member is expected back, unless the whole application stops.
+    /// Builds the leave request. A static member leaves only temporarily, unless the entire application stops.
     fn leave(&self, shutdown_application: bool) -> HeartbeatRequest {
         let comes_back = self.config.instance_id.is_some() && !shutdown_application;
         HeartbeatRequest {
@@ -365,7 +367,7 @@ impl Member {
         }
     }
 
-    /// A heartbeat of a member; null lists say "as last said".
+    /// Builds a regular heartbeat. Null lists mean unchanged.
     fn heartbeat(&mut self, now_ms: i64) -> HeartbeatRequest {
         self.cadence.sends();
         let offsets = self.offsets.due(&self.held.standby, self.say_tasks, now_ms);

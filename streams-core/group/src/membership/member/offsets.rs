@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::membership::codec::structs::TaskOffset;
 use crate::record::TaskId;
 
-/// How often offsets are told when the coordinator does not say it (the broker's default), milliseconds.
+/// How often offsets are reported if the coordinator specifies no interval, in milliseconds. This is the broker's
+/// default.
 const INTERVAL_MS: i64 = 60_000;
 
-/// The offsets of standby and warm-up tasks, and when they were said.
+/// The offsets of standby and warm-up tasks, and when they were last sent.
 #[derive(Debug, Default)]
 pub(super) struct Offsets {
     of: BTreeMap<TaskId, (i64, i64)>,
@@ -17,17 +18,17 @@ pub(super) struct Offsets {
 }
 
 impl Offsets {
-    /// The stream thread tells how far they are.
+    /// Stores the positions that the stream thread reports.
     pub(super) fn told(&mut self, offsets: Vec<(TaskId, i64, i64)>) {
         self.of = offsets.into_iter().map(|(task, at, end)| (task, (at, end))).collect();
     }
 
-    /// The coordinator wants them so often.
+    /// Sets the interval that the coordinator requests.
     pub(super) fn wanted_every(&mut self, interval_ms: i32) {
         self.interval_ms = (interval_ms > 0).then_some(i64::from(interval_ms));
     }
 
-    /// The lists of a heartbeat, of the tasks that are held: with task lists, and once an interval. `None` = nothing to say.
+    /// Returns the offset lists of the held tasks if they are due: with the task lists, and once per interval.
     pub(super) fn due(
         &mut self,
         held: &BTreeSet<TaskId>,

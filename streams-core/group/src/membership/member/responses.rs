@@ -7,29 +7,30 @@ use crate::membership::codec::heartbeat::HeartbeatResponse;
 use crate::membership::topology_diff::differences;
 use crate::membership::{GroupTopology, LostReason, MembershipError, MembershipEvent, Status, StatusCode};
 
-/// What the caller does about its connection after an answer.
+/// What the caller must do with its connection after a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Coordination {
     /// Keep it.
     Keep,
-    /// The broker does not lead the group (any more): find the coordinator again.
+    /// The broker is not the group's coordinator. Rediscover the coordinator.
     FindAgain,
 }
 
-/// A heartbeat's error codes, by what they make the member do. Source: `StreamsGroupHeartbeatRequestManager.onErrorResponse`.
+/// A heartbeat's error codes, grouped by the member's reaction. Source:
+/// `StreamsGroupHeartbeatRequestManager.onErrorResponse`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
     /// 0.
     Accepted,
-    /// 15, 16: another broker leads the group.
+    /// 15, 16: the coordinator is unavailable or has moved.
     OtherCoordinator,
-    /// 7, 13, 14, 89: a passing condition (time-out, network, loading, throttling).
+    /// 7, 13, 14, 89: a transient error (timeout, network, loading, throttling).
     Retry,
     /// 25, 110: the member was removed.
     Fenced,
     /// 69: no such group, or a group of another type.
     NotFound,
-    /// 29: the member stays and something must be allowed.
+    /// 29: a topic permission is missing. The member stays in the group.
     TopicAuthorization,
     /// All others.
     Refused(i16),
@@ -49,16 +50,16 @@ impl From<i16> for Answer {
     }
 }
 
-/// Text by which a coordinator tells a changed topology from other invalid requests (both are error 42).
+/// The message that distinguishes a changed topology from other invalid requests (both are error 42).
 const TOPOLOGY_CHANGED: &str = "Topology updates are not supported";
 
-/// Text by which a broker before 4.4 refuses static members (error 42).
+/// The message with which a broker before 4.4 rejects static members (error 42).
 const NO_STATIC_MEMBERS: &str = "Static membership";
 /// Another member with this static identity has not left.
 const UNRELEASED_INSTANCE_ID: i16 = 111;
 
 impl Member {
-    /// Takes the answer to the last heartbeat.
+    /// Handles the response to the last heartbeat.
     pub fn on_answer(&mut self, response: HeartbeatResponse, now_ms: i64) -> Coordination {
         let answer = Answer::from(response.error_code);
         let leaving = match &mut self.phase {
@@ -67,7 +68,8 @@ impl Member {
                 Some(*attempts_left)
             }
             Phase::Joining | Phase::Joined => None,
-            // The answer to the leave of a thread that overslept; whatever it is, there is nothing more to send.
+            // This responds to the leave of a thread that exceeded its poll interval. There is nothing more to send,
+            // whatever the result.
             Phase::Overslept { .. } | Phase::Explaining { .. } | Phase::Ended => return Coordination::Keep,
         };
         if let Some(attempts_left) = leaving {
@@ -80,7 +82,7 @@ impl Member {
                 Coordination::Keep
             }
             Answer::OtherCoordinator | Answer::Retry => {
-                // The request was not carried out, but the coordinator may have forgotten what was said before.
+                // The request was not executed, but the coordinator may have lost the fields that were sent earlier.
                 self.say_again();
                 self.cadence.failed(now_ms);
                 self.notices.failing(&mut self.cadence, &message(&response), now_ms);
@@ -101,8 +103,8 @@ impl Member {
         coordination
     }
 
-    /// The last request failed without an answer: no connection, a time-out, or bytes that are no answer. The coordinator
-    /// may have carried it out.
+    /// Handles a request that got no response because of a connection failure, a timeout or undecodable bytes. The
+    /// coordinator may still have executed it.
     pub fn on_failure(&mut self, cause: &str, now_ms: i64) {
         if let Phase::Leaving { attempts_left, .. } = &mut self.phase {
             *attempts_left = attempts_left.saturating_sub(1);
@@ -121,14 +123,14 @@ impl Member {
         self.notices.failing(&mut self.cadence, cause, now_ms);
     }
 
-    /// The caller found something that no retry mends (unsupported brokers, a refused setting).
+    /// Handles a fatal error that the caller detected, such as unsupported brokers or a rejected setting.
     pub fn on_fatal(&mut self, error: MembershipError) {
         if self.phase != Phase::Ended {
             self.end(MembershipEvent::Fatal { error });
         }
     }
 
-    /// Takes the description of the group that [`Step::Describe`](super::Step::Describe) asked for.
+    /// Handles the group description that [`Step::Describe`](super::Step::Describe) requested.
     pub fn on_described(&mut self, group: &DescribedGroup, now_ms: i64) -> Coordination {
         let answer = Answer::from(group.error_code);
         if let Phase::Explaining { broker_message } = &self.phase {
@@ -155,7 +157,8 @@ impl Member {
     fn on_leave_answer(&mut self, answer: Answer, attempts_left: u32) -> Coordination {
         match answer {
             Answer::OtherCoordinator | Answer::Retry if attempts_left > 0 => Coordination::FindAgain,
-            // Left, or not a member: both are what was wanted. Any other refusal ends in the session time-out.
+            // The member has left or was not a member, which are both fine. After any other error, the session timeout
+            // removes it.
             _ => {
                 self.end(MembershipEvent::Left);
                 Coordination::Keep
@@ -170,7 +173,7 @@ impl Member {
     fn accepted(&mut self, response: HeartbeatResponse, now_ms: i64) {
         let joined_now = self.phase == Phase::Joining;
         let epoch_changed = joined_now || response.member_epoch != self.epoch;
-        // Also one that is as it was, if the thread asked.
+        // Report an unchanged epoch too, if the thread requested confirmation.
         let tells_epoch = self.cadence.is_awaited() || epoch_changed;
         self.phase = Phase::Joined;
         self.epoch = response.member_epoch;
@@ -184,8 +187,8 @@ impl Member {
                 let reason = "it assigned a task of a sub-topology that was never sent";
                 return self.end(self.notices.misunderstood(reason));
             }
-            // The lost answer may have taken tasks away. Until that is known nothing is told: under the newer epoch commits count
-            // for any task, and what waits for its topics would begin.
+            // The lost response may have revoked tasks. Report nothing until that is known: under the newer epoch a
+            // commit is accepted for any task, and tasks that were waiting for their topics would start.
             None if self.in_doubt => {
                 self.describe_due = true;
                 self.untold.epoch |= tells_epoch;
@@ -239,7 +242,7 @@ impl Member {
         });
     }
 
-    /// Takes over the statuses; a null list leaves them. Says whether anything changed.
+    /// Stores the response's statuses, unless they are null. Returns whether they changed.
     fn take_statuses(&mut self, response: &HeartbeatResponse) -> bool {
         let Some(statuses) = &response.status else { return false };
         let statuses: Vec<Status> = statuses.iter().map(Status::from).collect();
@@ -252,7 +255,7 @@ impl Member {
         self.statuses.iter().all(Status::lets_tasks_run)
     }
 
-    /// Whether tasks are awaited: none since the join, or a status that will change soon.
+    /// Returns whether the member is waiting for tasks: it has had none since the join, or a status is about to change.
     fn waits(&self) -> bool {
         let delayed = self
             .statuses
@@ -268,7 +271,7 @@ impl Member {
             Answer::Fenced => self.rejoin(LostReason::Fenced, now_ms),
             Answer::NotFound if self.phase == Phase::Joined => self.rejoin(LostReason::GroupDeleted, now_ms),
             Answer::TopicAuthorization if self.phase == Phase::Joining => {
-                // It has nothing yet, and would wait for ever.
+                // The member has no tasks yet and would wait indefinitely.
                 let error = MembershipError::TopicAuthorization { group, broker_message };
                 self.end(MembershipEvent::Fatal { error });
             }
@@ -290,7 +293,7 @@ impl Member {
                 self.rejoin_as_new(now_ms);
             }
             Answer::Refused(UNRELEASED_INSTANCE_ID) if self.phase == Phase::Joining => {
-                // The member before it was killed and is kept for its session time-out.
+                // The previous member was killed, and the coordinator keeps it until its session times out.
                 self.cadence.failed(now_ms);
                 self.notices.failing(&mut self.cadence, &broker_message, now_ms);
             }
@@ -304,7 +307,7 @@ impl Member {
         }
     }
 
-    /// Joins again at once; a member that was one loses its tasks.
+    /// Rejoins immediately. A member that had joined loses its tasks.
     fn rejoin_as_new(&mut self, now_ms: i64) {
         if self.phase == Phase::Joined {
             self.lose(LostReason::Fenced);
@@ -313,7 +316,8 @@ impl Member {
         self.cadence.restart(now_ms);
     }
 
-    /// The first rejoin comes at once, further ones after a pause: the member may be removed again each time.
+    /// Rejoins immediately the first time, and after a backoff from then on, because the member may be removed
+    /// repeatedly.
     fn rejoin(&mut self, reason: LostReason, now_ms: i64) {
         let joined = self.phase == Phase::Joined;
         self.lose(reason);
@@ -325,7 +329,8 @@ impl Member {
         }
     }
 
-    /// Compares our entry with what we know. Only our own heartbeats change it, so it is what the lost answer said.
+    /// Compares this member's entry with its known state. Only its own heartbeats change the entry, so it has the
+    /// contents of the lost response.
     fn settle_doubt(&mut self, group: &DescribedGroup, now_ms: i64) {
         let entry = group
             .members
@@ -333,7 +338,7 @@ impl Member {
             .find(|member| member.member_id == self.config.member_id);
         let entry = entry.filter(|member| member.member_epoch == self.epoch);
         let Some(tasks) = entry.and_then(|member| TaskSet::from_wire(&member.assignment)) else {
-            // Not there, or moved since: a join gives the whole assignment.
+            // The entry is missing or has changed since. Rejoining returns the full assignment.
             return self.rejoin(LostReason::OutOfStep, now_ms);
         };
         self.in_doubt = false;
@@ -386,7 +391,7 @@ fn message(response: &HeartbeatResponse) -> String {
         .unwrap_or_else(|| format!("error {}", response.error_code))
 }
 
-/// The error that ends membership.
+/// Returns the error that ends the membership.
 fn fatal(group: String, code: i16, broker_message: String) -> MembershipError {
     match code {
         30 => MembershipError::GroupAuthorization { group, broker_message },

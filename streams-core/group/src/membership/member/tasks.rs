@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::membership::codec::structs::{TaskIds, TaskLists};
 use crate::record::TaskId;
 
-/// The tasks of a member. Warm-ups run as standbys; they are kept apart only to be told to the coordinator as what they are.
+/// A member's tasks. Warm-up tasks run as standbys, and are tracked separately only to report them to the coordinator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct TaskSet {
     pub(super) active: BTreeSet<TaskId>,
@@ -27,7 +27,7 @@ impl TaskSet {
         })
     }
 
-    /// The lists, sorted.
+    /// Returns the sorted task lists.
     pub(super) fn to_wire(&self) -> TaskLists {
         let (warmup, standby) = self.standby.iter().partition(|task| self.warmup.contains(task));
         TaskLists {
@@ -64,7 +64,7 @@ pub(in crate::membership) fn ids(lists: &[TaskIds]) -> Option<BTreeSet<TaskId>> 
     Some(tasks)
 }
 
-/// The lists of tasks, by sub-topology.
+/// Returns the task lists, by sub-topology.
 pub(in crate::membership) fn grouped(tasks: &BTreeSet<TaskId>) -> Vec<TaskIds> {
     let mut lists: Vec<TaskIds> = Vec::new();
     let mut last = None;

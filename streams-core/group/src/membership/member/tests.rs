@@ -1,4 +1,4 @@
-//! Schedules of joins, assignments, failures and leaves, by hand-moved time.
+//! Tests sequences of joins, assignments, failures and leaves, with a manual clock.
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
@@ -91,7 +91,7 @@ fn with_status(code: i8, detail: &str, response: HeartbeatResponse) -> Heartbeat
     }
 }
 
-/// The heartbeat that is due at `now_ms`.
+/// Returns the heartbeat that is due at `now_ms`.
 fn heartbeat(member: &mut Member, now_ms: i64) -> HeartbeatRequest {
     match member.next(now_ms) {
         Step::Heartbeat(request) => *request,
@@ -103,7 +103,7 @@ fn events(member: &mut Member) -> Vec<MembershipEvent> {
     std::iter::from_fn(|| member.pop_event()).collect()
 }
 
-/// The only event.
+/// Returns the only pending event.
 fn event(member: &mut Member) -> MembershipEvent {
     let mut events = events(member);
     assert_eq!(events.len(), 1, "{events:?}");
@@ -134,7 +134,7 @@ fn owned(assignment: u64, active: &[i32]) -> MembershipCommand {
     }
 }
 
-/// A member at `epoch` 3 that owns and has acknowledged `active`; time 0, no event left.
+/// Returns a member at epoch 3 and time 0 that owns and has acknowledged `active`, with no pending event.
 fn settled(active: &[i32]) -> Member {
     let mut member = member();
     heartbeat(&mut member, 0);
@@ -147,7 +147,7 @@ fn settled(active: &[i32]) -> Member {
     member
 }
 
-/// The next heartbeat after a wait.
+/// Waits for the next heartbeat and returns it.
 fn later(member: &mut Member, now_ms: &mut i64) -> HeartbeatRequest {
     match member.next(*now_ms) {
         Step::Heartbeat(request) => *request,
@@ -239,7 +239,7 @@ fn the_answer_to_an_older_assignment_releases_nothing() {
         events.iter().map(|event| assigned(event).0).collect::<Vec<_>>(),
         [2, 3, 4]
     );
-    // The thread has applied number 2 and may be about to apply 3: task 1 is not released by what it says now.
+    // The thread has applied number 2 and may be about to apply 3, so this acknowledgement does not release task 1.
     member.on_command(owned(2, &[0]), now);
     assert_eq!(later(&mut member, &mut now).tasks, None);
     member.on_answer(answer(3, None), now);
@@ -255,7 +255,7 @@ fn a_revocation_is_acknowledged_even_by_lists_that_were_said_before() {
     heartbeat(&mut member, 200);
     member.on_answer(answer(3, Some(&[])), 200);
     assert_eq!(events(&mut member).len(), 2);
-    // The join has said empty lists already; the coordinator waits for them to be said again.
+    // The join already sent empty lists, but the coordinator waits for them to be sent again.
     member.on_command(owned(2, &[]), 210);
     assert_eq!(heartbeat(&mut member, 210).tasks, Some(TaskLists::default()));
 }
@@ -267,7 +267,7 @@ fn after_an_error_the_lists_name_whatever_the_thread_may_hold() {
     member.on_answer(answer(3, Some(&[0, 1])), 0);
     heartbeat(&mut member, 200);
     member.on_answer(answer(3, Some(&[1])), 200);
-    // Nothing acknowledged: the thread may run task 0, so saying lists without it would release it.
+    // Nothing is acknowledged, so the thread may run task 0. Sending lists without it would release it.
     let mut now = 400;
     heartbeat(&mut member, now);
     assert_eq!(
@@ -291,7 +291,7 @@ fn a_fenced_member_loses_its_tasks_and_rejoins_at_once_with_its_id() {
             MembershipEvent::Lost { assignment, reason } => assert_eq!((assignment, reason), (2, LostReason::Fenced)),
             other => panic!("{other:?}"),
         }
-        // What the thread says about the lost assignment comes too late.
+        // The thread's acknowledgement of the lost assignment arrives too late.
         member.on_command(owned(1, &[0, 1]), 10_001);
         let join = heartbeat(&mut member, 10_001);
         assert_eq!(
@@ -333,7 +333,7 @@ fn a_deleted_group_is_joined_again() {
     assert_eq!(heartbeat(&mut member, 10_000).member_epoch, 0);
 }
 
-/// Our entry in a description.
+/// Returns a description with this member's entry.
 fn entry(epoch: i32, active: &[i32]) -> DescribedGroup {
     let member = DescribedMember {
         member_id: "m1".into(),
@@ -347,7 +347,7 @@ fn entry(epoch: i32, active: &[i32]) -> DescribedGroup {
     }
 }
 
-/// A member whose heartbeat was answered after an answer had been lost; the description is due.
+/// Returns a member whose heartbeat succeeded after a lost response, so that a describe request is due.
 fn in_doubt(epoch: i32) -> (Member, i64) {
     let mut member = settled(&[0]);
     let mut now = 10_000;
@@ -355,7 +355,7 @@ fn in_doubt(epoch: i32) -> (Member, i64) {
     member.on_failure("connection reset", now);
     assert_eq!(later(&mut member, &mut now).tasks, Some(lists(&[0])));
     member.on_answer(answer(epoch, None), now);
-    // Under the newer epoch a commit would count for tasks that are somebody else's by now.
+    // Under the newer epoch, a commit would be accepted for tasks that now belong to another member.
     assert!(events(&mut member).is_empty());
     assert!(matches!(member.next(now), Step::Describe(_)));
     (member, now)
@@ -384,7 +384,8 @@ fn rule_1_1_an_epoch_that_comes_in_doubt_is_told_when_the_tasks_are_known() {
     assert!(matches!(event(&mut member), MembershipEvent::Epoch { member } if member.epoch == 4));
 }
 
-/// Tasks that wait for their topics do not begin by what is known of before the lost answer: it may have taken them away.
+/// Tasks that are waiting for their topics must not start based on the state before the lost response, which may have
+/// revoked them.
 #[test]
 fn readiness_that_comes_in_doubt_is_told_when_the_tasks_are_known() {
     let mut member = member();
@@ -491,7 +492,8 @@ fn rule_6_3_a_thread_that_stands_still_leaves_and_rejoins_when_it_loops_again() 
     assert!(events(&mut member).is_empty());
 }
 
-/// What the old member sent may still arrive. It must meet a member that is gone, or an owner that nobody has taken over from.
+/// The old member's requests may still arrive. They must find either a removed member or an owner that has not been
+/// replaced.
 #[test]
 fn rule_7_a_member_in_doubt_leaves_and_joins_under_another_id() {
     let mut member = settled(&[0]);
@@ -505,7 +507,7 @@ fn rule_7_a_member_in_doubt_leaves_and_joins_under_another_id() {
     ));
     let leave = heartbeat(&mut member, 10);
     assert_eq!((leave.member_id.as_str(), leave.member_epoch), ("m1", LEAVE_EPOCH));
-    // Whether the answer comes or not.
+    // This holds whether or not the response arrives.
     member.on_failure("no answer", 20);
     member.on_command(MembershipCommand::Alive { at_ms: 30 }, 30);
     let join = heartbeat(&mut member, 1_000);
@@ -631,7 +633,7 @@ fn warm_ups_run_as_standbys_and_are_acknowledged_as_warm_ups() {
     member.on_command(owned, 1);
     let said = heartbeat(&mut member, 1);
     assert_eq!(said.tasks, Some(tasks));
-    // How far the copies are, not what is processed.
+    // These are standby positions, not processing progress.
     let offsets = |lists: Option<Vec<TaskOffset>>| {
         lists.map(|lists| lists.iter().map(|one| (one.partition, one.offset)).collect())
     };

@@ -219,7 +219,7 @@ impl Committer {
         }
     }
 
-    /// Takes the producer back, regardless of its call's result. Returns `None` if this does not hold the producer or
+    /// Takes the producer back, regardless of its call's result. Returns `None` if the committer does not hold it or
     /// the call does not return in time. In the latter case the thread is detached.
     pub(super) fn take_back(&mut self) -> Option<TransactionalProducer> {
         let (call, _) = self.busy?;

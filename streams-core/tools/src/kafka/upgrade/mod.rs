@@ -303,7 +303,7 @@ impl Upgrade {
         Ok(())
     }
 
-    /// Reads the saved file and the group's state, and derives the plan and the next step.
+    /// Reads the saved file and the group's state, and derives the next step.
     fn look(&self, clients: &Clients) -> Result<(Option<SavedGroup>, GroupNow, Step), UpgradeError> {
         let mut saved = file::read(&self.file, &self.config.application_id)?;
         let group = clients.group_now()?;

@@ -1,5 +1,5 @@
-//! Whole groups: members that crash, stall, are cut off and come back, against the model of a coordinator. What is looked for
-//! is the worst there is: two threads that both commit work on one task.
+//! Tests entire groups against a model coordinator, with members that crash, stall, are partitioned and return. The
+//! tests look for the worst failure: two threads that both commit work on one task.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -8,7 +8,7 @@ use crate::test_coordinator::{ClassicCoordinator, HeldAnswer};
 
 const TASKS: i32 = 7;
 
-/// xorshift64*: the same sequence for a seed, for ever.
+/// xorshift64*, which always produces the same sequence for a seed.
 struct Random(u64);
 
 impl Random {
@@ -24,13 +24,13 @@ impl Random {
     }
 }
 
-/// What a stream thread does with its events, without records: a task is a number that is read when the task is taken up,
-/// raised by work, and committed under the identity of the last event.
+/// A model of a stream thread without records. A task is a counter that is read when the task starts, incremented by
+/// work, and committed with the identity from the last event.
 #[derive(Default)]
 struct Thread {
     events: VecDeque<MembershipEvent>,
     identity: Option<MemberEpoch>,
-    /// Of each task the number that was committed when it was last looked at, and the one reached.
+    /// Each task's committed value when it was last read, and its current value.
     tasks: BTreeMap<TaskId, (u64, u64)>,
     holds: bool,
 }
@@ -41,7 +41,7 @@ struct Node {
     thread: Thread,
     /// The connection on which a join or sync is awaited.
     awaits: Option<u64>,
-    /// Until when nothing of it moves, and until when only the stream thread does not.
+    /// Until when the entire node is frozen, and until when only the stream thread is.
     frozen_until_ms: i64,
     busy_until_ms: i64,
 }
@@ -50,7 +50,7 @@ struct World {
     now_ms: i64,
     random: Random,
     coordinator: ClassicCoordinator,
-    /// Answers on their way, by connection.
+    /// Responses in flight, by connection.
     answers: BTreeMap<u64, HeldAnswer>,
     connections: u64,
     nodes: Vec<Node>,
@@ -98,13 +98,13 @@ impl World {
             .push(format!("{:>6} {} {what}", self.now_ms, self.nodes[index].process));
     }
 
-    /// What happened last.
+    /// Returns the recent history, for failure messages.
     fn story(&self) -> String {
         let shown = self.trace.len().saturating_sub(60);
         self.trace[shown..].join("\n")
     }
 
-    /// A step of the membership of a node.
+    /// Runs one step of a node's membership.
     fn membership(&mut self, index: usize) {
         let now_ms = self.now_ms;
         let loses_answer = self.random.one_in(200);
@@ -163,7 +163,7 @@ impl World {
         }
     }
 
-    /// Commits what a node has done. An accepted commit must go on where the last one of the task ended.
+    /// Commits a node's work. An accepted commit must continue from the task's previous commit.
     fn commit(&mut self, index: usize) {
         let Some(identity) = self.nodes[index].thread.identity.clone() else {
             return;
@@ -186,7 +186,7 @@ impl World {
                 self.nodes[index].thread.tasks.insert(task, (at, at));
             }
         } else {
-            // Every task begins anew at what is committed.
+            // Every task restarts from its committed value.
             self.refused += 1;
             let tasks: Vec<TaskId> = self.nodes[index].thread.tasks.keys().copied().collect();
             for task in tasks {
@@ -196,7 +196,7 @@ impl World {
         }
     }
 
-    /// A step of the stream thread of a node: an event, or work and perhaps a commit.
+    /// Runs one step of a node's stream thread: an event, or work and possibly a commit.
     fn thread(&mut self, index: usize) {
         match self.nodes[index].thread.events.pop_front() {
             Some(MembershipEvent::Rebalancing { assignment }) => {
@@ -226,14 +226,14 @@ impl World {
                 }
                 self.answer(index, assignment);
             }
-            // Who answers queries.
+            // The query endpoints are irrelevant here.
             Some(MembershipEvent::Endpoints { .. }) => {}
             Some(event) => panic!("{event:?}"),
             None => {
                 let work = self.random.below(3);
                 let thread = &mut self.nodes[index].thread;
                 thread.tasks.values_mut().for_each(|(_, at)| *at += work);
-                // A thread whose answer came too late for the group commits all the same.
+                // A thread whose acknowledgement was too late for the group still commits.
                 if !thread.holds || (self.step_ms > 10 && self.random.one_in(10)) {
                     self.commit(index);
                 }
@@ -268,7 +268,7 @@ impl World {
                 self.nodes[index].frozen_until_ms = self.now_ms + self.random.below(15_000) as i64;
             }
             1 => {
-                // Stopped whole, perhaps for longer than its session, and then it goes on as if nothing was.
+                // The entire process is paused, possibly for longer than its session, and then resumes unaware.
                 self.note(index, "is stopped");
                 self.nodes[index].frozen_until_ms = self.now_ms + self.random.below(25_000) as i64;
             }
@@ -302,7 +302,7 @@ impl World {
 
 #[test]
 fn rule_1_1_no_task_is_ever_committed_by_two_whatever_happens_to_the_group() {
-    // The nightly run of all properties has more of these too.
+    // The nightly property test run also raises the number of these cases.
     let cases = std::env::var("PROPTEST_CASES")
         .ok()
         .and_then(|cases| cases.parse().ok());
@@ -312,7 +312,7 @@ fn rule_1_1_no_task_is_ever_committed_by_two_whatever_happens_to_the_group() {
         let mut world = World::new(seed, 2 + (seed % 4) as usize);
         world.run(300_000, true);
         harmed += world.refused;
-        // When all is quiet every task is worked on, by one.
+        // Once the group is quiet, every task has exactly one owner.
         for node in &mut world.nodes {
             (node.frozen_until_ms, node.busy_until_ms) = (0, 0);
         }

@@ -1,4 +1,4 @@
-//! Recorded frames: what a 4.4 broker sends is read, what we send is written byte for byte.
+//! Tests with recorded frames: responses from a 4.4 broker are decoded, and requests are encoded byte for byte.
 
 use super::*;
 use crate::membership::GroupTopology;
@@ -6,7 +6,7 @@ use crate::membership::GroupTopology;
 const FRAMES: &str = include_str!("../frames.txt");
 const HEADER: usize = 8;
 
-/// The bytes of a frame of `frames.txt`.
+/// Returns a frame from `frames.txt`.
 fn frame(name: &str) -> Vec<u8> {
     let line = FRAMES
         .lines()
@@ -24,7 +24,7 @@ fn answer<R: Request>(name: &str, version: i16) -> R::Response {
     decode_response::<R>(version, correlation(&frame), &frame).unwrap()
 }
 
-/// The body of a recorded heartbeat.
+/// Returns the body of a recorded heartbeat.
 fn heartbeat(name: &str) -> HeartbeatRequest {
     let frame = frame(name);
     let client_id = frame[HEADER..HEADER + 2]
@@ -35,7 +35,7 @@ fn heartbeat(name: &str) -> HeartbeatRequest {
 
 const JAVAS_FRAMES: &str = include_str!("../javas-frames.txt");
 
-/// Both of Java's versions of the heartbeat, and what a coordinator answered them.
+/// Covers both of Java's heartbeat versions and the coordinator's responses.
 #[test]
 fn what_java_sent_and_was_answered_is_read_and_written_byte_for_byte() {
     let mut seen = std::collections::BTreeMap::new();

@@ -1,9 +1,9 @@
-//! What a member says when it cannot go on.
+//! Tests the errors that a member reports when it cannot continue.
 
 use super::*;
 use crate::membership::CopartitionGroup;
 
-/// The error of the only event, which ends the member.
+/// Returns the error of the only event, which ends the member.
 fn fatal_text(member: &mut Member) -> String {
     let text = match event(member) {
         MembershipEvent::Fatal { error } => error.to_string(),
@@ -50,7 +50,7 @@ fn a_missing_topic_permission_is_reported_and_the_tasks_stay() {
     assert_eq!(later(&mut member, &mut now).tasks, Some(lists(&[0])));
 }
 
-/// A member that was told "topology updates are not supported".
+/// Returns a member that was rejected with "topology updates are not supported".
 fn changed() -> Member {
     let mut member = member();
     heartbeat(&mut member, 0);
@@ -150,7 +150,7 @@ fn empty_ids_and_impossible_topologies_are_refused_before_anything_is_sent() {
     assert!(error.to_string().contains("`other`"), "{error}");
 }
 
-/// `group.protocol=auto`: a member of the classic protocol was there in between.
+/// `group.protocol=auto`: the thread used the classic protocol in between.
 #[test]
 fn a_member_that_was_refused_for_its_protocol_can_join_when_the_group_has_changed() {
     let mut member = settled(&[0]);

@@ -1,4 +1,4 @@
-//! Members with a static identity, on brokers that have them and on ones that do not.
+//! Tests members with a static identity, on brokers with and without support for them.
 
 use super::*;
 
@@ -65,7 +65,7 @@ fn brokers_without_static_members_are_joined_without_and_that_is_said() {
     assert_eq!(assigned(&event(&mut member)), (1, 3, vec![0]));
 }
 
-/// A member before it was killed: the group keeps it for its session time-out.
+/// The previous member was killed, and the group keeps it until its session times out.
 #[test]
 fn an_identity_that_is_not_free_yet_is_waited_for() {
     let mut member = static_member();
