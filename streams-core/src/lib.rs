@@ -8,8 +8,9 @@
 //! - to observe it: [`query`], [`metrics`], [`trace`] and [`inspect`];
 //! - to operate it: [`dead_letters`], [`operations`], [`snapshots`], [`upgrade`] and [`reshard`].
 //!
-//! This crate contains the threads and re-exports five inner crates. Runtime internals are hidden here and documented there:
-//! `streams-core-record`, `streams-core-group`, `streams-core-engine`, `streams-core-client` and `streams-core-tools`.
+//! This crate contains the threads and re-exports five inner crates. Runtime internals are hidden here and documented
+//! there: `streams-core-record`, `streams-core-group`, `streams-core-engine`, `streams-core-client` and
+//! `streams-core-tools`.
 //!
 //! ```
 //! use streams_core::config::StreamsConfig;

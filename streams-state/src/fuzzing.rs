@@ -170,8 +170,8 @@ fn task_metadata_seeds() -> Vec<Vec<u8>> {
     rows.map(seed).into()
 }
 
-/// Changelog records, restored into a key-value store and a window store: a length and a key, then a length and a value,
-/// where the length 255 is a null.
+/// Changelog records, restored into a key-value store and a window store: a length and a key, then a length and a
+/// value, where the length 255 is a null.
 fn restored_rows(bytes: &[u8]) -> Result<(), String> {
     let mut records = Vec::new();
     let mut rest = bytes;

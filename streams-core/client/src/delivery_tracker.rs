@@ -120,7 +120,7 @@ impl DeliveryFailure {
         delivery_reaction(self.code)
     }
 
-    /// Whether this record may be valid: the broker may have rejected its batch because of another.
+    /// Returns whether this record may be valid, because the broker may have rejected its batch for another record.
     #[doc(hidden)]
     pub fn is_bystander(&self) -> bool {
         self.code == code::INVALID_DIFFERENT_RECORD || self.message.ends_with(MAY_BE_VALID)

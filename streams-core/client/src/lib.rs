@@ -1,8 +1,8 @@
 //! The Kafka client. Part of `streams-core`, which re-exports it under `kafka`.
 //!
-//! [`consumer`], [`producer`] and [`admin`] are safe wrappers around librdkafka; `ffi` below them has the project's only
-//! `unsafe` code. [`errors`] maps each client error to a recovery action. [`group`] keeps the group membership over a
-//! separate connection, secured by [`security`].
+//! [`consumer`], [`producer`] and [`admin`] are safe wrappers around librdkafka; `ffi` below them has the project's
+//! only `unsafe` code. [`errors`] maps each client error to a recovery action. [`group`] keeps the group membership
+//! over a separate connection, secured by [`security`].
 
 pub mod admin;
 #[doc(hidden)]

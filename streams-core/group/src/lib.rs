@@ -1,4 +1,5 @@
-//! The group protocols as state machines, and the Kafka wire codec. Part of `streams-core`, which re-exports it. It does no I/O.
+//! The group protocols as state machines, and the Kafka wire codec. Part of `streams-core`, which re-exports it. It
+//! does no I/O.
 #![forbid(unsafe_code)]
 
 pub mod membership;

@@ -1,7 +1,7 @@
 //! Administration tools. Part of `streams-core`, which re-exports it.
 //!
-//! [`inspect`], [`upgrade`] and [`reshard`] compute reports and plans from values. The module `kafka` (feature `kafka`) reads
-//! those values from a cluster and executes the plans.
+//! [`inspect`], [`upgrade`] and [`reshard`] compute reports and plans from values. The module `kafka` (feature `kafka`)
+//! reads those values from a cluster and executes the plans.
 #![forbid(unsafe_code)]
 
 pub mod inspect;

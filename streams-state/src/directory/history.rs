@@ -1,5 +1,5 @@
-//! The input offsets that this process has seen committed. They are the only evidence of an earlier run that an application
-//! without stores leaves, once its group is deleted.
+//! The input offsets that this process has seen committed. They are the only evidence of an earlier run that an
+//! application without stores leaves, once its group is deleted.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -36,7 +36,8 @@ fn hex(topic_id: [u8; 16]) -> String {
 }
 
 impl InputHistory {
-    /// Records a committed offset, and returns whether the partition had none. Offset 0 is no evidence and removes the entry.
+    /// Records a committed offset, and returns whether the partition had none. Offset 0 is no evidence and removes the
+    /// entry.
     pub fn record(&mut self, topic: &str, topic_id: [u8; 16], partition: i32, offset: i64) -> bool {
         let (known, id) = (self.topics.entry(topic.to_owned()).or_default(), hex(topic_id));
         if known.id != id {
@@ -75,8 +76,8 @@ impl InputHistory {
 }
 
 impl StateDirectory {
-    /// Returns the stored history. `None` means that an earlier run has left none that can be read, so what it committed is
-    /// unknown. A new directory has an empty history.
+    /// Returns the stored history. `None` means that an earlier run has left none that can be read, so what it
+    /// committed is unknown. A new directory has an empty history.
     #[must_use]
     pub fn input_history(&self) -> Option<InputHistory> {
         serde_json::from_slice(&std::fs::read(self.folder.join(NAME)).ok()?).ok()

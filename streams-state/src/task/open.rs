@@ -218,7 +218,7 @@ impl Known {
     }
 }
 
-/// A store on disk keeps the bucket width it was created with; its kind must be the same.
+/// Adopts the bucket width that an on-disk store was created with. Its kind must be unchanged.
 #[cfg(feature = "rocksdb")]
 fn adopt_layout(task: &str, spec: &mut StoreSpec, stored: StoredLayout) -> Result<(), StateError> {
     match (&mut spec.kind, stored) {

@@ -1,5 +1,5 @@
-//! Writes the SST files of a full restore on separate threads: while one file is sorted, compressed and ingested, the rows of
-//! the next are collected.
+//! Writes the SST files of a full restore on separate threads: while one file is sorted, compressed and ingested, the
+//! rows of the next are collected.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;

@@ -73,8 +73,9 @@ pub(crate) fn create_topics(
         );
     }
     let event = request.wait()?;
-    // SAFETY: the request's queue gets only this response, and `wait` has ruled out an error, so the result is not null.
-    // The result, its array of `count` items and the items belong to `event`, which is dropped after they are copied.
+    // SAFETY: the request's queue gets only this response, and `wait` has ruled out an error, so the result is not
+    // null. The result, its array of `count` items and the items belong to `event`, which is dropped after they are
+    // copied.
     unsafe {
         let result = b::rd_kafka_event_CreateTopics_result(event.0.as_ptr());
         let mut count = 0;

@@ -197,8 +197,8 @@ impl Client {
     pub(crate) fn list_topics(&self, timeout_ms: i32) -> Result<Vec<(String, i32)>, NativeError> {
         self.keep_a_broker();
         let mut metadata = ptr::null();
-        // SAFETY: the handle is alive. On success `metadata` is our own copy, which holds the topics and their names until
-        // it is freed below.
+        // SAFETY: the handle is alive. On success `metadata` is our own copy, which holds the topics and their names
+        // until it is freed below.
         unsafe {
             check(sys::rd_kafka_metadata(
                 self.as_ptr(),
@@ -361,8 +361,8 @@ impl ErrStr {
 
 /// Receives librdkafka's log lines, on any of its threads.
 unsafe extern "C" fn on_log(rk: *const b::rd_kafka_t, level: c_int, facility: *const c_char, line: *const c_char) {
-    // SAFETY: the strings are valid during this call, and the name is part of `rk`; all are copied. `rk` is null for lines
-    // from before the instance exists.
+    // SAFETY: the strings are valid during this call, and the name is part of `rk`; all are copied. `rk` is null for
+    // lines from before the instance exists.
     let (client, facility, line) = unsafe {
         let client = if rk.is_null() {
             String::new()
@@ -376,8 +376,8 @@ unsafe extern "C" fn on_log(rk: *const b::rd_kafka_t, level: c_int, facility: *c
 
 /// Receives errors that are not delivered through a queue. All but fatal ones are informational.
 unsafe extern "C" fn on_error(rk: *mut b::rd_kafka_t, err: c_int, reason: *const c_char, opaque: *mut c_void) {
-    // SAFETY: the handle, its name and `reason` are valid during this call and are copied. The opaque is the `Shared` of
-    // this client, which is freed only after the instance.
+    // SAFETY: the handle, its name and `reason` are valid during this call and are copied. The opaque is the `Shared`
+    // of this client, which is freed only after the instance.
     let (client, reason, shared) = unsafe { (text(b::rd_kafka_name(rk)), text(reason), &*opaque.cast::<Shared>()) };
     let error = super::error::name(err);
     match &shared.errors {

@@ -132,8 +132,8 @@ impl Drop for Messages<'_> {
 
 /// One message: a fetched record, an end-of-partition mark, an error, or the record of a delivery report.
 ///
-/// The second field is librdkafka's own pointer. Its functions reach past the public fields, which a pointer derived from the
-/// reference may not.
+/// The second field is librdkafka's own pointer. Its functions reach past the public fields, which a pointer derived
+/// from the reference may not.
 pub(crate) struct MessageRef<'m>(pub(super) &'m sys::Message, *const b::rd_kafka_message_t);
 
 impl<'m> MessageRef<'m> {
@@ -196,8 +196,8 @@ impl<'m> MessageRef<'m> {
     /// Returns the headers in order. Invalid UTF-8 in a name is replaced, as in Java.
     pub(crate) fn headers(&self) -> Headers<'m> {
         let mut headers = ptr::null_mut();
-        // SAFETY: the message is alive. It parses its headers once and frees them with itself. Any error means that there
-        // are none to read.
+        // SAFETY: the message is alive. It parses its headers once and frees them with itself. Any error means that
+        // there are none to read.
         let result = unsafe { sys::rd_kafka_message_headers(self.as_ptr(), &raw mut headers) };
         let headers = if result == code::NO_ERROR {
             headers

@@ -136,7 +136,8 @@ pub(super) unsafe fn read_list(list: *const b::rd_kafka_topic_partition_list_t) 
 /// # Safety
 /// `element` must be valid during the call.
 pub(super) unsafe fn read_element(element: *const b::rd_kafka_topic_partition_t) -> ListEntry {
-    // SAFETY: the caller vouches for the element. It owns its name and `metadata_size` bytes of metadata, which are copied.
+    // SAFETY: the caller vouches for the element. It owns its name and `metadata_size` bytes of metadata, which are
+    // copied.
     unsafe {
         let leader_epoch = b::rd_kafka_topic_partition_get_leader_epoch(element);
         let element = &*element.cast::<sys::TopicPartition>();

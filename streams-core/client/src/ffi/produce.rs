@@ -178,8 +178,8 @@ impl Drop for NativeHeaders {
 
 /// One delivery report.
 ///
-/// It has no message from the broker. `rd_kafka_message_produce_errstr` must not be called: in librdkafka 2.16 it returns a
-/// string that `rd_kafka_handle_Produce` has freed before the report is read.
+/// It has no message from the broker. `rd_kafka_message_produce_errstr` must not be called: in librdkafka 2.16 it
+/// returns a string that `rd_kafka_handle_Produce` has freed before the report is read.
 pub(crate) struct Delivery<'e> {
     pub(crate) opaque: u64,
     pub(crate) code: i32,
@@ -196,8 +196,8 @@ pub(crate) struct Delivery<'e> {
 pub(crate) struct Batch {
     pub(crate) code: i32,
     pub(crate) records: usize,
-    /// Whether the codes of the records tell invalid from valid ones. librdkafka does that only if the broker reports at least
-    /// two invalid records; with one, every record gets the code of the batch.
+    /// Whether the codes of the records tell invalid from valid ones. librdkafka does that only if the broker reports
+    /// at least two invalid records; with one, every record gets the code of the batch.
     pub(crate) has_own_codes: bool,
 }
 
@@ -296,7 +296,8 @@ impl DeliveryEvent<'_> {
             has_own_codes: code != code::NO_ERROR && messages.iter().any(differs),
         };
         for message in messages {
-            // SAFETY: the message lives as long as the event, which only this thread has, and which `&mut self` borrows.
+            // SAFETY: the message lives as long as the event, which only this thread has, and which `&mut self`
+            // borrows.
             let (failed_timestamp_ms, record) =
                 unsafe { (failed_timestamp(message.cast_mut()), MessageRef::new(message)) };
             on_delivery(&Delivery {

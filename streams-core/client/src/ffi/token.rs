@@ -34,8 +34,8 @@ pub(super) unsafe fn in_background(rk: *mut b::rd_kafka_t) -> Result<(), NativeE
 }
 
 unsafe extern "C" fn on_token(rk: *mut b::rd_kafka_t, _config: *const c_char, opaque: *mut c_void) {
-    // SAFETY: librdkafka passes its own handle, and as opaque the `Shared` of this client, which is freed only after the
-    // instance; the background thread ends before that.
+    // SAFETY: librdkafka passes its own handle, and as opaque the `Shared` of this client, which is freed only after
+    // the instance; the background thread ends before that.
     let (client, shared) = unsafe { (text(b::rd_kafka_name(rk)), &*opaque.cast::<Shared>()) };
     let Some(tokens) = &shared.tokens else { return };
     // SAFETY: the handle is alive during the call.

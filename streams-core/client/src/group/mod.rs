@@ -119,7 +119,8 @@ impl GroupTarget {
 pub struct MembershipConfig {
     /// The group and the settings for connecting to it.
     pub target: GroupTarget,
-    /// Member id of the stream thread. Reuse it after a crash only under exactly-once, where the transactional id fences.
+    /// Member id of the stream thread. Reuse it after a crash only under exactly-once, where the transactional id
+    /// fences.
     pub member_id: String,
     /// Process id, shared by the stream threads of a process.
     pub process_id: String,

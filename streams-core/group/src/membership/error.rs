@@ -48,7 +48,8 @@ pub enum MembershipError {
         /// The broker's error message.
         broker_message: String,
     },
-    /// Live members of the group have another protocol (error 23): Java's Kafka Streams, plain consumers, or a streams group.
+    /// Live members of the group have another protocol (error 23): Java's Kafka Streams, plain consumers, or a streams
+    /// group.
     #[error(
         "the group `{group}` has live members that this application can't share it with: members of a Java application, plain \
          consumers, or instances that run with another group.protocol or processing.order. Stop them all (bin/kafka-consumer-groups.sh \

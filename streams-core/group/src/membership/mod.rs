@@ -29,7 +29,8 @@ pub use events::{LostReason, MemberEpoch, MembershipCommand, MembershipEvent, St
 pub use gate::{GivenTasks, TaskGate};
 pub use topology_wire::{CopartitionGroup, GroupTopology, Subtopology, TopicInfo};
 
-/// A harmless topic config that marks the repartition topics of an application that orders by event time. It makes the group's
-/// topology differ from that of members which would process those topics twice: Java, older builds, and arrival order.
+/// A harmless topic config that marks the repartition topics of an application that orders by event time. It makes the
+/// group's topology differ from that of members which would process those topics twice: Java, older builds, and arrival
+/// order.
 #[doc(hidden)]
 pub const ORDER_MARK: (&str, &str) = ("segment.jitter.ms", "1");

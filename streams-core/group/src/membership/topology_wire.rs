@@ -17,7 +17,8 @@ use crate::java_hash::JavaHashSet;
 /// Topology epoch that every member sends, as Java's does.
 const TOPOLOGY_EPOCH: i32 = 0;
 
-/// All sub-topologies of an application, as its group knows them. Lists may be in any order; [`Self::to_wire`] orders them.
+/// All sub-topologies of an application, as its group knows them. Lists may be in any order; [`Self::to_wire`] orders
+/// them.
 ///
 /// Java counterpart: `StreamsRebalanceData.subtopologies`.
 ///
@@ -58,7 +59,8 @@ pub struct Subtopology {
 pub struct TopicInfo {
     /// Full name.
     pub name: String,
-    /// Partition count; 0 leaves it to the coordinator. Ignored for changelogs, whose count is always the coordinator's.
+    /// Partition count; 0 leaves it to the coordinator. Ignored for changelogs, whose count is always the
+    /// coordinator's.
     pub partitions: i32,
     /// `replication.factor`; -1 is the brokers' default.
     pub replication_factor: i16,
@@ -322,7 +324,8 @@ mod tests {
 
     #[test]
     fn groups_of_a_subtopology_come_in_the_order_of_their_hashes() {
-        // Buckets of 16: hash("a")+hash("b") = 195 is 3, hash("c")+hash("d") = 199 is 7, hash("e")+hash("p") = 213 is 5.
+        // Buckets of 16: hash("a")+hash("b") = 195 is 3, hash("c")+hash("d") = 199 is 7, hash("e")+hash("p") = 213
+        // is 5.
         let groups = [["c", "d"], ["e", "p"], ["a", "b"]];
         let subtopology = Subtopology {
             source_topics: strings(&["a", "b", "c", "d", "e", "p"]),

@@ -100,8 +100,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Returns [`topics`](Self::topics) after checking the settings of the internal topics. The outer error is an unsafe
-    /// setting; the inner one is a failed request.
+    /// Returns [`topics`](Self::topics) after checking the settings of the internal topics. The outer error is an
+    /// unsafe setting; the inner one is a failed request.
     pub(super) fn checked_topics(&self, plan: &TopologyPlan) -> ProcessResult<Result<Topics, ClientError>> {
         Ok(match self.topics(plan) {
             Ok(topics) => check_settings(&self.limits, plan)?.map(|()| topics),

@@ -1,8 +1,8 @@
-//! The threads that run the engine: they turn its effects into client calls, and the results into outcomes. Decisions belong
-//! in the engine.
+//! The threads that run the engine: they turn its effects into client calls, and the results into outcomes. Decisions
+//! belong in the engine.
 //!
-//! `instance` starts and supervises the others: the stream threads in `thread`, and the threads that fill stores in `restore`.
-//! `cluster` reads topic metadata for all of them.
+//! `instance` starts and supervises the others: the stream threads in `thread`, and the threads that fill stores in
+//! `restore`. `cluster` reads topic metadata for all of them.
 
 mod cluster;
 mod controls;

@@ -77,8 +77,8 @@ impl RedriveCheck {
         }
     }
 
-    /// Returns the risk of sending a record back, and the headers to send it with. `bypass` lets it through the deduplication
-    /// steps that it has passed.
+    /// Returns the risk of sending a record back, and the headers to send it with. `bypass` lets it through the
+    /// deduplication steps that it has passed.
     #[must_use]
     pub fn check(&self, letter: &FailedRecord, bypass: bool) -> (Option<RedriveRisk>, Headers) {
         let mut headers = letter.headers.clone();

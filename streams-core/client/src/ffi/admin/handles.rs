@@ -89,7 +89,8 @@ impl<'c> Request<'c> {
         let event = NonNull::new(unsafe { b::rd_kafka_queue_poll(self.queue(), wait_ms) });
         let event = event.map(|event| Event(event, PhantomData));
         let event = event.ok_or_else(|| NativeError::from_code(code::TIMED_OUT))?;
-        // SAFETY: the string belongs to the event or is that of `rd_kafka_err2str`; it is copied while the event is alive.
+        // SAFETY: the string belongs to the event or is that of `rd_kafka_err2str`; it is copied while the event is
+        // alive.
         let (code, said) = unsafe {
             (
                 sys::rd_kafka_event_error(event.0.as_ptr()),
@@ -110,7 +111,8 @@ impl Drop for Request<'_> {
     }
 }
 
-/// The response to a request. It owns every result, list and string that is read from it, and must be destroyed before its client.
+/// The response to a request. It owns every result, list and string that is read from it, and must be destroyed before
+/// its client.
 pub(super) struct Event<'c>(pub(super) NonNull<b::rd_kafka_event_t>, PhantomData<&'c Client>);
 
 impl Drop for Event<'_> {

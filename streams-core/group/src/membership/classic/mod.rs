@@ -493,7 +493,8 @@ impl ClassicMember {
         }
     }
 
-    /// Members that order by event time use another protocol name, so the coordinator never puts both kinds into one group.
+    /// Members that order by event time use another protocol name, so the coordinator never puts both kinds into one
+    /// group.
     fn protocol(&self) -> &'static str {
         let topics = self
             .config

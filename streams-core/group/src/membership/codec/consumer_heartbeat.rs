@@ -1,4 +1,5 @@
-//! ConsumerGroupHeartbeat v0 and v1: the one request by which members of a KIP-848 group join, stay, acknowledge and leave.
+//! ConsumerGroupHeartbeat v0 and v1: the one request by which members of a KIP-848 group join, stay, acknowledge and
+//! leave.
 //!
 //! Source: `ConsumerGroupHeartbeatRequest.json`, `ConsumerGroupHeartbeatResponse.json`, KIP-848, KIP-1082.
 

@@ -183,7 +183,8 @@ fn head(first_offset: i64, batch: &[u8]) -> Result<BatchHead, WireError> {
     let mut bytes = Reader::new(batch);
     let _leader_epoch_or_checksum = bytes.i32()?;
     if bytes.i8()? < MAGIC {
-        // Formats from before transactions, which old topics on old brokers may have. The offset is that of the last record.
+        // Formats from before transactions, which old topics on old brokers may have. The offset is that of the last
+        // record.
         return Ok(BatchHead {
             first_offset,
             last_offset: first_offset,

@@ -26,8 +26,8 @@
 //! | StreamsGroupHeartbeat | 88 | 0, 1 |
 //! | StreamsGroupDescribe | 89 | 0, 1 |
 //!
-//! Source: the message definitions of Kafka 4.4 (`common/message/*.json`), KIP-482, KIP-1071; the tests hold frames that a
-//! 4.4 broker and its Java client exchanged.
+//! Source: the message definitions of Kafka 4.4 (`common/message/*.json`), KIP-482, KIP-1071; the tests hold frames
+//! that a 4.4 broker and its Java client exchanged.
 
 pub mod api_versions;
 pub mod classic;

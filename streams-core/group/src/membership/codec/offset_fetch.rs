@@ -18,7 +18,8 @@ pub struct OffsetFetchRequest {
     pub group_id: String,
     /// The partitions; `None` = all that have an offset.
     pub topics: Option<Vec<FetchTopic>>,
-    /// A partition whose offset an open transaction is about to change has an error, not the offset before it (KIP-447).
+    /// A partition whose offset an open transaction is about to change has an error, not the offset before it
+    /// (KIP-447).
     pub require_stable: bool,
 }
 

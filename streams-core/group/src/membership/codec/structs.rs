@@ -1,6 +1,7 @@
 //! The structs that several streams-group messages share.
 //!
-//! Source: `StreamsGroupHeartbeatRequest.json`, `StreamsGroupHeartbeatResponse.json`, `StreamsGroupDescribeResponse.json`.
+//! Source: `StreamsGroupHeartbeatRequest.json`, `StreamsGroupHeartbeatResponse.json`,
+//! `StreamsGroupDescribeResponse.json`.
 
 use super::wire::{Reader, Wire, WireError, Writer};
 

@@ -214,7 +214,8 @@ pub(crate) fn missing_topics(admin: &AdminClient, plan: &TopologyPlan, deadline:
     Some(specs_of_missing(plan, &resolved, &known))
 }
 
-/// Checks the settings of all internal topics. The outer error lists the unsafe ones; the inner one is a request to repeat.
+/// Checks the settings of all internal topics. The outer error lists the unsafe ones; the inner one is a request to
+/// repeat.
 ///
 /// A topic whose settings may not be read passes with a warning, because an application without changelogs runs without
 /// DescribeConfigs. Delivery reports still reveal whether such a topic replaces timestamps.

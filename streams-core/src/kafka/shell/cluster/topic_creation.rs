@@ -1,7 +1,7 @@
 //! Finds out why internal topics stay missing, and stops the start if waiting cannot help.
 //!
-//! A group reports a failed creation as text only. So the member sends the same CreateTopics request for validation, which
-//! creates nothing and returns error codes.
+//! A group reports a failed creation as text only. So the member sends the same CreateTopics request for validation,
+//! which creates nothing and returns error codes.
 
 use super::QUESTION_MS;
 use super::internal_topics::missing_topics;

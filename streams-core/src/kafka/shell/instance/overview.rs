@@ -38,8 +38,8 @@ pub struct Overview {
     pub operations: OperationsStatus,
     /// The live stream threads.
     pub threads: Vec<ThreadOverview>,
-    /// The records dropped since the instance started, by reason. Includes global tables, and tasks and threads that it no longer
-    /// has. A record that is processed again after an abort counts again.
+    /// The records dropped since the instance started, by reason. Includes global tables, and tasks and threads that it
+    /// no longer has. A record that is processed again after an abort counts again.
     pub dropped: Vec<DroppedRecords>,
     /// The last 50 records that failed on stream threads, newest first.
     pub record_failures: Vec<RecordFailure>,

@@ -220,9 +220,9 @@ impl KafkaStreams {
         self.inner.queries.hosts().all().filter(has).collect()
     }
 
-    /// Returns the partition in which a key is expected, by the store's placement and Kafka's default partitioner, with its
-    /// active and standby hosts. For a processor's store without a declared placement, `key` must be the key of the input
-    /// records. Java: `queryMetadataForKey` (KIP-535).
+    /// Returns the partition in which a key is expected, by the store's placement and Kafka's default partitioner, with
+    /// its active and standby hosts. For a processor's store without a declared placement, `key` must be the key of the
+    /// input records. Java: `queryMetadataForKey` (KIP-535).
     ///
     /// # Errors
     /// [`QueryError::NoSuchStore`]; [`QueryError::Moving`] while the number of partitions is not known;

@@ -68,7 +68,7 @@ fn look(admin: &AdminClient, topics: &[String], metrics: &ReplicaMetrics) -> Res
     Ok(())
 }
 
-/// `least` is `min.insync.replicas`.
+/// Assesses a topic's replicas. `least` is `min.insync.replicas`.
 fn assess(partitions: &[PartitionReplicas], least: Option<usize>) -> TopicReplicas {
     let count = |is: &dyn Fn(&PartitionReplicas) -> bool| partitions.iter().filter(|partition| is(partition)).count();
     TopicReplicas {

@@ -299,7 +299,7 @@ impl Clients {
         }
     }
 
-    /// A non-transactional producer is ready as soon as it is created.
+    /// Creates the producer if there is none. A non-transactional producer needs no further initialization.
     fn open(&mut self) -> Outcome {
         if self.producer.is_some() {
             return Outcome::Done;

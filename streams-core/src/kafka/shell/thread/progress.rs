@@ -1,5 +1,5 @@
-//! Runs a stream thread's progress polls (see `runtime/processing/progress.rs`) in the background, because an unreachable broker
-//! would otherwise block the thread.
+//! Runs a stream thread's progress polls (see `runtime/processing/progress.rs`) in the background, because an
+//! unreachable broker would otherwise block the thread.
 
 use std::sync::mpsc::{self, Receiver, Sender, TryRecvError};
 
@@ -59,7 +59,7 @@ impl ProgressPoller {
         self.worker.insert(worker).0.send(request).map_err(|_| stopped())
     }
 
-    /// The worker ends when the poller is dropped.
+    /// Starts the worker, which exits when the poller is dropped.
     fn start(&self, clock: Clock) -> ProcessResult<(Sender<ProgressRequest>, Receiver<Polled>)> {
         let consumer = BatchConsumer::new(self.properties.clone()).map_err(|error| Error::Kafka {
             what: "creating the consumer that polls the input's progress".to_owned(),

@@ -1,8 +1,8 @@
 //! Turns a broker's rejection of a batch into a rejection of single records.
 //!
-//! The delivery report does not identify the input record, and the transaction is lost. So the shell finds out how tasks can
-//! recognize the invalid record, and the uncommitted input is processed again. The record then reaches the production handler
-//! before it is sent.
+//! The delivery report does not identify the input record, and the transaction is lost. So the shell finds out how
+//! tasks can recognize the invalid record, and the uncommitted input is processed again. The record then reaches the
+//! production handler before it is sent.
 
 use std::collections::BTreeSet;
 
@@ -11,11 +11,12 @@ use crate::kafka::shell::cluster::QUESTION_MS;
 use crate::kafka::shell::cluster::topic_limits::LimitCache;
 use crate::topics::limits::LimitSource;
 
-/// How often in a row input is processed again because of rejections. Records that differ in each attempt are never recognized.
+/// How often in a row input is processed again because of rejections. Records that differ in each attempt are never
+/// recognized.
 const MAX_REPLAYS: u32 = 50;
 
-/// The producer's settings while the invalid record of a batch is unknown. The short queue keeps a commit epoch small enough
-/// to be delivered at that pace.
+/// The producer's settings while the invalid record of a batch is unknown. The short queue keeps a commit epoch small
+/// enough to be delivered at that pace.
 const ONE_RECORD_PER_BATCH: [(&str, &str); 2] = [("batch.num.messages", "1"), ("queue.buffering.max.messages", "1000")];
 
 /// The state of the search for invalid records.
@@ -32,8 +33,8 @@ impl Rejections {
         if self.isolating { &ONE_RECORD_PER_BATCH } else { &[] }
     }
 
-    /// Learns from the rejected records of a flush. Returns whether processing the input again, with a new producer, will
-    /// get further.
+    /// Learns from the rejected records of a flush. Returns whether processing the input again, with a new producer,
+    /// will get further.
     pub(super) fn learn(&mut self, limits: &LimitCache, reports: &Reports) -> bool {
         if reports.rejected.is_empty() {
             return false;

@@ -1,5 +1,6 @@
-//! Fits the producer to the limits of the topics. The core compares each record with its topic's own limit; here batches are
-//! kept below the smallest one, because librdkafka has one batch size for all topics and does not split a rejected batch.
+//! Fits the producer to the limits of the topics. The core compares each record with its topic's own limit; here
+//! batches are kept below the smallest one, because librdkafka has one batch size for all topics and does not split a
+//! rejected batch.
 
 use std::sync::Arc;
 
@@ -18,8 +19,8 @@ use crate::{TopicPartition, codec};
 
 const QUEUE_KBYTES: &str = "queue.buffering.max.kbytes";
 const MESSAGE_MAX_BYTES: &str = "message.max.bytes";
-/// The number of flushes in a row that prove that a topic replaces timestamps. One is not enough, because the broker also
-/// reports an append time for a batch that was sent twice.
+/// The number of flushes in a row that prove that a topic replaces timestamps. One is not enough, because the broker
+/// also reports an append time for a batch that was sent twice.
 const RESTAMPED_FLUSHES: u32 = 3;
 
 /// The limits of a stream thread's producer.
@@ -155,8 +156,8 @@ impl Sizes {
         }
     }
 
-    /// Checks the delivery reports of internal topics whose settings may not be read. Returns whether one of them seems to
-    /// replace timestamps, so that the commit epoch must not be committed, and fails once that is certain.
+    /// Checks the delivery reports of internal topics whose settings may not be read. Returns whether one of them seems
+    /// to replace timestamps, so that the commit epoch must not be committed, and fails once that is certain.
     pub(super) fn is_restamped(&mut self, cluster: &Cluster, reports: &Reports) -> ProcessResult<bool> {
         let unchecked = self
             .create_time

@@ -1,4 +1,5 @@
-//! Findings about dropped records. They have their own sources, and unlike other rules they report what they cannot know.
+//! Findings about dropped records. They have their own sources, and unlike other rules they report what they cannot
+//! know.
 
 use super::rules::finding;
 use super::{Finding, Severity};
@@ -7,8 +8,8 @@ use crate::metrics::DroppedRecords;
 const RUNBOOK: &str = "runbooks.md#dropped-records";
 
 impl Finding {
-    /// Creates a finding for drops that `subject`, an application or an instance, has counted. It is a note if the last drop is
-    /// at least `within_ms` old.
+    /// Creates a finding for drops that `subject`, an application or an instance, has counted. It is a note if the last
+    /// drop is at least `within_ms` old.
     #[must_use]
     pub fn of_drops(subject: &str, dropped: &DroppedRecords, now_ms: i64, within_ms: i64) -> Self {
         // The instance's clock may be ahead of this one.

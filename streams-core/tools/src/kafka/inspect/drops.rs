@@ -7,9 +7,9 @@ use crate::kafka::group::offsets_so_far;
 use crate::metrics::DroppedRecords;
 
 impl Inspector {
-    /// Returns the records that the application's tasks have dropped, by reason, as of their last commits; `None` if the group
-    /// has no committed offsets. No instance has to be running. Drops of global tables and of the reason `refused` belong to no
-    /// task's commit; `Health::overview` has them.
+    /// Returns the records that the application's tasks have dropped, by reason, as of their last commits; `None` if
+    /// the group has no committed offsets. No instance has to be running. Drops of global tables and of the reason
+    /// `refused` belong to no task's commit; `Health::overview` has them.
     ///
     /// # Errors
     /// Fails if the group's offsets cannot be read.

@@ -25,8 +25,8 @@ pub struct InputWatermark {
 }
 
 impl Inspector {
-    /// Returns the watermark of every input partition, or nothing if the application has not committed in event-time order.
-    /// No instance has to be running.
+    /// Returns the watermark of every input partition, or nothing if the application has not committed in event-time
+    /// order. No instance has to be running.
     ///
     /// # Errors
     /// Fails if the group's offsets or the partitions' end offsets cannot be read.

@@ -93,16 +93,16 @@ impl Redrive {
         self
     }
 
-    /// Checks a record's lateness only against the steps that it can reach in this topology. Without it, the steps of the record's
-    /// own task and all steps after a repartition topic count.
+    /// Checks a record's lateness only against the steps that it can reach in this topology. Without it, the steps of
+    /// the record's own task and all steps after a repartition topic count.
     #[must_use]
     pub fn topology(mut self, topology: &Topology) -> Self {
         self.topology = Some(topology.clone());
         self
     }
 
-    /// Lets each record pass the `drop_duplicates` steps that it had passed before it failed. All steps after those run again for
-    /// it, including those that succeeded the first time.
+    /// Lets each record pass the `drop_duplicates` steps that it had passed before it failed. All steps after those run
+    /// again for it, including those that succeeded the first time.
     #[must_use]
     pub fn bypass_deduplication(mut self) -> Self {
         self.bypass = true;
@@ -141,8 +141,8 @@ impl Redrive {
         self.apply()?.into_report()
     }
 
-    /// Returns what [`apply`](Self::apply) would do, and changes nothing. `visit` is called for each dead-letter record, with the
-    /// risk of sending it.
+    /// Returns what [`apply`](Self::apply) would do, and changes nothing. `visit` is called for each dead-letter
+    /// record, with the risk of sending it.
     ///
     /// # Errors
     /// As [`list`](Self::list).

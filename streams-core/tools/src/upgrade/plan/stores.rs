@@ -30,8 +30,8 @@ fn decoded(offset: &GroupOffset) -> Option<CommitMetadata> {
 }
 
 impl Plan {
-    /// Adds an obstacle where a missing lockfile hides whether a store was renamed. `filled` holds the changelogs of the new
-    /// version that have records.
+    /// Adds an obstacle where a missing lockfile hides whether a store was renamed. `filled` holds the changelogs of
+    /// the new version that have records.
     pub(crate) fn require_lockfiles(&mut self, versions: Versions<'_>, facts: &ClusterFacts, filled: &[String]) {
         let topics = |wanted: &dyn Fn(&TopicAction) -> bool| -> Vec<String> {
             let changelogs = self.changelogs.iter().filter(|log| wanted(log));
@@ -72,8 +72,8 @@ impl Plan {
         })
     }
 
-    /// Returns the offsets without the marks of stores that this plan copies or knowingly drops. The new version would not start
-    /// with those marks.
+    /// Returns the offsets without the marks of stores that this plan copies or knowingly drops. The new version would
+    /// not start with those marks.
     pub(crate) fn offsets_for_new_version(
         &self,
         versions: Versions<'_>,
@@ -104,8 +104,8 @@ impl Plan {
         offsets.iter().zip(all).map(edited).collect()
     }
 
-    /// Returns whether the offsets or the topics must change before the new version starts, even in a group that has its
-    /// topology already. `edited` are the [offsets for the new version](Self::offsets_for_new_version).
+    /// Returns whether the offsets or the topics must change before the new version starts, even in a group that has
+    /// its topology already. `edited` are the [offsets for the new version](Self::offsets_for_new_version).
     pub(crate) fn is_outstanding(&self, offsets: &[GroupOffset], edited: &[GroupOffset]) -> bool {
         // Once the new version has committed, its changelogs must not be replaced by copies again.
         let is_accounted_for = offsets

@@ -78,7 +78,8 @@ impl Auditor {
         self.has_passed = false;
     }
 
-    /// Audits the application before `task` and others start from `committed`. The inner error means that there is no verdict yet.
+    /// Audits the application before `task` and others start from `committed`. The inner error means that there is no
+    /// verdict yet.
     ///
     /// # Errors
     /// Fails if the audit finds a problem.
@@ -195,8 +196,8 @@ impl Auditor {
         matches!(group, Err(UpgradeError::Live { members, .. }) if members.len() > threads)
     }
 
-    /// Returns the start offsets that must be committed before any record is processed. Under at-least-once, records in internal
-    /// topics would otherwise look like those of a run whose offsets are lost.
+    /// Returns the start offsets that must be committed before any record is processed. Under at-least-once, records in
+    /// internal topics would otherwise look like those of a run whose offsets are lost.
     pub(crate) fn first_offsets(&self, starts: &[(TopicPartition, i64)]) -> Vec<CommittedOffset> {
         if !self.writes_ahead() || self.plan.internal_topics().is_empty() {
             return Vec::new();
@@ -214,7 +215,8 @@ impl Auditor {
             .collect()
     }
 
-    /// Warns of inputs that have records and start by `auto.offset.reset`: nothing proves that this is their first start.
+    /// Warns of inputs that have records and start by `auto.offset.reset`: nothing proves that this is their first
+    /// start.
     pub(crate) fn warn_of_resets(
         &self,
         cluster: &Cluster,
