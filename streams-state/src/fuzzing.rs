@@ -170,8 +170,8 @@ fn task_metadata_seeds() -> Vec<Vec<u8>> {
     rows.map(seed).into()
 }
 
-/// Changelog records, restored into a key-value store and a window store: a length and a key, then a length and a
-/// value, where the length 255 is a null.
+/// Restores changelog records into a key-value store and a window store. A record is a length-prefixed key and a
+/// length-prefixed value (255 means null).
 fn restored_rows(bytes: &[u8]) -> Result<(), String> {
     let mut records = Vec::new();
     let mut rest = bytes;

@@ -196,8 +196,8 @@ pub(crate) struct Delivery<'e> {
 pub(crate) struct Batch {
     pub(crate) code: i32,
     pub(crate) records: usize,
-    /// Whether the codes of the records tell invalid from valid ones. librdkafka does that only if the broker reports
-    /// at least two invalid records; with one, every record gets the code of the batch.
+    /// Whether the records' codes distinguish invalid from valid records. librdkafka does that only if the broker
+    /// reports at least two invalid records; with one, every record gets the code of the batch.
     pub(crate) has_own_codes: bool,
 }
 
