@@ -54,15 +54,14 @@ const fn producer(name: &'static str, rule: Rule) -> ClientKey {
 }
 
 const RECORDER: Rule = NotApplicable("metrics go to the recorder that the application installs");
-const IN_CODE: Rule = Refused("it is a Java class and cannot be loaded here: remove it");
-const OPENSSL: Rule = NotApplicable("OpenSSL does the encryption here");
-const TYPES: Rule = NotApplicable("serdes are given in code");
+const IN_CODE: Rule = Refused("Java classes cannot be loaded; remove this setting");
+const OPENSSL: Rule = NotApplicable("TLS is handled by OpenSSL");
+const TYPES: Rule = NotApplicable("serdes are set in code");
 const BROKER: Rule = NotApplicable(
-    "tasks are assigned, not partitions: in a streams group by the broker (set `streams.…` on the group with kafka-configs), in a classic one by our own leader",
+    "tasks are assigned instead of partitions: by the broker in a streams group (set the `streams.…` group configs with kafka-configs), and by the group leader in a classic group",
 );
-const LOGIN: Rule = NotApplicable("librdkafka logs in by its own rules");
-const PARTITIONER: Rule =
-    NotApplicable("partitions are chosen by the topology, by murmur2 of the key unless it says otherwise");
+const LOGIN: Rule = NotApplicable("librdkafka manages SASL logins itself");
+const PARTITIONER: Rule = NotApplicable("the topology chooses partitions, by default from the murmur2 hash of the key");
 
 /// The table, in the order of the documentation.
 pub(super) static CLIENT_KEYS: &[ClientKey] = &[
@@ -91,11 +90,11 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     ),
     all(
         "socket.connection.setup.timeout.max.ms",
-        NotApplicable("librdkafka's time for a connection does not grow"),
+        NotApplicable("librdkafka does not increase the connection timeout between attempts"),
     ),
     all(
         "default.api.timeout.ms",
-        NotApplicable("`task.timeout.ms` bounds the waits"),
+        NotApplicable("waits are limited by `task.timeout.ms`"),
     ),
     all("interceptor.classes", IN_CODE),
     all("metric.reporters", RECORDER),
@@ -105,7 +104,9 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     all("auto.include.jmx.reporter", RECORDER),
     all(
         "config.providers",
-        Refused("resolve secrets before: environment variables `STREAMS_…` are read"),
+        Refused(
+            "config providers are not supported; resolve secrets first and pass them in, for example as `STREAMS_…` environment variables",
+        ),
     ),
     all("security.protocol", As("security.protocol")),
     all("security.providers", OPENSSL),
@@ -157,16 +158,13 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     consumer("session.timeout.ms", Ours),
     consumer("heartbeat.interval.ms", Ours),
     consumer("group.instance.id", Ours),
-    consumer(
-        "group.protocol",
-        NotApplicable("set the `group.protocol` without prefix"),
-    ),
+    consumer("group.protocol", NotApplicable("set `group.protocol` without a prefix")),
     consumer("group.remote.assignor", BROKER),
     consumer("partition.assignment.strategy", BROKER),
-    consumer("auto.commit.interval.ms", NotApplicable("`commit.interval.ms` decides")),
+    consumer("auto.commit.interval.ms", NotApplicable("use `commit.interval.ms`")),
     consumer(
         "exclude.internal.topics",
-        NotApplicable("topics are named by the topology"),
+        NotApplicable("the topology specifies the topics to read"),
     ),
     consumer("key.deserializer", TYPES),
     consumer("value.deserializer", TYPES),
@@ -176,7 +174,7 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     producer("transaction.timeout.ms", As("transaction.timeout.ms")),
     producer(
         "transaction.two.phase.commit.enable",
-        Refused("two-phase commits are not supported: remove it"),
+        Refused("two-phase commits are not supported; remove this setting"),
     ),
     producer("batch.size", As("batch.size")),
     producer("buffer.memory", Kilobytes("queue.buffering.max.kbytes")),
@@ -198,7 +196,7 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     producer("queue.buffering.max.ms", As("linger.ms")),
     producer(
         "max.block.ms",
-        NotApplicable("a full queue is waited for between records, within `task.timeout.ms`"),
+        NotApplicable("when the queue is full, the thread waits between records for up to `task.timeout.ms`"),
     ),
     producer(
         "max.in.flight.requests.per.connection",
@@ -206,7 +204,10 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     ),
     producer("max.in.flight", As("max.in.flight.requests.per.connection")),
     producer("max.request.size", As("message.max.bytes")),
-    producer("metadata.max.idle.ms", NotApplicable("librdkafka keeps what it needs")),
+    producer(
+        "metadata.max.idle.ms",
+        NotApplicable("librdkafka manages its metadata cache itself"),
+    ),
     producer("retries", As("retries")),
     producer("message.send.max.retries", As("retries")),
     producer("request.required.acks", As("acks")),
@@ -219,7 +220,7 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     ClientKey {
         name: "bootstrap.controllers",
         clients: "A",
-        rule: Refused("give `bootstrap.servers`"),
+        rule: Refused("use `bootstrap.servers`"),
     },
 ];
 

@@ -7,21 +7,25 @@ use super::table::{Class, Key, PRIVATE, TABLE, Type};
 
 const HEAD: &str = "# Configuration
 
-Written from the tables in `streams-core/engine/src/config/`; a test compares it with them.
+This page is generated from the tables in `streams-core/engine/src/config/`, and a test keeps it up to date.
 
-Settings have the names of Kafka Streams (Java). The program says where they come from:
+Settings use the same names as Kafka Streams for Java. The application chooses where they come from:
 
-- code: `StreamsConfig::new(\"billing\", \"localhost:9092\").commit_interval_ms(50)`. Nothing else is read;
-- properties: `StreamsConfig::from_properties(pairs)`, with the keys below;
-- the environment, over what the code says: `config.with_env(std::env::vars())?`, or alone: `StreamsConfig::from_env(std::env::vars())?`.
-  A variable is `STREAMS_` and the key in capitals, dots as underscores: `STREAMS_COMMIT_INTERVAL_MS=50`. A program that calls neither
-  does not see these variables.
+- **Code:** `StreamsConfig::new(\"billing\", \"localhost:9092\").commit_interval_ms(50)`. No other source is read.
+- **Properties:** `StreamsConfig::from_properties(pairs)`, with the keys listed below.
+- **Environment variables:** `config.with_env(std::env::vars())?` overrides the settings made in code, and
+  `StreamsConfig::from_env(std::env::vars())?` uses only the environment. A variable's name is `STREAMS_` followed by
+  the key in upper case, with underscores for dots: `STREAMS_COMMIT_INTERVAL_MS=50`. These variables are ignored unless
+  the application calls one of the two methods.
 
-`validate` tells all problems at once. An unknown key is an error that names the nearest known one.
+`validate` reports all problems together. An unknown key is an error, and the message suggests the closest known key.
 
-Clients are given settings with a prefix: `consumer.`, `main.consumer.`, `restore.consumer.`, `global.consumer.`, `producer.`,
-`admin.`. What is more special wins: `main.consumer.` over `consumer.` over no prefix over our defaults. Names are Java's or
-librdkafka's; of two names for one property librdkafka's wins. `topic.` sets configs of internal topics, `client.tag.` tags.
+To configure a specific Kafka client, prefix the key with `consumer.`, `main.consumer.`, `restore.consumer.`,
+`global.consumer.`, `producer.` or `admin.`. The most specific setting takes precedence: `main.consumer.` overrides
+`consumer.`, which overrides a key without a prefix, which overrides the library's default. Both Java's and librdkafka's
+names are accepted. If a property is set under both, librdkafka's name takes precedence.
+
+The prefix `topic.` sets a config for internal topics, and `client.tag.` sets a client tag.
 
 ";
 
@@ -31,34 +35,34 @@ pub fn render_documentation() -> String {
     let mut page = HEAD.to_owned();
     section(
         &mut page,
-        "Honoured",
-        "They mean what they mean in Java, unless the last column says more.",
+        "Supported settings",
+        "These have the same meaning as in Java, except as noted.",
         |key| matches!(key.class, Class::Honoured),
     );
     section(
         &mut page,
-        "Handed to the clients",
-        "librdkafka's name stands in the last column where it is another one.",
+        "Settings passed to the clients",
+        "The notes give librdkafka's name for a setting where it differs.",
         |key| matches!(key.class, Class::Translated),
     );
     section(
         &mut page,
-        "Taken with some values only",
-        "Any other value is an error.",
+        "Settings with restricted values",
+        "These accept only the default, or the values in the notes. Any other value is an error.",
         |key| matches!(key.class, Class::Limited(..)),
     );
     section(
         &mut page,
-        "Without effect",
-        "A value other than the default gives a warning with the reason.",
+        "Ignored settings",
+        "These have no effect. A non-default value causes a warning that gives the reason.",
         |key| matches!(key.class, Class::NotApplicable(_)),
     );
-    page.push_str("Java's private keys have no effect either:\n\n| Key | Reason |\n|---|---|\n");
+    page.push_str("Java's internal settings are also ignored:\n\n| Key | Reason |\n|---|---|\n");
     for (name, reason) in PRIVATE {
         row(&mut page, &[&format!("`{name}`"), reason]);
     }
-    page.push_str("\n## Keys of Java's clients\n\nWith a prefix, or without one for every client that has them (C = consumers, P = producers, A = admin).\n\n");
-    page.push_str("| Key | For | What becomes of it |\n|---|---|---|\n");
+    page.push_str("\n## Java client settings\n\nA key without a prefix applies to every client that supports it (C = consumers, P = producers, A = admin).\nA property name in the last column is the librdkafka property that the key maps to.\n\n");
+    page.push_str("| Key | Clients | Handling |\n|---|---|---|\n");
     for ClientKey { name, clients, rule } in CLIENT_KEYS {
         row(&mut page, &[&format!("`{name}`"), clients, &rule_text(name, *rule)]);
     }
@@ -67,37 +71,51 @@ pub fn render_documentation() -> String {
 }
 
 const FIXED: &str = "
-## Always set
+## Fixed client settings
 
-These cannot be changed; another value is overruled with a warning.
+The library sets these properties itself. A different value is overridden with a warning.
 
 | Client | Property | Value |
 |---|---|---|
 | consumers | `enable.auto.commit`, `enable.auto.offset.store`, `allow.auto.create.topics` | `false` |
 | consumers | `enable.partition.eof` | `true` |
-| consumers | `isolation.level` | `read_committed`; under `at_least_once` the main and global consumers read `read_uncommitted` (as in Java) unless it is given |
-| consumers | `auto.offset.reset` | `error`: the library decides itself, by the main consumer's `auto.offset.reset` |
+| consumers | `isolation.level` | `read_committed`. Under `at_least_once` you can set it for the main and global consumers, where it defaults to `read_uncommitted` as in Java |
+| consumers | `auto.offset.reset` | `error`. The library resets offsets itself, following the main consumer's `auto.offset.reset` |
 | consumers | `group.id` | `application.id` |
 | producers | `enable.idempotence`, `acks` | `true`, `all` |
-| producers | `transactional.id` | `<application.id>-<process id>-<thread>` under `exactly_once_v2`, else none |
-| all | `client.id` | from `client.id`, thread and kind of client, as in Java |
+| producers | `transactional.id` | `<application.id>-<process id>-<thread>` under `exactly_once_v2`, otherwise unset |
+| all | `client.id` | derived from `client.id`, the thread and the client type, as in Java |
 
-Set unless given: `linger.ms` 100, `transaction.timeout.ms` 10000 or, without transactions, `delivery.timeout.ms` 30000, `max.poll.records` 1000, `auto.offset.reset` earliest. The
-producer's `message.timeout.ms` and `socket.timeout.ms` are kept within the transaction timeout, as librdkafka asks for.
+## Client defaults
 
-`auto.offset.reset` is `earliest`, `latest`, `none` or `by_duration:` with a duration of ISO 8601, such as `by_duration:P7D` (KIP-1106): the first
-record that is no older by the wall clock, or the end if all are. A source may have its own (`Consumed::reset`). A start at the end or at a time is
-looked up once and committed at once, so that a restart does not skip what came meanwhile.
+You can override these defaults:
+
+| Client | Property | Default |
+|---|---|---|
+| producers | `linger.ms` | `100` |
+| producers | `transaction.timeout.ms` | `10000` under `exactly_once_v2` |
+| producers | `delivery.timeout.ms` | `30000` without transactions |
+| main consumer | `max.poll.records` | `1000` |
+| main consumer | `auto.offset.reset` | `earliest` |
+
+A transactional producer's `message.timeout.ms` is capped at the transaction timeout, and its `socket.timeout.ms` at
+100 ms more, as librdkafka requires.
+
+`auto.offset.reset` accepts `earliest`, `latest`, `none`, or `by_duration:` followed by an ISO 8601 duration, such as
+`by_duration:P7D` (KIP-1106). `by_duration` starts at the first record that is no older than the duration by the wall
+clock, or at the log end offset if all records are older. A source can override the setting with `Consumed::reset`.
+For `latest` and `by_duration`, the start offset is looked up once and committed immediately, so a restart does not skip
+records that arrived in between.
 ";
 
 fn section(page: &mut String, title: &str, lead: &str, takes: impl Fn(&Key) -> bool) {
     // Writing to a string cannot fail.
     let _ = write!(
         page,
-        "## {title}\n\n{lead}\n\n| Key | Type | Default | Java's default | |\n|---|---|---|---|---|\n"
+        "## {title}\n\n{lead}\n\n| Key | Type | Default | Java's default | Notes |\n|---|---|---|---|---|\n"
     );
     for key in TABLE.iter().filter(|key| takes(key)) {
-        let java = key.java_default.map_or("no such key".to_owned(), value);
+        let java = key.java_default.map_or("not in Java".to_owned(), value);
         let default = key.default.map_or_else(|| java.clone(), value);
         let java = if default == java { String::new() } else { java };
         row(
@@ -130,7 +148,7 @@ fn value(text: &str) -> String {
 
 fn type_name(of: Type) -> &'static str {
     match of {
-        Type::Text => "text",
+        Type::Text => "string",
         Type::List => "list",
         Type::Int => "int",
         Type::Long => "long",
@@ -155,26 +173,26 @@ fn remark(key: &Key) -> String {
 
 fn rule_text(name: &str, rule: Rule) -> String {
     match rule {
-        Rule::As(own) if own == name => "passed on".to_owned(),
+        Rule::As(own) if own == name => "passed through".to_owned(),
         Rule::As(own) | Rule::SystemSize(own) => format!("`{own}`"),
         Rule::Kilobytes(own) => format!("`{own}`, in KiB"),
         Rule::Security => security_text(name).to_owned(),
         Rule::Ours => own_text(name).to_owned(),
         Rule::NotApplicable(reason) => format!("no effect: {reason}"),
-        Rule::Refused(advice) => format!("refused: {advice}"),
+        Rule::Refused(advice) => format!("rejected: {advice}"),
     }
 }
 
 fn own_text(name: &str) -> &'static str {
     match name {
         "session.timeout.ms" => {
-            "read by the library, 45000; of a classic group. In a streams group the broker decides (`streams.session.timeout.ms` of the group)"
+            "read by the library; default 45000. Applies to classic groups. A streams group uses the group config `streams.session.timeout.ms` on the broker"
         }
         "heartbeat.interval.ms" => {
-            "read by the library, 1000 (Java's default is 3000); of a classic group. In a streams group the broker decides (`streams.heartbeat.interval.ms` of the group), and `streams.heartbeat.max.ms`"
+            "read by the library; default 1000 (3000 in Java). Applies to classic groups. A streams group uses the group config `streams.heartbeat.interval.ms` on the broker, capped by `streams.heartbeat.max.ms`"
         }
         "group.instance.id" => {
-            "read by the library; each stream thread adds its number. With it a member that is closed is expected back, and its tasks wait for it: in a streams group on brokers from 4.4 on, in a classic group on all"
+            "read by the library; each stream thread appends its number. Enables static membership: a closed member is expected to return, and its tasks stay assigned to it. A streams group needs brokers 4.4 or later for this; a classic group works with any version"
         }
         _ => "read by the library",
     }
@@ -187,14 +205,16 @@ fn security_text(name: &str) -> &'static str {
         "ssl.truststore.password" => "no effect: PEM has no password",
         "ssl.truststore.certificates" => "`ssl.ca.pem`",
         "ssl.keystore.location" => {
-            "PEM: `ssl.certificate.location` and `ssl.key.location`; PKCS12: `ssl.keystore.location`; JKS is refused"
+            "PEM: `ssl.certificate.location` and `ssl.key.location`; PKCS12: `ssl.keystore.location`; JKS is rejected"
         }
         "ssl.keystore.type" => "PEM or PKCS12",
         "ssl.keystore.password" => "`ssl.keystore.password`, with PKCS12",
         "ssl.keystore.certificate.chain" => "`ssl.certificate.pem`",
         "ssl.keystore.key" => "`ssl.key.pem`",
-        "sasl.jaas.config" => "`sasl.username` and `sasl.password`, for PLAIN and SCRAM; other modules are refused",
-        "ssl.endpoint.identification.algorithm" => "passed on; empty is `none`",
+        "sasl.jaas.config" => {
+            "`sasl.username` and `sasl.password`, for PLAIN and SCRAM; other login modules are rejected"
+        }
+        "ssl.endpoint.identification.algorithm" => "passed through; an empty value becomes `none`",
         _ => "",
     }
 }

@@ -88,128 +88,128 @@ impl Key {
 }
 
 const IN_TYPES: Class =
-    NotApplicable("the serde follows from the type: `impl DefaultSerde`, or pass one with a `…_with` method");
+    NotApplicable("serdes are chosen by type: implement `DefaultSerde`, or pass a serde to a `…_with` method");
 const BY_BROKER: Class =
-    NotApplicable("tasks are assigned by the broker (streams groups) or by our own rules (classic groups)");
+    NotApplicable("tasks are assigned by the broker (streams groups) or by the built-in assignor (classic groups)");
 const BY_RECORDER: Class = NotApplicable("metrics go to the recorder that the application installs");
-const JAVA_CLASS: &str = "is a Java class and cannot be loaded here";
+const JAVA_CLASS: &str = "Java classes cannot be loaded; remove this setting";
 
 /// The table, in the order of the documentation.
 pub static TABLE: &[Key] = &[
-    key("application.id", Text, "<required>", Honoured).note("Also the group id and the prefix of internal topics."),
+    key("application.id", Text, "<required>", Honoured).note("Also used as the group id and as the prefix of internal topics."),
     key("bootstrap.servers", List, "<required>", Honoured),
     key("num.stream.threads", Int, "1", Honoured),
     key("processing.guarantee", Text, "at_least_once", Honoured)
         .default("exactly_once_v2")
-        .note("`exactly_once_v2`, `at_least_once` (Java's default) or `at_most_once` (ours)."),
+        .note("`exactly_once_v2`, `at_least_once` (Java's default) or `at_most_once` (not in Java)."),
     key("group.protocol", Text, "classic", Honoured).default("auto").note(
-        "`streams` (KIP-1071, brokers 4.2 and later), `classic` (brokers 2.8 and later), or `auto`: `streams` where the brokers offer it, else `classic`. `consumer` (KIP-848, brokers 4.0 and later) only on request: it has no standby tasks, and its group never becomes a streams group.",
+        "`streams` (KIP-1071, brokers 4.2 and later), `classic` (brokers 2.8 and later), `consumer` (KIP-848, brokers 4.0 and later) or `auto`. `auto` uses `streams` if the brokers support it, otherwise `classic`. `consumer` must be set explicitly: it has no standby tasks, and its group never becomes a streams group.",
     ),
     key("commit.interval.ms", Long, "30000", Honoured)
         .default("100")
-        .note("Java's default under exactly-once too, where it must be below `transaction.timeout.ms` (10000). 30000 without transactions. At most once commits before it processes; this is then the longest time until state is applied."),
+        .note("Defaults to 100 under exactly-once (as in Java) or `processing.order=event_time`, otherwise to 30000. Under exactly-once it must be less than `transaction.timeout.ms` (10000). `at_most_once` commits before it processes, so there this is the maximum delay before state changes are applied."),
     key("state.dir", Text, "${java.io.tmpdir}/kafka-streams", Honoured)
         .default("/tmp/kafka-streams")
-        .note("A warning as long as it is a folder for temporary files. Not shared with Java."),
+        .note("A path under `/tmp` or `/var/tmp` causes a warning. The directory cannot be shared with a Java application."),
     key("statestore.cache.max.bytes", Long, "10485760", Honoured)
         .default("a part of memory.max.bytes")
         .note("Shared by all threads; 0 emits every update."),
     key("cache.max.bytes.buffering", Long, "10485760", Honoured)
         .default("")
-        .note("Deprecated name of `statestore.cache.max.bytes`, which wins."),
-    key("max.task.idle.ms", Long, "0", Honoured).note("−1 = never wait; 0 = only for data known to be on the broker."),
+        .note("Deprecated alias of `statestore.cache.max.bytes`, which takes precedence."),
+    key("max.task.idle.ms", Long, "0", Honoured).note("−1 never waits; 0 waits only for data known to be on the broker."),
     key("buffered.records.per.partition", Int, "1000", Honoured),
     key("task.timeout.ms", Long, "300000", Honoured),
-    key("poll.ms", Long, "100", Honoured).note("The longest wait for records when there is nothing to do."),
-    key("replication.factor", Int, "-1", Honoured).note("−1 = the broker's default."),
+    key("poll.ms", Long, "100", Honoured).note("The maximum time to wait for records when the thread is idle."),
+    key("replication.factor", Int, "-1", Honoured).note("−1 uses the broker's default."),
     key("repartition.purge.interval.ms", Long, "30000", Honoured),
     key("state.cleanup.delay.ms", Long, "600000", Honoured),
     key("windowstore.changelog.additional.retention.ms", Long, "86400000", Honoured),
-    key("client.id", Text, "", Honoured).note("Empty = `<application.id>-<process id>`."),
+    key("client.id", Text, "", Honoured).note("If empty, `<application.id>-<process id>` is used."),
     key("errors.dead.letter.queue.topic.name", Text, "null", Honoured),
     key("deserialization.exception.handler", Clazz, "LogAndFailExceptionHandler", Honoured)
-        .note("`LogAndFail…` or `LogAndContinue…`; a handler of your own is given in code."),
+        .note("`LogAndFail…` or `LogAndContinue…`. Set a custom handler in code."),
     key("default.deserialization.exception.handler", Clazz, "LogAndFailExceptionHandler", Honoured)
         .default("")
-        .note("Deprecated name of `deserialization.exception.handler`, which wins."),
+        .note("Deprecated alias of `deserialization.exception.handler`, which takes precedence."),
     key("processing.exception.handler", Clazz, "LogAndFailProcessingExceptionHandler", Honoured)
-        .note("`LogAndFail…` or `LogAndContinue…`; a handler of your own is given in code."),
+        .note("`LogAndFail…` or `LogAndContinue…`. Set a custom handler in code."),
     key("production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .note("The default or `LogAndContinueExceptionHandler`. Set a custom handler in code."),
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
-        .note("Deprecated name of `production.exception.handler`, which wins."),
+        .note("Deprecated alias of `production.exception.handler`, which takes precedence."),
     ours("processing.order", Text, "arrival", "`event_time` makes results independent of backlog, speed and the number of instances. `arrival` is Java's behaviour. See [Event time](guide/src/event-time.md)."),
-    ours("max.input.delay.ms", Long, "1000", "Under `event_time`, how long an input partition without new records is waited for. 9223372036854775807 waits indefinitely."),
-    ours("max.time.ahead.ms", Long, "300000 under event_time, else unlimited", "An input record whose event time is further ahead of the wall clock or of its Kafka timestamp goes to the bad-record stream or the dead-letter topic, and is counted as dropped."),
-    ours("commit.adaptive", Boolean, "true", "Commit as soon as all that has arrived is processed, not only at the interval: at most a hundred times a second, and with a pause for the last commit's markers, about which the coordinator is asked (without `commit.pipelined`: with a pause four times as long as a commit takes)."),
-    ours("allow.input.replay", Boolean, "false", "Lets an application without stores start by `auto.offset.reset` although it has run before and its offsets or a repartition topic are lost. Also accepts offsets that were moved back upstream of a store. Set it for one start only."),
-    ours("allow.lost.stores", List, "null", "The stores that may start without their rows, after their changelog was deleted or truncated or the store was renamed. Set it for one start only."),
-    ours("commit.pipelined", Boolean, "true", "Process the next records while the last commit is on its way."),
+    ours("max.input.delay.ms", Long, "1000", "Under `event_time`, how long to wait for an input partition that has no new records. 9223372036854775807 waits indefinitely."),
+    ours("max.time.ahead.ms", Long, "300000 under event_time, else unlimited", "How far an input record's event time may be ahead of the wall clock or of its Kafka timestamp. A record beyond this limit counts as dropped and goes to the bad-record stream or the dead-letter topic, if there is one."),
+    ours("commit.adaptive", Boolean, "true", "Commits as soon as all received records are processed, without waiting for the commit interval, at most 100 times per second. Between commits, the thread waits until the transaction coordinator reports that the previous commit's markers are written. Without `commit.pipelined`, it waits four times the duration of a commit instead."),
+    ours("allow.input.replay", Boolean, "false", "Allows an application without stores to start from `auto.offset.reset` even though it has run before and has lost its offsets or a repartition topic. Also accepts offsets that were rewound upstream of a store. Set it for one start only."),
+    ours("allow.lost.stores", List, "null", "The stores that may start without their data after their changelog was deleted or truncated, or the store was renamed. Set it for one start only."),
+    ours("commit.pipelined", Boolean, "true", "Continues processing while the previous commit is in flight."),
     ours(
         "memory.max.bytes",
         Long,
         "60 % of the cgroup's limit, else 25 % of the machine",
-        "One limit for RocksDB, caches, open epochs, outputs and the clients' queues.",
+        "The combined limit for RocksDB, caches, uncommitted state, buffered output and the clients' queues.",
     ),
-    ours("process.id", Text, "random, kept in state.dir", "For places without a volume: give the pod's name."),
+    ours("process.id", Text, "random, kept in state.dir", "Set it where there is no persistent volume, for example to the pod name."),
     ours(
         "streams.heartbeat.max.ms",
         Long,
         "the broker's interval",
-        "The longest time between heartbeats in a streams group: it bounds how late a revocation is heard of.",
+        "The maximum time between heartbeats in a streams group. It limits how long a member takes to learn that a task was revoked.",
     ),
     ours(
         "standby.update.max.bytes.per.second",
         Long,
         "33554432",
-        "How much of changelogs the standby tasks of a stream thread apply, on average; 0 = as much as comes.",
+        "Limits the average rate at which a stream thread's standby tasks apply changelog data. 0 is unlimited.",
     ),
     ours(
         "snapshot.interval.ms",
         Long,
         "600000",
-        "How often a snapshot of each running task is saved, where the application has set a snapshot store.",
+        "How often a snapshot of each running task is saved, if the application has set a snapshot store.",
     ),
-    ours("log.record.content", Boolean, "false", "Keys and values of failing records in logs."),
+    ours("log.record.content", Boolean, "false", "Includes the keys and values of failing records in logs."),
     key("security.protocol", Text, "PLAINTEXT", Translated),
-    key("connections.max.idle.ms", Long, "540000", Translated).default("0").note("0 = never closed by the client."),
+    key("connections.max.idle.ms", Long, "540000", Translated).default("0").note("With 0, the client never closes idle connections."),
     key("enable.metrics.push", Boolean, "true", Translated),
     key("metadata.max.age.ms", Long, "300000", Translated).note("`topic.metadata.refresh.interval.ms`"),
     key("metadata.recovery.strategy", Text, "rebootstrap", Translated),
     key("metadata.recovery.rebootstrap.trigger.ms", Long, "300000", Translated),
     key("receive.buffer.bytes", Int, "32768", Translated)
         .default("0")
-        .note("`socket.receive.buffer.bytes`; 0 = the system's default. Java's −1 is that too."),
+        .note("`socket.receive.buffer.bytes`. Both 0 and Java's −1 select the operating system's default."),
     key("send.buffer.bytes", Int, "131072", Translated)
         .default("0")
-        .note("`socket.send.buffer.bytes`; 0 = the system's default. Java's −1 is that too."),
+        .note("`socket.send.buffer.bytes`. Both 0 and Java's −1 select the operating system's default."),
     key("reconnect.backoff.ms", Long, "50", Translated).default("100"),
     key("reconnect.backoff.max.ms", Long, "1000", Translated).default("10000"),
     key("request.timeout.ms", Int, "40000", Translated).default("60000").note(
-        "`socket.timeout.ms`. The producer's is at most `transaction.timeout.ms` + 100, by default 9900: librdkafka asks for it.",
+        "`socket.timeout.ms`. For a transactional producer it defaults to 9900 and is capped at `transaction.timeout.ms` + 100, as librdkafka requires.",
     ),
     key("retry.backoff.ms", Long, "100", Translated),
-    key("num.standby.replicas", Int, "0", Honoured).note("In a classic group. In a streams group the group's config on the broker says how many there are: `kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type groups --entity-name <application.id> --add-config streams.num.standby.replicas=1`."),
+    key("num.standby.replicas", Int, "0", Honoured).note("Applies to classic groups. For a streams group, set the group config on the broker: `kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type groups --entity-name <application.id> --add-config streams.num.standby.replicas=1`."),
     key(
         "topology.optimization",
         Text,
         "none",
         Honoured,
     )
-    .note("`none`, `all`, or of `reuse.ktable.source.topics`, `merge.repartition.topics`, `single.store.self.join`. Taken by `build_with(&TopologyConfig::of(&config))`; an application whose topology was built without it does not start."),
+    .note("`none`, `all`, or a comma-separated list of `reuse.ktable.source.topics`, `merge.repartition.topics` and `single.store.self.join`. Build the topology with `build_with(&TopologyConfig::of(&config))` to apply it; otherwise the application fails to start."),
     key(
         "ensure.explicit.internal.resource.naming",
         Boolean,
         "false",
         Honoured,
     )
-    .note("Every generated name is told, with what to name. Taken as `topology.optimization` is."),
+    .note("Makes a generated store or repartition topic name an error, which lists the operators to name. Requires `build_with`, like `topology.optimization`."),
     key(
         "processing.exception.handler.global.enabled",
         Boolean,
         "false",
-        Limited(&["false"], "errors of global stores stop the client: leave it at false"),
+        Limited(&["false"], "errors in global stores always stop the client; leave it at false"),
     ),
     key(
         "upgrade.from",
@@ -217,16 +217,16 @@ pub static TABLE: &[Key] = &[
         "null",
         Limited(
             &["null", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3"],
-            "from 3.5 on nothing has to be written differently; older members can't be in a streams group: upgrade Java to 3.5 or later first, with its own `upgrade.from`",
+            "versions 3.5 and later need no compatibility mode, and older members cannot join a streams group; first upgrade the Java application to 3.5 or later, using its own `upgrade.from`",
         ),
     ),
     key("application.server", Text, "", Honoured)
-        .note("`host:port`: told to the group, whose members (Java's too) and tools see it. Where other instances ask for stores that are here."),
+        .note("The `host:port` at which other instances can query this instance's stores. It is advertised to the group, where tools and all members, including Java ones, can see it."),
     key(
         "default.timestamp.extractor",
         Clazz,
         "FailOnInvalidTimestamp",
-        Limited(&["FailOnInvalidTimestamp"], "give the extractor in code, with `Consumed`"),
+        Limited(&["FailOnInvalidTimestamp"], "set the timestamp extractor in code, with `Consumed`"),
     ),
     key(
         "default.dsl.store",
@@ -235,21 +235,21 @@ pub static TABLE: &[Key] = &[
         Honoured,
     )
     .default("")
-    .note("`rocksDB` or `in_memory`. Deprecated name of `dsl.store.suppliers.class`, which wins."),
+    .note("`rocksDB` or `in_memory`. Deprecated alias of `dsl.store.suppliers.class`, which takes precedence."),
     key(
         "dsl.store.suppliers.class",
         Clazz,
         "BuiltInDslStoreSuppliers$RocksDBDslStoreSuppliers",
         Honoured,
     )
-    .note("The class, or `rocksDB` or `in_memory`; what a `Materialized` says wins. Taken as `topology.optimization` is."),
+    .note("The class name, `rocksDB` or `in_memory`. A store type set on `Materialized` takes precedence. Requires `build_with`, like `topology.optimization`."),
     key(
         "dsl.store.format",
         Text,
         "DEFAULT",
         Honoured,
     )
-    .note("`DEFAULT` or `HEADERS` (KIP-1271): tombstones of changelogs carry the headers of the record that deleted the row; operations store none with values, as in Java. Taken as `topology.optimization` is."),
+    .note("`DEFAULT` or `HEADERS` (KIP-1271). With `HEADERS`, a changelog tombstone carries the headers of the record that deleted the row. As in Java, DSL operators store no headers with values. Requires `build_with`, like `topology.optimization`."),
     key(
         "processor.wrapper.class",
         Clazz,
@@ -266,13 +266,13 @@ pub static TABLE: &[Key] = &[
         "config.providers",
         List,
         "[]",
-        Limited(&["[]", ""], "resolve secrets before: environment variables `STREAMS_…` are read"),
+        Limited(&["[]", ""], "config providers are not supported; resolve secrets first and pass them in, for example as `STREAMS_…` environment variables"),
     ),
     key(
         "state.cleanup.dir.max.age.ms",
         Long,
         "-1",
-        Limited(&["-1"], "local state is never deleted by age: leave it at -1"),
+        Limited(&["-1"], "local state is never deleted by age; leave it at -1"),
     ),
     key("default.key.serde", Clazz, "null", IN_TYPES),
     key("default.value.serde", Clazz, "null", IN_TYPES),
@@ -294,15 +294,15 @@ pub static TABLE: &[Key] = &[
     key("metric.reporters", List, "[org.apache.kafka.common.metrics.JmxReporter]", BY_RECORDER),
     key("metrics.num.samples", Int, "2", BY_RECORDER),
     key("metrics.recording.level", Text, "INFO", Honoured)
-        .note("`INFO`, `DEBUG` or `TRACE`; what each measures stands in `docs/metrics.md`."),
+        .note("`INFO`, `DEBUG` or `TRACE`. `docs/metrics.md` lists the metrics of each level."),
     key("metrics.sample.window.ms", Long, "30000", BY_RECORDER),
-    key("log.summary.interval.ms", Long, "120000", NotApplicable("progress is told by metrics and spans")),
-    key("allow.os.group.write.access", Boolean, "false", NotApplicable("the process's umask decides")),
+    key("log.summary.interval.ms", Long, "120000", NotApplicable("progress is reported through metrics and spans")),
+    key("allow.os.group.write.access", Boolean, "false", NotApplicable("file permissions follow the process's umask")),
     key(
         "default.interactive.query.isolation.level",
         Text,
         "READ_UNCOMMITTED",
-        NotApplicable("a query says in code which level it reads"),
+        NotApplicable("each query sets its isolation level in code"),
     ),
     key(
         "enable.transactional.statestores",
@@ -310,13 +310,13 @@ pub static TABLE: &[Key] = &[
         "false",
         NotApplicable("stores are always transactional: they never run ahead of the log"),
     ),
-    key("statestore.uncommitted.max.bytes", Long, "67108864", NotApplicable("`memory.max.bytes` bounds it")),
-    key("rocksdb.config.setter", Clazz, "null", NotApplicable("`memory.max.bytes` sizes RocksDB")),
+    key("statestore.uncommitted.max.bytes", Long, "67108864", NotApplicable("uncommitted state is limited by `memory.max.bytes`")),
+    key("rocksdb.config.setter", Clazz, "null", NotApplicable("RocksDB is sized from `memory.max.bytes`")),
     key(
         "metadata.cluster.check.enable",
         Boolean,
         "true",
-        NotApplicable("topic ids are kept with the state and compared at each start"),
+        NotApplicable("topic ids are stored with the state and checked at every start"),
     ),
     key(
         "topology.description.push.enabled",
@@ -346,7 +346,7 @@ pub(super) static PRIVATE: &[(&str, &str)] = &[
     ),
     (
         "__internal.override.topic.prefix__",
-        "internal topics begin with the application id",
+        "internal topics are always prefixed with the application id",
     ),
     (
         "__processing.threads.enabled__",
