@@ -1,4 +1,4 @@
-//! The application that a command is about: the one it lies in, or one that the arguments name.
+//! The application that a command targets: the one that embeds the commands, or one that the arguments specify.
 
 use std::path::{Path, PathBuf};
 
@@ -8,7 +8,7 @@ use streams_dsl::{StreamsConfig, Topology};
 
 use crate::report::Failure;
 
-/// An application that has the commands in its own binary.
+/// An application that embeds the commands in its own binary.
 pub(crate) struct Application {
     config: StreamsConfig,
     topology: Topology,
@@ -23,13 +23,13 @@ impl Application {
         &self.topology
     }
 
-    /// What of its topology outlives the program.
+    /// Returns the lockfile of the application's topology.
     pub(crate) fn lock(&self) -> Result<TopologyLock, Failure> {
         TopologyLock::of(&self.topology).map_err(Failure::of)
     }
 }
 
-/// What a command needs that works with the topology itself.
+/// Returns the embedding application, or an error for a `command` that needs its topology.
 pub(crate) fn own<'a>(application: Option<&'a Application>, command: &str) -> Result<&'a Application, Failure> {
     application.ok_or_else(|| {
         Failure::of(format!(
@@ -39,33 +39,33 @@ pub(crate) fn own<'a>(application: Option<&'a Application>, command: &str) -> Re
     })
 }
 
-/// Which application, and how its brokers are reached. All of it is known inside an application's own binary.
+/// The target application and how to reach its brokers. An application's own binary already knows both.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Target {
-    /// Brokers, host:port, several separated by commas
+    /// Bootstrap brokers, as a comma-separated list of host:port
     #[arg(long, global = true, value_name = "SERVERS", env = "STREAMS_BOOTSTRAP_SERVERS")]
     bootstrap: Option<String>,
-    /// application.id, which is the group's id too
+    /// The application.id, which is also the group id
     #[arg(long, global = true, value_name = "ID", env = "STREAMS_APPLICATION_ID")]
     application_id: Option<String>,
-    /// The application's settings, a file of `key=value` lines with Kafka's names: security, for example
+    /// A file of `key=value` lines with the application's Kafka settings, such as security settings
     #[arg(long, global = true, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// How long the brokers may take to answer a question, seconds
+    /// Timeout for each broker request, in seconds
     #[arg(long, global = true, value_name = "SECONDS", default_value_t = 15)]
     timeout: u64,
 }
 
-/// The name of who looks at topics and is no application.
+/// The application id used by commands that inspect topics without an application.
 const NOBODY: &str = "streams-cli";
 
 impl Target {
-    /// For questions about the application.
+    /// Returns an inspector for requests about the application.
     pub(crate) fn inspector(&self, application: Option<&Application>) -> Result<Inspector, Failure> {
         self.asking(&self.config(application)?)
     }
 
-    /// For questions about topics and transactions, which need no application.
+    /// Returns an inspector for requests about topics and transactions, which need no application.
     pub(crate) fn topic_inspector(&self, application: Option<&Application>) -> Result<Inspector, Failure> {
         self.asking(&self.config_or(application, Some(NOBODY))?)
     }
@@ -75,15 +75,15 @@ impl Target {
         Ok(inspector.within_ms(self.timeout.saturating_mul(1_000)))
     }
 
-    /// The settings of the application, those of the arguments before those of the file.
+    /// Returns the application's settings. Arguments take precedence over the file.
     pub(crate) fn config(&self, application: Option<&Application>) -> Result<StreamsConfig, Failure> {
         self.config_or(application, None)
     }
 
-    /// The settings, for what lies on this machine: no brokers are needed.
+    /// Returns the settings for commands that work on local state and need no brokers.
     pub(crate) fn offline_config(&self, application: Option<&Application>) -> Result<StreamsConfig, Failure> {
         let offline = Target {
-            // An application's own brokers stay: `describe --acls` prints them.
+            // Keep an application's own brokers, because `describe --acls` prints them.
             bootstrap: self
                 .bootstrap
                 .clone()
@@ -95,7 +95,7 @@ impl Target {
         offline.config(application)
     }
 
-    /// As [`config`](Self::config), for an application of this name where none is told.
+    /// Like [`config`](Self::config), but uses this application id if none is specified.
     fn config_or(&self, application: Option<&Application>, name: Option<&str>) -> Result<StreamsConfig, Failure> {
         let mut given = match &self.config {
             Some(file) => properties(file)?,
@@ -133,14 +133,14 @@ impl Target {
     }
 }
 
-/// Java's file of properties, as far as settings need it: no escapes, no lines that go on.
+/// Parses a Java properties file. Escapes and continuation lines are not supported.
 fn properties(file: &Path) -> Result<Vec<(String, String)>, Failure> {
     let text = read(file)?;
     let lines = text.lines().map(str::trim).zip(1..);
     let lines = lines.filter(|(line, _)| !line.is_empty() && !line.starts_with(['#', '!']));
     let split = |(line, number): (&str, usize)| match line.split_once('=') {
         Some((key, value)) => Ok((key.trim().to_owned(), value.trim().to_owned())),
-        // Not its text, which may be a part of a password or of a key.
+        // Omit the line's content, which may be part of a password or a key.
         None => Err(Failure::of(format!(
             "{}: line {number} is not key=value",
             file.display()
@@ -149,7 +149,7 @@ fn properties(file: &Path) -> Result<Vec<(String, String)>, Failure> {
     lines.map(split).collect()
 }
 
-/// A lockfile, or that of the instance with this address.
+/// Loads a lockfile from a path, or from the instance at this address.
 pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
     if let Some(url) = file
         .to_str()
@@ -165,7 +165,7 @@ pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
 fn lock_of_instance(url: &str) -> Result<TopologyLock, Failure> {
     const LIMIT: std::time::Duration = std::time::Duration::from_secs(15);
     let mut security = streams_http::Security::default();
-    // No argument, which others could read in the list of processes; no `STREAMS_`, which applications read as settings.
+    // An argument would be visible in the process list, and applications read `STREAMS_` variables as settings.
     if let Ok(token) = std::env::var("INSTANCE_TOKEN") {
         security = security.bearer_token(&token);
     }

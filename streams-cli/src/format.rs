@@ -1,12 +1,12 @@
-//! Bytes of keys and values, as people read them.
+//! Human-readable formats for keys and values.
 
 use serde_json::{Value, json};
 use streams_dsl::serdes::{float_value, json_value};
 
-/// What the bytes are.
+/// The format of a key or value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Format {
-    /// Text if it is text, else hex
+    /// Text if possible, otherwise hex
     #[default]
     Auto,
     /// UTF-8 text
@@ -24,7 +24,7 @@ pub(crate) enum Format {
 }
 
 impl Format {
-    /// For a JSON answer. Bytes that are not what they should be are told in hexadecimal digits, with `not` beside them.
+    /// Converts bytes to JSON. Bytes that do not match the format are shown in hex, with a `not` field.
     pub(crate) fn json(self, bytes: Option<&[u8]>) -> Value {
         let Some(bytes) = bytes else { return Value::Null };
         let text = || std::str::from_utf8(bytes).ok();
@@ -46,7 +46,7 @@ impl Format {
         value.unwrap_or_else(|| json!({ "not": format!("{self:?}").to_lowercase(), "hex": hex(bytes) }))
     }
 
-    /// For people; null is `null`.
+    /// Converts bytes to display text. Null is shown as `null`.
     pub(crate) fn text(self, bytes: Option<&[u8]>) -> String {
         match self.json(bytes) {
             Value::String(text) => text,
@@ -54,7 +54,7 @@ impl Format {
         }
     }
 
-    /// The bytes that a person means.
+    /// Parses user input into bytes.
     pub(crate) fn bytes(self, text: &str) -> Result<Vec<u8>, String> {
         let number = |error: &dyn std::fmt::Display| format!("`{text}`: {error}");
         match self {

@@ -1,6 +1,6 @@
-//! The command line of Kafka Streams for Rust, as the program `streams` and inside an application's own binary.
+//! The command line of Kafka Streams for Rust, available as the `streams` binary or embedded in an application.
 //!
-//! An application takes it in by one line. Its commands then know the application's settings and topology:
+//! Embedding takes one call, and gives the commands access to the application's settings and topology:
 //!
 //! ```no_run
 //! use std::process::ExitCode;
@@ -24,8 +24,8 @@
 //! }
 //! ```
 //!
-//! Exit codes: 0 = fine; 1 = something was found that somebody has to look at; 2 = called in a wrong way, or there is no answer.
-//! `--output json` prints one JSON document. The guide has a chapter about the commands.
+//! Exit codes: 0 = success; 1 = a finding needs attention; 2 = invalid usage, or the command failed. `--output json`
+//! prints one JSON document. The guide has a chapter about the commands.
 #![forbid(unsafe_code)]
 
 mod application;
@@ -48,29 +48,29 @@ use report::{Console, FAILED};
 
 pub use report::Printed;
 
-/// The word after which an application's own binary takes commands.
+/// The argument that introduces a command in an application's own binary.
 const WORD: &str = "streams";
 
-/// Runs the program `streams` with the arguments of this process.
+/// Runs the `streams` command with this process's arguments.
 #[must_use]
 pub fn main() -> ExitCode {
     main_with(std::env::args_os())
 }
 
-/// Runs the program `streams` with these arguments, the program's name first.
+/// Runs the `streams` command with these arguments, the first of which is the binary's name.
 #[must_use]
 pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     run(arguments.into_iter().collect(), None, &mut Console::Process).into()
 }
 
-/// Runs the command that stands behind the word `streams` in this process's arguments, for this application; `None` = there is
-/// no such word, and the application goes on.
+/// Runs the command that follows `streams` in this process's arguments, for this application. Returns `None` if there
+/// is no such argument, in which case the application should start normally.
 #[must_use]
 pub fn commands(config: &StreamsConfig, topology: &Topology) -> Option<ExitCode> {
     commands_with(std::env::args_os().skip(1), config, topology)
 }
 
-/// As [`commands`], with these arguments instead of the process's; without the program's name.
+/// Like [`commands`], but with these arguments instead of the process's. Omit the binary's name.
 #[must_use]
 pub fn commands_with(
     arguments: impl IntoIterator<Item = OsString>,
@@ -85,8 +85,8 @@ pub fn commands_with(
     })
 }
 
-/// Runs a command and gives back what it prints: for tests, and for programs that show it elsewhere. The arguments begin behind the
-/// program's name; `application` is the one that the command lies in, if it does.
+/// Runs a command and returns its output, for tests and for applications that display it elsewhere. The arguments omit
+/// the binary's name. `application` is the application that embeds the command, if any.
 ///
 /// ```
 /// let printed = streams_cli::ask(["lag", "--bootstrap", "localhost:9092"], None);
@@ -111,7 +111,7 @@ pub fn ask<'a>(
 fn run(arguments: Vec<OsString>, application: Option<Application>, console: &mut Console) -> u8 {
     match Cli::try_parse_from(arguments) {
         Ok(cli) => cli.run(application.as_ref(), console),
-        // Help and version are no errors; clap knows where each goes.
+        // Help and version output are not errors; clap knows which stream each belongs on.
         Err(error) => {
             let text = error.render().to_string();
             match error.use_stderr() {

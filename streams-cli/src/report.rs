@@ -1,4 +1,4 @@
-//! What a command answers: text for people, one JSON document for programs, and an exit code.
+//! A command's result: human-readable text, a JSON document and an exit code.
 
 use std::fmt::Display;
 use std::io::Write as _;
@@ -6,40 +6,40 @@ use std::io::Write as _;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-/// How answers are printed.
+/// The output format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Output {
-    /// Sentences and tables
+    /// Human-readable text and tables
     #[default]
     Text,
-    /// One document
+    /// A single JSON document
     Json,
 }
 
-/// The answer of a command.
+/// The result of a command.
 pub(crate) struct Report {
     pub(crate) text: String,
     pub(crate) json: Value,
-    /// False when something was found that somebody has to look at.
+    /// `false` if a finding needs attention.
     pub(crate) is_fine: bool,
 }
 
 impl Report {
-    /// A report that programs get as it is.
+    /// Creates a report whose JSON output is the value itself.
     pub(crate) fn of(report: &impl Serialize, text: String, is_fine: bool) -> Result<Self, Failure> {
         let json = serde_json::to_value(report).map_err(Failure::of)?;
         Ok(Report { text, json, is_fine })
     }
 }
 
-/// Why there is no answer.
+/// The reason a command failed.
 #[derive(Debug)]
 pub(crate) struct Failure {
     message: String,
 }
 
 impl Failure {
-    /// The error says what to do.
+    /// Creates a failure from an error whose message includes the remedy.
     pub(crate) fn of(error: impl Display) -> Self {
         let message = error.to_string();
         Self { message }
@@ -48,27 +48,27 @@ impl Failure {
 
 /// Where a command prints.
 pub(crate) enum Console {
-    /// The output and the errors of this process.
+    /// This process's standard output and standard error.
     Process,
-    /// Kept for who called.
+    /// Captured for the caller.
     Kept(Printed),
 }
 
-/// What a command has printed.
+/// The captured output of a command.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Printed {
-    /// 0 = fine, 1 = something was found that somebody has to look at, 2 = called in a wrong way, or there is no answer.
+    /// 0 = success, 1 = a finding needs attention, 2 = invalid usage, or the command failed.
     pub exit_code: u8,
-    /// The answer.
+    /// Standard output.
     pub out: String,
-    /// Errors.
+    /// Standard error.
     pub err: String,
 }
 
 impl Console {
     pub(crate) fn out(&mut self, text: impl Display) {
         match self {
-            // Who reads the output may have heard enough: `streams read … | head`.
+            // The reader may have closed the pipe, as in `streams read … | head`.
             Console::Process => drop(writeln!(std::io::stdout().lock(), "{text}")),
             Console::Kept(printed) => printed.out.push_str(&format!("{text}\n")),
         }
@@ -81,7 +81,7 @@ impl Console {
         }
     }
 
-    /// Prints an answer and gives the exit code.
+    /// Prints a result and returns the exit code.
     pub(crate) fn answer(&mut self, answer: Result<Report, Failure>, output: Output) -> u8 {
         match (answer, output) {
             (Ok(report), _) => {
@@ -103,5 +103,5 @@ impl Console {
     }
 }
 
-/// The exit code of a command that has no answer.
+/// The exit code of a failed command.
 pub(crate) const FAILED: u8 = 2;

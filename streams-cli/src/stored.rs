@@ -1,4 +1,4 @@
-//! Rows of stores and changelogs, as people read them.
+//! Decodes the rows of stores and changelogs for display.
 
 use serde_json::{Value, json};
 use streams_dsl::lock::{LockedStore, TopologyLock};
@@ -9,24 +9,24 @@ use crate::format::Format;
 use crate::report::Failure;
 use crate::time::moment;
 
-/// What the rows of a store are.
+/// The arguments that specify a store's row format.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Rows {
-    /// The lockfile (topology.lock) of the application, which knows what the store's rows are; its own binary knows it too
+    /// The application's lockfile (topology.lock), which records the store's formats; not needed in its own binary
     #[arg(long, value_name = "FILE")]
     lock: Option<std::path::PathBuf>,
-    /// What keys are [default: as the lockfile says]
+    /// Format of the keys [default: from the lockfile]
     #[arg(long, value_enum, value_name = "FORMAT")]
     key_format: Option<Format>,
-    /// What values are [default: as the lockfile says]
+    /// Format of the values [default: from the lockfile]
     #[arg(long, value_enum, value_name = "FORMAT")]
     value_format: Option<Format>,
-    /// Values have no time in front: those of stores that were made by hand
+    /// Values have no timestamp prefix, as in manually created stores
     #[arg(long)]
     plain: bool,
 }
 
-/// How the rows of one store are read.
+/// The row format of one store.
 #[derive(Clone, Debug)]
 pub(crate) struct Reading {
     pub(crate) store: Option<LockedStore>,
@@ -44,7 +44,7 @@ impl Rows {
         }
     }
 
-    /// How the rows of a store are read.
+    /// Returns the row format of a store.
     pub(crate) fn of(
         &self,
         store: &str,
@@ -106,7 +106,8 @@ pub(crate) struct Shown {
     pub(crate) json: Value,
 }
 
-/// Bytes of a form that [`Serde::format`](streams_dsl::Serde::format) names; windowed keys with the begin of their window.
+/// Decodes bytes in a format named by [`Serde::format`](streams_dsl::Serde::format). Windowed keys include the window
+/// start.
 pub(crate) fn formatted(format: &str, bytes: Option<&[u8]>) -> String {
     let windowed = format
         .strip_prefix("time-windowed(")
@@ -121,13 +122,13 @@ pub(crate) fn formatted(format: &str, bytes: Option<&[u8]>) -> String {
 }
 
 impl Reading {
-    /// The same store in its changelog: there the time of a value is that of its record.
+    /// Returns the format of this store's changelog, where a value's timestamp is the record's timestamp.
     pub(crate) fn in_changelog(mut self) -> Self {
         self.has_time = false;
         self
     }
 
-    /// The bytes of a key that somebody types.
+    /// Encodes a key entered by the user.
     pub(crate) fn key(&self, text: &str) -> Result<Vec<u8>, Failure> {
         self.key.bytes(text).map_err(Failure::of)
     }

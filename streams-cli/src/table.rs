@@ -1,6 +1,6 @@
 //! Columns of text.
 
-/// A table with a line of headings. Columns are as wide as their widest cell; numbers stand at the right.
+/// A table with a header row. Each column is as wide as its widest cell, and numbers are right-aligned.
 pub(crate) fn table<const N: usize>(headings: [&str; N], rows: &[[String; N]]) -> String {
     let width = |column: usize| {
         let cells = rows.iter().filter_map(|row| row.get(column));

@@ -1,6 +1,6 @@
-//! Times, as people type and read them.
+//! Parses and formats times.
 
-/// A time of an argument: RFC 3339, or milliseconds since 1970.
+/// Parses a time argument: RFC 3339, or milliseconds since 1970.
 pub(crate) fn time_ms(text: &str) -> Result<i64, String> {
     if let Ok(time_ms) = text.parse() {
         return Ok(time_ms);
@@ -11,12 +11,12 @@ pub(crate) fn time_ms(text: &str) -> Result<i64, String> {
     Ok(time.as_millisecond())
 }
 
-/// A moment, in UTC.
+/// Formats a timestamp in UTC.
 pub(crate) fn moment(time_ms: i64) -> String {
     jiff::Timestamp::from_millisecond(time_ms).map_or_else(|_| time_ms.to_string(), |time| time.to_string())
 }
 
-/// A length of time, in the largest unit that has at least two of it.
+/// Formats a duration in the largest unit that gives a value of at least two.
 pub(crate) fn span(span_ms: i64) -> String {
     let units = [(86_400_000, "days"), (3_600_000, "h"), (60_000, "min"), (1_000, "s")];
     let unit = units.iter().find(|(unit_ms, _)| span_ms >= 2 * unit_ms);

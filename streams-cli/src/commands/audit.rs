@@ -1,4 +1,4 @@
-//! `streams audit`: whether everything that came in went out, and once.
+//! `streams audit`: checks that every input event reached the output exactly once.
 
 use streams_dsl::inspect::{AuditReport, AuditedTopics, IdCount, IdField};
 
@@ -6,38 +6,39 @@ use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
 use crate::time::time_ms;
 
-/// Compares what came in with what went out, by the ids of events
+/// Compares input and output topics by event id
 ///
-/// Counts committed records. An id is to go out as often as it came in. Exits with 1 when ids are missing, too many, or were never
-/// there, and when a record has no id. With --application-id, what the application has not processed yet is not expected to have gone out, so
-/// that it may go on running. All ids are kept in memory; --from and --to take a part.
+/// Counts committed records. Each id must appear in the output as often as in the input. Exits with 1 if an id is
+/// missing from the output, appears too often or was never in the input, or if a record has no id. With
+/// --application-id, records that the application has not processed yet are not expected in the output, so it can keep
+/// running. All ids are held in memory; use --from and --to to audit a smaller range.
 ///
-/// An id stands in the `key`, the `value`, a `header:NAME`, or in a field of a JSON value: `id`, `order.id`, `items.id` for those
-/// of all items.
+/// An id is read from the `key`, the `value`, a `header:NAME`, or a field of a JSON value: `id`, `order.id`, or
+/// `items.id` for the id of every item.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams audit --bootstrap localhost:9092 --application-id billing --in usage --out invoices --id event
   streams audit --bootstrap localhost:9092 --in orders --out shipped --out refused --id key --from 2026-12-24T00:00:00Z")]
 pub(crate) struct Args {
-    /// Where events come in; may be repeated
+    /// An input topic; may be repeated
     #[arg(long = "in", value_name = "TOPIC", required = true)]
     inputs: Vec<String>,
-    /// Where they go out; may be repeated
+    /// An output topic; may be repeated
     #[arg(long = "out", value_name = "TOPIC", required = true)]
     outputs: Vec<String>,
-    /// Where their ids stand
+    /// Where to read the event id from
     #[arg(long, value_name = "FIELD")]
     id: IdField,
-    /// Where they stand in what goes out [default: as in what comes in]
+    /// Where to read the event id from in the output [default: same as in the input]
     #[arg(long, value_name = "FIELD")]
     out_id: Option<IdField>,
-    /// An id is to go out once, however often it came in
+    /// Expect each id once in the output, however often it appears in the input
     #[arg(long)]
     once: bool,
-    /// Events of this time or later: 2026-12-24T16:00:00Z, or milliseconds since 1970
+    /// Only events at or after this time: 2026-12-24T16:00:00Z, or milliseconds since 1970
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     from: Option<i64>,
-    /// Events before this time
+    /// Only events before this time
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     to: Option<i64>,
     /// Show at most this many ids of each kind

@@ -1,4 +1,4 @@
-//! `streams changelog`: the rows of a store, as its changelog has them.
+//! `streams changelog`: shows a store's rows as recorded in its changelog.
 
 use serde_json::json;
 use streams_dsl::StoredRow;
@@ -10,23 +10,24 @@ use crate::stored::Rows;
 use crate::table::table;
 use crate::time::moment;
 
-/// Shows what was written to a store, from its changelog
+/// Shows the writes to a store, read from its changelog
 ///
-/// Each line is a row as it was after a commit, or `null` where it was deleted. Compaction removes older rows of a key.
+/// Each line is a row's value after a commit, or `null` if the row was deleted. Compaction removes older values of a
+/// key.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams changelog hourly-bill --bootstrap localhost:9092 --application-id billing --lock topology.lock
   streams changelog hourly-bill --bootstrap localhost:9092 --application-id billing --lock topology.lock --key web")]
 pub(crate) struct Args {
-    /// The store
+    /// The store name
     store: String,
-    /// Only rows of this key; its whole partition is read for them
+    /// Only rows with this key; scans the key's entire partition
     #[arg(long, value_name = "KEY")]
     key: Option<String>,
-    /// Rows from this many offsets before the end on [default: 20, and all with --key]
+    /// Start this many offsets before the log end [default: 20, or all with --key]
     #[arg(long, value_name = "OFFSETS")]
     last: Option<i64>,
-    /// At most this many rows of each partition
+    /// Maximum number of rows per partition
     #[arg(long, value_name = "NUMBER", default_value_t = 100)]
     limit: usize,
     #[command(flatten)]
@@ -90,7 +91,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     })
 }
 
-/// Takes the key of a record apart.
+/// Decodes a changelog record into a row.
 fn row_of<'a>(kind: &str, record: &'a ReadRecord) -> StoredRow<'a> {
     StoredRow::of_changelog(kind, record.key.as_deref().unwrap_or_default(), record.value.as_deref())
 }

@@ -1,4 +1,4 @@
-//! `streams completions`: the shell completes commands and arguments.
+//! `streams completions`: generates shell completions.
 
 use clap::CommandFactory as _;
 use clap_complete::Shell;
@@ -7,11 +7,11 @@ use serde_json::json;
 use super::Cli;
 use crate::report::Report;
 
-/// Prints the script by which a shell completes commands and arguments
+/// Prints a shell completion script
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:\n  streams completions bash > /etc/bash_completion.d/streams")]
 pub(crate) struct Args {
-    /// The shell
+    /// The shell to generate the script for
     shell: Shell,
 }
 

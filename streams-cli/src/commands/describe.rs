@@ -1,4 +1,4 @@
-//! `streams describe`: what an application is.
+//! `streams describe`: describes an application.
 
 use std::path::PathBuf;
 
@@ -10,10 +10,10 @@ use crate::application::{Application, Target, lockfile};
 use crate::report::{Failure, Report};
 use crate::table::table;
 
-/// Shows the topology of an application, what it needs, or what changed in it
+/// Shows an application's topology, the permissions it needs, or its changes since an earlier version
 ///
-/// In an application's own binary (`billing streams describe`) everything; elsewhere what its lockfile knows, which is not what it
-/// writes.
+/// In an application's own binary (`billing streams describe`), the description is complete. Elsewhere it is limited to
+/// the lockfile, which does not list the output topics.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams describe --lock topology.lock --application-id billing
@@ -21,25 +21,26 @@ use crate::table::table;
   billing streams describe --acls --principal User:billing
   billing streams describe --card --owner payments@example.org")]
 pub(crate) struct Args {
-    /// Its lockfile, or the address of a running instance (http://HOST:PORT), outside the application's own binary
+    /// The application's lockfile, or the address of a running instance (http://HOST:PORT); not needed in its own
+    /// binary
     #[arg(long, value_name = "FILE")]
     lock: Option<PathBuf>,
-    /// Compare with the lockfile of an earlier version. Exits with 1 when something that was kept can't be used
+    /// Compare with the lockfile of an earlier version. Exits with 1 if existing state or topics cannot be reused
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
-    /// As a picture, in the language of Mermaid
+    /// Print the topology as a Mermaid diagram
     #[arg(long, conflicts_with_all = ["from", "acls", "card"])]
     mermaid: bool,
-    /// The permissions that it needs and no others, as commands
+    /// Print commands that grant the minimum ACLs the application needs
     #[arg(long, conflicts_with_all = ["from", "card"])]
     acls: bool,
-    /// To whom they are granted
+    /// The principal to grant the ACLs to
     #[arg(long, value_name = "PRINCIPAL", default_value = "User:NAME")]
     principal: String,
-    /// On one page: input, output, keys, retries, dead letters
+    /// Print a one-page summary: input, output, keys, retries and dead letters
     #[arg(long, conflicts_with = "from")]
     card: bool,
-    /// Who looks after it, for the card
+    /// The application's owner, shown in the summary
     #[arg(long, value_name = "WHO")]
     owner: Option<String>,
 }
@@ -124,7 +125,7 @@ fn stores(stores: &[LockedStore]) -> Report {
     }
 }
 
-/// The card, in Markdown.
+/// Renders the summary as Markdown.
 fn page(card: &Card) -> String {
     let list = |names: Vec<String>| {
         if names.is_empty() {

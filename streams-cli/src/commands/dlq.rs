@@ -1,4 +1,4 @@
-//! `streams dlq`: what lies in a dead-letter topic, and back with it.
+//! `streams dlq`: lists and redrives the records of a dead-letter topic.
 
 use std::collections::BTreeMap;
 
@@ -11,10 +11,10 @@ use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
 use crate::time::time_ms;
 
-/// The most letters that one call shows where nothing else is said.
+/// The default maximum number of dead-letter records to show.
 const SHOWN: usize = 100;
 
-/// Shows the dead letters of an application, or sends their records back to the topics that they failed in
+/// Lists an application's dead-letter records, or sends them back to their source topics
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams dlq list --bootstrap localhost:9092 --application-id billing --dlq billing.dlq
@@ -26,22 +26,23 @@ pub(crate) struct Args {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
-    /// Shows dead letters: where the record lay, what failed, and whether it went back already. No keys and values
+    /// Lists dead-letter records with their origin, their error and whether they were redriven. Omits keys and values
     List {
         #[command(flatten)]
         letters: Letters,
-        /// Show at most this many
+        /// Maximum number of records to show
         #[arg(long, value_name = "NUMBER", default_value_t = SHOWN)]
         limit: usize,
     },
-    /// Sends records back to the topics that they failed in, each once. Says what it would do, unless --apply is given
+    /// Sends each record back to its source topic, once. Dry run unless --apply is given
     ///
-    /// They go behind what is there by now and are processed as new ones. The letters stay. Stopped at any moment, it goes on when
-    /// it is run again. Records that the application would discard, as duplicates or as late, are held back; it exits with 1 then.
+    /// The records are appended to the topic and processed as new records. The dead-letter records are kept. If
+    /// interrupted, run the command again to resume. Records that the application would discard as duplicates or as
+    /// late are not sent, and the command then exits with 1.
     Redrive {
         #[command(flatten)]
         letters: Letters,
-        /// Do it
+        /// Send the records
         #[arg(long)]
         apply: bool,
         /// Let records through the drop_duplicates steps that they passed before they failed; all steps after those run again
@@ -53,22 +54,22 @@ enum Command {
     },
 }
 
-/// Which letters.
+/// Filters that select dead-letter records.
 #[derive(Debug, clap::Args)]
 struct Letters {
     /// The dead-letter topic [default: errors.dead.letter.queue.topic.name of the application]
     #[arg(long, value_name = "TOPIC")]
     dlq: Option<String>,
-    /// Those of records of this topic; may be repeated
+    /// Only records from this source topic; may be repeated
     #[arg(long, value_name = "TOPIC")]
     topic: Vec<String>,
-    /// Those whose error contains this text
+    /// Only records whose error contains this text
     #[arg(long, value_name = "TEXT")]
     error: Option<String>,
-    /// Those of this event time or later: 2026-12-24T16:00:00Z, or milliseconds since 1970
+    /// Only records at or after this event time: 2026-12-24T16:00:00Z, or milliseconds since 1970
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     from: Option<i64>,
-    /// Those of an event time before this one
+    /// Only records before this event time
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     to: Option<i64>,
 }

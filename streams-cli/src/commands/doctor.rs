@@ -1,4 +1,4 @@
-//! `streams doctor`: what is wrong, or will be.
+//! `streams doctor`: finds current and potential problems.
 
 use std::time::Duration;
 
@@ -7,32 +7,33 @@ use streams_dsl::inspect::{DroppedRecords, Examination, Finding, IdField, Inspec
 use crate::application::{Application, Target};
 use crate::report::{Failure, Report};
 
-/// How long an instance may take to answer.
+/// The timeout for a request to an instance.
 const INSTANCE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Looks for what is wrong with the application, its topics, brokers and settings, or will be
+/// Checks the application, its topics, brokers and settings for current and potential problems
 ///
-/// Each finding comes with its reason, what to do, and the part of the guide about it. Exits with 1 when there is an error or a
-/// warning. Nothing is changed. In the application's own binary it knows what the application writes; elsewhere --out says it.
+/// Each finding includes its cause, a remedy and the relevant section of the guide. Exits with 1 if there is an error
+/// or a warning. Changes nothing. In the application's own binary the output topics are known; elsewhere, specify them
+/// with --out.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams doctor --bootstrap localhost:9092 --application-id billing --out invoices
   billing streams doctor --id event --reader reports")]
 pub(crate) struct Args {
-    /// A topic that the application writes; may be repeated
+    /// An output topic of the application; may be repeated
     #[arg(long = "out", value_name = "TOPIC")]
     outputs: Vec<String>,
-    /// A group that reads what the application writes; may be repeated
+    /// A consumer group that reads the application's output; may be repeated
     #[arg(long, value_name = "GROUP")]
     reader: Vec<String>,
-    /// How many of the last records of each partition are looked at; 0 = none
+    /// Number of recent records to inspect per partition; 0 inspects none
     #[arg(long, value_name = "RECORDS", default_value_t = 200)]
     sample: i64,
-    /// Where the ids of events stand in the inputs: key, value, header:NAME, or a field of a JSON value
+    /// Where to read event ids from in the inputs: key, value, header:NAME, or a field of a JSON value
     #[arg(long, value_name = "FIELD")]
     id: Option<IdField>,
-    /// An instance whose own counts of dropped records are read too, by the URL of its HTTP port; may be repeated. Its token
-    /// is read from `INSTANCE_TOKEN`
+    /// The HTTP URL of an instance whose dropped-record counts are also read; may be repeated. Its token is read from
+    /// `INSTANCE_TOKEN`
     #[arg(long, value_name = "URL")]
     instance: Vec<String>,
     /// Dropped records are a warning or an error if the last one is more recent than this, otherwise a note

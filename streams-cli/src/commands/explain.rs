@@ -1,4 +1,4 @@
-//! `streams explain`: why a store holds what it holds.
+//! `streams explain`: shows how a store's row got its value.
 
 use std::collections::BTreeMap;
 
@@ -12,24 +12,24 @@ use crate::report::{Failure, Report};
 use crate::stored::{Rows, formatted};
 use crate::time::{moment, time_ms};
 
-/// Shows which records made a row of a store what it is, in an application's own binary
+/// Shows the input records that produced a store's row. Only available in an application's own binary
 ///
-/// Reads the application's inputs, runs them once more through its topology, on this machine and without a broker, and shows each record that
-/// changed the key: the row after it, and what came out. Closures run as they do in the application, those that talk to other systems too.
-/// Only what is still in the topics can be shown.
+/// Replays the application's inputs through its topology locally, without writing to the brokers, and shows each record
+/// that changed the key, with the resulting row and output. Closures run as they do in the application, including those
+/// that call external systems. Only records that are still in the topics can be shown.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:\n  billing streams explain --store hourly-bill --key web --from 2026-12-24T16:00:00Z")]
 pub(crate) struct Args {
-    /// The store
+    /// The store name
     #[arg(long, value_name = "STORE")]
     store: String,
     /// The key, without its window
     #[arg(long, value_name = "KEY")]
     key: String,
-    /// Records of this event time or later: 2026-12-24T16:00:00Z, or milliseconds since 1970 [default: all]
+    /// Only records at or after this event time: 2026-12-24T16:00:00Z, or milliseconds since 1970 [default: all]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     from: Option<i64>,
-    /// At most this many records of each partition
+    /// Maximum number of records per partition
     #[arg(long, value_name = "NUMBER", default_value_t = 10_000)]
     limit: usize,
     #[command(flatten)]

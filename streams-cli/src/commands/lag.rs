@@ -1,4 +1,4 @@
-//! `streams lag`: how far an application is behind.
+//! `streams lag`: shows an application's lag.
 
 use streams_dsl::inspect::PartitionLag;
 
@@ -7,17 +7,17 @@ use crate::report::{Failure, Report};
 use crate::table::{or_dash, table};
 use crate::time::moment;
 
-/// Shows how far the application is behind, for each partition that it reads
+/// Shows the application's lag for each partition that it reads
 ///
-/// LAG counts offsets between what is committed and the end of the partition, markers of transactions included. HELD BACK are those of them
-/// that nobody gets yet, because a transaction before them is open: `streams txn list --topic TOPIC` says whose. OLDEST is the time
-/// of the first record that waits.
+/// LAG is the number of offsets between the committed offset and the log end offset, including transaction markers.
+/// HELD BACK is the part of the lag that cannot be read yet because an earlier transaction is still open;
+/// `streams txn list --topic TOPIC` shows its producer. OLDEST is the timestamp of the first unprocessed record.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams lag --bootstrap localhost:9092 --application-id billing
   streams lag --bootstrap localhost:9092 --application-id billing --max 10000 || echo late")]
 pub(crate) struct Args {
-    /// Exit with 1 when the application is further behind, in all partitions together
+    /// Exit with 1 if the total lag over all partitions exceeds this
     #[arg(long, value_name = "OFFSETS")]
     max: Option<i64>,
 }

@@ -1,4 +1,4 @@
-//! `streams migrate`: the rows of stores in the newest version of their values.
+//! `streams migrate`: rewrites stored values in their latest version.
 
 use serde_json::{Value, json};
 use streams_dsl::migrate::{LeftStore, Migrate, MigratedStore};
@@ -6,15 +6,15 @@ use streams_dsl::migrate::{LeftStore, Migrate, MigratedStore};
 use crate::application::{Application, Target, own};
 use crate::report::{Failure, Report};
 
-/// Rewrites the rows of stores whose values are of an older version. Counts them, unless --apply is given
+/// Rewrites store rows whose values have an older version. Only counts them unless --apply is given
 ///
-/// It needs the application's upcasters, so it runs inside the application's own binary. For --apply all instances have to be
-/// stopped. Stopped at any moment, it goes on when it is run again. The exit code is 1 while old rows may be left.
+/// Needs the application's upcasters, so it is only available in the application's own binary. Stop all instances
+/// before using --apply. If interrupted, run the command again to resume. Exits with 1 while old rows may remain.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:
   billing streams migrate --apply")]
 pub(crate) struct Args {
-    /// Do it
+    /// Rewrite the rows
     #[arg(long)]
     apply: bool,
 }

@@ -1,4 +1,4 @@
-//! The commands, one file each: its arguments, and a function from them to a report.
+//! The commands. Each file has one command's arguments and a function that turns them into a report.
 
 mod audit;
 mod changelog;
@@ -22,15 +22,15 @@ mod upgrade;
 use crate::application::{Application, Target};
 use crate::report::{Console, Output};
 
-/// Looks at applications of Kafka Streams and changes what outlives them.
+/// Inspects Kafka Streams applications and manages their offsets, topics and state.
 ///
-/// Exit codes: 0 = fine; 1 = something was found that somebody has to look at; 2 = called in a wrong way, or there is no answer.
+/// Exit codes: 0 = success; 1 = a finding needs attention; 2 = invalid usage, or the command failed.
 #[derive(Debug, clap::Parser)]
 #[command(name = "streams", version)]
 pub(crate) struct Cli {
     #[command(flatten)]
     target: Target,
-    /// How answers are printed
+    /// Output format
     #[arg(long, global = true, value_enum, default_value_t)]
     output: Output,
     #[command(subcommand)]
@@ -60,7 +60,7 @@ enum Command {
 }
 
 impl Cli {
-    /// Gives the exit code.
+    /// Runs the command and returns the exit code.
     pub(crate) fn run(&self, application: Option<&Application>, console: &mut Console) -> u8 {
         let target = &self.target;
         let answer = match &self.command {

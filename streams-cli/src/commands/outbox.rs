@@ -1,4 +1,4 @@
-//! `streams outbox`: events that a database waits to tell.
+//! `streams outbox`: manages the events in a transactional outbox.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use streams_outbox::{Database, Outbox, OutboxError, OutboxStatus};
 
 use crate::report::{Failure, Report};
 
-/// Shows the outbox of a database (`streams-outbox`), and decides about events that Kafka refuses
+/// Shows a database's transactional outbox (`streams-outbox`), and retries or deletes events that Kafka rejects
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams outbox status --database 'host=db.internal user=shop dbname=shop'
@@ -28,32 +28,32 @@ pub(crate) struct Args {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
-    /// Shows how many events wait, how old they are, and which are stuck. Exits with 1 when one is stuck
+    /// Shows the number and age of pending events, and which are stuck. Exits with 1 if any is stuck
     Status,
-    /// Lets stuck events be tried again: all, or one. Says how many they are, unless --apply is given
+    /// Retries one or all stuck events. Only counts them unless --apply is given
     Redrive {
         /// The event's id
         #[arg(long, value_name = "ID")]
         event: Option<String>,
-        /// Do it
+        /// Retry the events
         #[arg(long)]
         apply: bool,
     },
-    /// Deletes a stuck event that shall never be sent, so that what waits behind it goes on. Only with --apply
+    /// Deletes a stuck event without sending it, which unblocks the events after it. Dry run unless --apply is given
     Discard {
         /// The event's id
         #[arg(long, value_name = "ID")]
         event: String,
-        /// Do it
+        /// Delete the event
         #[arg(long)]
         apply: bool,
     },
-    /// Deletes events that were sent. Relays do that by themselves, later. Says how many they are, unless --apply is given
+    /// Deletes events that were sent, which relays also do eventually. Only counts them unless --apply is given
     Purge {
-        /// Those that were sent more than so many hours ago
+        /// Only events sent more than this many hours ago
         #[arg(long, value_name = "HOURS")]
         older_than_hours: u64,
-        /// Do it
+        /// Delete the events
         #[arg(long)]
         apply: bool,
     },

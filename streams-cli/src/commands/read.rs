@@ -1,4 +1,4 @@
-//! `streams read`: records of a topic, with what became of them.
+//! `streams read`: shows a topic's records with their transaction status.
 
 use serde_json::{Value, json};
 use streams_dsl::inspect::{Holder, PartitionPart, ReadPart, ReadRecord, RecordState, Stretch};
@@ -9,40 +9,40 @@ use crate::report::{Failure, Report};
 use crate::table::table;
 use crate::time::{moment, time_ms};
 
-/// Shows records of a topic, also aborted ones and those of open transactions
+/// Shows a topic's records, including those of aborted and open transactions
 ///
-/// Says for each partition where it ends, where its last stable offset is, and who holds that back. Each record is `committed`,
-/// `aborted` or `open`; `unknown` is one whose transaction is longer than was looked.
+/// For each partition, reports the log end offset, the last stable offset and the producer that holds it back. Each
+/// record is `committed`, `aborted` or `open`, or `unknown` if its transaction ends beyond the inspected range.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams read usage --bootstrap localhost:9092
   streams read usage --bootstrap localhost:9092 --partition 0 --offset 1234 --limit 1 --value json
   streams read counts --bootstrap localhost:9092 --isolation committed --from 2026-12-24T16:00:00Z --value i64")]
 pub(crate) struct Args {
-    /// The topic
+    /// The topic to read
     topic: String,
-    /// Which records
+    /// Which records to show
     #[arg(long, value_enum, default_value_t)]
     isolation: Which,
-    /// This partition; may be repeated [default: all]
+    /// A partition to read; may be repeated [default: all]
     #[arg(long, value_name = "NUMBER")]
     partition: Vec<i32>,
-    /// From this many offsets before the end on
+    /// Start this many offsets before the log end
     #[arg(long, value_name = "OFFSETS", default_value_t = 10, conflicts_with_all = ["offset", "from", "beginning"])]
     last: i64,
-    /// From this offset on
+    /// Start at this offset
     #[arg(long, value_name = "OFFSET", conflicts_with_all = ["from", "beginning"])]
     offset: Option<i64>,
-    /// From this event time on: 2026-12-24T16:00:00Z, or milliseconds since 1970
+    /// Start at this event time: 2026-12-24T16:00:00Z, or milliseconds since 1970
     #[arg(long, value_name = "TIME", value_parser = time_ms, conflicts_with = "beginning")]
     from: Option<i64>,
-    /// From the first record on
+    /// Start at the first record
     #[arg(long)]
     beginning: bool,
-    /// At most this many records of each partition
+    /// Maximum number of records per partition
     #[arg(long, value_name = "NUMBER", default_value_t = 100)]
     limit: usize,
-    /// What keys are
+    /// Format of the keys
     #[arg(
         long,
         value_enum,
@@ -51,7 +51,7 @@ pub(crate) struct Args {
         visible_alias = "key-format"
     )]
     key: Format,
-    /// What values are
+    /// Format of the values
     #[arg(
         long,
         value_enum,
@@ -65,13 +65,13 @@ pub(crate) struct Args {
     headers: bool,
 }
 
-/// Which records.
+/// Which records to show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 enum Which {
-    /// All that are there, with what became of each
+    /// All records, each with its transaction status
     #[default]
     Both,
-    /// Those that an application gets
+    /// Only the records that an application receives
     Committed,
 }
 

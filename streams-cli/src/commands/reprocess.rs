@@ -1,4 +1,4 @@
-//! `streams reprocess`: old input again, beside the application that runs.
+//! `streams reprocess`: processes old input again while the application keeps running.
 
 use serde_json::{Map, Value, json};
 use streams_dsl::{DropReason, Reprocess, ReprocessPreview, RunUntil};
@@ -7,10 +7,11 @@ use crate::application::{Application, Target, own};
 use crate::report::{Failure, Report};
 use crate::time::time_ms;
 
-/// Processes old input again, with state of its own, and ends. Says what it would do, unless --apply is given
+/// Reprocesses old input with separate state, then exits. Dry run unless --apply is given
 ///
-/// The application that runs is not touched. Stopped at any moment, it goes on when it is run again; several processes (each with
-/// another state.dir) share the work, unless it warns against that. Exits with 1 if records were dropped as late. Only by the application's own binary.
+/// The running application is not affected. If interrupted, run the command again to resume. Several processes, each
+/// with its own state.dir, can share the work unless the command warns against it. Exits with 1 if records were dropped
+/// as late. Only available in the application's own binary.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example, by the application's own binary:
   billing streams reprocess --as billing-december --from 2026-12-01T00:00:00Z --until 2027-01-03T00:00:00Z --output-suffix -december")]
@@ -18,19 +19,19 @@ pub(crate) struct Args {
     /// The application.id of this run: its group, state and internal topics are named after it
     #[arg(long = "as", value_name = "ID")]
     id: String,
-    /// Event time of the first records, such as 2026-12-01T00:00:00Z, or milliseconds since 1970 [default: the oldest]
+    /// Start at this event time, such as 2026-12-01T00:00:00Z, or milliseconds since 1970 [default: the oldest record]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     from: Option<i64>,
-    /// Event time of the first records that are left out [default: what is there now]
+    /// Stop before this event time [default: the current log end]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     until: Option<i64>,
-    /// Write to topic NEW what goes to OLD; may be repeated
+    /// Write to topic NEW instead of OLD; may be repeated
     #[arg(long, value_name = "OLD=NEW", value_parser = old_and_new)]
     output_topic: Vec<(String, String)>,
-    /// Write every other output, and the dead letters, to a topic with this behind its name
+    /// Append this suffix to the names of all other output topics and the dead-letter topic
     #[arg(long, value_name = "SUFFIX", allow_hyphen_values = true)]
     output_suffix: Option<String>,
-    /// Do it
+    /// Start reprocessing
     #[arg(long)]
     apply: bool,
 }
@@ -64,7 +65,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     Ok(finished(done.records, &done.dropped))
 }
 
-/// Records that came too late are missing from the results though nobody decided so: whoever runs it from a script has to hear.
+/// Late records are unintentionally missing from the results, so a calling script must be able to detect them.
 fn finished(records: u64, dropped: &[(DropReason, u64)]) -> Report {
     let mut text = format!("Done: this process took {records} records.");
     for (reason, records) in dropped {

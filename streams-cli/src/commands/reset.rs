@@ -1,4 +1,4 @@
-//! `streams reset`: an application begins anew.
+//! `streams reset`: resets an application.
 
 use std::path::PathBuf;
 
@@ -10,31 +10,31 @@ use crate::report::{Failure, Report};
 use crate::table::{or_dash, table};
 use crate::time::time_ms;
 
-/// Lets the application begin anew: offsets, its own topics, its state. Says what it would do, unless --apply is given
+/// Resets the application's offsets, internal topics and state. Dry run unless --apply is given
 ///
-/// All instances have to be stopped. What the application has written to its outputs stays there, and is written again. State on other
-/// machines has to be removed there: run it on each with --state-dir, or delete the folder.
+/// Stop all instances first. Existing output is kept, and will be written again. Local state on other hosts must be
+/// removed separately: run the command on each with --state-dir, or delete the directory.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams reset --bootstrap localhost:9092 --application-id billing --state-dir /var/lib/billing
   streams reset --bootstrap localhost:9092 --application-id billing --state-dir /var/lib/billing --to-time 2026-12-01T00:00:00Z --apply")]
 pub(crate) struct Args {
-    /// Begin behind what is there now [default: at the oldest records]
+    /// Start at the current log end [default: at the oldest records]
     #[arg(long, conflicts_with = "to_time")]
     to_latest: bool,
-    /// Begin at this event time: 2026-12-24T16:00:00Z, or milliseconds since 1970
+    /// Start at this event time: 2026-12-24T16:00:00Z, or milliseconds since 1970
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     to_time: Option<i64>,
-    /// Where the state is on this machine [default: state.dir of the application]
+    /// The local state directory [default: state.dir of the application]
     #[arg(long, value_name = "FOLDER")]
     state_dir: Option<PathBuf>,
-    /// The application's lockfile, which knows its topics where the brokers do not: those of a classic group
+    /// The application's lockfile. It identifies the topics of a classic group, which the brokers do not track
     #[arg(long, value_name = "FILE")]
     lock: Option<PathBuf>,
-    /// Another topic of its own, which is deleted; may be repeated
+    /// An additional internal topic to delete; may be repeated
     #[arg(long, value_name = "TOPIC")]
     own: Vec<String>,
-    /// Do it
+    /// Perform the reset
     #[arg(long)]
     apply: bool,
 }

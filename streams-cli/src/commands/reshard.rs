@@ -1,4 +1,4 @@
-//! `streams reshard`: another number of partitions for an application with state.
+//! `streams reshard`: changes the partition count of a stateful application.
 
 use serde_json::{Value, json};
 use streams_dsl::reshard::{Reshard, ReshardedStore};
@@ -7,34 +7,34 @@ use super::reprocess::old_and_new;
 use crate::application::{Application, Target, own};
 use crate::report::{Console, Failure, Report};
 
-/// Moves the state to the partitions that the inputs have now. Checks every row, unless --apply is given
+/// Redistributes state to match the inputs' current partition count. Only checks the rows unless --apply is given
 ///
-/// The application goes on under a new id; the old one keeps its data and is retired. All instances have to be stopped. Only by the
-/// application's own binary. The exit code is 1 while something stands in the way.
+/// The application continues under a new id; the old id keeps its data and is retired. Stop all instances first. Only
+/// available in the application's own binary. Exits with 1 if something blocks the reshard.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example, before and after partitions are added to the inputs:
   billing streams reshard --as billing-24 --partitions 24
   billing streams reshard --as billing-24 --apply")]
 pub(crate) struct Args {
-    /// The application.id to go on with
+    /// The new application.id
     #[arg(long = "as", value_name = "ID")]
     id: String,
-    /// Check as if every input had so many partitions
+    /// Check as if every input had this many partitions
     #[arg(long, conflicts_with = "apply", value_parser = clap::value_parser!(i32).range(1..=100_000))]
     partitions: Option<i32>,
-    /// This binary reads topic NEW where the application has read OLD; may be repeated
+    /// This binary reads topic NEW in place of OLD; may be repeated
     #[arg(long, value_name = "OLD=NEW", value_parser = old_and_new)]
     input: Vec<(String, String)>,
-    /// By how much NEW may begin before OLD ends; at most the shortest grace
+    /// How long before the end of OLD the records of NEW may start; at most the shortest grace period
     #[arg(long, default_value_t = 0, requires = "input")]
     overlap_ms: i64,
-    /// Go on although dead letters were not sent back, and never can be
+    /// Continue even if dead-letter records have not been redriven; they cannot be redriven afterwards
     #[arg(long)]
     leave_dead_letters: bool,
-    /// Delete the topics that an attempt with this id has left
+    /// Delete the topics left by an earlier attempt with this id
     #[arg(long)]
     replace: bool,
-    /// Do it
+    /// Perform the reshard
     #[arg(long)]
     apply: bool,
 }

@@ -1,4 +1,4 @@
-//! `streams state`: what lies in a state directory.
+//! `streams state`: shows the contents of a state directory.
 
 use std::path::PathBuf;
 
@@ -11,28 +11,28 @@ use crate::stored::Rows;
 use crate::table::{or_dash, table};
 use crate::time::moment;
 
-/// Shows the state that an application has on this machine: its tasks and stores, or the rows of one store
+/// Shows an application's local state: its tasks and stores, or the rows of one store
 ///
-/// Nothing is locked or changed, so the application may run: its last commits may be missing then, until they are on disk. ROWS is an
-/// estimate. APPLIED is the next offset of the store's changelog.
+/// Locks and changes nothing, so the application can keep running, but its latest commits may be missing until they are
+/// flushed to disk. ROWS is an estimate. APPLIED is the next offset of the store's changelog.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams state --application-id billing --state-dir /var/lib/billing
   streams state --application-id billing --state-dir /var/lib/billing --store hourly-bill --key web --lock topology.lock")]
 pub(crate) struct Args {
-    /// Where the state is [default: state.dir of the application]
+    /// The state directory [default: state.dir of the application]
     #[arg(long, value_name = "FOLDER")]
     state_dir: Option<PathBuf>,
-    /// This task, such as 0_3; may be repeated [default: all]
+    /// A task to show, such as 0_3; may be repeated [default: all]
     #[arg(long, value_name = "TASK")]
     task: Vec<String>,
     /// Show rows of this store
     #[arg(long, value_name = "STORE")]
     store: Option<String>,
-    /// Only those of this key
+    /// Only rows with this key
     #[arg(long, value_name = "KEY", requires = "store")]
     key: Option<String>,
-    /// At most this many rows
+    /// Maximum number of rows to show
     #[arg(long, value_name = "NUMBER", default_value_t = 100)]
     limit: usize,
     #[command(flatten)]

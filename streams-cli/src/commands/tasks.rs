@@ -1,4 +1,4 @@
-//! `streams tasks`: who has the tasks.
+//! `streams tasks`: shows the task assignment.
 
 use streams_dsl::inspect::{InputWatermark, MemberReport};
 
@@ -7,11 +7,12 @@ use crate::report::{Failure, Report};
 use crate::table::{or_dash, table};
 use crate::time::{moment, span};
 
-/// Shows the stream threads of the application, and which tasks each has
+/// Shows the application's stream threads and the tasks assigned to each
 ///
-/// A task is `sub-topology_partition`. MOVES are active tasks that a thread is to give away (-) or to get (+). Exits with 1 when the
-/// group is not stable, has no member, or a task has none. Under `processing.order=event_time` it also shows the committed
-/// watermarks, and the input partition that other tasks wait for.
+/// A task id is `sub-topology_partition`. MOVES lists the active tasks that a thread is about to release (-) or receive
+/// (+). Exits with 1 if the group is not stable, has no members, or has an unassigned task. Under
+/// `processing.order=event_time` it also shows the committed watermarks, and the input partition that other tasks wait
+/// for.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:\n  streams tasks --bootstrap localhost:9092 --application-id billing")]
 pub(crate) struct Args {}

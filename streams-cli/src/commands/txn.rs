@@ -1,4 +1,4 @@
-//! `streams txn`: open transactions, and the end of one by hand.
+//! `streams txn`: lists open transactions and aborts them manually.
 
 use serde_json::json;
 use streams_dsl::TopicPartition;
@@ -9,7 +9,7 @@ use crate::report::{Failure, Report};
 use crate::table::{or_dash, table};
 use crate::time::{moment, span};
 
-/// Shows open transactions, and aborts one that holds a topic
+/// Lists open transactions, or aborts one that blocks a topic
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams txn list --bootstrap localhost:9092
@@ -22,34 +22,35 @@ pub(crate) struct Args {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
-    /// Shows open transactions, the oldest first
+    /// Lists open transactions, oldest first
     ///
-    /// With --topic: the producers that hold its partitions. Exits with 1 when one of them hangs: no coordinator knows its
-    /// transaction any more, so that nobody ends it.
+    /// With --topic, lists the producers that block the topic's partitions. Exits with 1 if a transaction is hanging:
+    /// no coordinator knows it any more, so it will never complete.
     List {
-        /// Those that hold partitions of this topic
+        /// Only transactions that block partitions of this topic
         #[arg(long, value_name = "TOPIC")]
         topic: Option<String>,
-        /// Transactional ids without an open transaction too
+        /// Include transactional ids that have no open transaction
         #[arg(long, conflicts_with = "topic")]
         all: bool,
     },
-    /// Aborts a transaction: its records never count. Says which it would be, unless --apply is given
+    /// Aborts a transaction, discarding its records. Dry run unless --apply is given
     ///
-    /// Restart the application that it belongs to, if there is one: that ends it too, and is the better way. Its producer is shut
-    /// out here, and an application that still runs has to make a new one; ours does by itself.
+    /// If the transaction belongs to an application, prefer restarting that application, which also ends the
+    /// transaction. This command fences the producer, so an application that is still running must create a new one.
+    /// This library does so automatically.
     #[command(group = clap::ArgGroup::new("which").required(true).args(["id", "topic"]))]
     Abort {
-        /// The transaction of this transactional id, in all its partitions
+        /// Abort the transaction of this transactional id, in all its partitions
         #[arg(long, value_name = "ID")]
         id: Option<String>,
-        /// The one that holds a partition of this topic
+        /// Abort the transaction that blocks a partition of this topic
         #[arg(long, value_name = "TOPIC", requires = "partition")]
         topic: Option<String>,
-        /// The partition
+        /// The blocked partition
         #[arg(long, value_name = "NUMBER", requires = "topic")]
         partition: Option<i32>,
-        /// Do it
+        /// Abort the transaction
         #[arg(long)]
         apply: bool,
     },

@@ -1,4 +1,4 @@
-//! `streams upgrade`: another topology for a group that keeps its own.
+//! `streams upgrade`: replaces the topology of a streams group.
 
 use std::path::PathBuf;
 
@@ -8,34 +8,35 @@ use streams_dsl::upgrade::{Event, Outcome, Preview, Upgrade};
 use crate::application::{Application, Target, lockfile};
 use crate::report::{Console, Failure, Output, Report};
 
-/// Gives the application's group another topology and keeps its offsets. Says what it would do, unless --apply is given
+/// Switches the application's group to a new topology and keeps its offsets. Dry run unless --apply is given
 ///
-/// A streams group refuses a member with another topology, also when it is empty. All instances have to be stopped. The
-/// offsets are saved to a file, the group is deleted, and the offsets are committed again; the new version goes on from them.
-/// Stopped at any moment, it goes on when it is run again.
+/// A streams group rejects a member with a different topology, even when the group is empty. Stop all instances first.
+/// The command saves the offsets to a file, deletes the group and commits the offsets again, and the new version
+/// resumes from them. If interrupted, run the command again to resume.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:
   streams upgrade --bootstrap localhost:9092 --application-id billing --from topology.lock.before --to topology.lock")]
 pub(crate) struct Args {
-    /// Lockfile (topology.lock) of the version that ran; without it stores are known by their names alone
+    /// Lockfile (topology.lock) of the old version; without it, stores are identified only by name
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
-    /// Lockfile of the version that will run; inside an application's own binary it is that of its topology
+    /// Lockfile of the new version; an application's own binary uses its own topology
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// Where the offsets are kept meanwhile [default: <application id>.offsets.json]
+    /// The file that holds the offsets during the upgrade [default: <application id>.offsets.json]
     #[arg(long, value_name = "FILE")]
     offsets: Option<PathBuf>,
-    /// A repartition topic that the new version reads, where no lockfile says so; may be repeated
+    /// A repartition topic that the new version reads, if no lockfile lists it; may be repeated
     #[arg(long, value_name = "TOPIC")]
     reads: Vec<String>,
-    /// A repartition topic whose unprocessed records, or a changelog whose rows, are not needed; may be repeated
+    /// A repartition topic whose unprocessed records, or a changelog whose rows, may be discarded; may be repeated
     #[arg(long, value_name = "TOPIC")]
     give_up: Vec<String>,
-    /// Also where the group seems to have the new topology, and refuses it all the same. Without --to: generated store names are unchanged
+    /// Upgrade even if the group appears to have the new topology but still rejects it. Without --to, also confirms
+    /// that generated store names are unchanged
     #[arg(long)]
     anyway: bool,
-    /// Do it
+    /// Perform the upgrade
     #[arg(long)]
     apply: bool,
 }
