@@ -258,13 +258,14 @@ impl Error {
         }
     }
 
-    /// A broken invariant.
+    /// Creates the error for a broken invariant.
     #[doc(hidden)]
     pub fn bug(what: impl Into<String>) -> Box<Error> {
         Box::new(Error::Bug { what: what.into() })
     }
 
-    /// What ends the thread if `error`, or a cause of it, is a serde that is unavailable: such a failure must reach no handler.
+    /// Returns the error that stops the thread if `error` or one of its causes is an unavailable serde. Such a failure
+    /// must not reach a handler.
     pub(crate) fn if_unavailable(
         task: TaskId,
         place: impl std::fmt::Display,
@@ -282,11 +283,11 @@ impl Error {
         Some(Box::new(Error::SerdeUnavailable { task, place, message }))
     }
 
-    /// Whether user code hands on the failure of a store: of its disk, or of its serde. The next record would meet it too.
+    /// Returns whether user code is propagating a failure of a store's disk or serde. The next record would fail too.
     pub(crate) fn is_of_a_store(error: &(dyn std::error::Error + 'static)) -> bool {
         let causes = std::iter::successors(Some(error), |error| error.source());
         causes.filter_map(Error::handed_on).any(|error| {
-            // What a sink can't write does not come this way: `forward` keeps it.
+            // A sink's write failure does not take this path: `forward` keeps it.
             matches!(
                 error,
                 Error::State { .. } | Error::TaskCorrupted { .. } | Error::Serialize { .. } | Error::Bug { .. }
@@ -294,13 +295,13 @@ impl Error {
         })
     }
 
-    /// User code hands our own errors on with `?`, which puts the box into another one.
+    /// Unwraps a library error that user code propagated with `?`, which boxes it a second time.
     fn handed_on<'e>(error: &'e (dyn std::error::Error + 'static)) -> Option<&'e Error> {
         let boxed = error.downcast_ref::<Box<Error>>().map(|boxed| &**boxed);
         boxed.or_else(|| error.downcast_ref())
     }
 
-    /// A store's failure, with its task.
+    /// Wraps a store's failure with its task.
     pub(crate) fn state(task: TaskId, source: StateError) -> Box<Error> {
         Box::new(Error::State {
             task: format!("task {task}"),
@@ -319,7 +320,7 @@ fn disagreement(task: TaskId, store: &str) -> String {
     }
 }
 
-/// Where a record was to go. It has no partition before the client knows the topic.
+/// Formats a record's destination. It has no partition until the client knows the topic.
 #[doc(hidden)]
 pub fn destination(topic: &str, partition: i32) -> String {
     match partition {
@@ -328,12 +329,12 @@ pub fn destination(topic: &str, partition: i32) -> String {
     }
 }
 
-/// Whether the code is how librdkafka or the brokers call a topic that is not there.
+/// Returns whether `code` is librdkafka's or the broker's code for a missing topic.
 pub(crate) fn is_unknown_topic(code: &str) -> bool {
     matches!(code, "_UNKNOWN_TOPIC" | "UNKNOWN_TOPIC_OR_PART")
 }
 
-/// What to do about such a topic.
+/// Returns the remedy for a missing topic.
 fn create(topic: &str, code: &str) -> String {
     match is_unknown_topic(code) {
         true => format!("; the brokers know no topic {topic}: create it, or correct its name in the topology"),
@@ -341,8 +342,8 @@ fn create(topic: &str, code: &str) -> String {
     }
 }
 
-/// The permission that a refusal is about, and what to type, unless the message has it already. `on_topic` is what the call
-/// needs of the topic.
+/// Returns the missing permission and the command that grants it, unless the message already includes them. `on_topic`
+/// lists the operations that the call needs on the topic.
 fn grant(on_topic: &[&str], topic: Option<&str>, code: &str, message: &str) -> String {
     let named = message.contains("; grant ");
     match code {

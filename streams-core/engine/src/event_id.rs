@@ -97,7 +97,8 @@ impl FromStr for EventId {
                 "`{text}` is no event id: it should be `<topic>-<partition>@<offset>`"
             ))
         };
-        // The topic may have dashes too; numbers have neither sign nor leading zeros, so that each id has one text.
+        // The topic may contain dashes too. Numbers have no sign or leading zeros, so each id has exactly one string
+        // form.
         let (place, rest) = text.rsplit_once('@').ok_or_else(no_id)?;
         let (topic, partition) = place.rsplit_once('-').ok_or_else(no_id)?;
         let (offset, part) = rest

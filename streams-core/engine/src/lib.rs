@@ -31,6 +31,6 @@ pub mod trace;
 pub use error::{BoxError, Error, FailurePlace, ProcessResult};
 pub use event_id::{EventId, EventIdText};
 
-// The lower layers, under the paths that `streams-core` gives them.
+// The lower layers, under the paths that `streams-core` uses for them.
 use streams_core_group::membership;
 use streams_core_record::*;

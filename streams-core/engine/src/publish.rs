@@ -32,7 +32,7 @@ pub use start_up::Phase;
 pub use stores::store_restored;
 pub use thread::ThreadMetrics;
 
-/// What one thread, task or instance is called, and what is measured of it.
+/// The labels that identify a thread, task or instance, and the level at which it is measured.
 #[derive(Clone)]
 struct Labels {
     labels: Vec<Label>,
@@ -79,7 +79,7 @@ impl Labels {
     }
 }
 
-/// A counter and the total that it was told already.
+/// A counter and the total already reported to it.
 struct Total {
     metric: Metric,
     counter: Counter,
@@ -95,13 +95,13 @@ impl Total {
         }
     }
 
-    /// Counts up to a total, which never falls. Tells also that nothing was added.
+    /// Raises the counter to `total`, which never decreases. Also reports an increment of zero.
     fn reach(&mut self, total: u64) {
         self.counter.increment(total.saturating_sub(self.told));
         self.told = self.told.max(total);
     }
 
-    /// Asks the recorder again, which may have dropped the series meanwhile.
+    /// Requests the handle from the recorder again, because it may have dropped the series.
     fn again(&mut self, labels: &Labels) {
         self.counter = labels.counter(&self.metric);
     }

@@ -14,7 +14,7 @@ use crate::fetch::PartitionBatch;
 use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext, catch_user};
 use crate::{BoxError, EventId, TopicPartition};
 
-/// Nobody sees it unless the source reads the record later all the same: mostly its own handler is asked.
+/// Only visible if the source later reads the record successfully; usually the source's own handler is called instead.
 const UNREAD: &str = "the record could not be read, or had no event time, when its call was due";
 
 /// Key and value of a record, and its event time.
@@ -25,9 +25,9 @@ struct Waiting {
     batch: Rc<PartitionBatch>,
     index: usize,
     times: RecordTimes,
-    /// Key and value until the first attempt takes them; later ones read them again.
+    /// The key and value, until the first attempt takes them. Later attempts deserialize them again.
     typed: Option<Box<dyn Any>>,
-    /// The lane that it stands in.
+    /// The lane that the record is queued in.
     lane: Option<Rc<[u8]>>,
     failures: usize,
     is_settled: bool,
@@ -35,12 +35,13 @@ struct Waiting {
 
 /// One of the step's places for calls.
 enum Place {
-    /// With the number of the first record that was not here when it began. A lookup's answer may be older than that one.
+    /// Includes the number of the first record that had not arrived when the call started. A lookup's result may be
+    /// older than that record.
     Calls(Running, usize),
     RetriesAt(i64),
 }
 
-/// Records are numbered as they are taken in.
+/// Records are numbered in the order they are accepted.
 pub(crate) struct CallsAhead {
     step: Rc<CallStep>,
     source: Rc<dyn SourceNode>,
@@ -55,7 +56,7 @@ pub(crate) struct CallsAhead {
     partition_time_ms: i64,
     /// Records by key. Only the first of a lane is called.
     lanes: HashMap<Rc<[u8]>, VecDeque<usize>>,
-    /// Records that wait for nothing but a place. The oldest goes first: all others wait for it in the end.
+    /// Records that only wait for a free slot. The oldest goes first, because all others eventually wait for it.
     ready: BTreeSet<usize>,
     places: BTreeMap<usize, Place>,
     paused_until_ms: Option<i64>,
@@ -97,8 +98,8 @@ impl CallsAhead {
             if Some(offset) == head {
                 break;
             }
-            // One that failed has held its lane until now: had the handler stopped the thread, it would be called again, and
-            // must not have been overtaken.
+            // A failed record has held its lane until now: if the handler had stopped the thread, the call would be
+            // repeated, and no later record may have overtaken it.
             if let Some(lane) = self.leave_lane(self.first) {
                 self.serve_lane(cx, &lane, None);
             }
@@ -114,8 +115,8 @@ impl CallsAhead {
         self.records.len()
     }
 
-    /// Takes in what there is room for, collects answers and starts calls. Answers how many of the queue's first records may
-    /// be processed.
+    /// Accepts as many records as fit, collects results and starts calls. Returns how many records at the head of the
+    /// queue may be processed.
     pub(crate) fn advance<'q>(
         &mut self,
         cx: &mut TaskContext,
@@ -144,7 +145,7 @@ impl CallsAhead {
         Ok(self.answered)
     }
 
-    /// When a call times out, a retry is due or a pause ends (ms since the Unix epoch).
+    /// Returns when the next call times out, a retry is due or a pause ends (ms since the Unix epoch).
     pub(crate) fn next_due_ms(&self) -> Option<i64> {
         let due = self.places.values().map(|place| match place {
             Place::Calls(running, _) => running.deadline_ms,
@@ -199,7 +200,8 @@ impl CallsAhead {
         Ok(record.lane.clone())
     }
 
-    /// `None` for a bad record. A serde that is unavailable ends the thread: the record may be good, and would pass for a failed call.
+    /// Returns `None` for a bad record. An unavailable serde stops the thread, because the record may be valid and
+    /// would otherwise be treated as a failed call.
     fn read(&self, cx: &TaskContext, waiting: &Waiting) -> ProcessResult<Option<Read>> {
         let Some(record) = &waiting.batch.get(waiting.index) else {
             return Ok(None);
@@ -218,8 +220,8 @@ impl CallsAhead {
         })
     }
 
-    /// The lane has another first record. Those that need no call get their answers: from the cache, or the `fresh` one, which
-    /// holds for numbers below its own.
+    /// Handles a lane's new first record. Records that need no call get their result from the cache, or from `fresh`,
+    /// which is valid for record numbers below its own.
     fn serve_lane(&mut self, cx: &mut TaskContext, lane: &Rc<[u8]>, fresh: Option<(&Rc<dyn Any>, usize)>) {
         while let Some(&number) = self.lanes.get(lane).and_then(VecDeque::front) {
             let shared = fresh
@@ -235,7 +237,7 @@ impl CallsAhead {
         }
     }
 
-    /// Takes the first record of a lane out of it, and answers the lane.
+    /// Removes the first record from its lane and returns the lane.
     fn leave_lane(&mut self, number: usize) -> Option<Rc<[u8]>> {
         let lane = self.record(number)?.lane.take()?;
         let members = self.lanes.get_mut(&lane)?;
@@ -258,7 +260,7 @@ impl CallsAhead {
             .map(|(number, _)| *number);
         let has_room = self.places.len() < self.step.settings.calls.concurrency;
         match self.ready.first() {
-            // Before a later retry, which may pause the input again and again.
+            // Goes before a later retry, which may pause the input repeatedly.
             Some(new) if has_room && retry.is_none_or(|retry| *new < retry) => self.ready.pop_first(),
             _ => retry,
         }

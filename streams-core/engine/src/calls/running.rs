@@ -8,8 +8,8 @@ use super::{Call, CallRunner, CallTimedOut, millis};
 use crate::BoxError;
 use crate::processor::catch_user;
 
-/// How much longer than its timeout a runner's call is waited for. The runner times it, since the core's clock is as old as the
-/// turn in which the call began; but user code that blocks would keep the runner's timers from firing.
+/// How long to wait for a runner's call beyond its timeout. The runner enforces the timeout, because the core's clock
+/// dates from the turn in which the call started, but blocking user code would keep the runner's timers from firing.
 const OVERDUE_LIMIT_MS: i64 = 30_000;
 
 pub(super) struct Running {
@@ -39,7 +39,8 @@ impl Running {
         }
     }
 
-    /// How it ended; `None` = not yet. An answer that is there counts, however late it is looked at.
+    /// Returns the call's outcome, or `None` if it is still running. An available result counts, however late it is
+    /// polled.
     pub(super) fn ended(
         &mut self,
         runner: Option<&dyn CallRunner>,
@@ -55,7 +56,7 @@ impl Running {
     }
 }
 
-/// A call that could not be made.
+/// Creates a call that failed to start.
 pub(super) fn failed(error: BoxError) -> Call {
     Box::pin(std::future::ready(Err(error)))
 }

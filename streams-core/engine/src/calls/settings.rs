@@ -105,10 +105,11 @@ impl AsyncCalls {
         ))
     }
 
-    /// How long to wait after this error, when so many attempts have failed before it; `None` = it was the last.
+    /// Returns the delay before a retry, given that `failed_before` earlier attempts failed. Returns `None` if this was
+    /// the last attempt.
     pub(super) fn delay_ms(&self, failed_before: usize, error: &BoxError) -> Option<i64> {
         let delay_ms = *self.delays_ms.get(failed_before)?;
-        // A panic in there decides nothing: the record is tried again.
+        // If the predicate panics, the record is retried.
         let worth = self.worth.as_ref();
         let is_worth_it = worth.is_none_or(|worth| catch_user(|| worth(error)).unwrap_or(true));
         is_worth_it.then_some(delay_ms)

@@ -12,17 +12,17 @@ use super::{AsyncCalls, Attempt, Call, Lookups};
 use crate::error::{BoxError, Error, ProcessResult};
 use crate::processor::{NodeBuilder, TaskContext};
 
-/// The bytes of the key that a record looks up; `None` = null.
+/// Returns the serialized key that a record looks up, or `None` for null.
 type LookupKey = Box<dyn Fn(&dyn Any) -> Result<Option<Vec<u8>>, BoxError>>;
 
-/// What a record's calls came to; `None` = it has nothing to look up.
+/// The result of a record's calls. `None` means that there is nothing to look up.
 pub(super) type Outcome = Result<Option<Rc<dyn Any>>, BoxError>;
 
 /// A step that calls, without its types. Records are `(K, V)`, as the source reads them.
 pub(crate) struct CallStep {
     pub(crate) node: Arc<str>,
     pub(super) settings: Lookups,
-    /// `None` = each record has a call of its own.
+    /// `None` if each record has a separate call.
     pub(super) lookup_key: Option<LookupKey>,
     pub(super) call: Box<dyn Fn(Box<dyn Any>, Attempt) -> Call>,
     /// By topic and offset: a source may read several topics.

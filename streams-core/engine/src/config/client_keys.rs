@@ -3,7 +3,7 @@
 use super::client_keys::Rule::{As, Kilobytes, NotApplicable, Ours, Refused, Security, SystemSize};
 use super::librdkafka;
 
-/// What becomes of a client's key.
+/// How a client key is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Rule {
     /// librdkafka's property of this name, the same value.
@@ -12,17 +12,17 @@ pub(super) enum Rule {
     Kilobytes(&'static str),
     /// librdkafka's property of this name; Java's −1 is its 0.
     SystemSize(&'static str),
-    /// Several keys together give librdkafka's properties.
+    /// Combined with other security keys to derive librdkafka's properties.
     Security,
     /// Read by the library itself.
     Ours,
-    /// Nothing to act on: a warning with this reason.
+    /// Has no effect, and causes a warning with this reason.
     NotApplicable(&'static str),
     /// An error with this advice.
     Refused(&'static str),
 }
 
-/// A client's key: its name, the clients that have it (`C`onsumer, `P`roducer, `A`dmin), what becomes of it.
+/// A client key: its name, the clients that support it (`C`onsumer, `P`roducer, `A`dmin) and how it is handled.
 pub(super) struct ClientKey {
     pub(super) name: &'static str,
     pub(super) clients: &'static str,
@@ -224,7 +224,7 @@ pub(super) static CLIENT_KEYS: &[ClientKey] = &[
     },
 ];
 
-/// Who has a key, and what becomes of it: a key of Java's clients, or a property of librdkafka itself.
+/// Looks up a Java client key or a native librdkafka property.
 pub(super) fn find(name: &str) -> Option<ClientKey> {
     if let Some(ClientKey { name, clients, rule }) = CLIENT_KEYS.iter().find(|key| key.name == name) {
         return Some(ClientKey {
@@ -246,7 +246,7 @@ pub(super) fn find(name: &str) -> Option<ClientKey> {
         .or_else(|| own(librdkafka::PRODUCER, "P"))
 }
 
-/// Every name that [`find`] knows.
+/// Returns every name that [`find`] accepts.
 pub(super) fn names() -> impl Iterator<Item = &'static str> {
     let own = [librdkafka::ALL, librdkafka::CONSUMER, librdkafka::PRODUCER]
         .into_iter()

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use super::translate::{Built, translate};
 use super::{ClientIds, OffsetReset, ProcessingGuarantee, Setting, StreamsConfig};
 
-/// How often librdkafka tells of itself, for the metrics of lags and requests.
+/// How often librdkafka emits the statistics behind the lag and request metrics.
 const STATISTICS_MS: &str = "5000";
 
-/// For which clients a property was given.
+/// The clients that a property was set for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Scope {
     All,
@@ -44,7 +44,7 @@ impl Scope {
     }
 }
 
-/// A client that is made from the settings.
+/// A client that is created from the settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Client {
     Main,
@@ -63,7 +63,7 @@ impl Client {
         Client::Admin,
     ];
 
-    /// The letter by which [`ClientKey`](super::client_keys::ClientKey) names it.
+    /// Returns the letter that identifies this client in [`ClientKey`](super::client_keys::ClientKey).
     pub(super) fn letter(self) -> char {
         match self {
             Client::Main | Client::Restore | Client::Global => 'C',
@@ -72,7 +72,7 @@ impl Client {
         }
     }
 
-    /// Later ones win.
+    /// Returns the scopes that apply to this client. Later ones take precedence.
     pub(super) fn scopes(self) -> &'static [Scope] {
         match self {
             Client::Main => &[Scope::All, Scope::Consumer, Scope::MainConsumer],
@@ -83,8 +83,8 @@ impl Client {
         }
     }
 
-    /// What Kafka Streams sets unless it is given (`StreamsConfig`, client overrides). Java's endless
-    /// `delivery.timeout.ms` is missing: librdkafka bounds it by the transaction timeout.
+    /// Returns Kafka Streams' default client overrides (`StreamsConfig`). Java's unlimited `delivery.timeout.ms` is
+    /// omitted, because librdkafka limits it to the transaction timeout.
     fn defaults(self, config: &StreamsConfig) -> &'static [(&'static str, &'static str)] {
         match (self, config.processing_guarantee) {
             (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) => &[
@@ -92,8 +92,8 @@ impl Client {
                 ("statistics.interval.ms", STATISTICS_MS),
                 ("transaction.timeout.ms", "10000"),
             ],
-            // Nothing fences what a process still holds when it wakes up after its session (45 s at least, by default): it is
-            // too old to be sent then.
+            // Nothing fences a process that wakes up after its session has expired (at least 45 s by default). With
+            // this timeout, its queued records are too old to be sent by then.
             (Client::Producer, _) => &[
                 ("delivery.timeout.ms", "30000"),
                 ("linger.ms", "100"),
@@ -105,7 +105,7 @@ impl Client {
     }
 }
 
-/// Whether a property's value must not be shown.
+/// Returns whether a property's value must be hidden.
 pub(super) fn is_secret(key: &str) -> bool {
     [
         "password",
@@ -219,18 +219,18 @@ impl StreamsConfig {
         (!host.is_empty()).then(|| (host.to_owned(), port))
     }
 
-    /// The value of a client's property, if it was given and reads.
+    /// Returns the value of a client's property, if it is set and can be parsed.
     pub(super) fn own<T: Setting>(&self, client: Client, key: &str) -> Option<T> {
         self.given(client, key).and_then(|text| T::from_text(text).ok())
     }
 
-    /// The text of a client's property, if it was given.
+    /// Returns the raw value of a client's property, if it is set.
     pub(super) fn given(&self, client: Client, key: &str) -> Option<&str> {
         let in_scope = |scope: &Scope| self.clients.get(&(*scope, key.to_owned())).map(String::as_str);
         client.scopes().iter().rev().find_map(in_scope)
     }
 
-    /// Java's keys and values of a client, each with the scope that gave it (`None` = Kafka Streams' own default).
+    /// Returns a client's Java keys and values, each with the scope that set it (`None` for a Kafka Streams default).
     pub(super) fn effective(&self, client: Client) -> BTreeMap<&str, (Option<Scope>, &str)> {
         let mut map = BTreeMap::from([("bootstrap.servers", (None, self.bootstrap_servers.as_str()))]);
         map.extend(client.defaults(self).iter().map(|(key, value)| (*key, (None, *value))));
@@ -255,7 +255,7 @@ impl StreamsConfig {
         built
     }
 
-    /// What the library depends on and nobody may change.
+    /// Returns the properties that the library depends on, which cannot be overridden.
     fn fixed(&self, client: Client, ids: &ClientIds, thread: usize) -> Vec<(&'static str, String)> {
         let exactly_once = self.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2;
         let client_id = match client {
@@ -269,18 +269,18 @@ impl StreamsConfig {
         let mut add = |name, value: &str| fixed.push((name, value.to_owned()));
         match client {
             Client::Main | Client::Restore | Client::Global => {
-                // librdkafka assigns nothing without a group id, also where none is joined (restore, global). The
-                // application's own is the one that its access rules allow.
+                // librdkafka needs a group id to assign partitions, even if the consumer joins no group (restore,
+                // global). The application's ACLs allow its own group id.
                 add("group.id", &self.application_id);
                 add("enable.auto.commit", "false");
                 add("enable.auto.offset.store", "false");
                 add("enable.partition.eof", "true");
                 add("allow.auto.create.topics", "false");
-                // A missing offset is decided about here, where it is known what it means.
+                // The library handles a missing offset itself, because it knows what that implies.
                 add("auto.offset.reset", "error");
-                // At least once reads what Java reads there, unless told otherwise: librdkafka's own default is another.
-                // Changelogs may hold aborted records of an earlier exactly-once run, and at most once must not read an
-                // offset that is still to be settled.
+                // At-least-once uses Java's default unless configured otherwise; librdkafka's default differs.
+                // Changelogs may hold aborted records from an earlier exactly-once run, and at-most-once must not read
+                // an offset whose transaction is unresolved.
                 if self.processing_guarantee != ProcessingGuarantee::AtLeastOnce || client == Client::Restore {
                     add("isolation.level", "read_committed");
                 } else if self.given(client, "isolation.level").is_none() {

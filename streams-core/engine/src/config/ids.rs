@@ -53,7 +53,7 @@ impl ClientIds {
         format!("{}-GlobalStreamThread", self.client_id)
     }
 
-    /// The name of the thread that cleans up state of tasks that are elsewhere.
+    /// Returns the name of the thread that cleans up the state of migrated tasks.
     #[must_use]
     #[doc(hidden)]
     pub fn cleanup_thread(&self) -> String {

@@ -239,7 +239,7 @@ impl StreamsConfig {
         self
     }
 
-    /// The tracer, for the application as it is named by now.
+    /// Returns the tracer, bound to the current application id.
     #[doc(hidden)]
     pub fn tracing(&self) -> Option<Tracing> {
         let group = self.application_id.as_str().into();

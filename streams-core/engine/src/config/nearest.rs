@@ -1,12 +1,12 @@
 //! Suggests the closest known name for a mistyped one.
 
-/// Nobody mistypes more of a name; a long one that is further off is another name.
+/// The maximum edit distance of a typo. A long name that differs more is a different name.
 const TYPOS: usize = 5;
 
-/// The name with the least edit distance, if it is near enough to be meant.
+/// Returns the name with the smallest edit distance, if it is close enough to be a typo.
 pub(super) fn nearest<'n>(wanted: &str, names: impl Iterator<Item = &'n str>) -> Option<&'n str> {
     let (length, most) = (wanted.chars().count(), (wanted.len() / 3).clamp(2, TYPOS));
-    // A distance is at least the difference of the lengths, which costs nothing to know.
+    // The length difference is a cheap lower bound for the distance.
     names
         .filter(|name| name.chars().count().abs_diff(length) <= most)
         .map(|name| (strsim::levenshtein(wanted, name), name))

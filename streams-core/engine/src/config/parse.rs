@@ -88,7 +88,7 @@ impl StreamsConfig {
             Ok(_) if problems.is_empty() => Ok(config),
             Ok(_) => Err(ConfigError(problems)),
             Err(ConfigError(found)) => {
-                // A value that did not read left the default behind, which needs no second complaint.
+                // A value that failed to parse left the default in place; do not report that key twice.
                 let missing: Vec<_> = found
                     .into_iter()
                     .filter(|new| problems.iter().all(|old| old.key != new.key))
@@ -136,7 +136,7 @@ impl StreamsConfig {
             self.clients.insert((Scope::All, key.to_owned()), value.to_owned());
             return Ok(());
         }
-        // After librdkafka's own names, some of which begin so.
+        // Checked after librdkafka's own names, some of which have this prefix.
         if let Some(name) = key.strip_prefix(TOPIC) {
             self.topic_configs.insert(name.to_owned(), value.to_owned());
             return Ok(());
@@ -187,7 +187,7 @@ fn unknown(near: Option<&str>) -> String {
     }
 }
 
-/// Equal but for case, a Java package and brackets of a list.
+/// Compares two values, ignoring case, a Java package and list brackets.
 fn same(known: &str, value: &str) -> bool {
     let plain = |text: &str| {
         let text = text.trim().trim_start_matches("class ").trim_matches(['[', ']']);
@@ -201,7 +201,7 @@ fn same(known: &str, value: &str) -> bool {
     known.eq_ignore_ascii_case(value) || plain(known) == plain(value) || (known == "null" && value.is_empty())
 }
 
-/// How the names of tests' own variables go on behind `STREAMS_`. No key begins so.
+/// The prefixes, after `STREAMS_`, of variables that tests use. No key starts with them.
 const OF_TESTS: [&str; 2] = ["TEST", "CRASH_"];
 
 /// Converts environment variables to properties. A variable's name is `STREAMS_` plus the key in upper case, with
@@ -223,7 +223,8 @@ pub fn env_properties(variables: impl IntoIterator<Item = (String, String)>) -> 
     named.collect()
 }
 
-/// A few keys have underscores of their own, so known keys are compared before underscores become dots.
+/// Converts a variable name to a key. Some keys contain underscores, so known keys are matched before underscores are
+/// replaced with dots.
 fn property_of(variable: &str) -> String {
     let in_capitals = |key: &str| key.replace('.', "_").to_ascii_uppercase();
     let own = table::TABLE

@@ -19,7 +19,7 @@ pub(super) fn translate(settings: &BTreeMap<&str, &str>, built: &mut Built) {
         }
     }
     if let Some(algorithm) = settings.get("ssl.endpoint.identification.algorithm") {
-        // Java switches the check off by empty text.
+        // Java disables the check with an empty string.
         built.set(
             "ssl.endpoint.identification.algorithm",
             if algorithm.is_empty() { "none" } else { algorithm },
@@ -27,7 +27,7 @@ pub(super) fn translate(settings: &BTreeMap<&str, &str>, built: &mut Built) {
     }
 }
 
-/// What cannot work with the properties that came of it: property and what to do.
+/// Returns the invalid security properties, each with a remedy.
 pub(super) fn check(properties: &BTreeMap<String, String>) -> Vec<(&'static str, String)> {
     let get = |name: &str| properties.get(name).map(|value| value.to_ascii_uppercase());
     let logs_in = get("security.protocol").is_some_and(|protocol| protocol.starts_with("SASL_"));
@@ -40,7 +40,7 @@ pub(super) fn check(properties: &BTreeMap<String, String>) -> Vec<(&'static str,
             .into_iter()
             .find(|key| properties.get(*key).is_none_or(String::is_empty))
             .map(|key| (key, "it is missing: give it, or Java's `sasl.jaas.config`".to_owned())),
-        // The function for its tokens is given in code, after this.
+        // The token callback is set in code, after this check.
         Some("OAUTHBEARER") => None,
         Some(other) => Some((
             "sasl.mechanism",
@@ -110,7 +110,7 @@ enum Store {
     Other,
 }
 
-/// The type as it is given, else by the file's name. Java takes JKS where nothing is given.
+/// Returns the configured store type, or infers it from the file name. Java defaults to JKS.
 fn store_type(given: Option<&str>, path: &str) -> Store {
     let ending = path.rsplit('.').next().unwrap_or_default();
     match given.unwrap_or(ending).to_ascii_lowercase().as_str() {
@@ -120,7 +120,7 @@ fn store_type(given: Option<&str>, path: &str) -> Store {
     }
 }
 
-/// User and password of a JAAS line of the plain and SCRAM modules.
+/// Parses the user name and password from a JAAS line for the PLAIN or SCRAM module.
 fn login(jaas: &str) -> Result<(String, String), String> {
     let module = jaas.split_whitespace().next().unwrap_or_default();
     let class = module.rsplit('.').next().unwrap_or_default();
@@ -154,7 +154,7 @@ fn login(jaas: &str) -> Result<(String, String), String> {
     Ok((option("username")?, option("password")?))
 }
 
-/// The `name="value"` pairs of a JAAS line; a backslash keeps the character after it.
+/// Parses the `name="value"` pairs of a JAAS line. A backslash escapes the next character.
 fn options(jaas: &str) -> Vec<(String, String)> {
     let mut options = Vec::new();
     let mut name = String::new();

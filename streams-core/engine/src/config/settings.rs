@@ -72,7 +72,7 @@ pub enum OffsetReset {
     None,
 }
 
-/// A value that has a text form.
+/// A value that converts to and from a string.
 pub(super) trait Setting: Sized {
     fn from_text(text: &str) -> Result<Self, String>;
     fn to_text(&self) -> String;
@@ -132,7 +132,7 @@ impl<T: Setting> Setting for Option<T> {
     }
 }
 
-/// The value of a name, whatever its case.
+/// Returns the value with this name, ignoring case.
 fn one_of<T: Copy>(text: &str, choices: &[(&str, T)]) -> Result<T, String> {
     choices
         .iter()
@@ -201,7 +201,7 @@ impl Setting for OffsetReset {
             return one_of(text, &Self::NAMED)
                 .map_err(|message| message + ", by_duration:PT1H (any duration of ISO 8601)");
         };
-        // A month or a year has no length by itself, and is refused.
+        // Months and years have no fixed length and are rejected.
         SpanParser::new()
             .parse_span(duration)
             .and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()))

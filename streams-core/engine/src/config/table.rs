@@ -326,7 +326,7 @@ pub static TABLE: &[Key] = &[
     ),
 ];
 
-/// Java's private keys, which its users meet now and then: not applicable.
+/// Java's internal keys, which some applications set. They have no effect.
 pub(super) static PRIVATE: &[(&str, &str)] = &[
     (
         "internal.task.assignor.class",

@@ -6,13 +6,13 @@ use super::client_keys::{self, Rule};
 use super::clients::{Client, Scope};
 use super::security;
 
-/// A client's properties, and what there is to say about them.
+/// A client's properties, with the warnings and problems found in them.
 #[derive(Debug, Default)]
 pub(super) struct Built {
     properties: BTreeMap<String, String>,
-    /// Java's key and what happens to it.
+    /// The Java key and a warning about it.
     pub(super) warnings: Vec<(String, String)>,
-    /// Java's key and what to do.
+    /// The Java key and the remedy.
     pub(super) problems: Vec<(String, String)>,
 }
 
@@ -33,14 +33,14 @@ impl Built {
         self.problems.push((key.to_owned(), message.into()));
     }
 
-    /// Refuses what cannot secure a connection.
+    /// Rejects security settings that cannot work.
     pub(super) fn check_security(&mut self) {
         for (key, message) in security::check(&self.properties) {
             self.refuse(key, message);
         }
     }
 
-    /// Sets what the library depends on; another value is overruled, and that is said.
+    /// Sets a property that the library depends on. Overrides a different value with a warning.
     pub(super) fn fix(&mut self, name: &str, value: String) {
         let before = self.properties.insert(name.to_owned(), value.clone());
         if let Some(before) = before.filter(|before| !same_value(name, before, &value)) {
@@ -48,14 +48,15 @@ impl Built {
         }
     }
 
-    /// Leaves out what must not be set; that it was given is said.
+    /// Removes a property that must not be set, with a warning if it was.
     pub(super) fn leave_out(&mut self, name: &str, reason: &str) {
         if self.properties.remove(name).is_some() {
             self.warn(name, format!("it is not taken: {reason}"));
         }
     }
 
-    /// librdkafka refuses a producer whose deliveries or requests may outlast its transactions.
+    /// Caps the delivery and request timeouts. librdkafka rejects a producer whose deliveries or requests may outlast
+    /// its transactions.
     pub(super) fn bound_by_transaction(&mut self, timeout_ms: i64) {
         self.bound("message.timeout.ms", "delivery.timeout.ms", timeout_ms, true);
         self.bound(
@@ -80,7 +81,7 @@ impl Built {
     }
 }
 
-/// `acks` has two names for the same value.
+/// Compares two values. For `acks`, `-1` and `all` are equal.
 fn same_value(name: &str, a: &str, b: &str) -> bool {
     let plain = |value: &str| {
         if name == "acks" && value == "-1" {
@@ -92,7 +93,7 @@ fn same_value(name: &str, a: &str, b: &str) -> bool {
     plain(a) == plain(b)
 }
 
-/// The properties of a client from Java's keys and values, each with the scope that gave it.
+/// Builds a client's properties from Java keys and values, each with the scope that set it.
 pub(super) fn translate(client: Client, settings: &BTreeMap<&str, (Option<Scope>, &str)>) -> Built {
     let mut built = Built::default();
     // Java's names first, so that librdkafka's own name for the same property wins.
@@ -103,7 +104,7 @@ pub(super) fn translate(client: Client, settings: &BTreeMap<&str, (Option<Scope>
         let shown = format!("{}{key}", scope.unwrap_or(Scope::All).prefix());
         let Some(known) = client_keys::find(key) else { continue };
         if !known.clients.contains(client.letter()) {
-            // Without prefix it is for whoever has it.
+            // A key without a prefix applies only to the clients that support it.
             if !matches!(scope, None | Some(Scope::All)) {
                 built.warn(&shown, "this client has no such key: it is not taken");
             }

@@ -100,7 +100,7 @@ impl StreamsConfig {
     fn check_names(&self, findings: &mut Findings) {
         let id = &self.application_id;
         findings.problem_if(id.is_empty(), "application.id", "it is missing");
-        // It is a part of topic names, which may have 249 characters; internal names need some.
+        // The id is part of topic names, which are limited to 249 characters; leave room for the internal names.
         findings.problem_if(
             !id.is_empty() && (!is_topic_name(id) || id.len() > 200),
             "application.id",
@@ -335,7 +335,7 @@ impl StreamsConfig {
     }
 }
 
-/// Whether a text may be (a part of) a topic's name.
+/// Returns whether a string is valid as all or part of a topic name.
 fn is_topic_name(text: &str) -> bool {
     !text.is_empty()
         && text

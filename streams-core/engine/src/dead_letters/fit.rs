@@ -9,7 +9,7 @@ use crate::{Header, Headers};
 const SHORT_MESSAGE_BYTES: usize = 256;
 
 impl DeadLetter {
-    /// Gives the dead letter the current time, and keeps its event time in a header.
+    /// Sets the dead letter's timestamp to the current time, and keeps its event time in a header.
     pub(crate) fn restamp(&mut self, now_ms: i64) {
         let original = std::mem::replace(&mut self.timestamp_ms, now_ms).to_string();
         self.headers.add(ORIGINAL_TIMESTAMP_HEADER, Some(original.as_bytes()));

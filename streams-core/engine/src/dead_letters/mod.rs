@@ -112,7 +112,7 @@ impl FailedRecord {
     }
 }
 
-/// The classes that this library writes.
+/// Returns the stage for an exception class that this library writes.
 fn stage_of(exception: &str) -> Option<ErrorStage> {
     match exception {
         "DeserializationException" => Some(ErrorStage::Deserialization),
@@ -130,7 +130,7 @@ fn is_added(name: &str) -> bool {
     DEAD_LETTER_HEADERS.contains(&name) || name == EVENT_ID_HEADER || name == ORIGINAL_TIMESTAMP_HEADER
 }
 
-/// The headers without those that a dead letter adds.
+/// Returns the headers without those that a dead letter adds.
 fn own_headers(headers: &Headers) -> Headers {
     let own = headers.iter().filter(|header| !is_added(&header.key));
     own.map(|header| (&*header.key, header.value.as_deref())).collect()

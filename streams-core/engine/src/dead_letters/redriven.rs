@@ -11,7 +11,7 @@ use crate::{Headers, TopicPartition};
 /// `orders-3@17-19,25`. A note has no key or value, and readers of the topic should skip it.
 pub const REDRIVEN_HEADER: &str = "__streams.redriven";
 
-/// A note is a record, and a topic has to take it: so many runs are 40 kB at most.
+/// A note is a record and must fit in its topic. This many runs take at most 40 kB.
 const RUNS_PER_NOTE: usize = 1_000;
 
 /// A set of record positions. A run of consecutive offsets takes as much space as one offset.

@@ -97,13 +97,13 @@ pub struct ActivitySampler {
 
 #[derive(Default)]
 struct History {
-    /// Time and records by node, oldest first: one from before the window, and those in it.
+    /// Record counts per node with their time, oldest first: one sample from before the window, then those within it.
     counts: VecDeque<(i64, BTreeMap<Arc<str>, u64>)>,
     sizes: Option<(i64, Vec<StoreSize>)>,
 }
 
 impl ActivitySampler {
-    /// Takes the ends of the inputs, with the positions of the same moment.
+    /// Records the inputs' end offsets together with the positions at the same moment.
     pub fn note_ends<'a>(
         &mut self,
         ends: &BTreeMap<TopicPartition, LogEnds>,
@@ -113,7 +113,7 @@ impl ActivitySampler {
         self.lags = lags.collect();
     }
 
-    /// The running tasks; `None` while the last sample is fresh. Tasks that no longer run are forgotten.
+    /// Samples the running tasks, or returns `None` while the last sample is fresh. Forgets tasks that no longer run.
     pub fn sample<'a>(
         &mut self,
         meters: impl Iterator<Item = (TaskId, &'a TaskMeters, Option<TaskSight<'a>>)>,

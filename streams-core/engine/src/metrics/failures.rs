@@ -7,7 +7,7 @@ use std::sync::Arc;
 use crate::processor::{ErrorStage, TaskContext};
 use crate::{TaskId, TopicPartition};
 
-/// Failures of one kind that are kept; the oldest gives way.
+/// The number of failures kept per kind. The oldest is evicted first.
 const KEPT_FAILURES: usize = 50;
 /// A failed record's message is cut here.
 const MOST_MESSAGE_CHARACTERS: usize = 500;
@@ -69,7 +69,7 @@ impl TaskContext {
         self.meters.failures.borrow_mut().push(failure);
     }
 
-    /// Counts a dead letter of the failure that was noted last.
+    /// Counts a dead letter for the most recently recorded failure.
     pub(crate) fn note_dead_letter(&mut self, topic: &Arc<str>) {
         self.counters.dead_letters += 1;
         if let Some(failure) = self.meters.failures.borrow_mut().0.back_mut() {

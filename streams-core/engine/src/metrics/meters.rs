@@ -40,7 +40,7 @@ impl Recording {
     #[must_use]
     #[inline]
     pub fn since_ns(&self, started: Option<u64>) -> Option<u64> {
-        // The clock is read only if something began: at INFO this is called for every record and must cost nothing.
+        // Read the clock only if a measurement started: at INFO this runs for every record and must cost nothing.
         let started = started?;
         Some(self.now_ns()?.saturating_sub(started))
     }
@@ -63,10 +63,10 @@ pub struct TaskMeters {
     pub lateness_ms: Samples,
     /// Input offsets that were deleted before they were read.
     pub(crate) skipped_input: Cell<u64>,
-    /// Those of them that the instance's overview does not have yet.
+    /// The part of that count that the instance's overview does not include yet.
     #[doc(hidden)]
     pub unreported_skipped_input: Cell<u64>,
-    /// Records that failed since the shell last looked.
+    /// Records that failed since the shell last collected them.
     #[doc(hidden)]
     pub failures: RefCell<Latest<RecordFailure>>,
     pub(super) reached: RefCell<BTreeMap<Arc<str>, Rc<Cell<u64>>>>,
@@ -76,7 +76,7 @@ pub struct TaskMeters {
     stores: RefCell<Vec<Rc<StoreMeter>>>,
 }
 
-/// What a task measures under `processing.order=event_time`.
+/// A task's measurements under `processing.order=event_time`.
 #[derive(Debug, Default)]
 pub(crate) struct OrderMeter {
     pub(crate) out_of_order: Cell<u64>,
@@ -113,7 +113,8 @@ impl TaskMeters {
         )
     }
 
-    /// Counts the records that parents hand to a node. It is no metric: a series for every node of every task would be too many.
+    /// Returns the counter of records that a node receives from its parents. It is not a metric, because one series per
+    /// node and task would be too many.
     pub(crate) fn reached(&self, node: &Arc<str>) -> Rc<Cell<u64>> {
         Rc::clone(self.reached.borrow_mut().entry(Arc::clone(node)).or_default())
     }
@@ -271,7 +272,7 @@ impl TopicMeter {
     }
 }
 
-/// The bytes of headers: names and values.
+/// Returns the total size of the header names and values.
 #[must_use]
 pub(crate) fn header_bytes(headers: &crate::Headers) -> usize {
     if headers.is_empty() {

@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-/// The most values that are kept between two looks.
+/// The maximum number of values kept between two collections.
 const KEPT: usize = 64;
 
 /// An even sample of the values since the last read: all of them up to 64, then every second, fourth and so on, and
@@ -59,7 +59,7 @@ impl Samples {
             return;
         }
         let largest = std::mem::take(&mut inner.largest);
-        // In place of the last one, so that the number of samples tells the number of values while all are kept.
+        // Replace the last sample, so that the sample count equals the value count while all values are kept.
         if !inner.values.contains(&largest) {
             inner.values.pop();
             inner.values.push(largest);
@@ -72,7 +72,7 @@ impl Samples {
 impl Inner {
     fn keep(&mut self, value: u64) {
         self.values.push(value);
-        // Counted from this value, also when it is dropped again: the next kept one lies one step behind it.
+        // Count from this value even if it is dropped later: the next sample is one step after it.
         self.left = self.every;
         if self.values.len() == KEPT {
             let mut second = false;

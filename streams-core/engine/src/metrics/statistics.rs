@@ -9,24 +9,24 @@ use crate::TopicPartition;
 /// How far an input reaches, as of the last fetch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogEnds {
-    /// Behind the last record that may be read: under read-committed the last stable offset.
+    /// The offset after the last readable record: the last stable offset under `read_committed`.
     pub readable: i64,
-    /// Behind the last record.
+    /// The log end offset.
     pub end: i64,
 }
 
-/// What a client told of itself.
+/// The statistics that a client reported.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ClientReport {
     /// librdkafka's name for it, which no other client of the process has.
     pub(crate) client: String,
     /// The ends of the partitions that it reads.
     pub ends: BTreeMap<TopicPartition, LogEnds>,
-    /// Mean time of the last requests to the slowest broker, milliseconds; `None` = there was none.
+    /// The mean latency of recent requests to the slowest broker, in milliseconds. `None` if there were none.
     pub(crate) request_ms: Option<f64>,
-    /// Requests without an answer since the client was made.
+    /// The number of requests that timed out since the client was created.
     pub(crate) timeouts: u64,
-    /// Like the next five, since the client was made.
+    /// Counted since the client was created, like the next five fields.
     pub(crate) requests: u64,
     pub(crate) retries: u64,
     pub(crate) network_errors: u64,
@@ -35,7 +35,7 @@ pub struct ClientReport {
     pub(crate) incoming_bytes: u64,
     /// The longest delay by a quota since the last report.
     pub(crate) throttle_ms: i64,
-    /// What a producer holds now.
+    /// The bytes that a producer currently buffers.
     pub(crate) buffered_bytes: u64,
 }
 
@@ -92,12 +92,12 @@ struct Partition {
     ls_offset: i64,
 }
 
-/// `RD_KAFKA_OFFSET_INVALID`: nothing was fetched yet.
+/// Returns `RD_KAFKA_OFFSET_INVALID`, which means that nothing has been fetched yet.
 fn unknown() -> i64 {
     -1_001
 }
 
-/// Reads a client's statistics; `None` if they are not what librdkafka 2 writes.
+/// Parses a client's statistics. Returns `None` if they are not in librdkafka 2's format.
 pub fn read(json: &str) -> Option<ClientReport> {
     let statistics: Statistics = match serde_json::from_str(json) {
         Ok(statistics) => statistics,

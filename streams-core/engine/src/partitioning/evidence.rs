@@ -13,7 +13,7 @@ use crate::murmur2::partition_for_key;
 const MOST_KEYS: usize = 4_096;
 /// How many misplaced keys of a stream may be heartbeats: one for each partition, up to this number.
 const HEARTBEAT_KEYS: usize = 16;
-/// A fit is taken for real if it has a chance of at most 2^-20, about one in a million, under a custom partitioner.
+/// A fit counts as real if its probability under a custom partitioner is at most 2^-20, about one in a million.
 const CERTAIN_BITS: f64 = 20.0;
 
 /// The default partitioners of Kafka's clients.

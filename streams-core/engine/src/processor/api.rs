@@ -101,7 +101,7 @@ pub struct ProcessorContext<'a, KOut, VOut> {
     children: &'a Children<KOut, VOut>,
     node: &'a NodeParts,
     me: &'a std::rc::Weak<dyn Punctuated>,
-    /// What a child failed with. It lies outside the processor's call, so that a panic can't lose it.
+    /// The error of a failed child. It is stored outside the processor's call, so that a panic cannot lose it.
     failure: &'a mut Option<Box<Error>>,
 }
 
@@ -132,7 +132,7 @@ impl<KOut, VOut> DerefMut for ProcessorContext<'_, KOut, VOut> {
 }
 
 impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
-    /// The same context for a shorter while.
+    /// Reborrows the context with a shorter lifetime.
     pub(super) fn reborrow(&mut self) -> ProcessorContext<'_, KOut, VOut> {
         ProcessorContext {
             cx: self.cx,
@@ -361,7 +361,7 @@ impl<P, KOut: 'static, VOut: 'static> ProcessorNode<P, KOut, VOut> {
         }
     }
 
-    /// Calls the processor with a context; a failed child's error wins over whatever the processor made of it.
+    /// Calls the processor with a context. A failed child's error takes precedence over the processor's own result.
     fn call(
         &self,
         cx: &mut TaskContext,

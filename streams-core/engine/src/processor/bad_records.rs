@@ -16,13 +16,13 @@ struct Outlet {
     children: Rc<Children<RawBytes, RawBytes>>,
 }
 
-/// What a task has of bad records.
+/// A task's state for bad records.
 #[derive(Default)]
 pub(crate) struct BadRecords {
     outlets: Vec<Outlet>,
-    /// They go on when the record in hand is done: a failure may come from within the update of a store's row.
+    /// Forwarded once the current record is done, because a failure may occur in the middle of a store update.
     waiting: Vec<(usize, RecordContext, DeadLetter)>,
-    /// Steps behind an outlet fail as if there were none.
+    /// While set, steps downstream of a bad-record outlet fail as if there were no outlet.
     forwarding: bool,
 }
 
@@ -40,12 +40,12 @@ impl TaskContext {
         });
     }
 
-    /// Whether a failure can be let pass: by a handler, or as a bad record.
+    /// Returns whether a failure can be skipped, by a handler or as a bad record.
     pub(crate) fn may_resume(&self) -> bool {
         self.handlers().processing.may_resume() || !self.bad_records.outlets.is_empty()
     }
 
-    /// Notes that the record in hand is bad, if some stream takes it: then the failure is dealt with. `class` is the
+    /// Marks the current record as bad if a stream accepts it, in which case the failure is handled. `class` is the
     /// exception's class in Java.
     pub(crate) fn note_bad_record(&mut self, class: &str, message: &str) -> bool {
         if self.bad_records.forwarding {
@@ -65,7 +65,8 @@ impl TaskContext {
         !takes.is_empty()
     }
 
-    /// Runs `work`, in which failures go to the handlers alone: it follows from bad records, and would go round for ever.
+    /// Runs `work` with failures going only to the handlers. The work results from bad records and would otherwise loop
+    /// indefinitely.
     pub(crate) fn without_bad_records<R>(&mut self, work: impl FnOnce(&mut Self) -> R) -> R {
         let outer = std::mem::replace(&mut self.bad_records.forwarding, true);
         let result = work(self);
@@ -73,7 +74,7 @@ impl TaskContext {
         result
     }
 
-    /// Whether bad records wait to go on.
+    /// Returns whether bad records are waiting to be forwarded.
     pub(crate) fn has_bad_records(&self) -> bool {
         !self.bad_records.waiting.is_empty()
     }

@@ -34,7 +34,7 @@ pub struct OutputTopic(u32);
 
 #[cfg(test)]
 impl OutputTopic {
-    /// The topic that gets this number.
+    /// Creates the topic handle with this number.
     pub(crate) fn numbered(number: u32) -> Self {
         OutputTopic(number)
     }
@@ -64,13 +64,13 @@ pub struct TaskContext {
     has_invalid_row: bool,
     pub(crate) progress: progress::InputProgress,
     pub(crate) source: source_time::SourceClock,
-    /// A row that the storage has and its changelog does not take. User code may not go on over it.
+    /// The error for a row that is in the store but that its changelog rejects. User code must not continue past it.
     unlogged: Option<Box<Error>>,
     pub(super) bad_records: BadRecords,
     pub(super) drops: DropLog,
     /// The task's counters.
     pub counters: TaskCounters,
-    /// What it measures, shared with its nodes and stores.
+    /// The task's meters, shared with its nodes and stores.
     pub(crate) meters: Rc<TaskMeters>,
 }
 
@@ -253,7 +253,7 @@ impl TaskContext {
         &self.globals
     }
 
-    /// A place to cut the outbox back to.
+    /// Returns a mark that the output buffer can be truncated to.
     #[must_use]
     #[doc(hidden)]
     pub fn outbox_mark(&self) -> OutboxMark {

@@ -78,7 +78,7 @@ impl TaskCounters {
         self.dropped_by.get(reason as usize).copied().unwrap_or(0)
     }
 
-    /// A record goes no further.
+    /// Counts a dropped record.
     pub(crate) fn count_dropped(&mut self, reason: DropReason) {
         self.dropped_records += 1;
         self.count_reason(reason);
@@ -90,7 +90,7 @@ impl TaskCounters {
         }
     }
 
-    /// A record failed.
+    /// Counts a failed record.
     pub(crate) fn count_error(&mut self, stage: ErrorStage) {
         if let Some(count) = self.record_errors.get_mut(stage as usize) {
             *count += 1;

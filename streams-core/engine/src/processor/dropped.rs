@@ -11,7 +11,7 @@ use crate::TaskId;
 use crate::codec::reports::drop_keys;
 use crate::metrics::drops::{SKIPPED_INPUT, UNPARTITIONED};
 
-/// One line for a reason at once, then one a minute with how many there were: a stream of late records must not fill a disk.
+/// Each reason is logged once immediately, then once a minute with a count, so that late records cannot fill a disk.
 const TOLD_EVERY_MS: i64 = 60_000;
 
 /// The reason why a record was dropped.
@@ -104,7 +104,7 @@ impl fmt::Display for DropReason {
     }
 }
 
-/// What was dropped for one reason and is not told yet.
+/// The records dropped for one reason that have not been logged yet.
 #[derive(Clone, Debug)]
 struct UnloggedDrops {
     records: u64,
@@ -117,7 +117,7 @@ struct UnloggedDrops {
     committed: Option<[OperatorTime; 2]>,
 }
 
-/// What the log is still to hear of.
+/// The drops that have not been logged yet.
 #[derive(Debug)]
 pub(super) struct DropLog {
     reasons: [UnloggedDrops; DropReason::ALL.len()],
@@ -156,7 +156,8 @@ impl DropLog {
 }
 
 impl UnloggedDrops {
-    /// Writes the line if there is something to tell and the last one is old enough; answers whether something is left.
+    /// Logs a line if there are unlogged drops and the previous line is old enough. Returns whether any remain
+    /// unlogged.
     fn tell(&mut self, reason: &str, now_ms: i64) -> bool {
         if self.records == 0 {
             return false;
@@ -232,7 +233,7 @@ impl TaskContext {
         self.observe(last, self.now_ms);
     }
 
-    /// Tells what was dropped since the last line of its reason, when that is a minute old; `at_the_end` at once.
+    /// Logs the drops of each reason whose previous line is a minute old, or of all reasons if `at_the_end` is set.
     pub(crate) fn tell_dropped(&mut self, at_the_end: bool) {
         if !self.drops.waits {
             return;

@@ -44,7 +44,7 @@ fn content(context: &ErrorContext) -> Option<String> {
     })
 }
 
-/// Escaped, so that a record cannot forge a line of the log.
+/// Escapes the bytes, so that a record cannot forge a log line.
 fn shown(bytes: Option<&[u8]>) -> String {
     let Some(bytes) = bytes else { return "null".to_owned() };
     match bytes.split_at_checked(MOST_SHOWN_BYTES) {

@@ -286,7 +286,7 @@ pub const DEAD_LETTER_HEADERS: [&str; 6] = [
 pub const EVENT_ID_HEADER: &str = "__streams.errors.event.id";
 
 impl ErrorHandlers {
-    /// What the application calls the event of this record. A closure that panics has no name for it.
+    /// Adds the application's name for this record's event. The event has no name if the closure panics.
     pub(super) fn name_event(&self, context: &mut ErrorContext) {
         if let Some(name) = &self.event_id {
             context.event_id = ask_handler(|| name(context), None);
@@ -299,7 +299,7 @@ impl ErrorHandlers {
 }
 
 impl TaskContext {
-    /// Writes the dead letters of an answer into the outbox, that is into the transaction.
+    /// Writes the dead letters of a handler's response to the output buffer, and so to the transaction.
     pub(crate) fn send_dead_letters<D>(
         &mut self,
         answer: &HandlerResponse<D>,

@@ -278,7 +278,7 @@ pub struct NodeBuilder<'a> {
     graph: &'a mut BuiltGraph,
 }
 
-/// What building a task's nodes left to be done in its life.
+/// The result of building a task's nodes: the work to be done while the task runs.
 #[derive(Default)]
 pub(crate) struct BuiltGraph {
     pub(crate) init: Vec<InitHook>,
@@ -323,7 +323,7 @@ impl<'a> NodeBuilder<'a> {
     /// Returns the children that receive the records this node drops as late. [`children`](Self::children) omits them.
     ///
     /// # Errors
-    /// When one of them takes other types.
+    /// Fails if one of the children expects other types.
     pub fn late_children<K: 'static, V: 'static>(&self) -> Result<Children<K, V>, TopologyError> {
         self.typed_children(Takes::Late)
     }
@@ -407,7 +407,7 @@ impl<'a> NodeBuilder<'a> {
         Ok((Children { nodes: first.into() }, Children { nodes: second.into() }))
     }
 
-    /// The position of a child by its name, for nodes that choose one of their children.
+    /// Returns the index of the child with this name, for nodes that route to one child.
     #[must_use]
     #[doc(hidden)]
     pub fn child_index(&self, name: &str) -> Option<usize> {

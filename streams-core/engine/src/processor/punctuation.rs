@@ -79,8 +79,8 @@ impl PunctuationQueue {
         self.add_at(kind, next_ms, interval_ms, callback)
     }
 
-    /// Adds a schedule that fires at a start and whole intervals after it; `time_ms` is the clock's time, and what lies
-    /// before it is over (KIP-1146).
+    /// Adds a schedule that fires at a start time and at whole intervals after it. `time_ms` is the clock's current
+    /// time; earlier times are skipped (KIP-1146).
     pub(crate) fn add_from(
         &mut self,
         kind: PunctuationType,
@@ -135,7 +135,7 @@ impl PunctuationQueue {
         self.schedules.is_empty()
     }
 
-    /// When the next wall-clock punctuation is due.
+    /// Returns when the next wall-clock punctuation is due.
     pub(crate) fn next_wall_clock_ms(&self) -> Option<i64> {
         let wall = self
             .schedules
@@ -167,7 +167,7 @@ impl PunctuationQueue {
         }
     }
 
-    /// The earliest schedule that is due at `time_ms`, moved on to its next time. Missed intervals are not caught up.
+    /// Returns the earliest schedule that is due at `time_ms` and advances it. Missed intervals are skipped.
     pub(crate) fn take_due(&mut self, kind: PunctuationType, time_ms: i64) -> Option<(PunctuatorId, Callback)> {
         let due = self
             .schedules
@@ -218,15 +218,15 @@ impl PunctuationQueue {
         self.succeeded.iter().any(passes)
     }
 
-    /// The next times of all schedules: what a commit keeps.
+    /// Returns the next time of every schedule, which a commit saves.
     pub(crate) fn next_times(&self) -> Schedules {
         let next = |schedule: &Schedule| (schedule.id.0, schedule.next_ms);
         self.schedules.iter().map(next).collect()
     }
 
-    /// Puts schedules back to the times of the last commit, after an abort made the nodes anew: a punctuation whose work
-    /// was aborted has to run again, and one whose work is committed must not. Schedules have the same names again,
-    /// because `init` makes them in the same order; those that were made or cancelled later are left alone.
+    /// Resets the schedules to the last commit after an abort has rebuilt the nodes. A punctuation whose work was
+    /// aborted must run again, and one whose work was committed must not. Schedules keep their ids because `init`
+    /// creates them in the same order. Those created or cancelled later are left unchanged.
     pub(crate) fn reset_to(&mut self, committed: &Schedules) {
         for schedule in self.schedules.iter_mut().filter(|schedule| !schedule.is_alarm) {
             let Some((_, next_ms)) = committed.iter().find(|(id, _)| *id == schedule.id.0) else {

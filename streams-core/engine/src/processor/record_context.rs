@@ -27,8 +27,8 @@ pub struct RecordContext {
 }
 
 impl RecordContext {
-    /// Becomes the place of a source record. Mostly it is the next one of the same run; then no name is touched and
-    /// nothing is counted up or down.
+    /// Moves to a source record's position. Usually that is the next record of the same run, in which case no name or
+    /// reference count changes.
     pub(crate) fn move_to_record(
         &mut self,
         at: &TopicPartition,
@@ -53,7 +53,7 @@ impl RecordContext {
         }
     }
 
-    /// The same place without the record's bytes, for entries that live on in a cache.
+    /// Returns the same context without the record's bytes, for entries that stay in a cache.
     pub(crate) fn without_raw(&self) -> Self {
         RecordContext {
             topic: Arc::clone(&self.topic),

@@ -58,7 +58,7 @@ impl<K: 'static, V: 'static> RowReader for TypedRows<K, V> {
                 // It had one when it was processed; the row counts, not its time.
                 time => time.unwrap_or(-1),
             },
-            // The wall clock of the processing is gone; the record's own time is what Java restores too.
+            // The wall-clock time of the original processing is unknown. Java also restores the record's own timestamp.
             Timestamps::FailOnInvalid
             | Timestamps::SkipInvalid
             | Timestamps::PartitionTimeOnInvalid

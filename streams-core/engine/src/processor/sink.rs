@@ -156,7 +156,7 @@ struct Sink<K, V> {
     partitioner: Option<SinkPartitioner<K, V>>,
     buffers: RefCell<Buffers>,
     meter: Rc<NodeMeter>,
-    /// What is written to the one topic; a chosen one is looked up.
+    /// The meter of the fixed topic. The meter of a dynamically chosen topic is looked up.
     written: Option<Rc<TopicMeter>>,
 }
 
@@ -269,7 +269,8 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         }
     }
 
-    /// The client knows the count of every topic and places a record by its whole key. For anything else it has to be known here.
+    /// Requests the partition count if the sink needs it. The client knows every topic's count and partitions by the
+    /// entire key; any other partitioning needs the count here.
     fn ask_for_count(&self, cx: &TaskContext, topic: &str, key: Option<&[u8]>) -> ProcessResult<Option<i32>> {
         let by_part = key.is_some_and(|key| self.key.partition_bytes(key).len() != key.len());
         if self.partitioner.is_none() && !by_part {

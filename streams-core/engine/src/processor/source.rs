@@ -31,7 +31,7 @@ type Extractor<K, V> = dyn Fn(&K, &V, RecordTimes) -> i64 + Send + Sync;
 #[doc(hidden)]
 pub type TryExtractor<K, V> = Arc<dyn Fn(&K, &V, &Headers, RecordTimes) -> Result<i64, BoxError> + Send + Sync>;
 
-/// Where a source's event times come from. Java: `TimestampExtractor` and its built-in classes.
+/// How a source obtains event times. Java: `TimestampExtractor` and its built-in classes.
 pub enum Timestamps<K, V> {
     /// The record's timestamp. A negative one stops the thread (`FailOnInvalidTimestamp`, the default).
     FailOnInvalid,
@@ -63,7 +63,7 @@ pub struct TypedSource<K, V> {
     pub key: SharedSerde<K>,
     /// The value serde.
     pub value: SharedSerde<V>,
-    /// Where event times come from.
+    /// How event times are obtained.
     pub timestamps: Timestamps<K, V>,
 }
 
@@ -146,7 +146,7 @@ impl<K: 'static, V: 'static> SourceFactory for ExtractingSource<K, V> {
     }
 }
 
-/// A head that had to be read to find its event time, kept until it is its turn.
+/// A head record that was deserialized to find its event time, kept until it is processed.
 struct ReadAhead<K, V> {
     topic_partition: TopicPartition,
     offset: i64,
@@ -165,7 +165,7 @@ struct Source<K, V> {
     is_effective: bool,
     /// One entry for each input of the node at most.
     read_ahead: RefCell<Vec<ReadAhead<K, V>>>,
-    /// The last record's key and value, whose memory the next one takes over.
+    /// The previous record's key and value, whose memory the next record reuses.
     spare: RefCell<Option<(K, V)>>,
     children: Children<K, V>,
 }
@@ -279,7 +279,7 @@ impl<K: 'static, V: 'static> Source<K, V> {
         Some((entry.key, entry.value, entry.effective_ms))
     }
 
-    /// Key and value; `None` if one can't be read and the handler let that pass: then it is counted.
+    /// Deserializes the key and value. Returns `None`, and counts the record, if that fails and the handler skips it.
     fn read(&self, cx: &mut TaskContext, raw: RawRecord<'_>) -> ProcessResult<Option<(K, V)>> {
         let topic = &*raw.topic_partition.topic;
         let (key, value) = (raw.record.key, raw.record.value);
@@ -334,7 +334,7 @@ impl<K: 'static, V: 'static> Source<K, V> {
     }
 }
 
-/// An event time that may be used. A record without one goes no further.
+/// Returns the event time if it is valid. A record without a valid one is dropped.
 fn usable(cx: &mut TaskContext, time_ms: Option<i64>) -> Option<i64> {
     let usable = time_ms.filter(|time_ms| *time_ms >= 0);
     if usable.is_none() {
@@ -351,7 +351,7 @@ pub(super) fn place_of(at: &TopicPartition, offset: i64) -> FailurePlace {
     }
 }
 
-/// The error with the part of the record that it is about.
+/// Adds the affected part of the record to the error.
 pub(super) fn named(what: &'static str, error: SerdeError) -> SerdeError {
     match error {
         SerdeError::Null { type_name, .. } => SerdeError::Null { what, type_name },

@@ -5,7 +5,7 @@ use std::fmt;
 use crate::TopicPartition;
 use crate::murmur2::murmur2;
 
-/// librdkafka's name of the refusal.
+/// librdkafka's name for the error.
 #[doc(hidden)]
 pub const TOO_LARGE: &str = "MSG_SIZE_TOO_LARGE";
 

@@ -130,7 +130,7 @@ pub fn catch_user<R>(code: impl FnOnce() -> R) -> Result<R, BoxError> {
     catch_unwind(AssertUnwindSafe(code)).map_err(|panic| panic_message(&*panic).into())
 }
 
-/// Calls a serde. One that panics has failed, as if it had answered an error.
+/// Calls a serde, and treats a panic as an error.
 pub(super) fn guard_serde<T, R>(code: impl FnOnce() -> Result<R, SerdeError>) -> Result<R, SerdeError> {
     catch_unwind(AssertUnwindSafe(code)).unwrap_or_else(|panic| {
         Err(SerdeError::Convert {
@@ -158,7 +158,8 @@ impl<T: 'static> GuardedSerde<T> for dyn Serde<T> {
     }
 }
 
-/// Asks an error handler. One that panics has not let the record pass: that would lose it without anybody's decision.
+/// Calls an error handler, and returns `fail` if it panics. Skipping the record instead would lose it without an
+/// explicit decision.
 #[doc(hidden)]
 pub fn ask_handler<R>(ask: impl FnOnce() -> R, fail: R) -> R {
     catch_unwind(AssertUnwindSafe(ask)).unwrap_or_else(|panic| {
@@ -171,7 +172,7 @@ pub fn ask_handler<R>(ask: impl FnOnce() -> R, fail: R) -> R {
     })
 }
 
-/// The text of a panic, for people.
+/// Returns a panic's message.
 #[doc(hidden)]
 pub fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());

@@ -10,7 +10,7 @@ use crate::metrics::{RecordingLevel, table};
 pub struct TopicReplicas {
     /// Partitions that lack replicas in sync.
     pub under_replicated: usize,
-    /// Partitions that lack so many that nothing can be written; `None` = it may not be asked.
+    /// Partitions with too few in-sync replicas to accept writes. `None` if that cannot be queried.
     pub under_min_isr: Option<usize>,
 }
 
@@ -75,7 +75,8 @@ impl ClientMetrics {
         self.set_aside.reach(set_aside);
     }
 
-    /// The age of the oldest of the running tasks' newest snapshots, milliseconds; and totals, saved and loaded.
+    /// Publishes the age, in milliseconds, of the oldest of the running tasks' latest snapshots, and the totals for
+    /// saves and loads.
     pub fn snapshots(&mut self, age_ms: Option<i64>, bytes: [u64; 2], failures: [u64; 2]) {
         self.snapshot_age
             .set(age_ms.map_or(-1.0, |age_ms| millis(age_ms) / 1_000.0));
@@ -86,7 +87,8 @@ impl ClientMetrics {
         of(&mut self.snapshot_failures, failures);
     }
 
-    /// How long a stream thread has not polled, seconds. The thread itself could not tell while something holds it.
+    /// Publishes the seconds since a stream thread last polled. The thread cannot report this itself while it is
+    /// blocked.
     pub fn silence(&self, thread_id: &str, seconds: f64) {
         let labels = Labels::new(self.labels.level, &[("thread_id", thread_id)]);
         labels.gauge(&table::LAST_POLL_SECONDS_AGO).set(seconds);

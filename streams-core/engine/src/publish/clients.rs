@@ -6,14 +6,14 @@ use super::{ClientReport, Labels, LogEnds, float, millis};
 use crate::metrics::{Metric, RecordingLevel, table};
 
 impl LogEnds {
-    /// Offsets behind `position` that could be read, and offsets that an open transaction holds back.
+    /// Returns the number of readable offsets after `position`, and the number that an open transaction holds back.
     pub(crate) fn lags(self, position: i64) -> (u64, u64) {
         let offsets = |from: i64, to: i64| u64::try_from(to.saturating_sub(from)).unwrap_or(0);
         (offsets(position, self.readable), offsets(self.readable, self.end))
     }
 }
 
-/// Counters of a client and where their totals stand.
+/// A client's counters, each with the accessor for its total.
 const TOTALS: [(Metric, fn(&ClientReport) -> u64); 7] = [
     (table::REQUEST_TIMEOUTS_TOTAL, |report| report.timeouts),
     (table::REQUEST_TOTAL, |report| report.requests),
@@ -47,7 +47,7 @@ impl RequestMetrics {
     pub(super) fn publish(&mut self, report: &ClientReport) {
         self.latency.set(report.request_ms.unwrap_or(0.0));
         self.throttle.set(millis(report.throttle_ms));
-        // A producer that was made anew counts from zero. The totals of the same client fall when it forgets a broker.
+        // A recreated producer counts from zero. The totals of the same client decrease when it forgets a broker.
         let same = std::mem::replace(&mut self.client, report.client.clone()) == report.client;
         for ((counter, told), (_, of)) in self.totals.iter_mut().zip(TOTALS) {
             counter.increment(of(report).saturating_sub(if same { *told } else { 0 }));
@@ -56,7 +56,8 @@ impl RequestMetrics {
     }
 }
 
-/// Waits for room in a producer's buffer. The producer writes them itself, because its thread publishes nothing meanwhile.
+/// Metrics of waits for space in a producer's buffer. The producer publishes them itself, because its thread publishes
+/// nothing while it waits.
 #[derive(Clone, Debug)]
 pub struct BufferMetrics {
     pub waiting: Gauge,
@@ -72,7 +73,7 @@ impl BufferMetrics {
         }
     }
 
-    /// Nobody waits; told also when nothing has changed, as every series of a living thread is.
+    /// Reports that nothing is waiting. Like every series of a live thread, this is published even if unchanged.
     pub fn idle(&self) {
         self.waiting.set(0.0);
         self.waited_ns.increment(0);
@@ -88,7 +89,7 @@ impl Default for BufferMetrics {
     }
 }
 
-/// How far a task is behind in one input.
+/// A task's lag in one input.
 pub(super) struct InputMetrics {
     lag: Gauge,
     held_back: Gauge,
@@ -109,7 +110,7 @@ impl InputMetrics {
         self.held_back.set(float(held_back));
     }
 
-    /// The task is gone; whoever has it now tells.
+    /// Clears the metrics of a task that has left; its new owner reports them.
     pub(super) fn leave(&self) {
         self.lag.set(0.0);
         self.held_back.set(0.0);

@@ -47,7 +47,7 @@ impl DatabaseMetrics {
     }
 }
 
-/// What was counted in between. A database that was opened again counts from zero.
+/// Returns the difference between two readings. A reopened database counts from zero.
 fn since(before: Option<Statistic>, now: Statistic) -> Statistic {
     let more = |now: u64, before: u64| now.checked_sub(before).unwrap_or(now);
     match (now, before) {

@@ -21,7 +21,7 @@ pub(super) struct StandbyMetrics {
 struct StandbyTask {
     updated: Total,
     labels: Labels,
-    /// Records of its life before this one, and of this one so far.
+    /// The records applied in earlier incarnations of the standby; `now` counts those of the current one.
     before: u64,
     now: u64,
     lags: BTreeMap<String, Gauge>,
@@ -68,7 +68,7 @@ impl StandbyTask {
 
     fn publish(&mut self, stores: &[StorePosition]) {
         if self.lags.is_empty() {
-            // It is new, or has come back.
+            // The standby is new or has returned.
             self.updated.again(&self.labels);
         }
         let records = stores.iter().map(|store| store.records).sum();
@@ -85,7 +85,7 @@ impl StandbyTask {
         }
     }
 
-    /// It is a standby no more. What comes back counts on, and asks the recorder again.
+    /// Marks the task as no longer a standby. If it returns, it resumes counting and requests its handles again.
     fn leave(&mut self) {
         for gauge in std::mem::take(&mut self.lags).values() {
             gauge.set(0.0);

@@ -54,7 +54,7 @@ impl StartUp {
         self.told.push((gauge, float(took_ns) * MS));
     }
 
-    /// The phase ends now, if it is the one that runs.
+    /// Ends the phase now, if it is the current one.
     pub(super) fn ended(&mut self, phase: Phase, now_ns: u64) {
         if self.next != Some(phase) {
             return;

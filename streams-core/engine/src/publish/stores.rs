@@ -7,7 +7,7 @@ use super::{Labels, Total, float, float_of, hand_over};
 use crate::metrics::meters::{StoreMeter, StoreOp};
 use crate::metrics::{Group, METRICS, Metric, table};
 
-/// An operation's histogram and counter.
+/// Returns an operation's histogram and counter.
 fn op_metrics(op: StoreOp) -> (Metric, Metric) {
     match op {
         StoreOp::Put => (table::PUT_LATENCY, table::PUT_TOTAL),
@@ -20,19 +20,19 @@ fn op_metrics(op: StoreOp) -> (Metric, Metric) {
     }
 }
 
-/// The metric of a property of RocksDB.
+/// Returns the metric for a RocksDB property.
 pub(super) fn property_metric(name: &str) -> Option<&'static Metric> {
     METRICS
         .iter()
         .find(|metric| metric.group == Group::State && metric.name == name)
 }
 
-/// The store's label as Java names it: `rocksdb-window-state-id`.
+/// Adds the store's label under Java's name, such as `rocksdb-window-state-id`.
 pub(super) fn scoped(task: &Labels, scope: &str, store: &str) -> Labels {
     task.and(format!("{scope}-state-id").replace('-', "_"), store)
 }
 
-/// Gauges of one store; they are made when they first have a value.
+/// The gauges of one store, each created when it first has a value.
 struct Gauges {
     of: Vec<(&'static str, Gauge)>,
 }
@@ -45,7 +45,7 @@ pub(super) struct StoreMetrics {
     iterator_duration: Histogram,
     /// The restore thread writes it; held here so that the series lives as long as the task.
     _restore_latency: Histogram,
-    /// Of suppress buffers alone: bytes and keys.
+    /// Suppress buffers only: bytes and keys.
     buffer: Option<(Histogram, Histogram)>,
     uncommitted: Gauge,
     gauges: Gauges,
@@ -179,7 +179,7 @@ impl Gauges {
     }
 }
 
-/// A restore of a store from its changelog took `took_ns`. Told by the thread that restores.
+/// Records that restoring a store from its changelog took `took_ns`. Called by the restore thread.
 pub fn store_restored(thread_id: &str, task: crate::TaskId, scope: &str, store: &str, took_ns: u64) {
     let level = crate::metrics::RecordingLevel::Info;
     let task = Labels::new(level, &[("thread_id", thread_id), ("task_id", &task.to_string())]);

@@ -17,7 +17,7 @@ use crate::metrics::{Metric, table};
 use crate::processor::{DropReason, ErrorStage, TaskCounters};
 use crate::runtime::{RestoreProgress, TaskStatus};
 
-/// Counters of a task and where their totals stand.
+/// A task's counters, each with the accessor for its total.
 const TOTALS: [(Metric, fn(&TaskCounters) -> u64); 12] = [
     (table::TASK_PROCESS_TOTAL, |counters| counters.processed_records),
     (table::TASK_PUNCTUATE_TOTAL, |counters| counters.punctuations),
@@ -39,9 +39,9 @@ const TOTALS: [(Metric, fn(&TaskCounters) -> u64); 12] = [
 
 pub(super) struct TaskMetrics {
     labels: Labels,
-    /// It is no longer this thread's.
+    /// The task has left this thread.
     away: bool,
-    /// It is away, its last counts are told, and it holds no series.
+    /// The task has left, its final counts are published, and it holds no series.
     released: bool,
     totals: Vec<(Total, fn(&TaskCounters) -> u64)>,
     errors: [Total; ErrorStage::ALL.len()],
@@ -128,7 +128,7 @@ impl TaskMetrics {
         self.restored.reach(counters.restored_records + restoring);
     }
 
-    /// Where the task stands in an input, and how far that reaches.
+    /// Publishes the task's position in an input relative to that input's end offsets.
     pub(super) fn input(&mut self, topic: &str, position: i64, ends: LogEnds) {
         if !self.inputs.contains_key(topic) {
             let metrics = InputMetrics::new(&self.labels, topic);
@@ -139,7 +139,7 @@ impl TaskMetrics {
         }
     }
 
-    /// The task is gone: its last counts, and nothing of now any more. Afterwards the series are told nothing.
+    /// Publishes the final counts of a task that has left and clears its gauges. The series are not updated afterwards.
     pub(super) fn leave(&mut self, counters: &TaskCounters) {
         if std::mem::replace(&mut self.away, true) {
             return;
@@ -155,13 +155,13 @@ impl TaskMetrics {
         ] {
             gauge.set(0.0);
         }
-        // What comes back asks the recorder again.
+        // A task that returns requests its handles from the recorder again.
         std::mem::take(&mut self.inputs).values().for_each(InputMetrics::leave);
         self.stores.iter_mut().for_each(StoreMetrics::leave);
     }
 
-    /// Lets go of the series of a task that has left, by trading each handle for one that leads nowhere. What was told is
-    /// remembered, so that nothing counts twice if the task comes back.
+    /// Releases the series of a task that has left by replacing each handle with a no-op. The published totals are
+    /// kept, so that nothing is counted twice if the task returns.
     pub(super) fn release_if_away(&mut self) {
         if self.away && !std::mem::replace(&mut self.released, true) {
             ::metrics::with_local_recorder(&NoopRecorder, || self.again());
@@ -218,8 +218,7 @@ impl TaskMetrics {
         self.busy_told_ns
     }
 
-    /// Hands over how long punctuations took, also to the thread's histogram; answers how long all took since the last
-    /// call, ns.
+    /// Publishes punctuation latencies, also to the thread's histogram. Returns their total since the last call, in ns.
     pub(super) fn punctuating(&mut self, meters: &TaskMeters, of_thread: &Histogram) -> u64 {
         let task = &self.punctuate_latency;
         meters.punctuations_ns.take(|took_ns| {
@@ -230,7 +229,7 @@ impl TaskMetrics {
         all_ns - std::mem::replace(&mut self.punctuating_told_ns, all_ns).min(all_ns)
     }
 
-    /// `busy_ns`: how long the thread was busy with all its tasks since the last call.
+    /// Publishes the task's meters. `busy_ns` is how long the thread was busy with all its tasks since the last call.
     pub(super) fn publish_meters(
         &mut self,
         meters: &TaskMeters,
@@ -298,7 +297,7 @@ fn error_totals(task: &Labels) -> [Total; ErrorStage::ALL.len()] {
     ErrorStage::ALL.map(|stage| Total::new(&task.and("stage", stage.name()), &table::RECORD_ERRORS_TOTAL))
 }
 
-/// Each meter with what publishes it. Meters are only ever added at the end, and so is the list.
+/// Pairs each meter with its publisher. Both lists are append-only.
 fn paired<'a, M, T>(
     meters: &'a [std::rc::Rc<M>],
     list: &'a mut Vec<T>,

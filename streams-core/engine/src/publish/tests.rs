@@ -225,7 +225,7 @@ fn ratios_are_shares_of_the_round() {
 #[test]
 fn restored_records_of_two_restores_add_up_and_the_rest_is_a_gauge() {
     let seen = published(|metrics| {
-        // The second restore begins when the first is among the task's counts.
+        // The second restore starts once the first is included in the task's counts.
         for (ended, restored, remaining) in [(0, 40, 60), (0, 100, 0), (100, 0, 0), (100, 5, 10)] {
             let progress = BTreeMap::from([(
                 TASK,
@@ -302,12 +302,12 @@ fn a_task_that_left_shows_its_last_counts_and_nothing_buffered_and_is_told_no_mo
     ::metrics::with_local_recorder(&seen, || {
         let mut metrics = ThreadMetrics::new(RecordingLevel::Info, "t-1", 0, 0);
         publish(&mut metrics, &status(5, 0, TaskPhase::Running));
-        // Processed after the last look, before it was given away.
+        // Processed after the last publication, before the task was revoked.
         publish(&mut metrics, &left(counted(9)));
         assert_eq!(seen.counter(total), 9);
         publish(&mut metrics, &left(counted(99)));
         assert_eq!(seen.counter(total), 9, "nobody tells a series of a task that is gone");
-        // As if the recorder had dropped what it was not told for long; then the task comes back.
+        // Simulates a recorder that dropped idle series; then the task returns.
         seen.numbers.lock().unwrap().remove(total);
         publish(&mut metrics, &status(12, 0, TaskPhase::Running));
         assert_eq!(seen.counter(total), 3, "only what is new since");

@@ -16,7 +16,7 @@ use crate::restore::StorePosition;
 use crate::runtime::{AbortReason, CommitSample, CoreStatus, RestoreProgress, TaskPhase};
 use crate::{TaskId, TopicPartition};
 
-/// Counters of a thread and where their totals stand.
+/// A thread's counters, each with the accessor for its total.
 const TOTALS: [(Metric, fn(&CoreStatus) -> u64); 14] = [
     (table::COMMIT_TOTAL, |status| status.totals.commits),
     (table::REBALANCE_TOTAL, |status| status.totals.rebalances),
@@ -51,7 +51,7 @@ const TRANSACTION_STEPS: [&str; 8] = [
 /// Nanoseconds as milliseconds.
 pub(super) const MS: f64 = 1e-6;
 
-/// How a thread spent its time since it was last looked at, nanoseconds.
+/// How a thread spent its time since the last publication, in nanoseconds.
 #[derive(Clone, Copy, Debug, Default)]
 struct LoopTimes {
     polling_ns: u64,
@@ -118,7 +118,7 @@ pub struct ThreadMetrics {
 }
 
 impl ThreadMetrics {
-    /// `now_ms` is the wall clock (ms since the Unix epoch), `now_ns` the clock of the latencies.
+    /// Creates the metrics. `now_ms` is the wall clock (ms since the Unix epoch), and `now_ns` the clock for latencies.
     pub fn new(level: RecordingLevel, thread_id: &str, now_ms: i64, now_ns: u64) -> Self {
         let labels = Labels::new(level, &[("thread_id", thread_id)]);
         let started = labels.gauge(&table::THREAD_START_TIME);
@@ -182,7 +182,7 @@ impl ThreadMetrics {
         }
     }
 
-    /// A poll that took `took_ns` gave `records`.
+    /// Records a poll that took `took_ns` and returned `records` records.
     pub fn polled(&mut self, took_ns: u64, records: usize) {
         self.times.polling_ns += took_ns;
         self.polls.increment(1);
@@ -192,14 +192,14 @@ impl ThreadMetrics {
         }
     }
 
-    /// Records that were processed between two looks at the clock.
+    /// Records a chunk: the records processed between two clock reads.
     pub fn chunk(&mut self, took_ns: u64, records: usize) {
         if records > 0 {
             self.process_latency.record(float(took_ns) * MS / float_of(records));
         }
     }
 
-    /// A round of processing, all its chunks.
+    /// Records a round of processing, including all its chunks.
     pub fn processed(&mut self, took_ns: u64, records: usize) {
         self.times.processing_ns += took_ns;
         if records > 0 {
@@ -207,7 +207,7 @@ impl ThreadMetrics {
         }
     }
 
-    /// An effect, by its name; those of a transaction are measured.
+    /// Records an effect by name. Only those of a transaction are measured.
     pub fn step(&mut self, step: &str, took_ns: u64) {
         if let Some((_, histogram)) = self.steps.iter().find(|(name, _)| *name == step) {
             histogram.record(float(took_ns) * MS);
@@ -217,17 +217,17 @@ impl ThreadMetrics {
         }
     }
 
-    /// A round of effects: commits, start-up calls, sends.
+    /// Records a round of effects: commits, start-up calls and sends.
     pub fn effects(&mut self, took_ns: u64) {
         self.times.effects_ns += took_ns;
     }
 
-    /// A phase of the thread's start ends now, if it has not ended before.
+    /// Ends a phase of the thread's start-up, unless it has already ended.
     pub fn start_up(&mut self, phase: Phase, now_ns: u64) {
         self.start_up.ended(phase, now_ns);
     }
 
-    /// What happened in the last `elapsed_ns`. `gone` tells the counters of a task that is no longer among those of
+    /// Publishes the activity of the last `elapsed_ns`. `gone` returns the counters of a task that is no longer in
     /// `status`.
     pub fn publish(
         &mut self,
@@ -243,7 +243,7 @@ impl ThreadMetrics {
         for (total, reason) in &mut self.aborts {
             total.reach(status.totals.aborts_by(*reason));
         }
-        // A producer counts as fenced before the next one is made.
+        // A producer counts as fenced before its replacement is created.
         let fenced = status.totals.producers_fenced;
         for (total, count) in self
             .producers
@@ -281,13 +281,13 @@ impl ThreadMetrics {
         }
     }
 
-    /// How long the open transaction has been open. Call it after [`publish`](Self::publish).
+    /// Publishes the age of the open transaction. Call it after [`publish`](Self::publish).
     pub fn publish_transaction(&self, status: &CoreStatus, now_ms: i64) {
         let open_ms = status.transaction_began_ms.map_or(0, |began_ms| now_ms - began_ms);
         self.open_age.set(millis(open_ms));
     }
 
-    /// What the main consumer told of itself, with the positions of the tasks at that time.
+    /// Publishes the main consumer's statistics, with the tasks' positions at that time.
     pub fn publish_consumer<'a>(
         &mut self,
         report: &ClientReport,
@@ -305,14 +305,14 @@ impl ThreadMetrics {
         self.lag_max.set(float(lag_max));
     }
 
-    /// What the producer told of itself.
+    /// Publishes the producer's statistics.
     pub fn publish_producer(&mut self, report: &ClientReport) {
         let [_, producer] = &mut self.requests;
         producer.publish(report);
         self.buffer_used.set(float(report.buffered_bytes));
     }
 
-    /// How far the standbys are. Call it after [`publish`](Self::publish).
+    /// Publishes the standbys' progress. Call it after [`publish`](Self::publish).
     pub fn publish_standbys(&mut self, status: &CoreStatus, stores: &BTreeMap<TaskId, Vec<StorePosition>>) {
         self.standbys.publish(status, stores);
     }
@@ -335,8 +335,8 @@ impl ThreadMetrics {
         }
     }
 
-    /// What the tasks' meters show. Call it after [`publish`](Self::publish); `deep`: also what costs a question to the
-    /// storage.
+    /// Publishes the tasks' meters. Call it after [`publish`](Self::publish). `deep` includes the metrics that require
+    /// a storage query.
     pub fn publish_meters<'a>(
         &mut self,
         meters: impl Iterator<Item = (TaskId, &'a TaskMeters, Option<TaskSight<'a>>)>,

@@ -110,7 +110,7 @@ impl LocalStores {
         Ok(sub.map(|sub| self.board.partitions_of(sub.id, copies).into_iter().collect()))
     }
 
-    /// Whether these are all partitions of the store.
+    /// Returns whether `partitions` covers all partitions of the store.
     pub(super) fn are_all(&self, store: &str, partitions: usize) -> bool {
         let Ok(Place { sub: Some(sub), .. }) = self.place(store) else {
             return true;
@@ -120,7 +120,7 @@ impl LocalStores {
             .is_some_and(|count| usize::try_from(count) == Ok(partitions))
     }
 
-    /// What serdes are told: the changelog's name.
+    /// Returns the topic name that is passed to serdes: the changelog's.
     pub(super) fn topic_of(&self, place: Place<'_>) -> String {
         let name = &place.definition.spec.name;
         match &place.definition.changelog {

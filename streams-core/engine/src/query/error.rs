@@ -168,7 +168,7 @@ impl QueryError {
             Self::NotHere { owner: Some(owner), .. } | Self::Behind { owner: Some(owner), .. } => {
                 QueryDecision::Ask(owner.clone())
             }
-            // Without a map it may still come here.
+            // Without an assignment map, the task may still be assigned here.
             Self::NotHere { .. }
             | Self::Behind { .. }
             | Self::Moving { .. }

@@ -53,7 +53,7 @@ pub struct LocalStores {
 #[derive(Clone, Copy)]
 pub(super) struct Place<'a> {
     pub(super) definition: &'a StoreDefinition,
-    /// `None` = it is global.
+    /// `None` for a global store.
     pub(super) sub: Option<&'a SubtopologyPlan>,
 }
 
@@ -163,7 +163,8 @@ impl LocalStores {
                 });
             }
         };
-        // Also where the thread is asked: who owns the task is found here, and what is not committed contains all that is.
+        // Needed even if the query goes to the thread: this finds the task's owner, and uncommitted state includes all
+        // committed state.
         let asked = self.with_task(store, place, partition, &request.freshness, Served::snapshot);
         let (snapshot, source) = asked?;
         if let (Isolation::Uncommitted, Some(sub), StoreRole::Active) =
@@ -209,7 +210,7 @@ impl LocalStores {
         partitions.into_iter().map(hold).collect()
     }
 
-    /// Answers a question from a snapshot.
+    /// Runs a query against a snapshot.
     pub(super) fn ask_held(
         &self,
         held: &HeldPartition,
@@ -227,7 +228,7 @@ impl LocalStores {
         Ok(Self::answer(place, page, held.source.clone()))
     }
 
-    /// Whether a partition of a store takes the records of partition `at` of a topic.
+    /// Returns whether a store partition receives the records of partition `at` of a topic.
     fn is_input(&self, place: Place<'_>, partition: i32, topic: &str, at: i32) -> bool {
         match place.sub {
             Some(sub) => at == partition && sub.source_topics.contains_key(topic),
@@ -235,7 +236,7 @@ impl LocalStores {
         }
     }
 
-    /// The snapshot, if it contains what a reader has asked for since it was taken.
+    /// Returns the snapshot if it satisfies the requirements that a reader has added since it was taken.
     pub(super) fn within(
         &self,
         store: &str,
@@ -253,7 +254,7 @@ impl LocalStores {
         }
     }
 
-    /// Finds who may answer: the active task, else a copy that is fresh enough.
+    /// Finds the task that can serve the query: the active task, or else a standby that is fresh enough.
     fn with_task<R>(
         &self,
         store: &str,
@@ -330,7 +331,7 @@ impl LocalStores {
         Err(refused.unwrap_or_else(|| self.absent(store, task)))
     }
 
-    /// Why a task can't be asked here.
+    /// Returns the error that explains why a task cannot be queried here.
     fn absent(&self, store: &str, task: TaskId) -> QueryError {
         let moving = |reason: &str| QueryError::Moving {
             store: store.to_owned(),

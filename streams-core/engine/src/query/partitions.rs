@@ -111,7 +111,7 @@ impl LocalStores {
         })
     }
 
-    /// `None` for a global store too.
+    /// Returns the store's partition count, or `None` if it is unknown or the store is global.
     pub(super) fn known_partitions(&self, store: &str) -> Option<i32> {
         self.board.most_partitions(self.sources.get(store)?)
     }

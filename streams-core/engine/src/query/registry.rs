@@ -38,12 +38,12 @@ pub trait GroupContact: std::fmt::Debug + Send + Sync {
     fn lost_for_ms(&self) -> Option<i64>;
 }
 
-/// A task's state, as it can be asked.
+/// A task's queryable state.
 #[derive(Clone, Debug)]
 pub(super) struct Served {
     number: u64,
     reader: StateReader,
-    /// Where the task began in its inputs: the state contains what is before.
+    /// The task's starting position in its inputs. The state includes all earlier records.
     begun: Arc<Position>,
     pub(super) copy: Option<StandbyFreshness>,
 }
@@ -61,7 +61,7 @@ impl Served {
         Ok((snapshot, position))
     }
 
-    /// A copy's state has the offsets of an earlier life, if any.
+    /// Returns the state's position. A standby's state has the offsets of an earlier incarnation, if any.
     fn position(&self, offsets: &BTreeMap<(String, i32), i64>) -> Position {
         let mut position = Position::clone(&self.begun);
         if self.copy.is_none() {
@@ -227,7 +227,7 @@ impl QueryRegistry {
         self.read().tasks.get(&subtopology).copied()
     }
 
-    /// The partition count of the largest of the topics, if that is known.
+    /// Returns the largest partition count of the topics, if known.
     pub(super) fn most_partitions(&self, topics: &[Arc<str>]) -> Option<i32> {
         let list = self.read();
         topics
@@ -237,7 +237,7 @@ impl QueryRegistry {
             .max()
     }
 
-    /// [`GroupContact::lost_for_ms`] of the thread that has a task.
+    /// Returns [`GroupContact::lost_for_ms`] of the thread that owns a task.
     pub(super) fn unconfirmed_ms(&self, task: TaskId) -> Option<i64> {
         let list = self.read();
         let owners = list.assigned.iter().filter(|(_, tasks)| tasks.contains(&task));
@@ -246,7 +246,7 @@ impl QueryRegistry {
             .max()
     }
 
-    /// The partitions of a sub-topology that are here or about to be.
+    /// Returns the partitions of a sub-topology that are on this instance or about to be.
     pub(super) fn partitions_of(&self, subtopology: u32, copies: bool) -> BTreeSet<i32> {
         let list = self.read();
         let assigned = list.assigned.values().flatten().chain(list.active.keys());
@@ -263,7 +263,7 @@ impl QueryRegistry {
         self.read().standbys.get(&task).cloned()
     }
 
-    /// Whether a task is given to this instance.
+    /// Returns whether a task is assigned to this instance.
     pub(super) fn is_assigned(&self, task: TaskId) -> bool {
         self.read().assigned.values().any(|tasks| tasks.contains(&task))
     }

@@ -10,7 +10,7 @@ use super::{AnswerSource, Freshness, LocalStores, QueryError, QueryRow, StoreAns
 
 pub(super) type Decode<T> = Box<dyn Fn(&QueryRow) -> Result<T, QueryError> + Send + Sync>;
 
-/// Where rows of one partition come from.
+/// The source of one partition's rows.
 pub(super) enum Part {
     /// A snapshot: all rows are of one commit.
     Held(HeldPartition),

@@ -18,7 +18,7 @@ pub struct StoreSerdes {
 
 struct Typed<K, V>(SharedSerde<K>, SharedSerde<V>);
 
-/// What can be done with values whose type is not known.
+/// Type-erased operations on values.
 trait Erased: Any + Send + Sync {
     fn is_current(&self, value: &[u8]) -> bool;
     fn rewritten(&self, topic: &str, value: &[u8]) -> Result<Option<Vec<u8>>, SerdeError>;
@@ -66,7 +66,7 @@ impl StoreSerdes {
         self.typed.rewritten(topic, value)
     }
 
-    /// The serdes, if the types are these.
+    /// Returns the serdes if their types are `K` and `V`.
     pub(super) fn typed<K: 'static, V: 'static>(&self) -> Option<(SharedSerde<K>, SharedSerde<V>)> {
         let erased: &dyn Any = &*self.typed;
         let typed = erased.downcast_ref::<Typed<K, V>>()?;
@@ -83,7 +83,7 @@ impl std::fmt::Debug for StoreSerdes {
 /// The serdes that serialize query keys and deserialize result rows.
 pub struct RowSerdes<K, V> {
     store: Arc<str>,
-    /// What serdes are told: the changelog's name.
+    /// The topic name that is passed to serdes: the changelog's.
     topic: Arc<str>,
     key: SharedSerde<K>,
     value: SharedSerde<V>,

@@ -153,7 +153,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         self.stores.search(self.serdes.store(), key, (query, &page), &ask)
     }
 
-    /// The row that a question finds.
+    /// Runs a query that returns at most one row.
     pub(super) fn one<R>(
         &self,
         query: StoreQuery,
@@ -169,7 +169,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         })
     }
 
-    /// The rows that a question finds.
+    /// Runs a query that returns any number of rows.
     pub(super) fn many<R>(&self, query: StoreQuery, decode: Decode<R>) -> Result<QueryRows<R>, QueryError> {
         let (parts, is_whole) = match (self.partition, query.key()) {
             (None, Some(key)) => {
@@ -206,7 +206,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
                 held.iter().map(|held| within(held).map(Part::Held)).collect()
             }
             (None, partition) => {
-                // Also where the thread is asked: it tells who is missing.
+                // Needed even if the query goes to the thread, because it reports missing partitions.
                 let held = self.stores.hold(store, partition, &self.freshness)?;
                 let live = |held: HeldPartition| match self.freshness.isolation {
                     Isolation::Committed => Part::Held(held),

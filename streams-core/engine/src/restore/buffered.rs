@@ -13,15 +13,16 @@ use crate::{Headers, TaskId};
 
 type Bytes = Box<[u8]>;
 
-/// Reads the entries of a suppress buffer for one replay of one partition. Versions 0 and 1 (Kafka 2.1 to 2.3) do not say
-/// what was emitted before an entry: then it is what the entry of the key before it says, else its own old value.
+/// Reads the entries of a suppress buffer during one replay of one partition. Versions 0 and 1 (Kafka 2.1 to 2.3) do
+/// not include the previously emitted value, so it is taken from the key's previous entry, or else from the entry's own
+/// old value.
 ///
 /// Java: `InMemoryTimeOrderedKeyValueChangeBuffer.restoreBatch`.
 #[derive(Clone, Debug)]
 pub struct BufferedRows {
     task: TaskId,
-    /// What was emitted before the entries that were read in this replay, `None` where they were deleted. Rows on their way to
-    /// disk can't be looked up.
+    /// The previously emitted values of the entries read in this replay, or `None` for deleted entries. Needed because
+    /// rows that are still being written to disk cannot be looked up.
     priors: Arc<Mutex<BTreeMap<Bytes, Option<Vec<u8>>>>>,
 }
 
@@ -34,7 +35,7 @@ impl PartialEq for BufferedRows {
 impl Eq for BufferedRows {}
 
 impl BufferedRows {
-    /// The entries of one replay.
+    /// Creates the reader for one replay.
     #[must_use]
     pub fn new(task: TaskId) -> Self {
         BufferedRows {
@@ -43,7 +44,7 @@ impl BufferedRows {
         }
     }
 
-    /// The stored form of a record's value; `None` deletes.
+    /// Returns the stored form of a record's value, or `None` for a delete.
     pub(super) fn row(
         &self,
         state: &TaskState,
@@ -53,7 +54,7 @@ impl BufferedRows {
     ) -> ProcessResult<Option<Vec<u8>>> {
         let mut priors = self.priors.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(value) = record.value else {
-            // From zero, every entry of an old version that there is to hide went through here.
+            // In a full restore, every old-version entry that could be superseded has passed through here.
             let has_seen_all = changelog.from_zero && !changelog.resumed && is_gathering(state, changelog);
             if !has_seen_all || priors.contains_key(key) {
                 priors.insert(key.into(), None);
@@ -90,7 +91,8 @@ impl BufferedRows {
         Ok(Some(stored))
     }
 
-    /// The rows so far are applied: what can be looked up now is forgotten. A standby's replay never ends.
+    /// Forgets the entries that can be looked up now that the rows are applied. Needed because a standby's replay never
+    /// ends.
     pub(super) fn applied(&self, state: &TaskState, changelog: &ChangelogRestore) {
         if !is_gathering(state, changelog) {
             self.priors.lock().unwrap_or_else(PoisonError::into_inner).clear();
@@ -111,12 +113,12 @@ impl BufferedRows {
     }
 }
 
-/// Whether rows that were applied may still be on their way to disk.
+/// Returns whether applied rows may still be in the process of being written to disk.
 fn is_gathering(state: &TaskState, changelog: &ChangelogRestore) -> bool {
     state.is_restoring_from_zero(changelog.store).unwrap_or(true)
 }
 
-/// What was emitted before the entry that the state has already.
+/// Returns the previously emitted value of the entry that is already in the state.
 fn stored_prior(state: &TaskState, changelog: &ChangelogRestore, key: &[u8]) -> Result<Option<Vec<u8>>, String> {
     let stored = state.get_vec(changelog.store, key).map_err(|error| error.to_string())?;
     let entry = stored.map(|stored| BufferedValue::decode_grace(&stored)).transpose();
@@ -135,7 +137,7 @@ mod tests {
 
     type Record<'a> = (&'a [u8], Option<&'a [u8]>, Option<&'a [u8]>);
 
-    /// Replays records of key, value and version; answers how many keys are remembered then.
+    /// Replays `(key, value, version)` records and returns how many keys are remembered afterwards.
     fn replay(state: &mut TaskState, from: i64, records: &[Record<'_>]) -> ProcessResult<usize> {
         let store = state.store_id("buffer").unwrap();
         let to = from + i64::try_from(records.len()).unwrap();
@@ -200,7 +202,7 @@ mod tests {
         let found = entry(&state, b"a").unwrap();
         let values = (found.prior.as_deref(), found.old.as_deref(), found.new.as_deref());
         assert_eq!(values, (Some(&b"0"[..]), Some(&b"1"[..]), Some(&b"2"[..])));
-        // Its place is the changelog record's own, as there is no other.
+        // It uses the changelog record's own position, as there is no other.
         let place = (
             found.context.topic.as_str(),
             found.context.offset,

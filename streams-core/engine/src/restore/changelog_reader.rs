@@ -34,26 +34,26 @@ struct Part {
     buffered: Vec<PartitionBatch>,
     buffered_to: i64,
     records: u64,
-    /// Everything read is in the store, also what is written beside this thread.
+    /// Everything that was read is in the store, including rows written by other threads.
     settled: bool,
     span: Span,
-    /// What only the changelog of a standby has.
+    /// State that only a standby's changelog has.
     following: Following,
 }
 
-/// A restore that goes on.
+/// A restore in progress.
 struct Running {
     job: RestoreJob,
     span: Span,
     parts: Vec<Part>,
     standstill: StallDetector,
-    /// As of the last round, one of its changelogs has no more to give below its target.
+    /// Whether, in the last round, one of its changelogs had no more readable records below its target.
     is_held: bool,
     speed: Speed,
     confirmation: Confirmation,
-    /// What a fetch met; it ends with the next round.
+    /// A fetch error, which ends the restore in the next round.
     failure: Option<RestoreFailure>,
-    /// A standby whose stores are complete can be asked.
+    /// Set once a standby's stores are complete and can be queried.
     served: Option<(ServedTask, StandbyFreshness)>,
 }
 
@@ -61,9 +61,9 @@ struct Running {
 pub struct EndedRestore {
     /// The result, for [`StreamThreadCore::on_restored`](crate::runtime::StreamThreadCore::on_restored).
     pub restored: Restored,
-    /// What was replayed, and the position reached in each.
+    /// The replayed changelogs, with the position reached in each.
     pub changelogs: Vec<(ChangelogRestore, i64)>,
-    /// What the consumer need not fetch any more.
+    /// The partitions that the consumer no longer needs to fetch.
     pub partitions: Vec<PartitionId>,
     /// Where the stores are; empty for a standby.
     at: Vec<StorePosition>,
@@ -84,7 +84,8 @@ impl EndedRestore {
     }
 }
 
-/// Restores that go on side by side. It is told what a consumer has fetched, and answers which restores have ended.
+/// Runs restores concurrently. It receives the records that a consumer has fetched and returns the restores that have
+/// ended.
 ///
 /// Times are milliseconds of one clock. Java counterpart: `StoreChangelogReader`.
 #[derive(Default)]
@@ -100,30 +101,30 @@ pub struct ChangelogReader {
     round_ms: i64,
     events: Vec<StandbyEvent>,
     restore_events: Vec<(TaskId, RestoreEvent)>,
-    /// Somebody takes them.
+    /// Whether restore events have a consumer.
     tells_restores: bool,
-    /// Where standbys are shown to those who ask stores.
+    /// The registry that exposes standbys to queries.
     queries: Option<Arc<QueryRegistry>>,
 }
 
 impl ChangelogReader {
-    /// Whether none goes on.
+    /// Returns whether no restore is running.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.running.is_empty()
     }
 
-    /// The numbers of the partitions that are being fetched.
+    /// Returns the ids of the partitions that are being fetched.
     pub fn partitions(&self) -> impl Iterator<Item = PartitionId> {
         self.running
             .iter()
             .flat_map(|running| running.parts.iter().map(|part| part.id))
     }
 
-    /// Begins a restore; what is to be fetched for it is the answer. The span entered now is its task's.
+    /// Starts a restore and returns the partitions to fetch for it. The current span becomes its task's span.
     ///
     /// # Errors
-    /// The restore, when a store can't be written: it has ended.
+    /// Returns the ended restore if a store cannot be written.
     pub fn start(&mut self, job: RestoreJob, now_ms: i64) -> Result<Vec<Assignment>, Box<EndedRestore>> {
         let parts = job.changelogs.iter().map(|changelog| {
             self.next_id = self.next_id.wrapping_add(1);
@@ -165,7 +166,7 @@ impl ChangelogReader {
         }
     }
 
-    /// Takes what was fetched. It is applied in the next round.
+    /// Buffers fetched data, which is applied in the next round.
     pub fn take(&mut self, item: Fetched) {
         match item {
             Fetched::Records(batch) => {
@@ -220,7 +221,7 @@ impl ChangelogReader {
         })
     }
 
-    /// Where the failure of a partition's restore is kept, and the part.
+    /// Returns the failure slot of a partition's restore, and the partition's state.
     fn part(&mut self, id: PartitionId) -> Option<(&mut Option<RestoreFailure>, &mut Part)> {
         self.running.iter_mut().find_map(|running| {
             let part = running.parts.iter_mut().find(|part| part.id == id)?;
@@ -228,8 +229,9 @@ impl ChangelogReader {
         })
     }
 
-    /// Applies what has come; answers the restores that have ended. A restore whose lease `is_wanted` does not confirm ends
-    /// too, so that the next owner of its task finds the directory free. `moved` is called after each write.
+    /// Applies the buffered records and returns the restores that have ended. A restore also ends if `is_wanted` does
+    /// not confirm its lease, so that the task's next owner finds the directory unlocked. `moved` is called after each
+    /// write.
     pub fn round(
         &mut self,
         now_ms: i64,
@@ -245,7 +247,7 @@ impl ChangelogReader {
             let failure = match running.failure.take() {
                 Some(failure) => Some(failure),
                 None if !is_wanted(running.job.task, running.job.incarnation) => Some(not_wanted().into()),
-                // A panic must reach the stream thread, or it would wait for ever.
+                // A panic must reach the stream thread, or it would wait indefinitely.
                 None => match catch_unwind(AssertUnwindSafe(|| match running.job.standby {
                     true => running.follow(now_ms, &mut self.events, &mut moved),
                     false => running.apply(now_ms, &mut self.restore_events, &mut moved),
@@ -271,7 +273,7 @@ impl ChangelogReader {
         ended
     }
 
-    /// Ends one restore, as failed: what it would read can't be fetched.
+    /// Fails one restore because its changelogs cannot be fetched.
     pub fn fail(&mut self, task: TaskId, incarnation: u64, failure: &CallFailure) -> Option<EndedRestore> {
         let is_it = |running: &Running| (running.job.task, running.job.incarnation) == (task, incarnation);
         let number = self.running.iter().position(is_it)?;
@@ -290,7 +292,7 @@ impl ChangelogReader {
         ended
     }
 
-    /// How far each is; standbys apart, which have no end ([`standbys`](Self::standbys)).
+    /// Returns the progress of each restore. Excludes [`standbys`](Self::standbys), which never end.
     pub fn progress(&self) -> impl Iterator<Item = (TaskId, RestoreProgress)> {
         let restores = self.running.iter().filter(|running| !running.job.standby);
         restores.map(|running| (running.job.task, running.progress()))
@@ -325,7 +327,7 @@ impl Running {
         !self.job.standby && parts.all(|(part, changelog)| part.position >= changelog.to && part.settled)
     }
 
-    /// Applies what has come.
+    /// Applies the buffered records.
     fn apply(
         &mut self,
         now_ms: i64,
@@ -335,7 +337,7 @@ impl Running {
         let _task = self.span.clone().entered();
         for (part, changelog) in self.parts.iter_mut().zip(&self.job.changelogs) {
             if part.position >= changelog.to {
-                // It is done. A source topic goes on with records that are not the restore's.
+                // This partition is done. Any further records of a source topic are not part of the restore.
                 part.buffered.clear();
             } else if part.buffered_to > part.position {
                 let _restore = part.span.enter();
@@ -370,7 +372,7 @@ impl Running {
         let mut parts = self.parts.iter().zip(&self.job.changelogs);
         let is_held = parts.any(|(part, changelog)| part.position < changelog.to && part.following.at_end);
         if std::mem::replace(&mut self.is_held, is_held) != is_held {
-            // What is waited for now is told anew.
+            // Report the next wait as a new one.
             self.standstill.moved(now_ms);
         }
         let Some(news) = self.standstill.look(now_ms) else {
@@ -419,7 +421,7 @@ impl Running {
         }
     }
 
-    /// The restore ends before it is done: what has been read need not be read again.
+    /// Saves the progress of a restore that ends early, so that its records need not be read again.
     fn keep(&mut self) {
         for changelog in &self.job.changelogs {
             if let Err(error) = super::keep(&mut self.job.state, changelog) {
@@ -428,7 +430,7 @@ impl Running {
         }
     }
 
-    /// The stores are restored.
+    /// Completes the restore of the stores.
     fn finish(&mut self) -> Result<(), RestoreFailure> {
         for (part, changelog) in self.parts.iter().zip(&self.job.changelogs) {
             let _restore = part.span.enter();
@@ -441,7 +443,7 @@ impl Running {
         Ok(())
     }
 
-    /// Gives the state back with the result.
+    /// Returns the state together with the result.
     fn end(mut self, failure: Option<RestoreFailure>) -> EndedRestore {
         drop(self.served.take());
         let task_span = self.span.clone().entered();

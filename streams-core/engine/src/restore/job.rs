@@ -40,24 +40,25 @@ pub struct ChangelogRestore {
     pub exact_end: bool,
     /// Whether the store is emptied first and marked until it is done.
     pub from_zero: bool,
-    /// Whether a restore from zero goes on that was interrupted: then nothing is emptied.
+    /// Whether this resumes an interrupted full restore, in which case the store is not cleared.
     pub resumed: bool,
-    /// Whether the record's timestamp is stored in front of the value.
+    /// Whether the value is stored with the record's timestamp as a prefix.
     pub timestamped: bool,
     /// How a source topic's records are read as rows; `None` for a changelog of our own, where each is one.
     pub rows: Option<SourceRows>,
     /// How entries of a suppress buffer are read; `None` for every other store.
     pub buffered: Option<BufferedRows>,
-    /// What the store's metadata is once it is done, with the position reached filled in.
+    /// The store's metadata after the restore; the final position is filled in.
     pub metadata: StoreMetadata,
     /// The value of `applied_at_ms` until the replay completes. An interrupted replay keeps the age of the state it
     /// started from, because compaction may remove tombstones that it has not read yet.
     pub meanwhile_ms: i64,
-    /// How old a state may be that goes on with this changelog ([`ChangelogFacts::oldest_state_ms`](streams_state::ChangelogFacts::oldest_state_ms)).
+    /// The maximum age of state that can resume from this changelog
+    /// ([`ChangelogFacts::oldest_state_ms`](streams_state::ChangelogFacts::oldest_state_ms)).
     pub oldest_state_ms: Option<i64>,
 }
 
-/// The restore of one task. The state is lent to the restorer and comes back with the result.
+/// The restore of one task. The state moves to the restorer and is returned with the result.
 pub struct RestoreJob {
     /// The task.
     pub task: TaskId,
@@ -65,7 +66,7 @@ pub struct RestoreJob {
     pub incarnation: u64,
     /// The task's state.
     pub state: TaskState,
-    /// What to replay.
+    /// The changelogs to replay.
     pub changelogs: Vec<ChangelogRestore>,
     /// The job has no end: its changelogs are followed until the core waits for it no more
     /// ([`waits_for_restore`](crate::runtime::StreamThreadCore::waits_for_restore)). [`ChangelogRestore::to`] is then how far a source
@@ -101,9 +102,9 @@ pub struct Restored {
 /// Why a restore did not end well.
 #[derive(Debug)]
 pub enum RestoreFailure {
-    /// A call to Kafka failed; whether it is tried again depends on its class.
+    /// A Kafka call failed. Its class determines whether it is retried.
     Call(CallFailure),
-    /// State can't be written, or a row can't be read: the thread can't go on.
+    /// State cannot be written or a row cannot be read, so the thread cannot continue.
     Fatal(Box<Error>),
 }
 
@@ -119,34 +120,34 @@ impl From<Box<Error>> for RestoreFailure {
     }
 }
 
-/// What a failed call means.
+/// The classification of a failed call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FailureClass {
-    /// The same call may be made again.
+    /// The call may be retried.
     Retriable,
     /// The transaction has to be aborted.
     Abortable,
-    /// The commit was refused because this member or its epoch is no longer the group's.
+    /// The commit was rejected because this member or its member epoch is stale.
     StaleMember,
     /// The producer must be destroyed; the outcome of its transaction is unknown.
     Fatal,
     /// As `Fatal`: another producer has our transactional id, or our transaction timed out.
     Fenced,
-    /// Whether the call was carried out is not known: there was no answer, or one that leaves it open. Only of calls
-    /// outside transactions; the outcome of a transaction is never asked for.
+    /// The outcome is unknown: there was no response, or an ambiguous one. Only applies to non-transactional calls; the
+    /// outcome of a transaction is never queried.
     Unknown,
-    /// Nothing helps: stop.
+    /// The failure is unrecoverable.
     Stop,
 }
 
 /// A call that failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CallFailure {
-    /// What it means.
+    /// The classification.
     pub class: FailureClass,
     /// The client's error name.
     pub code: String,
-    /// The client's text.
+    /// The client's error message.
     pub message: String,
 }
 
@@ -159,7 +160,7 @@ pub struct RestoreProgress {
     pub remaining: u64,
     /// Offsets that were passed in a second, over the last seconds.
     pub per_second: u64,
-    /// How long it will take at this speed, milliseconds; `None` while that can't be said.
+    /// The estimated remaining time at the current rate, in milliseconds. `None` while there is no estimate.
     pub left_ms: Option<u64>,
     /// Whether the restore is waiting for another producer's open transaction, which the broker aborts at its timeout.
     pub waiting: bool,
@@ -187,5 +188,6 @@ pub struct SuspendedStandby {
     pub reason: SuspendReason,
 }
 
-/// A position that did not move for this long is looked at: the longest time a broker lets a transaction be open.
+/// A position that has not moved for this long is investigated. It is the longest time that a broker keeps a
+/// transaction open.
 pub(crate) const HANGING_MS: i64 = 900_000;

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use crate::TopicPartition;
 
-/// How often logs that are being read are looked at, milliseconds.
+/// How often the logs being read are checked, in milliseconds.
 const LOOK_EVERY_MS: i64 = 5_000;
 
-/// A log whose topic's id is to be asked for.
+/// A log whose topic id should be requested.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogCheck {
     /// The log.
@@ -17,32 +17,32 @@ pub struct LogCheck {
     pub with_end: bool,
 }
 
-/// What the brokers say of a log now.
+/// The current status of a log, according to the brokers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LogStatus {
     /// It exists.
     There {
         /// The id of its topic.
         topic_id: [u8; 16],
-        /// Its high watermark, where that was asked for and answered.
+        /// Its high watermark, if that was requested and returned.
         end: Option<i64>,
     },
-    /// It is not there, or may not be looked at.
+    /// The log does not exist, or access is denied.
     Refused {
-        /// The client's text.
+        /// The client's error message.
         message: String,
     },
 }
 
-/// The answers to [`LogCheck`]s. A log of which nothing was heard is left out.
+/// The results of [`LogCheck`]s. Logs with no response are omitted.
 pub type LogsNow = BTreeMap<TopicPartition, LogStatus>;
 
-/// When the logs were last looked at.
+/// When the logs were last checked.
 #[derive(Debug, Default)]
 pub(crate) struct Looks(Option<i64>);
 
 impl Looks {
-    /// Whether it is time for the next. The start-up has just looked, so the first call only begins the count.
+    /// Returns whether the next check is due. Start-up has just checked, so the first call only starts the timer.
     pub(crate) fn take_due(&mut self, now_ms: i64) -> bool {
         let is_due = now_ms - *self.0.get_or_insert(now_ms) >= LOOK_EVERY_MS;
         if is_due {

@@ -36,10 +36,10 @@ pub use self::{
     StallEvent as StandstillNews,
 };
 
-/// Begins a replay: a restore from zero marks and empties the store first, unless it goes on with one that was interrupted.
+/// Starts a replay. A full restore first marks and clears the store, unless it resumes an interrupted one.
 ///
 /// # Errors
-/// When the store can't be written.
+/// Fails if the store cannot be written.
 pub fn begin(state: &mut TaskState, changelog: &ChangelogRestore) -> ProcessResult {
     if changelog.from_zero && !changelog.resumed {
         let begun = state.begin_full_restore(changelog.store);
@@ -48,11 +48,10 @@ pub fn begin(state: &mut TaskState, changelog: &ChangelogRestore) -> ProcessResu
     Ok(())
 }
 
-/// Applies fetched batches of the changelog, in the order of their offsets, and the position behind them; answers how many
-/// rows they had.
+/// Applies fetched changelog batches in offset order, and the position after them. Returns the number of rows.
 ///
 /// # Errors
-/// When the store can't be written, or a row can't be read and its handler answers `Fail`.
+/// Fails if the store cannot be written, or if a row cannot be read and its handler returns `Fail`.
 pub fn apply(
     state: &mut TaskState,
     changelog: &ChangelogRestore,
@@ -62,7 +61,7 @@ pub fn apply(
     apply_from(state, changelog, batches, (i64::MIN, position))
 }
 
-/// As [`apply`], without the records below an offset, which were applied before.
+/// Like [`apply`], but skips the already applied records below an offset.
 fn apply_from(
     state: &mut TaskState,
     changelog: &ChangelogRestore,
@@ -107,14 +106,14 @@ fn apply_from(
     Ok(rows.len() as u64)
 }
 
-/// Whether each record of a changelog is a row as it is: key, timestamp and value, whatever its headers are.
+/// Returns whether each changelog record maps directly to a row: key, timestamp and value, regardless of headers.
 #[doc(hidden)]
 pub fn is_plain(state: &TaskState, changelog: &ChangelogRestore) -> bool {
     let is_timed = state.is_versioned(changelog.store) || state.default_ttl_ms(changelog.store).is_some();
     !is_timed && changelog.rows.is_none() && changelog.buffered.is_none()
 }
 
-/// Records of a changelog of our own: each is a row, and nothing is copied but into the store.
+/// Applies the records of an internal changelog. Each is a row, and is copied only into the store.
 fn apply_as_they_are<'r>(
     state: &mut TaskState,
     changelog: &ChangelogRestore,
@@ -135,7 +134,7 @@ fn apply_as_they_are<'r>(
     Ok(count)
 }
 
-/// What the store's metadata is at a position, as long as the replay is not done.
+/// Returns the store's metadata at a position during an unfinished replay.
 fn under_way(changelog: &ChangelogRestore, position: i64) -> StoreMetadata {
     StoreMetadata {
         position,
@@ -144,7 +143,7 @@ fn under_way(changelog: &ChangelogRestore, position: i64) -> StoreMetadata {
     }
 }
 
-/// A versioned store's records are versions: the key, when it begins, the value or a tombstone.
+/// Applies the records of a versioned store. Each is a version: the key, its start time, and a value or tombstone.
 fn apply_versions<'r>(
     state: &mut TaskState,
     changelog: &ChangelogRestore,
@@ -169,7 +168,7 @@ fn apply_versions<'r>(
     Ok(rows)
 }
 
-/// Records of rows that die: the end stands in a header, else it follows from the record's time.
+/// Applies the records of expiring rows. The expiry time is in a header, or else derived from the record's timestamp.
 fn apply_expiring<'r>(
     state: &mut TaskState,
     changelog: &ChangelogRestore,
@@ -191,10 +190,10 @@ fn apply_expiring<'r>(
     Ok(rows.len() as u64)
 }
 
-/// Ends a replay at the position reached, which is at or behind the target (markers may stand there).
+/// Ends a replay at the position reached, which is at the target or, because of markers, after it.
 ///
 /// # Errors
-/// When the store can't be written.
+/// Fails if the store cannot be written.
 pub fn finish(state: &mut TaskState, changelog: &ChangelogRestore, position: i64) -> ProcessResult {
     let metadata = StoreMetadata {
         position: stand(changelog, position),
@@ -205,27 +204,27 @@ pub fn finish(state: &mut TaskState, changelog: &ChangelogRestore, position: i64
     } else {
         state.restore(changelog.store, [], metadata)
     };
-    // What follows is no restore: a standby keeps windows for longer.
+    // Later writes are not part of a restore: a standby keeps windows for longer.
     let ended = ended.and_then(|()| state.restore_from(changelog.store, 0));
     ended.map_err(|error| failed(state, error))
 }
 
-/// Ends a replay before it is done: what it has read is kept, and the next one goes on behind it.
+/// Ends a replay early and saves its progress, so that the next one resumes from there.
 ///
 /// # Errors
-/// When the store can't be written.
+/// Fails if the store cannot be written.
 pub fn keep(state: &mut TaskState, changelog: &ChangelogRestore) -> ProcessResult {
     let kept = state.keep_full_restore(changelog.store);
     kept.map_err(|error| failed(state, error))
 }
 
-/// What a replay came to.
+/// The result of a replay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Replayed {
     /// Rows applied.
     pub rows: u64,
-    /// Whether it reached its target. If not, an open transaction holds the log: what was read is kept, and the replay is to
-    /// be tried again from the stored position.
+    /// Whether it reached its target. If not, an open transaction blocks the log: the progress is saved, and the replay
+    /// should be retried from the stored position.
     pub ended: bool,
 }
 
@@ -253,7 +252,7 @@ pub fn replay_all(
     Ok(Replayed { rows, ended: true })
 }
 
-/// Where a replay stands: an exact end is never passed, although more was fetched.
+/// Returns a replay's position, capped at an exact end even if more was fetched.
 fn stand(changelog: &ChangelogRestore, position: i64) -> i64 {
     if changelog.exact_end {
         position.min(changelog.to.max(changelog.from))
@@ -262,7 +261,7 @@ fn stand(changelog: &ChangelogRestore, position: i64) -> i64 {
     }
 }
 
-/// The stored form of a changelog value: in a timestamped store the record's time goes in front
+/// Returns the stored form of a changelog value. A timestamped store prefixes it with the record's timestamp
 /// (`RecordConverters.rawValueToTimestampedValue`).
 fn stored_value(timestamped: bool, time_ms: i64, value: Option<&[u8]>) -> Option<Vec<u8>> {
     let value = value?;

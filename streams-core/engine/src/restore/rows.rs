@@ -9,7 +9,7 @@ use crate::fetch::FetchedRecord;
 use crate::processor::{ErrorHandlers, RowReader, SourceRow};
 use crate::restore::job::ChangelogRestore;
 
-/// A partition time that a replay does not know: it began behind the start of the topic.
+/// The partition time of a replay that did not start at the beginning of the topic.
 const UNKNOWN: i64 = i64::MIN;
 
 /// Reads a source topic's rows with the source node's serdes and the application's handlers, so that a record skipped
@@ -25,7 +25,8 @@ pub struct SourceRows {
 }
 
 impl SourceRows {
-    /// The rows of one replay. `whole`: it begins at the start of the topic, so partition times are known.
+    /// Creates the reader for one replay. `whole` means that it starts at the beginning of the topic, so partition
+    /// times are known.
     #[must_use]
     pub fn new(task: TaskId, reader: Arc<dyn RowReader>, handlers: Arc<ErrorHandlers>, whole: bool) -> Self {
         SourceRows {
@@ -37,7 +38,7 @@ impl SourceRows {
         }
     }
 
-    /// The event time of a row; `None` = the record is none.
+    /// Returns the event time of a row, or `None` if the record is not a row.
     pub(super) fn event_time(
         &self,
         changelog: &ChangelogRestore,

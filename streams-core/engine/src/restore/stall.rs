@@ -2,7 +2,7 @@
 
 use crate::restore::job::HANGING_MS;
 
-/// After how long without progress people are told what is waited for, milliseconds.
+/// How long a replay may make no progress before the cause is reported, in milliseconds.
 const STALLED_MS: i64 = 5_000;
 
 /// How long a replay has not moved. Times are milliseconds of one clock.
@@ -20,7 +20,7 @@ pub struct StallDetector {
     hanging: bool,
 }
 
-/// What is to be told of a replay that does not move; each once.
+/// The events of a stalled replay. Each is reported once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StallEvent {
     /// It waits for an open transaction of another producer, which the broker ends at its timeout.
@@ -30,7 +30,7 @@ pub enum StallEvent {
 }
 
 impl StallDetector {
-    /// The replay begins now.
+    /// Creates the detector for a replay that starts now.
     #[must_use]
     pub fn since(now_ms: i64) -> Self {
         StallDetector {
@@ -40,30 +40,31 @@ impl StallDetector {
         }
     }
 
-    /// The replay moved.
+    /// Records that the replay made progress.
     pub fn moved(&mut self, now_ms: i64) {
         *self = StallDetector::since(now_ms);
     }
 
-    /// How long it has not moved, milliseconds.
+    /// Returns the time since the last progress, in milliseconds.
     #[must_use]
     pub fn waited_ms(&self, now_ms: i64) -> i64 {
         now_ms - self.since_ms
     }
 
-    /// Whether it waits for an open transaction of another producer: it has not moved for some seconds, as of the last look.
+    /// Returns whether the replay is waiting for another producer's open transaction, meaning that it had made no
+    /// progress for several seconds at the last check.
     #[must_use]
     pub fn is_waiting(&self) -> bool {
         self.told
     }
 
-    /// Whether it has waited for longer than any broker keeps a transaction open.
+    /// Returns whether the replay has waited longer than any broker keeps a transaction open.
     #[must_use]
     pub fn is_hanging(&self) -> bool {
         self.hanging
     }
 
-    /// What is to be told now.
+    /// Returns the event to report now, if any.
     pub fn look(&mut self, now_ms: i64) -> Option<StallEvent> {
         let waited_ms = self.waited_ms(now_ms);
         if waited_ms >= HANGING_MS && !self.hanging {

@@ -26,7 +26,7 @@ use non_transactional::NonTransactionalState;
 use non_transactional::Offsets;
 use pipelining::Pipelining;
 
-/// What a commit in progress has gathered.
+/// The data that a commit in progress has collected.
 #[derive(Default)]
 struct ClosedEpoch {
     tasks: Vec<(TaskId, TaskEpoch)>,
@@ -36,7 +36,7 @@ struct ClosedEpoch {
     offsets_follow: bool,
     /// How long its transaction was open, once it is committed.
     open_ms: i64,
-    /// `commit{epoch}`, for what is logged from the close of the epoch until it is applied or given up.
+    /// The `commit{epoch}` span, which lasts from the close of the epoch until it is applied or abandoned.
     span: Option<tracing::Span>,
     /// The same for the application's tracer.
     traced: Option<crate::trace::CommitSpan>,
@@ -175,7 +175,7 @@ impl StreamThreadCore {
         Some(tracing.commit(processed))
     }
 
-    /// The span of the commit in progress; none without one.
+    /// Returns the span of the commit in progress, or a disabled span if there is none.
     pub(super) fn commit_span(&self) -> tracing::Span {
         let span = self.commit.closed.as_ref().and_then(|closed| closed.span.clone());
         span.unwrap_or_else(tracing::Span::none)
@@ -275,7 +275,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// The closed epoch is applied, and committed where that comes last.
+    /// Finishes the closed epoch once it is applied and, if the commit comes last, committed.
     pub(super) fn epoch_ended(&mut self, now_ms: i64) {
         let mut closed = self.commit.closed.take().unwrap_or_else(|| ClosedEpoch {
             started_ms: now_ms,
@@ -322,7 +322,7 @@ impl StreamThreadCore {
     /// the changelog's tail.
     ///
     /// # Errors
-    /// When no epoch is closed.
+    /// Fails if no epoch is closed.
     pub fn apply(&mut self, now_ms: i64) -> ProcessResult {
         const REOPEN_AFTER_MS: i64 = 1_000;
         let span = self.commit_span();

@@ -52,7 +52,7 @@ pub struct StreamThreadCore {
 }
 
 impl StreamThreadCore {
-    /// A core without tasks.
+    /// Creates a core without tasks.
     #[must_use]
     pub fn new(parts: CoreParts, now_ms: i64) -> Self {
         parts.queries.know_topics(&parts.plan, &parts.topics);
@@ -85,21 +85,21 @@ impl StreamThreadCore {
         }
     }
 
-    /// Gives the thread another part of the instance's memory: other stream threads came or went. Bytes of its caches and
-    /// of what it may hold uncommitted; a cache that is larger shrinks when its task runs next. Java: `resizeCache`.
+    /// Sets the thread's share of the instance's memory after stream threads were added or removed: the bytes for its
+    /// caches and for uncommitted data. An oversized cache shrinks when its task next runs. Java: `resizeCache`.
     pub fn set_memory(&mut self, cache_bytes: usize, max_uncommitted_bytes: usize) {
         self.budget.set_max_bytes(cache_bytes);
         self.settings.cache_bytes = cache_bytes;
         self.settings.max_uncommitted_bytes = max_uncommitted_bytes;
     }
 
-    /// Every non-empty outbox, with the epoch that delivery reports must carry. The shell sends them and then calls
-    /// [`outboxes_sent`](Self::outboxes_sent).
+    /// Returns every non-empty output buffer, with the commit epoch that delivery reports must carry. The shell sends
+    /// them and then calls [`outboxes_sent`](Self::outboxes_sent).
     pub fn outboxes(&self) -> impl Iterator<Item = &OutputBuffer> {
         self.running().map(Task::outbox).filter(|outbox| !outbox.is_empty())
     }
 
-    /// The outboxes were handed to the producer.
+    /// Records that the output buffers were passed to the producer.
     pub fn outboxes_sent(&mut self) {
         // One task may have filled it all; not each of them can keep that much.
         let keep_bytes = self.settings.max_uncommitted_bytes / self.tasks.len().max(1);
@@ -121,31 +121,31 @@ impl StreamThreadCore {
         })
     }
 
-    /// When the next wall-clock punctuation is due, or the next record that waits for its time (ms since the Unix epoch).
+    /// Returns when the next wall-clock punctuation or delayed record is due (ms since the Unix epoch).
     #[must_use]
     pub fn next_wall_clock_ms(&self) -> Option<i64> {
         self.working().filter_map(Task::next_wall_clock_ms).min()
     }
 
-    /// Records that wait in the queues of all tasks that do not [stand still](super::Controls), but for those that are not due yet
-    /// (retries) or wait for a call.
+    /// Returns the number of records queued in tasks that are not [paused](super::Controls). Excludes records that are
+    /// not due yet (retries) or are waiting for a call.
     #[must_use]
     pub fn buffered(&self) -> usize {
         self.working().map(Task::workable).sum()
     }
 
-    /// Asks for a commit at the next chance, for example before a shutdown.
+    /// Requests a commit at the next opportunity, for example before a shutdown.
     pub fn request_commit(&mut self) {
         self.commit.request();
     }
 
-    /// Asks for a new producer in place of this one, whose settings have changed, as soon as nothing that was sent is
-    /// uncommitted.
+    /// Requests a new producer because its settings have changed. It is replaced as soon as all sent records are
+    /// committed.
     pub fn renew_producer(&mut self) {
         self.producer.set_needs_renewal(true);
     }
 
-    /// Whether anything is processed but not committed.
+    /// Returns whether any processed work is uncommitted.
     #[must_use]
     pub fn has_uncommitted(&self) -> bool {
         self.commit.is_closed() || self.producer.began_ms().is_some() || self.running().any(|task| task.is_touched())
@@ -156,7 +156,7 @@ impl StreamThreadCore {
         self.order.is_some() && self.running().any(Task::has_passed_markers)
     }
 
-    /// A running task's stores and context, for the test driver.
+    /// Returns a running task's stores and context, for the test driver.
     pub fn task_parts(
         &mut self,
         task: TaskId,
@@ -167,13 +167,13 @@ impl StreamThreadCore {
         }
     }
 
-    /// Whether every wanted task runs and no change of tasks is on its way.
+    /// Returns whether every assigned task is running and no reassignment is pending.
     #[must_use]
     pub fn status_settled(&self) -> bool {
         !self.changes_tasks() && self.tasks.values().all(|slot| matches!(slot, Slot::Running(_)))
     }
 
-    /// Whether no step is planned or in flight.
+    /// Returns whether no step is planned or in flight.
     #[must_use]
     pub fn is_idle(&self) -> bool {
         self.steps.is_empty() && self.in_flight.is_none()

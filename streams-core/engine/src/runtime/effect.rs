@@ -32,7 +32,7 @@ pub enum ResetTo {
 }
 
 impl ResetTo {
-    /// What the log is asked for at `now_ms` (wall clock, milliseconds since the Unix epoch).
+    /// Returns the offset lookup to make at `now_ms` (wall clock, milliseconds since the Unix epoch).
     pub(super) fn start_at(self, now_ms: i64) -> StartAt {
         match self {
             Self::Earliest => StartAt::Beginning,
@@ -50,20 +50,22 @@ impl ResetTo {
 pub enum StartAt {
     /// The oldest record.
     Beginning,
-    /// Behind the newest record.
+    /// The log end offset.
     End,
     /// The first record with at least this timestamp (milliseconds since the Unix epoch); the end if there is none.
     Time(i64),
 }
 
-/// Something that the shell has to do. One at a time; the next is given when the outcome was told. A restore alone runs
-/// beside the others and is answered by [`StreamThreadCore::on_restored`](super::StreamThreadCore::on_restored).
+/// An action for the shell to execute. Effects run one at a time: the next is returned once the outcome is reported.
+/// Only a restore runs concurrently with others; its result goes to
+/// [`StreamThreadCore::on_restored`](super::StreamThreadCore::on_restored).
 #[derive(Debug)]
 #[allow(clippy::large_enum_variant, reason = "one at a time, and a restore owns its state")]
 pub enum Effect {
-    /// Settle what an earlier producer of our transactional id left. Nothing is read before this returned.
+    /// Resolve any transaction left by an earlier producer with this transactional id. Nothing is read until this
+    /// returns.
     InitTransactions,
-    /// Make a producer without transactions, if there is none.
+    /// Create a non-transactional producer, if there is none.
     OpenProducer,
     /// Read the group's committed offsets, waiting for pending transactions (require-stable).
     FetchCommitted {
@@ -80,12 +82,12 @@ pub enum Effect {
         /// The partitions.
         partitions: Vec<TopicPartition>,
     },
-    /// List the (uncommitted) ends of inputs that stand still for long.
+    /// List the high watermarks of inputs that have been stalled for a long time.
     ListEnds {
         /// The partitions.
         partitions: Vec<TopicPartition>,
     },
-    /// Start a restore; it is not waited for.
+    /// Start a restore without waiting for it.
     Restore(RestoreJob),
     /// Fetch these partitions too.
     Assign {
@@ -102,7 +104,7 @@ pub enum Effect {
         /// Their numbers.
         partitions: Vec<PartitionId>,
     },
-    /// Fetch again.
+    /// Resume fetching.
     Resume {
         /// Their numbers.
         partitions: Vec<PartitionId>,
@@ -125,7 +127,7 @@ pub enum Effect {
         epoch: u32,
         /// The offsets.
         offsets: Vec<CommittedOffset>,
-        /// By what the commit is fenced.
+        /// The identity used to fence the commit.
         group: GroupIdentity,
     },
     /// Commit the transaction.
@@ -140,11 +142,11 @@ pub enum Effect {
     CommitOffsets {
         /// The offsets.
         offsets: Vec<CommittedOffset>,
-        /// By what the commit is fenced.
+        /// The identity used to fence the commit.
         group: GroupIdentity,
     },
-    /// Leave the group and join it under a member id that nobody had before: a request of the old member that is still on
-    /// its way must not count. [`on_lost`](super::StreamThreadCore::on_lost) follows.
+    /// Leave the group and rejoin with a new member id, so that an in-flight request of the old member is rejected.
+    /// [`on_lost`](super::StreamThreadCore::on_lost) follows.
     Rejoin,
     /// Destroy the producer; `InitTransactions` (with the same transactional id) or `OpenProducer` follows.
     RecreateProducer,
@@ -153,14 +155,14 @@ pub enum Effect {
         /// The epoch.
         epoch: u32,
     },
-    /// Tell the group which tasks this thread owns now.
+    /// Report to the group which tasks this thread now owns.
     Acknowledge {
         /// The active tasks.
         tasks: Vec<TaskId>,
         /// The standby tasks.
         standbys: Vec<TaskId>,
     },
-    /// Ask the group at once whether this member is still what it believes to be.
+    /// Send a heartbeat immediately to confirm that this membership is still valid.
     HeartbeatNow,
     /// Delete repartition records below offsets whose commit is known to have succeeded. Failures are only logged.
     Purge {
@@ -170,7 +172,7 @@ pub enum Effect {
 }
 
 impl Effect {
-    /// What it is called in logs.
+    /// Returns the effect's name in logs.
     #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
@@ -209,9 +211,9 @@ pub struct Reports {
     pub highest: BTreeMap<u32, i64>,
     /// Records acknowledged.
     pub acknowledged: u64,
-    /// Bytes of their keys and values, for metrics alone.
+    /// The size of their keys and values, for metrics only.
     pub bytes: u64,
-    /// How many partitions they went to, for metrics alone.
+    /// The number of partitions they were sent to, for metrics only.
     pub partitions: usize,
 }
 
@@ -222,38 +224,38 @@ pub struct Undelivered {
     pub topic_partition: TopicPartition,
     /// The client's error name.
     pub code: String,
-    /// The client's text.
+    /// The client's error message.
     pub message: String,
-    /// Whether the same record may be taken another time.
+    /// Whether a retry of the same record may succeed.
     pub retriable: bool,
-    /// Whether it is a record of a changelog.
+    /// Whether it is a changelog record.
     pub changelog: bool,
-    /// Whether it was refused only because of another record in its batch.
+    /// Whether it was rejected only because of another record in its batch.
     pub bystander: bool,
 }
 
 /// How an effect ended.
 #[derive(Debug)]
 pub enum Outcome {
-    /// It is done.
+    /// The effect succeeded.
     Done,
-    /// Answer to `FetchCommitted`: offset and metadata text, `None` = nothing committed.
+    /// The result of `FetchCommitted`: each offset with its metadata string, or `None` if nothing is committed.
     Committed(Vec<(TopicPartition, Option<(i64, String)>)>),
-    /// Answer to `ResolveReset`.
+    /// The result of `ResolveReset`.
     Started(Vec<(TopicPartition, i64)>),
-    /// Answer to `ListChangelogs`.
+    /// The result of `ListChangelogs`.
     Changelogs(Vec<(TopicPartition, ChangelogFacts)>),
-    /// Answer to `ListEnds`.
+    /// The result of `ListEnds`.
     Ends(Vec<(TopicPartition, i64)>),
-    /// Answer to `Flush`.
+    /// The result of `Flush`.
     Flushed(Reports),
-    /// Answer to `Flush` outside of transactions, when records were not delivered.
+    /// The result of a non-transactional `Flush` that failed to deliver some records.
     PartlyFlushed {
-        /// What was acknowledged.
+        /// The acknowledged records.
         reports: Reports,
-        /// Of those that were not delivered, at least one of each kind (topic, code, changelog or not).
+        /// At least one undelivered record of each kind (topic, error code, changelog or not).
         undelivered: Vec<Undelivered>,
-        /// How many there are in all.
+        /// The total number of undelivered records.
         total: u64,
     },
     /// It failed.

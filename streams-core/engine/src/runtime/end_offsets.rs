@@ -19,13 +19,13 @@ use crate::topology::TopologyPlan;
 pub struct EndingInputs {
     /// Written by others: read up to an offset.
     pub given: BTreeSet<Arc<str>>,
-    /// Written by the application itself, as repartition topics are: read until nothing is left.
+    /// Topics that the application writes itself, such as repartition topics. They are read until drained.
     pub drained: BTreeSet<Arc<str>>,
 }
 
 impl EndingInputs {
-    /// Those of a topology. Topics that it chooses for each record are not known beforehand. Global stores have no end: they
-    /// are filled before the first record is processed.
+    /// Collects the topics of a topology. Topics that it chooses per record are not known in advance. Global stores
+    /// have no end offset, because they are loaded before the first record is processed.
     #[must_use]
     pub fn of(plan: &TopologyPlan) -> Self {
         let subs = || plan.subtopologies.iter();
@@ -36,10 +36,10 @@ impl EndingInputs {
     }
 }
 
-/// How many offsets are left before every input is committed up to its end; 0 = the application is done.
+/// Returns how many offsets remain until every input is committed up to its end. 0 means that the application is done.
 ///
-/// `committed` has to be asked for before the ends of topics that the application writes itself: what it had committed by then
-/// it had written by then. So 0 stays 0, until somebody else writes.
+/// `committed` must be fetched before the end offsets of topics that the application writes itself, because everything
+/// it had committed by then was also written by then. A result of 0 therefore holds until another producer writes.
 #[must_use]
 pub fn offsets_left(
     ends: impl IntoIterator<Item = (TopicPartition, i64)>,

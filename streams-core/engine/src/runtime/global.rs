@@ -32,7 +32,7 @@ impl GlobalState {
     /// Opens the global stores; `None` if the topology has none.
     ///
     /// # Errors
-    /// When the state can't be opened.
+    /// Fails if the state cannot be opened.
     pub fn open(parts: &CoreParts) -> ProcessResult<Option<Self>> {
         let stores = parts
             .plan
@@ -51,7 +51,7 @@ impl GlobalState {
         Ok(Some(GlobalState { state }))
     }
 
-    /// What stream threads read the global stores through.
+    /// Returns the handles through which stream threads read the global stores.
     #[must_use]
     pub fn readers(&self, plan: &TopologyPlan) -> GlobalStores {
         let reader: StateReader = self.state.reader();
@@ -73,15 +73,16 @@ pub struct GlobalCore {
     topic_ids: Vec<(Arc<str>, Arc<str>, [u8; 16])>,
     looks: Looks,
     queries: Arc<QueryRegistry>,
-    /// Once everything that was there is applied: before, a row that is missing would tell nothing.
+    /// Set once the initial contents are applied. Before that, a missing row would be meaningless.
     served: Option<ServedTask>,
 }
 
 impl GlobalCore {
-    /// Makes the global task. `logs` gives start and end (committed) of every partition of the global topics.
+    /// Creates the global task. `logs` has the start offset and committed end offset of every partition of the global
+    /// topics.
     ///
     /// # Errors
-    /// When its nodes can't be made.
+    /// Fails if its nodes cannot be created.
     pub fn new(
         parts: &CoreParts,
         global: GlobalState,
@@ -125,7 +126,7 @@ impl GlobalCore {
         });
         let topic_ids = topic_ids.collect();
         let plan = global_plan(&parts.plan);
-        // Each partition is applied as it comes: there is nothing to wait for.
+        // Each partition is applied as it arrives; there is nothing to wait for.
         let limits = TaskLimits {
             max_idle_ms: -1,
             buffered_per_partition: usize::MAX,
@@ -182,22 +183,22 @@ impl GlobalCore {
         }
     }
 
-    /// Takes other handlers from now on.
+    /// Replaces the error handlers.
     #[doc(hidden)]
     pub fn set_handlers(&mut self, handlers: &Arc<crate::processor::ErrorHandlers>) {
         self.task.parts().1.set_handlers(handlers);
     }
 
-    /// What to fetch.
+    /// Returns the partitions to fetch.
     #[must_use]
     pub fn assignments(&self) -> &[Assignment] {
         &self.positions
     }
 
-    /// Applies what was fetched; answers how many records.
+    /// Applies the fetched records and returns their number.
     ///
     /// # Errors
-    /// When a record can't be read and its handler answers `Fail`, or the store can't be written.
+    /// Fails if a record cannot be read and its handler returns `Fail`, or if the store cannot be written.
     pub fn apply(&mut self, fetched: &mut Vec<Fetched>, now_ms: i64) -> ProcessResult<usize> {
         for item in fetched.drain(..) {
             match item {
@@ -216,7 +217,8 @@ impl GlobalCore {
         Ok(done)
     }
 
-    /// What the brokers are to be asked now: every few seconds about all partitions, else nothing. `now_ms` is the wall clock.
+    /// Returns the logs to check with the brokers now: all partitions every few seconds, otherwise none. `now_ms` is
+    /// the wall clock.
     pub fn logs_wanted(&mut self, now_ms: i64) -> Vec<LogCheck> {
         match self.looks.take_due(now_ms) {
             true => self.logs(),
@@ -224,7 +226,7 @@ impl GlobalCore {
         }
     }
 
-    /// The questions about all partitions; the ends of those that are still being filled.
+    /// Returns a check for every partition, including the end offset of those that are still loading.
     #[must_use]
     pub fn logs(&self) -> Vec<LogCheck> {
         let question = |(at, position): (&TopicPartition, i64)| LogCheck {
@@ -234,11 +236,11 @@ impl GlobalCore {
         self.task.positions().map(question).collect()
     }
 
-    /// The answers. A log that has become shorter is filled up to where it ends now, as a start would. One that is gone is left
-    /// to the consumer, which gives the brokers time to agree on that.
+    /// Handles the results of the checks. A truncated log is loaded up to its new end, as at start-up. A missing log is
+    /// left to the consumer, which gives the brokers time to agree on that.
     ///
     /// # Errors
-    /// A topic was deleted and made again: the consumer would go on in it at the offset of the old one.
+    /// Fails if a topic was deleted and recreated, because the consumer would continue at the old topic's offset.
     pub fn logs_known(&mut self, logs: &LogsNow) -> ProcessResult {
         for (at, log) in logs {
             let LogStatus::There { topic_id, end } = log else {
@@ -256,12 +258,13 @@ impl GlobalCore {
         Ok(())
     }
 
-    /// The global stores and the context they are read in, for the test driver.
+    /// Returns the global stores and the context they are read in, for the test driver.
     pub(crate) fn task_parts(&mut self) -> (&crate::stores::TaskStores, &mut crate::processor::TaskContext) {
         self.task.parts()
     }
 
-    /// Whether everything that was in the topics at the start is applied: only then may stream threads start.
+    /// Returns whether everything that was in the topics at start-up is applied. Stream threads must not start before
+    /// that.
     #[must_use]
     pub fn is_restored(&self) -> bool {
         self.task
@@ -275,7 +278,7 @@ impl GlobalCore {
         self.task.counters().dropped_records
     }
 
-    /// What it counts.
+    /// Returns the global task's counters.
     #[doc(hidden)]
     pub fn counters(&self) -> crate::processor::TaskCounters {
         self.task.counters()
@@ -289,7 +292,7 @@ impl GlobalCore {
     }
 }
 
-/// A partition that can't be read any more stops the instance: its rows would silently stay as they are.
+/// Stops the instance if a partition can no longer be read, because its rows would silently go stale.
 fn fetch_failed(error: &FetchError) -> ProcessResult {
     match error.kind {
         FetchErrorKind::Transport | FetchErrorKind::Other(_) => {
@@ -304,7 +307,7 @@ fn fetch_failed(error: &FetchError) -> ProcessResult {
     }
 }
 
-/// All global sub-topologies as the one of the global task.
+/// Merges all global sub-topologies into the plan of the global task.
 fn global_plan(plan: &TopologyPlan) -> SubtopologyPlan {
     let source =
         |global: &crate::topology::GlobalPlan| global.nodes.first().map(|node| (Arc::clone(&global.topic), *node));

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use crate::topology::TopologyPlan;
 
-/// What the start-up guards need to know of the deployment.
+/// The deployment settings that the start-up guards need.
 #[derive(Clone, Debug, Default)]
 #[doc(hidden)]
 pub struct GuardSettings {

@@ -17,17 +17,18 @@ use crate::TaskId;
 use crate::error::ProcessResult;
 use crate::task::Task;
 
-/// The epoch of a classic group is about to move, and the coordinator takes commits of the present one only: none begins
-/// until the next epoch is told.
+/// A hold on commits. A classic group's generation is about to change and the coordinator accepts commits of the
+/// current one only, so no commit starts until the next one is known.
 #[derive(Debug, Default)]
 struct Hold {
-    /// Until when, milliseconds since the Unix epoch; a group that takes longer gets commits all the same.
+    /// When the hold expires, in milliseconds since the Unix epoch. Commits then resume even if the group is still
+    /// rebalancing.
     until_ms: Option<i64>,
-    /// The group waits for an answer.
+    /// The group is waiting for an acknowledgement.
     unanswered: bool,
 }
 
-/// What the group has assigned to this thread.
+/// The group's assignment for this thread.
 pub(super) struct Membership {
     group: GroupIdentity,
     /// The number of events from the group.
@@ -73,20 +74,20 @@ impl Membership {
 }
 
 impl StreamThreadCore {
-    /// The identity that commits carry now.
+    /// Returns the group identity that commits currently carry.
     #[must_use]
     pub fn group(&self) -> &GroupIdentity {
         &self.membership.group
     }
 
-    /// Its tasks answer questions only while `contact` says that they are still its own.
+    /// Makes the thread's tasks serve queries only while `contact` confirms that it still owns them.
     pub fn confirm_tasks_by(&self, contact: Box<dyn GroupContact>) {
         self.membership.assigned.confirm_by(contact);
     }
 
-    /// The group's epoch is about to move. Records are processed on; no commit begins until the next epoch is told, for a
-    /// quarter of the transaction's time at most. [`Effect::Acknowledge`](super::Effect::Acknowledge) answers it, when no
-    /// commit is on its way.
+    /// Handles an imminent change of the group's epoch. Processing continues, but no commit starts until the next epoch
+    /// is known, for at most a quarter of the transaction timeout. [`Effect::Acknowledge`](super::Effect::Acknowledge)
+    /// follows once no commit is in flight.
     pub fn on_rebalancing(&mut self, now_ms: i64) {
         self.membership.heard += 1;
         self.membership.hold = Hold {
@@ -95,14 +96,14 @@ impl StreamThreadCore {
         };
     }
 
-    /// The group says which tasks this member shall own, all of them. Tasks that are not among them are committed,
-    /// applied and released before the set is acknowledged.
+    /// Handles a new assignment, which lists all tasks that this member should own. Other tasks are committed, applied
+    /// and released before the assignment is acknowledged.
     pub fn on_assigned(&mut self, group: GroupIdentity, tasks: impl IntoIterator<Item = TaskId>) {
         self.on_assigned_with(group, tasks, []);
     }
 
-    /// As [`on_assigned`](Self::on_assigned), with the tasks of which this member shall keep warm copies: its standby and
-    /// warm-up tasks, all of them. A task that is in both lists is active.
+    /// Like [`on_assigned`](Self::on_assigned), with the complete list of this member's standby and warm-up tasks. A
+    /// task that is in both lists is active.
     pub fn on_assigned_with(
         &mut self,
         group: GroupIdentity,
@@ -118,18 +119,18 @@ impl StreamThreadCore {
         self.membership.wanted = Some(tasks);
     }
 
-    /// The member's epoch moved on without a change of tasks, or is still what it was, which the group says when it was
-    /// [asked](super::Effect::HeartbeatNow).
+    /// Handles a new member epoch with the same tasks, or the confirmation of the current one after a [heartbeat
+    /// request](super::Effect::HeartbeatNow).
     pub fn on_epoch(&mut self, group: GroupIdentity) {
         self.membership.group = group;
         self.membership.heard += 1;
         self.membership.hold = Hold::default();
     }
 
-    /// The member lost everything: uncommitted work is dropped, nothing of it is ever sent (a new incarnation).
+    /// Handles the loss of all tasks. Uncommitted work is dropped and never sent, and a new incarnation starts.
     ///
     /// # Errors
-    /// Never at present; kept for stores that can't be closed.
+    /// Currently never fails. The result is reserved for stores that cannot be closed.
     pub fn on_lost(&mut self) -> ProcessResult {
         self.membership.heard += 1;
         self.totals.memberships_lost += 1;
@@ -150,7 +151,7 @@ impl StreamThreadCore {
                 drop(task.into_committed());
             }
         }
-        // An effect in flight ends first; its outcome then meets an empty core.
+        // An in-flight effect completes first; its outcome then finds the core empty.
         self.producer.abort_reason = AbortReason::TasksLost;
         self.plan_settling(kept.and_acknowledge());
         Ok(())
@@ -185,9 +186,9 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// Gives away the tasks that are no longer wanted and takes up the new ones.
+    /// Releases the revoked tasks and activates the new ones.
     pub(super) fn release_and_take_up(&mut self) -> ProcessResult {
-        // Of an assignment that came after this step was planned; it is planned again.
+        // An assignment arrived after this step was planned, so the step is planned again.
         let leaves = |task: &Task| {
             self.membership
                 .wanted
@@ -236,7 +237,7 @@ impl StreamThreadCore {
     fn take_up(&mut self, wanted: &BTreeSet<TaskId>) {
         for id in wanted {
             if !self.tasks.contains_key(id) {
-                // With the state of its standby, or as soon as that comes.
+                // Uses its standby's state, now or as soon as the restorer returns it.
                 self.tasks.insert(*id, self.standbys.promote(*id));
             }
         }

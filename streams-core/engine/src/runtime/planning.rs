@@ -6,12 +6,12 @@ use super::step::Step;
 use crate::error::{Error, ProcessResult};
 
 impl StreamThreadCore {
-    /// The next thing the shell has to do; `None` = nothing now. The outcome must be told before the next call, and for
-    /// all but the calls of a commit (flush, send offsets, commit) at once: while these are on their way, records may be
-    /// [accepted](Self::accept) and [processed](Self::process).
+    /// Returns the next effect for the shell to execute, or `None` if there is none now. The outcome must be reported
+    /// before the next call. It must be reported immediately, except for the calls of a commit (flush, send offsets,
+    /// commit): while those are in flight, records may be [accepted](Self::accept) and [processed](Self::process).
     ///
     /// # Errors
-    /// When the thread can't go on.
+    /// Fails if the thread cannot continue.
     pub fn next_effect(&mut self, now_ms: i64) -> ProcessResult<Option<Effect>> {
         self.commit.observe_time(now_ms);
         self.notice_stillness(now_ms);
@@ -41,10 +41,10 @@ impl StreamThreadCore {
         }
     }
 
-    /// Tells how the last effect ended.
+    /// Reports the outcome of the last effect.
     ///
     /// # Errors
-    /// When the thread can't go on.
+    /// Fails if the thread cannot continue.
     pub fn on_outcome(&mut self, outcome: Outcome, now_ms: i64) -> ProcessResult {
         self.commit.observe_time(now_ms);
         let Some(step) = self.in_flight.take() else {
@@ -65,7 +65,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// Decides what is due, in order of urgency.
+    /// Plans the steps that are due, in order of urgency.
     fn plan_steps(&mut self, now_ms: i64) -> ProcessResult {
         if self.partitions.has_released() {
             self.steps.push_back(Step::Unassign);
@@ -102,7 +102,7 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// The next step that has nothing to do with the records in hand.
+    /// Returns the next housekeeping step, which is independent of the current records.
     fn next_chore(&mut self, now_ms: i64) -> Option<Step> {
         self.next_start_up_step(now_ms)
             .or_else(|| self.next_rewind_step())

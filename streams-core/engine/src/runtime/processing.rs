@@ -51,18 +51,19 @@ impl Processing {
 }
 
 impl StreamThreadCore {
-    /// Processes up to `budget` records over all tasks, in task order but with the task last that had the last of them the
-    /// time before, and runs what is due by the wall clock (`now_ms`, milliseconds since the Unix epoch). Answers how many
-    /// records were processed.
+    /// Processes up to `budget` records and runs the wall-clock punctuations due at `now_ms` (milliseconds since the
+    /// Unix epoch). Returns the number of records processed. Tasks are served round-robin: the task that was served
+    /// last in the previous call goes last.
     ///
     /// # Errors
-    /// When user code failed for good, or state can't be used.
+    /// Fails if user code fails permanently or the state is unusable.
     pub fn process(&mut self, now_ms: i64, budget: usize) -> ProcessResult<usize> {
         self.process_while(now_ms, budget, &mut || true)
     }
 
-    /// As [`process`](Self::process), and `goes_on` is asked after each record: its `false` ends the call as if the budget were used
-    /// up. The core has no clock, and user code may turn slow at any record.
+    /// Like [`process`](Self::process), but calls `goes_on` after each record and stops, as if the budget were used up,
+    /// when it returns `false`. This is needed because the core has no clock, and user code may become slow at any
+    /// record.
     ///
     /// ```
     /// # use std::sync::atomic::{AtomicBool, Ordering};
@@ -124,7 +125,7 @@ impl StreamThreadCore {
             }
         }
         if budget == 0 {
-            // Nobody had a turn.
+            // No task was served.
             self.processing.last_served = last_served;
         }
 
@@ -134,8 +135,8 @@ impl StreamThreadCore {
         Ok(done)
     }
 
-    /// The tasks in the order in which they may take records. With slow user code a turn is a few records, and one task with a
-    /// backlog would take all of them for as long as it lasts.
+    /// Returns the tasks in the order in which they are served. With slow user code a turn is only a few records, and
+    /// without rotation one task with a backlog would take them all until it caught up.
     fn turns(&mut self) -> Vec<TaskId> {
         let mut ids: Vec<TaskId> = self.tasks.keys().copied().collect();
         if let Some(last) = self.processing.last_served.take() {
@@ -145,30 +146,30 @@ impl StreamThreadCore {
         ids
     }
 
-    /// Memory is short, and the commit that would free it may not begin.
+    /// Returns whether memory is short while the commit that would free it is on hold.
     pub(super) fn is_full_and_held(&self, now_ms: i64) -> bool {
         (self.membership.holds_commits(now_ms) || self.waits_until_ms(now_ms).is_some()) && self.is_full()
     }
 
-    /// A task whose revocation is on its way gets no new work; what it has claimed it finishes.
+    /// A task that is being revoked gets no new work, but finishes the records it has claimed.
     pub(super) fn commit_blocks_processing(&self) -> bool {
         self.changes_tasks() && !self.has_claimed()
     }
 
-    /// Whether a closed epoch, all of it sent, is on its way through the broker. The next one is processed meanwhile, on top
-    /// of the frozen overlays; its outputs stay in the outbox.
+    /// Returns whether a closed, fully sent epoch is being committed. The next epoch is processed concurrently on top
+    /// of the frozen overlays, and its output stays in the output buffer.
     pub(super) fn is_committing(&self) -> bool {
         self.in_flight.as_ref().is_some_and(Step::is_in_background)
     }
 
-    /// Whether nothing can be processed until the commit in flight has ended: tasks are to be given away, or the epoch that
-    /// was begun meanwhile has taken all the memory there is for it. A shell that does not carry effects out at once waits
-    /// for the outcome then.
+    /// Returns whether processing must wait for the in-flight commit, because tasks are being revoked or the next epoch
+    /// has used up its memory. A shell that executes effects asynchronously should then wait for the outcome.
     #[must_use]
     pub fn waits_for_commit(&self) -> bool {
-        /// How much may wait to be sent behind a commit, in sendings: what a copy at full speed writes in 60 ms, since a commit
-        /// of that much takes 30 and now and then twice as long. Measured, in a few noisy pairs: with half of it the thread
-        /// is about 4 % slower; without a bound a slow broker costs three times the memory and nothing gets faster.
+        /// The maximum output buffered during a commit, in multiples of one send. It is what a pass-through topology
+        /// writes in 60 ms at full speed, since committing that much takes 30 ms and occasionally twice as long. Half
+        /// of it slows the thread down slightly; without a limit, a slow broker triples memory use with no gain in
+        /// speed.
         const MOST_SENDINGS: usize = 64;
         let much = || self.outbox_bytes() >= self.settings.send_bytes.saturating_mul(MOST_SENDINGS);
         // The thread would see the call's outcome only after a slow record, and the transaction would stay open until

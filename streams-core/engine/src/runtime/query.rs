@@ -10,13 +10,13 @@ use crate::TaskId;
 use crate::query::{QueryError, QueryRegistry, StoreRequest};
 
 impl StreamThreadCore {
-    /// Where this thread shows its tasks.
+    /// Returns the registry in which this thread exposes its tasks to queries.
     #[must_use]
     pub fn queries(&self) -> &Arc<QueryRegistry> {
         &self.queries
     }
 
-    /// Answers from a task's state as it is now; `None` if the task does not run here.
+    /// Runs a query against a task's current state. Returns `None` if the task does not run here.
     pub fn query(&mut self, task: TaskId, request: &StoreRequest) -> Option<Result<StorePage, QueryError>> {
         let Some(Slot::Running(running)) = self.tasks.get_mut(&task) else {
             return None;

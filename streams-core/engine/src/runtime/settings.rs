@@ -26,7 +26,7 @@ pub struct RuntimeSettings {
     pub commit_interval_ms: i64,
     /// `commit.adaptive`: also commit when the input is drained.
     pub commit_adaptive: bool,
-    /// `commit.pipelined`: the thread goes on while a commit is on its way.
+    /// `commit.pipelined`: the thread continues processing while a commit is in flight.
     pub commit_pipelined: bool,
     /// `max.task.idle.ms`.
     pub max_task_idle_ms: i64,
@@ -50,13 +50,13 @@ pub struct RuntimeSettings {
     pub recording: Recording,
     /// [`StreamsConfig::tracer`](crate::config::StreamsConfig::tracer).
     pub tracing: Option<Tracing>,
-    /// Where several inputs of a task have records of one event time, any order is right. 0 takes the first input always;
-    /// another seed takes another order. For tests: results should not hang on it.
+    /// Breaks ties between a task's inputs whose records have the same event time, where any order is valid. 0 always
+    /// takes the first input; other seeds give other orders. For tests, whose results should not depend on it.
     pub order_seed: u64,
     /// Reads each of these inputs only below the offset, and commits exactly that; other inputs have no end. `None` = the
     /// application has none.
     pub ends: Option<Arc<BTreeMap<TopicPartition, i64>>>,
-    /// Runs [calls](crate::calls) beside the thread; `None` = they are polled in place.
+    /// Runs [calls](crate::calls) concurrently with the thread. With `None`, they are polled in place.
     pub call_runner: Option<Arc<dyn CallRunner>>,
 }
 
@@ -93,17 +93,18 @@ pub trait StateOpener: Send {
     /// As [`TaskState::open`].
     fn open(&self, task: TaskId, specs: Vec<StoreSpec>) -> Result<TaskState, StateError>;
 
-    /// Looks for the state of a task elsewhere when there is none here. True: it is being brought; ask again before it is opened.
-    /// By default there is nowhere to look.
+    /// Starts fetching a task's state from elsewhere if there is none locally. Returns `true` while the fetch is in
+    /// progress; call it again before opening the state. The default has nowhere to fetch from.
     fn bring(&self, task: TaskId, specs: &[StoreSpec], changelogs: &[(String, ChangelogFacts)], now_ms: i64) -> bool {
         let _ = (task, specs, changelogs, now_ms);
         false
     }
 
-    /// The state that was brought does not match what the group and the changelogs say: it is removed, and none is brought again.
+    /// Removes fetched state that does not match the group's offsets and the changelogs. No state is fetched again for
+    /// the task.
     ///
     /// # Errors
-    /// When it can't be removed.
+    /// Fails if the state cannot be removed.
     fn refuse_brought(&self, task: TaskId) -> Result<(), StateError> {
         let _ = task;
         Ok(())
@@ -116,7 +117,7 @@ impl<F: Fn(TaskId, Vec<StoreSpec>) -> Result<TaskState, StateError> + Send> Stat
     }
 }
 
-/// What a stream thread's core is made of.
+/// The components of a stream thread's core.
 pub struct CoreParts {
     /// The settings.
     pub settings: RuntimeSettings,
@@ -132,8 +133,8 @@ pub struct CoreParts {
     pub globals: Arc<GlobalStores>,
     /// Opens tasks' state.
     pub opener: Box<dyn StateOpener>,
-    /// Where the threads of a process keep the stores in memory of standbys that were taken away.
+    /// Where the threads of a process retain the in-memory stores of revoked standbys.
     pub kept: Arc<RetainedStores>,
-    /// Where tasks are shown to those who ask stores from other threads.
+    /// The registry that exposes tasks to queries from other threads.
     pub queries: Arc<QueryRegistry>,
 }

@@ -7,12 +7,13 @@ use crate::task::{Task, TaskInput};
 
 /// Where a task is in its life.
 pub(super) enum Slot {
-    /// Wanted; its start-up has not begun. Holds the state after a rebuild, and the punctuation schedules to go on with.
+    /// Assigned, but start-up has not begun. After a rebuild, holds the state and the punctuation schedules to resume
+    /// with.
     Waiting {
         state: Option<TaskState>,
         schedules: Schedules,
     },
-    /// It was a standby: the restorer is about to give its state back.
+    /// The task was a standby, and the restorer is about to return its state.
     Recalled { lease: u64, schedules: Schedules },
     /// Committed offsets are known; the changelogs are not.
     Starting {
@@ -29,7 +30,7 @@ pub(super) enum Slot {
     /// The restorer has the state.
     Restoring {
         lease: u64,
-        /// The committed offsets were read before the producer was settled: they are asked for again.
+        /// The committed offsets were read before the producer's transaction was resolved, and must be fetched again.
         offsets_are_old: bool,
         schedules: Schedules,
         inputs: Vec<TaskInput>,

@@ -24,7 +24,8 @@ use retained_stores::RetainedStores;
 
 /// How long a standby waits for a state that another thread of the process still has, or for a call that failed, ms.
 const RETRY_MS: i64 = 100;
-/// How long a standby rests whose state can't be read or written, ms: a full disk does not get empty at once.
+/// How long a standby backs off when its state cannot be read or written, in ms. A full disk does not recover
+/// immediately.
 const REST_MS: i64 = 10_000;
 
 /// Where a standby is in its life.
@@ -33,24 +34,25 @@ const REST_MS: i64 = 10_000;
     reason = "as many as standby tasks, and most have lent their state"
 )]
 pub(super) enum StandbySlot {
-    /// Its changelogs are to be looked at. Holds the state if it is open.
+    /// Its changelogs need to be checked. Holds the state if it is open.
     Waiting { state: Option<TaskState>, after_ms: i64 },
     /// The state is ready to be handed to the restorer.
     Ready(Option<Box<RestoreJob>>),
     /// The restorer has the state and follows the changelogs.
     Following { lease: u64 },
-    /// It was an active task that restored: the restorer is about to give the state back.
+    /// It was an active task being restored, and the restorer is about to return the state.
     Recalled { lease: u64 },
 }
 
 /// The standbys of one stream thread.
 pub(super) struct Standbys {
     slots: BTreeMap<TaskId, StandbySlot>,
-    /// What the last assignment said; in force once the thread has applied it.
+    /// The standbys of the latest assignment, effective once the thread has applied it.
     pub(super) wanted: BTreeSet<TaskId>,
     /// Questions to the cluster wait until then.
     after_ms: i64,
-    /// Committed offsets of source topics that are changelogs, until they are used; `None` = nothing is committed.
+    /// The committed offsets of source topics that serve as changelogs, kept until they are used. `None` if nothing is
+    /// committed.
     pub(super) committed: BTreeMap<TopicPartition, Option<i64>>,
     suspended: Vec<SuspendedStandby>,
     pub(super) kept: Arc<RetainedStores>,
@@ -72,12 +74,12 @@ impl Standbys {
         self.slots.keys().copied()
     }
 
-    /// Whether the restorer shall go on with this job.
+    /// Returns whether the restorer should continue this job.
     pub(super) fn follows(&self, task: TaskId, incarnation: u64) -> bool {
         matches!(self.slots.get(&task), Some(StandbySlot::Following { lease }) if *lease == incarnation)
     }
 
-    /// An active task becomes a standby: its state stays open.
+    /// Turns an active task into a standby, keeping its state open.
     pub(super) fn take_over(&mut self, id: TaskId, slot: Slot) -> ProcessResult {
         let state = match slot {
             Slot::Running(task) => Some(task.close()?),
@@ -92,7 +94,7 @@ impl Standbys {
         Ok(())
     }
 
-    /// A task becomes active: with the state of its standby, if there is one.
+    /// Makes a task active, using its standby's state if there is one.
     pub(super) fn promote(&mut self, id: TaskId) -> Slot {
         let schedules = Vec::new();
         let state = match self.slots.remove(&id) {
@@ -106,7 +108,7 @@ impl Standbys {
         Slot::Waiting { state, schedules }
     }
 
-    /// The assignment is applied: standbys that are no longer wanted are closed, new ones begin.
+    /// Applies the assignment: closes revoked standbys and starts new ones.
     pub(super) fn take_up(&mut self) {
         let leaving: Vec<TaskId> = self.tasks().filter(|id| !self.wanted.contains(id)).collect();
         for id in leaving {
@@ -114,7 +116,7 @@ impl Standbys {
             match self.slots.remove(&id) {
                 Some(StandbySlot::Waiting { state: Some(state), .. }) => self.give_away(id, state),
                 Some(StandbySlot::Ready(Some(job))) => self.give_away(id, job.state),
-                // The restorer sees that nobody waits for it, and gives the state back.
+                // The restorer notices that the job is no longer wanted and returns the state.
                 _ => {}
             }
         }
@@ -126,19 +128,19 @@ impl Standbys {
         }
     }
 
-    /// Closes a state whose task may come to this process next.
+    /// Closes the state of a task that may be assigned to this process next.
     fn give_away(&self, id: TaskId, state: TaskState) {
         self.kept.keep(id, &state);
         close(id, state);
     }
 
-    /// The member lost everything.
+    /// Handles the loss of all tasks.
     pub(super) fn lost(&mut self) {
         self.wanted.clear();
         self.take_up();
     }
 
-    /// A question to the cluster failed.
+    /// Handles a failed request to the cluster.
     pub(super) fn failed(&mut self, failure: &CallFailure, now_ms: i64) {
         tracing::warn!(
             code = failure.code,
@@ -148,7 +150,7 @@ impl Standbys {
         self.after_ms = now_ms + RETRY_MS * 10;
     }
 
-    /// Those whose changelogs are to be looked at now.
+    /// Returns the standbys whose changelogs should be checked now.
     pub(super) fn due(&self, now_ms: i64) -> Vec<TaskId> {
         let due = |slot: &StandbySlot| matches!(slot, StandbySlot::Waiting { after_ms, .. } if *after_ms <= now_ms);
         if now_ms < self.after_ms {
@@ -164,7 +166,7 @@ impl Standbys {
         ready.map(|(id, _)| *id)
     }
 
-    /// Takes the state of one that waits, to be looked at; `None` = it waits no more.
+    /// Takes the state of a waiting standby in order to check it. Returns `None` if it is no longer waiting.
     pub(super) fn take_state(&mut self, id: TaskId) -> Option<Option<TaskState>> {
         match self.slots.get_mut(&id) {
             Some(StandbySlot::Waiting { state, .. }) => Some(state.take()),
@@ -176,7 +178,7 @@ impl Standbys {
         self.slots.insert(job.task, StandbySlot::Ready(Some(Box::new(job))));
     }
 
-    /// It is tried again after a while.
+    /// Schedules a retry.
     pub(super) fn again(&mut self, id: TaskId, state: Option<TaskState>, now_ms: i64) {
         let after_ms = now_ms + RETRY_MS;
         self.slots.insert(id, StandbySlot::Waiting { state, after_ms });
@@ -188,7 +190,8 @@ impl Standbys {
         self.slots.insert(id, StandbySlot::Waiting { state, after_ms });
     }
 
-    /// Its state is of no use now; it is looked at again after a longer while, and opened anew if it is not given.
+    /// Schedules a retry after a longer backoff because the state is unusable. The state is reopened if `state` is
+    /// `None`.
     pub(super) fn rest(&mut self, id: TaskId, state: Option<TaskState>, now_ms: i64) {
         let after_ms = now_ms + REST_MS;
         self.slots.insert(id, StandbySlot::Waiting { state, after_ms });
@@ -204,7 +207,7 @@ impl Standbys {
 }
 
 impl StreamThreadCore {
-    /// What comes next for standbys; active tasks went before.
+    /// Returns the next step for standbys. Active tasks take priority.
     pub(super) fn next_standby_step(&self, now_ms: i64) -> Option<Step> {
         if let Some(task) = self.standbys.ready() {
             return Some(Step::Follow(task));
@@ -224,7 +227,7 @@ impl StreamThreadCore {
         self.standbys.follow(task).map(Effect::Restore)
     }
 
-    /// A job came back: where a standby's state goes. What is not a standby's is handed on.
+    /// Takes back the state of an ended standby job. Returns the job if it was not a standby's.
     pub(super) fn on_standby_back(&mut self, restored: Restored, now_ms: i64) -> Option<Restored> {
         let (id, lease) = (restored.task, restored.incarnation);
         self.totals.standby_records += restored.stores.iter().map(|store| store.records).sum::<u64>();
@@ -268,7 +271,8 @@ impl StreamThreadCore {
         }
     }
 
-    /// A standby ended by itself: its changelog is out of range, the consumer is lost, the disk is full.
+    /// Handles a failed standby, for example because its changelog is out of range, the consumer is lost or the disk is
+    /// full.
     fn standby_failed(&mut self, restored: Restored, now_ms: i64) {
         let id = restored.task;
         match restored.failure {
@@ -304,7 +308,7 @@ impl StreamThreadCore {
     }
 }
 
-/// A state that could not be written is opened anew.
+/// Returns the state if it is still usable. State that could not be written is reopened instead.
 fn usable(restored: Restored) -> Option<TaskState> {
     match restored.failure {
         Some(RestoreFailure::Fatal(error)) => {

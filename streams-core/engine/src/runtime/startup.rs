@@ -27,24 +27,25 @@ use crate::{TaskId, TopicPartition};
 
 /// A start offset that is not known yet.
 const UNRESOLVED: i64 = i64::MIN;
-/// How long a start-up that failed waits before it is tried again.
+/// The delay before a failed start-up is retried.
 const RETRY_MS: i64 = 100;
-/// How often it is looked whether state that is being brought from elsewhere has come, milliseconds.
+/// How often to check whether state being fetched from elsewhere has arrived, in milliseconds.
 pub(super) const BRING_MS: i64 = 500;
 
-/// Where `auto.offset.reset` has put an input, if asking again would give a later place: `latest` and `by_duration`.
+/// The start offset that `auto.offset.reset` chose for an input, for policies where another lookup would return a later
+/// one: `latest` and `by_duration`.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LatestStart {
     task: crate::TaskId,
     offset: i64,
-    /// What the group had then. With anything else somebody has gone on since.
+    /// The group's committed offset at that time. A different value means that another owner has made progress since.
     committed: Option<i64>,
 }
 
-/// What of a start-up can fail for a while.
+/// The parts of a start-up that can fail temporarily.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Failing {
-    /// A question to the cluster, by its effect's name.
+    /// A request to the cluster, identified by its effect's name.
     Call(&'static str),
     /// The restore of a task.
     Restore(TaskId),
@@ -153,7 +154,7 @@ impl StreamThreadCore {
         self.start_ups.stops_application
     }
 
-    /// The topics as they were told last.
+    /// Returns the latest known topics.
     #[must_use]
     pub fn topics(&self) -> &std::sync::Arc<crate::topics::Topics> {
         &self.topics
@@ -233,7 +234,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// Part of a start-up failed and is tried again, until it has failed for `task.timeout.ms` without getting on.
+    /// Retries a failed part of a start-up, until it has failed for `task.timeout.ms` without progress.
     pub(super) fn start_up_failed(&mut self, what: Failing, failure: CallFailure, now_ms: i64) -> ProcessResult {
         let since_ms = self.start_ups.failed(what, now_ms);
         if failure.class != FailureClass::Retriable {
@@ -267,7 +268,7 @@ impl StreamThreadCore {
     }
 }
 
-/// The question that a step asks, by its effect's name.
+/// Returns the request that a step makes, identified by its effect's name.
 pub(super) fn failing(step: &Step) -> Failing {
     Failing::Call(match step {
         Step::FetchCommitted => "fetch-committed",

@@ -26,7 +26,7 @@ pub struct CoreTotals {
     pub(crate) aborts_by: [u64; AbortReason::ALL.len()],
     /// Producers recreated.
     pub producers: u64,
-    /// Those of them that were fenced.
+    /// How many of those producers were fenced.
     pub producers_fenced: u64,
     /// Tasks created.
     pub tasks_created: u64,
@@ -91,7 +91,7 @@ pub struct CoreStatus {
     pub totals: CoreTotals,
     /// The counters of all its tasks, including closed ones.
     pub counters: TaskCounters,
-    /// When the open transaction began, milliseconds since the Unix epoch; `None` = there is none.
+    /// When the open transaction began, in milliseconds since the Unix epoch. `None` if there is none.
     pub transaction_began_ms: Option<i64>,
     /// How long the last commit took, milliseconds.
     pub last_commit_took_ms: i64,

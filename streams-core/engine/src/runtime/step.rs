@@ -3,11 +3,11 @@
 use crate::TaskId;
 use crate::fetch::PartitionId;
 
-/// One step. What an effect needs beyond this is taken from the core when the step's turn comes.
+/// A planned step. Any other data that its effect needs is read from the core when the step runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Step {
     InitTransactions,
-    /// Without transactions: there is nothing to settle, only a producer to be made.
+    /// Without transactions there is nothing to resolve, only a producer to create.
     OpenProducer,
     FetchCommitted,
     ResolveReset,
@@ -31,25 +31,25 @@ pub(super) enum Step {
     Claim,
     /// At most once: the clocks of operators, before anything is sent that follows from them.
     ClaimClocks,
-    /// Whether a claim without an answer was carried out.
+    /// Check whether a claim that got no response took effect.
     ReadBack,
-    /// Join the group as a new member, so that nothing counts any more that this one may have sent.
+    /// Join the group as a new member, which invalidates any requests that the old one sent.
     Rejoin,
-    /// Without transactions: let what was sent arrive, or be given up, before the log is read again.
+    /// Without transactions: wait until sent records are delivered or abandoned before the log is read again.
     Settle,
-    /// Go on at this time, or as soon as the group has given another epoch than this.
+    /// Continue at this time, or as soon as the group assigns a different member epoch.
     Wait {
         until_ms: i64,
         member_epoch: Option<i32>,
     },
-    /// Go on when the group has said something, or at this time.
+    /// Continue when the group responds, or at this time.
     Hear {
         until_ms: i64,
         heard: u64,
     },
     RecreateProducer,
     Apply,
-    /// Give away the tasks that are no longer wanted. No effect of its own.
+    /// Release the revoked tasks. Produces no effect.
     Release,
     Acknowledge,
     HeartbeatNow,
@@ -57,14 +57,14 @@ pub(super) enum Step {
     ListEnds,
     /// Committed offsets of the source topics that are changelogs of standbys.
     StandbyOffsets,
-    /// The changelogs of standbys that are to be taken up.
+    /// List the changelogs of the standbys that are about to start.
     StandbyChangelogs,
     /// Let the restorer follow a standby's changelogs.
     Follow(TaskId),
 }
 
 impl Step {
-    /// Whether the step belongs to a commit.
+    /// Returns whether the step belongs to a commit.
     pub(super) fn is_of_commit(&self) -> bool {
         matches!(
             self,
@@ -78,17 +78,17 @@ impl Step {
         )
     }
 
-    /// Whether the step belongs to the start-up of tasks, which is tried again later instead of stopping commits.
+    /// Returns whether the step belongs to task start-up, which is retried later instead of blocking commits.
     pub(super) fn is_start_up(&self) -> bool {
         matches!(self, Step::FetchCommitted | Step::ResolveReset | Step::ListChangelogs)
     }
 
-    /// Whether the step is about standbys, which stop nothing and are tried again.
+    /// Returns whether the step concerns standbys, whose failures block nothing and are retried.
     pub(super) fn is_of_standbys(&self) -> bool {
         matches!(self, Step::StandbyOffsets | Step::StandbyChangelogs | Step::Follow(_))
     }
 
-    /// Whether the step may be on its way while the next epoch is processed.
+    /// Returns whether the step may be in flight while the next epoch is processed.
     pub(super) fn is_in_background(&self) -> bool {
         matches!(
             self,

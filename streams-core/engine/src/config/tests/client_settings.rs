@@ -1,4 +1,4 @@
-//! What becomes of settings of clients.
+//! Tests how client settings are handled.
 
 use super::*;
 

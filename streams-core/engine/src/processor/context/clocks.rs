@@ -31,11 +31,11 @@ struct Cutoff {
 pub(super) struct Clocks {
     operators: Vec<OperatorClock>,
     cutoffs: Vec<Cutoff>,
-    /// As the group had them when the task was made.
+    /// The clocks that the group had committed when the task was created.
     known: BTreeMap<String, i64>,
     /// The task's stream time at the last commit.
     committed_stream_time_ms: i64,
-    /// Records since the last commit may be read again by who finds their rows written (at least once).
+    /// Whether records since the last commit may be reprocessed after their rows were written (at-least-once).
     repeats: bool,
     /// The clocks are read as they were committed.
     as_committed: bool,
@@ -68,8 +68,8 @@ impl TaskContext {
         OperatorTime(operators.len() - 1)
     }
 
-    /// The clocks as the group's commit has them, before the nodes are made. `repeats`: what is processed since the last
-    /// commit of offsets may be read again although its rows are written (at least once).
+    /// Sets the clocks from the group's commit, before the nodes are created. `repeats` means that records processed
+    /// since the last offset commit may be read again although their rows are written (at-least-once).
     pub(crate) fn set_committed_times(&mut self, times: BTreeMap<String, i64>, stream_time_ms: i64, repeats: bool) {
         self.stream_time_ms = stream_time_ms;
         // No node opens these when it is built, and a commit keeps only the entries that are open.
@@ -138,13 +138,13 @@ impl TaskContext {
         clocks.chain(cutoffs.into_iter().flatten())
     }
 
-    /// Whether an operator's clock is ahead of what the group has.
+    /// Returns whether an operator's clock is ahead of its committed value.
     pub(crate) fn has_moved_clocks(&self) -> bool {
         let mut clocks = self.clocks.operators.iter();
         clocks.any(|clock| clock.time_ms != clock.committed_ms)
     }
 
-    /// The group has the operators' clocks as they were then, and the task's stream time.
+    /// Records that these operator clocks and this stream time are committed.
     pub(crate) fn clocks_committed(&mut self, times: &[(String, i64)], stream_time_ms: i64) {
         for clock in &mut self.clocks.operators {
             if let Some((_, time_ms)) = times.iter().find(|(key, _)| **key == *clock.key) {
@@ -157,7 +157,7 @@ impl TaskContext {
         }
     }
 
-    /// As [`clocks_committed`](Self::clocks_committed), as they are now.
+    /// Like [`clocks_committed`](Self::clocks_committed), with the current values.
     pub(crate) fn clocks_claimed(&mut self) {
         for clock in &mut self.clocks.operators {
             clock.committed_ms = clock.time_ms;

@@ -223,7 +223,7 @@ impl TaskContext {
         rejected.map_or(Ok(true), |rejected| self.handle_rejected(&rejected).map(|()| false))
     }
 
-    /// The row that could not be logged, if there is one.
+    /// Fails if a row could not be written to its changelog.
     pub(crate) fn unlogged(&mut self) -> ProcessResult {
         self.unlogged.take().map_or(Ok(()), Err)
     }

@@ -14,13 +14,13 @@ pub trait EventTimer {
     /// Returns a lower bound for the operator time at which something is due. It is called before every record.
     ///
     /// # Errors
-    /// When the operator's state cannot be read.
+    /// Fails if the operator's state cannot be read.
     fn due_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>>;
 
     /// Emits everything that is due at the operator's clock. Afterwards, [`due_ms`](Self::due_ms) must be later than that.
     ///
     /// # Errors
-    /// When a node downstream fails.
+    /// Fails if a downstream node fails.
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult;
 }
 

@@ -55,7 +55,7 @@ impl TaskContext {
     /// Runs `forward` for a record that the step has let through, so that a failure downstream can name the step and the id.
     ///
     /// # Errors
-    /// Those of `forward`.
+    /// Returns the errors of `forward`.
     pub fn forward_deduplicated<K, V>(
         &mut self,
         (store, id): (&Arc<str>, &[u8]),

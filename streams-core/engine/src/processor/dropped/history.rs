@@ -19,7 +19,7 @@ impl TaskContext {
     /// Returns whether `store` is versioned and no longer has the versions that were valid at this event time.
     ///
     /// # Errors
-    /// When the store cannot be read.
+    /// Fails if the store cannot be read.
     pub fn is_before_history(&mut self, store: &str, time_ms: i64) -> ProcessResult<bool> {
         let Some((id, history_ms)) = self.history_of(store) else {
             return Ok(false);

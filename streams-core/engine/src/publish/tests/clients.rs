@@ -1,4 +1,4 @@
-//! What clients tell of themselves, failed records, rebalances and open transactions.
+//! Tests for client statistics, failed records, rebalances and open transactions.
 
 use super::*;
 use crate::TopicPartition;
@@ -17,7 +17,7 @@ fn records_that_failed_are_counted_by_their_stage() {
     }
 }
 
-/// What a consumer tells: records up to 100 may be read, and there are some up to 130.
+/// Returns a consumer report with a last stable offset of 100 and a log end offset of 130.
 fn reported(timeouts: u64) -> ClientReport {
     let ends = LogEnds {
         readable: 100,

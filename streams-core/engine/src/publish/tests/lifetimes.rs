@@ -1,4 +1,4 @@
-//! What a task shows when it comes, restores, and goes.
+//! Tests a task's metrics as it is assigned, restored and revoked.
 
 use super::*;
 

@@ -5,17 +5,17 @@ use super::{ChangelogReader, Part, Running};
 use crate::restore::job::{CallFailure, ChangelogRestore, FailureClass};
 use crate::restore::{LogCheck, LogStatus, LogsNow};
 
-/// How long a restore that has read everything waits to hear that its topics are still the same, milliseconds.
+/// How long a restore that has read everything waits for confirmation that its topics are unchanged, in milliseconds.
 const CONFIRM_LIMIT_MS: i64 = 5_000;
 
-/// Whether all that a restore has read is known to be of the topics that it began with.
+/// Whether everything that a restore has read is confirmed to be from the topics it started with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Confirmation {
-    /// Not asked yet.
+    /// Not requested yet.
     Open,
-    /// Asked for since then, without an answer.
+    /// Requested at this time, with no response yet.
     Unanswered { since_ms: i64 },
-    /// It is; or the topics have no ids to compare.
+    /// Confirmed, or the topics have no ids to compare.
     Given,
 }
 
@@ -30,8 +30,9 @@ impl Confirmation {
 }
 
 impl ChangelogReader {
-    /// The changelogs that the brokers are to be asked about now: all every few seconds, and those of a restore that has fetched
-    /// everything, which does not end before the answer. To be called between [`take`](Self::take) and [`round`](Self::round).
+    /// Returns the changelogs to check with the brokers now: all of them every few seconds, and those of a restore that
+    /// has fetched everything, which waits for the response before it ends. Call it between [`take`](Self::take) and
+    /// [`round`](Self::round).
     pub fn logs_wanted(&mut self, now_ms: i64) -> Vec<LogCheck> {
         let is_due = self.looks.take_due(now_ms);
         let asking = self
@@ -46,8 +47,9 @@ impl ChangelogReader {
         parts.map(question).collect()
     }
 
-    /// The answers to [`logs_wanted`](Self::logs_wanted), with nothing taken in between. Jobs whose logs have changed end in the
-    /// next round. Answers whether a topic is another one now: then what a consumer remembers of it is wrong too.
+    /// Handles the responses to [`logs_wanted`](Self::logs_wanted); no data may be buffered in between. Jobs whose logs
+    /// have changed end in the next round. Returns whether a topic was recreated, in which case the consumer's cached
+    /// state for it is stale too.
     pub fn logs_known(&mut self, logs: &LogsNow, now_ms: i64) -> bool {
         let mut is_any_remade = false;
         for running in &mut self.running {
@@ -94,7 +96,7 @@ impl Running {
         let unanswered = changelogs.find(|changelog| !logs.contains_key(&changelog.topic_partition));
         match (unanswered, self.confirmation) {
             (None, _) => self.confirmation = Confirmation::Given,
-            // The start-up asks the same, and `task.timeout.ms` bounds it. What was read is kept.
+            // Start-up makes the same request, limited by `task.timeout.ms`. The progress is kept.
             (Some(changelog), Confirmation::Unanswered { since_ms }) if now_ms - since_ms >= CONFIRM_LIMIT_MS => {
                 let message = format!("no broker describes the topic {}", changelog.topic_partition.topic);
                 self.failure

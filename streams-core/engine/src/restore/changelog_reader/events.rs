@@ -3,34 +3,34 @@
 use super::{ChangelogReader, Running, StorePosition};
 use crate::TaskId;
 
-/// The speed is that of the last so many milliseconds, about.
+/// The approximate window over which the restore rate is measured, in milliseconds.
 const WINDOW_MS: i64 = 2_000;
-/// How often the log tells how far a restore is, milliseconds.
+/// How often restore progress is logged, in milliseconds.
 const TOLD_EVERY_MS: i64 = 10_000;
 
-/// What is told of the restore of a store, in order.
+/// The events of a store's restore, in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RestoreEvent {
-    /// It begins at its position.
+    /// The restore starts at the store's position.
     Start {
-        /// The store, and where it begins.
+        /// The store and its starting position.
         at: StorePosition,
     },
     /// Records were applied.
     Batch {
-        /// The store, and where it is now.
+        /// The store and its current position.
         at: StorePosition,
         /// How many.
         records: u64,
     },
     /// The store is restored.
     End {
-        /// The store, and where it is.
+        /// The store and its position.
         at: StorePosition,
     },
-    /// It has ended before it was done: the task was given away, or the restore failed and begins again behind what was kept.
+    /// The restore ended early: the task was revoked, or the restore failed and will resume from its saved progress.
     Suspended {
-        /// The store, and where it is.
+        /// The store and its position.
         at: StorePosition,
     },
 }
@@ -54,7 +54,7 @@ impl Speed {
         }
     }
 
-    /// So many offsets were passed in all.
+    /// Records the total number of offsets passed.
     pub(super) fn moved(&mut self, now_ms: i64, offsets: u64) {
         let passed_ms = u64::try_from(now_ms - self.since_ms).unwrap_or(0);
         if passed_ms == 0 {
@@ -114,12 +114,12 @@ impl Running {
 }
 
 impl ChangelogReader {
-    /// From now on somebody takes what happens to restores.
+    /// Enables the collection of restore events.
     pub fn tell_restores(&mut self) {
         self.tells_restores = true;
     }
 
-    /// What happened to restores since the last call, in order; standbys apart.
+    /// Returns the restore events since the last call, in order. Excludes standbys.
     pub fn take_restore_events(&mut self) -> Vec<(TaskId, RestoreEvent)> {
         std::mem::take(&mut self.restore_events)
     }

@@ -16,18 +16,18 @@ use crate::{TaskId, TopicPartition};
 
 /// How much of a source topic a standby holds that is not committed yet, bytes a partition, before it fetches no more.
 const HELD_BYTES: usize = 4 << 20;
-/// How often the committed offsets of source topics are asked for, milliseconds.
+/// How often the committed offsets of source topics are requested, in milliseconds.
 const LIMITS_EVERY_MS: i64 = 500;
-/// How old what is stored about a standby may become while nothing changes, milliseconds.
+/// How old a standby's stored metadata may become while nothing changes, in milliseconds.
 const STAMP_MS: i64 = 600_000;
 /// How often windows that are over are dropped, milliseconds.
 const EXPIRE_EVERY_MS: i64 = 60_000;
 /// How much longer than its store a standby keeps windows, milliseconds of event time: as long as their changelog does
 /// (`windowstore.changelog.additional.retention.ms`).
 const KEPT_LONGER_MS: i64 = 86_400_000;
-/// So long without a look at what was fetched means that the process stood still, milliseconds.
+/// A gap this long between rounds means that the process was paused, in milliseconds.
 const GAP_MS: i64 = 10_000;
-/// A partition that is fetched for so long and gives nothing has nothing, milliseconds.
+/// A partition that returns nothing after being fetched for this long has no new records, in milliseconds.
 const LISTENED_MS: i64 = 30_000;
 
 /// The changelog position of a standby or restoring store.
@@ -55,21 +55,21 @@ impl StorePosition {
     }
 }
 
-/// What is told of a standby, in order.
+/// The events of a standby, in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StandbyEvent {
     /// A store is followed from its position on.
     Start {
         /// The task.
         task: TaskId,
-        /// The store, and where it begins.
+        /// The store and its starting position.
         at: StorePosition,
     },
     /// Records were applied.
     Batch {
         /// The task.
         task: TaskId,
-        /// The store, and where it is now.
+        /// The store and its current position.
         at: StorePosition,
         /// How many.
         records: u64,
@@ -78,26 +78,26 @@ pub enum StandbyEvent {
     },
 }
 
-/// What only the changelog of a standby has.
+/// State that only a standby's changelog has.
 #[derive(Debug)]
 pub(super) struct Following {
-    /// Where the restore ends that a start begins with.
+    /// The target offset of the initial restore.
     pub(super) target: i64,
-    /// That restore is done: from now on each batch is a write of its own.
+    /// Whether the initial restore is done. After that, each batch is written separately.
     settled: bool,
-    /// The end of the log, as far as it is known.
+    /// The last known log end offset.
     end: i64,
-    /// Nothing was fetched behind the last end mark.
+    /// Nothing was fetched after the last partition EOF.
     pub(super) at_end: bool,
-    /// The end mark came since the last round.
+    /// A partition EOF arrived since the last round.
     at_end_now: bool,
-    /// Since when it is fetched without a break; `None` = it is not.
+    /// The start of the current period of uninterrupted fetching. `None` if the partition is not being fetched.
     since_ms: Option<i64>,
     /// It has stood at the end of the log.
     was_current: bool,
     expired_ms: i64,
     stamped_ms: i64,
-    /// When the store had everything that there was.
+    /// When the store was last fully caught up.
     current_ms: i64,
     scope: &'static str,
 }
@@ -129,24 +129,24 @@ impl Following {
         (self.at_end, self.at_end_now) = (true, true);
     }
 
-    /// Whether the log is known to have no more now. An end mark comes once: it says nothing any more when the partition was
-    /// not fetched meanwhile, because it was paused or the process stood still.
+    /// Returns whether the log is known to have no more records. A partition EOF is sent only once, so it is no longer
+    /// valid if fetching has stopped since, because the partition or the process was paused.
     fn is_at_end(&self, now_ms: i64) -> bool {
         self.at_end && (self.at_end_now || self.is_fetched(now_ms))
     }
 
-    /// Whether what is there would have come by now.
+    /// Returns whether any existing records would have arrived by now.
     fn is_fetched(&self, now_ms: i64) -> bool {
         self.since_ms.is_some_and(|since_ms| now_ms - since_ms >= LISTENED_MS)
     }
 }
 
-/// Bounds how much standbys take, on average; a batch is never cut.
+/// Limits the average rate of standby updates. A batch is never split.
 #[derive(Debug, Default)]
 pub(super) struct Pace {
     /// 0 = no bound.
     bytes_per_second: u64,
-    /// What may be taken now; below 0 it has to be waited.
+    /// The number of bytes that may be consumed now. While it is negative, standbys must wait.
     credit: i64,
     at_ms: i64,
 }
@@ -175,18 +175,18 @@ impl Pace {
 }
 
 impl ChangelogReader {
-    /// Shows standbys to those who ask stores, once their stores are complete.
+    /// Exposes standbys to queries once their stores are complete.
     pub fn show_standbys(&mut self, queries: Arc<QueryRegistry>) {
         self.queries = Some(queries);
     }
 
-    /// How many bytes of changelogs standbys take in a second, on average; 0 = as many as come.
+    /// Sets the average number of changelog bytes per second that standbys may consume. 0 is unlimited.
     pub fn set_standby_rate(&mut self, bytes_per_second: u64) {
         self.pace.bytes_per_second = bytes_per_second;
     }
 
-    /// Of the partitions of standbys: which are not to be fetched from now on, and which again. They stand still while a
-    /// task restores, while their rate is used up, and while too much of a source topic waits for its commit.
+    /// Returns the standby partitions to pause and those to resume. They are paused while a task restores, while the
+    /// rate limit is exhausted, and while too much of a source topic is waiting for its commit.
     pub fn pauses(&mut self, now_ms: i64) -> (Vec<PartitionId>, Vec<PartitionId>) {
         let may = self.pace.may(now_ms) && self.running.iter().all(|running| running.job.standby);
         let held = |part: &Part| part.buffered.iter().map(PartitionBatch::heap_bytes).sum::<usize>();
@@ -206,7 +206,7 @@ impl ChangelogReader {
         (self.paused.difference(&before).copied().collect(), resumed)
     }
 
-    /// A round begins: after a long time without one nothing was fetched either.
+    /// Starts a round. After a long gap between rounds, nothing was fetched either.
     pub(super) fn listen(&mut self, now_ms: i64) {
         let last_ms = std::mem::replace(&mut self.round_ms, now_ms);
         if now_ms - last_ms > GAP_MS {
@@ -216,12 +216,13 @@ impl ChangelogReader {
         }
     }
 
-    /// The partitions of standbys that are not fetched now, as of the last [`pauses`](Self::pauses).
+    /// Returns the standby partitions that are paused, as of the last call to [`pauses`](Self::pauses).
     pub fn paused(&self) -> impl Iterator<Item = PartitionId> {
         self.paused.iter().copied()
     }
 
-    /// The source topics whose committed offsets are to be asked for now: standbys apply no more of them.
+    /// Returns the source partitions whose committed offsets should be requested now. Standbys apply nothing beyond
+    /// those offsets.
     pub fn limits_wanted(&mut self, now_ms: i64) -> Vec<TopicPartition> {
         if now_ms < self.limits_due_ms {
             return Vec::new();
@@ -233,7 +234,7 @@ impl ChangelogReader {
         limited.map(|changelog| changelog.topic_partition.clone()).collect()
     }
 
-    /// These offsets are committed.
+    /// Records these offsets as committed.
     pub fn limits_known(&mut self, committed: &[(TopicPartition, i64)]) {
         let standbys = self.running.iter_mut().filter(|running| running.job.standby);
         for changelog in standbys.flat_map(|running| &mut running.job.changelogs) {
@@ -244,19 +245,19 @@ impl ChangelogReader {
         }
     }
 
-    /// How far the standbys are, by task.
+    /// Returns the standbys' positions, by task.
     pub fn standbys(&self) -> impl Iterator<Item = (TaskId, Vec<StorePosition>)> {
         let standbys = self.running.iter().filter(|running| running.job.standby);
         standbys.map(|running| (running.job.task, running.positions().collect()))
     }
 
-    /// How far the stores of all jobs are, by task.
+    /// Returns the store positions of all jobs, by task.
     pub fn stores(&self) -> impl Iterator<Item = (TaskId, Vec<StorePosition>)> {
         let running = self.running.iter();
         running.map(|running| (running.job.task, running.positions().collect()))
     }
 
-    /// Standbys that follow now, with their state, for who checks it.
+    /// Returns the current standbys with their state, for verification.
     pub fn standby_states(&mut self) -> impl Iterator<Item = (TaskId, &mut TaskState, Vec<StorePosition>)> {
         let standbys = self.running.iter_mut().filter(|running| running.job.standby);
         standbys.map(|running| {
@@ -265,18 +266,19 @@ impl ChangelogReader {
         })
     }
 
-    /// Whether every job is a standby: nobody waits for its end.
+    /// Returns whether every job is a standby, so that nothing is waiting for one to end.
     #[must_use]
     pub fn only_follows(&self) -> bool {
         self.running.iter().all(|running| running.job.standby)
     }
 
-    /// What happened to standbys since the last call, in order.
+    /// Returns the standby events since the last call, in order.
     pub fn take_events(&mut self) -> Vec<StandbyEvent> {
         std::mem::take(&mut self.events)
     }
 
-    /// What a standby takes counts when it is fetched, or a source topic that is far ahead would be fetched at full speed.
+    /// Charges a batch to the rate limit when it is fetched. Otherwise a source topic that is far ahead would be
+    /// fetched at full speed.
     pub(super) fn spend(&mut self, batch: &PartitionBatch) {
         let standbys = self.running.iter().filter(|running| running.job.standby);
         if standbys
@@ -302,7 +304,7 @@ impl Running {
         parts.map(|(part, changelog)| part.store_position(changelog))
     }
 
-    /// Applies what has come, of a source topic no more than what is committed.
+    /// Applies the buffered records; for a source topic, only up to the committed offset.
     pub(super) fn follow(
         &mut self,
         now_ms: i64,
@@ -361,7 +363,8 @@ impl Running {
         Ok(())
     }
 
-    /// Shows a standby, and how old it is. While it is not fetched nobody knows what is new.
+    /// Exposes a standby and its freshness to queries. While it is paused, there may be newer records that it does not
+    /// know of.
     pub(super) fn show(&mut self, queries: &Arc<QueryRegistry>, paused: &BTreeSet<PartitionId>, now_ms: i64) {
         if !self.job.standby || !self.parts.iter().all(|part| part.following.settled) {
             return;
@@ -387,7 +390,7 @@ impl Running {
         }
     }
 
-    /// The standby ends: how far it is, and how old, is written for whoever opens it next.
+    /// Ends the standby, and saves its position and freshness for the next owner of the state.
     pub(super) fn suspend(&mut self) {
         let state = &mut self.job.state;
         for (part, changelog) in self.parts.iter().zip(&self.job.changelogs) {
@@ -414,7 +417,7 @@ impl Part {
         }
     }
 
-    /// The last offset that was fetched below this one.
+    /// Returns the last fetched offset below `to`.
     fn last_below(&self, to: i64) -> i64 {
         let offsets = |batch: &PartitionBatch| {
             let offsets = (0..batch.len()).rev().map(|index| batch.offset(index));

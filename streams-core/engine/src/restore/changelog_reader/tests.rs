@@ -80,7 +80,7 @@ fn failed(partition: Option<PartitionId>, kind: FetchErrorKind) -> Fetched {
     })
 }
 
-/// One round; answers who has ended and with which code.
+/// Runs one round and returns the restores that ended, with their failure codes.
 fn round(restores: &mut ChangelogReader) -> Vec<(i32, Option<(FailureClass, String)>)> {
     let ended = restores.round(0, |_, lease| lease == 7, || {});
     ended.iter().map(outcome).collect()
@@ -118,7 +118,7 @@ fn rule_5_3_a_restore_ends_where_it_was_told_to_and_not_where_nothing_can_be_rea
     restores.take(rows(ids[0], 0..2));
     restores.take(eof(ids[0], 2));
     assert_eq!(round(&mut restores), []);
-    // Behind the last row stand markers alone.
+    // Only markers follow the last row.
     restores.take(eof(ids[0], 6));
     let ended = restores.round(0, |_, _| true, || {});
     assert_eq!(outcome(&ended[0]), (0, None));

@@ -4,9 +4,9 @@
 //! (`CONCURRENT_TRANSACTIONS`). librdkafka retries only after 20 ms, so a short wait is faster. The shell determines
 //! that wait by polling the coordinator; otherwise it is estimated. Only latency depends on it.
 
-/// How long the markers take on a broker that is given a backlog.
+/// How long transaction markers take on a broker that is receiving a backlog.
 pub(super) const BUSY_MARKERS_MS: i64 = 6;
-/// How long they take at least on one that is not.
+/// The minimum time that markers take on an idle broker.
 const QUIET_MARKERS_MS: i64 = 3;
 /// How long news of them is waited for.
 #[doc(hidden)]
@@ -14,14 +14,14 @@ pub const WATCHED_MARKERS_MS: i64 = 50;
 /// Never more than a hundred commits a second.
 const APART_MS: i64 = 10;
 
-/// What is known of the markers of the last commit.
+/// The known state of the last commit's markers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Markers {
     #[default]
     Unknown,
-    /// The shell will tell.
+    /// The shell will report when they are written.
     Watched,
-    /// So long after the commit, milliseconds.
+    /// Written this many milliseconds after the commit.
     Written { after_ms: i64 },
 }
 
@@ -43,7 +43,7 @@ impl Pace {
         self.markers = Markers::Watched;
     }
 
-    /// The end of the watch; `None` = it has found nothing out. What is told of an earlier commit counts for nothing.
+    /// Records the result of the watch; `None` means unknown. A result for an earlier commit is ignored.
     pub(in crate::runtime) fn told(&mut self, written_after_ms: Option<i64>) {
         if self.markers == Markers::Watched {
             self.markers = written_after_ms.map_or(Markers::Unknown, |after_ms| Markers::Written {
@@ -52,21 +52,22 @@ impl Pace {
         }
     }
 
-    /// From the end of a commit to the begin of the next transaction.
+    /// Returns the delay between the end of a commit and the start of the next transaction.
     pub(super) fn markers_ms(&self) -> i64 {
         match self.markers {
-            // The markers are two writes in a row, a commit is four. One slow commit is no slow broker, so the records that have
-            // waited for it do not wait again.
+            // The markers take two sequential writes, and a commit four. One slow commit does not mean a slow broker,
+            // so the records that waited for it should not wait again.
             Markers::Unknown => (self.took_ms.min(self.before_took_ms) / 2).max(QUIET_MARKERS_MS),
             Markers::Watched => WATCHED_MARKERS_MS,
             Markers::Written { after_ms } => after_ms,
         }
     }
 
-    /// From the end of a commit to the begin of the next: a broker that is slow gets fewer.
+    /// Returns the pause between the end of a commit and the start of the next. A slow broker gets fewer commits.
     ///
-    /// A thread that waits for its commits works four fifths of the time at least. One that goes on beside them loses nothing by a
-    /// shorter pause: it waits for the markers, and for the millisecond after which librdkafka names the transaction's partitions.
+    /// A thread that blocks on its commits spends at least four fifths of its time processing. One that pipelines them
+    /// loses nothing with a shorter pause: it waits for the markers, plus the millisecond after which librdkafka
+    /// registers the transaction's partitions.
     pub(in crate::runtime) fn pause_ms(&self, pipelined: bool) -> i64 {
         match pipelined {
             true => (self.markers_ms() + 1).max(APART_MS - self.took_ms),

@@ -1,7 +1,7 @@
 //! Limits the records per epoch after a transaction timeout: the limit is halved and then grows slowly. Otherwise slow
 //! user code would hit the same timeout on the same records indefinitely.
 
-/// What a commit that reached the bound adds to it: this part, at least one record.
+/// A commit that reached the limit raises it by this fraction (1/n), and by at least one record.
 const GROWTH: usize = 8;
 
 /// The bound on the records of an epoch; none until a transaction ran out of its time.
@@ -17,30 +17,30 @@ pub(in crate::runtime) struct EpochSize {
 }
 
 impl EpochSize {
-    /// How many records the open epoch may still take.
+    /// Returns how many more records the open epoch may take.
     pub(in crate::runtime) fn room(&self) -> usize {
         self.limit
             .map_or(usize::MAX, |limit| limit.saturating_sub(self.records))
     }
 
-    /// The bound, if there is one.
+    /// Returns the limit, if there is one.
     pub(in crate::runtime) fn limit(&self) -> Option<usize> {
         self.limit
     }
 
-    /// Records were processed; answers whether the epoch is full.
+    /// Counts processed records and returns whether the epoch is full.
     pub(in crate::runtime) fn processed(&mut self, records: usize) -> bool {
         self.records = self.records.saturating_add(records);
         records > 0 && self.room() == 0
     }
 
-    /// The epoch is closed, and what is processed from now on belongs to the next.
+    /// Closes the epoch. Records processed from now on belong to the next one.
     pub(in crate::runtime) fn closed(&mut self) {
         self.closed = Some(std::mem::take(&mut self.records));
     }
 
-    /// The transaction ran out of its time, and what is not committed is given up. Answers the records that it had and that
-    /// the next may have.
+    /// Handles a transaction timeout, which discards the uncommitted work. Returns the number of records in that
+    /// transaction and the limit for the next.
     pub(in crate::runtime) fn timed_out(&mut self) -> (usize, usize) {
         let records = self.closed.take().unwrap_or(self.records);
         let records = records.min(self.limit.unwrap_or(usize::MAX));
@@ -51,7 +51,7 @@ impl EpochSize {
         (records, limit)
     }
 
-    /// The closed epoch is committed: one that was full lets the next have a little more.
+    /// Handles the commit of the closed epoch. If it was full, the limit grows slightly.
     pub(in crate::runtime) fn committed(&mut self) {
         let records = self.closed.take().unwrap_or(0);
         if let Some(limit) = self.limit.filter(|limit| records >= *limit) {
@@ -63,7 +63,7 @@ impl EpochSize {
         }
     }
 
-    /// What is not committed is given up for another reason.
+    /// Handles uncommitted work being discarded for a reason other than a timeout.
     pub(in crate::runtime) fn dropped(&mut self) {
         self.records = 0;
         self.closed = None;

@@ -4,19 +4,20 @@
 //! when such records are observed, the thread waits for each commit. Each time that pipelining was resumed too early,
 //! it stays off for longer.
 
-/// A record may take this part of the transaction's time: a commit waits for three of them, and for the broker.
+/// A record may take this fraction (1/n) of the transaction timeout, because a commit waits for three records and for
+/// the broker.
 const PART: i64 = 4;
-/// Commits without a slow record before nothing is waited for again, the first time.
+/// The initial number of commits without a slow record after which pipelining resumes.
 const FIRST_PAUSE: u32 = 8;
 /// The most of them.
 const LONGEST_PAUSE: u32 = 1_024;
 
-/// What was seen of the time that records take. Times are milliseconds.
+/// Observations of how long records take to process. Times are in milliseconds.
 #[derive(Debug, Default)]
 pub(in crate::runtime) struct Pipelining {
-    /// When the records in hand were begun, until the time is told again.
+    /// When processing of the current records started. Cleared at the next time update.
     since_ms: Option<i64>,
-    /// The longest that the thread heard nothing since the last commit.
+    /// The longest time without an update since the last commit.
     longest_ms: i64,
     /// Commits that are still waited for.
     pause: u32,
@@ -30,14 +31,14 @@ impl Pipelining {
         self.since_ms.get_or_insert(began_ms);
     }
 
-    /// The time is told: the records are done.
+    /// Records a time update, which means that the current records are done.
     pub(in crate::runtime) fn told(&mut self, now_ms: i64) {
         if let Some(since_ms) = self.since_ms.take() {
             self.longest_ms = self.longest_ms.max(now_ms - since_ms);
         }
     }
 
-    /// Whether records that take as long as those seen may be processed beside a commit.
+    /// Returns whether records as slow as those observed may be processed concurrently with a commit.
     pub(in crate::runtime) fn may(&self, transaction_timeout_ms: i64) -> bool {
         self.pause == 0 && self.fits(transaction_timeout_ms)
     }
@@ -46,13 +47,13 @@ impl Pipelining {
         self.longest_ms <= transaction_timeout_ms / PART
     }
 
-    /// A transaction ran out of its time.
+    /// Records a transaction timeout.
     pub(in crate::runtime) fn timed_out(&mut self) {
         self.next_pause = self.next_pause.saturating_mul(2).clamp(FIRST_PAUSE, LONGEST_PAUSE);
         self.pause = self.next_pause;
     }
 
-    /// An epoch is committed.
+    /// Records that an epoch was committed.
     pub(in crate::runtime) fn committed(&mut self, transaction_timeout_ms: i64) {
         if self.fits(transaction_timeout_ms) {
             self.pause = self.pause.saturating_sub(1);
@@ -74,7 +75,7 @@ mod tests {
         pipelining.told(1_000 + took_ms);
     }
 
-    /// Commits with such records until nothing is waited for again.
+    /// Returns how many commits with such records it takes until pipelining resumes.
     fn commits_until_free(pipelining: &mut Pipelining, took_ms: i64) -> u32 {
         let mut commits = 0;
         while !pipelining.may(TIMEOUT_MS) {

@@ -6,8 +6,9 @@ use crate::runtime::slot::Slot;
 use crate::runtime::step::Step;
 
 impl StreamThreadCore {
-    /// Drops what is planned, but for what stays due whatever happens: a producer of no use stays one, the group waits
-    /// for its answer, a claim in doubt may still be carried out, and a thread that stood still has not heard of the group yet.
+    /// Drops the planned steps, except those that remain necessary: an unusable producer must still be replaced, the
+    /// group still waits for its acknowledgement, an in-doubt claim may still take effect, and a stalled thread must
+    /// still hear from the group.
     pub(in crate::runtime) fn clear_steps(&mut self) -> KeptSteps {
         let any = |is: fn(&Step) -> bool| self.steps.iter().any(is);
         let kept = KeptSteps {
@@ -20,7 +21,7 @@ impl StreamThreadCore {
         kept
     }
 
-    /// Plans what settles the open transaction: a new producer where the old one is of no use, else an abort.
+    /// Plans how to resolve the open transaction: a new producer if the old one is unusable, otherwise an abort.
     pub(in crate::runtime) fn plan_settling(&mut self, kept: KeptSteps) {
         if kept.rejoin {
             self.plan_rejoin();
@@ -39,7 +40,7 @@ impl StreamThreadCore {
             self.steps.push_back(Step::Acknowledge);
         }
         if !self.is_transactional() && self.producer.is_ready() {
-            // Nothing that was sent can be taken back: it arrives, or is given up, before the log is read again.
+            // Sent records cannot be recalled. They must be delivered or abandoned before the log is read again.
             self.steps.push_back(Step::Settle);
         }
     }
@@ -103,12 +104,12 @@ pub(in crate::runtime) struct KeptSteps {
 }
 
 impl KeptSteps {
-    /// The same, and the producer is made anew.
+    /// Also recreates the producer.
     pub(super) fn and_recreate(self) -> Self {
         KeptSteps { recreate: true, ..self }
     }
 
-    /// The same, and the group gets an answer.
+    /// Also sends the group an acknowledgement.
     pub(in crate::runtime) fn and_acknowledge(self) -> Self {
         KeptSteps {
             acknowledge: true,

@@ -183,7 +183,7 @@ impl StreamThreadCore {
             }
             FailureClass::Stop => Err(stop(&step, failure)),
             _ if step == Step::InitTransactions => Err(stop(&step, failure)),
-            // Nothing began, so there is nothing that an abort could end.
+            // No transaction began, so there is nothing to abort.
             FailureClass::Abortable if !matches!(step, Step::Abort | Step::Begin) => {
                 tracing::warn!(
                     ?step,
@@ -212,7 +212,7 @@ impl StreamThreadCore {
             | FailureClass::Abortable
             | FailureClass::StaleMember
             | FailureClass::Unknown => {
-                /// A producer that is given up so often, one after the other, will not come right.
+                /// After this many consecutive producers are abandoned, the failure is considered permanent.
                 const MOST_GIVEN_UP: u32 = 100;
                 if self.producer.abandon() > MOST_GIVEN_UP {
                     return Err(stop(&step, failure));
@@ -249,13 +249,13 @@ impl StreamThreadCore {
         );
     }
 
-    /// A call of a commit whose epoch was dropped while it was on its way (the tasks were lost, or have to be made anew):
-    /// nobody waits for it. An abort is planned already; where that can't settle the transaction, a new producer does.
+    /// Handles the failure of a commit call whose epoch was dropped while it was in flight, because the tasks were lost
+    /// or must be rebuilt. An abort is already planned; if it cannot resolve the transaction, a new producer does.
     fn orphan_failed(&mut self, step: &Step, failure: CallFailure, now_ms: i64) -> ProcessResult {
         let abort_settles = match failure.class {
             FailureClass::Stop => return Err(stop(step, failure)),
             FailureClass::Abortable | FailureClass::StaleMember => true,
-            // The outcome of a commit without an answer is unknown, and no other call may follow it.
+            // The outcome of a commit with no response is unknown, and no other call may follow it.
             FailureClass::Retriable => *step != Step::Commit,
             FailureClass::Fenced => {
                 self.look_for_a_duel(&failure, now_ms)?;
@@ -271,9 +271,9 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// Whether the same call may be made again: while the broker's transaction timer can't have run out. What ends the
-    /// transaction is asked for once: a client that is still at it may take a second call for another (librdkafka ends the
-    /// process then), and a new producer settles it either way.
+    /// Returns whether the call may be retried, which is only while the broker's transaction timeout cannot have
+    /// expired. A commit or abort is never retried: a client that is still working on the first call may confuse the
+    /// two (librdkafka then aborts the process), and a new producer resolves the transaction either way.
     fn may_retry(&mut self, step: &Step, now_ms: i64) -> bool {
         const MOST_RETRIES: u32 = 10_000;
         if matches!(step, Step::Commit | Step::Abort) {
@@ -301,7 +301,7 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// Answers whether the fence came within our own clock's timeout.
+    /// Returns whether the producer was fenced before the timeout expired by the local clock.
     fn look_for_a_duel(&mut self, failure: &CallFailure, now_ms: i64) -> ProcessResult<bool> {
         let in_time = self.producer.is_in_time(now_ms, self.settings.transaction_timeout_ms);
         if in_time && self.producer.is_fenced_again(now_ms) {

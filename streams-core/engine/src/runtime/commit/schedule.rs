@@ -18,7 +18,7 @@ impl StreamThreadCore {
         }
         let touched = self.running().any(Task::is_touched) || self.producer.began_ms().is_some();
         if !touched {
-            // Whoever came after a crash would start at a later end. Tasks that start together share the commit.
+            // After a crash, the next owner would start at a later log end. Tasks that start together share the commit.
             let is_next = |slot: &Slot| matches!(slot, Slot::Restored { .. });
             if self.running().any(Task::has_uncommitted_start) && !self.tasks.values().any(is_next) {
                 return true;
@@ -35,7 +35,7 @@ impl StreamThreadCore {
         self.is_full() || self.is_commit_due_by_time(now_ms)
     }
 
-    /// Whether a commit is due for another reason than that memory is short.
+    /// Returns whether a commit is due for a reason other than memory pressure.
     pub(in crate::runtime) fn is_commit_due_by_time(&self, now_ms: i64) -> bool {
         let since_ms = now_ms - self.commit.last_commit_ms;
         self.commit.is_requested
@@ -43,12 +43,13 @@ impl StreamThreadCore {
             || (self.settings.commit_adaptive && self.is_caught_up() && since_ms >= self.adaptive_pause_ms())
     }
 
-    /// When the next commit is due if nothing more comes.
+    /// Returns when the next commit is due if no more records arrive.
     pub(in crate::runtime) fn next_commit_ms(&self, now_ms: i64) -> i64 {
         if self.commit.is_requested {
             return now_ms;
         }
-        // However much the last fetch brought: the next one, which waits until then, tells whether there is more.
+        // The size of the last fetch does not matter: the next fetch, which waits until then, shows whether there is
+        // more.
         let after_ms = if self.settings.commit_adaptive && self.buffered() == 0 {
             self.adaptive_pause_ms().min(self.settings.commit_interval_ms)
         } else {
@@ -75,8 +76,9 @@ impl StreamThreadCore {
         self.commit.pace.pause_ms(self.settings.commit_pipelined)
     }
 
-    /// A transaction has ended and is applied. If the next one waits for its markers, `watch` is called: with `true` the shell
-    /// promises to find out about them, and to call [`on_markers`](Self::on_markers). Without that their time is guessed.
+    /// Call this after a transaction has ended and been applied. If the next one must wait for its markers, `watch` is
+    /// called. By returning `true`, the shell promises to watch them and call [`on_markers`](Self::on_markers).
+    /// Otherwise their duration is estimated.
     ///
     /// ```
     /// # use streams_core::runtime::StreamThreadCore;
@@ -91,30 +93,33 @@ impl StreamThreadCore {
         }
     }
 
-    /// The end of a [watch](Self::watch_markers): whether the markers are known to be written at `now_ms`, the wall clock.
+    /// Ends a [watch](Self::watch_markers). `are_written` is whether the markers are known to be written at `now_ms`,
+    /// the wall clock.
     pub fn on_markers(&mut self, are_written: bool, now_ms: i64) {
         self.commit
             .pace
             .told(are_written.then(|| now_ms - self.commit.last_commit_ms));
     }
 
-    /// Whether all that had arrived is processed. Not whether the log ends here: records that come one by one, each
-    /// before the last was committed, would wait for the interval for ever. A fetch that brings much means a backlog;
-    /// then throughput counts, and the interval holds.
+    /// Returns whether all received records are processed. This does not require being at the log end, or records that
+    /// arrive one by one, each before the previous is committed, would always wait for the interval. A large fetch
+    /// indicates a backlog; throughput then matters more, and the interval applies.
     fn is_caught_up(&self) -> bool {
         const FEW_RECORDS: usize = 1_000;
         self.processing.fetched_records() <= FEW_RECORDS && self.buffered() == 0
     }
 
-    /// Whether what is uncommitted has taken all the memory there is for it.
+    /// Returns whether uncommitted data has used up its memory budget.
     pub(in crate::runtime) fn is_full(&self) -> bool {
         let overlays: usize = self.running().map(Task::overlay_bytes).sum();
         overlays + self.outbox_bytes() >= self.settings.max_uncommitted_bytes
     }
 
-    /// Whether enough waits to be sent before the epoch closes. Not right behind a commit, whose markers are on their way.
+    /// Returns whether enough output is buffered to send it before the epoch closes. Nothing is sent right after a
+    /// commit, while its markers are in flight.
     ///
-    /// Without transactions nothing has to be begun, and the client itself makes batches (`linger.ms`): nothing waits.
+    /// Without transactions, output is sent immediately: there is nothing to begin, and the client does its own
+    /// batching (`linger.ms`).
     pub(in crate::runtime) fn is_send_due(&self, now_ms: i64) -> bool {
         if !self.is_transactional() {
             return self.outbox_bytes() > 0 && !self.has_unclaimed_clocks();
@@ -122,7 +127,8 @@ impl StreamThreadCore {
         self.next_send_ms().is_some_and(|send_ms| send_ms <= now_ms)
     }
 
-    /// From when on what waits may be sent in a transaction; `None` while it is too little.
+    /// Returns the earliest time at which buffered output may be sent in a transaction, or `None` while there is too
+    /// little.
     pub(in crate::runtime) fn next_send_ms(&self) -> Option<i64> {
         let (after_ms, least_bytes) = match self.is_commit_near() {
             true => (self.commit.pace.markers_ms(), 1),

@@ -7,11 +7,11 @@ use crate::runtime::core::StreamThreadCore;
 use crate::runtime::step::Step;
 
 impl StreamThreadCore {
-    /// A record could not be delivered: the production handler decides.
+    /// Passes an undelivered record to the production handler.
     ///
     /// # Errors
-    /// When it answers `Fail`; also for `Resume`, which can't be honoured once the broker refused a record of a
-    /// transaction: the transaction has to be aborted.
+    /// Fails if the handler returns `Fail`. Also fails for `Resume`, because a transaction must be aborted once the
+    /// broker has rejected one of its records.
     pub fn on_undelivered(
         &mut self,
         topic_partition: &crate::TopicPartition,
@@ -36,10 +36,10 @@ impl StreamThreadCore {
         Err(not_produced(topic_partition, code, format!("{message}{hint}")))
     }
 
-    /// A record that the client refused before it was sent: the production handler decides, and may let it pass.
+    /// Passes a record that the client rejected before sending to the production handler, which may skip it.
     ///
     /// # Errors
-    /// When it answers anything but `Resume`.
+    /// Fails unless the handler returns `Resume`.
     pub fn may_drop(&self, topic_partition: &crate::TopicPartition, code: &str, message: &str) -> ProcessResult {
         match self.production_decision(&topic_partition.topic, code, message, false) {
             ProductionDecision::Resume => Ok(()),
@@ -49,8 +49,9 @@ impl StreamThreadCore {
         }
     }
 
-    /// What the production handler says about a record that could not be sent. It is not asked where the refusal is not the
-    /// record's: it would drop all of them. Java: `RecordCollectorImpl.isFatalException`.
+    /// Returns the production handler's decision on a record that could not be sent. The handler is not called if the
+    /// failure is not specific to the record, because it would drop every record. Java:
+    /// `RecordCollectorImpl.isFatalException`.
     pub(super) fn production_decision(
         &self,
         topic: &str,
@@ -75,7 +76,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// Counts records that were let pass by the production handler (`refused-records-total`), and tells them.
+    /// Counts and logs records that the production handler skipped (`refused-records-total`).
     pub fn count_dropped(&mut self, records: u64) {
         if records > 0 {
             tracing::warn!(

@@ -9,12 +9,13 @@ use crate::topology::TopologyPlan;
 use crate::{TaskId, TopicPartition};
 
 impl GlobalState {
-    /// Compares the stores with their topics, of whose partitions `facts` speaks. A store whose topic is compacted, and that
-    /// is behind and older than half of `delete.retention.ms`, is emptied and filled anew: rows that were deleted meanwhile
-    /// would stay for ever. `now_ms` is the wall clock, milliseconds since the Unix epoch.
+    /// Compares the stores with their topics, whose partitions `facts` describes. A store is cleared and reloaded if
+    /// its topic is compacted and it is both behind and older than half of `delete.retention.ms`, because rows deleted
+    /// in the meantime would otherwise stay indefinitely. `now_ms` is the wall clock, in milliseconds since the Unix
+    /// epoch.
     ///
     /// # Errors
-    /// A topic was deleted and made again since its store was filled; or the state can't be written.
+    /// Fails if a topic was recreated after its store was loaded, or if the state cannot be written.
     pub fn compare(
         &mut self,
         plan: &TopologyPlan,
@@ -76,7 +77,8 @@ impl GlobalState {
             topic = &*at.topic,
             "deletions that the global store has not seen may be gone from its topic: it is filled anew"
         );
-        // First the positions go back and nothing says that the store is young: a crash from here on fills it anew too.
+        // First rewind the positions without marking the store as fresh, so that it is also reloaded after a crash from
+        // here on.
         let starts = facts
             .iter()
             .map(|(at, facts)| ((at.topic.to_string(), at.partition), facts.log_start));

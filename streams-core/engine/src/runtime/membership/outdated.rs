@@ -10,8 +10,8 @@ use crate::runtime::step::Step;
 use crate::topics::Topics;
 
 impl StreamThreadCore {
-    /// The topics' partition counts, or how large their records may be, changed or became known. With other counts the tasks
-    /// are committed and made anew, on the state that they have; with other sizes alone they go on with what they know.
+    /// Updates the topics' partition counts and record size limits. If the counts changed, the tasks are committed and
+    /// rebuilt on their existing state. If only the size limits changed, they continue with their current values.
     pub fn set_topics(&mut self, topics: Arc<Topics>) {
         let mut changed = false;
         for (topic, partitions) in topics.iter() {
@@ -34,12 +34,13 @@ impl StreamThreadCore {
         }
     }
 
-    /// Whether running tasks are about to end: some are given away, or all are made anew.
+    /// Returns whether running tasks are about to end, because some are revoked or all are rebuilt.
     pub(in crate::runtime) fn changes_tasks(&self) -> bool {
         self.membership.wanted.is_some() || self.membership.outdated
     }
 
-    /// Plans the next step towards tasks that know the counts: what is claimed is processed, what is processed is committed.
+    /// Plans the next step towards rebuilding the tasks with the new counts: claimed records are processed, and
+    /// processed records are committed.
     pub(in crate::runtime) fn plan_fresh_tasks(&mut self, now_ms: i64) -> ProcessResult {
         if self.has_claimed() || self.membership.holds_commits(now_ms) {
             return Ok(());

@@ -12,10 +12,10 @@ use crate::runtime::step::Step;
 use crate::task::Task;
 
 impl StreamThreadCore {
-    /// Takes what was fetched. Records of an older incarnation are thrown away: they were fetched before a rewind.
+    /// Accepts fetched records. Those of an older incarnation were fetched before a rewind and are discarded.
     ///
     /// # Errors
-    /// When a partition can't be read any more.
+    /// Fails if a partition can no longer be read.
     pub fn accept(&mut self, fetched: &mut Vec<Fetched>) -> ProcessResult {
         self.processing.fetched_records = fetched.iter().map(Fetched::records).sum();
         let max_buffer_bytes = self.partition_share_bytes().min(self.topology.time.max_buffer_bytes);
@@ -40,8 +40,9 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// Partitions that are not to be fetched from now on, because their queues are full, and those that are again. A shell that
-    /// fetches while a commit is on its way asks before each fetch: no effect comes then, and the commit may take long.
+    /// Returns the partitions to pause because their queues are full, and those to resume. A shell that fetches while a
+    /// commit is in flight must call this before each fetch, because no effects are returned then and the commit may
+    /// take a long time.
     pub fn backpressure(&mut self) -> (Vec<PartitionId>, Vec<PartitionId>) {
         // A thousand records may be a gigabyte. An empty queue is never full, so every partition gets on.
         let max_bytes = self.partition_share_bytes();
@@ -139,7 +140,7 @@ impl StreamThreadCore {
     }
 }
 
-/// What to do about an input that can't be read.
+/// Returns the remedy for an input that cannot be read.
 fn remedy(kind: FetchErrorKind, topic: &str) -> String {
     let text = match kind {
         FetchErrorKind::TopicAuthorization => {

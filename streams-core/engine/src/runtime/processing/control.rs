@@ -9,16 +9,16 @@ use crate::runtime::core::StreamThreadCore;
 use crate::runtime::slot::Slot;
 use crate::task::Task;
 
-/// What stands still, and how fast the rest goes.
+/// Which tasks are paused, and the rate limit for the others.
 ///
-/// A task that stands still processes nothing and runs no punctuations. All else goes on: what it did before is committed, its
-/// inputs are fetched until their queues are full, it keeps its place in the group, and restores and standbys are kept up.
-/// Java (KIP-834) holds restores and standbys up too.
+/// A paused task processes no records and runs no punctuations. Everything else continues: its earlier work is
+/// committed, its inputs are fetched until their queues are full, it stays in the group, and restores and standbys keep
+/// running. Java (KIP-834) also pauses restores and standbys.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Controls {
-    /// All tasks stand still.
+    /// All tasks are paused.
     pub paused: bool,
-    /// The tasks of these sub-topologies stand still.
+    /// The tasks of these sub-topologies are paused.
     pub paused_subtopologies: BTreeSet<u32>,
     /// How many records this thread may process a second, over all tasks; `None` = as many as it can.
     pub records_per_second: Option<u32>,
@@ -32,10 +32,10 @@ pub(in crate::runtime) struct Throttle {
 }
 
 impl Throttle {
-    /// The most that is saved up while nothing comes, milliseconds' worth.
+    /// The maximum credit that accumulates while idle, in milliseconds at the configured rate.
     const BURST_MS: i64 = 100;
 
-    /// How many records may be processed now.
+    /// Returns how many records may be processed now.
     fn room(&mut self, per_second: Option<u32>, now_ms: i64) -> usize {
         let Some(rate) = per_second.map(i64::from) else {
             return usize::MAX;
@@ -57,12 +57,12 @@ impl Throttle {
 }
 
 impl StreamThreadCore {
-    /// Takes other controls from now on.
+    /// Replaces the controls.
     pub fn control(&mut self, controls: Controls) {
         self.processing.controls = controls;
     }
 
-    /// Takes other handlers from now on, for the tasks that run too.
+    /// Replaces the error handlers, including those of running tasks.
     pub fn set_handlers(&mut self, handlers: &Arc<ErrorHandlers>) {
         self.handlers = Arc::clone(handlers);
         for slot in self.tasks.values_mut() {
@@ -72,15 +72,16 @@ impl StreamThreadCore {
         }
     }
 
-    /// How long no record may be processed although some wait, milliseconds; `None` = they may now.
+    /// Returns how long the throttle delays the waiting records, in milliseconds, or `None` if they may be processed
+    /// now.
     pub(in crate::runtime) fn throttled_ms(&self) -> Option<i64> {
         let rate = i64::from(self.processing.controls.records_per_second?).max(1);
         let missing = 1_000 - self.processing.throttle.thousandths;
         (missing > 0).then(|| (missing + rate - 1) / rate)
     }
 
-    /// How long all records that wait do so for another input of their task (`max.task.idle.ms`) unless something is fetched,
-    /// milliseconds; `None` = some need not, or none waits.
+    /// Returns how long all queued records will wait for another input of their task (`max.task.idle.ms`) unless more
+    /// is fetched, in milliseconds. Returns `None` if some need not wait, or none is queued.
     pub(in crate::runtime) fn idle_ms(&self, now_ms: i64) -> Option<i64> {
         let with_records = self.working().filter(|task| task.workable() > 0);
         // A task that does not wait is less than any that does.
@@ -88,7 +89,7 @@ impl StreamThreadCore {
         Some(until_ms.saturating_sub(now_ms))
     }
 
-    /// How many records may be processed now.
+    /// Returns how many records the throttle allows now.
     pub(super) fn throttle_room(&mut self, now_ms: i64) -> usize {
         self.processing
             .throttle
@@ -101,7 +102,8 @@ impl StreamThreadCore {
         }
     }
 
-    /// Whether a task stands still. What is claimed is processed all the same: a crash would lose it (at most once).
+    /// Returns whether a task is paused. Claimed records are still processed, because a crash would lose them
+    /// (at-most-once).
     pub(super) fn stands_still(&self, id: TaskId) -> bool {
         let controls = &self.processing.controls;
         let paused = controls.paused || controls.paused_subtopologies.contains(&id.subtopology);
@@ -112,7 +114,7 @@ impl StreamThreadCore {
         paused && !claimed()
     }
 
-    /// The running tasks that do not stand still.
+    /// Returns the running tasks that are not paused.
     pub(in crate::runtime) fn working(&self) -> impl Iterator<Item = &Task> {
         self.running().filter(move |task| !self.stands_still(task.id()))
     }

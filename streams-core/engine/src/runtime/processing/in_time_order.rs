@@ -15,15 +15,15 @@ use crate::runtime::uncaught::guarded;
 use crate::task::Horizon;
 use crate::topology::TopologyPlan;
 
-/// The sub-topologies whose records reach a step with a clock of its own (windows, `suppress`, joins of streams) through repartition
-/// topics.
+/// Returns the sub-topologies whose records reach an operator with its own clock (windows, `suppress`, stream-stream
+/// joins) through repartition topics.
 #[doc(hidden)]
 pub fn feeding_windows(plan: &TopologyPlan) -> BTreeSet<u32> {
     plan.feeding(|sub| !sub.operator_clocks.is_empty())
 }
 
 impl StreamThreadCore {
-    /// Tells each task that keeps the order how far it may go in this round.
+    /// Sets how far each order-preserving task may advance in this round.
     pub(super) fn set_horizons(&mut self, now_ms: i64) -> ProcessResult {
         let waits_for_send = self.has_ordered_output();
         for subtopology in self.processing.in_time_order.clone() {
@@ -36,7 +36,7 @@ impl StreamThreadCore {
                     Some(Slot::Running(task)) => guarded(task, |task| task.next_time_ms(now_ms))?,
                     _ => None,
                 };
-                // What is not known yet may be older than anything.
+                // An unknown next record could be older than any other.
                 let next_ms = next_ms.unwrap_or(i64::MIN);
                 second = second.min(next_ms.max(oldest.0));
                 if next_ms < oldest.0 {
@@ -56,7 +56,8 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// Whether output waits that has to be with the producer before the next task has its turn: outboxes are sent task by task.
+    /// Returns whether there is output that must reach the producer before the next task's turn, because output buffers
+    /// are sent task by task.
     pub(in crate::runtime) fn has_ordered_output(&self) -> bool {
         let mut ordered = self
             .running()

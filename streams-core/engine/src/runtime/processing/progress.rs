@@ -200,7 +200,7 @@ impl StreamThreadCore {
     /// `finished_ms` is the wall clock when it ended.
     ///
     /// # Errors
-    /// When released records cannot be copied.
+    /// Fails if released records cannot be copied.
     pub fn on_progress(&mut self, response: Option<ProgressResponse>, finished_ms: i64) -> ProcessResult {
         let polls = &mut self.processing.progress;
         let (true, Some(started_ms)) = (std::mem::take(&mut polls.is_running), polls.last_started_ms) else {

@@ -6,8 +6,9 @@ use crate::runtime::core::StreamThreadCore;
 const LOOK_AGAIN_MS: i64 = 5;
 
 impl StreamThreadCore {
-    /// How long the shell may wait for records, milliseconds, `most_ms` at most: not at all while there is work, never past the next
-    /// send, commit or punctuation. `now_ms` is the wall clock. A record that comes, or the end of a commit's call, ends the wait.
+    /// Returns how long the shell may wait for records, in milliseconds and at most `most_ms`. It is zero while there
+    /// is work, and never extends past the next send, commit or punctuation. `now_ms` is the wall clock. A new record
+    /// or the completion of a commit call ends the wait.
     ///
     /// ```
     /// # use streams_core::runtime::StreamThreadCore;
@@ -27,20 +28,20 @@ impl StreamThreadCore {
             most_ms = most_ms.min(LOOK_AGAIN_MS);
         }
         let due_ms = self.next_deadline_ms(now_ms).unwrap_or(i64::MAX);
-        // What is overdue while the thread is held stays so: it waits for the group too.
+        // Work that is overdue during a hold must wait for the group too.
         let due_ms = if is_held && due_ms <= now_ms { i64::MAX } else { due_ms };
         due_ms.saturating_sub(now_ms).min(most_ms).max(0)
     }
 
-    /// When something is due next without new records: a send, a commit or a punctuation (ms since the Unix epoch).
+    /// Returns when the next send, commit or punctuation is due if no records arrive (ms since the Unix epoch).
     pub(in crate::runtime) fn next_deadline_ms(&self, now_ms: i64) -> Option<i64> {
         if let Some(until_ms) = self.waits_until_ms(now_ms) {
             return Some(until_ms);
         }
-        // While a commit is on its way the next one is not due; its end wakes the thread.
+        // No commit is due while one is in flight; its completion wakes the thread.
         let due = self.has_uncommitted() && !self.is_committing() && !self.membership.holds_commits(now_ms);
         let commit_ms = due.then(|| self.next_commit_ms(now_ms));
-        // The broker is to hear of the transaction before its commit is due, also when no record wakes the thread.
+        // The broker should learn of the transaction before its commit is due, even if no record wakes the thread.
         let send_ms = (due && self.is_transactional()).then(|| self.next_send_ms());
         let send_ms = send_ms.flatten().filter(|send_ms| *send_ms > now_ms);
         let is_awaited =
@@ -58,7 +59,7 @@ impl StreamThreadCore {
         .min()
     }
 
-    /// Whether records in hand can't get on before the group has said something, or the time for that is over.
+    /// Returns whether the queued records are blocked until the group responds or the wait times out.
     pub(in crate::runtime) fn waits_for_group(&self, now_ms: i64) -> bool {
         let needs_a_commit = self.commit_blocks_processing()
             || self.commit.epoch_size().room() == 0

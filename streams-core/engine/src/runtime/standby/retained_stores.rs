@@ -12,8 +12,8 @@ use crate::TaskId;
 /// How long they are kept, milliseconds: a task changes hands within a few heartbeats, of 5 s by default.
 pub(in crate::runtime) const KEPT_MS: i64 = 30_000;
 
-/// What the stream threads of one process share of the standbys that they had. It holds no lease, so nobody waits for it, and whoever
-/// opens the task next compares it with the changelogs like state on disk.
+/// The stores of former standbys, shared by the stream threads of a process. They hold no lease, so they block no
+/// thread. The task's next owner compares them with the changelogs, like state on disk.
 ///
 /// ```
 /// # use std::sync::Arc;
@@ -25,19 +25,21 @@ pub(in crate::runtime) const KEPT_MS: i64 = 30_000;
 #[derive(Debug, Default)]
 pub struct RetainedStores {
     by_task: Mutex<BTreeMap<TaskId, Kept>>,
-    /// Something may be kept. Written under the lock and read without: every thread looks in every round, and mostly there is nothing.
+    /// Whether anything may be retained. Written under the lock and read without it, because every thread checks in
+    /// every round and there is usually nothing.
     has_any: AtomicBool,
 }
 
 #[derive(Debug)]
 struct Kept {
     stores: MemoryStores,
-    /// The first look at the clock that met them, milliseconds since the Unix epoch.
+    /// The time of the first expiry check that saw these stores, in milliseconds since the Unix epoch.
     since_ms: Option<i64>,
 }
 
 impl RetainedStores {
-    /// To be called before the state is closed: a thread that waits for its lease finds them then.
+    /// Retains a task's in-memory stores. Call it before closing the state, so that a thread waiting for the lease
+    /// finds them.
     pub(in crate::runtime) fn keep(&self, task: TaskId, state: &TaskState) {
         if let Some(stores) = state.memory_stores() {
             let mut kept = self.lock();
@@ -46,7 +48,7 @@ impl RetainedStores {
         }
     }
 
-    /// Gives a state that was just opened what is kept of its task.
+    /// Moves the task's retained stores into a newly opened state.
     pub(in crate::runtime) fn give(&self, task: TaskId, state: &mut TaskState) {
         let kept = self.lock().remove(&task);
         if let Some(kept) = kept {
@@ -55,7 +57,7 @@ impl RetainedStores {
         }
     }
 
-    /// Lets go of what nobody has asked for in time.
+    /// Drops the stores that no thread has taken in time.
     pub(in crate::runtime) fn expire(&self, now_ms: i64) {
         if !self.has_any.load(Ordering::Relaxed) {
             return;
@@ -68,7 +70,7 @@ impl RetainedStores {
         let over: Vec<TaskId> = over.collect();
         let gone: Vec<Kept> = over.iter().filter_map(|task| kept.remove(task)).collect();
         self.has_any.store(!kept.is_empty(), Ordering::Relaxed);
-        // Freeing a large store takes long, and the other threads look here in every round.
+        // Freeing a large store is slow, and the other threads check here in every round.
         drop(kept);
         drop(gone);
     }

@@ -46,18 +46,18 @@ impl StreamThreadCore {
         }
     }
 
-    /// Whether the result of this restore is still waited for. One that is not may end early: its task was given away or
-    /// lost, and whoever comes next needs the directory.
+    /// Returns whether this restore's result is still needed. If not, the restore may end early: its task was revoked
+    /// or lost, and the next owner needs the directory.
     #[must_use]
     pub fn waits_for_restore(&self, task: TaskId, incarnation: u64) -> bool {
         matches!(self.tasks.get(&task), Some(Slot::Restoring { lease, .. }) if *lease == incarnation)
             || self.standbys.follows(task, incarnation)
     }
 
-    /// Takes back a restored state. A result under an older lease is thrown away: the task is somebody else's by now.
+    /// Takes back a restored state. A result with an older lease is discarded, because the task has a new owner.
     ///
     /// # Errors
-    /// When the restore failed for good.
+    /// Fails if the restore failed permanently.
     pub fn on_restored(&mut self, restored: Restored, now_ms: i64) -> ProcessResult {
         let Some(restored) = self.on_standby_back(restored, now_ms) else {
             return Ok(());
@@ -105,7 +105,7 @@ impl StreamThreadCore {
                     // It gets on: only a standstill is bounded.
                     self.start_ups.succeeded(Failing::Restore(restored.task));
                 }
-                // What was applied so far is kept: the next attempt goes on from the stored position.
+                // Keep the progress: the next attempt resumes from the stored position.
                 *slot = Slot::Waiting {
                     state: Some(restored.state),
                     schedules,
@@ -120,7 +120,8 @@ impl StreamThreadCore {
         }
     }
 
-    /// The task's partitions could not be assigned: it is made anew with the next attempt. It has processed nothing.
+    /// Handles a failure to assign the task's partitions. The task has processed nothing and is rebuilt in the next
+    /// attempt.
     pub(in crate::runtime) fn not_assigned(&mut self, id: TaskId) {
         self.partitions.release(id);
         if let Some(Slot::Running(task)) = self.tasks.remove(&id) {
@@ -154,7 +155,7 @@ impl StreamThreadCore {
         });
         match checked {
             Ok(()) => drop(self.start_ups.without_offsets.remove(&id)),
-            // The offsets may have been committed after they were asked for: by another owner, while this thread was paused.
+            // Another owner may have committed offsets after they were fetched, while this thread was paused.
             Err(error) if self.start_ups.without_offsets.insert(id) => {
                 tracing::info!(task_id = %id, %error, "there are rows and no offsets; the offsets are asked for again");
                 self.start_ups.after_ms = now_ms + RETRY_MS;
@@ -221,7 +222,7 @@ impl StreamThreadCore {
             }
         }
         self.tasks.insert(id, Slot::Running(Box::new(task)));
-        // A restore that failed may have had no successor, because nothing was left to read.
+        // A failed restore may not have been retried, because nothing was left to read.
         self.start_ups.succeeded(Failing::Restore(id));
         self.totals.tasks_created += 1;
         tracing::info!(task_id = %id, "the task runs");

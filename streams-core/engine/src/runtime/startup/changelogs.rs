@@ -103,8 +103,8 @@ impl StreamThreadCore {
                 self.start_ups.after_ms = now_ms + RETRY_MS;
                 return Ok(Slot::Waiting { state: None, schedules });
             }
-            // Another thread of this process had the state until now and may have gone on after the offsets and ends were
-            // listed: they are asked for again with the state in hand, and only then believed.
+            // Another thread of this process held the state until now, and may have made progress after the committed
+            // and end offsets were listed. Fetch them again while holding the state before trusting them.
             Err(error) if !in_hand && matches!(*error, Error::TaskCorrupted { .. }) => {
                 tracing::info!(task_id = %id, %error, "state and log disagree; the log is looked at again");
                 self.start_ups.after_ms = now_ms + RETRY_MS;
@@ -142,7 +142,8 @@ impl StreamThreadCore {
         })
     }
 
-    /// Rows of windows that are over are not restored from zero. A tail is applied as it is, so nobody is asked for it.
+    /// Excludes the rows of expired windows from a full restore. A partial restore is applied unfiltered, so it needs
+    /// no lookup.
     fn leave_out_expired(
         &self,
         id: TaskId,
@@ -165,7 +166,8 @@ impl StreamThreadCore {
         };
         let needed = lifetimes.needed_from(state)?;
         for changelog in changelogs {
-            // One that goes on may have rows of windows that were open then: without their updates they would be stale.
+            // A resumed restore may already have rows of windows that were open then, which would be stale without
+            // their updates.
             let from_ms = needed.get(&*changelog.name).filter(|_| !changelog.resumed);
             let from_ms = from_ms.copied().unwrap_or(0);
             let told = state.restore_from(changelog.store, from_ms);
@@ -174,7 +176,7 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// What the broker said about a task's changelog, with the kind of its store.
+    /// Returns the broker's information about a task's changelog, together with the kind of its store.
     pub(super) fn facts_of(
         &self,
         id: TaskId,
@@ -186,7 +188,7 @@ impl StreamThreadCore {
         Some(ChangelogFacts { store, ..*facts })
     }
 
-    /// What has to be replayed of each changelog.
+    /// Returns the range to replay for each changelog.
     fn compare_changelogs(
         &self,
         id: TaskId,
@@ -210,7 +212,7 @@ impl StreamThreadCore {
         Ok(changelogs)
     }
 
-    /// What has to be replayed of one changelog; `None` = nothing.
+    /// Returns the range to replay for one changelog, or `None` if there is nothing to replay.
     pub(super) fn compare_changelog(
         &self,
         id: TaskId,
@@ -242,7 +244,7 @@ impl StreamThreadCore {
         }))
     }
 
-    /// How the source node of a topic reads its records.
+    /// Returns the reader with which a topic's source node decodes its records.
     pub(super) fn source_rows(&self, id: TaskId, topic: &str, whole: bool) -> Option<SourceRows> {
         let node = self.plan.subtopology(id.subtopology)?.source_topics.get(topic)?;
         let node = self.topology.nodes().get(*node)?;
@@ -257,7 +259,7 @@ impl StreamThreadCore {
         Some(rows)
     }
 
-    /// Whether the state of a task that has none here is on its way from elsewhere.
+    /// Returns whether the state of a task with no local state is being fetched from elsewhere.
     pub(super) fn is_being_brought(
         &self,
         id: TaskId,
@@ -278,7 +280,7 @@ impl StreamThreadCore {
         stores.map(|store| store.spec.clone()).collect()
     }
 
-    /// `None`: another thread of this process has not let go of it yet; try again.
+    /// Opens a task's state. Returns `None` if another thread of this process still holds it; retry later.
     pub(super) fn open_state(&mut self, id: TaskId) -> ProcessResult<Option<TaskState>> {
         let specs = self.specs(self.subtopology(id)?);
         match self.start_ups.opener.open(id, specs) {

@@ -12,7 +12,7 @@ use crate::topology::{AutoOffsetReset, NodeKind, SubtopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 impl StreamThreadCore {
-    /// The input partitions of a task: its partition of every source topic that has so many.
+    /// Returns a task's input partitions: its partition of every source topic that has enough partitions.
     pub(super) fn input_partitions(&self, task: TaskId) -> ProcessResult<Vec<TopicPartition>> {
         let mut partitions = Vec::new();
         for topic in self.subtopology(task)?.source_topics.keys() {
@@ -44,7 +44,7 @@ impl StreamThreadCore {
                     .get(&topic_partition)
                     .ok_or_else(|| Error::bug(format!("no answer for {topic_partition}")))?
                     .clone();
-                // Where somebody has committed beyond the refused offset meanwhile, that is where to go on.
+                // If another owner has since committed beyond the rejected offset, resume from there.
                 let refused = self.start_ups.reset_next.remove(&topic_partition);
                 let reset = refused.is_some_and(|refused| {
                     let beyond = |(offset, _): &(i64, String)| refused >= 0 && *offset > refused;
@@ -72,7 +72,7 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// Where an input starts, as far as that is known without its log.
+    /// Returns where an input starts, if that can be determined without querying its log.
     fn start_of(&mut self, input: &TopicPartition, committed: Option<i64>, reset: bool) -> i64 {
         if let Some(start) = self
             .start_ups
@@ -95,8 +95,8 @@ impl StreamThreadCore {
             });
     }
 
-    /// An epoch of the task was given up without knowing whether it was committed. If the group has its offsets, it was: its
-    /// punctuations are done, and their schedules stand.
+    /// Resolves an epoch that was abandoned with an unknown outcome. If the group has its offsets, it was committed:
+    /// its punctuations are done, and their schedules remain valid.
     fn look_at_undecided(&mut self, id: TaskId, committed: &BTreeMap<TopicPartition, Option<(i64, String)>>) {
         let Some(epoch) = self.commit.take_undecided(id).filter(|epoch| epoch.moved) else {
             return;
@@ -125,9 +125,9 @@ impl StreamThreadCore {
         Ok(Effect::ResolveReset { partitions })
     }
 
-    /// Where a partition of the topic starts that has no usable offset; `None` = nowhere, the thread stops.
+    /// Returns where a partition of the topic starts without a usable offset. `None` means that the thread stops.
     pub(in crate::runtime) fn reset_to(&self, topic: &str) -> Option<ResetTo> {
-        // Repartition topics always start at their beginning: what lies there was written by this application.
+        // Repartition topics always start at the beginning, because this application wrote their records.
         if self.plan.reads_repartition(topic) {
             return Some(ResetTo::Earliest);
         }
@@ -155,14 +155,14 @@ impl StreamThreadCore {
         }
     }
 
-    /// The places of resets are known.
+    /// Handles the offsets that resets resolved to.
     ///
     /// # Errors
     /// Handles the resolved start offsets. Detects an input of a stateful task, or of a task upstream of state, that
     /// would be read again although the state already contains it: its log ends below the committed offset, so it was
     /// truncated or recreated.
     pub(super) fn starts_known(&mut self, offsets: &[(TopicPartition, i64)]) -> ProcessResult {
-        // At most once nothing is processed before it is committed.
+        // At-most-once processes nothing before it is committed.
         let remembers = !self.claims();
         let policies: Vec<_> = offsets.iter().map(|(at, _)| self.reset_to(&at.topic)).collect();
         let has_state = |sub: &SubtopologyPlan| !sub.stores.is_empty();

@@ -10,12 +10,12 @@ use crate::error::{Error, ProcessResult};
 use crate::task::TaskInput;
 use crate::topology::SubtopologyPlan;
 
-/// Refuses a task whose restored stores have rows although the group has no offset of any of its inputs. Under exactly-once
-/// a row of a changelog is committed together with offsets, so these were there once: they expired with the group, or the
-/// group was deleted. The state that remembers its inputs itself was compared with them before.
+/// Rejects a task whose restored stores have rows although the group has no offset for any of its inputs. Under
+/// exactly-once, changelog rows are committed together with offsets, so the offsets once existed: they expired with the
+/// group, or the group was deleted. State that records its own input offsets was compared with them earlier.
 ///
 /// # Errors
-/// So it is; or a store can't be read.
+/// Fails in that case, or if a store cannot be read.
 pub(super) fn check_rows(
     id: TaskId,
     plan: &SubtopologyPlan,
@@ -27,7 +27,7 @@ pub(super) fn check_rows(
         return Ok(());
     }
     for changelog in &plan.changelogs {
-        // A source topic has rows of its own, and is restored up to what was committed.
+        // A source topic's rows do not depend on commits, and it is restored up to the committed offset.
         let is_input = plan.source_topics.contains_key(&changelog.topic.name);
         if !is_input && has_rows(state, &changelog.store).map_err(|source| Error::state(id, source))? {
             let topics: Vec<_> = inputs.iter().map(|input| input.topic_partition.to_string()).collect();

@@ -28,7 +28,8 @@ impl StreamThreadCore {
         tasks.iter().flat_map(of_task).collect()
     }
 
-    /// The source topics that are changelogs of these tasks: they may be applied up to what is committed alone.
+    /// Returns the source topics that serve as these tasks' changelogs. They may be applied only up to the committed
+    /// offset.
     pub(in crate::runtime) fn standby_sources(&self, tasks: &[TaskId]) -> Vec<TopicPartition> {
         self.standby_changelogs(tasks, |changelog| changelog.source_topic)
     }
@@ -72,7 +73,7 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// The facts about a standby's changelogs are known. Whatever is wrong with it is tried again later.
+    /// Handles the broker's information about a standby's changelogs. Any failure is retried later.
     fn standby_known(&mut self, id: TaskId, facts: &BTreeMap<TopicPartition, ChangelogFacts>, now_ms: i64) {
         let at = self.standby_changelogs(&[id], |_| true);
         let sources = self.standby_sources(&[id]);
@@ -124,7 +125,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// How each changelog is followed.
+    /// Returns how each changelog is followed.
     fn followed(
         &self,
         id: TaskId,
@@ -151,7 +152,7 @@ impl StreamThreadCore {
         Ok(changelogs)
     }
 
-    /// A store that has all there is now is followed from its position on.
+    /// Follows an up-to-date store from its current position.
     fn follow_on(
         &self,
         id: TaskId,

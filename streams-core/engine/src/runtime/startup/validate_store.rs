@@ -6,26 +6,27 @@ use crate::error::{Error, ProcessResult};
 use crate::runtime::effect::ChangelogRestore;
 use crate::{TaskId, TopicPartition};
 
-/// What a state is compared for.
+/// The purpose for which a state is validated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Use {
     /// For a task that is to process: a disagreement with the log stops the thread.
     Active,
-    /// For a standby: a disagreement stops nothing.
+    /// For a standby, where a mismatch stops nothing.
     Standby,
 }
 
 impl Use {
-    /// Whether the rows are given up for those of the log, without anybody being asked.
+    /// Returns whether the local rows are automatically discarded in favour of the changelog's.
     ///
-    /// Not for a log that was made again: they may be the last copy, and who takes the task over must not begin with nothing. But a
-    /// truncated log grows past the position again, and the standby would go on behind records that it has never read.
+    /// They are kept if the log was recreated: they may be the last copy, and the task's next owner must not start
+    /// empty. A truncated log, however, grows past the position again, and the standby would resume after records that
+    /// it never read.
     fn gives_rows_up(self, state: &TaskState, reason: StopReason) -> bool {
         self == Use::Standby && (reason != StopReason::TopicRecreated || state.was_brought())
     }
 }
 
-/// Compares one store with its changelog; `None` = it is current.
+/// Compares one store with its changelog. Returns `None` if it is up to date.
 pub(super) fn judge(
     id: TaskId,
     state: &mut TaskState,
@@ -71,7 +72,8 @@ pub(super) fn judge(
             }));
         }
     };
-    // A restore that goes on is as old as its first record: deletions that came since may be gone from the log some day.
+    // A resumed restore is as old as its first record, because tombstones written since may eventually be removed from
+    // the log.
     let begun_ms = known.filter(|_| resumed).map_or(now_ms, |known| known.applied_at_ms);
     let metadata = |position| StoreMetadata {
         changelog_topic_id: facts.topic_id,
@@ -80,7 +82,7 @@ pub(super) fn judge(
         applied_at_ms: begun_ms,
     };
     if from >= to {
-        // Nothing to replay; only the position has to be known from now on.
+        // Nothing to replay; only record the position.
         let failed = |source| Error::state(id, source);
         if from_zero {
             if !resumed {
@@ -133,7 +135,7 @@ mod tests {
         }
     }
 
-    /// A store whose restore from zero stopped at 40.
+    /// Creates a store whose full restore stopped at offset 40.
     fn interrupted() -> (TaskState, StoreId) {
         let mut state = TaskState::in_memory("0_0", vec![StoreSpec::key_value("counts")]).unwrap();
         let id = state.store_id("counts").unwrap();
@@ -176,7 +178,7 @@ mod tests {
 
     #[test]
     fn rule_2_9_an_interrupted_restore_that_began_too_long_ago_begins_again() {
-        // Deletions of what it has read may be gone from the log.
+        // Tombstones for the rows it has read may have been removed from the log.
         let (mut state, id) = interrupted();
         let restore = judged(&mut state, id, &facts(1), BEGUN_MS + 5_001).unwrap();
         assert!(restore.from_zero && !restore.resumed);
@@ -198,7 +200,7 @@ mod tests {
         assert_eq!(state.get_vec(id, b"k").unwrap(), Some(b"v".to_vec()));
     }
 
-    /// A store at 40, last known to be current at `BEGUN_MS`.
+    /// Creates a store at offset 40, last known to be current at `BEGUN_MS`.
     fn behind() -> (TaskState, StoreId) {
         let mut state = TaskState::in_memory("0_0", vec![StoreSpec::key_value("counts")]).unwrap();
         let id = state.store_id("counts").unwrap();
@@ -214,7 +216,7 @@ mod tests {
 
     #[test]
     fn rule_2_4b_a_replay_that_is_interrupted_again_and_again_does_not_stay_young() {
-        // Deletions that it has not reached grow older all the time, and may be gone from the log.
+        // Tombstones that it has not reached keep ageing, and may have been removed from the log.
         let (mut state, id) = behind();
         let tail = judged(&mut state, id, &facts(1), BEGUN_MS + 4_000).unwrap();
         assert!(!tail.from_zero);
@@ -246,7 +248,7 @@ mod tests {
         }
     }
 
-    /// Also in the middle of a restore: what it has read shows that the log had rows which it has no more.
+    /// This also applies during a restore: the rows already read prove that the log has lost records.
     #[test]
     fn rule_2_4c_and_d_a_changelog_that_was_remade_or_truncated_stops_and_names_itself() {
         let refused = [
@@ -263,7 +265,7 @@ mod tests {
                     "{text}"
                 );
                 assert!(text.contains("delete the local state of task 0_0"), "{text}");
-                // Nothing was deleted without being asked.
+                // Nothing was deleted automatically.
                 assert_eq!(state.store_metadata(id).unwrap().position, 40);
             }
         }

@@ -12,10 +12,10 @@ use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::Effect;
 use crate::runtime::slot::Slot;
 
-/// How often positions are looked at.
+/// How often positions are checked.
 const LOOK_MS: i64 = 60_000;
 
-/// A partition that stands still below its end.
+/// A partition whose reader is stalled before the log end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HangingTransaction {
     /// The partition.
@@ -24,7 +24,7 @@ pub struct HangingTransaction {
     pub offset: i64,
     /// The end of the log.
     pub end: i64,
-    /// Since when the reader stands there, milliseconds since the Unix epoch.
+    /// When the reader reached this position, in milliseconds since the Unix epoch.
     pub since_ms: i64,
 }
 
@@ -34,12 +34,12 @@ struct Standing {
     since_ms: i64,
 }
 
-/// Where inputs stand and since when.
+/// Each input's position, and when it got there.
 #[derive(Default)]
 pub(in crate::runtime) struct HangingWatch {
     standing: BTreeMap<PartitionId, Standing>,
     found: BTreeMap<PartitionId, HangingTransaction>,
-    /// Partitions that were told of, so that each is told of once.
+    /// Partitions already reported, so that each is reported once.
     told: BTreeSet<TopicPartition>,
     next_ms: i64,
 }
@@ -51,7 +51,7 @@ impl HangingWatch {
 }
 
 impl StreamThreadCore {
-    /// Notes where the inputs stand; answers whether some stand so long that the cluster is to be asked for their ends.
+    /// Records the inputs' positions. Returns whether some have been stalled long enough to request their end offsets.
     pub(in crate::runtime) fn is_look_due(&mut self, now_ms: i64) -> bool {
         if now_ms < self.reports.hanging.next_ms {
             return false;
@@ -62,7 +62,7 @@ impl StreamThreadCore {
             Slot::Running(task) => Some(task),
             _ => None,
         });
-        // Records that wait in a queue are this thread's own to process: nobody's transaction holds them.
+        // Queued records are waiting for this thread, not for a transaction.
         let idle = running.flat_map(|task| task.waiting_positions());
         let stand = |(id, topic_partition, position): (PartitionId, &TopicPartition, i64)| {
             let known = before.get(&id).filter(|standing| standing.position == position);
@@ -107,7 +107,7 @@ impl StreamThreadCore {
                 continue;
             };
             if standing.position >= end {
-                // A quiet topic; asked again after as long.
+                // The topic is idle; check again after the same delay.
                 standing.since_ms = now_ms;
                 found.remove(id);
                 continue;

@@ -11,7 +11,7 @@ use crate::processor::TaskCounters;
 use crate::runtime::core::StreamThreadCore;
 use crate::topology::ChangelogPlan;
 
-/// Commits that are kept for the next look; the oldest give way.
+/// The number of commits kept until the next collection. The oldest are evicted first.
 const KEPT_COMMITS: usize = 256;
 
 /// One committed transaction.
@@ -19,7 +19,7 @@ const KEPT_COMMITS: usize = 256;
 pub struct CommitSample {
     /// From closing the epoch until it was applied, milliseconds.
     pub took_ms: i64,
-    /// From the begin of the transaction until it was committed, milliseconds.
+    /// The time from the beginning of the transaction to its commit, in milliseconds.
     pub open_ms: i64,
     /// Records in the transaction: outputs, changelogs and dead letters.
     pub records: u64,
@@ -41,7 +41,7 @@ pub enum AbortReason {
     TasksLost,
     /// A record could not be delivered.
     Undelivered,
-    /// A position lay outside its log.
+    /// A position was outside its log.
     OutOfRange,
 }
 
@@ -83,7 +83,7 @@ impl crate::runtime::CoreTotals {
     }
 }
 
-/// The last commits, until somebody takes them.
+/// The most recent commits, kept until they are collected.
 #[derive(Debug, Default)]
 pub(in crate::runtime) struct CommitLog(VecDeque<CommitSample>);
 
@@ -97,24 +97,24 @@ impl CommitLog {
 }
 
 impl StreamThreadCore {
-    /// The commits since the last call, oldest first; the last 256 if it was long ago.
+    /// Returns the commits since the last call, oldest first; at most the last 256.
     pub fn take_commits(&mut self) -> impl Iterator<Item = CommitSample> + '_ {
         self.reports.commits.0.drain(..)
     }
 
-    /// Where the running tasks stand in their inputs.
+    /// Returns the running tasks' input positions.
     #[doc(hidden)]
     pub fn positions(&self) -> impl Iterator<Item = (TaskId, &TopicPartition, i64)> {
         self.running()
             .flat_map(|task| task.positions().map(|(at, position)| (task.id(), at, position)))
     }
 
-    /// A task ends, or is made anew from its factories: what it counted is kept.
+    /// Saves the counters of a task that ends or is rebuilt from its factories.
     pub(in crate::runtime) fn retire(&mut self, task: TaskId, counters: TaskCounters) {
         self.reports.retired.entry(task).or_default().add(counters);
     }
 
-    /// The meters of a task, which outlive it.
+    /// Returns a task's meters, which outlive the task.
     pub(in crate::runtime) fn meters_of(&mut self, task: TaskId) -> Rc<TaskMeters> {
         let recording = self.settings.recording;
         Rc::clone(
@@ -125,12 +125,13 @@ impl StreamThreadCore {
         )
     }
 
-    /// What every task that was ever here has measured.
+    /// Returns the measurements of every task that has run on this thread.
     pub fn task_meters(&self) -> impl Iterator<Item = (TaskId, &TaskMeters)> {
         self.reports.meters.iter().map(|(id, meters)| (*id, &**meters))
     }
 
-    /// The meters of every task that was ever here; a running one also shows its state and cached bytes.
+    /// Returns the meters of every task that has run on this thread, with the state and cached bytes of those still
+    /// running.
     #[doc(hidden)]
     pub fn meters(&self) -> impl Iterator<Item = (TaskId, &TaskMeters, Option<TaskSight<'_>>)> {
         self.reports.meters.iter().map(|(id, meters)| {
@@ -145,20 +146,20 @@ impl StreamThreadCore {
         })
     }
 
-    /// What a task counted in its ended lives on this thread.
+    /// Returns a task's counters from its ended incarnations on this thread.
     #[doc(hidden)]
     pub fn counters_of_gone(&self, task: TaskId) -> TaskCounters {
         self.counters_of(task, TaskCounters::default())
     }
 
-    /// What a task counted on this thread, its earlier lives included.
+    /// Returns a task's counters on this thread, including earlier incarnations.
     pub(super) fn counters_of(&self, task: TaskId, now: TaskCounters) -> TaskCounters {
         let mut counters = self.reports.retired.get(&task).copied().unwrap_or_default();
         counters.add(now);
         counters
     }
 
-    /// What all tasks counted on this thread.
+    /// Returns the combined counters of all tasks on this thread.
     pub(super) fn all_counters(&self) -> TaskCounters {
         let mut all = TaskCounters::default();
         for counters in self
@@ -173,9 +174,9 @@ impl StreamThreadCore {
         all
     }
 
-    /// Warns, once for each task, when its stream time lags behind the wall clock by more than one of its changelogs is
-    /// kept: the broker deletes by record time, so such a changelog is empty when a restore needs it. That is so for old
-    /// input, which gets no newer while it waits.
+    /// Warns, once per task, if its stream time lags the wall clock by more than the retention of one of its
+    /// changelogs. The broker deletes by record timestamp, so such a changelog is empty when a restore needs it. This
+    /// happens with old input, which only gets older while it waits.
     pub(in crate::runtime) fn look_at_lag(&mut self, now_ms: i64) {
         let late = self
             .running()
@@ -198,7 +199,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// The first changelog of a task that keeps records for less than `lag_ms`.
+    /// Returns a task's first changelog whose retention is less than `lag_ms`.
     fn outlived(&self, task: TaskId, lag_ms: i64) -> Option<&ChangelogPlan> {
         let changelogs = &self.plan.subtopology(task.subtopology)?.changelogs;
         changelogs.iter().find(|changelog| {
@@ -207,7 +208,7 @@ impl StreamThreadCore {
     }
 }
 
-/// How long the broker keeps a changelog's records by their time; `None` = for ever.
+/// Returns a changelog's time-based retention, or `None` if it is unlimited.
 fn retention_ms(changelog: &ChangelogPlan) -> Option<i64> {
     let configs = &changelog.topic.configs;
     let deletes = configs

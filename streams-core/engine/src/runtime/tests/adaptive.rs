@@ -1,4 +1,4 @@
-//! When the transaction behind an adaptive commit begins, and when it is committed.
+//! Tests when the transaction after an adaptive commit begins, and when it is committed.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use super::nodes::{copy, counting};
 use crate::runtime::Effect;
 use crate::topology::Topology;
 
-/// Right behind the first commit, beside which so many records were processed.
+/// Returns a world just after its first commit, during which `beside` records were processed.
 fn applied(topology: Topology, beside: usize) -> World {
     let mut world = World::new(topology, 1 << 20);
     world.settings.commit_interval_ms = 60_000;
@@ -26,7 +26,8 @@ fn applied(topology: Topology, beside: usize) -> World {
     world
 }
 
-/// How long after that commit each effect of the next comes, in a thread that sleeps as it is told and that no record wakes.
+/// Returns how long after that commit each effect of the next one occurs, in a thread that sleeps as instructed and
+/// receives no records.
 fn times_ms(world: &mut World, from_ms: i64) -> BTreeMap<&'static str, i64> {
     let process = world.process.as_mut().unwrap();
     let (core, shell) = (&mut process.core, &mut process.shell);
@@ -65,7 +66,7 @@ fn a_transaction_begins_when_the_markers_before_it_are_told_to_be_written() {
     }
 }
 
-/// Also with a cache, whose outputs come with the commit.
+/// This includes a cache, whose output is emitted at the commit.
 #[test]
 fn news_of_markers_that_never_comes_holds_a_commit_up_for_a_moment_only() {
     for topology in [copy(), counting()] {

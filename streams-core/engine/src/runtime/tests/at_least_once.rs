@@ -1,5 +1,5 @@
-//! At least once: no record is lost, whatever happens; repeated are at most those since the last commit. No effect of a
-//! transaction is ever asked for.
+//! Tests at-least-once: no failure loses a record, and only records since the last commit are repeated. No
+//! transactional effect is ever requested.
 
 use std::sync::Arc;
 
@@ -62,7 +62,7 @@ fn answer(world: &mut World, outcome: Outcome) -> crate::error::ProcessResult {
     world.process.as_mut().unwrap().core.on_outcome(outcome, now_ms)
 }
 
-/// Runs to the first effect that `is` wants, and answers it instead of carrying it out.
+/// Runs to the first effect that matches `is`, and reports `outcome` instead of executing it.
 fn answer_at(world: &mut World, outcome: Outcome, is: impl Fn(&Effect) -> bool) {
     assert!(world.run(|_, effect| is(effect)).unwrap());
     answer(world, outcome).unwrap();
@@ -76,7 +76,7 @@ fn totals(world: &World) -> CoreTotals {
     world.process.as_ref().unwrap().core.status().totals
 }
 
-/// How often each input was copied.
+/// Returns how often each input record was copied.
 fn copies(world: &World) -> Vec<usize> {
     let mut copies = vec![0; RECORDS];
     for (_, _, _, value) in world.all("out") {
@@ -105,7 +105,7 @@ fn a_run_without_a_crash_is_exact_and_has_no_transactions() {
     assert!(totals(&world).commits > 1);
 }
 
-/// All delivery reports are in before the stores take the epoch, and its offsets come last.
+/// All delivery reports arrive before the epoch is applied to the stores, and its offsets are committed last.
 #[test]
 fn rule_2_7_the_offsets_follow_the_state_which_follows_the_changelog() {
     let mut world = started(true);
@@ -183,7 +183,7 @@ fn counts_killed_after_any_effect_are_never_too_low_with_any_cache() {
     }
 }
 
-/// The counts that the changelog holds: what a store restored from it would say.
+/// Returns the counts in the changelog, as a restored store would have them.
 fn changelog_counts(world: &World) -> Vec<i64> {
     // The timestamp travels in the record, the row is the number.
     let number = |value: Option<Vec<u8>>| i64::from_be_bytes(value.unwrap().try_into().unwrap());
@@ -313,7 +313,7 @@ fn a_stale_epoch_is_asked_for_and_the_commit_made_once_more_with_the_newer_one()
     assert_eq!(group.member_epoch, 7);
     core.on_outcome(Outcome::Done, now_ms).unwrap();
     run_to_end(&mut world);
-    // Carried out by nobody here, so the next commit names the same inputs; nothing is processed twice for it.
+    // The commit never took effect, so the next one covers the same inputs; nothing is processed twice.
     assert_eq!(copies(&world), [1; RECORDS]);
 }
 
@@ -368,8 +368,8 @@ fn failures_of_the_producer_rewind_and_lose_nothing() {
     }
 }
 
-/// What was sent can't be taken back. It arrives, or is given up, before the log's end is asked for: otherwise a late
-/// changelog record would be in no store.
+/// Sent records cannot be recalled. They must be delivered or abandoned before the log end offset is requested, or a
+/// late changelog record would be missing from the store.
 #[test]
 fn what_was_sent_has_settled_before_the_changelogs_are_read_again() {
     let mut world = started(true);
@@ -491,7 +491,7 @@ fn an_undelivered_output_is_left_out_repeated_or_fatal_as_the_production_handler
     }
 }
 
-/// Every record would meet the same refusal, and each start would drop some more.
+/// Every record would be rejected in the same way, and each start would drop more of them.
 #[test]
 fn no_handler_can_drop_records_for_a_topic_that_may_not_be_written_or_can_not_exist() {
     for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {

@@ -76,7 +76,7 @@ fn answer(world: &mut World, outcome: Outcome) -> ProcessResult {
     world.process.as_mut().unwrap().core.on_outcome(outcome, now_ms)
 }
 
-/// Runs to claim number `nth`, from 0, and answers what it names.
+/// Runs to claim number `nth`, counted from 0, and returns its offsets.
 fn run_to_claim(world: &mut World, nth: usize) -> Vec<CommittedOffset> {
     let (mut seen, mut claim) = (0, None);
     let stopped = run(world, |_, effect| {
@@ -101,7 +101,7 @@ fn totals(world: &World) -> CoreTotals {
     world.process.as_ref().unwrap().core.status().totals
 }
 
-/// How often each input was copied.
+/// Returns how often each input record was copied.
 fn copies(world: &World) -> Vec<usize> {
     let mut copies = vec![0; RECORDS];
     for (_, _, _, value) in world.all("out") {
@@ -195,7 +195,8 @@ fn rule_7_killed_after_any_effect_nothing_is_repeated_and_one_claim_is_lost_at_m
     }
 }
 
-/// The state loses what the outputs lose: the counts go on from where they were, and the changelog agrees with them.
+/// The state loses the same records as the output: the counts continue from their previous values, and the changelog
+/// agrees.
 #[test]
 fn rule_7_state_and_outputs_lose_the_same_claim() {
     let mut world = started(true);
@@ -233,7 +234,8 @@ fn rule_7_a_claim_of_unknown_outcome_that_the_group_holds_is_processed() {
     }
 }
 
-/// A claim that nobody sees may still be on its way. Only another member may go on, and with what is committed then.
+/// A claim that is not visible may still be in flight. Only a new member may continue, from the offsets committed by
+/// then.
 #[test]
 fn rule_7_a_claim_of_unknown_outcome_that_the_group_does_not_hold_makes_a_new_member() {
     for nth in 0..3 {
@@ -246,12 +248,13 @@ fn rule_7_a_claim_of_unknown_outcome_that_the_group_does_not_hold_makes_a_new_me
             false
         });
         assert!(!stopped.unwrap() && rejoined == 1, "claim {nth}: {rejoined}");
-        // It never was carried out, so nothing is lost; and nothing was processed in doubt, or it would be there twice.
+        // The claim never took effect, so nothing is lost. Nothing was processed while in doubt, or it would appear
+        // twice.
         assert_eq!(copies(&world), [1; RECORDS], "claim {nth}");
     }
 }
 
-/// Another member's claim of the very same offsets proves nothing for ours: the number in the metadata tells them apart.
+/// Another member's claim of the same offsets does not confirm this one; the number in the metadata distinguishes them.
 #[test]
 fn rule_7_the_same_offsets_by_another_member_are_not_our_claim() {
     let mut world = started(false);
@@ -274,7 +277,7 @@ fn rule_7_the_same_offsets_by_another_member_are_not_our_claim() {
     assert_eq!(lost(&world), claimed(&claim) - before);
 }
 
-/// How many records of the inputs, which begin at 0, lie below a claim of both.
+/// Returns how many records a claim covers in both inputs, which start at offset 0.
 fn claimed(claim: &[CommittedOffset]) -> usize {
     assert_eq!(claim.len(), 2);
     claim.iter().map(|offset| usize::try_from(offset.offset).unwrap()).sum()
@@ -355,8 +358,8 @@ fn a_claim_that_nothing_mends_stops_the_thread() {
     assert!(matches!(*error, Error::Timeout { .. }), "{error}");
 }
 
-/// Lost while a claim was on its way: whatever became of it, its records are nobody's here. In doubt the old member must not
-/// be heard any more.
+/// If the tasks are lost while a claim is in flight, this thread must not process its records, whatever the outcome. An
+/// in-doubt request of the old member must no longer be accepted.
 #[test]
 fn rule_7_tasks_lost_while_a_claim_is_on_its_way_repeat_nothing() {
     for (carried_out, class) in [
@@ -450,7 +453,7 @@ fn undelivered(changelog: bool) -> Outcome {
     }
 }
 
-/// Nothing is sent twice; where the changelog lacks something the store goes back to it.
+/// Nothing is sent twice. If the changelog lacks a record, the store is reset to match it.
 #[test]
 fn rule_7_delivery_errors_are_counted_and_nothing_is_repeated() {
     for changelog in [false, true] {
@@ -487,7 +490,8 @@ fn failures_of_the_producer_repeat_nothing() {
     }
 }
 
-/// Whatever ends the wait for a read-back or a new member: the claim may still be carried out, and set a later one back.
+/// Whatever interrupts the wait for a read-back or a new member, the claim may still take effect and rewind a later
+/// one.
 #[test]
 fn rule_7_no_recovery_forgets_a_claim_in_doubt() {
     for (is_read_back, is_lost) in [(false, false), (true, false), (false, true), (true, true)] {

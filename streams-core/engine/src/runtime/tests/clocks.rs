@@ -1,5 +1,5 @@
-//! The clocks of operators without transactions: they travel with the offsets, which are committed at another moment than
-//! what follows from them is sent.
+//! Tests operator clocks without transactions. Clocks are committed with the offsets, at a different time from when the
+//! resulting output is sent.
 
 use std::collections::BTreeMap;
 
@@ -17,8 +17,8 @@ fn world() -> World {
     world
 }
 
-/// The operator lets no record pass that is older than one it has seen. If its time were behind what it has sent already, it
-/// would let one pass; and a window that is emitted when it is closed would be emitted again.
+/// The operator drops records older than one it has seen. If its clock were behind its sent output, it would let one
+/// through, and a window that is emitted on close would be emitted again.
 #[test]
 fn rule_7_killed_after_any_effect_no_clock_is_behind_what_was_sent() {
     let mut whole = world();

@@ -1,4 +1,5 @@
-//! What operators change while a thread works: pauses lose and double nothing, a rate is kept and shared, handlers change at once.
+//! Tests runtime controls: pauses lose and duplicate nothing, the rate limit is enforced and shared, and handlers
+//! change immediately.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -41,7 +42,7 @@ fn a_pause_at_any_moment_commits_what_was_done_and_changes_no_result() {
         world.feed(feed());
         world.start();
         world.pause_after = Some(after);
-        // It ends, which it does when nothing is uncommitted.
+        // The run ends once everything is committed.
         world.run_to_end();
         if world.pause_after.is_some() {
             assert!(after > 10, "the run is too short to prove anything");
@@ -52,7 +53,7 @@ fn a_pause_at_any_moment_commits_what_was_done_and_changes_no_result() {
         world.run_to_end();
         assert_eq!(processed(&mut world), before, "paused after {after} effects");
         if after % 2 == 0 {
-            // It is not the process that remembers what was done.
+            // Progress must not depend on the process's memory.
             world.kill();
             world.start();
         }

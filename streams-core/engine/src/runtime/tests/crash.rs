@@ -1,4 +1,4 @@
-//! Killed after every effect, the outputs are those of a run without a kill.
+//! Tests that the output is unchanged when the process is killed after any effect.
 
 use super::World;
 use super::nodes::{copy, counting};

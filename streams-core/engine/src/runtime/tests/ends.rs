@@ -1,4 +1,4 @@
-//! An application that ends at given offsets commits exactly these, and goes on from them.
+//! Tests that a bounded run commits exactly its end offsets and resumes from them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -23,7 +23,7 @@ fn failure(class: FailureClass) -> Outcome {
     })
 }
 
-/// Runs to the first effect that `is` wants and answers it with a failure instead of carrying it out.
+/// Runs to the first effect that matches `is`, and fails it instead of executing it.
 pub(super) fn fail_at(world: &mut World, class: FailureClass, is: impl Fn(&Effect) -> bool) {
     assert!(world.run(|_, effect| is(effect)).unwrap());
     let now_ms = world.now_ms;
@@ -78,7 +78,7 @@ fn rule_1_7_an_unknown_commit_outcome_needs_no_decision() {
         let now_ms = world.now_ms;
         let process = world.process.as_mut().unwrap();
         if committed {
-            // The broker did commit; only the answer was lost.
+            // The broker committed; only the response was lost.
             process.shell.end_transaction(&mut world.broker, true);
         }
         process.core.on_outcome(failure(FailureClass::Fatal), now_ms).unwrap();
@@ -110,7 +110,7 @@ fn a_retriable_failure_is_the_same_call_again() {
     }
 }
 
-/// librdkafka ends the process when a commit or an abort that it is still at is asked for again in the wrong moment.
+/// librdkafka aborts the process if a commit or abort that is still in progress is retried at the wrong moment.
 #[test]
 fn rule_1_7_what_ends_a_transaction_is_asked_for_once_and_settled_by_a_new_producer() {
     for aborts in [false, true] {
@@ -390,7 +390,7 @@ fn a_fencing_duel_ends_whatever_was_committed_in_between() {
     assert!(matches!(*error, Error::TaskMigrated { .. }), "{error}");
 }
 
-/// A world whose state is on a disk, after a run; its process is dead.
+/// Returns a world after a run, with its state on disk and its process dead.
 fn world_with_state() -> World {
     let mut world = World::new(counting(), 0);
     world.disk = Some(streams_state::MemoryDisk::default());

@@ -78,7 +78,7 @@ fn facts(world: &World, topic_id: u8) -> ChangelogFacts {
     }
 }
 
-/// A start of the global task at this time, up to the end of its topic; answers its rows.
+/// Starts the global task at this time, loads it to the end of its topic and returns its rows.
 fn start(world: &World, topic_id: u8, now_ms: i64) -> ProcessResult<Vec<(Vec<u8>, i64)>> {
     start_with(world, facts(world, topic_id), now_ms)
 }
@@ -120,7 +120,7 @@ fn rows(rows: &[(&str, i64)]) -> Vec<(Vec<u8>, i64)> {
         .collect()
 }
 
-/// The rows that a start finds, and the offset from which it reads.
+/// Returns the rows present at start-up, and the offset from which reading starts.
 fn found_at_start(world: &World) -> (Vec<(Vec<u8>, i64)>, i64) {
     let (parts, facts) = (world.parts(), facts(world, 1));
     let mut state = GlobalState::open(&parts).unwrap().unwrap();
@@ -165,7 +165,7 @@ fn rule_2_4b_a_row_deleted_while_the_instance_was_away_for_long_does_not_stay() 
             rows(&[("b", 2), ("c", 3)]),
             "{away_ms}"
         );
-        // And from then on it is young again.
+        // After that, the store counts as fresh again.
         write(&mut world, &[("d", Some(4))]);
         let found = start(&world, 1, away_ms + HOUR_MS).unwrap();
         assert_eq!(found, rows(&[("b", 2), ("c", 3), ("d", 4)]), "{away_ms}");
@@ -176,7 +176,7 @@ fn rule_2_4b_a_row_deleted_while_the_instance_was_away_for_long_does_not_stay() 
 fn rule_2_4b_a_global_store_that_has_seen_everything_stays_however_old() {
     let world = world();
     start(&world, 1, 0).unwrap();
-    // Nothing may be read again: the log is as good as empty.
+    // Nothing may be read again, so the log is effectively empty.
     let mut world = world;
     world.broker.log_mut(&at()).unwrap().compact(i64::MAX, false);
     assert_eq!(start(&world, 1, 1_000 * HOUR_MS).unwrap(), rows(&[("a", 1), ("b", 2)]));
@@ -194,7 +194,7 @@ fn rule_2_4c_a_global_topic_that_was_made_anew_stops() {
     );
 }
 
-/// The global task at its start, before it has read anything.
+/// Returns the global task at start-up, before it has read anything.
 fn filling(world: &World) -> GlobalCore {
     let parts = world.parts();
     let mut state = GlobalState::open(&parts).unwrap().unwrap();
@@ -204,7 +204,7 @@ fn filling(world: &World) -> GlobalCore {
     core
 }
 
-/// Answers what it asks with a log of this id and end.
+/// Responds to its log checks with this topic id and end offset.
 fn look(core: &mut GlobalCore, id: u8, end: i64, now_ms: i64) -> ProcessResult {
     let logs = core.logs_wanted(now_ms).into_iter().map(|asked| {
         let (topic_id, end) = ([id; 16], asked.with_end.then_some(end));

@@ -13,14 +13,14 @@ use crate::{Headers, TaskId, TopicPartition};
 
 const RECORDS: usize = 20;
 
-/// Tells the core that the second input has so many partitions.
+/// Notifies the core that the second input has `partitions` partitions.
 fn tell(world: &mut World, partitions: i32) {
     let mut topics = Topics::clone(world.core().topics());
     topics.set_partitions("other", partitions);
     world.core().set_topics(Arc::new(topics));
 }
 
-/// Two inputs of two partitions with records in each. The core knows of one partition of the second.
+/// Creates two inputs with two non-empty partitions each. The core knows only one partition of the second.
 fn merging(guarantee: ProcessingGuarantee) -> World {
     let mut world = World::new(merge(), 0);
     world.settings.guarantee = guarantee;
@@ -43,7 +43,7 @@ fn merging(guarantee: ProcessingGuarantee) -> World {
     world
 }
 
-/// So many turns, each an effect or a few records. Answers the call of a commit that is on its way then, and whether there is
+/// Runs `turns` turns, each an effect or a few records. Returns the commit call then in flight, and whether there is
 /// more to do.
 fn take_turns(world: &mut World, turns: usize) -> (Option<Effect>, bool) {
     let process = world.process.as_mut().unwrap();
@@ -67,7 +67,7 @@ fn take_turns(world: &mut World, turns: usize) -> (Option<Effect>, bool) {
     (None, true)
 }
 
-/// The number of tasks stays, so the group has nothing to say.
+/// The number of tasks is unchanged, so there is no rebalance.
 #[test]
 fn a_new_partition_of_a_task_that_is_there_is_read_whenever_it_comes_and_nothing_is_lost_or_repeated() {
     for guarantee in [

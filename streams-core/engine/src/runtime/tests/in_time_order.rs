@@ -1,4 +1,4 @@
-//! In a run with an end, what feeds windows reaches the repartition topic in the order of event time.
+//! Tests that in a bounded run, records bound for windows reach the repartition topic in event-time order.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,7 +9,8 @@ use crate::config::ProcessingGuarantee;
 use crate::runtime::{Effect, FailureClass};
 use crate::{TaskId, TopicPartition};
 
-/// One partition has a record each second, the other one each ten: in turns of equal numbers it runs far ahead.
+/// One partition has a record every second and the other every ten, so with equal-sized turns the latter runs far
+/// ahead.
 fn times() -> impl Iterator<Item = (&'static str, i64)> {
     let (dense, sparse) = (
         (0..40).map(|at| ("a", at * 1_000)),
@@ -24,7 +25,7 @@ fn world(has_ends: bool) -> World {
     let mut world = World::new(topology, 0);
     world.broker.create_topic("app-through", 1);
     world.tasks.push(TaskId::new(1, 0));
-    // Nothing is sent for being much.
+    // Output size never triggers a send.
     world.settings.send_bytes = 1 << 20;
     world.feed(times());
     let ends = [(TopicPartition::new("in", 0), 12), (TopicPartition::new("in", 1), 40)];

@@ -1,4 +1,4 @@
-//! A standby is taken away shortly before its task comes: its stores in memory are not read again.
+//! Tests that in-memory stores are not restored again when a standby is revoked shortly before its task is assigned.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ fn in_memory() -> Topology {
     counting_in(StoreSpec::key_value("counts").in_memory())
 }
 
-/// Warm standbys of ten of each key; their owner has counted one more and is gone.
+/// Creates warm standbys with a count of ten per key. Their owner has counted one more and stopped.
 fn behind_by_one() -> Pair {
     let mut pair = Pair::counted_by(in_memory);
     pair.active.feed([("a", 100)]);
@@ -24,7 +24,7 @@ fn behind_by_one() -> Pair {
     pair
 }
 
-/// Takes the tasks up and counts on; answers how many records were restored.
+/// Activates the tasks and continues counting. Returns how many records were restored.
 fn take_over(world: &mut World) -> u64 {
     assign(world, 9, &TASKS, &[]);
     world.feed([("a", 200), ("b", 201)]);
@@ -37,7 +37,7 @@ fn take_over(world: &mut World) -> u64 {
 fn a_store_in_memory_goes_on_when_its_task_comes_soon_after_its_standby_went() {
     let taken_away: [fn(&mut World); 2] = [|warm| assign(warm, 2, &[], &[]), |warm| warm.core().on_lost().unwrap()];
     for take_away in taken_away {
-        // The task may come before the restorer has given the state back.
+        // The task may be assigned before the restorer has returned the state.
         for is_back in [true, false] {
             behind_by_one().with_warm(|warm| {
                 take_away(warm);

@@ -1,4 +1,5 @@
-//! `auto.offset.reset=latest` and `by_duration`: the place is looked up once, and what comes behind it is not skipped.
+//! Tests `auto.offset.reset=latest` and `by_duration`: the start offset is looked up once, and later records are not
+//! skipped.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! What tasks measure while they run, are aborted and made anew.
+//! Tests the meters of tasks as they run, abort and are rebuilt.
 
 use std::cell::Cell;
 
@@ -9,7 +9,7 @@ use crate::metrics::RecordingLevel;
 use crate::metrics::meters::{Direction, Recording, StoreOp, TaskMeters};
 use crate::runtime::{CallFailure, Effect, FailureClass, Outcome};
 
-/// A clock that goes on by one with each look.
+/// Returns a clock value that increases by one with each read.
 fn ticking() -> u64 {
     thread_local!(static NOW: Cell<u64> = const { Cell::new(0) });
     NOW.set(NOW.get() + 1);

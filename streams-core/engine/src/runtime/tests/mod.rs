@@ -53,29 +53,29 @@ use crate::topics::Topics;
 use crate::topology::{InternalTopicDefaults, Topology};
 use crate::{Headers, TaskId, TopicPartition};
 
-/// What outlives a process, and the process.
+/// A process, and the state that outlives it.
 pub(super) struct World {
     pub(super) broker: MemoryBroker,
     topology: Topology,
     pub(super) settings: RuntimeSettings,
     pub(super) handlers: Arc<ErrorHandlers>,
-    /// Processes and members so far: each has an id of its own.
+    /// The number of processes and members created, used to give each a unique id.
     members: u32,
     pub(super) now_ms: i64,
     pub(super) process: Option<Process>,
-    /// The tasks that it is given.
+    /// The assigned tasks.
     pub(super) tasks: Vec<TaskId>,
     /// The tasks that it keeps warm copies of.
     pub(super) standbys: Vec<TaskId>,
     pub(super) transactional_id: &'static str,
     /// Where state outlives the process, if it does.
     pub(super) disk: Option<MemoryDisk>,
-    /// Where state comes from that is not on the disk, if it does.
+    /// An optional source for state that is not on disk.
     pub(super) elsewhere: Option<snapshots::Elsewhere>,
     /// `max.message.bytes` of topics.
     pub(super) max_message_bytes: Vec<(&'static str, usize)>,
     pub(super) effects: usize,
-    /// Lets all tasks stand still from the first round on that begins after so many effects.
+    /// Pauses all tasks from the first round that starts after this many effects.
     pub(super) pause_after: Option<usize>,
     pub(super) trace: Vec<String>,
     pub(super) queries: Arc<QueryRegistry>,
@@ -149,7 +149,7 @@ impl World {
         }
     }
 
-    /// What a core of this world is made of.
+    /// Returns the components of a core in this world.
     pub(super) fn parts(&self) -> CoreParts {
         let plan = Arc::new(self.topology.plan("app", &InternalTopicDefaults::default()).unwrap());
         let mut topics = Topics::new("app");
@@ -201,14 +201,14 @@ impl World {
         }
     }
 
-    /// The process is gone at once: nothing of it is left but what the broker has.
+    /// Kills the process, leaving only what the broker has.
     pub(super) fn kill(&mut self) {
         self.process = None;
         self.kept = Arc::default();
     }
 
-    /// Runs until nothing is left to do, or `stop` says so before an effect is carried out (`true`), and answers whether it
-    /// was stopped.
+    /// Runs until there is nothing left to do, or until `stop` returns `true` before an effect is executed. Returns
+    /// whether it was stopped.
     pub(super) fn run(&mut self, mut stop: impl FnMut(usize, &Effect) -> bool) -> ProcessResult<bool> {
         for _ in 0..100_000 {
             let process = self.process.as_mut().unwrap();
@@ -261,14 +261,14 @@ impl World {
         assert!(self.run(|_, effect| is(effect)).unwrap(), "there was no such effect");
     }
 
-    /// Runs to the first effect that `is` wants and answers it so, instead of carrying it out.
+    /// Runs to the first effect that matches `is`, and reports `outcome` instead of executing it.
     pub(super) fn answer_at(&mut self, is: impl Fn(&Effect) -> bool, outcome: Outcome) -> ProcessResult {
         self.run_to(is);
         let now_ms = self.now_ms;
         self.core().on_outcome(outcome, now_ms)
     }
 
-    /// Tells the core that fetching the input failed so.
+    /// Reports a fetch error of this kind to the core.
     pub(super) fn fetch_fails(&mut self, partition: i32, kind: FetchErrorKind) -> ProcessResult {
         let core = self.core();
         let at = TopicPartition::new("in", partition);
@@ -284,7 +284,7 @@ impl World {
         assert!(!self.run(|_, _| false).unwrap());
     }
 
-    /// The last committed value of each key of a topic.
+    /// Returns the last committed value of each key in a topic.
     pub(super) fn latest(&self, topic: &str) -> std::collections::BTreeMap<Vec<u8>, Option<Vec<u8>>> {
         self.broker
             .read_committed(topic)
@@ -293,7 +293,7 @@ impl World {
             .collect()
     }
 
-    /// All committed records of a topic, without offsets.
+    /// Returns all committed records of a topic, without offsets.
     pub(super) fn all(&self, topic: &str) -> Vec<(i32, i64, Option<Vec<u8>>, Option<Vec<u8>>)> {
         let records = self.broker.read_committed(topic).into_iter();
         records

@@ -151,7 +151,7 @@ pub(super) fn copy() -> Topology {
     topology
 }
 
-/// How often the bill comes, milliseconds.
+/// The billing interval, in milliseconds.
 pub(super) const BILL_MS: i64 = 3_600_000;
 
 struct Ignore;
@@ -174,7 +174,8 @@ fn bill(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
     Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(Ignore)))
 }
 
-/// Sends on what is not older than what it has seen, by a clock of its own that travels with the commits.
+/// Forwards records that are not older than any it has seen, using an operator clock that is committed with the
+/// offsets.
 struct InOrder(OperatorTime, Children<Bytes, Bytes>);
 
 impl Downstream<Bytes, Bytes> for InOrder {
@@ -192,7 +193,7 @@ fn in_order(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyError> {
     Ok(AnyNode::new::<Bytes, Bytes>(Rc::new(InOrder(clock, children))))
 }
 
-/// A count beside a copy of what comes in order of time.
+/// Builds a count, plus a copy of the records that arrive in time order.
 pub(super) fn ordering() -> Topology {
     let mut topology = base();
     topology.add_processor("count", &["source"], Arc::new(count));
@@ -252,12 +253,12 @@ impl Downstream<Bytes, Bytes> for Through {
     }
 }
 
-/// A copy through a repartition topic, `app-through`: two sub-topologies.
+/// Builds a copy through the repartition topic `app-through`, with two sub-topologies.
 pub(super) fn copy_through() -> Topology {
     copy_through_partition(None)
 }
 
-/// The same with one partition in `app-through`, in which the records of all tasks meet.
+/// Builds the same with a single partition in `app-through`, which receives the records of all tasks.
 pub(super) fn copy_through_one() -> Topology {
     copy_through_partition(Some(0))
 }
@@ -283,7 +284,7 @@ fn copy_through_partition(only: Option<i32>) -> Topology {
     topology
 }
 
-/// A copy whose source has a reset policy of its own.
+/// Builds a copy whose source has a custom reset policy.
 pub(super) fn copy_from(reset: AutoOffsetReset) -> Topology {
     let mut topology = Topology::new();
     topology.add_source("source", vec![SourceTopic::external("in")], reset, Arc::new(source));
@@ -313,7 +314,7 @@ pub(super) fn billing() -> Topology {
     topology
 }
 
-/// User code that makes nothing of a failure.
+/// User code that ignores failures.
 struct Heedless(Rc<dyn Downstream<Bytes, Bytes>>);
 
 impl Downstream<Bytes, Bytes> for Heedless {
@@ -323,7 +324,7 @@ impl Downstream<Bytes, Bytes> for Heedless {
     }
 }
 
-/// As `counting`, by a processor that goes on when the store fails.
+/// Like `counting`, with a processor that continues when the store fails.
 pub(super) fn heedless_counting() -> Topology {
     let mut topology = base();
     let heedless = |builder: &mut NodeBuilder<'_>| {
@@ -354,7 +355,7 @@ pub(super) fn counting_in(spec: StoreSpec) -> Topology {
     counting_behind(base(), "source", spec)
 }
 
-/// A count behind the repartition topic `app-through`; the tasks in front of it have no state.
+/// Builds a count downstream of the repartition topic `app-through`. The upstream tasks are stateless.
 pub(super) fn counting_through() -> Topology {
     counting_behind(up_to_through(None), "from", StoreSpec::key_value("counts"))
 }

@@ -1,11 +1,11 @@
-//! A coordinator that is away: for how long an application waits, and what ends it.
+//! Tests how long an application waits for an unavailable coordinator, and what stops it.
 
 use super::nodes::counting;
 use super::{World, failure};
 use crate::config::ProcessingGuarantee;
 use crate::runtime::{CallFailure, Effect, FailureClass, Outcome};
 
-/// Longer than a transaction may take (10 s) and a busy broker was seen to be without its coordinators.
+/// Longer than the transaction timeout (10 s), and than the coordinator outages observed on a busy broker.
 const AWAY_MS: i64 = 30_000;
 
 fn world(guarantee: ProcessingGuarantee) -> World {
@@ -16,7 +16,7 @@ fn world(guarantee: ProcessingGuarantee) -> World {
     world
 }
 
-/// What a coordinator of groups or transactions is asked.
+/// Returns whether an effect is a request to a group or transaction coordinator.
 fn asks_a_coordinator(effect: &Effect) -> bool {
     matches!(
         effect,
@@ -44,7 +44,7 @@ fn assert_exact(world: &World, what: &str) {
     assert!(exact, "{what}: {counts:?}");
 }
 
-/// From the `first` question on nobody answers for 30 s, each try taking two of them.
+/// From the `first` request on, there is no response for 30 s, and each attempt takes 2 s.
 #[test]
 fn a_coordinator_that_is_away_for_30_s_ends_no_application_whenever_it_goes() {
     for guarantee in [ProcessingGuarantee::ExactlyOnceV2, ProcessingGuarantee::AtLeastOnce] {
@@ -74,7 +74,7 @@ fn a_coordinator_that_is_away_for_30_s_ends_no_application_whenever_it_goes() {
             }
             let process = world.process.as_mut().unwrap();
             if !process.core.is_idle() {
-                // The question that was on its way is answered at last.
+                // The in-flight request finally gets a response.
                 let now_ms = world.now_ms;
                 process.core.on_outcome(not_coordinator(), now_ms).unwrap();
             }
@@ -89,7 +89,7 @@ fn a_coordinator_that_is_away_for_30_s_ends_no_application_whenever_it_goes() {
     }
 }
 
-/// librdkafka loses count of its own calls when one is answered late, beside the next: it must not end the application.
+/// librdkafka loses track of its calls when a late response overlaps the next call. That must not stop the application.
 #[test]
 fn a_client_that_is_out_of_step_is_made_anew_and_nothing_is_lost() {
     let steps: [fn(&Effect) -> bool; 3] = [
@@ -98,7 +98,7 @@ fn a_client_that_is_out_of_step_is_made_anew_and_nothing_is_lost() {
         |effect| matches!(effect, Effect::CommitTransaction { .. }),
     ];
     for (at, is) in steps.into_iter().enumerate() {
-        // Before the broker has committed, and after it: nobody can tell.
+        // Before and after the broker has committed; the client cannot distinguish the two.
         for carried_out in [false, true] {
             let mut world = world(ProcessingGuarantee::ExactlyOnceV2);
             world.run_to(is);

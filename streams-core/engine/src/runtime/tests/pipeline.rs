@@ -1,5 +1,4 @@
-//! The next epoch is processed while the last one is on its way: whatever happens meanwhile, the outputs are those of a
-//! run that waits for each commit.
+//! Tests that processing the next epoch during a commit always produces the same output as waiting for each commit.
 
 use super::World;
 use super::nodes::{copy, counting};
@@ -28,8 +27,8 @@ pub(super) fn is_of_a_commit(effect: &Effect) -> bool {
 }
 
 /// Like [`World::run`], but the calls of a commit return only after `rounds` more rounds of fetching and processing.
-/// `stop` may end the run while call number `n` is on its way; it answers true then. Also answers how many records were
-/// processed while calls were on their way.
+/// `stop` may end the run while call number `n` is in flight, in which case this returns `true`. Also returns how many
+/// records were processed while calls were in flight.
 fn run_late(world: &mut World, rounds: usize, stop: impl Fn(usize) -> bool) -> (bool, usize) {
     let (mut calls, mut ahead) = (0, 0);
     let mut away: Option<(Effect, usize)> = None;
@@ -129,7 +128,7 @@ fn a_failure_of_any_call_drops_both_epochs_and_loses_nothing() {
         for cut in [3, 4, 5, 9, 10, 11] {
             let mut world = world(&counting());
             assert!(run_late(&mut world, 3, |calls| calls == cut).0);
-            // Some of the next epoch is processed before the answer comes.
+            // Part of the next epoch is processed before the response arrives.
             work_on(&mut world);
             answer(&mut world, class);
             run_late(&mut world, 3, |_| false);
@@ -138,7 +137,7 @@ fn a_failure_of_any_call_drops_both_epochs_and_loses_nothing() {
     }
 }
 
-/// Without transactions too the next epoch is processed meanwhile (at least once), or nothing is (at most once).
+/// Without transactions, at-least-once also processes the next epoch concurrently; at-most-once does not.
 #[test]
 fn without_transactions_a_kill_while_any_call_is_on_its_way_keeps_the_guarantee() {
     for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {
@@ -213,7 +212,7 @@ fn rule_1_4_tasks_lost_while_a_call_is_on_its_way_are_not_applied_to_and_nothing
         (false, Some(FailureClass::Fatal)),
         (false, Some(FailureClass::Fenced)),
         (false, Some(FailureClass::Retriable)),
-        // The broker did it, and only the answer was lost.
+        // The broker executed the call; only the response was lost.
         (true, Some(FailureClass::Retriable)),
     ] {
         for cut in [3, 4, 5, 6, 7, 8] {
@@ -262,7 +261,7 @@ fn rule_1_4_tasks_lost_while_a_call_is_on_its_way_are_not_applied_to_and_nothing
     }
 }
 
-/// Runs to call number `cut` of commits and leaves it on its way.
+/// Runs to commit call number `cut` and leaves it in flight.
 fn run_to_call(world: &mut World, cut: usize, held: &mut Option<Effect>) {
     let mut calls = 0;
     for _ in 0..10_000 {
@@ -340,9 +339,9 @@ fn an_epoch_that_fills_the_memory_waits_for_the_one_before() {
     assert!(core.buffered() > 0, "there is nothing left that could wait");
 }
 
-/// Runs until everything is out; `took_ms` says how long the record of a number takes. The thread hears how a call ended only
-/// when the record in hand is done, and the broker ends a transaction that takes too long. Answers how many ran out of
-/// their time.
+/// Runs until all output is written, and returns how many transactions timed out. `took_ms` returns how long each
+/// record takes. The thread learns a call's outcome only after the current record, and the broker aborts a transaction
+/// that takes too long.
 fn run_slow(records: usize, took_ms: impl Fn(usize, i64) -> i64) -> u64 {
     let mut world = World::new(copy(), 1);
     let timeout_ms = world.settings.transaction_timeout_ms;
@@ -400,7 +399,7 @@ fn rule_1_11_after_one_time_out_slow_records_meet_no_other() {
     assert!(timeouts <= 1, "{timeouts} transactions ran out of their time");
 }
 
-/// One of ten: each wrong guess doubles the caution.
+/// One record in ten is slow; each wrong guess doubles the backoff.
 #[test]
 fn rule_1_11_a_slow_record_now_and_then_costs_few_time_outs() {
     let one_of_ten = |number, timeout_ms| if number % 10 == 9 { 2 * timeout_ms } else { 1 };

@@ -65,7 +65,7 @@ fn rule_1_3_a_bill_that_is_committed_while_its_tasks_are_made_anew_does_not_come
     let mut world = world();
     world.now_ms += BILL_MS;
     world.run_to(is_commit);
-    // The commit is on its way, and the tasks are made anew for another reason.
+    // The tasks are rebuilt for another reason while the commit is in flight.
     world.fetch_fails(0, FetchErrorKind::OutOfRange { offset: 0 }).unwrap();
     let now_ms = world.now_ms;
     let process = world.process.as_mut().unwrap();
@@ -99,7 +99,7 @@ fn rule_1_3_after_an_unknown_outcome_the_groups_offsets_tell_whether_the_bill_ha
     }
 }
 
-/// A transaction of punctuations alone moves no offset, and its answer may be lost all the same.
+/// A transaction with only punctuations advances no offset, but its response can still be lost.
 #[test]
 fn rule_1_3_after_an_unknown_outcome_a_bill_without_input_has_come_or_comes_but_never_twice() {
     for committed in [false, true] {

@@ -1,4 +1,4 @@
-//! What is answered of a task at each moment of its life: by the active one, by a copy, or by an error.
+//! Tests how a query is served at each stage of a task's lifecycle: by the active task, by a standby, or with an error.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::TaskId;
 use crate::query::{LocalStores, QueryEnvironment, QueryError, StoreQuery, StoreRequest, StoreRole};
 use crate::runtime::{Effect, GroupIdentity};
 
-/// The clock of a world when it is asked.
+/// A world's clock at the time of a query.
 struct At(i64);
 
 impl QueryEnvironment for At {
@@ -26,7 +26,7 @@ impl QueryEnvironment for At {
 fn request(key: &str) -> StoreRequest {
     let key = key.as_bytes().to_vec();
     StoreRequest {
-        // The world's records lie by their keys' first letter.
+        // The world's records are partitioned by the first letter of their key.
         partition: Some(i32::from(key[0]) % 2),
         ..StoreRequest::new("counts", StoreQuery::Get { key })
     }
@@ -46,7 +46,7 @@ fn count(bytes: &[u8]) -> i64 {
     i64::from_be_bytes(bytes.try_into().unwrap())
 }
 
-/// The committed count of a key, and who tells it.
+/// Returns the committed count of a key, and the source of the result.
 fn ask(world: &World, request: &StoreRequest) -> Result<(Option<i64>, StoreRole), QueryError> {
     let answer = stores(world).ask(request)?;
     Ok((answer.rows.first().map(|row| count(&row.value)), answer.source.role))

@@ -1,5 +1,4 @@
-//! Each way in which Kafka can fail a stream thread, and what the thread does about it: the rows of the table of errors
-//! that `tests/RULES.md` lists.
+//! Tests the thread's reaction to each Kafka failure in the error table of `tests/RULES.md`.
 
 use std::sync::Arc;
 
@@ -47,7 +46,7 @@ fn is_flush(effect: &Effect) -> bool {
     matches!(effect, Effect::Flush { .. })
 }
 
-/// What a record that can't be delivered comes to, with this production handler.
+/// Returns the result of an undeliverable record with this production handler.
 fn undelivered(handler: Option<Arc<dyn ProductionHandler>>, code: &str, retriable: bool) -> (World, ProcessResult) {
     let mut world = world();
     if let Some(production) = handler {
@@ -203,7 +202,7 @@ fn connection_trouble_while_fetching_is_the_clients_own_business() {
     assert_eq!(world.core().status().totals.aborts, 0);
 }
 
-/// Where a partition goes on whose position is outside the log, by the thread's policy and the topic's own.
+/// Returns where a partition resumes when its position is out of range, given the thread's policy and the topic's.
 fn reset(thread: Option<ResetTo>, topic: AutoOffsetReset) -> Result<usize, String> {
     let mut world = World::new(copy_from(topic), 0);
     // Two records before the first start, so that every policy has a committed offset to lose.
@@ -298,7 +297,7 @@ fn rule_4_4_a_record_that_the_client_refuses_may_be_dropped_if_the_handler_says_
         .unwrap();
 }
 
-/// Answers a retry to everything.
+/// A handler that always retries.
 struct Again;
 
 impl ProductionHandler for Again {
@@ -355,7 +354,7 @@ fn questions_of_a_start_are_asked_again_until_task_timeout() {
         }
         world.run_to_end();
         assert_exact(&world, "after five failures");
-        // A deleted changelog, for example: the thread says what it waited for.
+        // For example a deleted changelog: the thread reports what it was waiting for.
         world.kill();
         let mut world = self::world();
         let mut error = None;
@@ -384,7 +383,7 @@ fn a_question_that_is_answered_in_between_has_not_failed_for_long() {
         world.answer_at(is, failure(FailureClass::Retriable)).unwrap();
         world.run_to_end();
         world.now_ms += 200_000;
-        // All tasks are made anew.
+        // All tasks are rebuilt.
         world.feed([("a", 1)]);
         let commit = |effect: &Effect| matches!(effect, Effect::CommitTransaction { .. });
         world.answer_at(commit, failure(FailureClass::Fatal)).unwrap();

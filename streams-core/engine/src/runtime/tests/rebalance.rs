@@ -1,4 +1,4 @@
-//! Tasks come and go: those that stay are not disturbed.
+//! Tests that assigning and revoking tasks does not disturb the remaining ones.
 
 use super::nodes::counting;
 use super::{Process, World};
@@ -53,7 +53,7 @@ fn rule_1_15_a_task_that_stays_works_and_commits_while_a_new_one_restores() {
     assign(&mut world, 2, &[STAYS]);
     world.run_to_end();
     assign(&mut world, 3, &[STAYS, OTHER]);
-    // The restore of the new task takes long: nobody answers it.
+    // The new task's restore is slow: it never completes here.
     let restores = |effect: &Effect| matches!(effect, Effect::Restore(job) if job.task == OTHER);
     assert!(world.run(|_, effect| restores(effect)).unwrap());
     let (before, offset) = (
@@ -142,7 +142,7 @@ fn a_thread_with_less_memory_evicts_at_once_and_loses_nothing() {
     assert_eq!(world.latest("out").len(), KEYS.len());
 }
 
-/// A thread with work that was told that the group rebalances, and has answered; with the time at which it was told.
+/// Returns a busy thread that has acknowledged a rebalance notification, and the time of that notification.
 fn rebalancing(guarantee: ProcessingGuarantee) -> (World, i64) {
     let mut world = World::new(counting(), 0);
     world.settings.guarantee = guarantee;
@@ -198,7 +198,7 @@ fn the_next_epoch_lets_commits_go_on_and_is_what_they_carry() {
     }
 }
 
-/// Else the shell would ask for records without a pause, for as long as the rebalance takes.
+/// Otherwise the shell would poll in a busy loop for the entire rebalance.
 #[test]
 fn a_thread_whose_records_wait_for_the_next_epoch_knows_that_it_may_sleep() {
     let bounds: [fn(&mut crate::runtime::StreamThreadCore); 2] = [

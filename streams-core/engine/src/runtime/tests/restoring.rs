@@ -35,7 +35,7 @@ fn count(world: &World, key: &str) -> String {
     String::from_utf8(value).unwrap()
 }
 
-/// Runs to the end; answers what was restored, as (task, from zero).
+/// Runs to the end and returns the restores as `(task, is full restore)`.
 fn restores(world: &mut World) -> Vec<(TaskId, bool)> {
     let mut found = Vec::new();
     world
@@ -49,7 +49,7 @@ fn restores(world: &mut World) -> Vec<(TaskId, bool)> {
     found
 }
 
-/// A row of somebody else's open transaction at the end of a changelog.
+/// Appends a row to a changelog in another producer's open transaction.
 fn open_row(world: &mut World, key: &str, count: i64) -> ProducerSession {
     let session = world.broker.init_producer("another");
     let record = LogRecord {
@@ -65,7 +65,7 @@ fn open_row(world: &mut World, key: &str, count: i64) -> ProducerSession {
     session
 }
 
-/// Takes the next restore out of the core, without carrying it out.
+/// Takes the next restore from the core without executing it.
 pub(super) fn next_restore(world: &mut World) -> RestoreJob {
     for _ in 0..1_000 {
         let process = world.process.as_mut().unwrap();
@@ -129,7 +129,8 @@ fn rule_2_1_a_crash_before_the_apply_costs_that_epochs_rows() {
     );
 }
 
-/// `in-order` has seen time 100; what is older must not be sent again, whoever goes on and from what.
+/// `in-order` has seen time 100. Older records must not be sent again, whichever owner resumes and from whichever
+/// state.
 fn ordered() -> World {
     let mut world = World::new(ordering(), 1 << 20);
     world.disk = Some(MemoryDisk::default());
@@ -227,7 +228,7 @@ fn rule_2_5_committed_offsets_that_were_set_back_stop_the_task_and_say_what_to_d
     assert!(text.contains("counted twice"), "{text}");
 }
 
-/// The group was deleted, and the instance that goes on has no disk to remember by.
+/// The group was deleted, and the instance that takes over has no local state.
 #[test]
 fn rule_2_5_rows_of_a_changelog_without_any_committed_offset_stop_the_task() {
     let world = counted();
@@ -250,10 +251,10 @@ fn rule_2_5_rows_of_a_changelog_without_any_committed_offset_stop_the_task() {
     world.feed([("a", 1), ("b", 2)]);
     world.start();
     stopped(&mut world);
-    // What was restored is on the disk now, and does not make it right.
+    // The restored state is on disk now, which does not make it valid.
     restart(&mut world);
     stopped(&mut world);
-    // Offsets set by hand say what is wanted. The other partition has no rows, and its task goes on by itself.
+    // Manually set offsets state the operator's intent. The other partition has no rows, so its task continues anyway.
     world.kill();
     let tool = world.broker.init_producer("tool");
     let offsets = vec![(TopicPartition::new("in", 1), 0, String::new())];
@@ -272,7 +273,7 @@ fn rule_2_5_rows_that_are_newer_than_the_answer_about_offsets_stop_nothing() {
     world.start();
     let asking = |_, effect: &Effect| matches!(effect, Effect::FetchCommitted { .. });
     assert!(world.run(asking).unwrap());
-    // The thread was paused with this answer, from before the first commit, while another owner worked.
+    // The thread was paused holding this response from before the first commit, while another owner made progress.
     let answer = [0, 1].map(|partition| (TopicPartition::new("in", partition), None));
     let now_ms = world.now_ms;
     let answer = Outcome::Committed(answer.into_iter().collect());
@@ -306,7 +307,7 @@ fn rule_2_5_an_input_that_ends_below_its_committed_offset_is_not_counted_twice()
         world.settings.reset = Some(policy);
         world.start();
         world.run_to_end();
-        // The client says that the position is outside the log, and the log begins below it: it was truncated.
+        // The client reports the position as out of range and the log starts below it, so the log was truncated.
         world.fetch_fails(1, FetchErrorKind::OutOfRange { offset: 20 }).unwrap();
         let error = world.run(|_, _| false).unwrap_err();
         let text = error.to_string();
@@ -419,7 +420,7 @@ fn rule_5_4_the_result_of_a_restore_is_not_used_by_who_was_given_the_task_again(
         }
         world.now_ms += 50;
     }
-    // What it applied is not all there was; it calls itself done.
+    // The restore reports success although it did not apply everything.
     world.core().on_restored(result(job, None, 1), now_ms).unwrap();
     world.run_to_end();
     world.feed([("a", 100), ("b", 101)]);
@@ -428,7 +429,7 @@ fn rule_5_4_the_result_of_a_restore_is_not_used_by_who_was_given_the_task_again(
     assert_eq!(count(&world, key), "11");
 }
 
-/// A task whose state another thread of the process has not let go of keeps nobody else from starting.
+/// A task whose state is still held by another thread of the process does not block other tasks from starting.
 #[test]
 fn rule_1_15_a_task_whose_state_is_in_other_hands_holds_up_no_other() {
     let mut world = counted();
@@ -512,7 +513,8 @@ fn a_restore_that_stands_still_ends_with_the_task_timeout() {
     );
 }
 
-/// A process that was paused while its task moved reads where the log begins later by now. The log did not end there.
+/// A process that was paused while its task moved reads at an offset that is now below the log start. That does not
+/// mean that the log ended there.
 #[test]
 fn rule_2_5_a_position_below_the_log_goes_on_at_what_was_committed_beyond_it() {
     let mut world = counted();

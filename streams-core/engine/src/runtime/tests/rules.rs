@@ -63,7 +63,7 @@ fn rule_1_1_work_begun_before_a_loss_is_not_committed_with_the_epoch_of_the_rejo
         let other = world.broker.init_producer("b");
         world.broker.send_offsets(&other, offsets, world.now_ms).unwrap();
         world.broker.end_transaction(&other, true).unwrap();
-        // A wakes: loss and rejoin are in its channel, and the answer of its call comes.
+        // A wakes up with the loss and the rejoin in its channel, and receives the response to its call.
         let now_ms = world.now_ms;
         let core = world.core();
         core.on_lost().unwrap();
@@ -156,7 +156,7 @@ fn rule_1_6_offsets_that_were_read_before_the_producer_was_fenced_are_read_again
     assert_eq!([short.task, long.task], tasks());
     finish(&mut world, short);
     world.answer_at(is_commit, failure(FailureClass::Fenced)).unwrap();
-    // Whoever did that has processed the record of the task that restores.
+    // The other owner has processed the record of the restoring task.
     let input = TopicPartition::new("in", 1);
     let end = world.broker.log(&input).unwrap().high_watermark();
     world.broker.set_committed(&input, Some((end, String::new())));
@@ -179,7 +179,7 @@ fn rule_1_7_a_producer_of_no_use_is_made_anew_although_the_tasks_are_lost_meanwh
     ] {
         let mut world = world(true);
         world.answer_at(is_commit, failure(class)).unwrap();
-        // The loss is in the channel before the next effect is asked for.
+        // The loss is in the channel before the next effect is requested.
         world.core().on_lost().unwrap();
         if given_back {
             world.core().on_assigned(group(3), tasks());
@@ -213,7 +213,7 @@ fn rule_1_5_the_group_is_answered_although_the_recovery_begins_anew() {
         .core()
         .on_outcome(failure(FailureClass::Abortable), now_ms)
         .unwrap();
-    // The abort of what was lost fails too.
+    // The abort of the lost work fails too.
     let abort = |effect: &Effect| matches!(effect, Effect::AbortTransaction);
     world.answer_at(abort, failure(FailureClass::Fatal)).unwrap();
     let mut answers = 0;
@@ -275,7 +275,7 @@ fn rule_1_10_a_full_disk_at_any_apply_costs_a_tail_and_nothing_else() {
         assert_counts(&world, "10", &format!("full at apply {full_at}"));
         let status = world.core().status();
         assert_eq!(status.totals.aborts, 0);
-        // Killed and started again, the store is what the changelog says.
+        // After a kill and restart, the store matches the changelog.
         world.kill();
         world.start();
         world.feed([("a", 100), ("b", 101), ("c", 102)]);
@@ -307,7 +307,7 @@ fn rule_1_12_one_record_that_gives_more_than_any_bound_passes_whole() {
     assert_eq!(world.all("out").len(), 300);
 }
 
-/// A copy through a repartition topic whose purge is due at once.
+/// Creates a copy through a repartition topic whose purge is due immediately.
 fn through() -> World {
     let mut world = World::new(copy_through(), 0);
     world.broker.create_topic("app-through", 2);

@@ -9,7 +9,7 @@ use crate::restore::job::RestoreFailure;
 const SAME: u8 = 1;
 const ANOTHER: u8 = 2;
 
-/// A replay from zero up to 5, of which two rows are read.
+/// Creates a full restore up to offset 5 that has read two rows.
 fn begun(standby: bool) -> (ChangelogReader, PartitionId) {
     let mut job = job(0, 5);
     job.standby = standby;
@@ -24,7 +24,7 @@ fn begun(standby: bool) -> (ChangelogReader, PartitionId) {
     (restores, assignments[0].id)
 }
 
-/// A round as the shell makes it, beside a log of this id and end; `None` = no broker answers.
+/// Runs a round as the shell does, against a log with this id and end offset. `None` means that no broker responds.
 fn round(restores: &mut ChangelogReader, log: Option<(u8, i64)>, now_ms: i64) -> Option<EndedRestore> {
     let answer = |question: LogCheck| {
         let (id, end) = log?;
@@ -36,7 +36,7 @@ fn round(restores: &mut ChangelogReader, log: Option<(u8, i64)>, now_ms: i64) ->
     restores.round(now_ms, |_, _| true, || {}).pop()
 }
 
-/// Why it is handed back to the start-up.
+/// Returns why the restore was handed back to start-up.
 fn reason(ended: &EndedRestore) -> &str {
     match &ended.restored.failure {
         Some(RestoreFailure::Call(failure)) if failure.class == FailureClass::Retriable => &failure.message,

@@ -39,7 +39,7 @@ fn a_standby_goes_on_behind_the_end_that_it_began_with() {
     }
     assert!(jobs.only_follows());
     assert_eq!(jobs.progress().count(), 0, "it is no restore");
-    // Nobody wants it any more.
+    // The standby is no longer wanted.
     let ended = jobs.round(4, |_, _| false, || {});
     assert_eq!(ended[0].restored.stores[0].position, 9);
     let store = ended[0].restored.state.store_id("counts").unwrap();
@@ -141,7 +141,7 @@ fn rule_2_4_a_standby_is_as_old_as_its_last_look_at_the_end_of_the_log() {
     jobs.take(eof(id, 6));
     round(&mut jobs, 3_000);
     assert_eq!(age(&mut jobs), 3_000);
-    // Nothing comes for long, although it is fetched: it was current until now.
+    // Nothing arrives for a long time although the partition is fetched, so the standby stayed current.
     for now_ms in (8_000..=4_000_000).step_by(8_000) {
         round(&mut jobs, now_ms);
     }
@@ -151,7 +151,7 @@ fn rule_2_4_a_standby_is_as_old_as_its_last_look_at_the_end_of_the_log() {
     assert_eq!(age(&mut jobs), 4_000_000);
 }
 
-/// Deletions that came meanwhile may be gone from the log, and their rows would stay for ever.
+/// Tombstones written in the meantime may have been removed from the log, and their rows would stay indefinitely.
 #[test]
 fn rule_2_4_a_standby_that_was_not_fetched_for_long_does_not_go_on_as_if_it_had_been() {
     const DAY_MS: i64 = 86_400_000;
@@ -181,7 +181,7 @@ fn rule_2_4_a_standby_that_was_not_fetched_for_long_does_not_go_on_as_if_it_had_
     // The machine stood still.
     let (jobs, id) = warm();
     comes_back(jobs, id, 3 * DAY_MS);
-    // Another task restored all the time, because somebody's transaction hung.
+    // Another task was restoring the entire time, because another producer's transaction hung.
     let (mut jobs, id) = warm();
     assert!(jobs.start(job(1, 2), 2_000).is_ok());
     for now_ms in (2_000..DAY_MS).step_by(9_000) {

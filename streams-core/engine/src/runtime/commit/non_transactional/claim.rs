@@ -33,7 +33,8 @@ pub(super) struct Claim {
 }
 
 impl StreamThreadCore {
-    /// At most once: whether claimed records wait to be processed. A thread that gives its tasks away processes them first.
+    /// Returns whether claimed records are waiting to be processed (at-most-once). A thread processes them before it
+    /// releases its tasks.
     #[must_use]
     pub fn has_claimed(&self) -> bool {
         let gets_on = |task: &Task| {
@@ -42,31 +43,32 @@ impl StreamThreadCore {
         self.claims() && self.running().any(gets_on)
     }
 
-    /// Whether what a task has claimed is processed now or never: it is given away or made anew. It waits neither for the
-    /// throttle nor for its other inputs then, of which no more is claimed.
+    /// Returns whether a task's claimed records must be processed now, because the task is being revoked or rebuilt. It
+    /// then waits neither for the throttle nor for its other inputs, of which no more is claimed.
     pub(in crate::runtime) fn is_last_chance(&self, task: TaskId) -> bool {
         self.claims() && self.membership.ends(task)
     }
 
-    /// Whether nothing may be processed now: a claim of the member that we are no more may still be on its way.
+    /// Returns whether processing is blocked because a claim made under the previous membership may still be in flight.
     pub(in crate::runtime) fn is_rejoining(&self) -> bool {
         self.commit.non_transactional.rejoining
     }
 
-    /// `done` records were processed. Where claimed ones wait all the same, they wait for others (`max.task.idle.ms`).
+    /// Notes that `done` records were processed. Claimed records that still wait are waiting for other inputs
+    /// (`max.task.idle.ms`).
     pub(in crate::runtime) fn note_progress(&mut self, done: usize) {
         self.commit.non_transactional.stalled = done == 0;
     }
 
-    /// The epoch of a claim is closed as soon as the claim is used up and there is more to claim. Otherwise as under the
-    /// other guarantees.
+    /// Returns whether a claim's epoch should close: as soon as the claim is used up and there is more to claim,
+    /// otherwise as under the other guarantees.
     pub(in crate::runtime) fn is_claimed_epoch_due(&self, now_ms: i64) -> bool {
         let touched = self.running().any(Task::is_touched);
         let next = || self.working().any(Task::has_unclaimed);
         touched && (self.is_full() || (!self.has_claimed() && (next() || self.is_commit_due_by_time(now_ms))))
     }
 
-    /// Whether to claim: there is something to claim, and all that was claimed before is processed and applied.
+    /// Returns whether to claim now: there are records to claim, and all earlier claims are processed and applied.
     pub(in crate::runtime) fn is_claim_due(&self, now_ms: i64) -> bool {
         if !self.claims()
             || self.membership.holds_commits(now_ms)
@@ -82,14 +84,14 @@ impl StreamThreadCore {
             now_ms - self.commit.last_commit_ms >= self.settings.commit_interval_ms.max(1_000)
                 && self.running().any(Task::has_passed_markers)
         };
-        // A claim of nothing has no effect, and would be planned again at once, for ever.
+        // An empty claim has no effect and would be planned again immediately, in an endless loop.
         let most = self.settings.buffered_records_per_partition;
         !touched
             && (self.working().any(Task::has_unclaimed) || markers())
             && self.working().any(|task| task.can_claim(most))
     }
 
-    /// The claim of what waits now, within the bounds of the queues.
+    /// Returns the effect that claims the waiting records, within the queue limits.
     pub(in crate::runtime) fn claim_effect(&mut self) -> ProcessResult<Option<Effect>> {
         let (most, number) = (self.settings.buffered_records_per_partition, self.claim_number());
         let mut offsets = Vec::new();
@@ -99,12 +101,12 @@ impl StreamThreadCore {
         Ok(self.claim_of(offsets))
     }
 
-    /// At most once: whether clocks have moved that the group does not have.
+    /// Returns whether clocks have advanced beyond their committed values (at-most-once).
     pub(in crate::runtime) fn has_unclaimed_clocks(&self) -> bool {
         self.claims() && self.running().any(Task::has_moved_clocks)
     }
 
-    /// The clocks as they are after the claimed records, at the offsets that are claimed.
+    /// Returns the effect that commits the clocks as of the claimed records, at the claimed offsets.
     pub(in crate::runtime) fn claim_clocks_effect(&mut self) -> ProcessResult<Option<Effect>> {
         let number = self.claim_number();
         let mut offsets = Vec::new();
@@ -126,7 +128,7 @@ impl StreamThreadCore {
         Some(effect)
     }
 
-    /// A number that no other claim has, of this member or of another: the member's id is random.
+    /// Returns a number that is unique among the claims of all members, because the member id is random.
     fn claim_number(&mut self) -> i64 {
         self.commit.non_transactional.claims = self.commit.non_transactional.claims.wrapping_add(1);
         let id = self.group().member_id.as_bytes().iter();
@@ -167,7 +169,7 @@ impl StreamThreadCore {
         if self.commit.non_transactional.claim.is_none() {
             match failure.class {
                 FailureClass::Stop => return Err(stop(&Step::Claim, failure)),
-                // Nobody waits for it, and yet it may be carried out some day.
+                // Nothing waits for the claim any more, but it may still take effect later.
                 FailureClass::Unknown => self.join_anew(),
                 _ => {}
             }
@@ -184,7 +186,7 @@ impl StreamThreadCore {
             self.steps.push_front(Step::ClaimClocks);
         }
         match failure.class {
-            // Not carried out, and nothing of it is on its way: another claim is made in its place.
+            // The claim was not executed and is not in flight, so a new claim replaces it.
             FailureClass::Retriable => {
                 self.commit.non_transactional.claim = None;
                 self.steps.push_front(wait(now_ms + PAUSE_MS, None));
@@ -198,7 +200,7 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// Asks for what the group holds where the claim should be.
+    /// Returns the effect that reads back the group's offsets for the claimed partitions.
     pub(in crate::runtime) fn read_back_effect(&self) -> Option<Effect> {
         let claim = self.commit.non_transactional.claim.as_ref()?;
         let partitions = claim.offsets.iter().map(|(_, offset)| offset.topic_partition.clone());
@@ -231,13 +233,13 @@ impl StreamThreadCore {
 
     fn join_anew(&mut self) {
         if self.commit.closed.is_some() {
-            // Its clocks are not committed, so nothing of it is sent.
+            // Its clocks are not committed, so none of its output is sent.
             self.abort_and_rebuild(AbortReason::StaleMember);
         }
         self.plan_rejoin();
     }
 
-    /// Gives up the claim in doubt, and with it the member that made it.
+    /// Abandons the in-doubt claim, along with the membership that made it.
     pub(in crate::runtime) fn plan_rejoin(&mut self) {
         self.commit.non_transactional.claim = None;
         self.commit.non_transactional.rejoining = true;

@@ -2,7 +2,7 @@
 
 use crate::runtime::FailureClass;
 
-/// What a partition's error code in the answer to an OffsetCommit (version 9) means; `None` for 0, success.
+/// Classifies a partition's error code in an `OffsetCommit` (version 9) response. Returns `None` for 0, success.
 ///
 /// | code | meaning | class |
 /// |---|---|---|

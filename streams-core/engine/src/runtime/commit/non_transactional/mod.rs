@@ -30,16 +30,16 @@ use crate::task::Applied;
 use claim::Claim;
 pub use codes::class_of_offset_commit;
 
-/// A call that was refused for now is made again after so long, milliseconds.
+/// The delay before retrying a call that was temporarily rejected, in milliseconds.
 const PAUSE_MS: i64 = 100;
 
-/// A thread that heard nothing for so long may have lost its tasks meanwhile, milliseconds.
+/// A thread that has had no response for this long may have lost its tasks, in milliseconds.
 const STILL_MS: i64 = 10_000;
-/// How long such a thread waits for a word of the group, milliseconds. A coordinator that is away for longer gives its tasks to
-/// nobody; a member that is cut off from it alone goes on then, as in Java.
+/// How long such a thread waits to hear from the group, in milliseconds. A coordinator that is down for longer
+/// reassigns no tasks. A member that is only cut off from the coordinator then continues, as in Java.
 const HEAR_MS: i64 = 45_000;
 
-/// Whether a commit names the offsets, or only lets the stores take what they can.
+/// Whether a commit includes the offsets, or only applies the epoch to the stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::runtime) enum Offsets {
     /// It names them.
@@ -48,24 +48,25 @@ pub(in crate::runtime) enum Offsets {
     Later,
 }
 
-/// What a core without transactions keeps between its steps.
+/// The state that a non-transactional core keeps between steps.
 #[derive(Debug, Default)]
 pub(in crate::runtime) struct NonTransactionalState {
     /// Since when calls fail, milliseconds since the Unix epoch.
     failing_since_ms: Option<i64>,
-    /// The commit on its way was refused once because of the member's epoch.
+    /// The in-flight commit was rejected once because of a stale member epoch.
     refused_as_stale: bool,
-    /// The claim on its way.
+    /// The in-flight claim.
     claim: Option<Claim>,
-    /// Claims made so far; each has a number of its own.
+    /// The number of claims made, used to give each a unique number.
     claims: u64,
-    /// A claim may still be carried out some day: nothing is processed or claimed until the group knows a new member.
+    /// An old claim may still take effect, so nothing is processed or claimed until the thread has joined as a new
+    /// member.
     rejoining: bool,
     /// The claimed records can't be processed before others are claimed too.
     stalled: bool,
-    /// When the thread was told the time last, milliseconds since the Unix epoch.
+    /// The last time passed to the thread, in milliseconds since the Unix epoch.
     told_ms: Option<i64>,
-    /// The thread stood still, and the group was not asked since.
+    /// The thread stalled and has not contacted the group since.
     stood_still: bool,
 }
 
@@ -78,7 +79,7 @@ impl StreamThreadCore {
         self.settings.guarantee == ProcessingGuarantee::AtLeastOnce
     }
 
-    /// Whether records are claimed before they are processed.
+    /// Returns whether records are claimed before they are processed.
     #[doc(hidden)]
     pub fn claims(&self) -> bool {
         self.settings.guarantee == ProcessingGuarantee::AtMostOnce
@@ -93,12 +94,13 @@ impl StreamThreadCore {
             now_ms - told_ms > STILL_MS && !self.is_transactional() && !self.tasks.is_empty();
     }
 
-    /// The wait for a word of the group was dropped with the other steps. Without tasks nothing could be sent.
+    /// Plans the wait for the group again after it was dropped with the other steps. Without tasks, nothing could be
+    /// sent.
     pub(super) fn hear_again(&mut self) {
         self.commit.non_transactional.stood_still |= !self.tasks.is_empty();
     }
 
-    /// Asks the group first, if that is due, and waits for what it says.
+    /// After a stall, contacts the group and waits for its response before anything else.
     pub(in crate::runtime) fn ask_after_stillness(&mut self, now_ms: i64) {
         if std::mem::take(&mut self.commit.non_transactional.stood_still) {
             self.steps.push_front(Step::Hear {
@@ -109,7 +111,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// What is known of the input offsets when an epoch is applied.
+    /// Returns the status of the input offsets at the time an epoch is applied.
     pub(in crate::runtime) fn applied(&self) -> Applied {
         match self.settings.guarantee {
             ProcessingGuarantee::ExactlyOnceV2 => Applied::Committed,
@@ -118,7 +120,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// The first step of a producer's life.
+    /// Returns the step that initializes a producer.
     pub(in crate::runtime) fn producer_step(&self) -> Step {
         if self.is_transactional() {
             Step::InitTransactions
@@ -127,7 +129,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// Whether a step still waits for its time, or for another epoch of the member.
+    /// Returns whether a step is still waiting for its time or for a new member epoch.
     pub(in crate::runtime) fn still_waits(&self, step: &Step, now_ms: i64) -> bool {
         match step {
             Step::Wait { until_ms, member_epoch } => {
@@ -138,7 +140,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// Until when the next step waits, if it does; milliseconds since the Unix epoch.
+    /// Returns the time until which the next step waits, if it does, in milliseconds since the Unix epoch.
     #[must_use]
     pub fn waits_until_ms(&self, now_ms: i64) -> Option<i64> {
         let step = self.steps.front().filter(|step| self.still_waits(step, now_ms));
@@ -148,7 +150,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// A step of a core without transactions failed. Start-up steps and those that may be left out are not among them.
+    /// Handles a failed step of a non-transactional core, other than start-up steps and optional steps.
     pub(super) fn plain_step_failed(&mut self, step: Step, failure: CallFailure, now_ms: i64) -> ProcessResult {
         match step {
             Step::CommitOffsets => self.offsets_refused(failure, now_ms),
@@ -158,7 +160,7 @@ impl StreamThreadCore {
         }
     }
 
-    /// A call of the producer failed.
+    /// Handles a failed producer call.
     fn producer_failed(&mut self, step: &Step, failure: CallFailure, now_ms: i64) -> ProcessResult {
         match failure.class {
             FailureClass::Stop => return Err(stop(step, failure)),
@@ -171,7 +173,7 @@ impl StreamThreadCore {
             _ => {}
         }
         if self.commit.closed.is_none() && matches!(step, Step::Flush | Step::Settle) {
-            // Of an epoch that was given up: there is nothing left to be read again for it.
+            // The epoch was abandoned, so there is nothing to read again for it.
             self.settle_failed(&failure);
             return Ok(());
         }
@@ -189,7 +191,7 @@ impl StreamThreadCore {
         Ok(())
     }
 
-    /// What was sent did not settle: where that is not only some record's failure, a new producer ends it.
+    /// Handles a failure to resolve the sent records. Unless only individual records failed, the producer is replaced.
     fn settle_failed(&mut self, failure: &CallFailure) {
         if failure.class == FailureClass::Abortable {
             return;
@@ -204,7 +206,7 @@ impl StreamThreadCore {
         self.producer.set_ready(false);
     }
 
-    /// Whether a call that failed may be made again: for `task.timeout.ms` from its first failure on.
+    /// Returns whether a failed call may be retried, which is for `task.timeout.ms` after its first failure.
     fn may_try_again(&mut self, now_ms: i64) -> bool {
         let since_ms = *self.commit.non_transactional.failing_since_ms.get_or_insert(now_ms);
         now_ms - since_ms < self.settings.task_timeout_ms
@@ -218,14 +220,14 @@ impl StreamThreadCore {
         })
     }
 
-    /// A call succeeded: what failed before it has passed.
+    /// Clears earlier failures after a call succeeds.
     pub(in crate::runtime) fn plain_call_succeeded(&mut self, step: &Step) {
         if step.is_of_commit() || matches!(step, Step::Claim | Step::ClaimClocks | Step::ReadBack | Step::Settle) {
             self.commit.non_transactional.failing_since_ms = None;
         }
     }
 
-    /// Every task is lost: what was on its way is nobody's.
+    /// Handles the loss of all tasks by discarding the state of in-flight work.
     pub(in crate::runtime) fn plain_lost(&mut self) {
         self.commit.non_transactional = NonTransactionalState {
             claims: self.commit.non_transactional.claims,
@@ -234,8 +236,8 @@ impl StreamThreadCore {
         };
     }
 
-    /// What is not applied is given up. A claim on its way is given up with it: its records may be lost, and are not read
-    /// again, since whoever goes on begins at the committed offset.
+    /// Discards unapplied work, including an in-flight claim. The claim's records may be lost: they are not read again,
+    /// because the next owner starts at the committed offset.
     pub(super) fn plain_dropped(&mut self) {
         self.commit.non_transactional = NonTransactionalState {
             claims: self.commit.non_transactional.claims,

@@ -11,7 +11,7 @@ use crate::runtime::slot::Slot;
 use crate::runtime::status::meter::AbortReason;
 use crate::runtime::step::Step;
 
-/// How long a commit that was refused because of the member's epoch waits for a newer one, milliseconds.
+/// How long a commit that was rejected for a stale member epoch waits for a newer one, in milliseconds.
 const EPOCH_WAIT_MS: i64 = 1_000;
 
 impl StreamThreadCore {
@@ -30,7 +30,8 @@ impl StreamThreadCore {
         }
     }
 
-    /// Whether the epoch is closed only because memory is short. Its offsets may wait for their time.
+    /// Returns whether to commit offsets with this epoch. If it closes only because memory is short, the offsets can
+    /// wait until they are due.
     pub(in crate::runtime) fn offsets_due(&self, now_ms: i64) -> Offsets {
         if self.is_at_least_once() && !self.is_commit_due_by_time(now_ms) {
             Offsets::Later
@@ -53,12 +54,12 @@ impl StreamThreadCore {
         self.epoch_ended(now_ms);
     }
 
-    /// The same offsets may be committed again whatever became of the first try: they are the same, and the identity that
-    /// they are sent with says whether they still count. What was processed is applied already and is not given up for a
-    /// refusal that passes.
+    /// Handles a rejected offset commit. It can be retried whatever the outcome of the first attempt: the offsets are
+    /// the same, and the group identity sent with them determines whether they are still valid. The processed work is
+    /// already applied and is not discarded for a transient rejection.
     pub(super) fn offsets_refused(&mut self, failure: CallFailure, now_ms: i64) -> ProcessResult {
         if self.commit.closed.is_none() {
-            // Of an epoch that was given up while the call was on its way.
+            // The epoch was abandoned while the call was in flight.
             return match failure.class {
                 FailureClass::Stop => Err(stop(&Step::CommitOffsets, failure)),
                 _ => Ok(()),
@@ -78,7 +79,8 @@ impl StreamThreadCore {
                 self.steps.push_front(wait(now_ms + PAUSE_MS, None));
                 Ok(())
             }
-            // An older epoch than the tasks' own is refused. The one that fits may be on its way to this thread.
+            // A member epoch older than that of the tasks is rejected. The current one may not have reached this thread
+            // yet.
             FailureClass::StaleMember if !self.commit.non_transactional.refused_as_stale => {
                 self.commit.non_transactional.refused_as_stale = true;
                 self.steps.push_front(Step::CommitOffsets);
@@ -99,16 +101,16 @@ impl StreamThreadCore {
         }
     }
 
-    /// Asks the group for this member's epoch and lets the next step wait for it.
+    /// Requests this member's epoch from the group and makes the next step wait for it.
     pub(super) fn ask_for_epoch(&mut self, now_ms: i64) {
         let member_epoch = Some(self.group().member_epoch);
         self.steps.push_front(wait(now_ms + EPOCH_WAIT_MS, member_epoch));
         self.steps.push_front(Step::HeartbeatNow);
     }
 
-    /// The flush ended, and some records were not delivered: the production handler decides. `Resume` leaves them out, which
-    /// can be honoured where there is no transaction that they would spoil. A changelog record can't be left out: the store
-    /// would be ahead of its changelog.
+    /// Passes the records that a flush failed to deliver to the production handler. `Resume` skips them, which is
+    /// possible because there is no transaction for them to invalidate. A changelog record cannot be skipped, because
+    /// the store would be ahead of its changelog.
     pub(in crate::runtime) fn partly_flushed(
         &mut self,
         reports: Reports,
@@ -124,12 +126,12 @@ impl StreamThreadCore {
         let bystanders = || undelivered.iter().filter(|failed| failed.bystander);
         for failed in causes().chain(bystanders()) {
             let topic = &failed.topic_partition.topic;
-            // At most once a retry is a loss, and for a topic that is not there it would be that of every record.
+            // Under at-most-once a retry loses the records, and for a missing topic it would lose every record.
             let retriable = failed.retriable && !(self.claims() && is_unknown_topic(&failed.code));
             let decision = self.production_decision(topic, &failed.code, &failed.message, retriable);
             match decision {
                 ProductionDecision::Resume if !failed.changelog => {}
-                // At most once nothing is sent twice: the records are gone, and the store goes back to its changelog.
+                // At-most-once never sends twice: the records are lost, and the store is reset to its changelog.
                 ProductionDecision::Resume | ProductionDecision::Retry if self.claims() => again |= failed.changelog,
                 ProductionDecision::Retry if failed.retriable => again = true,
                 _ => fails = fails.or(Some(failed)),
