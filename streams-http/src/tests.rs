@@ -85,7 +85,7 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
     runtime.unwrap().block_on(future)
 }
 
-/// An instance without tasks, whose group tells that `owner` has all of them.
+/// An instance without tasks, whose group reports that `owner` has all of them.
 struct Elsewhere;
 
 impl Surroundings for Elsewhere {

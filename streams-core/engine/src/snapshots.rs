@@ -68,7 +68,7 @@ impl SnapshotWanted {
         let mut useful = false;
         let mut why = "it has none of the task's stores".to_owned();
         for (store, facts) in &self.changelogs {
-            // A store that the snapshot does not have is restored as if there were none.
+            // A store that is missing from the snapshot is restored as if there were no snapshot.
             let Some(mark) = marks.iter().find(|mark| mark.store == *store) else {
                 continue;
             };

@@ -11,14 +11,15 @@ use std::sync::Arc;
 use crate::error::ProcessResult;
 use limits::{LimitSource, ProducerLimits, TopicLimits};
 
-/// Finds the partition counts of topics that the topology does not name, or that did not exist when the others were told.
+/// Looks up the partition counts of topics that the topology does not list, or that did not exist when the other counts
+/// were loaded.
 #[doc(hidden)]
 pub trait PartitionSource: std::fmt::Debug + Send + Sync {
-    /// `None`: there is no such topic.
+    /// Returns a topic's partition count, or `None` if the topic does not exist.
     fn partitions(&self, topic: &str) -> ProcessResult<Option<i32>>;
 }
 
-/// Partition counts, and how large a record may be, by full topic name. Immutable: a change makes a new one.
+/// Partition counts and record size limits, by full topic name. Immutable: a change creates a new value.
 #[derive(Clone, Debug, Default)]
 pub struct Topics {
     partitions: BTreeMap<Arc<str>, i32>,
@@ -30,7 +31,7 @@ pub struct Topics {
 }
 
 impl Topics {
-    /// Knows nothing yet; `application_id` prefixes internal topics.
+    /// Creates an empty set. `application_id` is the prefix of internal topics.
     #[must_use]
     pub fn new(application_id: &str) -> Self {
         Topics {
@@ -48,36 +49,36 @@ impl Topics {
         self.partitions.insert(topic.into(), count);
     }
 
-    /// A topic's partition count, where it is known.
+    /// Returns a topic's partition count, if known.
     #[must_use]
     pub fn partitions(&self, topic: &str) -> Option<i32> {
         self.partitions.get(topic).copied()
     }
 
-    /// Notes who is asked for other counts.
+    /// Sets the source of unknown partition counts.
     #[doc(hidden)]
     pub fn set_source(&mut self, others: Arc<dyn PartitionSource>) {
         self.others = Some(others);
     }
 
-    /// Asks for a count that is not known, which may take as long as a broker does; `None`: there is no such topic.
+    /// Requests an unknown partition count, which may block on a broker. Returns `None` if the topic does not exist.
     pub(crate) fn ask_for_partitions(&self, topic: &str) -> ProcessResult<Option<i32>> {
         self.others.as_ref().map_or(Ok(None), |others| others.partitions(topic))
     }
 
-    /// Notes the topic's own `max.message.bytes`: bytes that a batch may have, and so a record alone in one. What is not
-    /// noted is not checked before a record is sent, and refused by the broker.
+    /// Sets the topic's `max.message.bytes`, the size limit of a batch and therefore of a single record. Without it,
+    /// records are not checked before they are sent, and the broker rejects oversized ones.
     pub fn set_max_message_bytes(&mut self, topic: &str, bytes: usize) {
         self.max_message_bytes.insert(topic.into(), bytes);
     }
 
-    /// How large a batch of the topic may be, where it is known.
+    /// Returns the topic's batch size limit, if known.
     #[must_use]
     pub fn max_message_bytes(&self, topic: &str) -> Option<usize> {
         self.max_message_bytes.get(topic).copied()
     }
 
-    /// Notes how many bytes the client itself takes of a record for any topic, before compression (`max.request.size`).
+    /// Sets the client's size limit for a record of any topic, before compression (`max.request.size`).
     pub fn set_max_request_bytes(&mut self, bytes: usize) {
         self.max_request_bytes = Some(bytes);
     }
@@ -115,8 +116,8 @@ impl Topics {
         }
     }
 
-    /// Whether the counts can be those that the group went by when it made this task: all its inputs exist, and one has its
-    /// partition.
+    /// Returns whether the counts are consistent with the group having created this task: all its inputs exist, and one
+    /// of them has its partition.
     #[doc(hidden)]
     pub fn explain(&self, plan: &crate::topology::TopologyPlan, task: crate::TaskId) -> bool {
         let inputs = plan.subtopology(task.subtopology).into_iter();
@@ -125,12 +126,12 @@ impl Topics {
         counts.is_some_and(|counts| counts.iter().any(|count| task.partition < *count))
     }
 
-    /// All topics with their partition counts.
+    /// Returns all topics with their partition counts.
     pub fn iter(&self) -> impl Iterator<Item = (&str, i32)> {
         self.partitions.iter().map(|(topic, count)| (&**topic, *count))
     }
 
-    /// The full name of an internal topic: `<application.id>-<name>`.
+    /// Returns the full name of an internal topic: `<application.id>-<name>`.
     #[must_use]
     pub fn internal(&self, name: &str) -> String {
         format!("{}{name}", self.prefix)

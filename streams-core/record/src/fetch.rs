@@ -10,7 +10,7 @@ use crate::packed_headers;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PartitionId(pub u32);
 
-/// One run of consecutive fetched records of one partition. Keys, values and headers lie in one buffer.
+/// Consecutive fetched records of one partition. Keys, values and headers are stored in one buffer.
 ///
 /// # Example
 /// ```
@@ -24,7 +24,7 @@ pub struct PartitionId(pub u32);
 pub struct PartitionBatch {
     /// The partition, as numbered at its assignment.
     pub partition: PartitionId,
-    /// The incarnation given at the assignment; a batch of an older one must not be processed.
+    /// The incarnation of the assignment. A batch of an older incarnation must not be processed.
     pub incarnation: u64,
     arena: Vec<u8>,
     entries: Vec<Entry>,
@@ -32,7 +32,7 @@ pub struct PartitionBatch {
 
 const NULL: u32 = u32::MAX;
 
-/// A batch takes no more records when its buffer would pass this many bytes.
+/// A batch accepts no more records if its buffer would exceed this many bytes.
 pub const MAX_BATCH_BYTES: usize = 1 << 30;
 
 #[derive(Clone, Copy, Debug)]
@@ -64,14 +64,14 @@ pub struct FetchedRecord<'a> {
 }
 
 impl PartitionBatch {
-    /// An empty batch.
+    /// Creates an empty batch.
     #[must_use]
     #[inline]
     pub fn new(partition: PartitionId, incarnation: u64) -> Self {
         Self::with_capacity(partition, incarnation, 0, 0)
     }
 
-    /// An empty batch with room for `records` records of together `bytes` bytes.
+    /// Creates an empty batch with capacity for `records` records and `bytes` bytes in total.
     #[must_use]
     #[inline]
     pub fn with_capacity(partition: PartitionId, incarnation: u64, records: usize, bytes: usize) -> Self {
@@ -146,7 +146,7 @@ impl PartitionBatch {
         true
     }
 
-    /// Forgets the records from this offset on; answers whether there were any.
+    /// Removes the records at or after this offset, and returns whether there were any.
     #[doc(hidden)]
     #[inline]
     pub fn cut_at(&mut self, offset: i64) -> bool {
@@ -156,68 +156,68 @@ impl PartitionBatch {
         cuts
     }
 
-    /// How many records there are.
+    /// Returns the number of records.
     #[must_use]
     #[inline]
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Whether there is no record.
+    /// Returns whether the batch is empty.
     #[must_use]
     #[inline]
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// The whole record at `index`, counted from 0 in the order of offsets.
+    /// Returns the record at `index`, counted from 0 in offset order.
     #[must_use]
     #[inline]
     pub fn get(&self, index: usize) -> Option<FetchedRecord<'_>> {
         self.entries.get(index).map(|entry| self.view(entry))
     }
 
-    /// All records, in the order of offsets.
+    /// Returns all records in offset order.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = FetchedRecord<'_>> {
         self.entries.iter().map(|entry| self.view(entry))
     }
 
-    /// The offset of the record at `index`; -1 beyond the end.
+    /// Returns the offset of the record at `index`, or -1 if out of bounds.
     #[must_use]
     #[inline]
     pub fn offset(&self, index: usize) -> i64 {
         self.entries.get(index).map_or(-1, |entry| entry.offset)
     }
 
-    /// The timestamp of the record at `index`, milliseconds since the Unix epoch; -1 beyond the end.
+    /// Returns the timestamp of the record at `index` in milliseconds since the Unix epoch, or -1 if out of bounds.
     #[must_use]
     #[inline]
     pub fn timestamp_ms(&self, index: usize) -> i64 {
         self.entries.get(index).map_or(-1, |entry| entry.timestamp_ms)
     }
 
-    /// The leader epoch of the record at `index`; -1 when unknown or beyond the end.
+    /// Returns the leader epoch of the record at `index`, or -1 if it is unknown or out of bounds.
     #[must_use]
     #[inline]
     pub fn leader_epoch(&self, index: usize) -> i32 {
         self.entries.get(index).map_or(-1, |entry| entry.leader_epoch)
     }
 
-    /// The key of the record at `index`; `None` for null, and beyond the end.
+    /// Returns the key of the record at `index`, or `None` if it is null or out of bounds.
     #[must_use]
     #[inline]
     pub fn key(&self, index: usize) -> Option<&[u8]> {
         self.entries.get(index).and_then(|entry| self.key_of(entry))
     }
 
-    /// The value of the record at `index`; `None` for null, and beyond the end.
+    /// Returns the value of the record at `index`, or `None` if it is null or out of bounds.
     #[must_use]
     #[inline]
     pub fn value(&self, index: usize) -> Option<&[u8]> {
         self.entries.get(index).and_then(|entry| self.value_of(entry))
     }
 
-    /// The headers of the record at `index`, in order; none beyond the end.
+    /// Returns the headers of the record at `index` in order, or none if out of bounds.
     #[must_use]
     #[inline]
     pub fn headers(&self, index: usize) -> HeaderIter<'_> {
@@ -226,7 +226,7 @@ impl PartitionBatch {
             .map_or_else(HeaderIter::default, |entry| self.headers_of(entry))
     }
 
-    /// The memory this batch holds, in bytes.
+    /// Returns the memory that this batch holds, in bytes.
     #[must_use]
     #[inline]
     pub fn heap_bytes(&self) -> usize {
@@ -275,29 +275,28 @@ fn stored(len: u32) -> usize {
     if len == NULL { 0 } else { len as usize }
 }
 
-/// One thing that came from the consumer. For one partition these come in the order of the log: an [`Fetched::Eof`]
-/// stands behind the records before it and must not move a position past records that are not processed yet.
+/// An item received from the consumer. The items of one partition arrive in log order: a [`Fetched::Eof`] follows the
+/// records before it, and must not advance a position past unprocessed records.
 #[derive(Debug)]
 pub enum Fetched {
     /// A run of records.
     Records(PartitionBatch),
-    /// Everything a consumer with this isolation level may see now was delivered: under read-committed up to the last
-    /// stable offset. Says "drained", not "end of log".
+    /// Everything currently visible at this isolation level was delivered; under `read_committed`, up to the last
+    /// stable offset. This means "drained", not "end of log".
     Eof {
         /// The partition, as numbered at its assignment.
         partition: PartitionId,
-        /// The incarnation given at the assignment.
+        /// The incarnation of the assignment.
         incarnation: u64,
         /// The next offset to read: past transaction markers and aborted records.
         offset: i64,
     },
-    /// Something went wrong. Nothing of the log was skipped, unless the error is that it
-    /// [can't be read](FetchErrorKind::Unreadable).
+    /// A fetch failed. No records were skipped, unless the log is [unreadable](FetchErrorKind::Unreadable).
     Error(FetchError),
 }
 
 impl Fetched {
-    /// How many records it brings.
+    /// Returns the number of records in this item.
     #[must_use]
     #[inline]
     pub fn records(&self) -> usize {
@@ -314,7 +313,7 @@ impl Fetched {
 pub struct FetchError {
     /// The partition and its incarnation; `None` when the error concerns the client.
     pub partition: Option<(PartitionId, u64)>,
-    /// What to do about it.
+    /// The kind of error, which determines how it is handled.
     pub kind: FetchErrorKind,
     /// librdkafka's description, with the broker's where there is one.
     pub message: String,
@@ -324,29 +323,30 @@ pub struct FetchError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FetchErrorKind {
-    /// What lies in the log there is no record that this client can read: damaged bytes, an unknown compression or format. The
-    /// client may go on behind it, so nothing that comes after this error may be taken: records would be lost unseen.
+    /// The log contains data that this client cannot read: corrupt bytes, or an unknown compression or format. The
+    /// client may continue after it, so nothing that follows this error may be accepted, or records would be lost
+    /// silently.
     Unreadable {
-        /// Where it lies; negative when the client did not say.
+        /// The offset of the data, or negative if the client did not report it.
         offset: i64,
     },
-    /// The offset asked for is not in the log (trimmed, or beyond its end): apply the reset policy of the topic.
+    /// The requested offset is before the log start or beyond its end. Apply the topic's reset policy.
     OutOfRange {
-        /// The offset that was refused; negative when the client did not say.
+        /// The rejected offset, or negative if the client did not report it.
         offset: i64,
     },
     /// No permission to read the topic: needs an ACL (Read on the topic).
     TopicAuthorization,
     /// No permission on the consumer group: needs an ACL (Read on the group).
     GroupAuthorization,
-    /// The topic or partition does not exist, or not any more. Comes after `topic.metadata.propagation.max.ms` (30 s),
-    /// because a new topic takes its time to be known everywhere, and again at every look.
+    /// The topic or partition does not exist, or no longer does. Reported after `topic.metadata.propagation.max.ms` (30
+    /// s), because a new topic's metadata takes time to propagate, and again at every check.
     UnknownTopic,
-    /// The broker refused the credentials.
+    /// The broker rejected the credentials.
     Authentication,
     /// Connection trouble, repaired by the client itself: information, not an error.
     Transport,
-    /// The client can't go on; it must be closed and made anew.
+    /// The client cannot continue, and must be closed and recreated.
     Fatal,
     /// Anything else; the number is librdkafka's code.
     Other(i32),

@@ -1,8 +1,8 @@
 //! The iteration order of Java's `HashSet` and `HashMap`, for the few places where Kafka Streams lets it reach a contract.
 //!
-//! Two such places are known: the co-partition indices of a streams group's topology, which the broker compares with the
-//! stored ones *in order* (KIP-1071), and texts that walk a hash set of names. A set of this module yields its elements in
-//! the order in which a Java set filled the same way would.
+//! Two such places are known: the co-partition indices of a streams group's topology, which the broker compares with
+//! the stored ones *in order* (KIP-1071), and descriptions that iterate a hash set of names. A set from this module
+//! yields its elements in the same order as a Java set filled the same way.
 //!
 //! Source: `java.lang.String.hashCode`, `java.util.HashMap` (`hash`, `resize`, `tableSizeFor`, `treeifyBin`).
 //! Not reproduced: the order inside a bucket that Java has turned into a tree, which takes nine elements in one bucket of
@@ -10,7 +10,7 @@
 
 /// Java's hash code of a value.
 pub trait JavaHash {
-    /// The value of Java's `hashCode()`.
+    /// Returns the value of Java's `hashCode()`.
     fn java_hash(&self) -> i32;
 }
 
@@ -58,12 +58,13 @@ const CROWDED_BUCKET: usize = 8;
 const MIN_TREE_CAPACITY: usize = 64;
 
 impl<T: JavaHash + PartialEq> JavaHashSet<T> {
-    /// An empty set like `new HashSet<>()`.
+    /// Creates an empty set, like `new HashSet<>()`.
     pub fn new() -> Self {
         Self::with_table(DEFAULT_CAPACITY)
     }
 
-    /// An empty set sized like `new HashSet<>(collection)` for a collection of `elements` elements, repeats counted.
+    /// Creates an empty set sized like `new HashSet<>(collection)` for a collection of `elements` elements, including
+    /// duplicates.
     ///
     /// The rule is the one of JDK 18 and older. Newer JDKs choose half the size when `elements` is exactly three quarters
     /// of a power of two (12, 24, 48 …); there Java members of different JDKs disagree with each other too.
@@ -116,17 +117,17 @@ impl<T: JavaHash + PartialEq> JavaHashSet<T> {
 }
 
 impl<T> JavaHashSet<T> {
-    /// The elements in Java's order.
+    /// Returns the elements in Java's order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.buckets.iter().flatten()
     }
 
-    /// The number of elements.
+    /// Returns the number of elements.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether the set has no element.
+    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -159,7 +160,7 @@ impl<T> IntoIterator for JavaHashSet<T> {
 }
 
 impl<T: JavaHash> JavaHash for JavaHashSet<T> {
-    /// The sum of the elements' hashes (`AbstractSet.hashCode`).
+    /// Returns the sum of the elements' hashes (`AbstractSet.hashCode`).
     fn java_hash(&self) -> i32 {
         self.iter()
             .fold(0i32, |sum, element| sum.wrapping_add(element.java_hash()))
@@ -173,7 +174,7 @@ impl<T: JavaHash + PartialEq> PartialEq for JavaHashSet<T> {
 }
 
 impl<T: JavaHash + PartialEq> JavaHashSet<T> {
-    /// Whether an equal element is in the set.
+    /// Returns whether the set contains an equal element.
     pub fn contains(&self, element: &T) -> bool {
         let index = bucket_index(element.java_hash(), self.buckets.len());
         self.buckets.get(index).is_some_and(|bucket| bucket.contains(element))

@@ -4,8 +4,9 @@ const SEED: u64 = 104_729;
 const C1: u64 = 0x87c3_7b91_1142_53d5;
 const C2: u64 = 0x4cf5_ad43_2745_937f;
 
-/// Murmur3 x64, 128 bits, seed 104729, of a serialized value (`streams.state.internals.Murmur3.hash128`), as the
-/// sixteen bytes that travel on the subscription and response topics: two big-endian longs.
+/// Returns the 128-bit x64 Murmur3 hash, with seed 104729, of a serialized value
+/// (`streams.state.internals.Murmur3.hash128`). The sixteen bytes are two big-endian longs, as on the subscription and
+/// response topics.
 ///
 /// ```
 /// assert_eq!(streams_core::murmur3::hash128(b"value-1")[..4], [0x8d, 0xbc, 0xd6, 0xbe]);
@@ -27,7 +28,7 @@ pub fn hash128(bytes: &[u8]) -> [u8; 16] {
             .wrapping_mul(5)
             .wrapping_add(0x3849_5ab5);
     }
-    // A tail padded with zeros mixes as the shorter one does: mixing zero gives zero.
+    // Padding the tail with zeros does not change the result, because mixing zero yields zero.
     let mut padded = [0u8; 16];
     for (to, from) in padded.iter_mut().zip(tail) {
         *to = *from;
@@ -45,7 +46,7 @@ pub fn hash128(bytes: &[u8]) -> [u8; 16] {
     ((u128::from(h1) << 64) | u128::from(h2)).to_be_bytes()
 }
 
-/// The two little-endian longs of a block.
+/// Splits a block into two little-endian longs.
 fn halves(block: &[u8; 16]) -> (u64, u64) {
     let both = u128::from_le_bytes(*block);
     (both as u64, (both >> 64) as u64)

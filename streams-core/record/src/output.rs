@@ -84,26 +84,28 @@ pub struct OutRecord<'a> {
     pub value: Option<&'a [u8]>,
     /// The headers, in order.
     pub headers: HeaderIter<'a>,
-    /// Under which number acknowledged offsets are reported (a store's changelog partition); 0 = not asked for.
+    /// The slot number under which acknowledged offsets are reported (a store's changelog partition). 0 disables
+    /// reporting.
     pub slot: u32,
 }
 
 impl OutputBuffer {
-    /// The index of a topic in this outbox; a new name gets the next one. Indexes stay valid for the outbox's life.
+    /// Returns a topic's index in this buffer, assigning the next one to a new name. Indexes stay valid for the
+    /// buffer's lifetime.
     #[inline]
     pub fn topic(&mut self, name: &str) -> u32 {
         if let Some(index) = self.indexes.get(name) {
             return *index;
         }
         let name: Arc<str> = name.into();
-        // One topic more than u32::MAX can't be: each has a name of its own in memory.
+        // There cannot be more than u32::MAX topics, because each has its own name in memory.
         let index = u32::try_from(self.topics.len()).unwrap_or(u32::MAX);
         self.topics.push(Arc::clone(&name));
         self.indexes.insert(name, index);
         index
     }
 
-    /// The topics known so far, by index.
+    /// Returns the known topics, by index.
     #[must_use]
     pub fn topic_names(&self) -> &[Arc<str>] {
         &self.topics
@@ -163,35 +165,35 @@ impl OutputBuffer {
         Ok(())
     }
 
-    /// How many records are waiting.
+    /// Returns the number of buffered records.
     #[must_use]
     #[inline]
     pub fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Whether nothing is waiting.
+    /// Returns whether the buffer is empty.
     #[must_use]
     #[inline]
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// The bytes of the waiting records: keys, values and packed headers.
+    /// Returns the size of the buffered keys, values and packed headers.
     #[must_use]
     #[inline]
     pub fn bytes(&self) -> usize {
         self.arena.len()
     }
 
-    /// The memory held, in bytes; it stays after [`clear`](Self::clear).
+    /// Returns the allocated memory in bytes, which [`clear`](Self::clear) does not free.
     #[must_use]
     #[inline]
     pub fn heap_bytes(&self) -> usize {
         self.arena.capacity() + self.entries.capacity() * size_of::<OutEntry>()
     }
 
-    /// The place to go back to in order to undo everything pushed from now on.
+    /// Returns a mark to truncate to in order to undo later pushes.
     #[must_use]
     #[inline]
     pub fn mark(&self) -> OutboxMark {
@@ -201,14 +203,14 @@ impl OutputBuffer {
         }
     }
 
-    /// The record pushed last.
+    /// Returns the last record pushed.
     #[doc(hidden)]
     #[inline]
     pub fn last(&self) -> Option<OutRecord<'_>> {
         self.entries.last().map(|entry| self.view(entry))
     }
 
-    /// The bytes pushed since `mark`.
+    /// Returns the number of bytes pushed since `mark`.
     #[doc(hidden)]
     #[inline]
     pub fn bytes_since(&self, mark: OutboxMark) -> usize {
@@ -231,7 +233,7 @@ impl OutputBuffer {
         self.arena.clear();
     }
 
-    /// Gives memory above `max_bytes` back; for use after a burst, when the outbox is empty.
+    /// Frees memory above `max_bytes`. Call it after a burst, when the buffer is empty.
     #[inline]
     pub fn shrink(&mut self, max_bytes: usize) {
         if self.heap_bytes() > max_bytes {
@@ -240,7 +242,7 @@ impl OutputBuffer {
         }
     }
 
-    /// The waiting records from `first` on, in the order in which they were pushed.
+    /// Returns the buffered records from index `first`, in the order they were pushed.
     pub fn iter_from(&self, first: usize) -> impl ExactSizeIterator<Item = OutRecord<'_>> {
         self.entries
             .get(first..)
@@ -249,7 +251,7 @@ impl OutputBuffer {
             .map(|entry| self.view(entry))
     }
 
-    /// The waiting records, in the order in which they were pushed.
+    /// Returns the buffered records in the order they were pushed.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = OutRecord<'_>> {
         self.iter_from(0)
     }

@@ -21,7 +21,7 @@ pub fn append(arena: &mut Vec<u8>, name: &str, value: Option<&[u8]>) -> bool {
     true
 }
 
-/// A length that Kafka can carry: at most `i32::MAX`.
+/// Returns the length if Kafka can represent it, which is up to `i32::MAX`.
 #[inline]
 pub(crate) fn length(bytes: &[u8]) -> Option<u32> {
     i32::try_from(bytes.len()).ok().and_then(|len| u32::try_from(len).ok())
@@ -37,7 +37,7 @@ impl<'a> HeaderIter<'a> {
         HeaderIter(packed)
     }
 
-    /// Whether there is no header left.
+    /// Returns whether no header is left.
     #[must_use]
     #[inline]
     pub fn is_empty(&self) -> bool {
@@ -60,7 +60,7 @@ impl<'a> Iterator for HeaderIter<'a> {
                 .map(|(value, rest)| (Some(value), rest))?,
         };
         let name = std::str::from_utf8(name).ok()?;
-        // Last, so that what ends here has ended for good.
+        // Advance last, so that an iterator that ends here stays ended.
         self.0 = rest;
         Some((name, value))
     }

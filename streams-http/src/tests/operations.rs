@@ -1,4 +1,4 @@
-//! Changes over HTTP: who may, what is told, and several applications on one port.
+//! Tests changes over HTTP: authorization, notifications, and several applications on one port.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -11,7 +11,7 @@ use streams_core::{Error, ProcessResult};
 use super::{block_on, filled, host, request};
 use crate::{RunningServer, Security, StateServer, StoresClient};
 
-/// Writes down who changes what.
+/// Records each change and who made it.
 #[derive(Clone, Default)]
 struct Told(Arc<Mutex<Vec<(String, Change)>>>);
 

@@ -1,4 +1,4 @@
-//! The recorder: its text, the lives of its series, its bound.
+//! Tests the recorder's output, the lifetime of its series and its size limit.
 
 use metrics::{counter, describe_gauge, gauge, histogram, with_local_recorder};
 use tokio::time::Instant;

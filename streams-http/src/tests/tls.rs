@@ -47,7 +47,7 @@ fn instances_and_clients_talk_by_tls_and_trust_what_they_were_told_to() {
     let driver = filled();
     let owner = serve(driver.queries(), &security);
     let other = serve(elsewhere(&host(&owner)), &security);
-    // One that never begins its session holds up nobody.
+    // A client that never starts its TLS session does not block others.
     let _silent = TcpStream::connect(other.address()).unwrap();
     let ask = |security: &Security| {
         let client = StoresClient::new([host(&other)], security).unwrap();

@@ -119,7 +119,7 @@ impl ThreadLoop {
     /// Runs one step. Returns `false` when the thread has stopped as requested: it has committed and released its tasks.
     ///
     /// # Errors
-    /// When the thread cannot continue. The caller aborts the transaction and leaves the group.
+    /// Fails if the thread cannot continue. The caller aborts the transaction and leaves the group.
     pub fn step(&mut self, io: &mut impl ThreadIo) -> ProcessResult<bool> {
         let next = match self.stage {
             Stage::Start => self.start(io)?,

@@ -11,9 +11,9 @@ use crate::task::Task;
 use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP};
 use crate::{TaskId, TopicPartition};
 
-/// So many failures at the same place stop the client, whatever the handler answers.
+/// This many failures at the same place stop the client, whatever the handler returns.
 const MOST_FAILURES: u32 = 5;
-/// A failure counts for this long: one that comes back a day later is not a loop.
+/// How long a failure is remembered. One that recurs a day later is not a loop.
 const REMEMBERED_MS: i64 = 3_600_000;
 /// The first replacement waits this long, each further one twice as long, milliseconds.
 const FIRST_PAUSE_MS: i64 = 500;
@@ -37,7 +37,7 @@ pub enum StreamThreadExceptionResponse {
     ShutdownApplication,
 }
 
-/// What is done about the end of a thread.
+/// The action to take when a thread fails.
 #[derive(Debug)]
 pub enum ThreadFailureAction {
     /// Another thread takes its place.
@@ -57,11 +57,12 @@ pub enum ThreadFailureAction {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Place {
     Record(TopicPartition, i64),
-    /// A node of a task, without a record: in a punctuation or its `init`. The text has the time, and what user code says.
+    /// A node of a task with no current record, in a punctuation or `init`. The message is not compared, because it
+    /// includes the time and text from user code.
     Node(TaskId, String),
-    /// A topic that does not accept a record. The text has sizes and timestamps, which may change.
+    /// A topic that rejects a record. The message is not compared, because its sizes and timestamps may change.
     RejectedBy(String),
-    /// No record is known; the same text is the same failure.
+    /// No record is known, so failures with the same message count as the same.
     Text(String),
 }
 
@@ -91,8 +92,9 @@ pub struct FailureLog {
 }
 
 impl FailureLog {
-    /// Notes that thread `thread` ended with `error` and says what has to be done, given the handler's answer. `now_ms` is
-    /// the wall clock, milliseconds since the Unix epoch. Thread 0 is the global one, which is not replaced, as in Java.
+    /// Records that thread `thread` ended with `error`, and returns the action to take given the handler's response.
+    /// `now_ms` is the wall clock, in milliseconds since the Unix epoch. Thread 0 is the global thread, which is not
+    /// replaced, as in Java.
     pub fn react(
         &mut self,
         thread: usize,
@@ -145,7 +147,8 @@ impl FailureLog {
         });
     }
 
-    /// How often this failed here lately, this time included; 1 for what waiting may cure.
+    /// Returns how often this failure occurred recently, including this time. Returns 1 for a failure that may be
+    /// transient.
     fn count(&mut self, error: &Error, punctuation: Option<(TaskId, Punctuation)>, now_ms: i64) -> u32 {
         self.places
             .retain(|_, failures| now_ms - failures.last_ms < REMEMBERED_MS);

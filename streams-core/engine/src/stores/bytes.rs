@@ -23,7 +23,7 @@ impl ByteRows {
         ByteRows { base }
     }
 
-    /// The bytes of a key or value; `None` for a null.
+    /// Serializes a key or value. Returns `None` for null.
     pub(super) fn encode<T: 'static>(
         &self,
         cx: &TaskContext,

@@ -11,10 +11,10 @@ use crate::Headers;
 use crate::processor::RecordContext;
 
 const NONE: u32 = u32::MAX;
-/// What an entry costs besides its slot, key and value: its place in the index, and what the allocator adds to key and value.
+/// An entry's memory cost in addition to its slot, key and value: its index entry and the allocator's overhead.
 const ENTRY_OVERHEAD_BYTES: usize = 48;
 
-/// What a slot holds.
+/// The contents of a slot.
 #[derive(Debug)]
 pub(crate) enum Held<V> {
     /// The value was lent out; the task's bytes have the truth.
@@ -34,9 +34,9 @@ impl<V> Held<V> {
 pub(crate) struct Slot<V> {
     pub(crate) key: Box<[u8]>,
     pub(crate) held: Held<V>,
-    /// The stored bytes before the first update since the last flush, where old values are asked for.
+    /// The stored bytes before the first update since the last flush, if old values are required.
     pub(crate) old: Option<Box<[u8]>>,
-    /// Where the last update came from, while the entry is dirty.
+    /// The context of the last update, while the entry is dirty.
     pub(crate) context: Option<RecordContext>,
     /// Whether the row existed before the first update since the last flush: the delete of a row that never was is
     /// neither logged nor forwarded.
@@ -84,7 +84,7 @@ fn hash(key: &[u8]) -> u64 {
 }
 
 impl<V> Cache<V> {
-    /// The entry of a key, made the newest.
+    /// Finds a key's entry and marks it as the most recently used.
     pub(crate) fn find(&mut self, key: &[u8]) -> Option<u32> {
         let slots = &self.slots;
         let found = self.index.find(hash(key), |at| {
@@ -157,8 +157,8 @@ impl<V> Cache<V> {
         }
     }
 
-    /// The entries that are dirty now are to be flushed, in the order in which they became dirty; what becomes dirty
-    /// meanwhile waits for the next flush.
+    /// Starts a flush of the currently dirty entries, in the order they became dirty. Entries dirtied during the flush
+    /// wait for the next one.
     pub(crate) fn begin_flush(&mut self) {
         if self.flushing.is_empty() {
             std::mem::swap(&mut self.dirty, &mut self.flushing);
@@ -166,12 +166,12 @@ impl<V> Cache<V> {
         }
     }
 
-    /// The next entry of the flush.
+    /// Returns the next entry to flush.
     pub(crate) fn next_to_flush(&mut self) -> Option<u32> {
         self.flushing.pop()
     }
 
-    /// The entries to be looked at by a scan; the list is empty afterwards.
+    /// Takes the list of entries that a scan must check.
     pub(crate) fn take_unserialized(&mut self) -> Vec<u32> {
         std::mem::take(&mut self.to_serialize)
     }
@@ -219,12 +219,12 @@ impl<V> Cache<V> {
         }
     }
 
-    /// The entry that was not used for the longest time, unless it is dirty.
+    /// Returns the least recently used entry, unless it is dirty.
     pub(crate) fn oldest_if_clean(&self) -> Option<u32> {
         self.slot(self.oldest)?.context.is_none().then_some(self.oldest)
     }
 
-    /// The clean entry that was not used for the longest time.
+    /// Returns the least recently used clean entry.
     pub(crate) fn oldest_clean(&self) -> Option<u32> {
         let mut at = self.oldest;
         while let Some(slot) = self.slots.get(at as usize) {
@@ -236,7 +236,7 @@ impl<V> Cache<V> {
         None
     }
 
-    /// Charges an entry anew after its serialized length became known.
+    /// Updates an entry's memory charge once its serialized length is known.
     pub(crate) fn recharge(&mut self, at: u32, value_len: usize) {
         if let Some(slot) = self.slots.get_mut(at as usize) {
             slot.value_len = value_len;

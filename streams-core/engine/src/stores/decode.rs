@@ -8,7 +8,7 @@ use crate::TaskId;
 use crate::error::{Error, ProcessResult};
 use crate::serde::{Serde, SerdeError, SharedSerde};
 
-/// Reads stored values apart from their store: for lists of rows that outlive the look-up.
+/// Decodes stored values independently of their store, for lists of rows that outlive the lookup.
 pub(super) struct Decoder<V> {
     pub(super) value: SharedSerde<V>,
     pub(super) topic: Arc<str>,
@@ -30,7 +30,7 @@ impl<V: 'static> Decoder<V> {
     }
 }
 
-/// `ts8 ++ value` in a timestamped store; a plain one has the context's time.
+/// Decodes a stored value: `ts8 ++ value` in a timestamped store. A value without a timestamp gets the context's time.
 #[doc(hidden)]
 pub fn read_stored_value<V: 'static>(
     serde: &dyn Serde<V>,
@@ -48,7 +48,7 @@ pub fn read_stored_value<V: 'static>(
     Ok(ValueAndTimestamp { value, timestamp_ms })
 }
 
-/// A stored row that is not of its type.
+/// Creates the error for a stored row that cannot be deserialized.
 pub(super) fn unreadable(task: TaskId, store: &str, source: &SerdeError) -> Box<Error> {
     if let Some(stop) = Error::if_unavailable(task, format_args!("store {store}"), source) {
         return stop;

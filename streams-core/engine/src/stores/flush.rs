@@ -50,7 +50,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             false => held,
         };
         if let Some(slot) = self.cache.borrow_mut().slot_mut(at) {
-            // A node downstream may have read or written the row meanwhile: then its value is the newer one.
+            // A downstream node may have read or written the row in the meantime, in which case its value is newer.
             if matches!(slot.held, Held::Out) {
                 slot.held = held;
             }
@@ -59,8 +59,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(())
     }
 
-    /// Puts an entry into the task's bytes and the changelog; false if it is a delete of a row that is not there, which
-    /// is neither written nor forwarded.
+    /// Writes an entry to the task's storage and the changelog. Returns `false` for a delete of a missing row, which is
+    /// neither written nor forwarded.
     fn write_entry(
         &self,
         cx: &mut TaskContext,

@@ -60,7 +60,8 @@ pub struct Unmatched<K> {
 pub struct UnmatchedStore<K> {
     rows: ByteRows,
     key: SharedSerde<K>,
-    /// No record of a side waits that is older than this; unknown at first. Exact enough to ask for nothing in vain.
+    /// A lower bound on the time of each side's oldest waiting record, initially unknown. It is precise enough to avoid
+    /// useless scans.
     oldest: Cell<CloseTimes>,
 }
 
@@ -172,7 +173,7 @@ impl<K: 'static> UnmatchedStore<K> {
             let parts = TimestampedSideKey::decode(&stored_key).map_err(|e| self.rows.corrupted(cx, e))?;
             let (side, timestamp_ms) = (parts.side, parts.timestamp_ms);
             if timestamp_ms >= to_ms {
-                // Nothing of either side that was not met yet is older.
+                // No unvisited record of either side is older.
                 next = next.at_most(timestamp_ms);
                 break;
             }
@@ -193,7 +194,7 @@ impl<K: 'static> UnmatchedStore<K> {
                 stored_key,
             });
         }
-        // What lies before the first row that was read stays as it was.
+        // Rows before the first one that was read are unchanged.
         if oldest.left_ms < from_ms {
             next.left_ms = oldest.left_ms;
         }

@@ -89,7 +89,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
     /// Adds a record. A null key or value is not stored; a row that is too late for the store is dropped and counted.
     ///
     /// # Errors
-    /// When the record can't be written.
+    /// Fails if the record cannot be written.
     pub fn put(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let Some(key) = self.rows.encode(cx, "key", &*self.key, record.key)? else {
             return Ok(());

@@ -40,7 +40,7 @@ pub(super) fn rewrite<K>(
 }
 
 impl StoreBuilder {
-    /// Checks stored `keys` that are the bytes of `serde` and nothing else.
+    /// Checks stored `keys` that consist only of the bytes written by `serde`.
     pub(super) fn check_plain_keys<K: 'static>(
         &self,
         cx: &TaskContext,
@@ -59,7 +59,7 @@ impl StoreBuilder {
         )
     }
 
-    /// Fails if `rewrite` gives other bytes for one of `keys`. `place` is the record in hand, if there is one.
+    /// Fails if `rewrite` returns different bytes for one of `keys`. `place` is the current record, if there is one.
     pub(super) fn check_keys<K>(
         &self,
         cx: &TaskContext,

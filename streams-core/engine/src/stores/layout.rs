@@ -131,17 +131,17 @@ impl<K: 'static> WindowLayout<K> {
         WindowLayout { serde, ends }
     }
 
-    /// The serde of the keys.
+    /// Returns the key serde.
     pub(super) fn key_serde(&self) -> &SharedSerde<K> {
         &self.serde
     }
 
-    /// How long windows are at most, ms.
+    /// Returns the maximum window length, in ms.
     pub(super) fn longest_ms(&self) -> i64 {
         self.ends.longest_ms()
     }
 
-    /// The window that begins at `start_ms` (ms since the Unix epoch).
+    /// Returns the window that starts at `start_ms` (ms since the Unix epoch).
     pub(super) fn window(&self, key: &[u8], start_ms: i64) -> Window {
         self.ends.window_of_key(key, start_ms)
     }
@@ -189,7 +189,7 @@ pub(super) fn first_window_keys(
 }
 
 pub(super) fn state_split(bytes: &[u8]) -> (&[u8], i64) {
-    // The identity was made by `encode`, so the start is there.
+    // The identity was created by `encode`, so it includes the start.
     split(bytes).unwrap_or((bytes, 0))
 }
 
@@ -250,7 +250,7 @@ impl<K: 'static> SessionLayout<K> {
         SessionLayout { serde }
     }
 
-    /// The serde of the keys.
+    /// Returns the key serde.
     pub(super) fn key_serde(&self) -> &SharedSerde<K> {
         &self.serde
     }
@@ -313,7 +313,7 @@ impl<K: 'static> Layout for SessionLayout<K> {
 }
 
 pub(super) fn session_of(bytes: &[u8]) -> SessionKey<'_> {
-    // The identity was made by `encode`, so the times are there.
+    // The identity was created by `encode`, so it includes the times.
     SessionKey::from_changelog_key(bytes).unwrap_or(SessionKey {
         key: bytes,
         start_ms: 0,

@@ -170,7 +170,7 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
         self.order.borrow_mut().as_mut().map(work)
     }
 
-    /// The key used least, if there are too many.
+    /// Takes the least recently used key if the store is over capacity.
     fn take_surplus(&self) -> Option<Bytes> {
         let mut order = self.order.borrow_mut();
         let order = order.as_mut().filter(|order| order.by_key.len() > self.max_rows)?;

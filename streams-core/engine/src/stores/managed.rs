@@ -145,7 +145,7 @@ pub struct Changelog {
     pub(crate) topic: OutputTopic,
     /// The task's partition.
     pub(crate) partition: i32,
-    /// Under which number acknowledged offsets come back.
+    /// The slot number under which acknowledged offsets are reported.
     pub(crate) slot: u32,
 }
 
@@ -208,7 +208,7 @@ impl StoreBuilder {
         }
     }
 
-    /// The key's bytes; `None` for a null key.
+    /// Serializes a key. Returns `None` for a null key.
     pub(super) fn encode_key<K: 'static>(
         &self,
         cx: &TaskContext,
@@ -222,7 +222,7 @@ impl StoreBuilder {
         Ok(present.then_some(bytes))
     }
 
-    /// The only copy of a cached row went into an update, and did not come out.
+    /// Creates the error for an update that took the only copy of a cached row and did not return it.
     #[cold]
     pub(super) fn not_given_back(&self, cx: &TaskContext) -> Box<Error> {
         Box::new(Error::TaskCorrupted {
@@ -319,7 +319,7 @@ pub struct TaskStores {
 }
 
 impl TaskStores {
-    /// The stores, in the order in which they are flushed.
+    /// Creates the set from the stores in flush order.
     pub(crate) fn new(stores: Vec<(Arc<str>, Rc<dyn ManagedStore>)>) -> Self {
         let order = stores.iter().map(|(_, store)| Rc::clone(store)).collect();
         let entry = |managed: Rc<dyn ManagedStore>| Entry {
@@ -339,7 +339,7 @@ impl TaskStores {
         Rc::clone(&self.by_name.get(name)?.any).downcast::<S>().ok()
     }
 
-    /// From when on rows are needed, by store; see [`ManagedStore::needed_from`].
+    /// Returns the time from which each store's rows are needed; see [`ManagedStore::needed_from`].
     pub(crate) fn needed_from(&self, cx: &mut TaskContext) -> BTreeMap<Arc<str>, i64> {
         cx.outlived(|cx| {
             let told = self
@@ -351,8 +351,8 @@ impl TaskStores {
         })
     }
 
-    /// Flushes every store in topological order, again and again until nothing is dirty: a flush may dirty a store
-    /// further down, and through a processor even one further up.
+    /// Flushes every store in topological order, repeating until nothing is dirty. A flush may dirty a downstream store
+    /// and, through a processor, even an upstream one.
     pub(crate) fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         const ROUNDS: usize = 100;
         for _ in 0..ROUNDS {
@@ -369,13 +369,13 @@ impl TaskStores {
         )))
     }
 
-    /// Lets the task's bytes have what the cache of one store has.
+    /// Writes one store's dirty cache entries to the task's storage.
     pub(crate) fn show_dirty(&self, cx: &mut TaskContext, store: &str) -> ProcessResult {
         let entry = self.by_name.get(store);
         entry.map_or(Ok(()), |entry| entry.managed.show_dirty(cx))
     }
 
-    /// Whether a flush has something to do.
+    /// Returns whether there is anything to flush.
     pub(crate) fn is_dirty(&self) -> bool {
         self.order.iter().any(|store| store.is_dirty())
     }

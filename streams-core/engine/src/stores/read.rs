@@ -102,7 +102,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         })
     }
 
-    /// The slot of a key in the cache, read from the task's bytes if it was not there. At most one RocksDB read.
+    /// Returns a key's cache slot, loading it from the task's storage on a miss. Makes at most one RocksDB read.
     pub(super) fn load(&self, cx: &TaskContext, key: &[u8]) -> ProcessResult<u32> {
         let found = self.cache.borrow_mut().find(key);
         let meter = &self.base.meter;
@@ -117,7 +117,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 meter.hits.set(meter.hits.get() + 1);
                 return Ok(at);
             }
-            // The task's bytes are older than what was lent out.
+            // The stored bytes are older than the borrowed value.
             if self.cache.borrow().slot(at).is_some_and(|slot| slot.context.is_some()) {
                 return Err(self.base.not_given_back(cx));
             }

@@ -21,7 +21,7 @@ use crate::{Change, Headers, Record};
 
 type Bytes = Box<[u8]>;
 
-/// What waits, without its values.
+/// An index of the buffered entries, without their values.
 #[derive(Default)]
 struct Index {
     /// The bytes charged for each entry, by time and key.
@@ -170,7 +170,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     /// Releases the first entry.
     ///
     /// # Errors
-    /// When it can't be read or deleted.
+    /// Fails if the entry cannot be read or deleted.
     pub fn release_first(&self, cx: &mut TaskContext) -> ProcessResult<Option<Released<K, V>>> {
         let Some(key) = self.index.borrow_mut().take_first() else {
             return Ok(None);
@@ -233,7 +233,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     }
 }
 
-/// What Java charges for an entry (`computeRecordSize`, `residentMemorySizeEstimate`).
+/// Returns an entry's size as Java calculates it (`computeRecordSize`, `residentMemorySizeEstimate`).
 fn size_of_entry(key: &[u8], value: &BufferedValue) -> usize {
     const NUMBERS: usize = 8 + 8 + 8 + 4;
     let len = |bytes: &Option<Vec<u8>>| bytes.as_ref().map_or(0, Vec::len);
@@ -249,7 +249,7 @@ impl<K: 'static, V: 'static> ManagedStore for SuppressBuffer<K, V> {
         let version: Headers = [(SUPPRESS_VERSION_HEADER, Some(&SUPPRESS_VERSION_VALUE[..]))]
             .into_iter()
             .collect();
-        // Java gives these records no time, so they get the producer's.
+        // Java sets no timestamp on these records, so they get the producer's.
         let now_ms = cx.now_ms();
         for key in dirty {
             match self.rows.get(cx, &key)? {

@@ -29,7 +29,7 @@ impl<K: 'static, V> Clone for TableStore<K, V> {
 }
 
 impl<K: 'static, V: 'static> TableStore<K, V> {
-    /// The store of this name and these types; `None` if there is none.
+    /// Returns the store with this name and these types, if there is one.
     pub(crate) fn find(stores: &TaskStores, name: &str) -> Option<Self> {
         let plain = stores.get::<KeyValueStore<K, V>>(name).map(TableStore::Plain);
         plain.or_else(|| stores.get::<VersionedStore<K, V>>(name).map(TableStore::Versioned))

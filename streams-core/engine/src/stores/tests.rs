@@ -160,7 +160,7 @@ fn a_row_that_only_a_scan_has_written_is_gone_after_its_delete() {
     assert_eq!(keys(&store, &mut cx, Direction::Forward), []);
 }
 
-/// Does something with the store for each entry that is flushed, and remembers what it was told.
+/// Uses the store for each flushed entry, and records the changes that it receives.
 struct Downstream<F> {
     store: std::cell::OnceCell<std::rc::Weak<KeyValueStore<String, i64>>>,
     told: RefCell<Vec<(String, Option<i64>, Option<i64>, i64)>>,
@@ -294,7 +294,7 @@ fn rule_3_7_a_flushed_entry_has_the_time_and_place_of_its_last_update() {
         let record = Record::new(&(), &(), time_ms).with_headers(&headers);
         store.put(&mut cx, &"a".to_owned(), Some(value), record).unwrap();
     }
-    // Something else is in hand when the flush comes.
+    // A different record is current when the flush happens.
     cx.current = crate::processor::RecordContext::of_punctuation(9_999);
     store.flush(&mut cx).unwrap();
     assert_eq!(*downstream.told.borrow(), [("a".to_owned(), Some(2), None, 40)]);

@@ -24,7 +24,7 @@ pub const DIES_AT_HEADER: &str = "dies-at";
 /// Rows that one commit removes at most; more wait for the next one, unseen.
 const DEATHS_PER_COMMIT: usize = 10_000;
 
-/// When a changelog record's row dies, if that is said.
+/// Returns the expiry time of a changelog record's row, if the record specifies one.
 pub(crate) fn dies_at(record: &FetchedRecord<'_>) -> Option<i64> {
     let mut headers = record.headers.clone();
     let (_, value) = headers.find(|(name, _)| *name == DIES_AT_HEADER)?;
@@ -118,7 +118,8 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             .map_err(|source| Error::state(task, source))
     }
 
-    /// The changelog has the plain value; when the row dies is said only where it does not follow from its time.
+    /// Writes the bare value to the changelog. The expiry time is included only if it cannot be derived from the
+    /// timestamp.
     fn log(
         &self,
         cx: &mut TaskContext,
@@ -261,7 +262,7 @@ impl<K: 'static, V: 'static> Iterator for TtlIter<K, V> {
     }
 }
 
-/// `time8 ++ value`, as in a timestamped store.
+/// Decodes `time8 ++ value`, as in a timestamped store.
 fn decode<V: 'static>(
     serde: &SharedSerde<V>,
     topic: &str,

@@ -93,7 +93,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         &self.base.name
     }
 
-    /// Whether updates are cached; then they reach the listener at the flush.
+    /// Returns whether updates are cached, in which case they reach the listener at the flush.
     #[must_use]
     #[doc(hidden)]
     pub fn is_cached(&self) -> bool {
@@ -106,7 +106,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         self.send_old.set(send_old);
     }
 
-    /// Asks for old values in changes.
+    /// Includes old values in changes.
     #[doc(hidden)]
     pub fn enable_send_old(&self) {
         self.send_old.set(true);
@@ -135,7 +135,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         }
     }
 
-    /// Updates a row whose identity stands in the store's key buffer; gives the buffer back.
+    /// Updates the row whose identity is in the store's key buffer, and returns the buffer to the store.
     pub(super) fn update_encoded<KR: ?Sized, VR: ?Sized>(
         &self,
         cx: &mut TaskContext,
@@ -217,7 +217,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 Ok(Update::Deferred)
             }
             failed => {
-                // Whoever called may let an error or a panic pass, too.
+                // The caller may also swallow an error or a panic.
                 let undone = self.undo(cx, at, undo, had_row);
                 failed.unwrap_or_else(|panic| resume_unwind(panic))?;
                 undone.map(|()| Update::Skipped)
@@ -259,12 +259,13 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         ))
     }
 
-    /// The identity of a key, in the store's buffer (give it back when done); `None` for a null key.
+    /// Encodes a key's identity into the store's buffer, which the caller must return afterwards. Returns `None` for a
+    /// null key.
     pub(super) fn encode(&self, cx: &TaskContext, key: &L::Key) -> ProcessResult<Option<Vec<u8>>> {
         self.encode_with(cx, |topic, out| self.layout.encode(topic, key, out))
     }
 
-    /// As `encode`, by code that writes the identity.
+    /// Like `encode`, with a closure that writes the identity.
     pub(super) fn encode_with(
         &self,
         cx: &TaskContext,
@@ -280,7 +281,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(None)
     }
 
-    /// The stored form of a value: `ts8 ++ value` in a timestamped store (`ValueAndTimestampSerializer`).
+    /// Encodes a value for storage: `ts8 ++ value` in a timestamped store (`ValueAndTimestampSerializer`).
     pub(super) fn encode_value(
         &self,
         cx: &TaskContext,
@@ -296,7 +297,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             .map_err(|source| self.base.unwritable(cx, "value", source))
     }
 
-    /// What reads the stored form of values.
+    /// Returns a decoder for stored values.
     pub(super) fn decoder(&self, cx: &TaskContext) -> Decoder<V> {
         Decoder {
             value: Arc::clone(&self.value_serde),
@@ -358,7 +359,8 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
     }
 
     fn evict(&self, cx: &mut TaskContext) -> ProcessResult {
-        // As in Java, only a dirty entry's turn flushes: a full cache goes on gathering the updates of keys in use.
+        // As in Java, a flush happens only when a dirty entry is next to be evicted, so a full cache keeps merging
+        // updates of hot keys.
         self.forget_while_over(Cache::oldest_if_clean);
         if self.base.budget.is_over() {
             self.flush_dirty(cx)?;

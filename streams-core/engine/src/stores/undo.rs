@@ -7,8 +7,8 @@ use crate::error::{Error, ProcessResult};
 use crate::processor::TaskContext;
 
 impl<L: Layout, V: 'static> TypedStore<L, V> {
-    /// Takes the value out of its slot for an update in place. What is needed to undo or to tell the old value is kept
-    /// first: the old bytes when old values are asked for, and the dirty value's bytes while a handler could resume.
+    /// Takes the value out of its slot for an in-place update. First saves the old bytes if old values are required,
+    /// and the dirty value's bytes if a handler could resume and the update might have to be undone.
     pub(super) fn take_for_update(&self, cx: &TaskContext, at: u32) -> ProcessResult<(Held<V>, Option<Vec<u8>>)> {
         let mut cache = self.cache.borrow_mut();
         let Some(slot) = cache.slot_mut(at) else {
@@ -32,7 +32,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok((slot.held.take(), bytes.filter(|_| keep_undo)))
     }
 
-    /// Makes the slot what it was before an update that gave no row back.
+    /// Restores the slot after an update that did not return the row.
     pub(super) fn undo(&self, cx: &TaskContext, at: u32, undo: Option<Vec<u8>>, had_row: bool) -> ProcessResult {
         let mut cache = self.cache.borrow_mut();
         let Some(slot) = cache.slot_mut(at) else { return Ok(()) };
@@ -41,10 +41,10 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 let before = self.decode_value(cx, &bytes)?;
                 slot.held = Held::Value(before.value, before.timestamp_ms);
             }
-            // It stays lent out, so that nothing reads or flushes it.
+            // The row stays borrowed, so that nothing reads or flushes it.
             None if slot.context.is_some() && had_row => return Err(self.base.not_given_back(cx)),
             None if slot.context.is_some() => slot.held = Held::Absent,
-            // A clean row is read again from the task's bytes.
+            // A clean row is read again from the task's storage.
             None => {
                 let before = cache.charged();
                 cache.remove(at);

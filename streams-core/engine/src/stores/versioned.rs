@@ -316,7 +316,8 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         self.latest_and(cx, key, None)
     }
 
-    /// The newest version, and its value a second time in `twin` where one is wanted: values need not be clonable.
+    /// Returns the latest version, and optionally a second copy of its value in `twin`, because values need not be
+    /// `Clone`.
     fn latest_and(
         &self,
         cx: &mut TaskContext,

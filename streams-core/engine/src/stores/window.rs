@@ -14,7 +14,7 @@ use crate::{Record, Window};
 /// The time from which on a user needs rows.
 pub(super) type LiveFrom = Rc<dyn Fn(&TaskContext) -> Option<i64>>;
 
-/// How long a store keeps rows after which no operator looks.
+/// How long a store keeps rows that no operator manages.
 pub(super) struct Retention {
     retention_ms: i64,
     clock_key: Arc<str>,
@@ -68,7 +68,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         self.keep_from(move |cx| Some(cx.observed(clock).saturating_sub(retention_ms)));
     }
 
-    /// The row of this identity is written.
+    /// Records a write of the row with this identity.
     pub(super) fn observe_row(&self, cx: &mut TaskContext, key: &[u8]) {
         if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
             && let Some(time_ms) = self.layout.bucket_time_ms(key)
@@ -90,7 +90,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             .expire_windows(self.base.id, live_from_ms)
             .map_err(|source| Error::state(task, source))?;
         if buckets > 0 {
-            // Nobody asks for these again; they would fill the cache and its index.
+            // These are never read again, and would fill the cache and its index.
             let mut cache = self.cache.borrow_mut();
             let before = cache.charged();
             cache.forget(|key| self.layout.bucket_time_ms(key).is_some_and(|time| time < live_from_ms));
@@ -105,7 +105,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         self.users.borrow_mut().push(Rc::new(live_from_ms));
     }
 
-    /// The time from which on any user needs rows.
+    /// Returns the earliest time for which any user of the store needs rows.
     pub(super) fn live_from(&self, cx: &TaskContext) -> Option<i64> {
         self.users.borrow().iter().filter_map(|user| user(cx)).min()
     }

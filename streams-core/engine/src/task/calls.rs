@@ -1,4 +1,4 @@
-//! Ties [calls](crate::calls) to the queues whose records they are made for.
+//! Connects [calls](crate::calls) to the queues whose records they are made for.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -10,13 +10,13 @@ use crate::error::{Error, ProcessResult};
 use crate::processor::SourceNode;
 use crate::topology::{NodeKind, SubtopologyPlan, Topology};
 
-/// The calls for one queue. A record needs the answers of all steps behind its source.
+/// The calls for one queue. A record needs the results of all steps downstream of its source.
 pub(super) struct QueueCalls {
     queue: usize,
     steps: Vec<CallsAhead>,
 }
 
-/// Finds the queues of each step; from now on their records wait for answers.
+/// Finds the queues of each step. From then on, their records wait for call results.
 pub(super) fn connect(
     steps: &[Rc<CallStep>],
     (topology, plan): (&Topology, &SubtopologyPlan),
@@ -52,7 +52,7 @@ pub(super) fn connect(
     Ok(all)
 }
 
-/// The step's source, by its place in the topology. Only a hand-made topology can fail here.
+/// Returns the index of the step's source in the topology. Only a manually built topology can fail here.
 fn source_of(topology: &Topology, step: &CallStep) -> ProcessResult<usize> {
     let nodes = topology.nodes();
     let parents = nodes
@@ -71,7 +71,7 @@ fn source_of(topology: &Topology, step: &CallStep) -> ProcessResult<usize> {
 }
 
 impl Task {
-    /// Collects answers, starts calls, and tells the queues which records may be processed.
+    /// Collects results, starts calls, and notifies the queues which records may be processed.
     pub(super) fn advance_calls(&mut self) -> ProcessResult {
         for calls in &mut self.calls {
             let Some(queue) = self.queues.get_mut(calls.queue) else {
@@ -88,15 +88,15 @@ impl Task {
         Ok(())
     }
 
-    /// Whether the whole task waits for a call. Its other inputs must not run ahead in event time, unless `max.task.idle.ms`
-    /// says that no input is waited for.
+    /// Returns whether the entire task is waiting for a call. Its other inputs must not run ahead in event time, unless
+    /// `max.task.idle.ms` disables waiting.
     pub(super) fn waits_for_answer(&self) -> bool {
         !self.calls.is_empty()
             && self.limits.max_idle_ms >= 0
             && self.queues.iter().any(PartitionQueue::waits_for_answer)
     }
 
-    /// When calls have something due by the wall clock (ms since the Unix epoch).
+    /// Returns the wall-clock times at which calls have work due (ms since the Unix epoch).
     pub(super) fn calls_due_ms(&self) -> impl Iterator<Item = i64> {
         self.calls
             .iter()

@@ -22,7 +22,7 @@ pub(crate) enum Readiness {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct IdleClock {
     idle_since_ms: Option<i64>,
-    /// Nothing is waited for.
+    /// Whether processing is enforced, so that no input is waited for.
     pub(crate) enforced: bool,
 }
 
@@ -31,7 +31,7 @@ impl IdleClock {
         if queues.iter().all(|queue| queue.ready() == 0) {
             return Readiness::Empty;
         }
-        // A record that waits until it is due keeps nobody waiting, and neither does an input that has ended.
+        // Neither a record that is not due yet nor an input that has ended blocks the other inputs.
         let is_waited_for = |queue: &&PartitionQueue| queue.ready() == 0 && !queue.is_delayed() && !queue.has_ended();
         let empty = || queues.iter().filter(is_waited_for);
         if empty().next().is_none() {
@@ -56,7 +56,8 @@ impl IdleClock {
     }
 }
 
-/// Which of several heads of one event time goes first: any order is right, and each replay of a seed takes the same one.
+/// Breaks ties between heads with the same event time. Any order is valid, and the same seed always gives the same
+/// order.
 #[derive(Debug)]
 pub(crate) struct Ties {
     /// 0 = always the first input.
@@ -68,7 +69,7 @@ impl Ties {
         Ties { state: seed }
     }
 
-    /// Below `among`, by a xorshift generator.
+    /// Returns a number below `among`, from a xorshift generator.
     fn pick(&mut self, among: usize) -> usize {
         self.state ^= self.state << 13;
         self.state ^= self.state >> 7;
@@ -78,7 +79,7 @@ impl Ties {
     }
 }
 
-/// The queue whose head has the smallest event time; among equal ones as `ties` says.
+/// Returns the queue whose head has the smallest event time, using `ties` to break ties.
 pub(crate) fn smallest_head(queues: &[PartitionQueue], ties: &mut Ties) -> Option<usize> {
     let heads = || {
         let heads = queues.iter().enumerate();

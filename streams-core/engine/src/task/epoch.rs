@@ -12,7 +12,7 @@ use crate::fetch::PartitionId;
 use crate::processor::Schedules;
 use crate::topology::STANDING;
 
-/// An offset as it stands in a commit.
+/// An offset as it appears in a commit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommittedOffset {
     /// The input partition.
@@ -21,11 +21,11 @@ pub struct CommittedOffset {
     pub offset: i64,
     /// The leader epoch of the last processed record; -1 when unknown.
     pub leader_epoch: i32,
-    /// Base64 text: partition time and operator clocks (`TopicPartitionMetadata`).
+    /// The partition time and operator clocks, Base64-encoded (`TopicPartitionMetadata`).
     pub metadata: String,
 }
 
-/// What is known of the input offsets when an epoch is applied.
+/// The status of the input offsets when an epoch is applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Applied {
     /// They are committed, in one transaction with the changelog (exactly once).
@@ -40,7 +40,7 @@ pub(crate) enum Applied {
 /// The entry of a claim's metadata that no other claim has. Java keeps entries that it does not know.
 const CLAIM: &str = "claim";
 
-/// What a task contributes to a commit.
+/// A task's contribution to a commit.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TaskEpoch {
     pub(crate) offsets: Vec<CommittedOffset>,
@@ -49,7 +49,7 @@ pub(crate) struct TaskEpoch {
     progress: Option<TaskProgress>,
     windows: WindowTimes,
     pub(crate) schedules: Schedules,
-    /// Whether what it names differs from what the group has: then that tells whether the epoch was committed.
+    /// Whether its offsets differ from the committed ones. If so, they reveal whether the epoch was committed.
     pub(crate) moved: bool,
 }
 
@@ -99,7 +99,7 @@ impl Task {
                 offsets.push(offset);
             }
         }
-        // What is processed from now on belongs to the next epoch, also while this one is being committed.
+        // Records processed from now on belong to the next epoch, even while this one is being committed.
         self.touched = false;
         self.cx.commit_requested = false;
         Ok(TaskEpoch {
@@ -113,7 +113,7 @@ impl Task {
         })
     }
 
-    /// An offset to commit, with the clocks as they are now.
+    /// Returns an offset to commit, with the current clocks.
     fn offset_of(&self, queue: &PartitionQueue, offset: i64, claim: Option<i64>) -> ProcessResult<CommittedOffset> {
         let clocks = self.cx.operator_times().chain(claim.map(|number| (CLAIM, number)));
         let mut metadata = CommitMetadata {
@@ -169,7 +169,8 @@ impl Task {
         Ok(())
     }
 
-    /// Whether a claim of up to `most` records of each input would name anything. Nothing is claimed to wait for a call.
+    /// Returns whether a claim of up to `most` records per input would be non-empty. Records that wait for a call are
+    /// not claimed.
     pub(crate) fn can_claim(&self, most: usize) -> bool {
         !self.waits_for_answer() && self.queues.iter().any(|queue| queue.claimable(most).is_some())
     }
@@ -189,19 +190,21 @@ impl Task {
         Ok(offsets)
     }
 
-    /// A claim succeeded: its records may be processed.
+    /// Records a successful claim, whose records may now be processed.
     pub(crate) fn claim(&mut self, partition: PartitionId, offset: i64) -> ProcessResult {
         self.queue_mut(partition)?.claim(offset);
         self.cx.clocks_claimed();
         Ok(())
     }
 
-    /// At most once: whether the group would let this task begin with a clock that is behind what was processed.
+    /// Returns whether a restart from the committed offsets would have a clock behind the processed records
+    /// (at-most-once).
     pub(crate) fn has_moved_clocks(&self) -> bool {
         self.cx.has_moved_clocks()
     }
 
-    /// What a commit of the clocks names: the offsets that the group has already. `number` is no other claim's.
+    /// Returns the offsets for a commit of the clocks, which are the already committed ones. `number` must be unique
+    /// among claims.
     pub(crate) fn clocks(&self, number: i64) -> ProcessResult<Vec<(PartitionId, CommittedOffset)>> {
         let mut offsets = Vec::new();
         for queue in &self.queues {
@@ -212,7 +215,7 @@ impl Task {
         Ok(offsets)
     }
 
-    /// The offsets of an epoch that is applied are committed too.
+    /// Records that the offsets of an applied epoch are now committed too.
     pub(crate) fn offsets_committed(&mut self, epoch: &TaskEpoch) {
         self.ahead = false;
         self.order.iter_mut().for_each(|order| order.committed(epoch.progress));
@@ -225,14 +228,14 @@ impl Task {
         }
     }
 
-    /// The next commit names where this input starts, whether records come or not.
+    /// Includes this input's start offset in the next commit, even if no records arrive.
     pub(crate) fn commit_start_of(&mut self, input: &TopicPartition) {
         if let Some(queue) = self.queue_of(input) {
             queue.start_is_uncommitted = true;
         }
     }
 
-    /// Whether there is such a start that is not committed yet.
+    /// Returns whether such a start offset is still uncommitted.
     pub(crate) fn has_uncommitted_start(&self) -> bool {
         self.queues.iter().any(|queue| queue.start_is_uncommitted)
     }
@@ -243,9 +246,10 @@ impl Task {
             .find(|queue| queue.topic_partition == *topic_partition)
     }
 
-    /// Every changelog record of the epoch is acknowledged, under exactly-once the transaction is committed: the frozen
-    /// overlay and the metadata go into the store in one batch. `acked` gives the highest acknowledged changelog offset of a
-    /// slot in this epoch. The state never claims to contain inputs that the group does not know to be processed.
+    /// Writes the frozen overlay and the metadata to the store in one batch. Call it once every changelog record of the
+    /// epoch is acknowledged and, under exactly-once, the transaction is committed. `acked` returns a slot's highest
+    /// acknowledged changelog offset in this epoch. The state never claims to include input that the group does not
+    /// know to be processed.
     pub(crate) fn apply(
         &mut self,
         epoch: &TaskEpoch,
@@ -343,7 +347,7 @@ impl Task {
         (cx.state, committed_schedules)
     }
 
-    /// Closes a task that has nothing uncommitted and hands its store back.
+    /// Closes a task that has nothing uncommitted and returns its state.
     pub(crate) fn close(self) -> ProcessResult<TaskState> {
         if self.cx.state.is_dirty() || self.cx.state.has_frozen() {
             return Err(Error::bug(format!("task {} is closed with uncommitted work", self.id)));

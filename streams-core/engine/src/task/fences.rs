@@ -123,7 +123,7 @@ impl Task {
         feeding.for_each(|queue| queue.held_from = None);
     }
 
-    /// Takes empty queues for drained input, for a caller of the core that does not poll the brokers.
+    /// Treats empty queues as drained input, for a caller of the core that does not poll the brokers.
     pub(crate) fn assume_drained(&mut self, now_ms: i64) {
         if self.progress_interval_ms().is_some() {
             self.queues.iter_mut().for_each(|queue| queue.held_from = None);

@@ -10,7 +10,7 @@ use crate::error::ProcessResult;
 pub(crate) enum Horizon {
     /// Those up to this event time, milliseconds since the Unix epoch.
     UpTo(i64),
-    /// None, until what was written is sent.
+    /// None, until the buffered output is sent.
     Unsent,
     /// None, until the next record of another task is known.
     Unknown,
@@ -20,15 +20,15 @@ impl Horizon {
     /// Of a task that keeps no order with others.
     pub(crate) const OPEN: Horizon = Horizon::UpTo(i64::MAX);
 
-    /// Whether the head of a queue may be taken.
+    /// Returns whether the head of a queue may be processed.
     pub(super) fn admits(self, queue: &PartitionQueue) -> bool {
         matches!(self, Horizon::UpTo(time_ms) if queue.head_timestamp_ms <= Some(time_ms))
     }
 }
 
 impl Task {
-    /// The event time of the record that it takes next, milliseconds since the Unix epoch: `i64::MAX` if its inputs have none, `None` if
-    /// that is not known yet.
+    /// Returns the event time of the task's next record, in milliseconds since the Unix epoch: `i64::MAX` if its inputs
+    /// have none, or `None` if that is not known yet.
     pub(crate) fn next_time_ms(&mut self, now_ms: i64) -> ProcessResult<Option<i64>> {
         let span = self.span.clone();
         let _task = span.enter();

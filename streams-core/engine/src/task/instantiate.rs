@@ -33,13 +33,13 @@ pub(crate) type Ends = BTreeMap<TopicPartition, i64>;
 pub(crate) struct TaskInput {
     pub(crate) topic_partition: TopicPartition,
     pub(crate) id: PartitionId,
-    /// Where to start: the committed offset, or what the reset policy gave.
+    /// Where to start: the committed offset, or the result of the reset policy.
     pub(crate) start_offset: i64,
-    /// The committed offset, if the group has one, with its metadata text.
+    /// The committed offset and its metadata string, if the group has one.
     pub(crate) committed: Option<(i64, String)>,
 }
 
-/// Everything a task is made of.
+/// Everything needed to create a task.
 pub(crate) struct TaskSeed<'a> {
     pub(crate) id: TaskId,
     pub(crate) topology: &'a Topology,
@@ -55,17 +55,17 @@ pub(crate) struct TaskSeed<'a> {
     pub(crate) globals: Arc<GlobalStores>,
     pub(crate) limits: TaskLimits,
     pub(crate) now_ms: i64,
-    /// Punctuation schedules as of the last commit, when the nodes are made anew after an abort.
+    /// The punctuation schedules as of the last commit, for rebuilding the nodes after an abort.
     pub(crate) schedules: Schedules,
-    /// What the task measures; they outlive it.
+    /// The task's meters, which outlive it.
     pub(crate) meters: Rc<TaskMeters>,
     /// Whether records are claimed before they are processed (at most once).
     pub(crate) claims: bool,
-    /// Where the task's state is to be asked for.
+    /// The registry that exposes the task's state to queries.
     pub(crate) queries: Option<&'a Arc<QueryRegistry>>,
     /// Where reading ends, if the application ends somewhere.
     pub(crate) ends: Option<&'a Ends>,
-    /// Whether records may be read again although their rows are written (at least once).
+    /// Whether records may be reprocessed after their rows were written (at-least-once).
     pub(crate) repeats: bool,
     pub(crate) call_runner: Option<&'a Arc<dyn CallRunner>>,
     pub(crate) join_checks: Option<&'a Arc<JoinChecks>>,
@@ -74,7 +74,7 @@ pub(crate) struct TaskSeed<'a> {
 }
 
 impl Task {
-    /// Makes the stores and nodes and runs the processors' `init`.
+    /// Creates the stores and nodes and runs the processors' `init`.
     pub(crate) fn new(seed: TaskSeed<'_>) -> ProcessResult<Task> {
         let TaskSeed {
             id,
@@ -191,7 +191,7 @@ impl Task {
     }
 }
 
-/// What the state contains at the start, as far as the group knows.
+/// Returns the input position that the state includes at start-up, according to the committed offsets.
 fn begun(inputs: &[TaskInput]) -> Position {
     let mut position = Position::default();
     for input in inputs {
@@ -229,7 +229,7 @@ pub(super) fn committed_times(
     Ok((partition_times, operator_times))
 }
 
-/// The stream time of a task as the group has it; -1 = none.
+/// Returns a task's committed stream time, or -1 if there is none.
 pub(crate) fn committed_stream_time(inputs: &[TaskInput]) -> i64 {
     let times = inputs.iter().filter_map(|input| {
         let (_, metadata) = input.committed.as_ref()?;
@@ -309,7 +309,7 @@ pub(super) fn make_stores(
     Ok((TaskStores::new(stores), changelogs, source_changelogs))
 }
 
-/// What a store is called after in metrics, as in Java (`…BytesStoreSupplier.metricsScope`).
+/// Returns a store's metrics scope, as in Java (`…BytesStoreSupplier.metricsScope`).
 #[doc(hidden)]
 pub fn scope_of(state: &TaskState, id: StoreId) -> &'static str {
     let kind = state.specs().find_map(|(of, spec)| (of == id).then_some(spec.kind));
@@ -358,7 +358,7 @@ pub(super) fn make_nodes(
             }
         }
     }
-    // Nodes were made last to first; processors are initialized first to last.
+    // Nodes were created last to first; processors are initialized first to last.
     graph.init.reverse();
     sources.reverse();
     Ok(sources)

@@ -14,7 +14,7 @@ use crate::stores::{CacheBudget, GlobalStores};
 use crate::topics::Topics;
 use crate::topology::{SubtopologyPlan, Topology};
 
-/// What the answer hangs on.
+/// The inputs that determine how long rows are needed.
 pub(crate) struct Lifetimes<'a> {
     pub(crate) id: TaskId,
     pub(crate) topology: &'a Topology,
@@ -23,7 +23,7 @@ pub(crate) struct Lifetimes<'a> {
     pub(crate) handlers: Arc<ErrorHandlers>,
     pub(crate) topics: Arc<Topics>,
     pub(crate) globals: Arc<GlobalStores>,
-    /// Whether records may be read again although their rows are written (at least once).
+    /// Whether records may be reprocessed after their rows were written (at-least-once).
     pub(crate) repeats: bool,
 }
 
@@ -32,7 +32,8 @@ impl Lifetimes<'_> {
     /// The task's first flush would drop older rows. Covers only stores with time buckets and a user that reports this
     /// time.
     ///
-    /// The operators are made for it, over an empty state, and thrown away before they are initialized: they alone know.
+    /// Returns the time from which each store's rows are needed. Only the operators know that, so they are created over
+    /// an empty state and dropped before they are initialized.
     pub(crate) fn needed_from(self, state: &TaskState) -> ProcessResult<BTreeMap<Arc<str>, i64>> {
         let stores = self.plan.stores.iter().filter_map(|name| self.topology.store(name));
         let specs: Vec<StoreSpec> = stores.map(|store| store.spec.clone().in_memory()).collect();

@@ -48,14 +48,14 @@ pub(crate) struct TaskLimits {
     pub(crate) buffered_per_partition: usize,
     /// [`RuntimeSettings::order_seed`](crate::runtime::RuntimeSettings::order_seed).
     pub(crate) order_seed: u64,
-    /// The application ends at given offsets: every position is committed, also one that only markers have moved.
+    /// Set for a bounded run, which commits every position, even one that only markers have advanced.
     pub(crate) ends: bool,
 }
 
 /// A running task with its nodes, stores and queues. It never leaves the thread that made it.
 pub(crate) struct Task {
     id: TaskId,
-    /// `task{task_id}`, for what is logged while it works.
+    /// The `task{task_id}` span, entered while the task works.
     span: tracing::Span,
     cx: TaskContext,
     sources: Vec<Rc<dyn SourceNode>>,
@@ -64,9 +64,9 @@ pub(crate) struct Task {
     calls: Vec<calls::QueueCalls>,
     stores: TaskStores,
     budget: Rc<CacheBudget>,
-    /// The logged stores and under which number their acknowledged offsets come back.
+    /// The logged stores, each with the slot number under which its acknowledged offsets are reported.
     changelogs: Vec<(streams_state::StoreId, u32)>,
-    /// Stores whose changelog is a source topic: they stand where the input stands.
+    /// Stores whose changelog is a source topic. Their position is the input's position.
     source_changelogs: Vec<(streams_state::StoreId, std::sync::Arc<str>)>,
     close_hooks: Vec<Box<dyn FnOnce(&mut TaskContext)>>,
     idle: IdleClock,
@@ -84,7 +84,7 @@ pub(crate) struct Task {
     ahead: bool,
     /// Punctuation schedules as of the last commit.
     committed_schedules: Schedules,
-    /// Shows the task to those who ask its stores; gone with it.
+    /// Registers the task for queries until the task is dropped.
     served: Option<ServedTask>,
 }
 
@@ -94,12 +94,12 @@ impl Task {
         self.id
     }
 
-    /// What it counts.
+    /// Returns the task's counters.
     pub(crate) fn counters(&self) -> TaskCounters {
         self.cx.counters
     }
 
-    /// Takes a fetched run. Runs of unknown partitions are refused: they would be lost.
+    /// Accepts a fetched batch. Rejects a batch of an unknown partition, which would be lost.
     pub(crate) fn accept(&mut self, batch: PartitionBatch, max_buffer_bytes: usize) -> ProcessResult {
         let tracing = self.cx.traces.tracing.clone();
         self.order
@@ -123,7 +123,7 @@ impl Task {
         Ok(())
     }
 
-    /// Takes an end-of-partition mark.
+    /// Accepts a partition EOF.
     pub(crate) fn accept_eof(&mut self, partition: PartitionId, offset: i64) -> ProcessResult {
         let queue = self.queue_mut(partition)?;
         match &mut queue.reorder {
@@ -144,13 +144,13 @@ impl Task {
         queue.ok_or_else(|| Error::bug(format!("task {task} got records of a partition that it does not own")))
     }
 
-    /// Whether it goes on without the inputs that it would wait for.
+    /// Sets whether the task proceeds without the inputs that it would otherwise wait for.
     pub(crate) fn enforce_processing(&mut self, enforced: bool) {
         self.idle.enforced = enforced;
     }
 
-    /// Processes up to `budget` records; answers how many. `now_ms` is the wall clock, milliseconds since the Unix epoch.
-    /// `goes_on` is asked after each record.
+    /// Processes up to `budget` records and returns their number. `now_ms` is the wall clock, in milliseconds since the
+    /// Unix epoch. `goes_on` is called after each record.
     pub(crate) fn process(
         &mut self,
         now_ms: i64,
@@ -166,7 +166,7 @@ impl Task {
         self.release_held_records();
         self.advance_calls()?;
         let mut done = 0;
-        // The budget itself may have become smaller: there is another stream thread.
+        // The budget may have shrunk because a stream thread was added.
         if self.budget.is_over() {
             self.stores.evict(&mut self.cx, &self.budget)?;
         }
@@ -199,7 +199,7 @@ impl Task {
             }
         }
         self.release_held_records();
-        // What was processed, or dropped by its source, has made room for further calls.
+        // Records that were processed, or dropped by their source, have made room for more calls.
         self.advance_calls()?;
         Ok(done)
     }
@@ -244,7 +244,7 @@ impl Task {
             false => source.process(cx, raw),
         };
         let processed = processed.and_then(|()| cx.forward_bad_records());
-        // It wins over whatever user code made of it.
+        // This error takes precedence over the result of user code.
         cx.unlogged()?;
         processed
     }
@@ -257,7 +257,7 @@ impl Task {
             .map(|_| ())
     }
 
-    /// Runs the wall-clock punctuations that are due; answers how many.
+    /// Runs the wall-clock punctuations that are due and returns their number.
     pub(crate) fn punctuate_wall_clock(&mut self, now_ms: i64) -> ProcessResult<usize> {
         if self.cx.punctuations.is_empty() {
             self.cx.now_ms = now_ms;
@@ -302,17 +302,17 @@ impl Task {
         &self.cx.punctuations
     }
 
-    /// Whether a commit would have something of this task.
+    /// Returns whether the task has anything to commit.
     pub(crate) fn is_touched(&self) -> bool {
         self.touched || self.ahead
     }
 
-    /// At most once: whether a claimed record waits to be processed.
+    /// Returns whether a claimed record is waiting to be processed (at-most-once).
     pub(crate) fn has_claimed(&self) -> bool {
         self.queues.iter().any(|queue| queue.ready() > 0)
     }
 
-    /// At most once: whether a record waits to be claimed.
+    /// Returns whether a record is waiting to be claimed (at-most-once).
     pub(crate) fn has_unclaimed(&self) -> bool {
         !self.waits_for_answer() && self.queues.iter().any(|queue| queue.workable() > queue.ready())
     }
@@ -323,13 +323,13 @@ impl Task {
         self.queues.iter().any(|queue| queue.has_passed_markers(ends)) || self.has_new_progress()
     }
 
-    /// Whether a node asked for a commit.
+    /// Returns whether a node requested a commit.
     pub(crate) fn commit_requested(&self) -> bool {
         self.cx.commit_requested
     }
 
-    /// Partitions with more waiting records than allowed or more than `max_bytes`, to be paused until they have less, and those that
-    /// have ended.
+    /// Returns the partitions to pause: those over the record limit or `max_bytes`, until they are below it, and those
+    /// that have ended.
     pub(crate) fn full_partitions(&self, max_bytes: usize) -> impl Iterator<Item = PartitionId> {
         let limit = self.limits.buffered_per_partition;
         let is_full = move |queue: &&PartitionQueue| {
@@ -342,14 +342,14 @@ impl Task {
         paused.map(|queue| queue.id)
     }
 
-    /// Where it stands in its inputs.
+    /// Returns the task's input positions.
     pub(crate) fn positions(&self) -> impl Iterator<Item = (&crate::TopicPartition, i64)> {
         self.queues
             .iter()
             .map(|queue| (&queue.topic_partition, queue.position()))
     }
 
-    /// Where it stands in the inputs that have no record for it now.
+    /// Returns the positions of the inputs that currently have no record for the task.
     pub(crate) fn waiting_positions(&self) -> impl Iterator<Item = (PartitionId, &crate::TopicPartition, i64)> {
         let waiting = self
             .queues
@@ -363,7 +363,7 @@ impl Task {
         self.queues.iter().map(PartitionQueue::buffered).sum()
     }
 
-    /// Those of them that need not wait until they are due, or for a call.
+    /// Returns the number of buffered records that are not waiting for their due time or for a call.
     pub(crate) fn workable(&self) -> usize {
         if let Some(order) = &self.order {
             return order.workable(&self.queues);
@@ -374,7 +374,8 @@ impl Task {
         self.queues.iter().map(PartitionQueue::workable).sum()
     }
 
-    /// Until when its records wait for those of another input or task, if they do (ms since the Unix epoch).
+    /// Returns the time until which the task's records wait for another input or task, if they do (ms since the Unix
+    /// epoch).
     pub(crate) fn idles_until_ms(&self, now_ms: i64) -> Option<i64> {
         if self.order.is_some() {
             return None;
@@ -399,7 +400,7 @@ impl Task {
         self.stores.cached_bytes()
     }
 
-    /// Its state, to look at.
+    /// Returns the task's state.
     pub(crate) fn state(&self) -> &streams_state::TaskState {
         &self.cx.state
     }
@@ -409,7 +410,7 @@ impl Task {
         &self.cx.meters
     }
 
-    /// When the wall clock brings it something to do: a punctuation, a call, or a record that waits until it is due.
+    /// Returns the next wall-clock time at which a punctuation, a call or a delayed record is due.
     pub(crate) fn next_wall_clock_ms(&self) -> Option<i64> {
         let held = self.queues.iter().filter_map(PartitionQueue::held_until_ms);
         held.chain(self.calls_due_ms())
@@ -422,18 +423,19 @@ impl Task {
         self.cx.state.overlay_bytes()
     }
 
-    /// What it wants to send.
+    /// Returns the task's output buffer.
     pub(crate) fn outbox(&self) -> &crate::output::OutputBuffer {
         &self.cx.outbox
     }
 
-    /// The outbox was handed to the client. It keeps at most `keep_bytes` of its memory for the next records.
+    /// Clears the output buffer after it was passed to the client, keeping at most `keep_bytes` of its memory for
+    /// reuse.
     pub(crate) fn outbox_sent(&mut self, keep_bytes: usize) {
         self.cx.outbox.clear();
         self.cx.outbox.shrink(keep_bytes);
     }
 
-    /// The task's stream time; -1 before its first record.
+    /// Returns the task's stream time, or -1 before its first record.
     pub(crate) fn stream_time_ms(&self) -> i64 {
         self.cx.stream_time_ms
     }
@@ -444,7 +446,7 @@ impl Task {
     }
 }
 
-/// What is measured of a record before it is processed: at most a few additions.
+/// Updates the meters for a record before it is processed. Costs at most a few additions.
 fn measure(cx: &TaskContext, queue: &PartitionQueue, time_ms: i64, record: &FetchedRecord<'_>) {
     let (node, topic) = &queue.meters;
     node.records.set(node.records.get() + 1);

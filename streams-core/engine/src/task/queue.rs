@@ -24,7 +24,7 @@ pub(crate) struct PartitionQueue {
     pub(crate) id: PartitionId,
     /// Which source node reads it.
     pub(crate) source: usize,
-    /// What the source node measures, and what it takes from this topic.
+    /// The meters of the source node and of this topic.
     pub(crate) meters: (Rc<NodeMeter>, Rc<TopicMeter>),
     elements: VecDeque<Element>,
     buffered: usize,
@@ -32,11 +32,11 @@ pub(crate) struct PartitionQueue {
     next_offset: i64,
     leader_epoch: i32,
     drained: bool,
-    /// Event time of the head, once the source node told it.
+    /// The event time of the head, once the source node has extracted it.
     pub(crate) head_timestamp_ms: Option<i64>,
     /// The highest event time seen in the partition; -1 before the first record.
     pub(crate) partition_time_ms: i64,
-    /// What the group holds: the offset of the last commit known to have succeeded, with its metadata.
+    /// The offset of the last commit known to have succeeded, with its metadata.
     pub(crate) committed: Option<i64>,
     /// It starts at a place that moves with time (`auto.offset.reset`: `latest`, `by_duration`), and the group does not know that yet.
     pub(crate) start_is_uncommitted: bool,
@@ -46,7 +46,7 @@ pub(crate) struct PartitionQueue {
     delay: Option<Delay>,
     /// How many of the last waiting records are held back for [calls](crate::calls). `None` = no calls are made.
     unanswered: Option<usize>,
-    /// What lies from here on is not for this run.
+    /// The end offset of a bounded run. Records at or after it are not read.
     end_offset: i64,
     /// Checks that a joined topic's keys are in the right partition.
     pub(crate) partition_check: Option<PartitionCheck>,
@@ -71,7 +71,7 @@ struct Delay {
 }
 
 impl PartitionQueue {
-    /// An empty queue that starts at `start_offset`.
+    /// Creates an empty queue that starts at `start_offset`.
     pub(crate) fn new(
         topic_partition: TopicPartition,
         id: PartitionId,
@@ -107,7 +107,7 @@ impl PartitionQueue {
         }
     }
 
-    /// From now on a record waits until it is due ([`DUE_HEADER`]).
+    /// Makes each record wait until it is due ([`DUE_HEADER`]).
     pub(crate) fn wait_until_due(&mut self) {
         let now_ms = i64::MIN;
         self.delay = Some(Delay {
@@ -116,7 +116,7 @@ impl PartitionQueue {
         });
     }
 
-    /// Tells the wall clock to a queue whose records wait.
+    /// Updates the wall clock of a queue whose records wait until they are due.
     pub(crate) fn told(&mut self, now_ms: i64) {
         if let Some(delay) = &mut self.delay {
             delay.now_ms = now_ms;
@@ -133,7 +133,7 @@ impl PartitionQueue {
             .is_some_and(|offset| self.buffered > 0 && self.position() >= offset)
     }
 
-    /// When the next record is due, if it has to wait (ms since the Unix epoch).
+    /// Returns when the next record is due, if it has to wait (ms since the Unix epoch).
     pub(crate) fn held_until_ms(&self) -> Option<i64> {
         let delay = self
             .delay
@@ -141,17 +141,18 @@ impl PartitionQueue {
         Some(delay.head_ms)
     }
 
-    /// So many of the first waiting records have their answers. The others, and those that come, are as if not fetched yet.
+    /// Marks the first `records` waiting records as having their call results. The others, and later arrivals, are
+    /// treated as not yet fetched.
     pub(crate) fn answered(&mut self, records: usize) {
         self.unanswered = Some(self.buffered.saturating_sub(records));
     }
 
-    /// Whether the next record has no answer yet.
+    /// Returns whether the next record is still waiting for a call result.
     pub(crate) fn waits_for_answer(&self) -> bool {
         self.buffered > 0 && self.unanswered == Some(self.buffered)
     }
 
-    /// The waiting records but for the first `skipped`.
+    /// Returns the waiting records after the first `skipped`.
     pub(crate) fn records_behind(&self, mut skipped: usize) -> impl Iterator<Item = Head<'_>> {
         let runs = self.elements.iter().filter_map(|element| match element {
             Element::Records(batch, index) => Some((batch, *index)),
@@ -164,7 +165,7 @@ impl PartitionQueue {
         })
     }
 
-    /// Another record is the head.
+    /// Updates the queue after its head has changed.
     fn look_at_head(&mut self) {
         if self.delay.is_none() {
             return;
@@ -175,7 +176,7 @@ impl PartitionQueue {
         }
     }
 
-    /// How many of the first waiting records are due, up to `most`.
+    /// Returns how many of the first waiting records are due, up to `most`.
     fn due(&self, most: usize) -> usize {
         let Some(Delay { now_ms, .. }) = self.delay else {
             return most;
@@ -184,19 +185,19 @@ impl PartitionQueue {
         dues.take(most).take_while(|due_ms| *due_ms <= now_ms).count()
     }
 
-    /// Reads only what lies below this offset. Once that is processed the position is the offset itself, or where the queue
-    /// began if that is beyond it.
+    /// Limits reading to the records below this offset. Once they are processed, the position is this offset, or the
+    /// queue's start offset if that is later.
     pub(crate) fn end_at(&mut self, offset: i64) {
         self.end_offset = offset;
         self.drained |= self.next_offset >= offset;
     }
 
-    /// Whether nothing more will come, because all below the [end](Self::end_at) is processed.
+    /// Returns whether all records below the [end](Self::end_at) are processed, so that no more will arrive.
     pub(crate) fn has_ended(&self) -> bool {
         self.buffered == 0 && self.next_offset >= self.end_offset
     }
 
-    /// A queue of a source that nobody measures.
+    /// Creates a queue whose source has no meters.
     #[cfg(test)]
     pub(crate) fn unmetered(topic_partition: TopicPartition, id: PartitionId, start_offset: i64) -> Self {
         use crate::metrics::meters::{Direction, TaskMeters};
@@ -208,7 +209,7 @@ impl PartitionQueue {
         PartitionQueue::new(topic_partition, id, 0, start_offset, meters)
     }
 
-    /// Adds a fetched run behind what is there.
+    /// Appends a fetched batch.
     pub(crate) fn push_records(&mut self, mut batch: PartitionBatch) {
         let ends = batch.cut_at(self.end_offset);
         if !batch.is_empty() {
@@ -258,7 +259,7 @@ impl PartitionQueue {
         self.pass_marks();
     }
 
-    /// How many records wait.
+    /// Returns the number of waiting records.
     pub(crate) fn buffered(&self) -> usize {
         self.buffered
     }
@@ -268,12 +269,12 @@ impl PartitionQueue {
         self.claimed = Some(0);
     }
 
-    /// How many of the waiting records may be processed.
+    /// Returns how many of the waiting records may be processed.
     pub(crate) fn ready(&self) -> usize {
         self.claimed.unwrap_or_else(|| self.workable())
     }
 
-    /// How many records wait that could be processed now, were they claimed.
+    /// Returns how many waiting records could be processed now if they were claimed.
     pub(crate) fn workable(&self) -> usize {
         match self.held_until_ms() {
             Some(_) => 0,
@@ -282,7 +283,8 @@ impl PartitionQueue {
         }
     }
 
-    /// What a claim of up to `most` waiting records would commit: the position behind them. `None` if that is committed.
+    /// Returns the offset that a claim of up to `most` waiting records would commit, which is the position after them.
+    /// Returns `None` if that is already committed.
     pub(crate) fn claimable(&self, most: usize) -> Option<i64> {
         let most = self.held_from.filter(|_| self.buffered > 0).map_or(most, |held| {
             let records = self.records_behind(0).take(most);
@@ -314,7 +316,7 @@ impl PartitionQueue {
         (self.committed != Some(behind)).then_some(behind)
     }
 
-    /// The group holds `offset` now, by our own commit: the waiting records below it may be processed.
+    /// Records that this thread has committed `offset`, so the waiting records below it may be processed.
     pub(crate) fn claim(&mut self, offset: i64) {
         let below = |element: &Element| match element {
             Element::Records(batch, index) => (*index..batch.len())
@@ -331,12 +333,12 @@ impl PartitionQueue {
         self.buffered_bytes + self.reorder.as_ref().map_or(0, |reorder| reorder.bytes())
     }
 
-    /// Whether all that the broker had to give was processed.
+    /// Returns whether all records available from the broker are processed.
     pub(crate) fn is_drained(&self) -> bool {
         self.drained && self.buffered == 0 && !self.is_reordering()
     }
 
-    /// The next record.
+    /// Returns the next record.
     pub(crate) fn head(&self) -> Option<Head<'_>> {
         match self.elements.front() {
             Some(Element::Records(batch, index)) => Some((batch, *index)),
@@ -344,7 +346,7 @@ impl PartitionQueue {
         }
     }
 
-    /// Takes the next record off: it counts as processed from now on.
+    /// Removes the next record, which from now on counts as processed.
     pub(crate) fn pop(&mut self) {
         if let Some(Element::Records(batch, index)) = self.elements.front_mut() {
             self.next_offset = batch.offset(*index) + 1;
@@ -377,8 +379,8 @@ impl PartitionQueue {
         }
     }
 
-    /// What a commit names: the head's offset if there is one, else the position behind what was processed and the
-    /// transaction markers passed. Never beyond an unprocessed record.
+    /// Returns the offset to commit: the head's offset, or else the position after the processed records and any
+    /// transaction markers passed. It is never beyond an unprocessed record.
     pub(crate) fn position(&self) -> i64 {
         if let Some(reorder) = &self.reorder {
             return reorder.position();
@@ -389,8 +391,8 @@ impl PartitionQueue {
         }
     }
 
-    /// Whether the position passed transaction markers, or records that compaction removed, since the last commit. Progress
-    /// polls read a missing commit as offset 0, so that position needs none, unless every position `has_to_be_named`.
+    /// Returns whether the position has passed transaction markers or compacted records since the last commit. Progress
+    /// polls read a missing commit as offset 0, so that position needs no commit unless `has_to_be_named` is set.
     pub(crate) fn has_passed_markers(&self, has_to_be_named: bool) -> bool {
         match self.committed {
             _ if self.start_is_uncommitted => true,
@@ -399,13 +401,13 @@ impl PartitionQueue {
         }
     }
 
-    /// The leader epoch of the last processed record; -1 when unknown.
+    /// Returns the leader epoch of the last processed record, or -1 if unknown.
     pub(crate) fn leader_epoch(&self) -> i32 {
         self.leader_epoch
     }
 }
 
-/// When a record is due; one that does not say is due at once.
+/// Returns when a record is due. A record without a due time is due immediately.
 fn due_ms(batch: &PartitionBatch, index: usize) -> i64 {
     let mut headers = batch.headers(index);
     let value = headers

@@ -14,7 +14,7 @@ pub struct ProducerSession {
     epoch: u32,
 }
 
-/// Why a producer's request is refused.
+/// Why a producer's request is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TransactionError {
     /// A newer producer has the same transactional id, or the transaction took too long and its producer was fenced.
@@ -23,7 +23,7 @@ pub enum TransactionError {
     /// There is no transaction that this could be part of (`INVALID_TXN_STATE`).
     #[error("the transaction is not open")]
     NotOpen,
-    /// The markers of the last transaction are still being written (`CONCURRENT_TRANSACTIONS`): ask again.
+    /// The markers of the last transaction are still being written (`CONCURRENT_TRANSACTIONS`); retry.
     #[error("the last transaction is still being ended")]
     Busy,
 }
@@ -48,7 +48,7 @@ struct Transaction {
 }
 
 impl Transaction {
-    /// One for each partition, and one for the group's offsets.
+    /// Returns the number of markers: one per partition, and one for the group's offsets.
     fn markers(&self) -> usize {
         self.partitions.len() + usize::from(!self.offsets.is_empty())
     }
@@ -70,7 +70,7 @@ pub struct MemoryBroker {
 }
 
 impl MemoryBroker {
-    /// Makes a topic; one that exists stays as it is.
+    /// Creates a topic. An existing topic is left unchanged.
     pub fn create_topic(&mut self, topic: &str, partitions: i32) {
         let count = usize::try_from(partitions).unwrap_or(0);
         self.topics
@@ -78,18 +78,18 @@ impl MemoryBroker {
             .or_insert_with(|| vec![Log::default(); count]);
     }
 
-    /// A topic's partition count.
+    /// Returns a topic's partition count.
     #[must_use]
     pub fn partitions(&self, topic: &str) -> Option<i32> {
         self.topics.get(topic).and_then(|logs| i32::try_from(logs.len()).ok())
     }
 
-    /// The names of all topics.
+    /// Returns the names of all topics.
     pub fn topic_names(&self) -> impl Iterator<Item = &str> {
         self.topics.keys().map(String::as_str)
     }
 
-    /// A partition's log.
+    /// Returns a partition's log.
     #[must_use]
     pub fn log(&self, topic_partition: &TopicPartition) -> Option<&Log> {
         self.topics
@@ -97,14 +97,14 @@ impl MemoryBroker {
             .get(usize::try_from(topic_partition.partition).ok()?)
     }
 
-    /// A partition's log, to write outside of transactions.
+    /// Returns a partition's log, for non-transactional writes.
     pub fn log_mut(&mut self, topic_partition: &TopicPartition) -> Option<&mut Log> {
         self.topics
             .get_mut(&*topic_partition.topic)?
             .get_mut(usize::try_from(topic_partition.partition).ok()?)
     }
 
-    /// All committed records of a topic, partition by partition.
+    /// Returns all committed records of a topic, partition by partition.
     #[must_use]
     pub fn read_committed(&self, topic: &str) -> Vec<(i32, LogRecord)> {
         let logs = self.topics.get(topic).map(Vec::as_slice).unwrap_or_default();
@@ -117,7 +117,7 @@ impl MemoryBroker {
         each.collect()
     }
 
-    /// From now on markers wait for [`write_marker`](Self::write_marker), or are written at once again.
+    /// Sets whether markers wait for [`write_marker`](Self::write_marker) or are written immediately.
     pub fn delay_markers(&mut self, delay: bool) {
         self.delay_markers = delay;
     }
@@ -146,7 +146,7 @@ impl MemoryBroker {
             .ok_or(TransactionError::Fenced)
     }
 
-    /// The open transaction; what is sent first opens it, since a broker does not hear of a client's begin.
+    /// Returns the open transaction. The first send opens it, because a client's begin call does not reach the broker.
     fn transaction(&mut self, session: &ProducerSession, now_ms: i64) -> Result<&mut Transaction, TransactionError> {
         let number = self.transactions + 1;
         let state = self.state(session)?;
@@ -164,8 +164,8 @@ impl MemoryBroker {
         }))
     }
 
-    /// Adds the partition to the open transaction and appends a record; answers its offset, `None` if there is no such
-    /// partition.
+    /// Adds the partition to the open transaction and appends a record. Returns its offset, or `None` if there is no
+    /// such partition.
     ///
     /// # Errors
     /// [`TransactionError::Fenced`], [`TransactionError::Busy`].
@@ -187,7 +187,7 @@ impl MemoryBroker {
             .map(|log| log.append(record, Some(number))))
     }
 
-    /// Appends a record that arrives late: it is taken only into an open transaction that has the partition.
+    /// Appends a record that arrives late. It is accepted only by an open transaction that includes the partition.
     ///
     /// # Errors
     /// [`TransactionError::Fenced`], [`TransactionError::NotOpen`].
@@ -208,7 +208,7 @@ impl MemoryBroker {
         Ok(())
     }
 
-    /// Adds offsets to the open transaction. Whether the group takes them was asked before.
+    /// Adds offsets to the open transaction. The caller has already checked that the group accepts them.
     ///
     /// # Errors
     /// [`TransactionError::Fenced`], [`TransactionError::Busy`].
@@ -227,7 +227,7 @@ impl MemoryBroker {
         Ok(())
     }
 
-    /// Commits offsets of the group outside of transactions. Whether the group takes them was asked before.
+    /// Commits the group's offsets without a transaction. The caller has already checked that the group accepts them.
     pub fn commit_offsets(&mut self, offsets: Vec<(TopicPartition, i64, String)>) {
         self.offset_requests += 1;
         let request = self.offset_requests;
@@ -236,7 +236,7 @@ impl MemoryBroker {
         }
     }
 
-    /// Ends the open transaction, if there is one. Asked again it gives the same answer.
+    /// Ends the open transaction, if there is one. A retry returns the same result.
     ///
     /// # Errors
     /// [`TransactionError::Fenced`]; [`TransactionError::NotOpen`] when it ended the other way, or there is nothing to commit.
@@ -266,7 +266,8 @@ impl MemoryBroker {
         Ok(())
     }
 
-    /// Aborts every transaction that is open for longer than `timeout_ms` and fences its producer; answers their ids.
+    /// Aborts every transaction that has been open for longer than `timeout_ms` and fences its producer. Returns their
+    /// ids.
     pub fn end_overdue(&mut self, now_ms: i64, timeout_ms: i64) -> Vec<String> {
         let overdue = |state: &ProducerState| {
             let open = state.open.as_ref();
@@ -293,8 +294,8 @@ impl MemoryBroker {
         endings.map(|(transaction, _)| transaction.markers()).sum()
     }
 
-    /// Writes one waiting marker, that of a log or those of the group's offsets; `which` chooses among them. Answers
-    /// whether there was one.
+    /// Writes one pending marker, for a log or for the group's offsets; `which` selects it. Returns whether there was
+    /// one.
     pub fn write_marker(&mut self, which: usize) -> bool {
         let mut left = which.checked_rem(self.waiting_markers()).unwrap_or(0);
         let mut chosen = None;
@@ -312,7 +313,7 @@ impl MemoryBroker {
         let Some((id, number, committed, partition)) = chosen else {
             return false;
         };
-        // What has no partition is the group's: its offsets count from now on.
+        // A marker without a partition is the group's, and makes its offsets visible.
         let mut offsets = BTreeMap::new();
         if let Some(state) = self.producers.get_mut(&id)
             && let Some((transaction, _)) = &mut state.ending
@@ -358,7 +359,7 @@ impl MemoryBroker {
         }
     }
 
-    /// The group's committed offset of a partition, with its metadata.
+    /// Returns the group's committed offset for a partition, with its metadata.
     #[must_use]
     pub fn committed(&self, topic_partition: &TopicPartition) -> Option<&(i64, String)> {
         self.committed.get(topic_partition).map(|(_, committed)| committed)
@@ -389,7 +390,8 @@ impl MemoryBroker {
         }
     }
 
-    /// Whether the committed offset of a partition is stable: no transaction that names it is open or still being ended.
+    /// Returns whether a partition's committed offset is stable, meaning that no open or completing transaction
+    /// includes it.
     #[must_use]
     pub fn is_stable(&self, topic_partition: &TopicPartition) -> bool {
         let pending = |state: &ProducerState| {
@@ -400,7 +402,7 @@ impl MemoryBroker {
         !self.producers.values().any(pending)
     }
 
-    /// Whether a transaction is open or still being ended.
+    /// Returns whether a transaction is open or still completing.
     #[must_use]
     pub fn has_open_transaction(&self) -> bool {
         let busy = |state: &ProducerState| state.open.is_some() || state.ending.is_some();

@@ -50,7 +50,7 @@ impl MemoryConsumer {
         self.positions.retain(|id, _| !partitions.contains(id));
     }
 
-    /// Stops fetching partitions, or goes on.
+    /// Pauses or resumes partitions.
     pub fn set_paused(&mut self, partitions: &[PartitionId], paused: bool) {
         for id in partitions {
             if let Some(position) = self.positions.get_mut(id) {
@@ -59,15 +59,15 @@ impl MemoryConsumer {
         }
     }
 
-    /// The next offset to be fetched of each partition.
+    /// Returns each partition's next offset to fetch.
     pub fn positions(&self) -> impl Iterator<Item = (&TopicPartition, i64)> {
         self.positions
             .values()
             .map(|position| (&position.assignment.topic_partition, position.next))
     }
 
-    /// Fetches what there is, at most `max` records of each partition: committed records, then an end mark for each
-    /// partition whose end moved. A position outside the log is an error of the partition, told at each fetch.
+    /// Fetches at most `max` committed records per partition, followed by an EOF for each partition whose end has
+    /// moved. An out-of-range position is reported as a partition error on every fetch.
     pub fn fetch(&mut self, broker: &MemoryBroker, max: usize) -> Vec<Fetched> {
         let mut fetched = Vec::new();
         for (id, position) in self.positions.iter_mut().filter(|(_, position)| !position.paused) {
@@ -103,7 +103,7 @@ impl MemoryConsumer {
     }
 }
 
-/// A run of records as a consumer hands it over.
+/// Builds a batch of records as a consumer delivers it.
 #[must_use]
 pub fn batch_of(id: PartitionId, incarnation: u64, records: &[LogRecord]) -> PartitionBatch {
     let mut batch = PartitionBatch::new(id, incarnation);
@@ -112,7 +112,7 @@ pub fn batch_of(id: PartitionId, incarnation: u64, records: &[LogRecord]) -> Par
             .headers
             .iter()
             .map(|header| (&*header.key, header.value.as_deref()));
-        // A batch refuses only at a size that a test never reaches.
+        // A batch only rejects records at a size that tests never reach.
         let _ = batch.push(
             record.offset,
             record.timestamp_ms,

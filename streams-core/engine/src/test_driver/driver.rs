@@ -204,7 +204,7 @@ impl TopologyTestDriver {
     /// after an outage.
     ///
     /// # Errors
-    /// The error of `pipe`, or of processing the backlog.
+    /// Returns the error from `pipe`, or from processing the backlog.
     pub fn with_backlog(&mut self, pipe: impl FnOnce(&mut Self) -> ProcessResult) -> ProcessResult {
         let was_suspended = std::mem::replace(&mut self.is_suspended, true);
         let piped = pipe(self);
@@ -221,7 +221,7 @@ impl TopologyTestDriver {
             .sum()
     }
 
-    /// Writes one record to a topic; those of global tables are applied at once.
+    /// Writes one record to a topic. Records of global tables are applied immediately.
     fn append(
         &mut self,
         topic: &str,
@@ -311,7 +311,7 @@ impl TopologyTestDriver {
         self.read_next(topic).map(|(_, record)| record)
     }
 
-    /// The same, with its partition.
+    /// Reads the next record together with its partition.
     pub(super) fn read_next(&mut self, topic: &str) -> Option<(i32, LogRecord)> {
         let count = self.broker.partitions(topic)?;
         for partition in 0..count {
@@ -328,7 +328,7 @@ impl TopologyTestDriver {
         None
     }
 
-    /// How many committed records of a topic were not read yet.
+    /// Returns the number of unread committed records in a topic.
     pub(super) fn unread(&self, topic: &str) -> usize {
         let partitions = 0..self.broker.partitions(topic).unwrap_or(0);
         let count = |partition| {
@@ -415,8 +415,8 @@ impl TopologyTestDriver {
                 self.core.request_commit();
             }
             self.perform_effects()?;
-            // A commit makes records of repartition topics visible: look again.
-            // So does an answer that came at the end of a task's turn.
+            // A commit makes repartition records visible, so check again. The same goes for a call result that arrived
+            // at the end of a task's turn.
             let waits = self.core.has_uncommitted() || self.core.has_claimed() || self.core.buffered() > before;
             if !commits && !got && done == 0 && self.core.status().settled && !waits {
                 return Ok(());
@@ -456,7 +456,7 @@ fn make_topics(plan: &TopologyPlan, options: &DriverOptions, broker: &mut Memory
     for (topic, count) in topics.iter() {
         broker.create_topic(topic, count);
     }
-    // Topics that records choose as they come are known to the test alone.
+    // Only the test knows the topics that are chosen per record.
     for (topic, count) in &options.partitions {
         broker.create_topic(topic, *count);
         topics.set_partitions(topic, topics.partitions(topic).unwrap_or(*count));

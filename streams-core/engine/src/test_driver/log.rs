@@ -23,7 +23,7 @@ pub struct LogRecord {
 enum Entry {
     Record(LogRecord, Option<u64>),
     Marker,
-    /// Compacted away; its offset stays taken.
+    /// Removed by compaction; its offset is not reused.
     Removed,
 }
 
@@ -34,7 +34,7 @@ enum Fate {
     Aborted,
 }
 
-/// A partition's log. Offsets begin at 0 and markers take one each, as on a broker.
+/// A partition's log. Offsets start at 0 and each marker takes one, as on a broker.
 #[derive(Clone, Debug, Default)]
 pub struct Log {
     entries: Vec<Entry>,
@@ -45,13 +45,13 @@ pub struct Log {
 }
 
 impl Log {
-    /// The end of the log: the offset that the next entry gets.
+    /// Returns the log end offset, which the next entry gets.
     #[must_use]
     pub fn high_watermark(&self) -> i64 {
         i64::try_from(self.entries.len()).unwrap_or(i64::MAX)
     }
 
-    /// The first offset that can be read.
+    /// Returns the first readable offset.
     #[must_use]
     pub fn log_start(&self) -> i64 {
         self.start
@@ -62,13 +62,13 @@ impl Log {
         self.start = self.start.max(offset.min(self.high_watermark()));
     }
 
-    /// Whether it still has every record that was written to it.
+    /// Returns whether the log still has every record that was written to it.
     #[must_use]
     pub fn is_whole(&self) -> bool {
         self.start == 0 && !self.entries.iter().any(|entry| matches!(entry, Entry::Removed))
     }
 
-    /// The log with all that [`delete_before`](Self::delete_before) took, to compare with.
+    /// Returns the log including everything that [`delete_before`](Self::delete_before) removed, for comparisons.
     #[must_use]
     pub fn with_history(&self) -> Log {
         Log {
@@ -84,14 +84,14 @@ impl Log {
         self.start = self.start.min(self.high_watermark());
     }
 
-    /// The first offset of the oldest open transaction, or the end.
+    /// Returns the first offset of the oldest open transaction, or the log end offset.
     #[must_use]
     pub fn last_stable_offset(&self) -> i64 {
         let first = self.open.values().min();
         first.copied().unwrap_or_else(|| self.high_watermark())
     }
 
-    /// Appends a record, under a transaction if there is one; answers its offset.
+    /// Appends a record, in a transaction if one is specified, and returns its offset.
     pub fn append(&mut self, mut record: LogRecord, transaction: Option<u64>) -> i64 {
         let offset = self.high_watermark();
         record.offset = offset;
@@ -112,8 +112,9 @@ impl Log {
         }
     }
 
-    /// Compacts the records below `below` (and below the last stable offset), as the log cleaner does: aborted records go,
-    /// of each key the last record stays, and a deletion stays only if `keep_deletions`. Answers how many went.
+    /// Compacts the records below `below` and below the last stable offset, as the log cleaner does. Aborted records
+    /// are removed, the last record of each key is kept, and tombstones are kept only with `keep_deletions`. Returns
+    /// the number removed.
     pub fn compact(&mut self, below: i64, keep_deletions: bool) -> usize {
         let end = below.min(self.last_stable_offset());
         let mut latest: BTreeMap<Option<Vec<u8>>, i64> = BTreeMap::new();
@@ -141,7 +142,7 @@ impl Log {
         removed
     }
 
-    /// The first offset whose record is at or after `timestamp_ms`, among what can be read; the end if there is none.
+    /// Returns the first readable offset whose timestamp is at or after `timestamp_ms`, or the end if there is none.
     #[must_use]
     pub fn offset_of_time(&self, timestamp_ms: i64) -> i64 {
         let found = self.entries.iter().find_map(|entry| match entry {
@@ -158,8 +159,8 @@ impl Log {
         fate.is_none_or(|fate| *fate == Fate::Committed)
     }
 
-    /// Up to `max` committed records from `from` on, and the position behind what was looked at: past markers and
-    /// aborted records, never past the last stable offset.
+    /// Returns up to `max` committed records starting at `from`, and the next position. The position skips markers and
+    /// aborted records, but never passes the last stable offset.
     #[must_use]
     pub fn read_committed(&self, from: i64, max: usize) -> (Vec<LogRecord>, i64) {
         let mut records = Vec::new();

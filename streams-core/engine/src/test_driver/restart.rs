@@ -15,7 +15,7 @@ use crate::stores::GlobalStores;
 use crate::topics::Topics;
 use crate::topology::{Topology, TopologyPlan};
 
-/// What each life of the driver's process is made of.
+/// Everything needed to start each incarnation of the driver's process.
 pub(super) struct ProcessSeed {
     pub(super) application_id: String,
     pub(super) settings: RuntimeSettings,
@@ -29,7 +29,7 @@ pub(super) struct ProcessSeed {
 }
 
 impl ProcessSeed {
-    /// The parts of a core whose tasks have no local state.
+    /// Returns the components of a core whose tasks have no local state.
     pub(super) fn parts(&self) -> CoreParts {
         let opener = |task: TaskId, specs: Vec<StoreSpec>| TaskState::in_memory(&task.to_string(), specs);
         CoreParts {
@@ -45,7 +45,7 @@ impl ProcessSeed {
         }
     }
 
-    /// A process with all tasks assigned; its first effects are still to be carried out.
+    /// Creates a process with all tasks assigned. Its first effects have not been executed yet.
     pub(super) fn start(&self, now_ms: i64) -> (StreamThreadCore, MemoryShell) {
         let mut core = StreamThreadCore::new(self.parts(), now_ms);
         let group = GroupIdentity {

@@ -25,7 +25,7 @@ pub struct MemoryShell {
     consumer: MemoryConsumer,
     reports: BTreeMap<u32, Reports>,
     sent: Vec<String>,
-    /// Without transactions nothing has to be begun: records are sent as they are.
+    /// Whether records are sent without transactions.
     plain: bool,
     rejoins: bool,
     /// Standbys and the consumer that fetches for them.
@@ -34,7 +34,7 @@ pub struct MemoryShell {
 }
 
 impl MemoryShell {
-    /// A shell whose producer has this transactional id.
+    /// Creates a shell whose producer has this transactional id.
     #[must_use]
     pub fn new(transactional_id: &str) -> Self {
         MemoryShell {
@@ -50,11 +50,11 @@ impl MemoryShell {
         }
     }
 
-    /// One round of the standbys: fetches up to `max` records, applies them, and gives states back for which the core waits
-    /// no more. Answers whether anything came.
+    /// Runs one round of the standbys: fetches up to `max` records, applies them, and returns the state of jobs that
+    /// the core no longer wants. Returns whether anything arrived.
     ///
     /// # Errors
-    /// As the core's.
+    /// Returns the core's errors.
     pub fn follow(
         &mut self,
         core: &mut StreamThreadCore,
@@ -81,17 +81,17 @@ impl MemoryShell {
         Ok(came)
     }
 
-    /// The standbys that are followed.
+    /// Returns the reader that follows the standbys.
     pub fn standbys(&mut self) -> &mut ChangelogReader {
         &mut self.standbys
     }
 
-    /// Whether the core asked since the last call to join the group as a new member.
+    /// Returns whether the core has requested to rejoin as a new member since the last call.
     pub fn take_rejoin(&mut self) -> bool {
         std::mem::take(&mut self.rejoins)
     }
 
-    /// Ends the transaction at the broker without anybody being told, as when an answer is lost.
+    /// Ends the transaction at the broker without notifying the core, as if the response were lost.
     pub fn end_transaction(&mut self, broker: &mut MemoryBroker, committed: bool) {
         let _ = self.with_session(|session| broker.end_transaction(session, committed));
     }
@@ -101,10 +101,10 @@ impl MemoryShell {
         std::mem::take(&mut self.sent)
     }
 
-    /// Carries out one effect and tells the core how it ended.
+    /// Executes one effect and reports its outcome to the core.
     ///
     /// # Errors
-    /// As the core's.
+    /// Returns the core's errors.
     pub fn perform(
         &mut self,
         effect: Effect,
@@ -192,7 +192,7 @@ impl MemoryShell {
                 self.consumer.set_paused(&partitions, false);
                 Outcome::Done
             }
-            // A broker hears of a transaction only with what is first sent in it.
+            // A broker only learns of a transaction from its first send.
             Effect::BeginTransaction => self.with_session(|_| Ok(())),
             Effect::Send { epoch } => self.send(epoch, core, broker, now_ms),
             Effect::Flush { epoch } => Outcome::Flushed(self.reports.remove(&epoch).unwrap_or_default()),
@@ -235,7 +235,7 @@ impl MemoryShell {
             }
             Effect::Acknowledge { .. } => Outcome::Done,
             Effect::HeartbeatNow => {
-                // The group has nothing new to say, and says so at once.
+                // The group immediately confirms the current epoch.
                 core.on_epoch(core.group().clone());
                 Outcome::Done
             }
@@ -294,26 +294,26 @@ impl MemoryShell {
         Outcome::Done
     }
 
-    /// Does what the core's [`backpressure`](StreamThreadCore::backpressure) asks for.
+    /// Applies the core's [`backpressure`](StreamThreadCore::backpressure).
     pub fn hold_back(&mut self, core: &mut StreamThreadCore) {
         let (pause, resume) = core.backpressure();
         self.consumer.set_paused(&pause, true);
         self.consumer.set_paused(&resume, false);
     }
 
-    /// Fetches what there is: committed records, then an end mark for each partition whose end moved.
+    /// Fetches committed records, followed by an EOF for each partition whose end has moved.
     pub fn fetch(&mut self, broker: &MemoryBroker, max: usize) -> Vec<Fetched> {
         self.consumer.fetch(broker, max)
     }
 }
 
-/// The partition that the client's partitioner chooses; records without a key go to the first.
+/// Returns the partition that the client's partitioner chooses. Records without a key go to the first.
 #[must_use]
 pub fn any_partition(key: Option<&[u8]>, count: Option<i32>) -> i32 {
     key.zip(count).map_or(0, |(key, count)| partition_for_key(key, count))
 }
 
-/// A record of an outbox as it lies in a log, its offset not known yet.
+/// Converts an output record to a log record whose offset is not assigned yet.
 #[must_use]
 pub fn log_record(record: &OutRecord<'_>) -> LogRecord {
     LogRecord {
@@ -325,7 +325,7 @@ pub fn log_record(record: &OutRecord<'_>) -> LogRecord {
     }
 }
 
-/// Where a partition without a committed offset starts.
+/// Returns where a partition without a committed offset starts.
 #[must_use]
 pub fn start_of(broker: &MemoryBroker, topic_partition: TopicPartition, place: StartAt) -> (TopicPartition, i64) {
     let log = broker.log(&topic_partition);
@@ -337,7 +337,7 @@ pub fn start_of(broker: &MemoryBroker, topic_partition: TopicPartition, place: S
     (topic_partition, offset)
 }
 
-/// What the broker says about a changelog whose clean-up removes nothing.
+/// Returns the broker's information about a changelog whose cleanup removes nothing.
 #[must_use]
 pub fn facts(broker: &MemoryBroker, topic_partition: &TopicPartition) -> ChangelogFacts {
     let log = broker.log(topic_partition);

@@ -211,7 +211,7 @@ impl TopologyTestDriver {
         })
     }
 
-    /// Asks the store of each task, and the global one, until one has something.
+    /// Queries each task's store and the global store until one returns a result.
     fn first_in<S: 'static, R>(
         &mut self,
         store: &str,
@@ -262,7 +262,7 @@ impl TopologyTestDriver {
     }
 }
 
-/// The driver's clock when the stores were asked for.
+/// The driver's clock at the time the stores were requested.
 struct HandMovedClock(i64);
 
 impl QueryEnvironment for HandMovedClock {
@@ -278,7 +278,7 @@ impl QueryEnvironment for HandMovedClock {
     }
 }
 
-/// What is asked for, in words.
+/// Describes the requested store type.
 fn kind<K, V>(kind: &str) -> String {
     let (key, value) = (std::any::type_name::<K>(), std::any::type_name::<V>());
     format!("{kind} store with keys `{key}` and values `{value}`")

@@ -6,8 +6,8 @@
 /// The most characters of base64 that a broker accepts with one offset by default.
 pub(crate) const MAX_METADATA_CHARACTERS: usize = 4096;
 
-/// The clock that counts the epochs which moved no offset. Without it nobody could tell whether such an epoch was committed
-/// when the answer is lost, and its punctuations, whose bills are written, would run again.
+/// The clock that counts epochs which advanced no offset. Without it, a lost response would leave it unknown whether
+/// such an epoch was committed, and its punctuations would run again although their output is written.
 pub(crate) const STANDING: &str = "standing";
 
 /// Version byte and partition time.

@@ -14,7 +14,7 @@ use crate::java_hash::JavaHashSet;
 pub(crate) type CopartitionGroup = Vec<Arc<str>>;
 
 impl Topology {
-    /// The groups by full topic name. A registration that shares a topic with an earlier one is merged into it.
+    /// Returns the groups by full topic name. A registration that shares a topic with an earlier one is merged into it.
     pub(crate) fn merged_copartition_groups(
         &self,
         full_name: impl Fn(&SourceTopic) -> Arc<str>,
@@ -39,7 +39,7 @@ impl Topology {
                 group_of.insert(topic, at);
             }
         }
-        // A group all of whose topics went over to another one is gone.
+        // Drop groups whose topics were all merged into another group.
         let alive = groups
             .into_iter()
             .enumerate()
@@ -47,8 +47,8 @@ impl Topology {
         alive.map(|(_, group)| group).collect()
     }
 
-    /// The topics of one registration in Java's order: Java registers the sources' names in a set, and makes from it a
-    /// set of the topics of these sources.
+    /// Returns the topics of one registration in Java's order. Java registers the sources' names in a set, and builds a
+    /// set of their topics from it.
     fn registered_topics(
         &self,
         registered: &[SourceTopic],
@@ -67,7 +67,7 @@ impl Topology {
         ordered.into_iter().map(Arc::from).collect()
     }
 
-    /// The source that reads a topic; one that reads by a pattern is meant by the pattern.
+    /// Returns the source that reads a topic. A pattern source is identified by its pattern.
     fn reader(&self, topic: &SourceTopic) -> Option<&NodeDefinition> {
         let mut sources = self
             .nodes

@@ -7,21 +7,21 @@ use super::groups::NodeGroup;
 use super::{NodeDefinition, Topology};
 use crate::java_hash::JavaHashSet;
 
-/// A sub-topology, or the nodes of a global store, as it is described.
+/// The description of a sub-topology, or of the nodes of a global store.
 pub(super) struct DescribedGroup<'a> {
     /// The number.
     pub(super) id: u32,
     /// Whether it fills a global store.
     pub(super) global: bool,
-    /// The nodes, in the order of the text.
+    /// The nodes, in printed order.
     pub(super) nodes: Vec<DescribedNode<'a>>,
 }
 
-/// A node as it is described.
+/// The description of a node.
 pub(super) struct DescribedNode<'a> {
-    /// What it is.
+    /// The node's definition.
     pub(super) definition: &'a NodeDefinition,
-    /// Its stores. Global ones stand at the node that fills them alone, as Java connects them nowhere else.
+    /// Its stores. A global store is listed only at the node that populates it, because Java connects it nowhere else.
     pub(super) stores: Vec<&'a str>,
     /// The names of the nodes before it.
     pub(super) predecessors: Vec<&'a str>,
@@ -30,7 +30,7 @@ pub(super) struct DescribedNode<'a> {
 }
 
 impl Topology {
-    /// The parts, in the order of the text.
+    /// Returns the groups in printed order.
     pub(super) fn described(&self) -> Vec<DescribedGroup<'_>> {
         let described = |group: NodeGroup| {
             let linked = LinkedNodes::new(self, &group);
@@ -56,8 +56,8 @@ impl Topology {
         self.node_groups().into_iter().map(described).collect()
     }
 
-    /// A node's stores in the order of Java's set. Global stores show only at the node that fills them, as Java
-    /// connects them nowhere else.
+    /// Returns a node's stores in the order of Java's set. A global store is listed only at the node that populates it,
+    /// because Java connects it nowhere else.
     fn shown_stores<'a>(&'a self, node: &'a NodeDefinition) -> Vec<&'a str> {
         let fills = |store: &str| {
             self.global_stores
@@ -70,7 +70,7 @@ impl Topology {
             .map(|store| &**store)
             .filter(|store| !self.is_global(store) || fills(store));
         let connected: JavaHashSet<&str> = shown.collect();
-        // The description copies the node's set into one of its own.
+        // Java's description copies the node's set into a new one.
         let mut copied = JavaHashSet::sized_for(connected.len());
         for store in connected {
             copied.insert(store);
@@ -122,7 +122,7 @@ impl<'a> LinkedNodes<'a> {
         linked
     }
 
-    /// The names in the order in which Java walks its map of nodes, which it fills from a set of the names.
+    /// Returns the names in the order in which Java iterates its node map, which it fills from a set of the names.
     fn linking_order(&self) -> Vec<&'a str> {
         let group: JavaHashSet<&'a str> = self.nodes.iter().map(|node| &*node.definition.name).collect();
         let by_name: JavaHashSet<&'a str> = group.into_iter().collect();
@@ -138,7 +138,7 @@ impl<'a> LinkedNodes<'a> {
         self.grow(parent, size);
     }
 
-    /// Puts `new` into one of the lists of the node `of`, at the place that the sizes of this moment give it.
+    /// Inserts `new` into one of the lists of the node `of`, at the position determined by the current sizes.
     fn insert(&mut self, of: usize, new: usize, list: for<'n> fn(&'n mut LinkedNode<'a>) -> &'n mut Vec<usize>) {
         let Some(mut nodes) = self.nodes.get_mut(of).map(|node| std::mem::take(list(node))) else {
             return;
@@ -156,7 +156,7 @@ impl<'a> LinkedNodes<'a> {
         }
     }
 
-    /// Larger nodes first, then by name.
+    /// Returns the sort key: larger nodes first, then by name.
     fn sort_key(&self, at: usize) -> Option<(std::cmp::Reverse<i32>, &'a str)> {
         self.nodes
             .get(at)
@@ -170,7 +170,7 @@ impl<'a> LinkedNodes<'a> {
         if let Some(way) = ways.get_mut(at) {
             *way = 1;
         }
-        // Parents come before children, so one pass upwards meets every node after all nodes below it.
+        // Parents precede their children, so one upward pass visits every node after all its descendants.
         for below in (0..=at).rev() {
             let count = ways.get(below).copied().unwrap_or(0);
             let Some(node) = self.nodes.get_mut(below) else {

@@ -116,10 +116,10 @@ pub enum TopologyError {
 }
 
 impl TopologyError {
-    /// No finding is success; one stands for itself; more are [`TopologyError::Several`].
+    /// Combines findings: none is `Ok`, one is returned as it is, and more become [`TopologyError::Several`].
     ///
     /// # Errors
-    /// When there is a finding.
+    /// Fails if there is a finding.
     pub(crate) fn all(mut findings: Vec<TopologyError>) -> Result<(), TopologyError> {
         match findings.len() {
             0 => Ok(()),

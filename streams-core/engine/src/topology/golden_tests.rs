@@ -1,9 +1,9 @@
 #![cfg(test)]
-//! Texts and topics written by Kafka Streams 4.4: each text is parsed back into a topology, which must then describe
-//! and plan itself exactly so.
+//! Descriptions and topics written by Kafka Streams 4.4. Each description is parsed into a topology, whose own
+//! description and plan must match exactly.
 //!
-//! What a text does not tell is taken from what its DSL program says: the kinds of stores, reused source topics, given
-//! partition counts. Nodes are written per sub-topology by their numbers, those of given names at their printed place.
+//! Details that a description omits come from its DSL program: store kinds, reused source topics and explicit partition
+//! counts. Nodes are added per sub-topology in the order of their numbers, and named nodes at their printed position.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic)]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,7 +21,7 @@ const GOLDEN: &str = include_str!("../../../../tests/golden/golden-formats.json"
 /// The topology that reads a pattern of topics, which a streams group does not know and we do not offer.
 const NOT_OFFERED: [&str; 1] = ["pattern_source_dynamic_sink"];
 
-/// A node as its text tells it.
+/// A node parsed from a description.
 #[derive(Debug)]
 struct ParsedNode {
     kind: String,
@@ -74,13 +74,13 @@ fn parse(text: &str) -> Vec<ParsedGroup> {
     groups
 }
 
-/// The number at the end of a generated name.
+/// Returns the number at the end of a generated name.
 fn number(name: &str) -> Option<u64> {
     let digits = name.len() - name.trim_end_matches(|c: char| c.is_ascii_digit()).len();
     (digits >= 10).then(|| name[name.len() - digits..].parse().unwrap())
 }
 
-/// The nodes of a group, parents first; among those that are free, the lowest number first, then the printed place.
+/// Sorts the nodes of a group: parents first, then by number, then by printed position.
 fn writing_order(mut nodes: Vec<ParsedNode>) -> Vec<ParsedNode> {
     let mut written: Vec<ParsedNode> = Vec::new();
     while !nodes.is_empty() {
@@ -98,7 +98,7 @@ fn writing_order(mut nodes: Vec<ParsedNode>) -> Vec<ParsedNode> {
     written
 }
 
-/// What the DSL program says of a store's kind.
+/// Returns a store's kind according to the DSL program.
 fn changelog_kind(case: &str, store: &str) -> ChangelogKind {
     let windowed = |retention_ms| ChangelogKind::Windowed { retention_ms };
     let join_parts = [
@@ -291,7 +291,7 @@ fn topics_configs_and_groups_equal_javas() {
     assert_eq!((subtopologies, groups), (52, 15));
 }
 
-/// A sub-topology in the shape of the golden file.
+/// Converts a sub-topology to the format of the golden file.
 fn subtopology_value(planned: &super::SubtopologyPlan) -> Value {
     let configs = |topic: &super::InternalTopic| {
         let mut map: BTreeMap<String, Value> = topic

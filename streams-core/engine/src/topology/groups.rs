@@ -11,12 +11,12 @@ pub(crate) struct NodeGroup {
     pub(crate) id: u32,
     /// The nodes' places in the topology, ascending: parents before children.
     pub(crate) nodes: Vec<usize>,
-    /// Whether it fills a global store: it takes a number too, but has no tasks.
+    /// Whether it populates a global store. Such a group is numbered too, but has no tasks.
     pub(crate) global: bool,
 }
 
 impl Topology {
-    /// The groups, numbered 0, 1, 2 … in the order of the first node written.
+    /// Returns the groups, numbered from 0 in the order in which their first nodes were added.
     ///
     /// Co-partitioning joins no groups, nor do global stores. Source: `InternalTopologyBuilder.makeNodeGroups`.
     pub(crate) fn node_groups(&self) -> Vec<NodeGroup> {
@@ -41,7 +41,7 @@ impl Topology {
         groups
     }
 
-    /// Where each name was written first.
+    /// Returns the index at which each name was first added.
     pub(crate) fn node_indices(&self) -> BTreeMap<&str, usize> {
         let mut indices = BTreeMap::new();
         for (index, node) in self.nodes.iter().enumerate() {
@@ -65,7 +65,7 @@ impl Topology {
         union
     }
 
-    /// Whether a store is a global one.
+    /// Returns whether a store is global.
     pub(crate) fn is_global(&self, store: &str) -> bool {
         self.stores.get(store).is_some_and(|store| store.global)
     }
@@ -83,7 +83,7 @@ impl UnionFind {
         }
     }
 
-    /// The number that stands for a number's set. Paths are halved on the way, so that long chains stay cheap.
+    /// Returns the representative of a number's set. Path halving keeps long chains cheap.
     fn root(&mut self, mut at: usize) -> usize {
         loop {
             let parent = self.parent(at);

@@ -23,7 +23,7 @@ pub use file::LockError;
 pub use report::{LockFinding, LockReport, LockVerdict};
 pub use stored::LockedStore;
 
-/// What a section of the file tells of.
+/// The subject of a section of the file.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Section {
     Subtopology(u32),

@@ -279,9 +279,9 @@ pub struct Topology {
     pub(crate) delays: BTreeMap<Arc<str>, i64>,
     #[doc(hidden)]
     pub time: super::TimeSettings,
-    /// What was found wrong while the topology was written.
+    /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,
-    /// How its builder made it; `None` = by hand.
+    /// The options that its builder used. `None` for a manually built topology.
     pub(crate) config: Option<super::TopologyConfig>,
 }
 

@@ -127,7 +127,7 @@ impl Topology {
         TopologyError::all(findings.collect())
     }
 
-    /// The topics of others that sources read by name.
+    /// Returns the external topics that sources read by name.
     pub(crate) fn named_sources(&self) -> impl Iterator<Item = &SourceTopic> {
         let topics = self.nodes.iter().filter_map(|node| match &node.kind {
             NodeKind::Source {

@@ -14,7 +14,7 @@ use super::{ChangelogDefinition, InternalTopicDefaults, NodeKind, SourceTopic, T
 pub struct InternalTopic {
     /// The full name.
     pub name: Arc<str>,
-    /// The count given by the user; `None` = it follows from the sources.
+    /// The count that the user specified. With `None`, it is derived from the sources.
     pub partitions: Option<i32>,
     /// The replication factor; -1 uses the brokers' default.
     pub replication_factor: i16,
@@ -112,8 +112,8 @@ impl TopologyPlan {
             .any(|subtopology| subtopology.reads_repartition(topic))
     }
 
-    /// The sub-topologies whose records reach another that `is` such, through one repartition topic or more. What one writes for
-    /// itself, as retries are, does not count.
+    /// Returns the sub-topologies whose records reach another one that matches `is`, through one or more repartition
+    /// topics. Topics that a sub-topology writes for itself, such as retries, do not count.
     pub(crate) fn feeding(&self, is: impl Fn(&SubtopologyPlan) -> bool) -> BTreeSet<u32> {
         let mut feeding = BTreeSet::new();
         let mut readers: Vec<_> = self.subtopologies.iter().filter(|sub| is(sub)).collect();

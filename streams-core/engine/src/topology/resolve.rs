@@ -72,7 +72,7 @@ impl TopologyPlan {
 
 struct Counts<'a> {
     repartition: BTreeMap<&'a str, &'a InternalTopic>,
-    /// What is known by now, of external and of repartition topics.
+    /// The known partition counts of external and repartition topics.
     known: BTreeMap<Arc<str>, i32>,
 }
 
@@ -107,9 +107,9 @@ impl<'a> Counts<'a> {
         Ok(Counts { repartition, known })
     }
 
-    /// Gives each repartition topic the largest count among the sources of the sub-topologies that write it, as far as
-    /// those are known at that moment, until all have one. The order decides where sources of both kinds meet in a
-    /// writer, so it is Java's: by sub-topology, then by hash.
+    /// Assigns each repartition topic the largest currently known count among the sources of the sub-topologies that
+    /// write it, repeating until all have one. The order matters when a writer has both kinds of source, so it follows
+    /// Java's: by sub-topology, then by hash.
     fn derive(&mut self, subtopologies: &[SubtopologyPlan]) -> Result<(), TopologyError> {
         loop {
             let mut waiting: Vec<&str> = Vec::new();
@@ -157,7 +157,7 @@ impl<'a> Counts<'a> {
             .max()
     }
 
-    /// Makes joined topics equal, or tells which are not.
+    /// Equalizes the counts of co-partitioned topics, or reports those that differ.
     fn align(&mut self, groups: &[Vec<Arc<str>>]) -> Result<(), TopologyError> {
         let mut findings = Vec::new();
         for group in groups {
@@ -176,8 +176,8 @@ impl<'a> Counts<'a> {
         TopologyError::all(findings)
     }
 
-    /// The count that all topics of a group can have: that of its external topics, else the one given to a repartition
-    /// topic, else the largest. `None` = external topics or given counts differ.
+    /// Returns the count that all topics of a group can share: that of its external topics, else one specified for a
+    /// repartition topic, else the largest. Returns `None` if external or specified counts differ.
     fn common_count(&self, group: &[Arc<str>]) -> Option<i32> {
         let fixed = self.distinct(group.iter().filter(|topic| self.is_fixed(topic)));
         let all = self.distinct(group.iter());

@@ -65,7 +65,7 @@ fn a_given_count_is_kept_and_handed_down_a_chain() {
 
 #[test]
 fn a_chain_is_followed_against_the_order_of_the_subtopologies() {
-    // Sub-topology 0 reads r1, which 1 writes from r2, which 2 writes from the only topic that is there.
+    // Sub-topology 0 reads r1, which 1 writes from r2, which 2 writes from the only existing topic.
     let lines = [
         "repartition r1",
         "repartition r2",

@@ -40,7 +40,7 @@ pub(super) fn source() -> Arc<dyn SourceFactory> {
     Arc::new(NeverBuilt)
 }
 
-/// A key-value store with a changelog.
+/// Creates a key-value store with a changelog.
 pub(super) fn store(name: &str) -> StoreDefinition {
     let spec = StoreSpec::key_value(name);
     let changelog = Some(ChangelogDefinition::of(&spec));
@@ -62,7 +62,7 @@ pub(super) fn global_store(name: &str) -> StoreDefinition {
     }
 }
 
-/// A topic by its short form: `name`, or `=name` for an internal one.
+/// Parses a topic: `name`, or `=name` for an internal one.
 pub(super) fn topic(text: &str) -> SourceTopic {
     text.strip_prefix('=')
         .map_or_else(|| SourceTopic::external(text), SourceTopic::internal)
@@ -70,9 +70,9 @@ pub(super) fn topic(text: &str) -> SourceTopic {
 
 pub(crate) type TopologyText<'a> = &'a [&'a str];
 
-/// A topology from lines in the order of writing:
-/// `source NAME: TOPIC…`, `proc NAME < PARENT… [STORE…]`, `sink NAME: TOPIC < PARENT…`, `global STORE: TOPIC SOURCE
-/// PROC`, `repartition TOPIC [COUNT]`, `copartition TOPIC…`. Topics of internal names start with `=`.
+/// Builds a topology from lines, in order: `source NAME: TOPIC…`, `proc NAME < PARENT… [STORE…]`,
+/// `sink NAME: TOPIC < PARENT…`, `global STORE: TOPIC SOURCE PROC`, `repartition TOPIC [COUNT]`, `copartition TOPIC…`.
+/// Internal topic names start with `=`.
 pub(crate) fn topology(lines: TopologyText<'_>) -> Topology {
     let mut topology = Topology::new();
     for line in lines {

@@ -13,7 +13,7 @@ const MIN_COMPACTION_LAG: &str = "min.compaction.lag.ms";
 const RETENTION: &str = "retention.ms";
 const SEGMENT_BYTES: &str = "segment.bytes";
 
-/// What versioned stores keep beyond their history: one day. Not the setting of windows.
+/// The extra time that versioned stores keep beyond their history: one day. The setting for windows does not apply.
 const VERSIONED_ADDITIONAL_LAG_MS: i64 = 86_400_000;
 
 /// The configuration that applies to all internal topics of an application.
@@ -40,9 +40,9 @@ impl Default for InternalTopicDefaults {
 }
 
 impl InternalTopicDefaults {
-    /// The configs of a repartition topic.
+    /// Returns the configs of a repartition topic.
     pub(crate) fn repartition(&self) -> BTreeMap<String, String> {
-        // Retention is off: the application itself deletes what it has committed.
+        // Retention is off, because the application purges committed records itself.
         self.layered(&[
             (CLEANUP_POLICY, "delete"),
             (RETENTION, "-1"),
@@ -50,7 +50,7 @@ impl InternalTopicDefaults {
         ])
     }
 
-    /// The configs of a changelog topic.
+    /// Returns the configs of a changelog topic.
     pub(crate) fn changelog(&self, changelog: &ChangelogDefinition) -> BTreeMap<String, String> {
         let policy = match changelog.kind {
             ChangelogKind::Windowed { .. } | ChangelogKind::JoinWindow { .. } => "compact,delete",
@@ -62,8 +62,8 @@ impl InternalTopicDefaults {
             ChangelogKind::KeyValue => {}
             ChangelogKind::Windowed { retention_ms } => self.set_retention(&mut configs, changelog, retention_ms),
             ChangelogKind::JoinWindow { retention_ms } => {
-                // Every key is new (it has a sequence number): compaction would keep all of them, so no one may ask for
-                // it.
+                // Every key is unique (it has a sequence number), so compaction would keep them all and must not be
+                // enabled.
                 configs.insert(CLEANUP_POLICY.to_owned(), "delete".to_owned());
                 self.set_retention(&mut configs, changelog, retention_ms);
             }
@@ -95,7 +95,7 @@ impl InternalTopicDefaults {
     }
 }
 
-/// A time that follows from the store wins over the configuration for all topics, not over the store's own configs.
+/// Sets a time derived from the store. It overrides the configuration for all topics, but not the store's own configs.
 fn set_unless_given(configs: &mut BTreeMap<String, String>, changelog: &ChangelogDefinition, key: &str, ms: i64) {
     if !changelog.configs.contains_key(key) {
         configs.insert(key.to_owned(), ms.to_string());

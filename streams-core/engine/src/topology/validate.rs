@@ -257,7 +257,7 @@ impl Topology {
         }
     }
 
-    /// The keys of the clocks of some nodes, sorted, each once.
+    /// Returns the sorted, distinct clock keys of these nodes.
     pub(crate) fn clock_keys(&self, nodes: &[usize]) -> BTreeSet<&str> {
         let names: BTreeSet<&str> = nodes
             .iter()
@@ -274,7 +274,7 @@ impl Topology {
     }
 }
 
-/// The topics that a node reads or writes, as far as they are known beforehand.
+/// Returns the topics that a node reads or writes, as far as they are known in advance.
 pub(crate) fn topics_of(node: &NodeDefinition) -> &[SourceTopic] {
     match &node.kind {
         NodeKind::Source { topics, .. } => topics,

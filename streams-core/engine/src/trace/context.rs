@@ -70,7 +70,7 @@ impl fmt::Display for TraceContext {
     }
 }
 
-/// Exactly so many digits, in lower case.
+/// Parses exactly `digits` lowercase hex digits.
 fn hex(field: &[u8], digits: usize) -> Option<u128> {
     if field.len() != digits || field.iter().any(u8::is_ascii_uppercase) {
         return None;

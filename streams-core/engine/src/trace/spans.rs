@@ -14,12 +14,12 @@ const MOST_LINKS: usize = 128;
 /// The target of the log's span `record`.
 const RECORD_TARGET: &str = "streams_core::record";
 
-/// Whether the log's subscriber wants a span for each record.
+/// Returns whether the log subscriber wants a span for each record.
 pub(crate) fn wants_record_spans() -> bool {
     tracing::span_enabled!(target: RECORD_TARGET, tracing::Level::TRACE)
 }
 
-/// What a task keeps for traces.
+/// A task's tracing state.
 #[derive(Default)]
 pub(crate) struct TaskTraces {
     pub(crate) tracing: Option<Tracing>,
@@ -27,7 +27,7 @@ pub(crate) struct TaskTraces {
     pub(crate) uncommitted: Vec<TraceContext>,
 }
 
-/// The span of a commit. However the epoch is given up, it ends as a failure unless it is confirmed.
+/// The span of a commit. It ends as a failure unless it is confirmed, however the epoch is abandoned.
 pub(crate) struct CommitSpan(Option<Box<dyn Span>>);
 
 impl CommitSpan {
@@ -45,7 +45,7 @@ impl Drop for CommitSpan {
 }
 
 impl Tracing {
-    /// Marks the arrival of a run. librdkafka fetched it ahead, on its own threads: there is no wait to measure.
+    /// Records the arrival of a batch. librdkafka prefetched it on its own threads, so there is no wait to measure.
     pub(crate) fn polled(&self, from: &TopicPartition, batch: &PartitionBatch) {
         let contexts = (0..batch.len()).filter_map(|index| {
             let (_, value) = batch.headers(index).filter(|(name, _)| *name == TRACEPARENT).last()?;
@@ -137,7 +137,7 @@ impl TaskContext {
         headers: &Headers,
         send: impl FnOnce(&mut Self, &Headers) -> ProcessResult,
     ) -> ProcessResult {
-        // A record that a processor has made anew continues the trace of the one in hand.
+        // A record that a processor created continues the trace of the current record.
         let carrier = match headers.last(TRACEPARENT) {
             Some(_) => headers,
             None => &self.current.headers,
@@ -156,7 +156,7 @@ impl TaskContext {
         self.within(span, |cx| send(cx, &sent))
     }
 
-    /// A failure that a handler lets pass is no `Err`: the counters tell of it.
+    /// Runs `work` in the span. A failure that a handler skips is not an `Err`, so it is detected from the counters.
     fn within(&mut self, mut span: Box<dyn Span>, work: impl FnOnce(&mut Self) -> ProcessResult) -> ProcessResult {
         let before = self.counters.record_errors;
         let result = work(self);

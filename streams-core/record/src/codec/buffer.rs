@@ -11,7 +11,7 @@ pub const SUPPRESS_VERSION_VALUE: [u8; 1] = [3];
 /// In the place of the old value's length: it equals the prior one.
 const SAME_AS_PRIOR: i32 = -2;
 
-/// Where and when a buffered record came from.
+/// The origin and timestamp of a buffered record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecordContext {
     /// Event time, ms since the Unix epoch.
@@ -32,7 +32,7 @@ impl RecordContext {
     /// Appends `time8 offset8 length4 topic partition4 headers4 {length4 key length4 value}*`.
     ///
     /// # Errors
-    /// When a length exceeds 2^31−1.
+    /// Fails if a length exceeds 2^31−1.
     pub fn encode(&self, out: &mut Vec<u8>) -> Result<(), CodecError> {
         out.extend_from_slice(&self.timestamp_ms.to_be_bytes());
         out.extend_from_slice(&self.offset.to_be_bytes());
@@ -46,10 +46,10 @@ impl RecordContext {
         Ok(())
     }
 
-    /// Reads a context that is all there is.
+    /// Decodes a context that fills all of `bytes`.
     ///
     /// # Errors
-    /// When the bytes end early or are not a context.
+    /// Fails if the bytes are truncated or are not a context.
     pub fn decode(bytes: &[u8]) -> Result<Self, CodecError> {
         let mut reader = Reader::new(Self::WHAT, bytes);
         let context = Self::read(&mut reader)?;
@@ -83,7 +83,7 @@ impl RecordContext {
 pub struct BufferedValue {
     /// The record that made the update.
     pub context: RecordContext,
-    /// What downstream saw last.
+    /// The value last emitted downstream.
     pub prior: Option<Vec<u8>>,
     /// The update's old value.
     pub old: Option<Vec<u8>>,
@@ -99,7 +99,7 @@ impl BufferedValue {
     /// Appends version 3: `context ++ prior ++ old ++ new ++ time8`.
     ///
     /// # Errors
-    /// When a length exceeds 2^31−1.
+    /// Fails if a length exceeds 2^31−1.
     pub fn encode(&self, out: &mut Vec<u8>) -> Result<(), CodecError> {
         self.context.encode(out)?;
         put_nullable(Self::WHAT, self.prior.as_deref(), out)?;
@@ -118,7 +118,7 @@ impl BufferedValue {
     /// `buffered_prior` is the prior value of this key if it is buffered already: versions 0 and 1 do not carry it.
     ///
     /// # Errors
-    /// When the version is unknown or the bytes are not of that version.
+    /// Fails if the version is unknown or the bytes do not match it.
     pub fn decode(
         version: Option<&[u8]>,
         bytes: &[u8],
@@ -154,7 +154,7 @@ impl BufferedValue {
     /// Reads the value of a grace buffer's changelog record: version 3 without a version header.
     ///
     /// # Errors
-    /// When the bytes are not of that version.
+    /// Fails if the bytes do not match that version.
     pub fn decode_grace(bytes: &[u8]) -> Result<Self, CodecError> {
         Self::read_v3(bytes)
     }
@@ -222,7 +222,7 @@ fn owned(bytes: Option<&[u8]>) -> Option<Vec<u8>> {
 
 type OldAndNew<'a> = (Option<&'a [u8]>, Option<&'a [u8]>);
 
-/// `nullable( old ++ new )`, as versions 1 and 2 nest them.
+/// Reads `nullable( old ++ new )`, as versions 1 and 2 nest them.
 fn old_and_new<'a>(reader: &mut Reader<'a>) -> Result<OldAndNew<'a>, CodecError> {
     let Some(inner) = reader.nullable()? else {
         return Ok((None, None));

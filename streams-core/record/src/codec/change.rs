@@ -13,14 +13,14 @@ pub struct ChangeBytes<'a> {
     pub new: Option<&'a [u8]>,
     /// The old value; `None` = absent, or not in this record.
     pub old: Option<&'a [u8]>,
-    /// False only if the writer said that a newer version exists.
+    /// `false` only if the writer indicated that a newer version exists.
     pub is_latest: bool,
 }
 
 /// Appends the byte form of a change.
 ///
 /// # Errors
-/// When both are null (there is nothing to tell), or the new value is longer than 2^31−1 bytes.
+/// Fails if both values are null, or the new value is longer than 2^31−1 bytes.
 pub fn encode_change(new: Option<&[u8]>, old: Option<&[u8]>, out: &mut Vec<u8>) -> Result<(), CodecError> {
     let flag = match (new, old) {
         (None, None) => {
@@ -45,7 +45,7 @@ pub fn encode_change(new: Option<&[u8]>, old: Option<&[u8]>, out: &mut Vec<u8>) 
 /// Reads a change.
 ///
 /// # Errors
-/// When the flag is unknown or the bytes end early.
+/// Fails if the flag is unknown or the bytes are truncated.
 pub fn decode_change(bytes: &[u8]) -> Result<ChangeBytes<'_>, CodecError> {
     let (flag, mut body) = bytes.split_last().ok_or_else(|| invalid(WHAT, "no bytes"))?;
     let mut is_latest = true;

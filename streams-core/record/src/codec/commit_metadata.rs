@@ -14,7 +14,7 @@ use super::io::{CodecError, Reader, invalid, length_i32};
 
 const WHAT: &str = "offset-commit metadata";
 const VERSION: u8 = 2;
-/// What Java writes for a time that is not known.
+/// The value that Java writes for an unknown time.
 const UNKNOWN_TIME_MS: i64 = -1;
 
 /// The metadata of one committed offset.
@@ -40,7 +40,7 @@ pub struct CommitMetadata {
 }
 
 impl CommitMetadata {
-    /// The most characters that a broker takes by default (`offset.metadata.max.bytes`, which counts the text).
+    /// The maximum length that a broker accepts by default (`offset.metadata.max.bytes`, which counts characters).
     pub const MAX_CHARACTERS: usize = 4096;
 
     /// Sets a named time, unless it is already later.
@@ -53,8 +53,8 @@ impl CommitMetadata {
         }
     }
 
-    /// Takes over every named time of another partition's metadata that is later than ours. The partition's own time
-    /// stays: it is no one else's.
+    /// Copies every named time from another partition's metadata that is later than this one's. The partition time is
+    /// specific to this partition and stays unchanged.
     pub fn merge_entries(&mut self, other: &CommitMetadata) {
         for (name, time_ms) in &other.entries {
             let known = self.entries.entry(Arc::clone(name)).or_insert(*time_ms);
@@ -62,8 +62,8 @@ impl CommitMetadata {
         }
     }
 
-    /// How many characters metadata with these names takes; values do not matter. For the check when a topology is
-    /// built: a commit whose metadata is too long would be refused each time.
+    /// Returns the length in characters of metadata with these names, which does not depend on the values. Checked when
+    /// a topology is built, because every commit with oversized metadata would be rejected.
     #[must_use]
     pub fn encoded_length<'n>(names: impl IntoIterator<Item = &'n str>) -> usize {
         let entries: usize = names.into_iter().map(|name| 4 + name.len() + 8).sum();
@@ -71,10 +71,10 @@ impl CommitMetadata {
         (9 + count + entries).div_ceil(3) * 4
     }
 
-    /// The text that goes with the offset.
+    /// Encodes the string that is committed with the offset.
     ///
     /// # Errors
-    /// When it is longer than [`Self::MAX_CHARACTERS`]: the broker would refuse the commit.
+    /// Fails if it is longer than [`Self::MAX_CHARACTERS`], because the broker would reject the commit.
     pub fn encode(&self) -> Result<String, CodecError> {
         let mut bytes = vec![VERSION];
         bytes.extend_from_slice(&self.partition_time_ms.unwrap_or(UNKNOWN_TIME_MS).to_be_bytes());
@@ -100,11 +100,11 @@ impl CommitMetadata {
         Ok(text)
     }
 
-    /// Reads the text of an offset; empty text is unknown times.
+    /// Decodes an offset's metadata string. An empty string means that the times are unknown.
     ///
     /// # Errors
-    /// When it is not such metadata or of a version that is not known. Java goes on with unknown times then, and a
-    /// caller may do so too after telling it.
+    /// Fails if the string is not valid metadata or has an unknown version. Java then continues with unknown times, and
+    /// a caller may do the same after logging it.
     pub fn decode(text: &str) -> Result<Self, CodecError> {
         if text.is_empty() {
             return Ok(CommitMetadata::default());

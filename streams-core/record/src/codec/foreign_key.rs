@@ -6,16 +6,16 @@ use super::io::{CodecError, Reader, invalid, length_i32};
 /// The high bit of the first byte says that there is no hash.
 const NO_HASH: u8 = 0x80;
 
-/// What the right side is asked to do with a subscription.
+/// The action that the right side should take on a subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Instruction {
-    /// Forget the subscription and answer nothing.
+    /// Delete the subscription and send no response.
     DeleteKeyNoPropagate,
-    /// Forget the subscription and answer with null.
+    /// Delete the subscription and respond with null.
     DeleteKeyAndPropagate,
-    /// Keep the subscription and answer, with null if there is no such foreign value.
+    /// Keep the subscription and respond, with null if there is no such foreign value.
     PropagateNullIfNoForeignValue,
-    /// Keep the subscription and answer only if there is such a foreign value.
+    /// Keep the subscription and respond only if there is such a foreign value.
     PropagateOnlyIfForeignValue,
 }
 
@@ -50,7 +50,7 @@ pub struct Subscription<'a> {
     pub instruction: Instruction,
     /// The left row's serialized key.
     pub primary_key: &'a [u8],
-    /// The left row's partition, to which the answer goes; `None` only in the old version 0.
+    /// The left row's partition, to which the response is sent. `None` only in the old version 0.
     pub primary_partition: Option<i32>,
 }
 
@@ -71,7 +71,7 @@ impl<'a> Subscription<'a> {
     /// Reads version 0 or 1.
     ///
     /// # Errors
-    /// When version or instruction is unknown or the bytes end early.
+    /// Fails if the version or instruction is unknown, or the bytes are truncated.
     pub fn decode(bytes: &'a [u8]) -> Result<Self, CodecError> {
         let mut reader = Reader::new(Self::WHAT, bytes);
         let first = reader.u8()?;
@@ -106,12 +106,12 @@ impl<'a> Subscription<'a> {
     }
 }
 
-/// The answer to a subscription: the value on the response topic, whose key is the left row's key.
+/// The response to a subscription: the value on the response topic, whose key is the left row's key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SubscriptionResponse<'a> {
-    /// The hash that came with the subscription. An answer to a left value that has changed meanwhile is dropped.
+    /// The hash from the subscription. A response for a left value that has since changed is dropped.
     pub hash: Option<[u8; 16]>,
-    /// The foreign value; `None` = there is none. On the wire a value of no bytes is the same.
+    /// The foreign value, or `None` if there is none. An empty value is encoded like `None`.
     pub foreign_value: Option<&'a [u8]>,
 }
 
@@ -128,7 +128,7 @@ impl<'a> SubscriptionResponse<'a> {
     /// Reads version 0, the only one.
     ///
     /// # Errors
-    /// When the version is unknown or the bytes end early.
+    /// Fails if the version is unknown or the bytes are truncated.
     pub fn decode(bytes: &'a [u8]) -> Result<Self, CodecError> {
         let mut reader = Reader::new(Self::WHAT, bytes);
         let first = reader.u8()?;
@@ -158,30 +158,30 @@ fn take_hash(first: u8, reader: &mut Reader<'_>) -> Result<Option<[u8; 16]>, Cod
     }
 }
 
-/// The key of the subscription store: `foreign key length4 ++ foreign key ++ primary key`.
+/// Returns a key of the subscription store: `foreign key length4 ++ foreign key ++ primary key`.
 ///
 /// # Errors
-/// When the foreign key is longer than 2^31−1 bytes.
+/// Fails if the foreign key is longer than 2^31−1 bytes.
 pub fn combined_key(foreign_key: &[u8], primary_key: &[u8]) -> Result<Vec<u8>, CodecError> {
     let mut out = combined_key_prefix(foreign_key)?;
     out.extend_from_slice(primary_key);
     Ok(out)
 }
 
-/// What all keys of the subscription store with this foreign key begin with.
+/// Returns the prefix of all subscription store keys with this foreign key.
 ///
 /// # Errors
-/// When the foreign key is longer than 2^31−1 bytes.
+/// Fails if the foreign key is longer than 2^31−1 bytes.
 pub fn combined_key_prefix(foreign_key: &[u8]) -> Result<Vec<u8>, CodecError> {
     let mut out = length_i32("combined key", foreign_key.len())?.to_be_bytes().to_vec();
     out.extend_from_slice(foreign_key);
     Ok(out)
 }
 
-/// The foreign and the primary key of a combined key.
+/// Splits a combined key into its foreign and primary keys.
 ///
 /// # Errors
-/// When the bytes end early.
+/// Fails if the bytes are truncated.
 pub fn split_combined_key(bytes: &[u8]) -> Result<(&[u8], &[u8]), CodecError> {
     let mut reader = Reader::new("combined key", bytes);
     let length = reader.i32()?;

@@ -1,4 +1,5 @@
-//! Every byte vector that the Java classes wrote, class by class: what is written here is equal, and reads back.
+//! Checks, class by class, that the encoders reproduce every byte vector written by Java and that the bytes decode
+//! again.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic)]
 

@@ -9,7 +9,7 @@ const WHAT: &str = "headers";
 /// Appends the byte form of headers.
 ///
 /// # Errors
-/// When a key or value is longer than 2^31−1 bytes.
+/// Fails if a key or value is longer than 2^31−1 bytes.
 pub fn encode_headers(headers: &Headers, out: &mut Vec<u8>) -> Result<(), CodecError> {
     if headers.is_empty() {
         return Ok(());
@@ -32,7 +32,7 @@ pub fn encode_headers(headers: &Headers, out: &mut Vec<u8>) -> Result<(), CodecE
 /// Reads headers; no bytes are no headers.
 ///
 /// # Errors
-/// When the bytes are not such a list, or something is left over.
+/// Fails if the bytes are not a header list, or there are trailing bytes.
 pub fn decode_headers(bytes: &[u8]) -> Result<Headers, CodecError> {
     let mut headers = Headers::default();
     if bytes.is_empty() {
@@ -66,7 +66,7 @@ pub(super) fn encode_sized_headers(headers: &Headers, out: &mut Vec<u8>) -> Resu
     Ok(())
 }
 
-/// Takes varint(size) and that many bytes of headers.
+/// Reads a varint size and that many bytes of headers.
 pub(super) fn decode_sized_headers(reader: &mut Reader<'_>) -> Result<Headers, CodecError> {
     let size = reader.varint()?;
     if size < 0 {

@@ -1,6 +1,6 @@
-//! Reading and writing the pieces that layouts are made of.
+//! Primitives for reading and writing binary layouts.
 
-/// Why bytes are not what a layout says, or a value does not fit it.
+/// An error for bytes that do not match a layout, or a value that does not fit it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum CodecError {
@@ -9,9 +9,9 @@ pub enum CodecError {
     Truncated {
         /// The layout that was read.
         what: &'static str,
-        /// How many bytes the next piece takes.
+        /// The number of bytes that the next field needs.
         needed: usize,
-        /// How many there were.
+        /// The number of bytes that were left.
         left: usize,
     },
     /// A piece has a value that the layout does not allow.
@@ -19,7 +19,7 @@ pub enum CodecError {
     Invalid {
         /// The layout that was read or written.
         what: &'static str,
-        /// What is wrong.
+        /// A description of the problem.
         message: String,
     },
 }
@@ -31,7 +31,7 @@ pub(super) fn invalid(what: &'static str, message: impl Into<String>) -> CodecEr
     }
 }
 
-/// Takes pieces from the front of bytes; every length is checked against what is left.
+/// Reads fields from the front of a byte slice, checking every length against the remaining bytes.
 #[derive(Clone, Copy)]
 pub(super) struct Reader<'a> {
     rest: &'a [u8],
@@ -71,7 +71,7 @@ impl<'a> Reader<'a> {
         self.array().map(i32::from_be_bytes)
     }
 
-    /// The next four bytes, which stay.
+    /// Reads the next four bytes without consuming them.
     pub(super) fn peek_i32(&self) -> Result<i32, CodecError> {
         let mut ahead = *self;
         ahead.i32()
@@ -81,7 +81,7 @@ impl<'a> Reader<'a> {
         self.array().map(i64::from_be_bytes)
     }
 
-    /// A zig-zag LEB128 of at most 32 bits.
+    /// Reads a zig-zag LEB128 of at most 32 bits.
     pub(super) fn varint(&mut self) -> Result<i32, CodecError> {
         let mut raw: u32 = 0;
         for shift in [0u32, 7, 14, 21, 28] {
@@ -97,12 +97,12 @@ impl<'a> Reader<'a> {
         Err(invalid(self.what, "a varint is longer than 32 bits"))
     }
 
-    /// A count or length: not negative.
+    /// Validates a count or length, which must not be negative.
     pub(super) fn length(&self, value: i32) -> Result<usize, CodecError> {
         usize::try_from(value).map_err(|_| invalid(self.what, format!("a length of {value}")))
     }
 
-    /// Four bytes of length, −1 for null, and that many bytes.
+    /// Reads a four-byte length (−1 for null) and that many bytes.
     pub(super) fn nullable(&mut self) -> Result<Option<&'a [u8]>, CodecError> {
         match self.i32()? {
             -1 => Ok(None),
@@ -110,7 +110,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Four bytes of length and that many bytes of UTF-8.
+    /// Reads a four-byte length and that many bytes of UTF-8.
     pub(super) fn text(&mut self) -> Result<&'a str, CodecError> {
         let length = self.i32()?;
         self.utf8(self.length(length)?)
@@ -120,7 +120,7 @@ impl<'a> Reader<'a> {
         std::str::from_utf8(self.bytes(length)?).map_err(|cause| invalid(self.what, cause.to_string()))
     }
 
-    /// Everything that is left.
+    /// Returns the remaining bytes.
     pub(super) fn rest(self) -> &'a [u8] {
         self.rest
     }
@@ -129,7 +129,8 @@ impl<'a> Reader<'a> {
         self.rest.is_empty()
     }
 
-    /// How many elements to make room for: as many as claimed, but no more than could be there.
+    /// Returns how many elements to reserve: the claimed count, capped at the number that the remaining bytes could
+    /// hold.
     pub(super) fn capacity(&self, claimed: usize, least_bytes_each: usize) -> usize {
         claimed.min(self.rest.len() / least_bytes_each.max(1))
     }
@@ -153,7 +154,7 @@ pub(super) fn put_varint(value: i32, out: &mut Vec<u8>) {
     out.push(raw as u8);
 }
 
-/// A length as the wire's 32 signed bits.
+/// Converts a length to the wire format's signed 32 bits.
 pub(super) fn length_i32(what: &'static str, length: usize) -> Result<i32, CodecError> {
     i32::try_from(length).map_err(|_| invalid(what, format!("{length} are too many, the format ends at 2^31-1")))
 }

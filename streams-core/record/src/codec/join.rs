@@ -51,7 +51,7 @@ impl<'a> TimestampedSideKey<'a> {
     /// Reads the byte form.
     ///
     /// # Errors
-    /// When there are fewer than 9 bytes or the side is unknown.
+    /// Fails if there are fewer than 9 bytes or the side is unknown.
     pub fn decode(bytes: &'a [u8]) -> Result<Self, CodecError> {
         let mut reader = Reader::new("join key", bytes);
         let timestamp_ms = reader.i64()?;
@@ -73,7 +73,7 @@ pub fn encode_side_value(side: JoinSide, value: &[u8], out: &mut Vec<u8>) {
 /// Reads an element of the shared store's list.
 ///
 /// # Errors
-/// When there are no bytes or the side is unknown.
+/// Fails if the bytes are empty or the side is unknown.
 pub fn decode_side_value(bytes: &[u8]) -> Result<(JoinSide, &[u8]), CodecError> {
     let mut reader = Reader::new("join value", bytes);
     Ok((JoinSide::read(&mut reader, "join value")?, reader.rest()))

@@ -4,7 +4,7 @@ use super::io::{CodecError, Reader, invalid, length_i32, put_nullable};
 
 const WHAT: &str = "list";
 
-/// How the elements of a list stand in it.
+/// How the elements of a list are encoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListEncoding {
     /// `00 ++ nulls4 ++ {index4}* ++ count4 ++ elements`: all of this many bytes, nulls left out.
@@ -16,7 +16,7 @@ pub enum ListEncoding {
 /// Appends a list; `None` is a null element.
 ///
 /// # Errors
-/// When there are too many elements for the format, or an element of a fixed-size list has another size.
+/// Fails if there are too many elements for the format, or an element of a fixed-size list has a different size.
 pub fn encode_list<'a>(
     encoding: ListEncoding,
     elements: impl IntoIterator<Item = Option<&'a [u8]>>,
@@ -61,7 +61,7 @@ pub fn encode_list<'a>(
 /// Reads a list; `None` is a null element.
 ///
 /// # Errors
-/// When the list is of the other encoding, ends early, or something is left over.
+/// Fails if the list has the other encoding, is truncated, or has trailing bytes.
 pub fn decode_list(encoding: ListEncoding, bytes: &[u8]) -> Result<Vec<Option<&[u8]>>, CodecError> {
     let mut reader = Reader::new(WHAT, bytes);
     let elements = match (reader.u8()?, encoding) {

@@ -107,7 +107,8 @@ impl Position {
         self.missing(bound, |_, _| true).is_none()
     }
 
-    /// The first record of `bound` that is not contained here, among the partitions that `counts` names.
+    /// Returns the first record of `bound` that this position does not include, among the partitions that `counts`
+    /// accepts.
     #[doc(hidden)]
     pub fn missing<'b>(&self, bound: &'b Position, counts: impl Fn(&str, i32) -> bool) -> Option<(&'b str, i32, i64)> {
         let wanted = bound.0.iter().flat_map(|(topic, partitions)| {

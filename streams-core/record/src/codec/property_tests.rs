@@ -1,5 +1,5 @@
-//! Laws that hold for any input: what is written reads back, order of bytes is order of times, and no bytes make a
-//! decoder panic.
+//! Properties that hold for any input: values round-trip, byte order matches time order, and no input makes a decoder
+//! panic.
 
 #![allow(clippy::unwrap_used)]
 
@@ -55,7 +55,7 @@ proptest! {
         let _ = CommitMetadata::decode(&text);
     }
 
-    /// A decoder that trusts a count would take gigabytes here.
+    /// A decoder that trusted the count would allocate gigabytes here.
     #[test]
     fn a_huge_count_is_refused_without_room_being_made(count in 1_000_000i32.., first in 0u8..2) {
         let mut bytes = vec![first];

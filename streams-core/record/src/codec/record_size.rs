@@ -6,18 +6,19 @@ use crate::output::OutRecord;
 
 /// The head of a batch.
 const BATCH_BYTES: usize = 61;
-/// More than a record without headers can have beside key and value: attributes, two differences of one byte, and four
-/// numbers of up to five.
+/// An upper bound on the overhead of a record without headers: attributes, two one-byte deltas, and four varints of up
+/// to five bytes.
 const MOST_BESIDE: usize = BATCH_BYTES + 3 + 4 * 5;
 
-/// A size that no record with so many bytes of key, value and packed headers is above; cheaper than the size itself.
+/// Returns an upper bound on the size of a record with `payload` bytes of key, value and packed headers. Cheaper than
+/// the exact size.
 #[inline]
 pub fn at_most(payload: usize) -> usize {
     // A packed header has eight bytes for its lengths, and one on the wire at most ten.
     payload.saturating_add(payload / 4).saturating_add(MOST_BESIDE)
 }
 
-/// The bytes of an uncompressed batch with this record alone.
+/// Returns the size of an uncompressed batch that contains only this record.
 #[inline]
 pub fn batch_bytes(record: &OutRecord<'_>) -> usize {
     batch_bytes_of(record.key, record.value, record.headers.clone())
@@ -39,12 +40,12 @@ pub fn batch_bytes_of<'h>(
         count += 1;
         header_bytes += field(Some(name.as_bytes())) + field(value);
     }
-    // Attributes, and the differences of time and offset to those of the batch, which are 0.
+    // Attributes, and the timestamp and offset deltas, which are 0.
     let body = 3 + field(key) + field(value) + varint_bytes(count) + header_bytes;
     BATCH_BYTES + varint_bytes(body) + body
 }
 
-/// The bytes of a length as a zigzag varint.
+/// Returns the size of a length encoded as a zigzag varint.
 #[inline]
 fn varint_bytes(length: usize) -> usize {
     let bits = usize::BITS - (length << 1).leading_zeros();
@@ -57,7 +58,7 @@ mod tests {
     use super::{at_most, batch_bytes};
     use crate::output::OutputBuffer;
 
-    /// The size, and the bound on it.
+    /// Returns the size and its upper bound.
     fn sizes(key: Option<&[u8]>, value: Option<&[u8]>, headers: &[(&str, Option<&[u8]>)]) -> (usize, usize) {
         let mut outbox = OutputBuffer::default();
         let topic = outbox.topic("t");
@@ -68,7 +69,7 @@ mod tests {
         (batch_bytes(&outbox.iter().next().unwrap()), bound)
     }
 
-    /// As a broker counts them: `DumpLogSegments` shows such batches with these sizes.
+    /// These are the sizes that `DumpLogSegments` shows for such batches on a broker.
     #[test]
     fn a_batch_of_one_record_has_the_size_that_a_broker_gives_it() {
         assert_eq!(sizes(None, None, &[]).0, 61 + 1 + 3 + 1 + 1 + 1);

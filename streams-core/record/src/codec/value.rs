@@ -20,7 +20,7 @@ pub fn encode_timestamped(timestamp_ms: i64, value: &[u8], out: &mut Vec<u8>) {
 /// Reads a value's time (ms; −1 = unknown, a value from a store without times) and the value.
 ///
 /// # Errors
-/// When there are fewer than 8 bytes.
+/// Fails if there are fewer than 8 bytes.
 #[inline]
 pub fn decode_timestamped(bytes: &[u8]) -> Result<(i64, &[u8]), CodecError> {
     let mut reader = Reader::new("timestamped value", bytes);
@@ -31,7 +31,7 @@ pub fn decode_timestamped(bytes: &[u8]) -> Result<(i64, &[u8]), CodecError> {
 /// (`ValueTimestampHeadersSerializer`, KIP-1271).
 ///
 /// # Errors
-/// When the headers are longer than the format allows.
+/// Fails if the headers are longer than the format allows.
 #[inline]
 pub fn encode_headers_value(
     headers: &Headers,
@@ -47,7 +47,7 @@ pub fn encode_headers_value(
 /// Reads headers, time (ms) and value.
 ///
 /// # Errors
-/// When the bytes end early or the headers do not read.
+/// Fails if the bytes are truncated or the headers are malformed.
 #[inline]
 pub fn decode_headers_value(bytes: &[u8]) -> Result<(Headers, i64, &[u8]), CodecError> {
     let mut reader = Reader::new("value with headers", bytes);
@@ -59,7 +59,7 @@ pub fn decode_headers_value(bytes: &[u8]) -> Result<(Headers, i64, &[u8]), Codec
 /// (`AggregationWithHeadersSerializer`).
 ///
 /// # Errors
-/// When the headers are longer than the format allows.
+/// Fails if the headers are longer than the format allows.
 #[inline]
 pub fn encode_headers_session(headers: &Headers, aggregate: &[u8], out: &mut Vec<u8>) -> Result<(), CodecError> {
     encode_sized_headers(headers, out)?;
@@ -70,7 +70,7 @@ pub fn encode_headers_session(headers: &Headers, aggregate: &[u8], out: &mut Vec
 /// Reads headers and a session's aggregate.
 ///
 /// # Errors
-/// When the bytes end early or the headers do not read.
+/// Fails if the bytes are truncated or the headers are malformed.
 #[inline]
 pub fn decode_headers_session(bytes: &[u8]) -> Result<(Headers, &[u8]), CodecError> {
     let mut reader = Reader::new("session with headers", bytes);

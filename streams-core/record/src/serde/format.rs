@@ -28,7 +28,7 @@ impl Format {
     }
 }
 
-/// The names of forms as they are inside another one: `list(json)`.
+/// Wraps each format name in an outer one, such as `list(json)`.
 pub(super) fn each_inside(outer: &str, formats: &[String]) -> Vec<String> {
     formats.iter().map(|inner| format!("{outer}({inner})")).collect()
 }

@@ -124,11 +124,12 @@ fn has_float_name(text: &[u8]) -> bool {
     text.windows(4).any(|word| matches!(word, b"NaN\"" | b"ity\""))
 }
 
-/// serde_json quotes the data it does not like (`invalid type: string "…"`), and errors end in logs: what is kept says
-/// what was expected, and where.
+/// Converts an error without the data that `serde_json` quotes (`invalid type: string "…"`), because errors end up in
+/// logs. Keeps what was expected, and where.
 fn read_error<T>(cause: serde_json::Error) -> SerdeError {
     let text = cause.to_string();
-    // Names of missing fields are the type's. What follows the last "expected" of these two is too; the data stands before.
+    // The names of missing fields come from the type, as does the text after the last "expected" in these two messages.
+    // The data precedes it.
     let known = match text.split_once(':').map(|(kind, _)| kind) {
         Some("invalid type" | "invalid value") => text.rsplit_once(", expected ").map(|(_, expected)| expected),
         _ if text.starts_with("missing field ") => Some(text.as_str()),

@@ -35,7 +35,7 @@ impl<S> List<S> {
 
 impl<T, S: Serde<T>> Serde<Vec<T>> for List<S> {
     fn serialize(&self, topic: &str, value: &Vec<T>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        // One buffer for all elements; the ranges say which is which, and which is null.
+        // One buffer for all elements; the ranges locate each element and mark the nulls.
         let mut bytes = Vec::new();
         let mut ends = Vec::with_capacity(value.len());
         for element in value {

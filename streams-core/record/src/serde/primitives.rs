@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::{DefaultSerde, Serde, SerdeError};
 
-/// The error for a null that met a type without one.
+/// Creates the error for a null in a type that is not nullable.
 pub(super) fn null_of<T>() -> SerdeError {
     SerdeError::Null {
         what: "data",
@@ -13,7 +13,7 @@ pub(super) fn null_of<T>() -> SerdeError {
     }
 }
 
-/// The error for bytes or a value that do not convert.
+/// Creates the error for bytes or a value that cannot be converted.
 pub(super) fn convert_error<T>(cause: impl ToString) -> SerdeError {
     SerdeError::Convert {
         type_name: type_name::<T>(),
@@ -127,7 +127,7 @@ fn utf8<T>(bytes: Option<&[u8]>) -> Result<&str, SerdeError> {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Bytes;
 
-/// Overwrites text and keeps its memory, unless what it held before was far larger.
+/// Overwrites a string and reuses its memory, unless the previous contents were far larger.
 fn refill_text(text: &mut String, bytes: Option<&[u8]>) -> Result<(), SerdeError> {
     let new = utf8::<String>(bytes)?;
     text.clear();
@@ -145,7 +145,7 @@ fn refill_bytes(held: &mut Vec<u8>, bytes: Option<&[u8]>) -> Result<(), SerdeErr
     Ok(())
 }
 
-/// One huge record must not hold its memory for ever.
+/// Returns the capacity to keep, so that one huge record does not hold its memory indefinitely.
 fn kept(len: usize) -> usize {
     len.max(64 * 1024)
 }
@@ -213,7 +213,7 @@ impl Serde<uuid::Uuid> for UuidText {
 
     fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<uuid::Uuid, SerdeError> {
         let text: [u8; 36] = fixed::<uuid::Uuid, 36>(bytes)?;
-        // The parser's own text quotes the data.
+        // The parser's own message quotes the data.
         uuid::Uuid::try_parse_ascii(&text).map_err(|_| convert_error::<uuid::Uuid>("the text is no UUID"))
     }
 

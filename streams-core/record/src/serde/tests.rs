@@ -142,7 +142,7 @@ proptest! {
     }
 }
 
-/// A source reads record after record into the same value: nothing of the one before may show through.
+/// A source deserializes successive records into the same value, so nothing from the previous one may remain.
 #[test]
 fn reading_into_a_value_gives_what_reading_anew_gives() {
     fn same<T: PartialEq + std::fmt::Debug + 'static>(serde: &dyn Serde<T>, inputs: &[Option<&[u8]>]) {

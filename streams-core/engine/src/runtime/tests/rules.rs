@@ -391,7 +391,7 @@ fn rule_1_13_a_duel_under_replaced_threads_ends_too() {
     );
 }
 
-/// An open transaction of another producer at the end of a changelog, and one record in it.
+/// Leaves another producer's transaction, with one record, open at the end of a changelog.
 fn leave_open(world: &mut World, topic: &str) -> crate::test_driver::ProducerSession {
     let session = world.broker.init_producer("another");
     let record = LogRecord {
@@ -411,7 +411,7 @@ fn rule_1_15_commits_go_on_while_a_task_restores() {
     let mut world = world(true);
     world.run_to_end();
     world.kill();
-    // Task 0_1 waits for somebody's transaction; task 0_0 has work.
+    // Task 0_1 waits for another producer's transaction; task 0_0 has work.
     let other = leave_open(&mut world, "app-counts-changelog");
     world.feed([("b", 100), ("b", 101), ("a", 102)]);
     world.start();
@@ -438,7 +438,7 @@ fn rule_10_transaction_markers_alone_begin_no_transaction() {
     world.start();
     world.run_to_end();
     let commits = world.core().status().totals.commits;
-    // Aborted work of another producer: markers move the position, and no record comes.
+    // Aborted work of another producer: markers advance the position, and no record arrives.
     for _ in 0..50 {
         let other = leave_open(&mut world, "in");
         world.broker.end_transaction(&other, false).unwrap();
@@ -487,7 +487,7 @@ fn rule_10_after_a_burst_the_thread_wakes_before_the_interval_to_see_whether_the
     assert!(due_ms - now_ms < 1_000, "{} ms", due_ms - now_ms);
 }
 
-/// A record every 2 ms outside of commits, with so many rounds for each.
+/// Feeds a record every 2 ms between commits, running `rounds` rounds for each, and returns the number of commits.
 fn commits_of_a_trickle(rounds: usize, pipelined: bool) -> u64 {
     let mut world = World::new(copy(), 0);
     world.settings.commit_interval_ms = 1_000;
@@ -500,7 +500,7 @@ fn commits_of_a_trickle(rounds: usize, pipelined: bool) -> u64 {
         for _ in 0..rounds {
             let process = world.process.as_mut().unwrap();
             let mut fetched = process.shell.fetch(&world.broker, 3);
-            // The end mark comes with a fetch of its own.
+            // The partition EOF arrives in a separate fetch.
             fetched.retain(|item| rounds > 1 || item.records() > 0);
             process.core.accept(&mut fetched).unwrap();
             process.core.process(world.now_ms, 2).unwrap();

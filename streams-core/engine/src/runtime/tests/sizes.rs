@@ -7,7 +7,7 @@ use super::nodes::{copy, counting, heedless_counting};
 use crate::processor::{ErrorHandlers, LogAndContinue};
 use crate::topology::Topology;
 
-/// A batch with a key of one byte and this many bytes of value.
+/// Returns the size of a batch with a one-byte key and a value of `bytes` bytes.
 const fn with_value(bytes: usize) -> usize {
     69 + bytes
 }
@@ -100,7 +100,7 @@ fn rule_4_4_a_dead_letter_above_the_limit_of_its_own_topic_stops_the_thread() {
 #[test]
 fn rule_4_4_a_row_above_the_limit_of_its_changelog_stops_the_thread_whatever_handlers_and_user_code_say() {
     const CHANGELOG: &str = "app-counts-changelog";
-    // Uncached, cached, and by a processor that makes nothing of the store's failure.
+    // Uncached, cached, and with a processor that ignores the store's failure.
     for (topology, cache_bytes) in [(counting(), 0), (counting(), 1 << 20), (heedless_counting(), 0)] {
         let limits = [(CHANGELOG, with_value(8) - 1)];
         let mut world = world(topology, &limits, cache_bytes);
@@ -123,8 +123,8 @@ fn rule_4_4_a_row_above_the_limit_of_its_changelog_stops_the_thread_whatever_han
     assert_eq!(world.all(CHANGELOG).len(), 30);
 }
 
-/// A topic whose limit was not known, or has shrunk: the shell learns it when the broker refuses, and what is processed
-/// again meets it before it is sent.
+/// If a topic's limit was unknown or has shrunk, the shell learns it from the broker's rejection, and reprocessed
+/// records are checked against it before they are sent.
 #[test]
 fn rule_4_4_a_limit_that_is_learned_by_a_refusal_counts_when_the_records_are_processed_again() {
     let mut world = world(copy(), &[], 0);

@@ -1,4 +1,4 @@
-//! State that is brought from elsewhere for a task that has none here: it is waited for, compared, and given up without harm.
+//! Tests state fetched from elsewhere for a task with no local state: it is awaited, validated, and safely discarded.
 
 use std::sync::{Arc, Mutex};
 
@@ -9,12 +9,12 @@ use super::nodes::counting;
 use crate::runtime::{Effect, StateOpener};
 use crate::{TaskId, TopicPartition};
 
-/// Brings the state of tasks from another disk, when it was asked so many times.
+/// Fetches task state from another disk after a set number of requests.
 #[derive(Clone, Debug)]
 pub(in crate::runtime) struct Elsewhere {
     here: MemoryDisk,
     there: MemoryDisk,
-    /// Questions until it has come; `None` = that is over.
+    /// The number of requests until the state arrives. `None` once that is over.
     left: Arc<Mutex<Option<usize>>>,
     refused: Arc<Mutex<Vec<TaskId>>>,
 }
@@ -81,7 +81,7 @@ fn count(world: &World, key: &str) -> String {
     String::from_utf8(world.latest("out")[key.as_bytes()].clone().unwrap()).unwrap()
 }
 
-/// Runs to the end; answers what was restored, as (task, first offset, from zero).
+/// Runs to the end and returns the restores as `(task, first offset, is full restore)`.
 fn restores(world: &mut World) -> Vec<(TaskId, i64, bool)> {
     let mut found = Vec::new();
     world
@@ -110,11 +110,11 @@ fn a_task_goes_on_from_a_snapshot_and_others_do_not_wait_for_it() {
         false
     });
     assert!(!ended.unwrap());
-    // The other task has committed, then this one came.
+    // The other task committed before this one started.
     assert_eq!(order.get(..3), Some(&[0, -1, TASK.partition][..]), "{order:?}");
     assert_eq!(["a", "b", "c"].map(|key| count(&world, key)), ["16", "16", "16"]);
     assert_eq!(elsewhere.refused.lock().unwrap().len(), 0);
-    // It is the task's own now: a disagreement would stop the thread, as with any state.
+    // The state now belongs to the task, so a mismatch would stop the thread, as with any state.
     world.kill();
     let state = TaskState::on_memory_disk(&elsewhere.here, "0_1", vec![StoreSpec::key_value("counts")]).unwrap();
     assert!(!state.was_brought());

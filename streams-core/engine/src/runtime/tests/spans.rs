@@ -13,7 +13,7 @@ use super::nodes::counting;
 use crate::runtime::{Effect, FailureClass};
 use crate::trace::{Operation, Span, SpanStart, TraceContext, Tracer, Tracing};
 
-/// Remembers every span by its name and fields, the spans that each event lay in, and what events said.
+/// Records every span's name and fields, and each event's message and enclosing spans.
 #[derive(Clone, Default)]
 struct Recorder(Arc<Mutex<Recorded>>);
 
@@ -76,8 +76,8 @@ impl Subscriber for Recorder {
 }
 
 fn recorded(work: impl FnOnce()) -> Recorded {
-    // While there is one subscriber alone, `tracing` asks the current thread's whether a line is wanted and remembers the answer:
-    // a test without one would switch lines off for this one.
+    // With only one subscriber, `tracing` asks the current thread's subscriber whether a callsite is enabled and caches
+    // the result. A test without a subscriber would then disable callsites for this one.
     static SECOND: std::sync::OnceLock<tracing::Dispatch> = std::sync::OnceLock::new();
     SECOND.get_or_init(|| tracing::Dispatch::new(Recorder::default()));
     let recorder = Recorder::default();
@@ -136,7 +136,7 @@ fn a_span_ends_with_what_it_is_named_after() {
     assert!(open.is_empty(), "{open:?}");
 }
 
-/// Notes when a commit's span begins, and when it fails.
+/// Records when a commit's span starts, and when it fails.
 #[derive(Clone, Default)]
 struct Commits(Arc<Mutex<Vec<&'static str>>>);
 

@@ -1,4 +1,5 @@
-//! Warm copies: never ahead of what is committed, handed over without being reopened, of no harm to the thread.
+//! Tests that standbys are never ahead of committed data, are promoted without being reopened, and never harm the
+//! thread.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -26,7 +27,7 @@ pub(super) const TASKS: [TaskId; 2] = [
     },
 ];
 
-/// Two instances on one broker: what `active` processes, `warm` copies.
+/// Two instances on one broker: `warm` is a standby of `active`.
 pub(super) struct Pair {
     pub(super) active: World,
     pub(super) warm: World,
@@ -54,7 +55,7 @@ impl Pair {
         self.active.run_to_end();
     }
 
-    /// Copies what is committed, also after a pause for another try.
+    /// Replicates the committed records, including after a retry backoff.
     fn copy(&mut self) {
         self.with_warm(copy);
     }
@@ -110,7 +111,7 @@ fn rows(state: &mut TaskState, store: &str) -> Rows {
         .collect()
 }
 
-/// What the standbys hold, by partition, and how far they are.
+/// Returns the standbys' rows and positions, by partition.
 fn copies(world: &mut World, store: &str) -> BTreeMap<i32, (Rows, StorePosition)> {
     let standbys = world.process.as_mut().unwrap().shell.standbys().standby_states();
     let copy = |(task, state, positions): (TaskId, &mut TaskState, Vec<StorePosition>)| {
@@ -123,7 +124,7 @@ pub(super) fn count(world: &World, key: &str) -> String {
     String::from_utf8(world.latest("out")[key.as_bytes()].clone().unwrap()).unwrap()
 }
 
-/// The last value of each key of the changelog's committed records below an offset: what a prefix of it gives.
+/// Returns the last value of each key among the changelog's committed records below an offset.
 fn prefix(world: &World, partition: i32, below: i64) -> Rows {
     let log = world.broker.log(&TopicPartition::new(CHANGELOG, partition)).unwrap();
     let (records, _) = log.read_committed(0, usize::MAX);
@@ -137,7 +138,7 @@ fn prefix(world: &World, partition: i32, below: i64) -> Rows {
     rows
 }
 
-/// Rows without the time in front.
+/// Returns the rows without their timestamp prefix.
 fn values(rows: &Rows) -> Rows {
     rows.iter()
         .map(|(key, value)| (key.clone(), value[value.len() - 8..].to_vec()))
@@ -159,7 +160,7 @@ fn a_standby_has_what_is_committed_and_says_how_far_it_is() {
     assert_eq!(pair.warm.core().status().standbys, TASKS);
 }
 
-/// Whatever is on the broker, and however little of it was fetched.
+/// This holds whatever is on the broker, and however little of it was fetched.
 #[test]
 fn a_standby_equals_a_prefix_of_its_changelog_at_every_moment() {
     let mut pair = Pair::new(counting);
@@ -193,7 +194,7 @@ fn a_standby_equals_a_prefix_of_its_changelog_at_every_moment() {
     }
 }
 
-/// A round of the shell, with one record of each partition.
+/// Runs a round of the shell with one record per partition.
 fn step(world: &mut World) {
     let process = world.process.as_mut().unwrap();
     while let Some(effect) = process.core.next_effect(world.now_ms).unwrap() {
@@ -239,8 +240,8 @@ fn a_standby_becomes_active_with_its_open_state_and_replays_only_the_tail() {
     assert_eq!(after.restored_records, 3, "more than the tail was replayed");
 }
 
-/// A takeover is under a second because of what lies between the assignment and the first record: few questions to the brokers, of
-/// some milliseconds each, and nothing that grows with the state.
+/// A takeover takes less than a second because little happens between the assignment and the first record: a few broker
+/// requests of some milliseconds each, and nothing that grows with the state.
 #[test]
 fn a_warm_task_is_taken_up_after_two_questions_to_the_brokers_and_no_restore() {
     let mut pair = Pair::counted();
@@ -270,7 +271,7 @@ fn rule_1_4_the_state_is_in_one_hand_while_it_is_handed_over() {
     let mut pair = Pair::counted();
     pair.with_warm(|warm| {
         assign(warm, 2, &TASKS, &[]);
-        // The restorer has not given it back: nothing of the start-up begins, and nobody else can open it.
+        // The restorer has not returned the state, so start-up does not begin and no other thread can open it.
         for _ in 0..20 {
             let process = warm.process.as_mut().unwrap();
             while let Some(effect) = process.core.next_effect(warm.now_ms).unwrap() {
@@ -353,10 +354,10 @@ fn a_task_that_changes_hands_at_any_moment_is_opened_once_and_counts_exactly() {
                 assign(warm, epoch, &active, &standby);
                 let stop = draw(12) as usize;
                 let before = warm.effects;
-                // A restore is handed over at once, and no effect in hand.
+                // A restore is handed over immediately, and is never the in-flight effect.
                 warm.run(|effects, effect| effects - before >= stop && !matches!(effect, Effect::Restore(_)))
                     .unwrap();
-                // The effect in hand goes with the process of a real shell; here it is answered.
+                // In a real shell the in-flight effect would die with the process; here it gets an outcome.
                 let now_ms = warm.now_ms;
                 if !warm.core().is_idle() && warm.core().next_effect(now_ms).unwrap().is_none() {
                     let failed = super::failure(FailureClass::Retriable);
@@ -481,7 +482,7 @@ fn rule_2_4_a_standby_beyond_the_end_of_its_changelog_is_restored_and_stops_noth
     });
 }
 
-/// Half a minute of the shell, beside changelogs of this topic id.
+/// Runs the shell for 30 s against changelogs with this topic id.
 fn beside_topic(world: &mut World, topic_id: u8) -> crate::error::ProcessResult {
     let (process, broker) = (world.process.as_mut().unwrap(), &mut world.broker);
     for _ in 0..30 {
@@ -547,7 +548,7 @@ fn rule_2_4_a_standby_below_the_start_of_its_changelog_is_restored() {
     assert_eq!(values(&copies[&1].0), prefix(&pair.active, 1, i64::MAX));
 }
 
-/// A standby of one partition can't be taken up for long; the active task of the other one works.
+/// One partition's standby cannot start for a long time, while the other partition's active task keeps working.
 #[test]
 fn a_standby_that_can_not_be_taken_up_holds_up_no_active_task() {
     let mut pair = Pair::counted();
@@ -598,7 +599,7 @@ fn a_full_disk_ends_no_thread_and_the_standby_catches_up_when_there_is_room() {
     }
 }
 
-/// The source topic is the changelog: what lies in it is a row only when it is processed and committed.
+/// The source topic is the changelog, so a record becomes a row only once it is processed and committed.
 #[test]
 fn rule_2_3_a_standby_applies_of_a_source_topic_what_is_committed_and_not_more() {
     let mut pair = Pair::new(table_of);

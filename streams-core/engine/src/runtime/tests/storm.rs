@@ -33,7 +33,7 @@ fn may_fail(effect: &Effect) -> bool {
     )
 }
 
-/// Carries `effect` out or not, and answers with a failure.
+/// Reports a failure for `effect`, which may or may not have been executed.
 fn fail(world: &mut World, effect: &Effect, random: &mut Random) {
     let class = match effect {
         Effect::CommitOffsets { offsets, .. } => {
@@ -63,7 +63,7 @@ fn fail(world: &mut World, effect: &Effect, random: &mut Random) {
     core.on_outcome(Outcome::Failed(failure), now_ms).unwrap();
 }
 
-/// One run with failures and kills; the sum of all counts.
+/// Runs once with failures and kills, and returns the sum of all counts.
 fn storm(guarantee: ProcessingGuarantee, seed: u64) -> (i64, Vec<i64>) {
     let mut random = Random(seed);
     let mut world = World::new(counting(), [0, 1, 1 << 20][random.below(3) as usize]);
@@ -82,7 +82,7 @@ fn storm(guarantee: ProcessingGuarantee, seed: u64) -> (i64, Vec<i64>) {
             assert!(!is_of_a_transaction(effect), "{effect:?}");
             let hits = !calm && random.below(25) == 0;
             if hits {
-                // A restore is moved out, and nothing else is looked at.
+                // A restore is moved out; no other effect is inspected.
                 hit = Some(match effect {
                     Effect::CommitOffsets { offsets, group } => Effect::CommitOffsets {
                         offsets: offsets.clone(),

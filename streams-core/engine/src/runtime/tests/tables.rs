@@ -56,7 +56,7 @@ pub(super) fn put(builder: &mut NodeBuilder<'_>) -> Result<AnyNode, TopologyErro
     ))))
 }
 
-/// `in` read as a table that is kept in no other topic.
+/// Builds a table from `in` that has no separate changelog topic.
 fn table(timestamps: Timestamps<String, Option<i64>>) -> Topology {
     let mut topology = Topology::new();
     let source = TypedSource {
@@ -133,7 +133,7 @@ fn continuing() -> Arc<ErrorHandlers> {
     })
 }
 
-/// Lives once, is killed with its state, and lives again: what its table has before and after.
+/// Runs a process, kills it and deletes its state, then runs another. Returns the table before and after.
 fn lives(world: &mut World) -> [Vec<(Vec<u8>, Vec<u8>)>; 2] {
     world.start();
     world.run_to_end();
@@ -191,7 +191,7 @@ fn rule_2_3_a_restore_stops_at_a_row_that_processing_would_stop_at_and_names_it(
     assert!(error.to_string().contains("in-0"), "{error}");
 }
 
-/// Remembers what it was asked.
+/// Records its calls.
 #[derive(Default)]
 struct Asked(Mutex<Vec<(i64, Option<String>, Option<Vec<u8>>)>>);
 

@@ -13,7 +13,7 @@ const RECORDS: i64 = 400;
 
 fn slow_world(topology: Topology) -> World {
     let mut world = World::new(topology, 1 << 20);
-    // One epoch for everything, as long as nothing bounds it.
+    // One epoch for everything, unless something limits its size.
     world.settings.commit_interval_ms = 5_000;
     world.settings.commit_adaptive = false;
     world.settings.transaction_timeout_ms = 60_000;
@@ -26,7 +26,7 @@ fn status(world: &World) -> CoreStatus {
     world.process.as_ref().unwrap().core.status()
 }
 
-/// Runs to the next commit, lets the transaction's time run out there, and fails it.
+/// Runs to the next commit, lets the transaction time out, and fails the commit.
 fn overrun(world: &mut World, class: FailureClass) {
     let stopped = world.run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }));
     assert!(stopped.unwrap(), "no commit any more");
@@ -37,7 +37,7 @@ fn overrun(world: &mut World, class: FailureClass) {
         .unwrap();
 }
 
-/// Runs to the end; answers how many input records each transaction took.
+/// Runs to the end and returns the number of input records in each transaction.
 fn transactions(world: &mut World) -> Vec<i64> {
     let (mut sizes, mut before) = (Vec::new(), 0);
     let mut offsets = std::collections::BTreeMap::new();
@@ -105,7 +105,7 @@ fn a_failure_in_time_leaves_the_size_of_transactions_alone() {
     assert_eq!(status(&world).totals.transaction_timeouts, 0);
 }
 
-/// A transaction of another producer on `in-0` that nobody ends.
+/// Leaves another producer's transaction open on `in-0`.
 fn leave_open(world: &mut World) {
     let session = world.broker.init_producer("another");
     let record = LogRecord {
@@ -168,7 +168,7 @@ fn rule_5_2_a_quiet_input_costs_a_question_a_quarter_of_an_hour() {
     world.feed([("b", 1)]);
     world.start();
     wait(&mut world, 7_200_000);
-    // Two partitions, each asked about once in 15 minutes after the first.
+    // Two partitions, each checked once every 15 minutes after the first 15.
     let questions = world
         .trace
         .iter()
@@ -178,7 +178,8 @@ fn rule_5_2_a_quiet_input_costs_a_question_a_quarter_of_an_hour() {
     assert_eq!(status(&world).hanging, []);
 }
 
-/// Its machine was suspended, for example. Without transactions nobody would refuse what it sends for tasks that others have.
+/// For example, its host was suspended. Without transactions, nothing would reject its output for tasks that have new
+/// owners.
 #[test]
 fn rule_6_3_without_transactions_a_thread_that_stood_still_asks_the_group_before_it_sends() {
     for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {
@@ -197,7 +198,7 @@ fn rule_6_3_without_transactions_a_thread_that_stood_still_asks_the_group_before
             "{guarantee:?}: {effect:?}"
         );
         world.core().on_outcome(Outcome::Done, now_ms).unwrap();
-        // However long the answer takes.
+        // However long the response takes.
         for ms in [1, 1_000, 9_000, 18_000, 27_000, 36_000, 44_999] {
             assert!(world.core().next_effect(now_ms + ms).unwrap().is_none());
         }
@@ -210,7 +211,7 @@ fn rule_6_3_without_transactions_a_thread_that_stood_still_asks_the_group_before
     }
 }
 
-/// At least once, with a backlog in hand, and the group does not answer.
+/// Returns an at-least-once world with a backlog, whose group does not respond.
 fn waiting_for_a_word() -> World {
     let mut world = World::new(copy(), 0);
     world.settings.guarantee = ProcessingGuarantee::AtLeastOnce;

@@ -1,4 +1,4 @@
-//! What a thread takes in, and whose turn it is.
+//! Tests how much a thread buffers, and how it schedules tasks.
 
 use super::World;
 use super::nodes::{copy, copy_through, merge};
@@ -13,7 +13,7 @@ fn processed(world: &mut World, partition: i32) -> u64 {
     task.unwrap().counters.processed_records
 }
 
-/// Slow user code gets few records a turn: then one task alone would take all of them for as long as its backlog lasts.
+/// Slow user code processes few records per turn, so one task could take all of them until its backlog ends.
 #[test]
 fn a_backlog_of_one_task_does_not_keep_the_others_from_their_records() {
     const BACKLOG: u64 = 300;
@@ -37,7 +37,7 @@ fn a_backlog_of_one_task_does_not_keep_the_others_from_their_records() {
     }
 }
 
-/// The shell ends a turn when its time is over or the thread is to stop.
+/// The shell ends a turn when its time is up or the thread must stop.
 #[test]
 fn a_turn_that_is_cut_short_ends_with_the_record_in_hand_and_the_other_task_is_next() {
     let mut world = World::new(copy(), 0);
@@ -56,7 +56,7 @@ fn a_turn_that_is_cut_short_ends_with_the_record_in_hand_and_the_other_task_is_n
     assert_eq!(world.all("out").len(), 20);
 }
 
-/// The coordinator may be away for half a minute. The thread fetches on, for tasks that have nothing left.
+/// The coordinator may be down for 30 s. The thread keeps fetching for tasks that have run out of records.
 #[test]
 fn queues_stay_bounded_however_long_a_commit_takes() {
     assert!(most_buffered(|settings| settings.buffered_records_per_partition = 20) <= 30);
@@ -64,7 +64,7 @@ fn queues_stay_bounded_however_long_a_commit_takes() {
     assert!(most_buffered(|_| {}) > 800);
 }
 
-/// How many records wait at most during a long commit.
+/// Returns the peak number of buffered records during a long commit.
 fn most_buffered(limit: fn(&mut crate::runtime::RuntimeSettings)) -> usize {
     let mut world = World::new(copy(), 0);
     limit(&mut world.settings);
@@ -88,8 +88,8 @@ fn most_buffered(limit: fn(&mut crate::runtime::RuntimeSettings)) -> usize {
     most
 }
 
-/// Works on a backlog for so many rounds. A record is processed beside every call of a commit; with `asks`, each of them asks for
-/// a commit. Answers the names of the effects.
+/// Works on a backlog for `rounds` rounds and returns the names of the effects. A record is processed during every call
+/// of a commit; with `asks`, each such record requests a commit.
 fn work_beside_commits(world: &mut World, rounds: usize, asks: bool) -> Vec<&'static str> {
     let process = world.process.as_mut().unwrap();
     let (shell, core) = (&mut process.shell, &mut process.core);
@@ -111,7 +111,8 @@ fn work_beside_commits(world: &mut World, rounds: usize, asks: bool) -> Vec<&'st
     names
 }
 
-/// What is processed beside one commit makes the next one due, with `commit.interval.ms=0` or a processor that always asks.
+/// Records processed during one commit make the next one due, with `commit.interval.ms=0` or a processor that always
+/// requests commits.
 #[test]
 fn rule_1_15_commits_that_follow_each_other_keep_no_task_from_starting_and_no_topic_from_being_purged() {
     for guarantee in [ProcessingGuarantee::ExactlyOnceV2, ProcessingGuarantee::AtLeastOnce] {
@@ -139,7 +140,7 @@ fn rule_1_15_commits_that_follow_each_other_keep_no_task_from_starting_and_no_to
     }
 }
 
-/// A thread that took them for work would look for records again at once, and keep a processor busy.
+/// A thread that counted them as work would poll again immediately and keep a CPU busy.
 #[test]
 fn records_that_wait_for_another_input_let_the_thread_wait_too() {
     let mut world = World::new(merge(), 0);

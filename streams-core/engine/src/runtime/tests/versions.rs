@@ -1,4 +1,4 @@
-//! Versions of values that are asked for as of a time, under at-least-once.
+//! Tests as-of lookups of versioned values under at-least-once.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -28,7 +28,7 @@ impl StoreFactory for Versions {
     }
 }
 
-/// Tells of each record what its key was half a minute before, then keeps it.
+/// Emits the value that each record's key had 30 s earlier, then stores the record.
 struct Before {
     versions: Rc<VersionedStore<Bytes, Bytes>>,
     children: Children<Bytes, Bytes>,
@@ -78,8 +78,8 @@ fn told(world: &World) -> BTreeSet<(String, String)> {
     records.map(|(_, _, key, value)| (text(key), text(value))).collect()
 }
 
-/// The changelog is written before the offsets are committed, so a record may be read again when versions much later than it
-/// are stored. It finds what it found the first time, and nothing else is told, also by a process that restores all.
+/// The changelog is written before the offsets are committed, so a record may be reprocessed when much later versions
+/// are stored. It must find the same version and emit the same output as the first time, even after a full restore.
 #[test]
 fn rule_2_7_a_history_does_not_end_before_the_offsets_of_what_it_is_read_for_are_committed() {
     for keeps_its_disk in [true, false] {

@@ -99,8 +99,8 @@ fn counts(world: &World) -> BTreeMap<String, i64> {
         .collect()
 }
 
-/// The stores take an epoch before its offsets are committed. What is read again then must find the rows that it found the
-/// first time, or a window begins anew at 1.
+/// An epoch is applied to the stores before its offsets are committed. Reprocessed records must find the same rows as
+/// the first time, or a window's count restarts at 1.
 #[test]
 fn rule_2_7_rows_do_not_expire_before_the_offsets_of_what_they_are_read_for_are_committed() {
     let world = || {
@@ -130,7 +130,7 @@ fn rule_2_7_rows_do_not_expire_before_the_offsets_of_what_they_are_read_for_are_
     }
 }
 
-/// Nobody but the owner's operator knows which windows are over, and it tells no changelog.
+/// Only the active task's operator knows which windows have expired, and it does not write that to the changelog.
 #[test]
 fn a_standby_does_not_keep_windows_for_ever() {
     const DAY_MS: i64 = 86_400_000;

@@ -40,7 +40,7 @@ fn rule_7_a_claim_names_what_lies_behind_the_records_about_to_be_processed_and_f
     assert_eq!(queue.claimable(100), Some(23));
     queue.claim(21);
     assert_eq!((queue.ready(), queue.claimable(4)), (4, None));
-    // What comes later is not part of it.
+    // Records that arrive later are not included.
     queue.push_records(batch(23..25));
     for left in (0..4).rev() {
         queue.pop();
@@ -132,7 +132,7 @@ fn a_queue_with_an_end_takes_nothing_beyond_it_and_stands_exactly_there() {
     let mut queue = queue(0);
     queue.end_at(5);
     queue.push_records(batch(0..3));
-    // Compaction has removed 3 and 4; what comes next lies beyond the end.
+    // Compaction has removed 3 and 4, and the next record is beyond the end.
     queue.push_records(batch(7..9));
     queue.push_eof(9);
     assert_eq!((queue.buffered(), queue.has_ended()), (3, false));

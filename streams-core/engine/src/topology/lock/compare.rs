@@ -34,7 +34,7 @@ pub(super) fn compare(old: &TopologyLock, new: &TopologyLock) -> LockReport {
     }
 }
 
-/// New names by old ones.
+/// Returns a map from old names to new names.
 pub(super) fn renames<'a>(stores: &Pairs<'a>, topics: &Pairs<'a>) -> BTreeMap<&'a str, &'a str> {
     stores.renamed.iter().chain(&topics.renamed).copied().collect()
 }
@@ -55,7 +55,7 @@ pub(super) fn repartitions(lock: &TopologyLock) -> Members<'_> {
     topics.collect()
 }
 
-/// The sub-topologies by number, with the new names of what was renamed.
+/// Returns the sub-topologies by number, with renames applied.
 pub(super) fn subtopologies<'a>(
     lock: &'a TopologyLock,
     names: &BTreeMap<&str, &str>,
@@ -78,7 +78,7 @@ pub(super) fn subtopologies<'a>(
     subtopologies.collect()
 }
 
-/// The part of a lock that a streams group holds.
+/// Returns the part of a lock that a streams group stores.
 fn group_sees(lock: &TopologyLock) -> Vec<(&Section, Vec<(&String, &String)>)> {
     let seen = |section: &Section, fact: &str| match section {
         Section::Subtopology(_) => fact != "stores",
@@ -115,7 +115,8 @@ impl Found {
             let Some((old, new)) = old.get(was).zip(new.get(is)) else {
                 continue;
             };
-            // The changelog is named after the store. What is said of a changelog is not said of its configs again.
+            // The changelog is named after the store. A change reported for a changelog is not reported again for its
+            // configs.
             let renamed = was != is;
             let other_log = !renamed && old.get("changelog") != new.get("changelog");
             self.facts(&format!("store `{is}`"), old, new, |fact, values| {
@@ -211,7 +212,7 @@ impl Found {
         }
     }
 
-    /// The facts that differ.
+    /// Compares the facts and reports those that differ.
     fn facts(
         &mut self,
         place: &str,
@@ -279,7 +280,7 @@ impl Found {
     }
 }
 
-/// What to do about a store with another name.
+/// Returns the remedy for a renamed store.
 fn store_renamed(was: &str, is: &str, old: &Members<'_>) -> String {
     let mut advice = String::new();
     if old.contains_key(is) {

@@ -178,7 +178,7 @@ impl TopologyLock {
         lines.into_iter().collect()
     }
 
-    /// The topics that the sub-topology of a store reads.
+    /// Returns the topics that a store's sub-topology reads.
     fn read_beside(&self, store: &str) -> Vec<LockedTopic> {
         let subtopologies = self.sections.iter().filter_map(|(section, facts)| match section {
             Section::Subtopology(_) => Some(facts),
@@ -206,13 +206,13 @@ fn names(list: &str) -> impl Iterator<Item = &str> {
     list.split(", ").filter(|name| !name.is_empty())
 }
 
-/// The configs of a topic.
+/// Returns the configs of a topic.
 fn settings<'a>(facts: &'a Facts, prefix: &'a str) -> impl Iterator<Item = (String, String)> + 'a {
     let setting = move |(key, value): (&String, &String)| Some((key.strip_prefix(prefix)?.to_owned(), value.clone()));
     facts.iter().filter_map(setting)
 }
 
-/// The same, as ` key=value` each.
+/// Formats the configs of a topic, each as ` key=value`.
 fn configs(facts: &Facts, prefix: &str) -> String {
     let configs = settings(facts, prefix);
     configs.map(|(key, value)| format!(" {key}={value}")).collect()
@@ -220,7 +220,7 @@ fn configs(facts: &Facts, prefix: &str) -> String {
 
 fn fates(old: &Members<'_>, new: &Members<'_>) -> Vec<(String, Fate)> {
     let pairs = pair(old, new);
-    // A new thing that is like an old one of its family: the old one may have moved there.
+    // A new member resembles an old one of its family, so the old one may have moved there.
     let kept = pairs.same.iter().map(|name| {
         let like = pairs.unsure.iter().find(|(_, like)| like == name);
         let fate = like.map_or(Fate::Kept, |(new, _)| Fate::Unsure((*new).to_owned()));

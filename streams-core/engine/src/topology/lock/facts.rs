@@ -12,10 +12,11 @@ use super::super::{
 use super::{Facts, Section, TopologyLock};
 use crate::serde::Format;
 
-/// Stands for the application id, which is not in the file. The shortest, so that no name becomes too long by it.
+/// A placeholder for the application id, which is not in the file. It is as short as possible, so that it makes no name
+/// too long.
 const APPLICATION: &str = "a";
 
-/// How internal topics begin.
+/// The prefix of internal topics.
 const PREFIX: &str = "a-";
 
 pub(super) fn of(topology: &Topology) -> Result<TopologyLock, TopologyError> {
@@ -90,7 +91,7 @@ struct FactCollector<'a> {
 }
 
 impl FactCollector<'_> {
-    /// The name of a topic without the application id.
+    /// Returns the name of a topic without the application id.
     fn shown(&self, topic: &str) -> String {
         if self.plan.reads_repartition(topic) {
             undecorated(topic).to_owned()
@@ -134,7 +135,7 @@ impl FactCollector<'_> {
         if definition.factory.is_timestamped() {
             put(&mut facts, "value.time", "in front");
         }
-        // The node that was written first is the one that fills it; others look into it.
+        // The node that was added first populates the store; the others only read it.
         let filler = self.topology.nodes().iter().find(|node| node.stores.contains(name));
         put(
             &mut facts,
@@ -188,7 +189,7 @@ impl FactCollector<'_> {
         facts
     }
 
-    /// The topics of others from which records come to these nodes, through repartition topics too.
+    /// Returns the external topics whose records reach these nodes, including through repartition topics.
     fn origins<'n>(&self, nodes: impl Iterator<Item = &'n NodeDefinition>) -> BTreeSet<String> {
         let indices = self.topology.node_indices();
         let mut waiting: Vec<&str> = nodes.map(|node| &*node.name).collect();
@@ -215,7 +216,7 @@ impl FactCollector<'_> {
     }
 }
 
-/// Whether a node is a sink of this repartition topic.
+/// Returns whether a node is a sink of this repartition topic.
 fn writes(node: &NodeDefinition, repartition: &str) -> bool {
     matches!(
         &node.kind,

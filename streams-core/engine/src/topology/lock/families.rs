@@ -8,7 +8,7 @@ pub(super) struct Generated<'n> {
     pub(super) number: u64,
 }
 
-/// The parts of a generated name; `None` = it was given.
+/// Parses a generated name. Returns `None` for an explicit name.
 pub(super) fn generated(name: &str) -> Option<Generated<'_>> {
     let start = name
         .char_indices()

@@ -1,8 +1,8 @@
-//! The text of a lockfile.
+//! The text format of a lockfile.
 
 use super::{Facts, Section, TopologyLock};
 
-/// The version of the format. A reader refuses newer ones.
+/// The version of the format. A reader rejects newer ones.
 const VERSION: u32 = 1;
 
 const HEAD: &str = "\

@@ -21,15 +21,14 @@ pub(super) struct Pairs<'a> {
     pub(super) renamed: Vec<(&'a str, &'a str)>,
     pub(super) removed: Vec<&'a str>,
     pub(super) added: Vec<&'a str>,
-    /// A generated name that is new, and an older one of its family that is alike: which of the two is the new thing
-    /// can't be told.
+    /// Pairs of a new generated name and a similar older one of its family, where it is ambiguous which one was added.
     pub(super) unsure: Vec<(&'a str, &'a str)>,
-    /// A generated name that is gone, and one of its family that is still there and alike: which of the two things is gone
-    /// can't be told.
+    /// Pairs of a removed generated name and a similar remaining one of its family, where it is ambiguous which one was
+    /// removed.
     pub(super) unsure_gone: Vec<(&'a str, &'a str)>,
 }
 
-/// What makes two members the same thing under two names.
+/// The facts that identify a member across a rename.
 const IDENTITY: [&str; 9] = [
     "kind",
     "key",
@@ -70,7 +69,7 @@ fn family(name: &str) -> Option<(&str, &str)> {
     generated(name).map(|generated| generated.family)
 }
 
-/// The members of a family in the order of their numbers.
+/// Returns the members of a family in the order of their numbers.
 fn members<'a>(all: &Members<'a>, wanted: (&str, &str)) -> Vec<(&'a str, &'a Facts)> {
     let of_family = all.iter().filter(|(name, _)| family(name) == Some(wanted));
     let mut members: Vec<(&'a str, &'a Facts)> = of_family.map(|(name, facts)| (*name, *facts)).collect();
@@ -135,7 +134,7 @@ fn pair_family<'a>(old: &[(&'a str, &'a Facts)], new: &[(&'a str, &'a Facts)], p
     pairs.added.extend(added);
 }
 
-/// The most pairs of members that are alike, in order; where there is a choice, with the most equal names.
+/// Returns the longest ordered sequence of pairs of similar members, preferring equal names on a tie.
 fn align(old: &[(&str, &Facts)], new: &[(&str, &Facts)]) -> Vec<(usize, usize)> {
     // The best score of the members from these two places on.
     let mut best: BTreeMap<(usize, usize), usize> = BTreeMap::new();
@@ -167,7 +166,7 @@ fn align(old: &[(&str, &Facts)], new: &[(&str, &Facts)]) -> Vec<(usize, usize)> 
     pairs
 }
 
-/// What is gone under one name and new under another, and is the same otherwise, was renamed.
+/// Treats a removed member and an added one as a rename if they differ only in name.
 fn match_leftovers<'a>(old: &Members<'a>, new: &Members<'a>, pairs: &mut Pairs<'a>) {
     let mut removed = Vec::new();
     for name in std::mem::take(&mut pairs.removed) {

@@ -3,7 +3,7 @@
 use super::Facts;
 use super::LockVerdict::{self, Compatible, NeedsReset};
 
-/// What a change of one fact means, and what to do.
+/// The verdict on a change to one fact, and the remedy.
 pub(super) type Rule = (LockVerdict, &'static str);
 
 const RESET: &str = "take the change back; or give the store a new name, which begins empty, or reset the application \
@@ -12,8 +12,8 @@ const RESET: &str = "take the change back; or give the store a new name, which b
 /// Separates the names in `value.older`.
 pub(super) const BETWEEN_FORMATS: &str = " | ";
 
-/// The rule of a fact about the versions of values, of a store or a repartition topic; `None` = the usual one holds. Keys have no such
-/// rule: rows are found by their bytes.
+/// Returns the rule for a fact about the value versions of a store or repartition topic, or `None` if the default rule
+/// applies. Keys have no such rule, because rows are looked up by their bytes.
 pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> {
     fn older(facts: &Facts) -> impl Iterator<Item = &str> {
         let list = facts.get("value.older").into_iter();
@@ -37,7 +37,7 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
     }
 }
 
-/// The rule of a fact of a store that has kept its name.
+/// Returns the rule for a fact of a store whose name is unchanged.
 pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> Rule {
     match fact {
         "kind" | "key" | "value" | "value.time" | "window.size.ms" | "global" => (NeedsReset, RESET),
@@ -76,7 +76,7 @@ pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> 
     }
 }
 
-/// The rule of a fact of a repartition topic that has kept its name.
+/// Returns the rule for a fact of a repartition topic whose name is unchanged.
 pub(super) fn of_repartition(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> Rule {
     match fact {
         "key" => (

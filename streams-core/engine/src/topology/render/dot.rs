@@ -47,7 +47,8 @@ fn shape(shape: &Shape) -> String {
     format!("{} [label={}, {how}];", shape.id, quoted(&shape.text.join("\n")))
 }
 
-/// A quoted text. A backslash would begin one of Graphviz's escapes (`\N` is the shape's id), a quote would end it.
+/// Quotes a string. A backslash would start a Graphviz escape (`\N` is the shape's id), and a quote would end the
+/// string.
 fn quoted(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
     out.push('"');

@@ -22,10 +22,10 @@ pub(super) struct Frame {
     pub(super) shapes: Vec<Shape>,
 }
 
-/// Something with a text in it.
+/// A labelled shape.
 pub(super) struct Shape {
     pub(super) id: String,
-    /// The lines of the text.
+    /// The lines of the label.
     pub(super) text: Vec<String>,
     pub(super) kind: ShapeKind,
 }
@@ -55,7 +55,7 @@ pub(super) enum LineKind {
     Records,
     /// A node uses a store.
     Uses,
-    /// A node looks into a global store.
+    /// A node reads a global store.
     LooksInto,
 }
 
@@ -178,7 +178,7 @@ impl DiagramBuilder<'_> {
             let store = id_of(&self.stores, store);
             self.line(me.clone(), store, LineKind::Uses);
         }
-        // What `describe()` leaves out: who looks into global stores.
+        // Add the readers of global stores, which `describe()` omits.
         for store in node
             .definition
             .stores
@@ -190,7 +190,7 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// The shape of a topic, which is drawn once.
+    /// Returns the shape of a topic, which is drawn once.
     fn topic(&mut self, topic: &SourceTopic) -> String {
         if let Some(known) = self.topics.get(topic) {
             return known.clone();
@@ -221,7 +221,7 @@ impl DiagramBuilder<'_> {
     }
 }
 
-/// Every name has an id; a name that a broken topology refers to and does not have gets one that can be seen.
+/// Returns a name's id. An undefined name in a broken topology gets a visible placeholder id.
 fn id_of(ids: &BTreeMap<&str, String>, name: &str) -> String {
     ids.get(name).cloned().unwrap_or_else(|| "missing".to_owned())
 }

@@ -74,7 +74,7 @@ fn shape(shape: &Shape) -> String {
     format!("{}{open}\"{}\"{close}", shape.id, lines.join("<br/>"))
 }
 
-/// Everything but what no grammar of Mermaid's or HTML's takes for its own becomes `#code;`, Mermaid's escape.
+/// Replaces every character that could be special in Mermaid or HTML with Mermaid's `#code;` escape.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {

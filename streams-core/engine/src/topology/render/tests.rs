@@ -4,7 +4,7 @@
 use crate::topology::test_support::{node, source, store, topology};
 use crate::topology::{AutoOffsetReset, SinkTopic, SourceTopic, Topology};
 
-/// A topology all of whose names hold `odd`. No build would let it pass; a picture of it shows why.
+/// Creates a topology whose names all contain `odd`. It would fail to build, but a diagram should show why.
 fn odd(odd: &str) -> Topology {
     let name = |what: &str| format!("{what}{odd}");
     let mut topology = Topology::new();
@@ -27,7 +27,7 @@ fn odd_names_leave_the_shape_of_a_mermaid_chart_alone() {
     let plain = odd("").to_mermaid();
     for text in ODD {
         let chart = odd(text).to_mermaid();
-        // What is left without the texts in quotes.
+        // The chart without its quoted strings.
         let frame = |chart: &str| {
             let parts: Vec<String> = chart.split('"').step_by(2).map(str::to_owned).collect();
             parts.join("\"")
@@ -48,7 +48,7 @@ fn odd_names_leave_the_shape_of_a_graph_alone() {
     }
 }
 
-/// The graph without the quoted texts, read as Graphviz reads them: a backslash takes the next character with it.
+/// Removes the quoted strings from a graph, parsing them as Graphviz does: a backslash escapes the next character.
 fn without_texts(graph: &str) -> String {
     let (mut out, mut inside) = (String::new(), false);
     let mut chars = graph.chars();

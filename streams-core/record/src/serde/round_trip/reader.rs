@@ -31,8 +31,8 @@ pub fn read_limited<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     })
 }
 
-/// A value whose collections reserve nothing for the lengths that the bytes claim, which would be 1 MiB on each level. For
-/// ciborium, which counts the levels itself and does not hand out its deserializer.
+/// A value whose collections do not preallocate for the lengths that the bytes claim, which could take 1 MiB per level.
+/// For ciborium, which tracks the depth itself and does not expose its deserializer.
 pub struct Unreserved<T>(pub T);
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Unreserved<T> {
@@ -81,7 +81,7 @@ impl<'a> Room<'a> {
     }
 }
 
-/// Any party of a deserialization; it wraps the others that it meets.
+/// A wrapper for any participant in a deserialization, which also wraps the others that it encounters.
 struct Limited<'a, X>(X, Room<'a>);
 
 macro_rules! one_level_down {
@@ -208,7 +208,7 @@ impl<'de, X: DeserializeSeed<'de>> DeserializeSeed<'de> for Limited<'_, X> {
     }
 }
 
-// Neither this nor the map hands on its `size_hint`: that is what the bytes claim, and collections would reserve for it.
+// Neither this nor the map forwards its `size_hint`, because it is untrusted and collections would preallocate for it.
 impl<'de, X: SeqAccess<'de>> SeqAccess<'de> for Limited<'_, X> {
     type Error = X::Error;
 
