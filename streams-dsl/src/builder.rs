@@ -1,4 +1,4 @@
-//! The builder: where topologies begin and end.
+//! The builder for DSL topologies.
 
 mod dead_letters;
 mod global_store;
@@ -21,7 +21,7 @@ use streams_core::topology::TopologyConfig;
 
 /// Builds topologies of streams and tables.
 ///
-/// Handles are cheap and can be used again: each call adds a step and gives a new handle.
+/// Handles are cheap and reusable. Each call adds a step and returns a new handle.
 ///
 /// ```
 /// use streams_dsl::StreamsBuilder;
@@ -45,14 +45,14 @@ pub struct StreamsBuilder {
 }
 
 impl StreamsBuilder {
-    /// An empty builder.
+    /// Creates an empty builder.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Reads a topic with the types' default serdes. A null key or value that meets a plain type goes to the
-    /// deserialization handler; read it as `Option<V>` where nulls mean something. Event times are the records' timestamps,
+    /// Reads a topic with the types' default serdes. A null key or value of a non-optional type goes to the
+    /// deserialization handler; use `Option<V>` if nulls are meaningful. Event times are the records' timestamps, in
     /// milliseconds since the Unix epoch.
     ///
     /// ```
@@ -67,7 +67,7 @@ impl StreamsBuilder {
         self.stream_with(topic, Consumed::default())
     }
 
-    /// Reads a topic in a given way. Java: `stream(topic, Consumed)`.
+    /// Reads a topic with explicit options. Java: `stream(topic, Consumed)`.
     pub fn stream_with<K: 'static, V: 'static>(&self, topic: &str, consumed: Consumed<K, V>) -> KStream<K, V> {
         self.stream_of([topic], consumed)
     }
@@ -89,9 +89,9 @@ impl StreamsBuilder {
 
     /// Reads all topics whose whole names fit a pattern, as [`stream_of`](Self::stream_of) reads topics by name.
     ///
-    /// Members of a streams group name their topics (KIP-1071), so `KafkaStreams` refuses such a topology, as Java does under
-    /// that protocol, until [`Topology::with_topics`] tells it the topics. The test driver reads those that fit of
-    /// [`DriverOptions::partitions`](crate::DriverOptions::partitions).
+    /// Members of a streams group must list their topics (KIP-1071), so `KafkaStreams` rejects such a topology, as Java
+    /// does under that protocol, until [`Topology::with_topics`] supplies the topics. The test driver reads the
+    /// matching topics of [`DriverOptions::partitions`](crate::DriverOptions::partitions).
     ///
     /// ```
     /// use streams_dsl::prelude::*;
@@ -142,7 +142,7 @@ impl StreamsBuilder {
 
     /// Reads a topic as a table: the last value of each key. A null value deletes, a null key is dropped and counted.
     ///
-    /// Rows are stored only where something looks them up (a join), or when the store is named:
+    /// Rows are stored only if a later step, such as a join, looks them up, or if the store is named with
     /// [`table_with`](Self::table_with).
     ///
     /// ```
@@ -170,18 +170,17 @@ impl StreamsBuilder {
         self
     }
 
-    /// The topology, not optimized. Can be called again; what is added later is in the next one.
+    /// Builds the topology without optimizations. It can be called again, and then includes any steps added since.
     ///
-    /// Where settings of the application say how it is built, such as `topology.optimization`:
-    /// [`build_with`](Self::build_with).
+    /// Use [`build_with`](Self::build_with) to apply settings that affect the build, such as `topology.optimization`.
     ///
     /// # Errors
-    /// Everything that is wrong, all at once: names, stores, topics read twice, types that do not fit.
+    /// Reports all problems together: invalid names and stores, topics read twice, and mismatched types.
     pub fn build(&self) -> Result<Topology, TopologyError> {
         self.build_with(&TopologyConfig::default())
     }
 
-    /// The topology, built in a given way.
+    /// Builds the topology with explicit options.
     ///
     /// ```
     /// use streams_dsl::{Optimization, StreamsBuilder, TopologyConfig};
@@ -193,8 +192,8 @@ impl StreamsBuilder {
     /// # Ok::<(), streams_dsl::TopologyError>(())
     /// ```
     ///
-    /// [`TopologyConfig::of`] takes it from the settings; an application does not start if its settings ask for what its
-    /// topology was built without, which Java does not notice.
+    /// [`TopologyConfig::of`] takes the options from the application's settings. An application fails to start if its
+    /// settings request an option that its topology was built without; Java does not detect this.
     ///
     /// # Errors
     /// As [`build`](Self::build).

@@ -123,23 +123,24 @@ pub use streams_core::config::{
 #[cfg(feature = "kafka")]
 #[doc(hidden)]
 pub use streams_core::kafka::Operator;
-/// Looks at an application and its topics from outside: lag, tasks, transactions, records with what became of them.
+/// Inspects an application and its topics from outside: lag, tasks, transactions, and records with their transaction
+/// status.
 #[cfg(feature = "kafka")]
 #[doc(hidden)]
 pub use streams_core::kafka::inspect;
 /// Writes the rows of stores in the newest version of their values.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::migrate;
-/// Sends dead letters back to the topics that their records failed in.
+/// Sends dead-letter records back to their source topics.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::redrive;
-/// Lets an application begin anew.
+/// Resets an application.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::reset;
-/// Gives an application with state another number of partitions.
+/// Changes the partition count of a stateful application.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::reshard;
-/// Gives the group of an application another topology, and keeps its offsets.
+/// Switches an application's group to a new topology and keeps its offsets.
 #[cfg(feature = "kafka")]
 pub use streams_core::kafka::upgrade;
 #[cfg(feature = "kafka")]
@@ -148,21 +149,21 @@ pub use streams_core::kafka::{
     ReprocessWarning, RunReport, RunUntil, StandbyUpdateListener, State, StateListener, StateRestoreListener,
     StorePosition, StreamThreadExceptionResponse, SuspendReason, ThreadMetadata, UncaughtExceptionHandler,
 };
-/// What operators look at and change while an application runs.
+/// Inspects and controls a running application.
 #[doc(hidden)]
 pub use streams_core::operations;
 /// Interactive queries: the read-only stores that `KafkaStreams::store` and `TopologyTestDriver::store` return.
 pub use streams_core::query as queries;
-/// The trace context of records, and what a tracer is asked for.
+/// The trace context of records, and the interface of a tracer.
 pub use streams_core::trace as traces;
-/// State on disk, looked at without taking it.
+/// Reads state on disk without locking it.
 #[cfg(feature = "rocksdb")]
 #[doc(hidden)]
 pub use streams_core::{StoredRow, StoredStore, StoredTask};
 // Not under the names of the crates `metrics` and `serde`, which `use streams_dsl::*` would hide.
 #[doc(hidden)]
 pub use streams_core::Change;
-/// Dead letters, read: [`StreamsBuilder::dead_letters`] gives them as a stream.
+/// Parsed dead-letter records. [`StreamsBuilder::dead_letters`] returns them as a stream.
 pub use streams_core::dead_letters::{self, FailedRecord};
 pub use streams_core::metrics as streams_metrics;
 pub use streams_core::murmur2::partition_for_key;

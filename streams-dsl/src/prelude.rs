@@ -1,7 +1,7 @@
-//! What most programs use, for one line: `use streams_dsl::prelude::*`.
+//! The most commonly used items, for `use streams_dsl::prelude::*`.
 //!
-//! Types and time units alone, no module: nothing here hides a crate such as `serde` or `metrics`, and a type of your own
-//! with one of these names wins over this one.
+//! It contains only types and time units, and no modules, so it cannot shadow a crate such as `serde` or `metrics`.
+//! Your own type takes precedence over one here with the same name.
 //!
 //! ```
 //! use serde::{Deserialize, Serialize};

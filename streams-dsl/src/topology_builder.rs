@@ -10,8 +10,8 @@ use streams_core::topology::{SinkTopic, SourceTopic, TopicPattern, Topology, Top
 use crate::config::{Consumed, Produced};
 use crate::stores::StateStore;
 
-/// Builds a topology node by node. Nothing fails while it is written; [`build`](Self::build) tells everything that is
-/// wrong at once.
+/// A builder that creates a topology node by node. Adding nodes never fails; [`build`](Self::build) reports all
+/// problems together.
 ///
 /// ```
 /// use streams_dsl::{prelude::*, testing::*};
@@ -44,7 +44,7 @@ pub struct TopologyBuilder {
 }
 
 impl From<Topology> for TopologyBuilder {
-    /// Goes on with a topology, also with one that the DSL built.
+    /// Extends an existing topology, including one that the DSL built.
     fn from(topology: Topology) -> Self {
         TopologyBuilder {
             topology,
@@ -54,7 +54,7 @@ impl From<Topology> for TopologyBuilder {
 }
 
 impl TopologyBuilder {
-    /// An empty one.
+    /// Creates an empty builder.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -91,7 +91,7 @@ impl TopologyBuilder {
         self
     }
 
-    /// Adds a processor below nodes that are there already; `supplier` makes one for each task. Java: `addProcessor`.
+    /// Adds a processor downstream of existing nodes. `supplier` creates one processor per task. Java: `addProcessor`.
     pub fn add_processor<'a, P, KIn, VIn, KOut, VOut>(
         &mut self,
         name: &str,
@@ -129,7 +129,7 @@ impl TopologyBuilder {
         )
     }
 
-    /// Adds a node that writes each record to the topic that `choose` answers. Java: `addSink` with a
+    /// Adds a node that writes each record to the topic that `choose` returns. Java: `addSink` with a
     /// `TopicNameExtractor`.
     pub fn add_dynamic_sink<'a, K: 'static, V: 'static>(
         &mut self,
@@ -189,9 +189,10 @@ impl TopologyBuilder {
         self
     }
 
-    /// Adds a store that every instance has in full: the processor is given every record of the topic and writes the
-    /// store, which has no changelog, because the topic is one. It should store what it reads, key by key, and forwards
-    /// nothing. All other processors can read it, by `global_store`, without being connected.
+    /// Adds a store that is fully replicated on every instance. The processor receives every record of the topic and
+    /// writes the store, and the topic serves as the changelog. The processor should store each record under its key,
+    /// and forwards nothing. All other processors can read the store through `global_store` without being connected to
+    /// it.
     ///
     /// Java: `addGlobalStore`.
     pub fn add_global_store<P, K, V, KIn, VIn>(
@@ -220,9 +221,9 @@ impl TopologyBuilder {
         self
     }
 
-    /// Adds a store that only its own processor writes, from a topic that serves as its changelog (KIP-813): each task
-    /// has the rows of its partition, and a restart reads the topic again. The processor should store what it reads, key
-    /// by key, because a restore copies the topic's records.
+    /// Adds a store that only its own processor writes, from a topic that serves as its changelog (KIP-813). Each task
+    /// has the rows of its partition, and a restart reads the topic again. The processor should store each record under
+    /// its key, because a restore copies the topic's records directly.
     ///
     /// Java: `addReadOnlyStateStore`.
     pub fn add_read_only_state_store<P, K, V, KOut, VOut>(
@@ -254,7 +255,7 @@ impl TopologyBuilder {
     /// The topology.
     ///
     /// # Errors
-    /// Everything that is wrong, all at once: names, parents, stores, topics read twice.
+    /// Reports all problems together: invalid names, parents and stores, and topics read twice.
     pub fn build(&self) -> Result<Topology, TopologyError> {
         match (self.findings.as_slice(), self.topology.validate()) {
             ([], valid) => valid?,

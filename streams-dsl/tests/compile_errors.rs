@@ -1,14 +1,15 @@
-//! The text of the mistakes that are made most often: what the compiler says of them is part of the interface.
+//! Pins the compiler errors for the most common mistakes, which are part of the interface.
 //!
-//! The text is that of one release of rustc, because each words its part of it a little differently. With another one the
-//! test says so and compares nothing. To pin it anew: set [`RUSTC`], run the test with `TRYBUILD=overwrite` and read what
-//! changed. It compiles a project of its own, so it runs only where that needs no C++.
+//! The expected output is that of one rustc release, because each words its messages slightly differently. With another
+//! release, the test prints a notice and compares nothing. To update it, set [`RUSTC`], run the test with
+//! `TRYBUILD=overwrite` and review the changes. The test compiles a separate project, so it runs only where that needs
+//! no C++.
 #![cfg(not(any(feature = "kafka", feature = "rocksdb")))]
 #![allow(clippy::unwrap_used, missing_docs)]
 
 use std::process::Command;
 
-/// The release whose text is pinned.
+/// The release whose output is pinned.
 const RUSTC: &str = "1.95";
 
 #[test]
@@ -23,7 +24,7 @@ fn the_commonest_mistakes_are_told_at_the_users_own_token() {
     trybuild::TestCases::new().compile_fail("tests/compile_errors/*.rs");
 }
 
-/// Whether `rustc --version` tells of the release whose text is pinned; nightlies and betas are others.
+/// Returns whether `rustc --version` reports the pinned release. Nightlies and betas do not match.
 fn is_pinned(version: &str) -> bool {
     let release = version.split_whitespace().nth(1).unwrap_or_default();
     let patch = release.strip_prefix(RUSTC).and_then(|rest| rest.strip_prefix('.'));

@@ -13,8 +13,8 @@ use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 
 impl StreamsBuilder {
-    /// Reads a topic as a table in a given way; a named store is made in any case. Updates that are older than the
-    /// stored row are applied all the same, as in Java: the last offset wins. Event times come from the records.
+    /// Reads a topic as a table with explicit options. A named store is always created. As in Java, an update that is
+    /// older than the stored row is still applied: the last offset wins. Event times come from the records.
     pub fn table_with<K: 'static, V: Clone + 'static>(
         &self,
         topic: &str,
@@ -123,7 +123,7 @@ impl StreamsBuilder {
         self.global_table_with(topic, Consumed::default(), Materialized::unnamed())
     }
 
-    /// Reads a topic as a global table in a given way. Its store has no changelog: the topic is one.
+    /// Reads a topic as a global table with explicit options. The topic serves as the store's changelog.
     pub fn global_table_with<K: 'static, V: Clone + 'static>(
         &self,
         topic: &str,
@@ -170,7 +170,8 @@ impl StreamsBuilder {
     }
 }
 
-/// A table's source reads nulls as deletes, which have no value to find an event time in: they have the record's own.
+/// Adapts a source so that it reads nulls as deletes. A delete has no value to extract an event time from, so it uses
+/// the record's timestamp.
 fn nullable_source<K: 'static, V: 'static>(
     consumed: &Consumed<K, V>,
     is_effective: bool,

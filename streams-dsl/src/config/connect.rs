@@ -20,7 +20,7 @@ pub struct Connect {
 }
 
 impl Connect {
-    /// No store, and a name for the node.
+    /// Names the node and connects no stores.
     #[must_use]
     pub fn named(name: &str) -> Self {
         Connect {
@@ -29,7 +29,7 @@ impl Connect {
         }
     }
 
-    /// These stores, which were added to the builder by name.
+    /// Connects these stores, which must have been added to the builder.
     #[must_use]
     pub fn stores<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         Connect {
@@ -38,7 +38,7 @@ impl Connect {
         }
     }
 
-    /// Names the node. Unlike elsewhere, a given name draws no number, as in Java.
+    /// Names the node. As in Java, and unlike other steps, an explicit name does not consume a name index.
     #[must_use]
     pub fn with_name(mut self, name: &str) -> Self {
         self.name = Some(name.to_owned());

@@ -42,7 +42,7 @@ impl<K: DefaultSerde, V: DefaultSerde> Default for Consumed<K, V> {
 }
 
 impl<K: 'static, V: 'static> Consumed<K, V> {
-    /// By these serdes.
+    /// Uses these serdes.
     pub fn with(key: impl Serde<K>, value: impl Serde<V>) -> Self {
         let (key, value): (SharedSerde<K>, SharedSerde<V>) = (Arc::new(key), Arc::new(value));
         Consumed {
@@ -55,7 +55,7 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
         }
     }
 
-    /// By the types' default serdes, with a name for the node (a table's nodes are `NAME-source` and `NAME`).
+    /// Uses the types' default serdes and names the node. A table's nodes are `NAME-source` and `NAME`.
     pub fn named(name: &str) -> Self
     where
         K: DefaultSerde,
@@ -71,7 +71,7 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
         self
     }
 
-    /// Where event times come from. Default: the record's timestamp; a negative one stops the thread.
+    /// Sets how event times are obtained. The default is the record's timestamp, and a negative one stops the thread.
     #[must_use]
     pub fn timestamps(mut self, timestamps: Timestamps<K, V>) -> Self {
         (self.timestamps, self.try_extractor) = (timestamps, None);
@@ -129,7 +129,8 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
         }
     }
 
-    /// Where to start when the group has no offset, or one outside the log. Default: as configured. Java: `withOffsetResetPolicy`.
+    /// Sets where to start if the group's offset is missing or out of range. The default is the application's setting.
+    /// Java: `withOffsetResetPolicy`.
     ///
     /// # Example
     /// ```

@@ -1,11 +1,11 @@
-//! `ensure.explicit.internal.resource.naming` (KIP-1111): what has a generated name.
+//! Finds generated names for `ensure.explicit.internal.resource.naming` (KIP-1111).
 
 use std::sync::Arc;
 
 use streams_core::topology::{Topology, TopologyError};
 
-/// Each store and repartition topic whose name was generated. Such a name has a number that counts the steps before it, so
-/// that an edit of the topology gives the state, or the records on their way, to nobody.
+/// Returns an error for each store and repartition topic with a generated name. Such a name includes a count of the
+/// preceding steps, so editing the topology can orphan its state or in-flight records.
 ///
 /// Java: `InternalTopologyBuilder.checkUnprovidedNames`.
 pub(super) fn unnamed(topology: &Topology) -> impl Iterator<Item = TopologyError> {
@@ -21,7 +21,7 @@ pub(super) fn unnamed(topology: &Topology) -> impl Iterator<Item = TopologyError
         .map(|what| TopologyError::Invalid(format!("{what} (ensure.explicit.internal.resource.naming)")))
 }
 
-/// A prefix of generated names, and ten digits somewhere behind it.
+/// Returns whether a name has a generated prefix, followed somewhere by ten digits.
 fn is_generated(name: &str) -> bool {
     let begins = ["KSTREAM-", "KTABLE-", "COGROUPKSTREAM-"];
     begins.iter().any(|prefix| name.starts_with(prefix))

@@ -1,4 +1,4 @@
-//! What a builder records: the steps in the order in which they were called, before they become a topology.
+//! The graph that a builder records: its steps in call order, before they become a topology.
 
 mod explicit_names;
 mod joins;
@@ -29,7 +29,7 @@ impl Shared {
         work(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Whether two handles come from one builder.
+    /// Returns whether two handles belong to the same builder.
     pub(crate) fn same_as(&self, other: &Shared) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
@@ -47,11 +47,11 @@ pub(crate) struct Graph {
     joins: Vec<joins::RecordedJoin>,
     /// The repartition topics of tables, which tasks load before their other inputs.
     pub(crate) loaded_first: Vec<String>,
-    /// Repartitions made for joins under a generated name, by the node they follow: a second join uses the same one.
+    /// The repartitions created for joins under a generated name, by parent node, so that a second join reuses them.
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,
     /// Where `late` can attach a stream.
     pub(crate) late_outlets: Vec<LateOutlet>,
-    /// What was found wrong so far.
+    /// The problems found so far.
     pub(crate) findings: Vec<TopologyError>,
 }
 
@@ -80,13 +80,13 @@ impl Graph {
         self.nodes.get_mut(id.0)
     }
 
-    /// The name by which children know a node.
+    /// Returns the name by which children refer to a node.
     pub(crate) fn name(&self, id: NodeId) -> Arc<str> {
         self.node(id)
             .map_or_else(|| Arc::from(""), |node| Arc::clone(&node.name))
     }
 
-    /// Gives a node another name than the generated one.
+    /// Replaces a node's generated name.
     pub(crate) fn rename(&mut self, id: NodeId, name: &str) {
         let Some(node) = self.node_mut(id) else { return };
         match &mut node.kind {
@@ -122,7 +122,7 @@ impl Graph {
         self.findings.push(TopologyError::Invalid(sentence.into()));
     }
 
-    /// Whether a table's rows are stored, as far as is known by now.
+    /// Returns whether a table is materialized so far.
     pub(crate) fn is_materialized(&self, id: NodeId) -> bool {
         match self.node(id).map(|node| &node.kind) {
             Some(Kind::TableSource(table)) => table.materialized,
@@ -131,13 +131,13 @@ impl Graph {
         }
     }
 
-    /// Whether the rows that a look-up finds have versions: they lie in one store, and that is versioned. The rows of a join
-    /// lie in two, and have none.
+    /// Returns whether lookups find versioned rows, which requires a single, versioned store. The rows of a join come
+    /// from two stores and have no versions.
     pub(crate) fn is_versioned(&self, stored_by: &[NodeId]) -> bool {
         self.history_ms(stored_by).is_some()
     }
 
-    /// For how long those versions are kept, ms of event time.
+    /// Returns how long those versions are kept, in ms of event time.
     pub(crate) fn history_ms(&self, stored_by: &[NodeId]) -> Option<i64> {
         let [id] = stored_by else { return None };
         let store = match self.node(*id).map(|node| &node.kind) {
@@ -153,7 +153,7 @@ impl Graph {
         }
     }
 
-    /// Asks a table for its store: something downstream looks rows up in it.
+    /// Materializes a table because a downstream step looks up its rows.
     pub(crate) fn materialize(&mut self, id: NodeId) {
         if let Some(GraphNode {
             kind: Kind::TableSource(table),

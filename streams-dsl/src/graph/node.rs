@@ -19,9 +19,9 @@ pub(crate) struct GraphNode {
     pub(crate) flags: NodeFlags,
     /// Nodes are written in this order, parents first (Java: `buildPriority`).
     pub(crate) priority: usize,
-    /// What is named after this node when it is given a name, each with its suffix.
+    /// The parts that are named after this node when it gets an explicit name, each with its suffix.
     pub(crate) companions: Vec<(Companion, String)>,
-    /// What follows the given name in this node's own.
+    /// The suffix appended to an explicit name to form this node's name.
     pub(crate) own_suffix: &'static str,
     /// How this merge of a stream–stream join is done on one store, should both its streams be the same.
     pub(crate) one_store_join: Option<Arc<OneStoreJoin>>,
@@ -42,7 +42,7 @@ pub(crate) struct LateOutlet {
     pub(crate) kind: Kind,
 }
 
-/// What the optimizer needs to put a self join on one store.
+/// The information that the optimizer needs to run a self join on one store.
 pub(crate) struct OneStoreJoin {
     /// The nodes that store each side; the first stays.
     pub(crate) windowed: [NodeId; 2],
@@ -50,11 +50,11 @@ pub(crate) struct OneStoreJoin {
     pub(crate) joins: [NodeId; 2],
     /// The store that stays.
     pub(crate) store: Arc<str>,
-    /// The store of records without a partner, which goes: a record always meets itself.
+    /// The store of unmatched records, which is removed because a record always matches itself.
     pub(crate) shared: Option<Arc<str>>,
     /// Replaces the factory of the storing node that stays: the other side's clock is its own.
     pub(crate) storing: Arc<dyn NodeFactory>,
-    /// Makes the node that takes the merge's place.
+    /// Creates the node that replaces the merge.
     pub(crate) factory: Arc<dyn NodeFactory>,
 }
 
@@ -67,7 +67,7 @@ pub(crate) enum Companion {
     Sink(NodeId),
 }
 
-/// What the optimizer has to know of a node.
+/// The properties of a node that the optimizer needs.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct NodeFlags {
     /// It may change keys: below it, repartitions can be one.
@@ -105,7 +105,7 @@ pub(crate) enum Kind {
 #[derive(Clone)]
 pub(crate) struct Source {
     pub(crate) topics: Vec<Arc<str>>,
-    /// Instead of topics: what their names fit.
+    /// A pattern for topic names, used instead of a list of topics.
     pub(crate) pattern: Option<TopicPattern>,
     pub(crate) reset: AutoOffsetReset,
     pub(crate) factory: Arc<dyn SourceFactory>,
@@ -114,7 +114,7 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    /// The topics, or the pattern.
+    /// Returns the topics, or the pattern.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         let pattern = self.pattern.iter().map(TopicPattern::as_str);
         self.topics.iter().map(|topic| &**topic).chain(pattern)
@@ -126,7 +126,7 @@ pub(crate) struct Processor {
     pub(crate) factory: Arc<dyn NodeFactory>,
     /// The store it brings along.
     pub(crate) store: Option<StoreDefinition>,
-    /// Whether the store it brings along is made.
+    /// Whether its store is created.
     pub(crate) materialized: bool,
     /// Stores of others it uses.
     pub(crate) uses: Vec<Arc<str>>,
@@ -135,7 +135,7 @@ pub(crate) struct Processor {
 }
 
 impl Processor {
-    /// A processor without state.
+    /// Creates a stateless processor.
     pub(crate) fn stateless(factory: Arc<dyn NodeFactory>) -> Kind {
         Kind::Processor(Processor {
             factory,
@@ -146,7 +146,7 @@ impl Processor {
         })
     }
 
-    /// A processor that uses stores of others.
+    /// Creates a processor that uses other nodes' stores.
     pub(crate) fn using(factory: Arc<dyn NodeFactory>, uses: Vec<Arc<str>>) -> Kind {
         Kind::Processor(Processor {
             factory,
@@ -157,7 +157,7 @@ impl Processor {
         })
     }
 
-    /// A processor that uses stores of others and keeps times under these keys.
+    /// Creates a processor that uses other nodes' stores and keeps clocks under these keys.
     pub(crate) fn timed(
         factory: Arc<dyn NodeFactory>,
         uses: Vec<Arc<str>>,
@@ -172,7 +172,7 @@ impl Processor {
         })
     }
 
-    /// A processor with a store of its own.
+    /// Creates a processor with its own store.
     pub(crate) fn with_store(
         factory: Arc<dyn NodeFactory>,
         store: StoreDefinition,
@@ -189,7 +189,7 @@ impl Processor {
 }
 
 impl Kind {
-    /// The same processor, which uses stores of others too.
+    /// Also connects the processor to these stores of other nodes.
     pub(crate) fn using_too(mut self, stores: Vec<Arc<str>>) -> Self {
         if let Kind::Processor(processor) = &mut self {
             processor.uses.extend(stores);
@@ -198,7 +198,7 @@ impl Kind {
     }
 }
 
-/// Makes the filter in front of a repartition topic: with `true` null keys pass.
+/// Creates the filter upstream of a repartition topic. With `true`, null keys pass.
 pub(crate) type FilterFactory = Arc<dyn Fn(bool) -> Arc<dyn NodeFactory> + Send + Sync>;
 
 /// A write to a repartition topic and the read of it. The node's name is the source's.
@@ -206,25 +206,25 @@ pub(crate) type FilterFactory = Arc<dyn Fn(bool) -> Arc<dyn NodeFactory> + Send 
 pub(crate) struct Repartition {
     pub(crate) topic: Arc<str>,
     pub(crate) sink_name: Arc<str>,
-    /// The filter of null keys; without one what comes has none.
+    /// The null-key filter. Without one, the input has no null keys.
     pub(crate) filter: Option<(Arc<str>, FilterFactory)>,
-    /// The partition count that was asked for.
+    /// The requested partition count.
     pub(crate) partitions: Option<i32>,
-    /// Whether it may be made one with others (not `repartition()` itself).
+    /// Whether it may be merged with others, which an explicit `repartition()` may not.
     pub(crate) optimizable: bool,
-    /// Makes the sink and the source for a topic.
+    /// Creates the sink and the source for a topic.
     pub(crate) sink: Arc<dyn NodeFactory>,
     pub(crate) source: Arc<dyn SourceFactory>,
 }
 
-/// The read of a topic in which records wait to be tried again. The step that reads it writes it too, by a sink of its own.
+/// The source of a retry topic. The step that reads the topic also writes it, through a dedicated sink.
 #[derive(Clone)]
 pub(crate) struct RetryTier {
     pub(crate) topic: Arc<str>,
     pub(crate) source: Arc<dyn SourceFactory>,
 }
 
-/// A source and the table made of it. The node's name is the table's.
+/// A source and the table built from it. The node has the table's name.
 #[derive(Clone)]
 pub(crate) struct TableSource {
     pub(crate) source_name: Arc<str>,
@@ -235,7 +235,7 @@ pub(crate) struct TableSource {
     pub(crate) store: StoreDefinition,
     /// Its rows can take effect in the future, which only its own changelog records.
     pub(crate) is_scheduled: bool,
-    /// Whether the store is made: it was named, or something looks rows up in it.
+    /// Whether the store is created, because it was named or a step looks up its rows.
     pub(crate) materialized: bool,
 }
 

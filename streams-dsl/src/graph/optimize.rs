@@ -1,5 +1,5 @@
-//! What is changed in the recorded graph before it is written: sources of equal topics become one, and with
-//! `merge.repartition.topics` so do repartitions below one key-changing step.
+//! Rewrites the recorded graph before it becomes a topology. Sources of the same topics are merged and, with
+//! `merge.repartition.topics`, so are repartitions downstream of the same key-changing step.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use super::{Graph, Kind, NodeId, OneStoreJoin, Processor, Repartition};
 /// The graph in work.
 pub(super) struct Optimizer {
     pub(super) graph: Graph,
-    /// Nodes that were replaced, with what replaced them.
+    /// The replaced nodes, each with its replacement.
     pub(super) merged: BTreeMap<NodeId, NodeId>,
 }
 
@@ -82,7 +82,7 @@ impl Optimizer {
         }
     }
 
-    /// Children of `old` become children of `new`, at the same place among their parents.
+    /// Moves the children of `old` to `new`, keeping the order of their parents.
     fn replace(&mut self, old: NodeId, new: NodeId) {
         for node in &mut self.graph.nodes {
             for parent in &mut node.parents {
@@ -94,7 +94,7 @@ impl Optimizer {
         self.merged.insert(old, new);
     }
 
-    /// A removed node is never ready to be written: it is its own parent.
+    /// Removes a node by making it its own parent, so that it is never ready to be written.
     fn remove(&mut self, id: NodeId) {
         if let Some(node) = self.graph.node_mut(id) {
             node.parents = vec![id];
@@ -133,7 +133,7 @@ impl Optimizer {
         }
     }
 
-    /// Both sides read one node (`InternalStreamsBuilder.rewriteSingleStoreSelfJoin`).
+    /// Returns whether both sides read the same node (`InternalStreamsBuilder.rewriteSingleStoreSelfJoin`).
     fn is_self_join(&self, join: &OneStoreJoin) -> bool {
         let [left, right] = join.windowed.map(|side| {
             self.graph
@@ -144,8 +144,8 @@ impl Optimizer {
         left.len() == 1 && left == right
     }
 
-    /// `maybeOptimizeRepartitionOperations`: for each key-changing step, the repartitions below it become one right
-    /// after it, named as the first.
+    /// Merges the repartitions downstream of each key-changing step into one directly after it, named like the first
+    /// (`maybeOptimizeRepartitionOperations`).
     pub(super) fn merge_repartitions(&mut self) {
         for (changer, repartitions) in self.repartitions_by_changer() {
             let first = repartitions
@@ -197,7 +197,7 @@ impl Optimizer {
         }
     }
 
-    /// The optimizable repartitions by the key-changing step they can move up to, both in the order of their calls.
+    /// Returns the optimizable repartitions by the key-changing step that they can move up to, both in call order.
     fn repartitions_by_changer(&self) -> BTreeMap<NodeId, Vec<NodeId>> {
         let mut found: BTreeMap<NodeId, Vec<NodeId>> = BTreeMap::new();
         for (at, node) in self.graph.nodes.iter().enumerate() {
@@ -209,8 +209,9 @@ impl Optimizer {
         found
     }
 
-    /// The nearest key-changing step above, unless a step that changes values lies between. Below a merge the keys
-    /// come from several steps: then the merge itself counts as the changer, if every way up to it ends at one.
+    /// Returns the nearest upstream key-changing step, unless a value-changing step is in between. Downstream of a
+    /// merge the keys come from several steps, so the merge itself counts as the key-changing step if every path up
+    /// from it ends at one.
     fn changer_above(&self, id: NodeId) -> Option<NodeId> {
         let mut at = id;
         loop {
@@ -235,7 +236,7 @@ impl Optimizer {
         self.graph.node(id).is_some_and(|node| node.flags.key_changing) || self.changer_above(id).is_some()
     }
 
-    /// The node right below `changer` on the way down to `id`; `id` itself if it is that.
+    /// Returns the child of `changer` on the path to `id`, which may be `id` itself.
     fn step_below(&self, changer: NodeId, id: NodeId) -> Option<NodeId> {
         let mut at = id;
         while let Some(node) = self.graph.node(at) {

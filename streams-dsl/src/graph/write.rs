@@ -9,7 +9,7 @@ use super::optimize::Optimizer;
 use super::{Graph, GraphNode, Kind, NodeId, Repartition, TableSource};
 
 impl Graph {
-    /// The topology, or everything that is wrong with it. Works on a copy: building twice gives the same.
+    /// Returns the topology, or all its problems. Works on a copy, so building twice gives the same result.
     pub(crate) fn build(&self, config: TopologyConfig) -> Result<Topology, TopologyError> {
         let optimization = config.optimization;
         let mut optimizer = Optimizer::new(self.clone());
@@ -17,7 +17,7 @@ impl Graph {
         if optimization.merge_repartition_topics {
             optimizer.merge_repartitions();
         }
-        // Behind it: the two sides of a join of a repartitioned stream with itself may be one only now.
+        // This runs afterwards, because the two sides of a repartitioned self join may only now have been merged.
         if optimization.single_store_self_join {
             optimizer.join_on_one_store();
         }
@@ -50,7 +50,7 @@ impl Graph {
         }
     }
 
-    /// The nodes by priority, each after all of its parents.
+    /// Returns the nodes by priority, each after all of its parents.
     fn build_order(&self) -> Vec<NodeId> {
         let mut order = Vec::new();
         let mut written = vec![false; self.nodes.len()];
@@ -118,7 +118,7 @@ impl Graph {
         }
     }
 
-    /// Filter, sink and source. Null keys are filtered out unless something below takes them.
+    /// Writes the filter, sink and source. Null keys are filtered out unless a downstream step accepts them.
     fn write_repartition(
         &self,
         topology: &mut Topology,
@@ -186,7 +186,7 @@ impl Graph {
         false
     }
 
-    /// The topics that a group of sources reads, each once.
+    /// Returns the distinct topics that a group of sources reads.
     pub(super) fn topics_of(&self, sources: &[NodeId], merged: &BTreeMap<NodeId, NodeId>) -> Vec<SourceTopic> {
         let mut topics = Vec::new();
         for id in sources {

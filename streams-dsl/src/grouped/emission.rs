@@ -18,12 +18,12 @@ pub enum EmitStrategy {
     /// At each update of a window; with the cache on, at each commit.
     #[default]
     OnWindowUpdate,
-    /// Once a window, when it is closed and a record comes: its final result, ordered by window and key. The cache is off
-    /// then. How far it has emitted is committed with the offsets, so nothing is emitted twice or left out after a
+    /// Emits each window's final result once, when a record arrives and the window is closed, ordered by window and
+    /// key. This disables the cache. Progress is committed with the offsets, so no result is duplicated or lost after a
     /// restart.
     ///
-    /// Different from Java: a window is emitted whenever it closes, also when stream time leaps far beyond its retention,
-    /// and at once, not once a second.
+    /// Unlike in Java, a window is emitted as soon as it closes rather than once a second, and even if stream time
+    /// jumps far beyond its retention.
     OnWindowClose,
 }
 

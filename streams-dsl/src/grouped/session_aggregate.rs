@@ -12,7 +12,7 @@ use super::store::Seed;
 use super::window_node::{Parts, WindowNode};
 use crate::windows::SessionWindows;
 
-/// Adds a value to an aggregate, and makes one of two.
+/// The functions that add a value to an aggregate and merge two aggregates.
 pub(super) struct Functions<F, M> {
     pub(super) add: F,
     pub(super) merge: M,
@@ -66,7 +66,7 @@ where
         }
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let (time, gap) = (record.timestamp_ms, self.windows.gap_ms());
-        // A closed session is final: it takes no record any more, whatever comes within its gap.
+        // A closed session is final: it accepts no more records, even within its gap.
         let first_open_end = self.windows.closing().last_closed_end_ms(observed).saturating_add(1);
         let from_end = time.saturating_sub(gap).max(first_open_end);
         let found = self
@@ -89,7 +89,7 @@ where
 }
 
 impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A, F, M> {
-    /// Makes one session of the record and the sessions it touches.
+    /// Merges the record and the sessions it touches into one session.
     fn merge(
         &self,
         cx: &mut TaskContext,
@@ -108,8 +108,8 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, M> SessionAggregate<K, V, A,
             (self.node.parts.row.add)(record.key, record.value, merged)
         })?;
         let Some(aggregate) = aggregate else { return Ok(()) };
-        // Sessions that become one are deleted, also one that the record makes no longer; only a record at the single time
-        // of a session leaves it as it is (`KStreamSessionWindowAggregate`).
+        // Merged sessions are deleted, even one that the record does not extend. A session is left in place only if it
+        // consists of the record's single timestamp (`KStreamSessionWindowAggregate`).
         if session != Window::new(record.timestamp_ms, record.timestamp_ms) {
             for window in windows {
                 self.put(cx, window, None, record)?;

@@ -43,16 +43,16 @@ struct SlidingAggregate<K: 'static, V, A, F> {
     pending: Rc<PendingWindows<WindowLayout<K>, A>>,
 }
 
-/// What a record is added to.
+/// The window that a record is added to.
 enum Base<'w> {
     /// The window's row.
     Stored,
-    /// A new window, which begins with the value of another one, if any, and whatever its own row says: a record may make
-    /// one window in two roles, and is in it once. (It is then forwarded twice, as in Java.)
+    /// A new window, which starts from another window's value, if any, and ignores its own stored row. A record may
+    /// create the same window in two roles but must be counted in it once. (It is then forwarded twice, as in Java.)
     New(Option<&'w StoredWindow>),
 }
 
-/// What the stored windows around a record tell.
+/// A summary of the stored windows around a record.
 #[derive(Default)]
 struct Around {
     /// The starts that were met.
@@ -102,7 +102,7 @@ where
         Window::of_size(start_ms, self.windows.difference_ms())
     }
 
-    /// A record whose left window does not begin before the epoch.
+    /// Processes a record whose left window does not start before the epoch.
     fn process_ordinary(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let (time, difference) = (record.timestamp_ms, self.windows.difference_ms());
         let from = time.saturating_sub(difference.saturating_mul(2)).max(0);
@@ -124,7 +124,7 @@ where
                 around.own_left = true;
                 self.update(cx, row.start_ms, record, Base::Stored)?;
                 if row.timestamp_ms >= time {
-                    // A record of this time was here before: all its windows are there.
+                    // An earlier record had the same time, so all its windows exist.
                     return Ok(());
                 }
                 around.previous_ms = Some(row.timestamp_ms);
@@ -137,7 +137,7 @@ where
         self.make_windows(cx, record, &around)
     }
 
-    /// The windows that a record adds: the right one of the record before, its own left one, its own right one.
+    /// Creates the windows that a record adds: the previous record's right window, and its own left and right windows.
     fn make_windows(&self, cx: &mut TaskContext, record: Record<'_, K, V>, around: &Around) -> ProcessResult {
         let (time, difference) = (record.timestamp_ms, self.windows.difference_ms());
         if let Some(previous) = around.previous_ms {
@@ -164,7 +164,8 @@ where
         }
     }
 
-    /// A record whose left window would begin before the epoch: all such share the window from 0.
+    /// Processes a record whose left window would start before the epoch. All such records share the window that starts
+    /// at 0.
     fn process_early(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let time = record.timestamp_ms;
         let rows = self
@@ -186,7 +187,7 @@ where
             }
         }
         let is_new = combined.is_none();
-        // Without a window between, all that the shared window holds lies after the record.
+        // With no window in between, all records of the shared window are after this one.
         if around.after.is_none() {
             around.after = combined.filter(|row| row.timestamp_ms > time);
         }
@@ -201,7 +202,7 @@ where
         self.update(cx, 0, record, shared)
     }
 
-    /// Adds the record to a window; a closed one is left alone.
+    /// Adds the record to a window, unless the window is closed.
     fn update(&self, cx: &mut TaskContext, start_ms: i64, record: Record<'_, K, V>, base: Base<'_>) -> ProcessResult {
         let window = self.window(start_ms);
         if self
@@ -237,7 +238,7 @@ where
         self.updated(cx, window, update, record, time)
     }
 
-    /// Makes a window of the records that another one holds after the record in hand.
+    /// Creates a window from the records of another window that are after the current record.
     fn copy(
         &self,
         cx: &mut TaskContext,

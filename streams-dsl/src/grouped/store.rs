@@ -1,4 +1,4 @@
-//! How an aggregation's store, node and table come together.
+//! Assembles an aggregation's store, node and table.
 
 use std::any::TypeId;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 use crate::windows::Closing;
 
-/// What an aggregation is called and draws.
+/// An aggregation's names and the name indexes that it allocates.
 #[derive(Clone, Copy)]
 pub(super) struct Names {
     pub(super) step: Step,
@@ -33,7 +33,7 @@ pub(super) struct Added {
     pub(super) store: String,
 }
 
-/// What an aggregation's factory is made from, once its store has a name.
+/// The inputs to an aggregation's factory, once its store has a name.
 pub(super) struct Seed {
     pub(super) store: Arc<str>,
     pub(super) flags: Arc<TableFlags>,
@@ -107,7 +107,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
                 added.flags.hands_late_on = Some(TypeId::of::<(K, V)>());
             }
             if emits_on_close {
-                // The table that is made of this node knows the windows.
+                // The table built from this node knows the windows.
                 graph.delay(node, i64::MAX);
             }
             if materialized.history.is_some() {
@@ -126,7 +126,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         materialized.key.clone().unwrap_or_else(|| Arc::clone(&self.key))
     }
 
-    /// The table of an aggregation without windows.
+    /// Creates the table of a non-windowed aggregation.
     pub(super) fn table<A: 'static>(
         &self,
         added: Added,
@@ -143,7 +143,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         )
     }
 
-    /// The table of a windowed aggregation: its key serde knows the windows' ends.
+    /// Creates the table of a windowed aggregation, whose key serde knows the windows' ends.
     pub(super) fn windowed_table<A: 'static>(
         &self,
         added: Added,
@@ -171,7 +171,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
         });
     }
 
-    /// The table of an aggregation in sessions.
+    /// Creates the table of a session aggregation.
     pub(super) fn session_table<A: 'static>(
         &self,
         added: Added,
@@ -190,7 +190,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     }
 }
 
-/// The table that a node gives.
+/// Creates the table that a node produces.
 pub(super) fn made<KO, A>(
     builder: Shared,
     added: Added,
@@ -217,7 +217,7 @@ pub(super) fn made<KO, A>(
     }
 }
 
-/// The rows of a store of this layout.
+/// Returns a view of the rows of a store with this layout.
 pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added) -> View<L::Key, A> {
     let store: Arc<str> = added.store.as_str().into();
     let name = Arc::clone(&store);
@@ -233,7 +233,7 @@ pub(super) fn typed_view<L: Layout, A: 'static>(added: &Added) -> View<L::Key, A
     }
 }
 
-/// Whether a table's value is a null: then its row is deleted.
+/// Returns `None` if the value is null, which deletes its row.
 pub(super) fn some_unless_null<A: 'static>(serde: &dyn Serde<A>, value: A) -> Option<A> {
     (!serde.is_null(&value)).then_some(value)
 }

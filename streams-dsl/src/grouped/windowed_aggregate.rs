@@ -23,10 +23,10 @@ use crate::windows::{Enumerable, ZonedWindows};
 impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     /// Keeps an aggregate for each key and window, as `KGroupedStream::aggregate` does for each key.
     ///
-    /// Records with a null key are dropped and counted; null values reach `add`, except in sliding windows, which drop
-    /// them too. A record is late for a window whose end plus grace is not after the operator's stream time, the highest
-    /// event time it has seen, this record included: that window is left alone, which counts as one dropped record. Stream
-    /// time survives restarts and moves of the task.
+    /// Records with a null key are dropped and counted. Null values are passed to `add`, except in sliding windows,
+    /// which drop them too. A record is late for a window if the window's end plus grace is not after the operator's
+    /// stream time: the highest event time it has seen, including this record. That window is not updated, which counts
+    /// as one dropped record. Stream time survives restarts and task migrations.
     ///
     /// Java counterpart: `TimeWindowedKStream.aggregate`.
     pub fn aggregate<A: 'static>(
@@ -86,7 +86,7 @@ impl<K: Clone + 'static, V: 'static> TimeWindowedKStream<K, V> {
     }
 }
 
-/// The node for a kind of windows.
+/// Returns the node factory for a kind of window.
 pub(super) fn factory<K: Clone + 'static, V: 'static, A: 'static, F>(
     windows: WindowKind<K>,
     seed: Seed,
@@ -207,7 +207,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed f
     }
 
     fn emit(&self, cx: &mut TaskContext, first_end_ms: i64, last_end_ms: i64, headers: &Headers) -> ProcessResult {
-        // Mostly no window ends there, and nothing has to be read.
+        // Usually no window ends there, and nothing has to be read.
         let Some((from_ms, to_ms)) = self.windows.starts_of(first_end_ms, last_end_ms) else {
             return Ok(());
         };
@@ -220,7 +220,7 @@ impl<K: Clone + 'static, V: 'static, A: 'static, F, W: Enumerable> EmitsClosed f
 }
 
 impl Shape {
-    /// How long rows are kept.
+    /// Returns how long rows are kept.
     pub(super) fn retention_ms(self) -> i64 {
         match self {
             Shape::KeyValue => i64::MAX,

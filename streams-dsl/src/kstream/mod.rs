@@ -52,14 +52,14 @@ pub(crate) use repartition::RepartitionParts;
 pub use split::{Branched, BranchedKStream};
 pub use table_key::TableKey;
 
-/// A stream of records with keys `K` and values `V`: each record is a fact of its own.
+/// A stream of independent records with keys `K` and values `V`.
 ///
-/// A handle: using it twice attaches two steps to the same stream. Closures get the key first, by reference, and the
-/// value by reference; whatever they panic with, and every error they answer, is a failure of their own step and goes
-/// to the processing handler. Nulls are `Option`: a stream of `String` and `Option<i64>` has values that may be null.
+/// A stream is a handle: using it twice attaches two steps to the same stream. Closures receive the key and then the
+/// value, both by reference. A panic or an error in a closure fails its step and goes to the processing handler. Nulls
+/// are represented by `Option`: a stream of `String` and `Option<i64>` has values that may be null.
 ///
-/// Steps that change the key (`map`, `flat_map`, `select_key`, `group_by`) make the next grouping or join send the
-/// records through a repartition topic; `map_values` and its like do not.
+/// After a step that changes the key (`map`, `flat_map`, `select_key`, `group_by`), the next grouping or join sends the
+/// records through a repartition topic. Steps such as `map_values` do not cause this.
 ///
 /// ```
 /// use streams_dsl::{prelude::*, testing::*};
@@ -77,7 +77,7 @@ pub use table_key::TableKey;
 pub struct KStream<K, V> {
     pub(crate) builder: Shared,
     pub(crate) node: NodeId,
-    /// The serdes the records came with, where they are still the right ones.
+    /// The serdes that the records were read with, if they still apply.
     pub(crate) key: Option<SharedSerde<K>>,
     pub(crate) value: Option<SharedSerde<V>>,
     /// The sources whose partitions these records are in.
@@ -99,7 +99,7 @@ impl<K, V> Clone for KStream<K, V> {
     }
 }
 
-/// What a step makes of the stream's keys.
+/// A step's effect on the stream's keys.
 pub(crate) enum Keys<K> {
     /// They may be others: serdes are unknown, and a repartition is needed before grouping or joining.
     Changed,
@@ -108,8 +108,8 @@ pub(crate) enum Keys<K> {
 }
 
 impl<K: 'static, V: 'static> KStream<K, V> {
-    /// Names the node of the step that made this stream. The step's number is drawn all the same, so other names stay as
-    /// they are. Java: `Named.as`.
+    /// Names the node of the step that produced this stream. The step still consumes its name index, so other generated
+    /// names do not change. Java: `Named.as`.
     ///
     /// ```
     /// use streams_dsl::StreamsBuilder;
@@ -144,7 +144,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         self.at(node, keys, value)
     }
 
-    /// The stream that a node below this one gives.
+    /// Returns the stream that a child node produces.
     pub(crate) fn at<K2, V2>(&self, node: NodeId, keys: Keys<K2>, value: Option<SharedSerde<V2>>) -> KStream<K2, V2> {
         let (key, changed) = match keys {
             Keys::Changed => (None, true),
@@ -160,7 +160,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         }
     }
 
-    /// Adds a node without a stream behind it.
+    /// Adds a terminal node, which produces no stream.
     pub(crate) fn terminal(&self, step: Step, name: Option<&str>, kind: Kind) -> crate::Step {
         let node = self.builder.with(|graph| {
             let name = graph.names.node(step, name);

@@ -10,8 +10,9 @@ use crate::graph;
 use crate::names::Step;
 
 impl<K: 'static, V: 'static> KStream<K, V> {
-    /// Runs a processor for each record: typed in and out, with stores, schedules and forwarding. `supplier` makes one
-    /// for each task. The result may have other keys, so grouping or joining it sends it through a repartition topic.
+    /// Runs a typed processor for each record, with access to stores, schedules and forwarding. `supplier` creates one
+    /// processor per task. The result may have different keys, so grouping or joining it sends it through a repartition
+    /// topic.
     ///
     /// ```
     /// use streams_dsl::{BoxError, Processor, ProcessorContext, Record, StreamsBuilder};
@@ -36,7 +37,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         self.process_with(supplier, Connect::default())
     }
 
-    /// As [`process`](Self::process), connected to stores that were added to the builder.
+    /// Like [`process`](Self::process), but connected to stores that were added to the builder.
     pub fn process_with<P, K2: 'static, V2: 'static>(
         &self,
         supplier: impl ProcessorSupplier<P>,
@@ -55,7 +56,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             graph.delay(node, connect.max_delay.map_or(i64::MAX, crate::windows::millis));
             if let Some(added) = graph.node_mut(node) {
                 added.flags.is_processor = true;
-                // A repartition below can't move above: its records have the types that are made here (KAFKA-19668).
+                // A downstream repartition cannot move above this node, because its records have the types produced
+                // here (KAFKA-19668).
                 added.flags.key_changing = true;
             }
             node

@@ -12,7 +12,7 @@ use streams_core::{Change, ProcessResult, Record};
 
 use crate::node::ForwardChanges;
 
-/// What later steps ask of a table.
+/// The features that later steps require of a table.
 #[derive(Debug, Default)]
 pub(crate) struct TableFlags {
     /// Changes carry the old value.
@@ -29,7 +29,7 @@ impl TableFlags {
     }
 }
 
-/// Makes the node. It stores rows if the topology connected it to its store.
+/// Creates the node. It stores rows if the topology connected it to its store.
 pub(crate) fn source_factory<K: 'static, V: Clone + 'static>(
     store: Arc<str>,
     key: SharedSerde<K>,
@@ -59,7 +59,7 @@ impl<F: NodeFactory> NodeFactory for TableFactory<F> {
     }
 }
 
-/// A table whose rows nobody looks up.
+/// A table whose rows are never looked up.
 struct PassingTable<K, V> {
     key: SharedSerde<K>,
     children: Rc<Children<K, Change<V>>>,

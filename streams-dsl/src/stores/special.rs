@@ -148,7 +148,7 @@ impl Stores {
     }
 }
 
-/// Makes special stores.
+/// Creates special stores.
 pub(super) struct SpecialFactory<K, V> {
     pub(super) key: SharedSerde<K>,
     pub(super) value: SharedSerde<V>,

@@ -1,4 +1,4 @@
-//! Windows: what they hold, and when each kind is closed. "Closed" is one function per kind, shared by aggregation,
+//! Window types and their closing rules. Each kind has one function that defines "closed", shared by aggregation,
 //! emission, suppression, joins and expiry.
 
 mod calendar;
@@ -36,7 +36,7 @@ pub const HOUR: Duration = Duration::from_secs(3_600);
 /// Twenty-four hours.
 pub const DAY: Duration = Duration::from_secs(86_400);
 
-/// Milliseconds; more than `i64` can hold is the most it can.
+/// Converts a duration to milliseconds, saturating at `i64::MAX`.
 pub(crate) fn millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX)
 }
@@ -50,7 +50,7 @@ pub(crate) fn latest_before_overflow(reach_ms: i64) -> i64 {
 /// When windows of a kind are closed, by their end and the stream time (ms since the Unix epoch).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Closing {
-    /// How long a window takes records after its end: grace, and the gap of sessions.
+    /// How long a window accepts records after its end: the grace period, plus the gap for sessions.
     pub(crate) lag_ms: i64,
     /// Whether the end itself is in the window (sessions, sliding windows).
     pub(crate) end_is_inside: bool,
@@ -76,7 +76,8 @@ impl Closing {
             .saturating_add(i64::from(self.end_is_inside))
     }
 
-    /// The close time: windows with an end before it are closed; where the end is outside, so are those that end at it.
+    /// Returns the close time. Windows that end before it are closed, as are those that end at it if the end is
+    /// exclusive.
     pub(crate) fn close_time_ms(self, stream_time_ms: i64) -> i64 {
         let time_ms = stream_time_ms.saturating_sub(self.lag_ms);
         match self.calendar {
@@ -85,7 +86,7 @@ impl Closing {
         }
     }
 
-    /// How long after its end a window is closed at the latest.
+    /// Returns the maximum time between a window's end and its close.
     pub(crate) fn longest_lag_ms(self) -> i64 {
         let longest = self.calendar.map_or(0, Calendar::longest_ms);
         self.lag_ms.saturating_add(longest)
@@ -96,17 +97,17 @@ impl Closing {
         self.last_closed_end_at(self.close_time_ms(stream_time_ms))
     }
 
-    /// As [`last_closed_end_ms`](Self::last_closed_end_ms), for a close time.
+    /// Like [`last_closed_end_ms`](Self::last_closed_end_ms), for a close time.
     pub(crate) fn last_closed_end_at(self, close_time_ms: i64) -> i64 {
         close_time_ms.saturating_sub(i64::from(self.end_is_inside))
     }
 
-    /// Of two tables that are joined: when the windows of both are closed (`GraphGraceSearchUtil`).
+    /// Returns the rule under which the windows of two joined tables are both closed (`GraphGraceSearchUtil`).
     pub(crate) fn later(one: Option<Closing>, other: Option<Closing>) -> Option<Closing> {
         match (one, other) {
             (Some(one), Some(other)) => {
                 let lag_ms = one.lag_ms.max(other.lag_ms);
-                // Of two calendars one is waited for to its end, and the other for as long as it can take.
+                // With two calendars, wait until the end of one, and for the longest possible period of the other.
                 let (calendar, more_ms) = match (one.calendar, other.calendar) {
                     (Some(one), Some(other)) if one != other => (Some(one), other.longest_ms()),
                     (one, other) => (one.or(other), 0),
@@ -121,13 +122,13 @@ impl Closing {
         }
     }
 
-    /// Whether a window with this end is closed.
+    /// Returns whether a window with this end is closed.
     pub(crate) fn is_closed(self, end_ms: i64, stream_time_ms: i64) -> bool {
         end_ms <= self.last_closed_end_ms(stream_time_ms)
     }
 }
 
-/// Windows that follow from a time alone.
+/// Windows that can be computed from a timestamp alone.
 pub(crate) trait Enumerable: Copy + Send + Sync + 'static {
     /// Visits the windows that hold a time, by ascending start, up to the first failure.
     fn try_each<E>(&self, timestamp_ms: i64, each: impl FnMut(Window) -> Result<(), E>) -> Result<(), E>;
@@ -139,16 +140,17 @@ pub(crate) trait Enumerable: Copy + Send + Sync + 'static {
         (last_start_ms - last_start_ms % advance_ms).saturating_add(advance_ms - 1)
     }
 
-    /// When they are closed.
+    /// Returns the rule for when the windows close.
     fn closing(&self) -> Closing;
 
-    /// How long they are; of calendars: at most.
+    /// Returns the window length; for calendar windows, the maximum.
     fn size_ms(&self) -> i64;
 
-    /// How far apart their starts are; of calendars: at least.
+    /// Returns the distance between window starts; for calendar windows, the minimum.
     fn advance_ms(&self) -> i64;
 
-    /// The starts (first, last; ms) of the windows whose ends lie between two times, both included; `None` if no end does.
+    /// Returns the first and last start (ms) of the windows that end between two times, inclusive, or `None` if there
+    /// are none.
     fn starts_of(&self, first_end_ms: i64, last_end_ms: i64) -> Option<(i64, i64)> {
         let (size_ms, advance_ms) = (self.size_ms(), self.advance_ms());
         let from_ms = first_end_ms.saturating_sub(size_ms).max(0);

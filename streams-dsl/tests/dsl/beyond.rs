@@ -1,4 +1,4 @@
-//! What Java does not have, on the test driver; each operator with a kill of the process in between.
+//! Tests the operators that Java lacks on the test driver, each with a process kill partway through.
 
 mod as_of;
 mod bad_records;

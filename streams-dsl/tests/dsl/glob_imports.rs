@@ -1,4 +1,5 @@
-//! A user's program imports everything and its own crates beside it: no public name of ours may hide one of them (E0659).
+//! An application may glob-import this crate alongside its other dependencies, so no public name may shadow one of them
+//! (E0659).
 
 mod everything {
     use metrics::counter;

@@ -1,5 +1,5 @@
-//! Topologies that Java's DSL made (`tests/golden/golden-formats.json`), written again with ours: node names, numbers,
-//! sub-topologies, topics and configs must be equal, byte for byte.
+//! Rebuilds the topologies that Java's DSL produced (`tests/golden/golden-formats.json`). Node names, indexes,
+//! sub-topologies, topics and configs must match byte for byte.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -383,7 +383,7 @@ fn every_golden_topology_is_compared() {
     assert_eq!(known, names);
 }
 
-/// A sub-topology's topics in the shape of the golden file.
+/// Returns a sub-topology's topics in the format of the golden file.
 fn topics_of(plan: &SubtopologyPlan) -> Value {
     let configs = |topic: &InternalTopic| {
         let own = topic

@@ -1,4 +1,4 @@
-//! The user guide (`docs/guide`): its timelines are what the test driver does, and no chapter is left out of the tests.
+//! Checks that the timelines of the user guide (`docs/guide`) match the test driver, and that every chapter is tested.
 //! `UPDATE_EXPECT=1` rewrites the result columns of the timelines.
 
 mod timelines;
@@ -80,7 +80,7 @@ fn no_example_hides_an_import_or_a_definition() {
     }
 }
 
-/// The documentation of a crate as it is read: without comment signs and hidden lines.
+/// Returns a crate's documentation as rendered, without comment markers and hidden lines.
 fn documentation(crate_root: &str) -> String {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..").join(crate_root);
     let source = std::fs::read_to_string(path).unwrap();
@@ -120,7 +120,7 @@ fn programs_with_crates_above_this_one_are_the_tested_examples_of_those() {
 /// A table of a chapter, below a comment with its name.
 struct Timeline {
     name: String,
-    /// Where the rows lie in the lines of the chapter.
+    /// The line of the chapter at which the rows start.
     first_line: usize,
     head: Vec<String>,
     rows: Vec<Vec<String>>,
@@ -153,7 +153,7 @@ fn timelines_of(text: &str) -> Vec<Timeline> {
     found
 }
 
-/// `12 s` in milliseconds.
+/// Parses a time such as `12 s` into milliseconds.
 fn millis(cell: &str) -> i64 {
     let seconds: i64 = cell
         .strip_suffix(" s")
@@ -162,7 +162,7 @@ fn millis(cell: &str) -> i64 {
     seconds * 1_000
 }
 
-/// `value` or `key: value`.
+/// Parses `value` or `key: value`.
 fn record(cell: &str) -> (&str, Option<&str>) {
     let (key, value) = cell.split_once(": ").unwrap_or(("k", cell));
     (key, (value != "null").then_some(value))
@@ -173,7 +173,7 @@ impl Timeline {
         (1..=timelines::inputs(&self.name)).contains(&column)
     }
 
-    /// What a column's program makes of each row.
+    /// Returns the output of a column's topology for each row.
     fn run(&self, column: &str) -> Vec<String> {
         let builder = StreamsBuilder::new();
         timelines::build(&self.name, column.trim_matches('`'), &builder);
@@ -197,7 +197,7 @@ impl Timeline {
     }
 }
 
-/// All new records of the topic `out`, as a cell shows them.
+/// Returns all new records of the topic `out`, formatted as a table cell.
 fn output(driver: &mut TopologyTestDriver) -> String {
     let text =
         |bytes: Option<Vec<u8>>| bytes.map_or_else(|| "null".to_owned(), |bytes| String::from_utf8(bytes).unwrap());

@@ -1,5 +1,5 @@
-//! What `docs/java-operators.md` points to where no other test shows it: each config says what it says, each kind of store
-//! works wherever its rows are, processors reach what Java's reach.
+//! Tests the claims of `docs/java-operators.md` that no other test covers: each config takes effect, each kind of store
+//! works with each backend, and processors have the same access as in Java.
 
 mod configs;
 mod findings;
@@ -10,7 +10,7 @@ use streams_dsl::prelude::*;
 
 use crate::common::{driver, driver_with, pipe};
 
-/// The numbers that came out since the last call, with their keys.
+/// Returns the numbers emitted since the last call, with their keys.
 fn out(driver: &mut TopologyTestDriver, topic: &str) -> Vec<(String, i64)> {
     let output = TestOutput::<String, i64>::of(topic);
     let records = output.read_records_to_list(driver).unwrap();

@@ -1,4 +1,4 @@
-//! `docs/java-operators.md` can't name what does not exist, and leaves out nothing that Java has.
+//! Checks that `docs/java-operators.md` lists only methods that exist, and omits nothing that Java has.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 const PAGE: &str = include_str!("../../../docs/java-operators.md");
 const JAVA: &str = include_str!("../../../tests/golden/java-api.txt");
 
-/// One row: Java's class and method, ours, what shows it.
+/// One row: Java's class and method, this library's counterpart, and its test.
 struct Row<'a> {
     class: &'a str,
     java: &'a str,
@@ -36,7 +36,7 @@ fn rows() -> Vec<Row<'static>> {
     rows
 }
 
-/// The `Type::method`s that a cell names.
+/// Returns the `Type::method` names in a cell.
 fn named(cell: &str) -> Vec<(&str, &str)> {
     let quoted = cell.split('`').skip(1).step_by(2);
     quoted.filter_map(|name| name.split_once("::")).collect()
@@ -53,16 +53,16 @@ pub(crate) fn files(folder: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// What a public method or type has: whether its documentation has an example.
+/// For each public method or type, whether its documentation has an example.
 type Items = BTreeMap<(String, String), bool>;
 
-/// The identifier at the start of a text.
+/// Returns the identifier at the start of a string.
 fn identifier(text: &str) -> &str {
     let end = text.find(|c: char| !c.is_alphanumeric() && c != '_');
     &text[..end.unwrap_or(text.len())]
 }
 
-/// The type that a block belongs to, if the line opens one.
+/// Returns the type that a block belongs to, if the line opens one.
 fn block(line: &str) -> Option<String> {
     let rest = ["pub trait ", "pub enum ", "pub struct "]
         .iter()
@@ -72,7 +72,7 @@ fn block(line: &str) -> Option<String> {
     }
     let rest = line.strip_prefix("impl")?;
     let mut depth = 0;
-    // Behind the generic parameters.
+    // Skip the generic parameters.
     let after = rest.char_indices().find(|(_, c)| {
         match c {
             '<' => depth += 1,

@@ -1,4 +1,4 @@
-//! Each kind of change between two versions of a program, and what the lockfile says of it.
+//! Tests the lockfile's verdict on each kind of change between two versions of an application.
 
 use streams_dsl::lock::{self, CheckError, LockError, LockVerdict, TopologyLock};
 use streams_dsl::serdes::{Json, Long, Utf8};
@@ -13,9 +13,9 @@ fn locked(build: impl Fn(&StreamsBuilder)) -> TopologyLock {
     TopologyLock::of(&built(build)).unwrap()
 }
 
-/// What the second version meets where the first one ran: the worst verdict, and all findings with their advice.
+/// Compares two versions and returns the worst verdict, and all findings with their advice.
 fn change(before: impl Fn(&StreamsBuilder), after: impl Fn(&StreamsBuilder)) -> (LockVerdict, String, bool) {
-    // Through the text, as a program does it.
+    // Round-trip through the text format, as an application does.
     let before = TopologyLock::parse(&locked(before).to_text()).unwrap();
     let report = locked(after).compare(&before);
     (report.verdict().unwrap(), report.to_string(), report.group_refuses)
@@ -226,7 +226,7 @@ fn a_store_that_is_gone_leaves_its_changelog_and_is_told() {
     assert!(text.contains("the store `sums` is new: it begins empty"), "{text}");
 }
 
-/// Two counts of one stream by generated names, after `filters` filters.
+/// Builds two counts of one stream with generated names, after `filters` filters.
 fn unnamed_counts(filters: usize) -> impl Fn(&StreamsBuilder) {
     move |b| {
         let mut clicks = b.stream::<String, i64>("clicks");
@@ -328,7 +328,7 @@ fn a_generated_name_that_comes_or_goes_among_its_like_is_not_taken_for_sure() {
     let of_its_own = counts(0, &["KSTREAM-AGGREGATE-STATE-STORE-0000000001", "again"]);
     let (verdict, text, _) = change(counts(1, &[]), of_its_own);
     assert_eq!(verdict, LockVerdict::Compatible, "{text}");
-    // Of another type it is no one's like.
+    // With a different type, it resembles no existing store.
     let other_type = |b: &StreamsBuilder| {
         counts(1, &[])(b);
         let views = b.stream::<String, i64>("views").group_by_key();

@@ -1,4 +1,4 @@
-//! What is logged, and what never is.
+//! Tests what is logged, and what must never be.
 
 mod drops;
 mod failures;
@@ -70,8 +70,8 @@ impl Subscriber for Log {
 }
 
 fn logged(run: impl FnOnce()) -> Log {
-    // While there is one subscriber alone, `tracing` asks the current thread's whether a line is wanted and remembers the answer:
-    // a test without one would switch lines off for this one.
+    // With only one subscriber, `tracing` asks the current thread's subscriber whether a callsite is enabled and caches
+    // the result. A test without a subscriber would then disable callsites for this one.
     static SECOND: std::sync::OnceLock<tracing::Dispatch> = std::sync::OnceLock::new();
     SECOND.get_or_init(|| tracing::Dispatch::new(Log::default()));
     let log = Log::default();
@@ -81,7 +81,8 @@ fn logged(run: impl FnOnce()) -> Log {
 
 const MARKER: &str = "MARKER-4711";
 
-/// Every kind of node that can refuse, drop or fail: reading, user code, windows that are over, repartition, tables.
+/// Builds every kind of node that can reject, drop or fail: sources, user code, closed windows, repartitions and
+/// tables.
 fn topology() -> Topology {
     let builder = StreamsBuilder::new();
     let numbers = builder.stream_with::<String, i64>("numbers", Consumed::with(Utf8, Json::<i64>::new()));
@@ -147,7 +148,7 @@ fn no_key_value_or_header_is_ever_logged() {
     assert_eq!(log.lines(MARKER), Vec::<String>::new());
 }
 
-/// The warnings about records that are older than the windows' changelog keeps them.
+/// Returns the warnings about records that are older than the retention of the windows' changelog.
 fn warnings_about_old_records(materialized: Materialized<String, i64>, age_ms: i64) -> Vec<String> {
     let log = logged(|| {
         let builder = StreamsBuilder::new();

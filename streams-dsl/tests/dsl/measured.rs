@@ -1,4 +1,4 @@
-//! What operators measure.
+//! Tests the operators' metrics.
 
 use std::cell::Cell;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use streams_dsl::{
     DriverOptions, EmitStrategy, Materialized, StreamsBuilder, Suppressed, TimeWindows, TopologyTestDriver,
 };
 
-/// A clock that goes on by one with each look.
+/// Returns a clock value that increases by one with each read.
 fn ticking() -> u64 {
     thread_local!(static NOW: Cell<u64> = const { Cell::new(0) });
     NOW.set(NOW.get() + 1);

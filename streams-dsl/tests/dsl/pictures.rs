@@ -62,7 +62,7 @@ fn pictures_of_real_topologies_are_golden() {
     }
 }
 
-/// What `describe()` names: nodes with their links, topics, stores.
+/// Returns the contents of `describe()`: nodes with their links, topics and stores.
 fn described(topology: &Topology) -> (BTreeSet<String>, usize) {
     let (mut names, mut links) = (BTreeSet::new(), 0);
     for line in topology.describe().lines().map(str::trim) {

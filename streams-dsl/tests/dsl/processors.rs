@@ -100,7 +100,7 @@ fn a_named_process_values_draws_no_number() {
     assert!(text.contains("Processor: tag (stores: [counts])") && text.contains("KSTREAM-SINK-0000000001"));
 }
 
-/// Forwards to a child that fails, and then makes light of it.
+/// Forwards to a child that fails, and ignores the error.
 struct Fails {
     by_panic: bool,
 }
@@ -155,7 +155,7 @@ impl Serde<String> for Refuses {
     }
 }
 
-/// Makes numbers texts.
+/// Converts numbers to strings.
 struct Spell;
 
 impl FixedKeyProcessor<String, i64, String> for Spell {
@@ -214,7 +214,7 @@ fn repartitions_are_not_moved_above_what_makes_other_values() {
     }
 }
 
-/// Asks for a commit with each `c`.
+/// Requests a commit for each `c`.
 struct Asks;
 
 impl Processor<String, String, String, String> for Asks {
@@ -244,7 +244,7 @@ fn a_commit_that_is_asked_for_comes_behind_its_record() {
         ..DriverOptions::default()
     };
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
-    // All that lies there is one transaction, unless a commit is asked for.
+    // The entire backlog is one transaction, unless a commit is requested.
     let mut commits_of = |values: [&str; 3]| {
         let before = driver.core().status().totals.commits;
         let records = values.map(|value| (Some(&b"k"[..]), Some(value.as_bytes()), 1));

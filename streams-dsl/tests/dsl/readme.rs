@@ -1,4 +1,5 @@
-//! The program in the README is one that compiles: the example of its name, whose test the README speaks of.
+//! Checks that the README's program compiles, by comparing it with the example of the same name, whose test the README
+//! mentions.
 
 use std::path::Path;
 
@@ -7,7 +8,7 @@ fn project_file(path: &str) -> String {
     std::fs::read_to_string(root.join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-/// The text of the only code block of a language.
+/// Returns the contents of the only code block in a language.
 fn block(text: &str, language: &str) -> String {
     let fence = format!("```{language}\n");
     let mut blocks = text.split(&fence).skip(1);
@@ -16,7 +17,7 @@ fn block(text: &str, language: &str) -> String {
     block.unwrap_or_else(|| panic!("no block of {language}")).to_owned()
 }
 
-/// The names of the dependencies of a manifest.
+/// Returns the names of a manifest's dependencies.
 fn dependencies(manifest: &str) -> Vec<String> {
     let section = manifest.split("[dependencies]\n").nth(1).unwrap();
     let lines = section.lines().take_while(|line| !line.starts_with('['));

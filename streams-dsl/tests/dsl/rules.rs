@@ -80,7 +80,7 @@ fn rule_3_9_the_test_driver_shows_what_a_serde_loses_as_an_eviction_does() {
     let mut evicting = cached(Arc::default());
     evicting.settings.cache_bytes = 1;
     assert_eq!(sums(evicting), [10, 20, 30].map(Some));
-    // What the guide warns of: a row that stays in the cache does not pass its serde.
+    // As the guide warns, a row that stays in the cache does not go through its serde.
     assert_eq!(sums(cached(Arc::default())), [Some(50)]);
 }
 
@@ -173,7 +173,7 @@ fn rule_3_10_a_merge_finds_cached_sessions_and_tells_the_tombstone_first() {
     assert_eq!(numbers(&driver, "out"), [Some(3), None, Some(5)]);
 }
 
-/// Sums, and a step behind the sum that can't take 13. `a` comes to 13, then `b` to 2.
+/// Sums, with a downstream step that fails on 13. `a` reaches 13, then `b` reaches 2.
 fn flushed(handlers: Arc<ErrorHandlers>) -> (TopologyTestDriver, Result<(), String>) {
     let builder = StreamsBuilder::new();
     builder
@@ -213,7 +213,7 @@ fn rule_4_5_a_failure_in_a_flush_names_the_record_of_the_entry_and_not_the_one_i
     assert!(driver.read_all("out").is_empty());
 }
 
-/// Writes a row each second, and fails behind the first one.
+/// Writes a row each second, and fails after the first one.
 struct Flaky(Arc<AtomicU32>);
 
 impl FixedKeyProcessor<String, i64, i64> for Flaky {

@@ -1,5 +1,5 @@
-//! What operators do, rule by rule, as far as their examples and other tests do not show it. `tests/SEMANTICS.md` is the table
-//! of all rules.
+//! Tests the operators' semantics, rule by rule, where examples and other tests do not. `tests/SEMANTICS.md` lists all
+//! rules.
 
 mod aggregations;
 mod changed_bytes;
@@ -14,7 +14,7 @@ use streams_dsl::{DriverOptions, TestOutput, TopologyTestDriver};
 use crate::common::{driver, ms};
 
 type Text = Option<String>;
-/// No record: its key and value types have to be said.
+/// An empty list of records, whose key and value types must be explicit.
 const NOTHING: [(&str, i64, streams_dsl::testing::At); 0] = [];
 
 fn pipe_with(driver: &mut TopologyTestDriver, topic: &str, value: &[u8], time: i64, header: &str) {
@@ -23,7 +23,7 @@ fn pipe_with(driver: &mut TopologyTestDriver, topic: &str, value: &[u8], time: i
     driver.pipe(topic, Some(b"k"), Some(value), time, &headers).unwrap();
 }
 
-/// Event times and header names of what a topic got.
+/// Returns the event times and header names of a topic's records.
 fn marks(driver: &mut TopologyTestDriver, topic: &str) -> Vec<(i64, String)> {
     let mut marks = Vec::new();
     while let Some(record) = driver.read_record(topic) {

@@ -1,4 +1,4 @@
-//! Joins of two streams: when what is emitted, at which time, and what the changelogs hold.
+//! Tests stream-stream joins: when results are emitted, their timestamps, and the changelogs' contents.
 
 use std::time::Duration;
 
@@ -131,7 +131,7 @@ fn records_of_equal_key_and_time_are_all_kept() {
 
 #[test]
 fn a_row_is_seen_as_long_as_a_partner_in_time_can_come() {
-    // Java hides the row at 0 from a partner at 5 that is late by nothing: its store is at 10 = retention.
+    // Java hides the row at 0 from a matching record at 5 that is not late, because its store is at 10, the retention.
     let mut run = Run::inner(windows(5, 5, 0));
     assert_eq!(run.pipe("L", K, "a", 0), NONE);
     assert_eq!(run.pipe("L", K, "b", 10), NONE);
@@ -288,7 +288,7 @@ fn a_self_join_on_one_store_gives_what_it_gives_on_two() {
 
 #[test]
 fn a_left_or_outer_join_of_a_stream_with_itself_gives_the_same_on_one_store_and_on_two() {
-    // Without a key there is no partner, and `late` is older than any store shows.
+    // A record without a key has no match, and `late` is older than any store retains.
     let records = [
         (K, "a", 10),
         (None, "keyless", 11),
@@ -328,8 +328,8 @@ fn a_left_or_outer_join_of_a_stream_with_itself_gives_the_same_on_one_store_and_
     }
 }
 
-/// As `InternalStreamsBuilder.rewriteSingleStoreSelfJoin` of Kafka 4.3: one parent is all that it takes, whatever else reads
-/// it, wherever it comes from, and although the repartitions of the two sides have only just become one.
+/// As in `InternalStreamsBuilder.rewriteSingleStoreSelfJoin` of Kafka 4.3, a single parent is enough, whatever else
+/// reads it and wherever it comes from, even if the two sides' repartitions have only just been merged.
 #[test]
 fn every_join_of_a_stream_with_itself_is_on_one_store() {
     type Program = fn(&StreamsBuilder) -> KStream<String, String>;

@@ -14,8 +14,8 @@ fn sum(_: &String, left: Option<&i64>, right: Option<&i64>) -> i64 {
 
 type Join = fn(&KTable<String, i64>, &KTable<String, i64>) -> KTable<String, i64>;
 
-/// What a join of `L` and `R` gives for one key: left comes and goes without a partner, then both come, right goes and
-/// comes, left goes, right goes.
+/// Returns the results of joining `L` and `R` for one key: left is added and deleted without a match, both are added,
+/// right is deleted and added again, left is deleted, right is deleted.
 fn joined(join: Join) -> Vec<(String, Option<i64>, i64)> {
     let builder = StreamsBuilder::new();
     let (left, right) = (builder.table::<String, i64>("L"), builder.table::<String, i64>("R"));
@@ -209,7 +209,8 @@ fn the_result_of_a_join_is_stored_where_serdes_are_given_without_a_name() {
     );
 }
 
-/// A stored row is the old row. Made anew it would cost a call for each update, and fail again where the code failed before.
+/// The stored row is used as the old value. Recomputing it would cost a call per update, and fail again wherever the
+/// code failed before.
 #[test]
 fn a_stored_result_does_not_make_the_old_row_again() {
     use std::sync::atomic::{AtomicUsize, Ordering};
@@ -238,7 +239,7 @@ fn a_stored_result_does_not_make_the_old_row_again() {
     ];
     for (name, program) in programs {
         let before = CALLS.load(Ordering::Relaxed);
-        // A table grouped anew asks for old values.
+        // A regrouped table requires old values.
         run(|b| {
             program(&b.table::<String, i64>("in"))
                 .group_by(|_, value| ("all".to_owned(), *value))

@@ -1,4 +1,4 @@
-//! What a test of an application sees: typed topics, stores, the clock.
+//! Tests the driver's interface: typed topics, stores and the clock.
 
 use std::collections::BTreeMap;
 

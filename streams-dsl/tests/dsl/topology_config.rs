@@ -1,4 +1,4 @@
-//! Settings of an application that say how its topology is built.
+//! Tests the settings that affect how a topology is built.
 
 use streams_dsl::{
     Consumed, DriverOptions, DslStore, DslStoreFormat, Grouped, HOUR, Headers, JoinWindows, Materialized, Optimization,
@@ -57,7 +57,7 @@ fn a_setting_that_the_topology_was_built_without_is_told() {
     );
     let topology = builder.build_with(&TopologyConfig::of(&asked)).unwrap();
     assert_eq!(topology.check_config(&asked), Ok(()));
-    // What is given in code alone is no contradiction, and a topology by hand has nothing to be built by.
+    // An option set only in code is not a conflict, and a manually built topology has no build options.
     assert_eq!(topology.check_config(&settings(&[])), Ok(()));
     assert_eq!(Topology::new().check_config(&asked), Ok(()));
 }
@@ -182,7 +182,8 @@ fn every_generated_name_is_told_and_named_ones_are_not() {
     );
 }
 
-/// As Kafka Streams 4.4 was seen to log it: puts without headers, deletes with those of their record; of sessions too.
+/// As observed in Kafka Streams 4.4, including for sessions: puts have no headers, and deletes have those of their
+/// record.
 #[test]
 fn with_headers_the_tombstones_of_changelogs_carry_them() {
     let build = |format: DslStoreFormat| {

@@ -11,7 +11,7 @@ use streams_dsl::{
 };
 use streams_state::{Direction, StoreMetadata, StoreSpec, TaskState};
 
-/// Keeps what it gets (a negative value: as long as that says, in seconds) and forwards how many rows live.
+/// Stores each record and forwards the number of unexpired rows. A negative value sets the row's TTL in seconds.
 struct Keep;
 
 impl Processor<String, i64, String, i64> for Keep {

@@ -86,7 +86,7 @@ fn groups_are_made_of_the_newest_versions() {
 
 #[test]
 fn a_filtered_version_that_never_was_is_deleted_all_the_same() {
-    // Of a plain table with old values known, a delete of nothing is not sent (`KTableFilter`).
+    // A non-versioned table with known old values does not forward the delete of a missing row (`KTableFilter`).
     let run = |versioned: bool| {
         let builder = StreamsBuilder::new();
         let store = Materialized::named("rows");
@@ -157,7 +157,7 @@ fn a_global_table_with_versions_is_refused() {
     assert!(error.contains("can't be versioned"), "{error}");
 }
 
-/// Puts what it gets at the time that stands in the value, and forwards what was valid one millisecond before.
+/// Stores each record at the time in its value, and forwards the version that was valid one millisecond earlier.
 struct Before;
 
 impl Processor<String, i64, String, String> for Before {

@@ -1,4 +1,4 @@
-//! Windows of every kind against plain recomputation, and what is emitted when.
+//! Compares every kind of window with a naive recomputation, and tests when results are emitted.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use streams_dsl::{
 
 use crate::common::{cached, ms};
 
-/// A row that came out: key, window start and end, value, event time.
+/// An output row: key, window start and end, value, event time.
 type Row = (String, i64, i64, Option<i64>, i64);
 
 struct Run(TopologyTestDriver);
@@ -76,7 +76,7 @@ fn random_records(seed: u64, count: usize) -> Vec<(&'static str, i64, i64)> {
     (0..count).map(record).collect()
 }
 
-/// The last row of each window: what a table of the output holds.
+/// Returns the last row of each window, as a table of the output would hold it.
 fn table(rows: impl IntoIterator<Item = Row>) -> BTreeMap<(String, i64, i64), (i64, i64)> {
     let mut table = BTreeMap::new();
     for (key, start, end, value, time) in rows {
@@ -288,8 +288,8 @@ fn a_session_that_joins_two_takes_the_earlier_one_first() {
     assert_eq!((last.value.unwrap(), last.timestamp_ms), (b"132".to_vec(), 20));
 }
 
-/// What is emitted on close, whatever the windows: each window once, when it is closed, with the value that updates end
-/// with.
+/// Checks emission on close for any kind of window: each window is emitted once, when it closes, with the value of its
+/// last update.
 fn final_results(seed: u64, run: impl Fn(EmitStrategy) -> Run, is_closed: impl Fn(i64, i64) -> bool) {
     let records = random_records(seed, 80);
     let (mut updates, mut finals) = (run(EmitStrategy::OnWindowUpdate), run(EmitStrategy::OnWindowClose));
@@ -381,7 +381,7 @@ fn suppressed_windows_give_what_emission_on_close_gives() {
             all.0.extend(suppressed.pipe(key, value, time));
             all.1.extend(on_close.pipe(key, value, time));
         }
-        // A late record can't close windows for `suppress` alone, which sees updates only.
+        // A late record cannot close windows for `suppress` alone, which only sees updates.
         let seen = table(all.0.clone());
         assert!(!seen.is_empty());
         assert_eq!(seen.len(), all.0.len(), "seed {seed}: no window twice");

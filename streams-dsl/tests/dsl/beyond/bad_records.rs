@@ -12,7 +12,7 @@ fn text(record: &streams_dsl::Record<'_, Option<Vec<u8>>, Option<Vec<u8>>>, head
     String::from_utf8_lossy(value.unwrap_or_default()).into_owned()
 }
 
-/// Where each bad record lies, and why it is bad.
+/// Maps each bad record to its position and the reason it is bad.
 fn places(bad: &KStream<Option<Vec<u8>>, Option<Vec<u8>>>) -> KStream<Option<Vec<u8>>, String> {
     bad.map_values_record(|record| {
         format!(
@@ -126,7 +126,7 @@ fn a_failure_in_a_flush_goes_on_without_bytes_in_the_same_commit() {
     .to("out");
     let bad = stream.bad_records();
     places(&bad).to("bad");
-    // What follows from it may be cached itself.
+    // Results derived from a bad record may be cached too.
     let counted = places(&bad).select_key(|_, place| place.clone());
     counted
         .group_by_key()

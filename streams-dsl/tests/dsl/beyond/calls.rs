@@ -1,4 +1,4 @@
-//! `map_async` and `lookup_join`, against a service whose every answer the test gives by hand.
+//! Tests `map_async` and `lookup_join` against a service whose responses the test supplies.
 
 mod failures;
 mod lookups;
@@ -20,7 +20,7 @@ const NOTHING: [&str; 0] = [];
 type Answer = Result<String, BoxError>;
 type Place = Weak<Mutex<Option<Answer>>>;
 
-/// Every call that was made, with the place for its answer as long as its future lives.
+/// Every call made, with a slot for its response while its future is alive.
 #[derive(Clone, Default)]
 struct Service(Arc<Mutex<Vec<(String, Place)>>>);
 
@@ -64,7 +64,7 @@ impl App {
             .unwrap();
     }
 
-    /// The calls that are on their way.
+    /// Returns the calls in flight.
     fn open(&self) -> Vec<String> {
         let calls = self.service.0.lock().unwrap();
         let open = calls.iter().filter(|(_, answer)| answer.strong_count() > 0);

@@ -1,4 +1,4 @@
-//! Windows of so many records.
+//! Tests windows with a fixed number of records.
 
 use streams_dsl::prelude::*;
 use streams_dsl::testing::{at, run};

@@ -148,7 +148,7 @@ fn no_time_within_is_found_by_the_build() {
     assert!(error.contains("at least 1 ms"), "{error}");
 }
 
-/// A model: everything that was kept, without forgetting.
+/// The model remembers every record that it kept and never expires any.
 #[test]
 fn any_order_of_arrival_with_kills_in_between_keeps_what_the_model_keeps() {
     let (within, grace) = (10, 100);

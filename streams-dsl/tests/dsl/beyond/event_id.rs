@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use streams_dsl::prelude::*;
 use streams_dsl::{EventId, Record};
 
-/// A topology that fails on its third record, as long as it is told to.
+/// Builds a topology that fails on its third record while `fails` is set.
 fn topology(fails: &Arc<AtomicBool>) -> Topology {
     let builder = StreamsBuilder::new();
     let fails = Arc::clone(fails);

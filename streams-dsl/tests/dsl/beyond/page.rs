@@ -1,9 +1,9 @@
-//! The examples of `docs/beyond-java.md`, compiled and built, and compared with the page to the letter.
+//! Compiles and builds the examples of `docs/beyond-java.md`, and checks that they match the page exactly.
 
 use streams_dsl::prelude::*;
 use streams_dsl::{Zone, Zoned, ZonedWindows};
 
-/// Another system, as far as the examples know it.
+/// A stub for the external system that the examples call.
 fn charge(_customer: &str, _cents: i64, _event_id: &EventId) -> Result<String, BoxError> {
     Err("the bank is closed".into())
 }
@@ -139,7 +139,7 @@ const EXAMPLES: [Example; 15] = [
     ("Optional keys", examples::optional_keys),
 ];
 
-/// The blocks of the page under their headings.
+/// Returns the page's code blocks with their headings.
 fn blocks() -> Vec<(String, Vec<String>)> {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/beyond-java.md");
     let page = std::fs::read_to_string(path).unwrap();

@@ -1,4 +1,4 @@
-//! Retries in tiers: what fails waits, the rest goes on, and nothing is done twice.
+//! Tests tiered retries: failed records wait, the others continue, and nothing is done twice.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -8,7 +8,7 @@ use streams_core::murmur2::partition_for_key;
 use streams_dsl::prelude::*;
 use streams_dsl::{ErrorHandlers, LogAndContinue};
 
-/// Another system that refuses a value so many times, and what it was asked.
+/// An external system that rejects a value a set number of times and records its calls.
 #[derive(Clone, Default)]
 struct Bank {
     refusals: Arc<AtomicUsize>,
@@ -20,7 +20,7 @@ impl Bank {
         self.refusals.store(times, Ordering::Relaxed);
     }
 
-    /// Only values from 100 on can be refused.
+    /// Only values of 100 or more can be rejected.
     fn charge(&self, cents: i64, attempt: &Attempt) -> Result<i64, BoxError> {
         self.asked
             .lock()

@@ -98,7 +98,7 @@ fn with_the_cache_on_a_part_sends_one_update_a_commit() {
 fn a_null_aggregate_takes_its_part_away_and_the_last_one_the_row() {
     run(|b| {
         let grouped = b.stream::<String, i64>("in").group_by_key().spread_over(2);
-        // A zero forgets what its part had.
+        // A zero resets its partial aggregate.
         let sums = grouped.aggregate(
             || Some(0),
             |_, value, sum: Option<i64>| (*value != 0).then(|| sum.unwrap_or(0) + value),

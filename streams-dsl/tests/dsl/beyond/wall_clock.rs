@@ -136,7 +136,7 @@ fn rule_2_2_a_crash_in_the_middle_takes_the_decision_back_with_the_results() {
     assert!(output.is_empty(&driver), "told once");
 }
 
-/// A record that waits for one of another input (`max.task.idle.ms`) has come: the source is not idle.
+/// A record that is waiting for another input (`max.task.idle.ms`) has arrived, so the source is not idle.
 #[test]
 fn what_waits_to_be_processed_is_not_made_late_by_an_idle_source() {
     let builder = StreamsBuilder::new();

@@ -1,4 +1,4 @@
-//! Windowed results joined with a table of the plain keys: every record finds its row, in whatever partition it is.
+//! Tests joins of windowed results with a table of the inner keys: every record finds its row, whatever its partition.
 
 use std::collections::BTreeMap;
 

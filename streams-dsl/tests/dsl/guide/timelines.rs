@@ -16,7 +16,7 @@ pub(crate) const NAMES: [&str; 8] = [
     "windows",
 ];
 
-/// How many columns after the time are topics.
+/// Returns how many columns after the time are topics.
 pub(crate) fn inputs(name: &str) -> usize {
     if matches!(name, "tumbling" | "windows") { 1 } else { 2 }
 }
@@ -28,7 +28,7 @@ fn pair(left: Option<&String>, right: Option<&String>) -> Text {
     Some(format!("[{}, {}]", shown(left), shown(right)))
 }
 
-/// Builds the program of a column. It reads the topics that the table's head names, and writes `out`.
+/// Builds a column's topology, which reads the topics in the table's header and writes `out`.
 pub(crate) fn build(name: &str, column: &str, b: &StreamsBuilder) {
     match name {
         "stream-stream" => stream_stream(column, b),
@@ -156,7 +156,7 @@ fn windows(column: &str, b: &StreamsBuilder) {
         .to("out");
 }
 
-/// Seconds, with milliseconds where there are some.
+/// Formats seconds, with milliseconds if there are any.
 fn seconds(ms: i64) -> String {
     if ms % 1_000 == 0 {
         (ms / 1_000).to_string()

@@ -1,8 +1,8 @@
-//! Bad use: `build` tells everything that is wrong, each with what to change.
+//! Tests that `build` reports every misuse, each with a remedy.
 
 use streams_dsl::prelude::*;
 
-/// What is wrong with what `build` builds, one finding a line; empty: nothing.
+/// Returns the problems of the topology that `build` creates, one per line.
 fn findings(build: impl FnOnce(&StreamsBuilder)) -> String {
     let builder = StreamsBuilder::new();
     build(&builder);
@@ -16,7 +16,7 @@ fn numbers(builder: &StreamsBuilder, topic: &str) -> streams_dsl::KStream<String
     builder.stream(topic)
 }
 
-/// Each kind of mistake, with words that its finding says.
+/// Each kind of mistake, with words that its error must contain.
 type Mistake = (&'static str, fn(&StreamsBuilder));
 
 const MISTAKES: [Mistake; 16] = [
@@ -127,7 +127,7 @@ fn each_finding_says_in_whole_what_is_wrong_and_what_to_change() {
 
 #[test]
 fn all_mistakes_are_told_at_once() {
-    // Those that are no mistake any more when others are made beside them would hide here.
+    // Exclude the mistakes that stop being mistakes when combined with others.
     let beside: Vec<Mistake> = MISTAKES
         .into_iter()
         .filter(|(told, _)| !told.contains("equal partition"))

@@ -1,4 +1,4 @@
-//! What processors reach.
+//! Tests what processors can access.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
@@ -51,7 +51,7 @@ fn a_store_is_connected_later_and_a_record_goes_to_one_child() {
     assert!(lost.to_string().contains("`nowhere`"), "{lost}");
 }
 
-/// Tells where it is.
+/// Forwards its position.
 struct Place;
 
 impl Processor<String, i64, String, String> for Place {
@@ -90,7 +90,7 @@ fn a_processor_sees_its_place_and_its_times() {
     );
 }
 
-/// Forwards the times of its punctuations; tells of its end.
+/// Forwards the times of its punctuations, and reports when it is closed.
 struct Hourly(Arc<AtomicI64>);
 
 impl Processor<String, i64, String, i64> for Hourly {
@@ -142,7 +142,7 @@ fn an_anchored_schedule_fires_at_whole_intervals() {
     assert_eq!(closed.load(Ordering::Relaxed), 1);
 }
 
-/// Numbers the calls; tells of its end.
+/// Numbers the calls, and reports when it is closed.
 struct Numbered(i64, Arc<AtomicI64>);
 
 impl ValueTransformer<String, i64, i64> for Numbered {

@@ -144,7 +144,7 @@ fn a_row_that_had_to_go_is_deleted_in_the_changelog_and_the_order_is_that_of_use
     );
 }
 
-/// The topic configs of a topology's changelogs; `None`: no changelog.
+/// Returns the topic configs of a topology's changelogs, or `None` for a store without one.
 fn changelogs(topology: &Topology) -> BTreeMap<String, BTreeMap<String, String>> {
     let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
     let changelogs = plan.subtopologies.iter().flat_map(|sub| &sub.changelogs);

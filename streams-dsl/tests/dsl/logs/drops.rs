@@ -22,7 +22,7 @@ struct Case {
     records: &'static [Piped],
 }
 
-/// What takes part in no topology that the test driver can run: the tests that walk it.
+/// The cases that the test driver cannot run, with the tests that cover them.
 const ELSEWHERE: [(&str, &str); 2] = [
     // `streams-core/engine/src/runtime/tests/sizes.rs`
     ("a sink, when the record exceeds its topic's size limit", "too-large"),
@@ -384,7 +384,7 @@ const CASES: &[Case] = &[
     },
 ];
 
-/// The guide's rows: place and reason.
+/// Returns the guide's rows as place and reason.
 fn rows_of_the_guide() -> BTreeSet<(String, String)> {
     let page = include_str!("../../../../docs/guide/src/errors.md");
     let rows = page

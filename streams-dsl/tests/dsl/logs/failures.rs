@@ -1,4 +1,4 @@
-//! Panics at every place where an application's code runs: what becomes of the record, of the counters, and what the log says.
+//! Panics everywhere that application code runs, and checks the record's outcome, the counters and the log.
 
 use std::sync::Arc;
 
@@ -71,7 +71,7 @@ struct Stage {
     name: &'static str,
     stage: ErrorStage,
     build: fn(&StreamsBuilder),
-    /// What is in `out` after 1, 13 and 14, when the handlers go on.
+    /// The number of records in `out` after 1, 13 and 14, if the handlers continue.
     out: usize,
 }
 

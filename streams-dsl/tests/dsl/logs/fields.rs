@@ -9,7 +9,7 @@ use super::{Log, logged};
 
 const TRACE: &str = "000000000000000000000000000000ab";
 
-/// The log of a record that fails, is tried again, and fails for good.
+/// Returns the log of a record that fails, is retried, and fails permanently.
 fn log_of(config: StreamsConfig, value: &str) -> Log {
     logged(|| {
         let builder = StreamsBuilder::new();

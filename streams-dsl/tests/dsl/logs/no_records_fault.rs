@@ -14,7 +14,7 @@ const WRITE_FAILS: i64 = 14;
 const READ_PANICS: i64 = 15;
 const READ_FAILS: i64 = 16;
 
-/// A number of which some can't be written, and some not read again.
+/// A number for which some values fail to serialize and others fail to deserialize.
 #[derive(Clone, Default)]
 struct Row(i64);
 
@@ -83,7 +83,7 @@ fn driver(
     TopologyTestDriver::new(&builder.build().unwrap(), options)
 }
 
-/// With no flush of the cache between them.
+/// Pipes the numbers without a cache flush between them.
 fn pipe_together(driver: &mut TopologyTestDriver, numbers: &[i64]) -> Result<(), Box<Error>> {
     let values: Vec<_> = numbers.iter().map(|number| number.to_be_bytes()).collect();
     driver.pipe_all("in", values.iter().map(|value| (Some(&b"a"[..]), Some(&value[..]), 0)))
@@ -197,7 +197,7 @@ fn a_disk_that_fails_under_a_processor_costs_no_record() {
             source: std::io::Error::other("no space").into(),
         };
         let task = "task 0_0".to_owned();
-        // As `?` hands on what a store answers.
+        // As `?` would propagate a store's error.
         Err(Box::new(Error::State { task, source }).into())
     };
     for has_bad_records in [false, true] {
@@ -217,7 +217,7 @@ fn a_disk_that_fails_under_a_processor_costs_no_record() {
     }
 }
 
-/// Sums in place, and gives the row no more back for the numbers from 13 to 15.
+/// Sums in place, and fails to return the row for the numbers 13 to 15.
 fn summing(builder: &StreamsBuilder) {
     with_store(
         builder,

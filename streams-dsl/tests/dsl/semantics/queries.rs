@@ -1,4 +1,4 @@
-//! Stores asked as an application asks them: read only, committed, by types.
+//! Tests store queries as an application makes them: read-only, committed and typed.
 
 use streams_dsl::queries::{Isolation, Position, QueryRows, StoreRequest, StoreRole};
 use streams_dsl::{BoxError, Direction, Processor, ProcessorContext};
@@ -256,7 +256,7 @@ fn what_is_not_committed_is_not_seen() {
     let input = TestInput::<String, i64>::of("in");
     input.pipe(&mut driver, key(1), 5, 0).unwrap();
     assert_eq!(sums.get(&key(1)).unwrap().result.map(|row| row.value), Some(5));
-    // The driver answers for committed state alone; a thread answers for the rest.
+    // The driver only serves committed state; uncommitted state needs a stream thread.
     let error = sums.uncommitted().get(&key(1)).unwrap_err();
     assert!(error.to_string().contains("ask_store"), "{error}");
 }

@@ -179,6 +179,6 @@ fn the_task_takes_the_record_with_the_smallest_time_of_all_that_lie_there() {
     driver.pipe_all("a", with_value(&[10, 30, 5])).unwrap();
     driver.pipe_all("b", with_value(&[20])).unwrap();
     let times: Vec<i64> = marks(&mut driver, "out").into_iter().map(|(time, _)| time).collect();
-    // What stands behind 30 is not looked at before it.
+    // Records queued after 30 are not considered before it.
     assert_eq!(times, [10, 30, 5, 20]);
 }

@@ -1,8 +1,8 @@
-//! Shared answers and the cache.
+//! Tests shared results and the cache.
 
 use super::*;
 
-/// Looks a record's key up, `n` as null; the empty answer is no row.
+/// Looks up a record's key, treating `n` as null. An empty response means no row.
 fn joining(lookups: Lookups, is_left: bool) -> App {
     App::new(with_dead_letters(), |b, service| {
         let (service, stream) = (service.clone(), b.stream::<String, String>("in"));
