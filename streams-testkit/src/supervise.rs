@@ -272,7 +272,7 @@ mod tests {
         assert!(alive(program.pid()));
         drop(program.lifeline.take());
         let pid = program.pid();
-        // Its parent is gone: who reaps it decides when it vanishes from the table, so a zombie counts as dead.
+        // Its parent is gone, so when it leaves the process table depends on its reaper. A zombie counts as dead.
         let gone = || !alive(pid) || is_zombie(pid);
         crate::wait_until("the orphan's end", LIMIT, || Ok(gone())).unwrap();
     }

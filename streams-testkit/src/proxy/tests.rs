@@ -41,7 +41,7 @@ fn hear(from: &mut TcpStream) -> String {
     String::from_utf8(bytes.to_vec()).unwrap()
 }
 
-/// Whether the other side has closed the connection, in whatever way.
+/// Returns whether the other side has closed the connection in any way.
 fn ends(from: &mut TcpStream) -> bool {
     match from.read(&mut [0; 4]) {
         Ok(count) => count == 0,
@@ -97,7 +97,7 @@ fn an_answer_that_was_lost_ends_the_connection_when_the_link_is_open_again() {
     })
     .unwrap();
     pair.proxy.set(Link::Open);
-    // Refused or not, it does not arrive.
+    // Whether or not the write fails, the data does not arrive.
     let _ = server.write_all(b"next");
     assert!(ends(&mut client), "it heard an answer that belongs to a later request");
 }

@@ -1,4 +1,4 @@
-//! Requests to the brokers on their way: when they arrive, what they do there, when the answer comes.
+//! In-flight broker requests: when they arrive, their effect, and when the response returns.
 
 use streams_core::TopicPartition;
 use streams_core::runtime::{CallFailure, CommittedOffset, FailureClass, GroupIdentity, Outcome, Reports, StartAt};
@@ -53,13 +53,13 @@ impl Request {
         }
     }
 
-    /// For how long the client waits for the answer, ms.
+    /// Returns how long the client waits for the response, in ms.
     pub(super) fn slice_ms(&self) -> i64 {
         match self {
             Request::Init { .. } => 2_000,
             Request::Committed(_) => 500,
             Request::Resolve(_) | Request::Changelogs(_) | Request::Ends(_) | Request::Purge(_) => 10_000,
-            // It is asked for once, and gets the time that its transaction has.
+            // A commit is sent only once, and may take the entire transaction timeout.
             Request::End { committed: true, .. } => 10_000,
             Request::Flush { .. } | Request::SendOffsets { .. } | Request::Offsets { .. } | Request::End { .. } => {
                 2_000
@@ -67,7 +67,7 @@ impl Request {
         }
     }
 
-    /// Whether it goes to the group's or the transaction's coordinator.
+    /// Returns whether the request goes to the group or transaction coordinator.
     pub(super) fn needs_coordinator(&self) -> bool {
         !matches!(
             self,
@@ -79,19 +79,19 @@ impl Request {
 /// How a request ended at the brokers.
 #[derive(Debug)]
 pub(super) enum Served {
-    /// Ask again: markers of the last transaction are still being written, or offsets are not stable.
+    /// Retry: the last transaction's markers are still being written, or the offsets are not stable.
     NotNow,
     Session(ProducerSession),
     Outcome(Outcome),
 }
 
-/// A request on its way.
+/// An in-flight request.
 #[derive(Debug)]
 pub(super) struct Call {
     pub(super) from: Key,
     pub(super) request: Request,
     pub(super) fate: Fate,
-    /// When the client gives up.
+    /// When the client times out.
     pub(super) until_ms: i64,
     /// A paused or dead process had sent it already.
     pub(super) on_the_wire: bool,
@@ -116,7 +116,7 @@ pub(super) fn timed_out() -> Outcome {
     failed(FailureClass::Retriable, "_TIMED_OUT")
 }
 
-/// There was no answer: a call outside of transactions may have been carried out, or be some day.
+/// Returns the outcome of a request with no response. A non-transactional call may have been executed, or may be later.
 pub(super) fn unanswered(request: &Request) -> Outcome {
     match request {
         Request::Offsets { .. } => failed(FailureClass::Unknown, "REQUEST_TIMED_OUT"),
@@ -124,7 +124,7 @@ pub(super) fn unanswered(request: &Request) -> Outcome {
     }
 }
 
-/// What librdkafka makes of a transaction error.
+/// Maps a transaction error as librdkafka does.
 pub(super) fn ended(result: Result<(), TransactionError>) -> Served {
     match result {
         Ok(()) => Served::Outcome(Outcome::Done),

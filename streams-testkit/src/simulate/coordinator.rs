@@ -19,7 +19,7 @@ const FENCED_MEMBER_EPOCH: i16 = 110;
 const MISSING_INTERNAL_TOPICS: i8 = 3;
 const ASSIGNMENT_DELAYED: i8 = 5;
 
-/// Why a commit is refused (`ILLEGAL_GENERATION` or `UNKNOWN_MEMBER_ID`).
+/// Why a commit is rejected (`ILLEGAL_GENERATION` or `UNKNOWN_MEMBER_ID`).
 pub(super) struct Refusal(pub(super) &'static str);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ enum State {
 struct Member {
     epoch: i32,
     previous_epoch: i32,
-    /// Active tasks with the epoch at which each was given.
+    /// Active tasks, with the member epoch at which each was assigned.
     active: BTreeMap<TaskId, i32>,
     revoking: BTreeMap<TaskId, i32>,
     standby: BTreeSet<TaskId>,
@@ -60,9 +60,9 @@ pub(super) struct Coordinator {
     pub(super) session_timeout_ms: i64,
     pub(super) heartbeat_interval_ms: i32,
     pub(super) assignment_interval_ms: i64,
-    /// Until then internal topics are "being made".
+    /// Until this time, internal topics are reported as being created.
     pub(super) ready_at_ms: i64,
-    /// Tasks are given although their topics are still being made.
+    /// Whether tasks are assigned while their topics are still being created.
     pub(super) gives_early: bool,
     /// `streams.num.standby.replicas`: 1 instead of 0.
     pub(super) standbys: bool,
@@ -93,19 +93,19 @@ impl Coordinator {
         &self.tasks
     }
 
-    /// Whether every member has what the target gives it.
+    /// Returns whether every member has its target assignment.
     pub(super) fn is_stable(&self) -> bool {
         let settled = |member: &Member| member.state == State::Stable && member.epoch == self.assignment_epoch;
         self.epoch == self.assignment_epoch && self.members.values().all(settled)
     }
 
-    /// From the next heartbeat on the tasks are given out anew, at random.
+    /// Reassigns the tasks randomly, starting with the next heartbeat.
     pub(super) fn reshuffle(&mut self, seed: u64) {
         self.epoch += 1;
         self.shuffle = Some(seed);
     }
 
-    /// Removes members that were silent for the session timeout, or kept what was to be revoked for too long.
+    /// Removes members that were silent for the session timeout, or kept revoked tasks for too long.
     pub(super) fn expire(&mut self, now_ms: i64) -> Vec<String> {
         let overdue = |member: &Member| {
             member.session_until_ms <= now_ms || member.rebalance_until_ms.is_some_and(|until_ms| until_ms <= now_ms)
@@ -122,14 +122,14 @@ impl Coordinator {
         gone
     }
 
-    /// A new coordinator reads the group from its log and starts every session anew.
+    /// Simulates a new coordinator, which loads the group from its log and restarts every session.
     pub(super) fn restart_sessions(&mut self, now_ms: i64) {
         for member in self.members.values_mut() {
             member.session_until_ms = now_ms + self.session_timeout_ms;
         }
     }
 
-    /// The members whose ids begin so leave.
+    /// Removes the members whose ids start with `prefix`.
     pub(super) fn leave(&mut self, prefix: &str) {
         let all = self.members.keys().filter(|id| id.starts_with(prefix));
         for id in all.cloned().collect::<Vec<_>>() {
@@ -137,7 +137,7 @@ impl Coordinator {
         }
     }
 
-    /// Nobody is a member any more.
+    /// Removes all members.
     pub(super) fn forget_members(&mut self) {
         for id in self.members.keys().cloned().collect::<Vec<_>>() {
             self.remove(&id);
@@ -152,14 +152,14 @@ impl Coordinator {
         }
     }
 
-    /// The epoch of a member now; only a broken client asks for it at a commit.
+    /// Returns a member's current epoch. Only a broken client looks it up at commit time.
     #[cfg(test)]
     pub(super) fn epoch_of(&self, member: &str) -> Option<i32> {
         self.members.get(member).map(|member| member.epoch)
     }
 
-    /// Whether the group takes a commit. The current epoch is taken for every partition; an older one only for tasks that
-    /// the member has had since then.
+    /// Checks whether the group accepts a commit. The current member epoch is valid for every partition; an older one
+    /// only for tasks that the member has owned since then.
     pub(super) fn check_commit(&self, group: &GroupIdentity, offsets: &[CommittedOffset]) -> Result<(), Refusal> {
         let member = self.members.get(&group.member_id).ok_or(Refusal("UNKNOWN_MEMBER_ID"))?;
         if group.member_epoch == member.epoch {
@@ -187,7 +187,7 @@ impl Coordinator {
         Some(TaskId::new(sub.id, topic_partition.partition))
     }
 
-    /// Answers a heartbeat.
+    /// Responds to a heartbeat.
     pub(super) fn heartbeat(&mut self, request: &HeartbeatRequest, now_ms: i64) -> HeartbeatResponse {
         let id = &request.member_id;
         if request.member_epoch == LEAVE_EPOCH {
@@ -260,13 +260,13 @@ impl Coordinator {
         if request.member_epoch == member.epoch {
             return Ok(());
         }
-        // The answer that told the newer epoch was lost.
+        // The response with the newer epoch was lost.
         let lost_answer = request.member_epoch == member.previous_epoch
             && owned.is_some_and(|owned| owned.iter().all(|task| member.active.contains_key(task)));
         if lost_answer { Ok(()) } else { Err(FENCED_MEMBER_EPOCH) }
     }
 
-    /// What `StreamsGroupDescribe` shows.
+    /// Returns the result of `StreamsGroupDescribe`.
     pub(super) fn describe(&self, group_id: &str) -> DescribedGroup {
         let members = self.members.iter().map(|(id, member)| DescribedMember {
             member_id: id.clone(),
@@ -283,7 +283,7 @@ impl Coordinator {
         }
     }
 
-    /// One line for a trace.
+    /// Returns a one-line summary for the trace.
     pub(super) fn show(&self) -> String {
         let members = self.members.iter().map(|(id, member)| {
             let tasks: Vec<String> = member.active.keys().map(ToString::to_string).collect();

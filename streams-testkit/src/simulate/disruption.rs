@@ -1,4 +1,4 @@
-//! What happens to the world at moments of its own: machines crash, pause and stop, disks fill, tasks move.
+//! Disruptions that occur independently of requests: hosts crash, pause and stop, disks fill up and tasks move.
 
 use streams_core::error::FailurePlace;
 use streams_core::{Error, TaskId};
@@ -9,10 +9,10 @@ use super::process::{Instance, Key};
 use super::user_faults::MARK;
 use super::world::{Event, Undo, World};
 
-/// Something that happens to the world at a moment of its own.
+/// A disruption that occurs independently of requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Disruption {
-    /// Of the process that has just made a request.
+    /// A crash of the process that has just made a request.
     CrashOf(Key),
     Crash,
     PowerLoss,
@@ -105,7 +105,7 @@ impl World<'_> {
         }
     }
 
-    /// Carries a disruption out; answers whether there was something to disrupt.
+    /// Executes a disruption and returns whether there was anything to disrupt.
     fn befalls(&mut self, disruption: Disruption, instance: usize, up: bool) -> bool {
         match disruption {
             Disruption::Reshuffle => {
@@ -214,7 +214,7 @@ impl World<'_> {
         }
     }
 
-    /// How much longer a write takes now, ms.
+    /// Returns the current extra latency of a write, in ms.
     pub(super) fn disk_ms(&mut self, instance: usize) -> i64 {
         let slow = self
             .instances
@@ -238,7 +238,7 @@ impl World<'_> {
         }
     }
 
-    /// A thread of a process stands still; its heartbeats go on.
+    /// Stalls one thread of a process. Its heartbeats continue.
     fn stall(&mut self, key: Key, ms: i64) {
         let Some(mut thread) = self.take(key) else { return };
         if !thread.blocked {
@@ -251,7 +251,7 @@ impl World<'_> {
         self.put_back(thread);
     }
 
-    /// A thread meets an error at the place where it is; one that waits for a broker can't.
+    /// Injects an error into a thread at its current step, unless it is waiting for a broker.
     fn fail_thread(&mut self, key: Key) -> bool {
         let Some(thread) = self.take(key) else { return false };
         if thread.blocked || thread.leaving || thread.dying.is_some() {

@@ -13,7 +13,7 @@ use super::world::{Event, World};
 
 /// The most records of one chunk. Fewer are drawn at random, so that commits fall between any two records.
 const CHUNK_RECORDS: u64 = 20;
-/// A thread that makes so many rounds without a record, an effect or a sleep keeps a processor busy for nothing.
+/// A thread that runs this many rounds without a record, an effect or a sleep is busy-looping.
 const SPIN_ROUNDS: u32 = 20;
 
 /// Why a thread is suspended.
@@ -21,11 +21,11 @@ const SPIN_ROUNDS: u32 = 20;
 pub(super) enum Next {
     /// A request is under way.
     Blocked,
-    /// It goes on after so many ms.
+    /// The thread continues after this many ms.
     Wait(i64),
     /// Its process has died.
     Crash,
-    /// It has given everything back and leaves the group.
+    /// The thread has released all its tasks and leaves the group.
     Leave,
 }
 
@@ -161,7 +161,7 @@ impl ThreadIo for SimulatedIo<'_, '_> {
     }
 
     fn poll_commit(&mut self, timeout_ms: u64) -> ProcessResult<bool> {
-        // News of markers arrives at any time, right or wrong: nothing may depend on it.
+        // Marker notifications arrive at any time and may be wrong; nothing may depend on them.
         if self.world.rng.below(3) == 0 {
             let now_ms = self.now_ms();
             self.thread.core.on_markers(self.world.rng.below(4) > 0, now_ms);

@@ -1,4 +1,4 @@
-//! Effects of the core, carried out: what needs no broker at once, the rest as a request that meets its fate.
+//! Executes the core's effects: immediately if they need no broker, otherwise as a request that may suffer a fault.
 
 use streams_core::error::ProcessResult;
 use streams_core::membership::MembershipCommand;
@@ -43,7 +43,7 @@ impl World<'_> {
         Ok((!background).then_some(Next::Blocked))
     }
 
-    /// Carries out what needs no broker and tells the core; answers the request that is left to be made.
+    /// Executes the local part of an effect and notifies the core. Returns the request that remains to be sent.
     fn local_part(&mut self, thread: &mut Thread, effect: Effect) -> ProcessResult<Option<Request>> {
         let of_producer = matches!(
             effect,
@@ -161,7 +161,7 @@ impl World<'_> {
             }
             Effect::CommitTransaction { .. } => return self.end(thread, true),
             Effect::AbortTransaction => {
-                // As librdkafka: what is on the wire is waited for, what is queued is dropped.
+                // As in librdkafka, in-flight records are awaited and queued ones are dropped.
                 let most = self.rng.below(3);
                 let _ = thread
                     .producer
@@ -205,8 +205,8 @@ impl World<'_> {
         }
     }
 
-    /// A destroyed producer drops its queue; records that were on the wire may still arrive, until its id is initialized
-    /// again. Without transactions nothing would keep them out later, which no guarantee covers; they arrive now or never.
+    /// Drops a destroyed producer's queue. In-flight records may still arrive until its id is initialized again.
+    /// Without transactions nothing would fence them later, which no guarantee covers, so they arrive now or never.
     pub(super) fn scatter(&mut self, thread: &mut Thread) {
         if thread.producer.plain {
             let most = self.rng.below(3);
@@ -230,8 +230,8 @@ impl World<'_> {
     fn send(&mut self, thread: &mut Thread, request: Request, name: &str) {
         let mut fate = self.profile.fate(&mut self.rng, request.kind(), self.now_ms);
         if matches!((fate, request.kind()), (Fate::Late(_), RequestKind::Offsets)) && !self.scenario.claims() {
-            // At least once the same offsets are sent again. That a later commit then overtakes the first one would take a
-            // broker that serves a connection after it was given up, for longer than a commit interval.
+            // At-least-once sends the same offsets again. For a later commit to overtake the first, a broker would have
+            // to keep serving an abandoned connection for longer than a commit interval.
             fate = Fate::Lost;
         }
         let (key, number) = (thread.key, self.number());
@@ -276,7 +276,7 @@ impl World<'_> {
             }
         }
         if self.profile.crashes_here(&mut self.rng, self.now_ms) {
-            // While the request is on its way.
+            // The request is still in flight.
             self.note(|| format!("{key} dies while it waits for #{number}"));
             let ms = self.random_ms(6);
             self.after(ms, Event::Disrupt(Disruption::CrashOf(key)));

@@ -1,5 +1,6 @@
-//! How stream threads end: gracefully, or with an error that the application answers. Follows the shipped shell
-//! (`thread.rs`, `supervise.rs`, `uncaught.rs`): abort, leave, close the stores, and after a pause another thread.
+//! How stream threads end: gracefully, or with an error that the application handles. Mirrors the production shell
+//! (`thread.rs`, `supervise.rs`, `uncaught.rs`): abort, leave, close the stores, and start a new thread after a
+//! backoff.
 
 use streams_core::Error;
 use streams_core::membership::MembershipCommand;
@@ -12,11 +13,11 @@ use super::world::{Event, World};
 /// How long a leave may take, ms.
 const LEAVE_MS: i64 = 2_000;
 
-/// The text of a failure that somebody was told.
+/// The message of an injected failure.
 pub(super) const SIMULATED: &str = "simulated";
 
 impl World<'_> {
-    /// A thread met an error and ends; what then happens is the application's answer.
+    /// Ends a failed thread. The application's handler decides what happens next.
     pub(super) fn thread_failed(&mut self, mut thread: Box<Thread>, error: Box<Error>) {
         let key = thread.key;
         self.given_up += 1;
@@ -50,13 +51,13 @@ impl World<'_> {
         self.die(key);
     }
 
-    /// Whether a thread may end with this error in this world.
+    /// Returns whether a thread is allowed to end with this error in this run.
     fn excuses(&self, thread: &Thread, error: &Error) -> bool {
         match error {
             Error::State { .. } => self.disk_was_bad(thread.key.instance),
             Error::Processing { message, .. } => message.contains(MARK),
             Error::Timeout { .. } => thread.closing,
-            // A record that was told not to be delivered.
+            // A record with an injected delivery failure.
             Error::Produce { message, .. } => message == SIMULATED,
             Error::Repeated { source, .. } => self.excuses(thread, source),
             error => self.expects(error) || self.tolerates(error),
@@ -68,7 +69,7 @@ impl World<'_> {
         machine.is_some_and(|machine| machine.disk_was_bad)
     }
 
-    /// A whole instance can't start or go on.
+    /// Handles an instance that cannot start or continue.
     pub(super) fn instance_failed(&mut self, instance: usize, error: Box<Error>) {
         let excused = match &*error {
             Error::State { .. } => self.disk_was_bad(instance),
@@ -106,7 +107,7 @@ impl World<'_> {
         self.leave(thread);
     }
 
-    /// The instance closes gracefully: every thread commits, gives back and leaves.
+    /// Closes the instance gracefully: every thread commits, releases its tasks and leaves.
     pub(super) fn stop(&mut self, instance: usize) {
         let Some(machine) = self.instances.get_mut(instance) else {
             return;
@@ -135,7 +136,7 @@ impl World<'_> {
         self.put_back(thread);
     }
 
-    /// The group did not answer the leave in time; it finds out by the session timeout.
+    /// Handles a leave request that timed out. The group notices through the session timeout.
     pub(super) fn leave_over(&mut self, key: Key) {
         if let Some(until_ms) = self.paused_until(key) {
             return self.at(until_ms, Event::LeaveOver(key));
@@ -145,7 +146,7 @@ impl World<'_> {
         }
     }
 
-    /// The membership of a thread has ended.
+    /// Handles the end of a thread's membership.
     pub(super) fn member_ended(&mut self, thread: Box<Thread>) {
         let key = thread.key;
         if !thread.leaving {
@@ -164,7 +165,7 @@ impl World<'_> {
         self.look_at_end(key.instance);
     }
 
-    /// Another thread takes the place of one that failed.
+    /// Replaces a failed thread.
     pub(super) fn replace(&mut self, key: Key) {
         if let Some(until_ms) = self.paused_until(key) {
             return self.at(until_ms, Event::Replace(key));
@@ -181,7 +182,7 @@ impl World<'_> {
         }
     }
 
-    /// Whether the process has no thread any more and will have none.
+    /// Checks whether the process has no threads left and will start none.
     fn look_at_end(&mut self, instance: usize) {
         let Some(machine) = self.instances.get_mut(instance) else {
             return;

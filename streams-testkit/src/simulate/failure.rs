@@ -1,4 +1,4 @@
-//! What is told of a run that did not end as it must.
+//! The report of a failed run.
 
 use std::fmt;
 
@@ -9,16 +9,16 @@ use super::{FaultCounts, Simulation};
 /// Lines of a trace that a failure shows.
 const SHOWN_LINES: usize = 120;
 
-/// A run that did not end as it must. Its text has the seed, the faults and the end of the trace.
+/// A failed run. Its message includes the seed, the faults and the end of the trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SimulationFailure {
     /// The seed: the same one fails in the same way.
     pub seed: u64,
-    /// What is wrong.
+    /// A description of the failure.
     pub what: String,
-    /// What went wrong on purpose in this run, by kind.
+    /// The faults injected in this run, by kind.
     pub faults: FaultCounts,
-    /// What happened, in order; times are virtual milliseconds since the start. Empty when the run can't be repeated.
+    /// The events in order, with times in virtual milliseconds since the start. Empty if the run cannot be reproduced.
     pub trace: Vec<String>,
 }
 
@@ -60,7 +60,7 @@ impl fmt::Display for SimulationFailure {
 
 impl std::error::Error for SimulationFailure {}
 
-/// What is added to a difference where records were late: the likeliest cause, and no fault of a commit.
+/// Returns a note for a difference in a run with late records, which are a likelier cause than a commit bug.
 pub(super) fn lateness(with_faults: u64, without: u64) -> String {
     if with_faults == 0 && without == 0 {
         return String::new();
@@ -73,7 +73,7 @@ pub(super) fn lateness(with_faults: u64, without: u64) -> String {
 }
 
 impl Simulation {
-    /// Runs the seed again, for its trace. The trace of a run that went another way would explain nothing.
+    /// Reruns the seed to obtain its trace. A trace is useless if the rerun behaves differently.
     pub(super) fn explain(
         &self,
         scenario: &Scenario,

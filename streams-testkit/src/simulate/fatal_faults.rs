@@ -2,8 +2,9 @@
 //! deleted before they were read. The application must stop, report the cause and change nothing, and resume normally
 //! once the fault is repaired.
 //!
-//! All instances die, the harm is done, the first one starts again. It has to stop with the right explanation, and nothing
-//! that is concerned may be committed meanwhile. Then the harm is undone and the run goes on to its exact result.
+//! All instances are killed, the damage is injected, and the first instance restarts. It must stop with the right
+//! error, and nothing affected may be committed in the meantime. The damage is then undone, and the run must reach its
+//! exact result.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,16 +16,17 @@ use super::inject::other_record;
 use super::world::{Event, Undo, World};
 use crate::Seeded;
 
-/// So many stops must come before the harm is undone.
+/// The number of stops required before the damage is undone.
 const STOPS: u32 = 2;
-/// Two processes of one identity may fence each other so often before they have stopped, with all that starts meanwhile.
+/// How often two processes with the same identity may fence each other before they stop, including any that start in
+/// the meantime.
 const DUELS: u32 = 40;
-/// So long the application may take to find it, ms.
+/// How long the application may take to detect the damage, in ms.
 const FOUND_WITHIN_MS: i64 = 240_000;
-/// So long user code may go on failing meanwhile, ms. The start-up looks twice before it believes the harm, and code that
-/// fails as soon as another task runs ends every process in between.
+/// How long user code may keep failing during that time, in ms. Start-up checks twice before it reports the damage, and
+/// code that fails as soon as another task runs would end every process between the checks.
 const CODE_FAILS_MS: i64 = FOUND_WITHIN_MS / 2;
-/// So long a transaction hangs in an input when that is the calamity: past the time after which it must be told, ms.
+/// How long a transaction hangs in an input, in ms. This exceeds the time after which it must be reported.
 const HANGS_MS: i64 = 1_100_000;
 
 /// Something that must be explained.
@@ -54,7 +56,7 @@ impl Calamity {
         Calamity::Hangs,
     ];
 
-    /// One run in four has one.
+    /// Picks a fatal fault for one run in four.
     pub(super) fn draw(rng: &mut Seeded) -> Option<Calamity> {
         let chosen = usize::try_from(rng.below(4 * Calamity::ALL.len() as u64)).unwrap_or(0);
         Calamity::ALL.get(chosen).copied()
@@ -81,7 +83,7 @@ pub(super) struct Harm {
     since_ms: i64,
     until_ms: i64,
     stops: u32,
-    /// How often a producer was told since that it is fenced.
+    /// How often a producer has been fenced since.
     fences: u32,
     /// Which must not run.
     pub(super) tasks: BTreeSet<TaskId>,
@@ -94,12 +96,13 @@ pub(super) struct Harm {
 }
 
 impl World<'_> {
-    /// Whether harm was done that is not undone.
+    /// Returns whether damage was injected and not yet undone.
     pub(super) fn is_struck(&self) -> bool {
         self.harm.is_some()
     }
 
-    /// Whether inputs wait until the harm is undone. Two processes of one identity meet only where there is work.
+    /// Returns whether inputs are held back until the damage is undone. Two processes with the same identity only
+    /// conflict when there is work.
     pub(super) fn holds_inputs_back(&self) -> bool {
         let harm = self.harm.as_ref();
         harm.is_some_and(|harm| harm.calamity != Calamity::IdentityCopied)
@@ -110,14 +113,14 @@ impl World<'_> {
         (!trimmed).then_some(ResetTo::Earliest)
     }
 
-    /// Whether the changelog partition is another one now.
+    /// Returns whether the changelog partition was recreated.
     pub(super) fn is_remade(&self, topic_partition: &TopicPartition) -> bool {
         self.harm
             .as_ref()
             .is_some_and(|harm| harm.calamity == Calamity::ChangelogRemade && harm.logs.contains_key(topic_partition))
     }
 
-    /// Whether this error is the explanation that is waited for.
+    /// Returns whether this is the expected error.
     pub(super) fn expects(&self, error: &Error) -> bool {
         let Some(harm) = &self.harm else { return false };
         match (harm.calamity, error) {
@@ -134,14 +137,14 @@ impl World<'_> {
         }
     }
 
-    /// Whether a process may stop with this error now, although it is not the explanation that is waited for: of two
-    /// processes of one identity one may find what the other has done since it asked for the committed offsets.
+    /// Returns whether a process may stop with this error although it is not the expected one. Of two processes with
+    /// the same identity, one may detect what the other has done since it fetched the committed offsets.
     pub(super) fn tolerates(&self, error: &Error) -> bool {
         let calamity = self.harm.as_ref().map(|harm| harm.calamity);
         calamity == Some(Calamity::IdentityCopied) && matches!(error, Error::TaskCorrupted { .. })
     }
 
-    /// An error was told; it may be the explanation.
+    /// Records a reported error, which may be the expected one.
     pub(super) fn heed(&mut self, error: &Error) {
         if self.expects(error)
             && let Some(harm) = &mut self.harm
@@ -150,7 +153,7 @@ impl World<'_> {
         }
     }
 
-    /// A producer is told that it is fenced.
+    /// Records that a producer was fenced.
     pub(super) fn note_fence(&mut self) {
         if let Some(harm) = &mut self.harm {
             harm.fences += 1;
@@ -165,7 +168,7 @@ impl World<'_> {
         }
     }
 
-    /// The calamity comes.
+    /// Injects the fatal fault.
     pub(super) fn strike(&mut self) {
         let Some(calamity) = self.profile.calamity.take().filter(|_| !self.healed) else {
             return;
@@ -178,7 +181,7 @@ impl World<'_> {
             self.crash(instance);
             self.hold_start(instance, i64::MAX / 4);
         }
-        // Nothing is on its way any more: what is committed now is what counts.
+        // Nothing is in flight any more, so the currently committed state is the baseline.
         self.calls.clear();
         self.end_foreign();
         self.broker.end_overdue(self.now_ms, 0);
@@ -214,7 +217,7 @@ impl World<'_> {
         }
     }
 
-    /// Looks whether the harm was found, and that nothing was done in spite of it.
+    /// Checks whether the damage was detected, and that nothing was committed despite it.
     pub(super) fn watch_harm(&mut self) {
         let Some(harm) = &self.harm else {
             return self.watch_hanging();
@@ -272,7 +275,7 @@ impl World<'_> {
         }
     }
 
-    /// What was wrong is put right, and everybody starts again.
+    /// Undoes the damage and restarts all instances.
     fn undo_harm(&mut self) {
         let Some(harm) = self.harm.take() else { return };
         self.note(|| "the harm is undone".to_owned());
@@ -325,9 +328,9 @@ impl World<'_> {
         self.hang(&topic_partition, other_record());
     }
 
-    /// The thread that reads the input must tell of it, then somebody aborts it.
+    /// Checks that the thread reading the input reports the hanging transaction, which is then aborted.
     fn watch_hanging(&mut self) {
-        // Slow user code that began among the faults may end minutes behind them.
+        // Slow user code that started during the faults may finish minutes after them.
         let threads = self
             .instances
             .iter()

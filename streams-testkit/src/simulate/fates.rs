@@ -1,8 +1,8 @@
-//! What can happen to a request.
+//! The possible outcomes of a request.
 
 use streams_core::runtime::FailureClass;
 
-/// A request to the brokers, by what can happen to it.
+/// The kind of a broker request, which determines its possible outcomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestKind {
     Init,
@@ -16,26 +16,26 @@ pub(super) enum RequestKind {
     Abort,
 }
 
-/// What happens to a request.
+/// The outcome of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fate {
-    /// It is carried out and answered.
+    /// The request is executed and the response arrives.
     Served,
     /// It never arrives; the caller's time is up.
     Lost,
-    /// It is carried out, and the answer never arrives.
+    /// The request is executed, but the response is lost.
     AnswerLost,
-    /// It is carried out twice.
+    /// The request is executed twice.
     Doubled,
-    /// It is not carried out and fails so.
+    /// The request is not executed, and fails with this class.
     Refused(FailureClass),
-    /// It is carried out and still fails so.
+    /// The request is executed, but still fails with this class.
     DoneButFailed(FailureClass),
     /// It fails so, and is carried out later.
     Late(FailureClass),
 }
 
-/// How many kinds of fates there are, which a run has or has not.
+/// The number of kinds of request fault. Each is enabled or disabled per run.
 pub(super) const FATE_KINDS: usize = 6;
 
 impl Fate {
@@ -52,7 +52,7 @@ impl Fate {
     }
 }
 
-/// The fates that a request can meet with librdkafka, with the number of their kind.
+/// Returns the outcomes that a request can have with librdkafka, each with the index of its kind.
 pub(super) fn possible(kind: RequestKind) -> &'static [(usize, Fate)] {
     use FailureClass::{Abortable, Fatal, Retriable, Unknown};
     const LOST: (usize, Fate) = (0, Fate::Lost);

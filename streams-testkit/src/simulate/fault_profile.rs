@@ -28,48 +28,48 @@ pub(super) struct FaultProfile {
     pub(super) file_bytes: usize,
     /// `commit.pipelined`.
     pub(super) pipelined: bool,
-    /// The application's answer to the end of a thread.
+    /// The application's response to a thread failure.
     pub(super) answer: StreamThreadExceptionResponse,
     /// Until when things go wrong, ms of virtual time.
     pub(super) until_ms: i64,
     disruptions: Vec<Disruption>,
     /// Mean time between disruptions, ms.
     every_ms: u64,
-    /// Of 10,000 requests so many meet a fate.
+    /// Faulty requests per 10,000.
     request_faults: u64,
     fates: [bool; FATE_KINDS],
-    /// Of 10,000 effects so many end in a crash.
+    /// Crashes per 10,000 effects.
     crashes: u64,
-    /// Of 10,000 effects so many are followed by a stall.
+    /// Stalls per 10,000 effects.
     stalls: u64,
-    /// Of 10,000 requests so many are slow.
+    /// Slow requests per 10,000.
     slow: u64,
     /// How long user code takes for a record, ms.
     user_ms: i64,
-    /// User code stays slow when nothing goes wrong any more.
+    /// Whether user code stays slow after the faults have ended.
     pub(super) slow_for_ever: bool,
-    /// Of 10,000 calls of user code that can fail so many do.
+    /// Failures per 10,000 calls of fallible user code.
     pub(super) user_faults: u64,
-    /// Of 100 input records so many come in a transaction of their producer, and a tenth as many beside an aborted one.
+    /// The percentage of input records written in a transaction. A tenth as many are accompanied by an aborted record.
     pub(super) foreign: u64,
-    /// Whether the inputs of a phase are there at once.
+    /// Whether all inputs of a phase are available from its start.
     pub(super) at_once: bool,
-    /// Whether what a dead process had sent may arrive long after its death.
+    /// Whether a dead process's requests may arrive long after its death.
     pub(super) outlives: bool,
-    /// Whether the group gives tasks whose topics are still being made.
+    /// Whether the group assigns tasks whose topics are still being created.
     pub(super) gives_early: bool,
-    /// Of 100 looks at the waiting markers so many write some; 0: markers do not wait.
+    /// The percentage of checks for pending markers that write some. With 0, markers are written immediately.
     pub(super) marker_pace: u64,
-    /// What happens once, that the application must not survive in silence.
+    /// A one-time fatal fault that the application must not silently survive.
     pub(super) calamity: Option<Calamity>,
-    /// Faults in an order that chance hardly ever makes.
+    /// A sequence of faults that rarely occurs by chance.
     pub(super) plot: Option<Plot>,
     pub(super) zombie_next: bool,
     pub(super) counts: FaultCounts,
 }
 
 impl FaultProfile {
-    /// No faults, one instance, one thread: what the outputs are compared with.
+    /// Returns the profile of the reference run: no faults, one instance and one thread.
     pub(super) fn calm() -> Self {
         FaultProfile {
             instances: 1,
@@ -173,12 +173,12 @@ impl FaultProfile {
         profile
     }
 
-    /// Mean time between disruptions, ms.
+    /// Sets the mean time between disruptions, in ms.
     pub(super) fn strikes_every(&mut self, ms: u64) {
         self.every_ms = ms;
     }
 
-    /// Whether what is to happen in this run tells nothing once all inputs are processed.
+    /// Returns whether this run's faults are only meaningful while there is unprocessed input.
     pub(super) fn needs_work(&self) -> bool {
         self.plot.is_some() || self.calamity == Some(Calamity::IdentityCopied)
     }
@@ -194,7 +194,7 @@ impl FaultProfile {
         self.disruptions = vec![disruption];
     }
 
-    /// The inputs of a phase are all there when it begins.
+    /// Makes all inputs of a phase available from its start.
     pub(super) fn come_at_once(&mut self) {
         self.at_once = true;
         self.foreign = 0;
@@ -204,7 +204,7 @@ impl FaultProfile {
         *self.counts.entry(what).or_default() += 1;
     }
 
-    /// When the next disruption comes and what it is; `None` when the faults have ended.
+    /// Returns the next disruption and its time, or `None` once the faults have ended.
     pub(super) fn next_disruption(&mut self, rng: &mut Seeded, now_ms: i64) -> Option<(i64, Disruption)> {
         let most = self.disruptions.len() as u64;
         let chosen = usize::try_from(rng.below(most)).unwrap_or(0);
@@ -217,7 +217,7 @@ impl FaultProfile {
         of_10_000 > 0 && now_ms < self.until_ms && rng.below(10_000) < of_10_000
     }
 
-    /// Whether the process crashes here.
+    /// Returns whether the process crashes here.
     pub(super) fn crashes_here(&mut self, rng: &mut Seeded, now_ms: i64) -> bool {
         let crashes = self.strikes(rng, self.crashes, now_ms);
         if crashes {
@@ -226,7 +226,7 @@ impl FaultProfile {
         crashes
     }
 
-    /// For how long the thread stands still here, if it does.
+    /// Returns how long the thread stalls here, if it does.
     pub(super) fn stalls_here(&mut self, rng: &mut Seeded, now_ms: i64) -> Option<i64> {
         if !self.strikes(rng, self.stalls, now_ms) {
             return None;
@@ -235,7 +235,7 @@ impl FaultProfile {
         Some(zombie_ms(rng))
     }
 
-    /// Whether the cluster does not describe its topics now.
+    /// Returns whether the cluster currently fails to describe its topics.
     pub(super) fn topics_unknown(&mut self, rng: &mut Seeded, now_ms: i64) -> bool {
         let unknown = self.strikes(rng, self.request_faults, now_ms);
         if unknown {
@@ -244,7 +244,7 @@ impl FaultProfile {
         unknown
     }
 
-    /// Whether a consumer fails as a whole.
+    /// Returns whether an entire consumer fails.
     pub(super) fn fetch_fails(&mut self, rng: &mut Seeded, now_ms: i64) -> bool {
         let fails = self.strikes(rng, self.request_faults / 10, now_ms);
         if fails {
@@ -262,7 +262,7 @@ impl FaultProfile {
         }
     }
 
-    /// How long one way of a request takes.
+    /// Returns the one-way latency of a request.
     pub(super) fn latency_ms(&mut self, rng: &mut Seeded, now_ms: i64) -> i64 {
         if self.strikes(rng, self.slow, now_ms) {
             self.count("slow request");
@@ -271,7 +271,7 @@ impl FaultProfile {
         i64::try_from(rng.below(4)).unwrap_or(0)
     }
 
-    /// What happens to a request.
+    /// Returns the outcome of a request.
     pub(super) fn fate(&mut self, rng: &mut Seeded, kind: RequestKind, now_ms: i64) -> Fate {
         if !self.strikes(rng, self.request_faults, now_ms) {
             return Fate::Served;
@@ -287,7 +287,7 @@ impl FaultProfile {
     }
 }
 
-/// From a hiccup to longer than any timeout.
+/// Returns a pause, ranging from a hiccup to longer than any timeout.
 pub(super) fn zombie_ms(rng: &mut Seeded) -> i64 {
     let most = [50, 1_000, 9_000, 16_000, 40_000];
     let most = most

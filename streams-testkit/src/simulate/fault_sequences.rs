@@ -1,5 +1,4 @@
-//! Constellations that chance alone hardly ever makes: several faults in one order. Some runs play one of them, beside all else
-//! that goes wrong there.
+//! Fault sequences that rarely occur by chance. Some runs inject one of them in addition to their other faults.
 
 use streams_core::TaskId;
 use streams_state::Cleanup;
@@ -10,7 +9,7 @@ use super::retention::DELETE_RETENTION_MS;
 use super::world::{Event, World};
 use crate::Seeded;
 
-/// What a run plays.
+/// A scripted fault sequence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Plot {
     /// A host is down for longer than tombstones stay in the changelogs, which are compacted and trimmed in its
@@ -23,7 +22,7 @@ pub(super) enum Plot {
 }
 
 impl Plot {
-    /// One run in eight plays one.
+    /// Picks a sequence for one run in eight.
     pub(super) fn draw(rng: &mut Seeded) -> Option<Plot> {
         match rng.below(24) {
             0 => Some(Plot::LongAbsence),
@@ -33,7 +32,7 @@ impl Plot {
         }
     }
 
-    /// What goes wrong by itself in such a run, and for how long.
+    /// Sets the random faults of such a run, and their duration.
     pub(super) fn set(self, profile: &mut FaultProfile, rng: &mut Seeded) {
         let more_ms = i64::try_from(rng.below(60_000)).unwrap_or(0);
         profile.calamity = None;
@@ -44,7 +43,7 @@ impl Plot {
                 profile.strikes_every(20_000);
             }
             Plot::LogsExpire => {
-                // Whoever loses this disk has lost the windows for good.
+                // Losing this disk would lose the windows permanently.
                 profile.instances = 1;
                 profile.until_ms = 40_000 + more_ms;
                 profile.leave_out(&[Disruption::DiskLost, Disruption::PowerLoss, Disruption::StartAnother]);
@@ -112,7 +111,8 @@ impl World<'_> {
         }
     }
 
-    /// Retention takes what the only machine has on its disk, by the wall clock and not by event time.
+    /// Applies wall-clock retention, rather than event-time retention, to the records that the only instance has on its
+    /// disk.
     fn expire_logs(&mut self) {
         let Some(disk) = self.instances.first().map(|machine| machine.disk.clone()) else {
             return;
@@ -138,7 +138,7 @@ impl World<'_> {
             let Some(log) = self.broker.log_mut(&topic_partition) else {
                 continue;
             };
-            // Up to what the disk does not have yet.
+            // Stop at the first record that is not on the disk yet.
             let next = log.read_committed(position, 1).0.first().map(|record| record.offset);
             let to = next.unwrap_or_else(|| log.last_stable_offset());
             if to > log.log_start() {

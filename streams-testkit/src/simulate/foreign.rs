@@ -16,7 +16,7 @@ pub(super) struct Foreign {
     aborting: Option<ProducerSession>,
     aborting_open: bool,
     hangs: u64,
-    /// Records of transactions that nobody coordinates any more: their partition and the transaction.
+    /// The partitions and ids of transactions that no longer have a coordinator.
     hanging: Vec<(TopicPartition, u64)>,
 }
 
@@ -25,12 +25,12 @@ pub(super) struct Foreign {
 pub(super) enum ForeignEnd {
     Commits,
     Aborts,
-    /// Somebody aborts what hangs.
+    /// The hanging transaction is found and aborted.
     IsFound,
 }
 
 impl World<'_> {
-    /// Appends a record of the input, in a transaction or not; answers its offset.
+    /// Appends an input record, with or without a transaction, and returns its offset.
     pub(super) fn append_input(&mut self, topic_partition: &TopicPartition, record: LogRecord) -> Option<i64> {
         if !self.healed && self.rng.below(100) < self.profile.foreign {
             self.make_noise(topic_partition, &record);
@@ -59,7 +59,7 @@ impl World<'_> {
         Some(offset)
     }
 
-    /// Now and then a record that never counts comes before.
+    /// Occasionally writes a record that will never be committed before the real one.
     fn make_noise(&mut self, topic_partition: &TopicPartition, record: &LogRecord) {
         let noise = LogRecord {
             value: Some(NOISE.to_vec()),
@@ -78,7 +78,7 @@ impl World<'_> {
                     .aborting
                     .get_or_insert_with(|| broker.init_producer("aborting"));
                 if broker.send(session, topic_partition, noise, self.now_ms).is_err() {
-                    // It timed out: the producer is made anew.
+                    // The transaction timed out, so the producer is recreated.
                     self.foreign.aborting = None;
                     self.foreign.aborting_open = false;
                     return;
@@ -95,7 +95,7 @@ impl World<'_> {
         }
     }
 
-    /// A record of a transaction that no coordinator knows: it holds all readers until somebody finds it.
+    /// Writes a record in a transaction that no coordinator knows. It blocks all readers until it is found.
     pub(super) fn hang(&mut self, topic_partition: &TopicPartition, record: LogRecord) {
         self.foreign.hangs += 1;
         let number = u64::MAX - self.foreign.hangs;
@@ -127,7 +127,7 @@ impl World<'_> {
                 }
                 self.foreign.aborting_open = false;
             }
-            // Nobody finds what is to hang for long; the others wait with it.
+            // A transaction that is meant to hang for long is not found, and the others wait with it.
             ForeignEnd::IsFound if self.hung_input.is_some() => {}
             ForeignEnd::IsFound => {
                 for (topic_partition, number) in std::mem::take(&mut self.foreign.hanging) {
@@ -139,7 +139,7 @@ impl World<'_> {
         }
     }
 
-    /// Everything that others have begun ends now.
+    /// Ends all open transactions of other producers.
     pub(super) fn end_foreign(&mut self) {
         self.foreign_ends(ForeignEnd::Commits);
         self.foreign_ends(ForeignEnd::Aborts);

@@ -1,7 +1,7 @@
 //! The group that the members are in: one of the streams protocol, or a classic one.
 //!
-//! The coordinator of a classic group holds answers back until all members have joined, or the assignment is there. Meanwhile a
-//! member hears its stream thread, and may give the answer up.
+//! A classic group's coordinator delays its responses until all members have joined or the assignment is available. In
+//! the meantime a member receives commands from its stream thread, and may abandon the request.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,9 +19,9 @@ use super::process::{Key, Thread};
 use super::scenario::Scenario;
 use super::world::{BeatAnswer, Event, World};
 
-/// How long a member waits for an answer that is held back: its rebalance timeout, and what the shell adds, ms.
+/// How long a member waits for a delayed response, in ms: its rebalance timeout plus the shell's margin.
 const PATIENCE_MS: i64 = 25_000;
-/// How often a member that waits looks at its commands, ms.
+/// How often a waiting member checks its commands, in ms.
 const LISTEN_MS: i64 = 100;
 
 /// The group.
@@ -31,13 +31,13 @@ pub(super) enum Group {
     Classic(ClassicGroup),
 }
 
-/// A classic group, with who waits for its answers.
+/// A classic group, with the requests that are waiting for a response.
 #[derive(Debug)]
 pub(super) struct ClassicGroup {
     coordinator: ClassicCoordinator,
     tasks: BTreeSet<TaskId>,
     layout: TaskLayout,
-    /// By connection: whose request, which of his, and whether the answer will arrive.
+    /// By connection: the sender, its request number, and whether the response will arrive.
     held: BTreeMap<u64, (Key, u64, bool)>,
     connections: u64,
     standbys: bool,
@@ -46,7 +46,7 @@ pub(super) struct ClassicGroup {
 }
 
 impl ClassicGroup {
-    /// The same cluster, and another protocol.
+    /// Creates a classic group on the same cluster.
     pub(super) fn instead_of(group: &Coordinator, scenario: &Scenario) -> Self {
         ClassicGroup {
             coordinator: ClassicCoordinator::default(),
@@ -59,7 +59,7 @@ impl ClassicGroup {
         }
     }
 
-    /// The answers that are due: whose, to which request, and whether they arrive.
+    /// Returns the responses that are due: the recipient, the request number, the response, and whether it arrives.
     fn due(&mut self) -> Vec<(Key, u64, ClassicAnswer, bool)> {
         let answers = self.coordinator.take_answers().into_iter();
         let due = answers.filter_map(|(connection, answer)| {
@@ -93,7 +93,7 @@ impl Group {
         }
     }
 
-    /// Whether every member has what it is to have.
+    /// Returns whether every member has its target assignment.
     pub(super) fn is_stable(&self) -> bool {
         match self {
             Group::Streams(group) => group.is_stable(),
@@ -101,7 +101,7 @@ impl Group {
         }
     }
 
-    /// Whether stateful tasks have copies.
+    /// Returns whether stateful tasks have standbys.
     pub(super) fn standbys(&self) -> bool {
         match self {
             Group::Streams(group) => group.standbys,
@@ -109,7 +109,7 @@ impl Group {
         }
     }
 
-    /// A rebalance begins; where the coordinator gives out the tasks it does so at random.
+    /// Starts a rebalance. If the coordinator assigns the tasks, it does so randomly.
     pub(super) fn reshuffle(&mut self, seed: u64, now_ms: i64) {
         match self {
             Group::Streams(group) => group.reshuffle(seed),
@@ -125,7 +125,7 @@ impl Group {
         }
     }
 
-    /// Another broker leads the group.
+    /// Moves the group to another coordinator.
     pub(super) fn restart_sessions(&mut self, now_ms: i64) {
         match self {
             Group::Streams(group) => group.restart_sessions(now_ms),
@@ -133,14 +133,15 @@ impl Group {
         }
     }
 
-    /// The members whose ids begin so leave. Static members of a classic group need not: their place is taken.
+    /// Removes the members whose ids start with `prefix`. Static members of a classic group need not leave, because
+    /// they are replaced.
     pub(super) fn leave(&mut self, prefix: &str) {
         if let Group::Streams(group) = self {
             group.leave(prefix);
         }
     }
 
-    /// Nobody is a member any more.
+    /// Removes all members.
     pub(super) fn forget_members(&mut self) {
         match self {
             Group::Streams(group) => group.forget_members(),
@@ -172,7 +173,7 @@ impl Group {
         }
     }
 
-    /// One line for a trace.
+    /// Returns a one-line summary for the trace.
     pub(super) fn show(&self) -> String {
         match self {
             Group::Streams(group) => group.show(),
@@ -194,7 +195,7 @@ pub(super) enum Asked {
     Classic(ClassicStep, u64),
 }
 
-/// What a member does next.
+/// A member's next action.
 pub(super) enum Due {
     End,
     Wait { until_ms: i64 },
@@ -202,7 +203,7 @@ pub(super) enum Due {
     Classic(ClassicStep),
 }
 
-/// The answer to a member of a classic group.
+/// A response to a member of a classic group.
 pub(super) enum ClassicAnswer {
     Joined(JoinGroupResponse),
     Synced(SyncGroupResponse),
@@ -264,7 +265,7 @@ fn code(error_code: i16) -> CodeResponse {
 }
 
 impl World<'_> {
-    /// Sends a request of a member of a classic group, or looks at the topics for it.
+    /// Sends a classic member's request, or looks up the topics for it.
     pub(super) fn send_classic(&mut self, thread: &mut Thread, step: ClassicStep) {
         thread.beating = true;
         thread.request += 1;
@@ -299,7 +300,7 @@ impl World<'_> {
         self.after(after_ms, Event::BeatAnswer(key, answer));
     }
 
-    /// A request of a member of a classic group is at the coordinator.
+    /// Handles the arrival of a classic member's request at the coordinator.
     pub(super) fn classic_arrives(&mut self, key: Key, step: &ClassicStep, request: u64, answered: bool) {
         let now_ms = self.now_ms;
         let away = self.coordinator_away;
@@ -338,7 +339,7 @@ impl World<'_> {
         self.answer_classic(back_ms + more_ms, key, request, answer);
     }
 
-    /// The answers that the coordinator has held back and that are due now.
+    /// Sends the delayed responses that are now due.
     pub(super) fn send_held_back(&mut self) {
         let Group::Classic(group) = &mut self.group else { return };
         for (key, request, answer, arrives) in group.due() {
@@ -346,7 +347,7 @@ impl World<'_> {
         }
     }
 
-    /// The coordinator is gone, and the connections on which somebody waits with it.
+    /// Breaks the connections with pending requests, because the coordinator is gone.
     pub(super) fn break_connections(&mut self) {
         let Group::Classic(group) = &mut self.group else { return };
         for (key, request, _) in std::mem::take(&mut group.held).into_values() {
@@ -354,7 +355,7 @@ impl World<'_> {
         }
     }
 
-    /// A member that waits for an answer hears its stream thread, and whether the answer is of use still.
+    /// Lets a waiting member receive commands from its stream thread, and checks whether the response is still needed.
     pub(super) fn listen(&mut self, mut thread: Box<Thread>) {
         let clock_ms = self.clock_ms(thread.key.instance);
         let at_ms = thread.alive_at_ms;

@@ -9,7 +9,7 @@ use super::process::{Key, Thread};
 use super::world::{BeatAnswer, Event, World};
 
 impl World<'_> {
-    /// A command to the membership, which is looked at at once.
+    /// Sends a command to the membership, which handles it immediately.
     pub(super) fn command(&mut self, thread: &mut Thread, command: MembershipCommand) {
         thread.commands.push(command);
         self.wake_beat(thread, 0);
@@ -21,7 +21,7 @@ impl World<'_> {
         self.after(after_ms, Event::Beat(thread.key, token));
     }
 
-    /// The heartbeat thread looks what is to be done.
+    /// Runs one step of the heartbeat thread.
     pub(super) fn beat(&mut self, key: Key, token: u64) {
         if let Some(until_ms) = self.paused_until(key) {
             return self.at(until_ms, Event::Beat(key, token));
@@ -30,7 +30,7 @@ impl World<'_> {
         if thread.beat_token != token || thread.member_ended {
             return self.put_back(thread);
         }
-        // A request under way ends first; its answer wakes the heartbeats again.
+        // An in-flight request completes first; its response resumes the heartbeats.
         if thread.beating {
             return self.listen(thread);
         }
@@ -66,8 +66,8 @@ impl World<'_> {
     }
 
     pub(super) fn beat_arrives(&mut self, key: Key, asked: &Asked, answered: bool) {
-        // The connection of a dead process is closed before the next one has joined: else its join would take the answer with the
-        // tasks away from the new member, which has the same id.
+        // A dead process's connection is closed before its successor joins. Otherwise its join would take the response
+        // with the tasks from the new member, which has the same id.
         let machine = self.instances.get(key.instance);
         if machine.is_some_and(|machine| machine.up && machine.life != key.life) {
             return;
@@ -117,7 +117,7 @@ impl World<'_> {
             (Membership::Streams(member), BeatAnswer::Described(group)) => drop(member.on_described(&group, clock_ms)),
             (Membership::Streams(member), _) => member.on_failure("simulated", clock_ms),
             (Membership::Classic(member), BeatAnswer::Classic(request, answer)) => {
-                // Nobody waits any more for the answer to an older request.
+                // The response to an older request is no longer awaited.
                 if !thread.beating || thread.request != request {
                     return self.put_back(thread);
                 }

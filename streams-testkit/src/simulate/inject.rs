@@ -1,4 +1,4 @@
-//! How harm is done: only to what the first machine's disk has, so that it can tell.
+//! Injects damage, only to data that the first instance has on its disk, so that the instance can detect it.
 
 use streams_core::test_driver::{Log, LogRecord};
 use streams_core::{Headers, TaskId, TopicPartition};
@@ -28,7 +28,7 @@ impl World<'_> {
         }
     }
 
-    /// The state of a task as it lies on a disk; nobody has it open now.
+    /// Returns a task's state as stored on a disk. It must not be open.
     pub(super) fn state_on(&self, disk: &MemoryDisk, task: TaskId) -> Option<TaskState> {
         let topology = &self.scenario.topology;
         let names: Vec<_> = if task == TaskId::GLOBAL {
@@ -103,7 +103,7 @@ impl World<'_> {
                 other = log.clone();
                 other.truncate(i64::try_from(below).unwrap_or(0));
             } else if more {
-                // The position lies inside the new one.
+                // The position falls within the new log.
                 for _ in 0..position + 3 {
                     other.append(other_record(), None);
                 }
@@ -167,7 +167,7 @@ impl World<'_> {
         }
     }
 
-    /// The inputs of the tasks that are concerned must stay where they are.
+    /// Records that the affected tasks' input offsets must not move.
     fn fix_inputs(&self, harm: &mut Harm) {
         for task in &harm.tasks {
             let Some(plan) = self.scenario.plan.subtopology(task.subtopology) else {
@@ -182,7 +182,7 @@ impl World<'_> {
     }
 }
 
-/// A record of somebody else.
+/// Returns a record from another producer.
 pub(super) fn other_record() -> LogRecord {
     LogRecord {
         offset: 0,

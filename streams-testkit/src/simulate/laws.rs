@@ -1,4 +1,4 @@
-//! What an application must keep to in every run, said by itself.
+//! Invariants that an application defines and must satisfy in every run.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,10 +8,11 @@ use streams_core::test_driver::LogRecord;
 use super::oracle::history;
 use super::world::World;
 
-/// A law: it looks at the topics and says what is wrong.
+/// An invariant: a function that inspects the topics and describes any violation.
 pub(super) type Law = Arc<dyn Fn(&Logs) -> Result<(), String> + Send + Sync>;
 
-/// What lies in the topics at the end of a run: every committed record of inputs and outputs, with those that retention took.
+/// The contents of the topics at the end of a run: every committed input and output record, including those that
+/// retention deleted.
 #[derive(Clone, Debug, Default)]
 pub struct Logs {
     topics: BTreeMap<String, Vec<(i32, LogRecord)>>,
@@ -26,7 +27,7 @@ impl Logs {
         }
     }
 
-    /// The records of a topic with their partitions, one partition after another.
+    /// Returns a topic's records with their partitions, ordered by partition.
     #[must_use]
     pub fn of_topic(&self, topic: &str) -> &[(i32, LogRecord)] {
         self.topics.get(topic).map(Vec::as_slice).unwrap_or_default()

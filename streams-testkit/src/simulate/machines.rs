@@ -24,7 +24,7 @@ impl World<'_> {
         }
     }
 
-    /// The instance does not start before so many ms have passed.
+    /// Delays the instance's start by `ms` milliseconds.
     pub(super) fn hold_start(&mut self, instance: usize, ms: i64) {
         if let Some(machine) = self.instances.get_mut(instance) {
             machine.starts_after_ms = self.now_ms + ms;
@@ -93,7 +93,7 @@ impl World<'_> {
         }
     }
 
-    /// Whether there are global tables, which have to be filled first.
+    /// Starts the global thread. Returns whether there are global tables, which must be loaded first.
     fn start_global(&mut self, instance: usize) -> ProcessResult<bool> {
         let Some(machine) = self.instances.get(instance) else {
             return Ok(false);
@@ -136,8 +136,8 @@ impl World<'_> {
         }
     }
 
-    /// Under exactly-once a member keeps its id across restarts, since its transactional id fences it. Without transactions
-    /// each has its own, as in the shipped shell.
+    /// Returns a member's id. Under exactly-once it is kept across restarts, because the transactional id fences the
+    /// old process. Without transactions each incarnation has a new id, as in the production shell.
     fn member_id(&self, machine: &Instance, number: usize, turn: u32) -> String {
         let process_id = machine.process_id();
         if self.scenario.is_transactional() {
@@ -146,7 +146,7 @@ impl World<'_> {
         format!("{process_id}-m{number}-{}.{turn}", machine.life)
     }
 
-    /// Without transactions the members of the process before leave at its start, if the group can be asked.
+    /// Without transactions, removes the previous process's members at start-up, if the group is reachable.
     fn old_members_leave(&mut self, instance: usize) {
         if self.scenario.is_transactional() || self.coordinator_away || self.rng.below(3) == 0 {
             return;
@@ -210,7 +210,7 @@ impl World<'_> {
         }))
     }
 
-    /// With the identity that the machine keeps.
+    /// Creates a member with the instance's persistent identity.
     fn new_member(&self, machine: &Instance, number: usize, turn: u32) -> Result<Membership, String> {
         let (process_id, clock_ms) = (machine.process_id(), self.clock_ms(machine.number));
         if self.scenario.is_classic {
@@ -249,7 +249,7 @@ impl World<'_> {
         Ok(Membership::Streams(Box::new(member)))
     }
 
-    /// The process ends at once. What it had sent may be carried out all the same, and much later.
+    /// Kills the process. Its in-flight requests may still be executed, even much later.
     pub(super) fn crash(&mut self, instance: usize) {
         let Some(machine) = self.instances.get_mut(instance) else {
             return;
@@ -296,7 +296,7 @@ impl World<'_> {
     }
 }
 
-/// As the shell: a task without stores has nothing on disk.
+/// Opens a task's state. As in the shell, a task without stores has nothing on disk.
 fn open(disk: &MemoryDisk, task: TaskId, specs: Vec<StoreSpec>) -> Result<TaskState, streams_state::StateError> {
     if specs.is_empty() {
         return TaskState::in_memory(&task.to_string(), specs);

@@ -1,29 +1,30 @@
 //! A simulator: the shipped core, several instances with threads and tasks, in a seeded world where things go wrong.
 //!
-//! Brokers with transactions, markers and fencing, the group's coordinator, disks, clocks and the network are simulated;
-//! what decides is the core that runs in production ([`streams_core::runtime`], [`streams_core::membership`]). Time is
-//! virtual and every choice comes from the seed, so that a seed is a run: a failure is repeated by its number.
+//! Brokers (with transactions, markers and fencing), the group coordinator, disks, clocks and the network are
+//! simulated. The decisions are made by the production core ([`streams_core::runtime`], [`streams_core::membership`]).
+//! Time is virtual and every choice derives from the seed, so a seed reproduces its run.
 //!
-//! What goes wrong: processes crash at any effect and between, lose power, lose their disk, stay away for long, are paused
-//! for longer than any timeout and wake up as zombies; requests and answers are lost, slow or doubled, commits end with an
-//! unknown outcome, and what a process sent arrives long after its death; transactions time out, coordinators move, tasks
-//! move, threads fail and are replaced, disks are full, slow or refuse writes, clocks differ. User code is slow, and fails
-//! where it is asked to ([`UserFaults`]). Inputs come in transactions of other producers that commit late, abort or hang.
-//! Changelogs are compacted and trimmed, inputs are trimmed behind their readers.
+//! Injected faults: processes crash at or between effects, lose power or their disk, stay down for a long time, or
+//! pause for longer than any timeout and wake up as zombies. Requests and responses are lost, delayed or duplicated,
+//! commits end with an unknown outcome, and requests arrive long after their sender died. Transactions time out,
+//! coordinators and tasks move, threads fail and are replaced, disks are full, slow or reject writes, and clocks are
+//! skewed. User code is slow, and fails at the points that you choose ([`UserFaults`]). Input arrives in other
+//! producers' transactions that commit late, abort or hang. Changelogs are compacted and trimmed, and inputs are
+//! trimmed behind their readers.
 //!
-//! What must come out: the outputs and changelogs of a run without faults, committed offsets that never go back, every
-//! task at one thread, stores equal to their changelogs, and an end: an application that is not done within 20 minutes
-//! of virtual time after the last fault is stuck.
+//! Checks: outputs and changelogs match a fault-free run, committed offsets never go back, every task runs on one
+//! thread, stores equal their changelogs, and the run finishes. An application that is not done within 20 minutes of
+//! virtual time after the last fault counts as stuck.
 //!
-//! In every third run with several instances each stateful task has a standby in another process, which is compared
-//! with its changelog again and again: it must be a prefix of what is committed, never ahead.
+//! In every third run with several instances, each stateful task has a standby in another process. The standby is
+//! repeatedly compared with its changelog: it must be a prefix of the committed records, never ahead of them.
 //!
-//! Without transactions ([`Simulation::guarantee`]) the same faults strike: at least once nothing may be lost, at most once
-//! nothing may come twice, and a run in which nothing was given up must be exact.
+//! The same faults are injected without transactions ([`Simulation::guarantee`]). At-least-once must lose nothing,
+//! at-most-once must duplicate nothing, and a run that discarded no uncommitted work must be exact.
 //!
-//! Once in some runs comes what an application must not survive in silence: its offsets expire or are reset, a changelog is
-//! truncated or made again, inputs are deleted before they were read. Then it has to stop and say why, touch nothing, and
-//! reach the exact result once that is put right.
+//! Some runs inject one fatal fault that an application must not silently survive: its offsets expire or are reset, a
+//! changelog is truncated or recreated, or input is deleted before it was read. The application must then stop with an
+//! explanation, change nothing, and reach the exact result once the damage is undone.
 //!
 //! # Example
 //! ```
@@ -107,15 +108,15 @@ pub struct Simulation {
     at_once: bool,
     handlers: ErrorHandlers,
     user_faults: Option<UserFaults>,
-    /// Records that must change nothing.
+    /// Records that must not affect the results.
     harmless: Vec<InputRecord>,
-    /// What outputs must have.
+    /// The expected output records.
     expected: Vec<InputRecord>,
-    /// What must hold at the end of each run.
+    /// The invariants that must hold at the end of each run.
     laws: Vec<Law>,
 }
 
-/// What many runs were.
+/// A summary of many runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SimulationReport {
     /// Runs.
@@ -143,13 +144,14 @@ impl SimulationReport {
     }
 }
 
-/// Runs a topology under faults, once for each seed, and compares what comes out with a run without faults.
+/// Runs a topology with injected faults, once per seed, and compares the output with a fault-free run.
 ///
-/// The input is one phase, topics have two partitions, and outputs are compared by the last value of each key; for
-/// anything else use [`Simulation`]. A seed takes some tens of milliseconds when optimized, so that a test runs hundreds.
+/// The input is a single phase, topics have two partitions, and outputs are compared by the last value of each key. Use
+/// [`Simulation`] for other options. A seed takes tens of milliseconds in an optimized build, so a test can run
+/// hundreds.
 ///
 /// # Errors
-/// The first run that does not end as it must: its text has the seed and what happened, in order.
+/// Returns the first failed run. Its message includes the seed and the trace.
 ///
 /// # Example
 /// ```
@@ -174,7 +176,7 @@ pub fn simulate(
 }
 
 impl Simulation {
-    /// A topology with its input.
+    /// Creates a simulation of a topology with its input.
     #[must_use]
     pub fn new(topology: Topology, phases: Phases) -> Self {
         Simulation {
@@ -196,54 +198,55 @@ impl Simulation {
         }
     }
 
-    /// The number of partitions of an external topic; the default is 2. Topics that `to_dynamic` chooses have to be named here, and
-    /// are compared like every output.
+    /// Sets the partition count of an external topic. The default is 2. Topics that `to_dynamic` chooses must be listed
+    /// here, and are compared like any other output.
     #[must_use]
     pub fn partitions(mut self, topic: &str, count: i32) -> Self {
         self.partitions.insert(topic.to_owned(), count);
         self
     }
 
-    /// How outputs are compared; the default is [`Compare::Latest`]. Only with it runs use the record cache.
+    /// Sets how outputs are compared. The default is [`Compare::Latest`], the only mode in which runs use the record
+    /// cache.
     #[must_use]
     pub fn compare(mut self, compare: Compare) -> Self {
         self.compare = compare;
         self
     }
 
-    /// How one output topic is compared, if in another way than the others.
+    /// Overrides how one output topic is compared.
     #[must_use]
     pub fn compare_topic(mut self, topic: &str, compare: Compare) -> Self {
         self.compare_of.insert(topic.to_owned(), compare);
         self
     }
 
-    /// `processing.guarantee`; the default is exactly once. Without transactions a run in which something was given up that
-    /// was not committed (a crash, a failed commit, a lost membership) may repeat records, or lose some:
+    /// Sets `processing.guarantee`. The default is exactly-once. Without transactions, a run that discards uncommitted
+    /// work (after a crash, a failed commit or a lost membership) may duplicate or lose records:
     ///
-    /// - at least once, each record of the run without faults must be there, and no other; outputs compared by
-    ///   [`Compare::Latest`] must end with the same values, so only results belong there that do not change when a record
-    ///   comes twice;
-    /// - at most once, no record may be there more often than in the run without faults; outputs compared by
-    ///   [`Compare::Latest`] may have anything.
+    /// - At-least-once: every record of the fault-free run must be present, and no others. Outputs compared by
+    ///   [`Compare::Latest`] must end with the same values, so use it only for results that a duplicate does not
+    ///   change.
+    /// - At-most-once: no record may appear more often than in the fault-free run. Outputs compared by
+    ///   [`Compare::Latest`] are not checked.
     ///
-    /// A run in which nothing was given up must be exact, and stores equal their changelogs always.
+    /// A run that discarded no work must be exact, and stores must always equal their changelogs.
     #[must_use]
     pub fn guarantee(mut self, guarantee: ProcessingGuarantee) -> Self {
         self.guarantee = guarantee;
         self
     }
 
-    /// The members make a classic group, as with `group.protocol=classic` or on brokers before 4.2: one of them gives out the
-    /// tasks. Without this it is a streams group (KIP-1071).
+    /// Uses a classic group, in which one member assigns the tasks, as with `group.protocol=classic` or brokers before
+    /// 4.2. The default is a streams group (KIP-1071).
     #[must_use]
     pub fn classic_group(mut self) -> Self {
         self.is_classic = true;
         self
     }
 
-    /// For how long nothing may change before the topology counts as done with its input, milliseconds: longer than its
-    /// wall-clock punctuations. The default is 1000.
+    /// Sets how long nothing may change before the input counts as fully processed, in milliseconds. It must be longer
+    /// than the topology's wall-clock punctuation intervals. The default is 1000.
     #[must_use]
     pub fn settle_ms(mut self, settle_ms: i64) -> Self {
         self.settle_ms = settle_ms;
@@ -257,8 +260,8 @@ impl Simulation {
         self
     }
 
-    /// The records of a phase are there all at once, outside of transactions: the first phase is a backlog that waits for the
-    /// application. Without this they come over some time, drawn for each seed.
+    /// Writes all records of a phase together and without transactions, so that the first phase is a backlog. By
+    /// default they arrive over a period that depends on the seed.
     #[must_use]
     pub fn at_once(mut self) -> Self {
         self.at_once = true;
@@ -273,24 +276,24 @@ impl Simulation {
         self
     }
 
-    /// The topology asks these faults whether to fail.
+    /// Registers the faults that the topology's code consults to decide whether to fail.
     #[must_use]
     pub fn user_faults(mut self, faults: &UserFaults) -> Self {
         self.user_faults = Some(faults.clone());
         self
     }
 
-    /// Records that must change nothing, such as ones that the topology drops as broken. They are mixed into the inputs of
-    /// runs with faults; the run without faults does not get them.
+    /// Adds records that must not affect the results, such as malformed ones that the topology drops. They are mixed
+    /// into the input of runs with faults, but not of the fault-free run.
     #[must_use]
     pub fn harmless(mut self, records: Vec<InputRecord>) -> Self {
         self.harmless = records;
         self
     }
 
-    /// What outputs must have, by a model of the application: their topic, key, value and event time. Each output topic that
-    /// is named here must have exactly these records, in any order; with [`Compare::Latest`] these values of its keys. The run
-    /// without faults is compared with them, and all others with that run.
+    /// Sets the expected output according to a model of the application: each record's topic, key, value and event
+    /// time. Each output topic listed here must have exactly these records, in any order; with [`Compare::Latest`],
+    /// these final values per key. The fault-free run is compared with them, and all other runs with that one.
     ///
     /// ```
     /// use streams_dsl::StreamsBuilder;
@@ -310,8 +313,8 @@ impl Simulation {
         self
     }
 
-    /// A law of the application: what must hold of its topics at the end of each run, whatever went wrong in it. For results
-    /// that no two runs need to have in common, because the wall clock or offsets are in them; see [`Compare::ByLaw`].
+    /// Adds an invariant that the topics must satisfy at the end of every run, whatever its faults. Use it for results
+    /// that differ between runs because they include the wall clock or offsets; see [`Compare::ByLaw`].
     ///
     /// ```
     /// use streams_dsl::StreamsBuilder;
@@ -338,8 +341,8 @@ impl Simulation {
     /// Runs each seed.
     ///
     /// # Errors
-    /// The first run that does not end as it must, with its seed and trace. Also when nothing would be tried: there is no seed, or
-    /// neither an input record nor anything that the topology writes by itself.
+    /// Returns the first failed run, with its seed and trace. Also fails if nothing would be tested: there is no seed,
+    /// or there is no input and the topology writes nothing by itself.
     pub fn run(&self, seeds: Range<u64>) -> Result<SimulationReport, SimulationFailure> {
         let first = seeds.start;
         let failed = |seed, what: String| SimulationFailure {
@@ -373,10 +376,10 @@ impl Simulation {
         Ok(report)
     }
 
-    /// The whole trace of one seed.
+    /// Returns the complete trace of one seed.
     ///
     /// # Errors
-    /// When the topology can't be run at all.
+    /// Fails if the topology cannot be run at all.
     pub fn trace(&self, seed: u64) -> Result<Vec<String>, String> {
         let scenario = self.scenario().map_err(|error| error.to_string())?;
         let expected = self.expected(&scenario)?;

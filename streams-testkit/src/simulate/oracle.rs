@@ -1,4 +1,5 @@
-//! What a run must have led to: the outputs and changelogs of a run without faults, and stores that are their changelogs.
+//! The expected result of a run: the outputs and changelogs of a fault-free run, and stores that equal their
+//! changelogs.
 
 use std::collections::BTreeMap;
 
@@ -22,13 +23,13 @@ pub(super) use stores::stores_differ;
 
 type Bytes = Option<Vec<u8>>;
 
-/// What a run has written, by topic.
+/// The records that a run has written, by topic.
 #[derive(Debug, Default)]
 pub(super) struct Written {
     outputs: BTreeMap<String, Vec<(i32, LogRecord)>>,
     /// The last value of each key.
     changelogs: BTreeMap<String, BTreeMap<Bytes, Bytes>>,
-    /// The headers of the last deletion of each deleted key. Compaction may have taken it.
+    /// The headers of each deleted key's last tombstone, which compaction may have removed.
     deletions: BTreeMap<String, BTreeMap<String, String>>,
     /// Records that were dropped as late, as far as the threads that are left know.
     pub(super) late: u64,
@@ -68,12 +69,12 @@ impl Written {
         }
     }
 
-    /// How many records the outputs have.
+    /// Returns the number of output records.
     pub(super) fn records(&self) -> usize {
         self.outputs.values().map(Vec::len).sum()
     }
 
-    /// The first difference of the outputs from what a model of the application says.
+    /// Returns the first difference between the outputs and a model of the application.
     pub(super) fn differs_from_model(
         &self,
         model: &[InputRecord],
@@ -100,7 +101,7 @@ impl Written {
         })
     }
 
-    /// The first difference from what was expected; `compare` says how each topic is compared.
+    /// Returns the first difference from the expected records. `compare` returns each topic's comparison mode.
     pub(super) fn difference(&self, expected: &Written, compare: impl Fn(&str) -> Compare) -> Option<String> {
         for (topic, records) in &expected.outputs {
             let (found, compare) = (self.of_topic(topic), compare(topic));
@@ -147,7 +148,7 @@ fn changelogs(scenario: &Scenario) -> impl Iterator<Item = (u32, String, String)
     each.map(|changelog| (changelog.subtopology, changelog.store.clone(), changelog.topic.clone()))
 }
 
-/// All committed records of a topic, also those that retention took.
+/// Returns all committed records of a topic, including those that retention deleted.
 pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
     let partitions = 0..world.broker.partitions(topic).unwrap_or(0);
     let each = partitions.filter_map(|partition| {
@@ -158,7 +159,7 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
     each.flatten().collect()
 }
 
-/// The last value of each key; deleted keys are left out.
+/// Returns the last value of each key, omitting deleted keys.
 fn latest(records: &[(i32, LogRecord)]) -> BTreeMap<Bytes, Bytes> {
     let all: BTreeMap<Bytes, Bytes> = records
         .iter()
@@ -181,7 +182,7 @@ fn deletions(records: &[(i32, LogRecord)]) -> BTreeMap<String, String> {
         .collect()
 }
 
-/// The last value of each key of an output, with its headers.
+/// Returns the last value of each key of an output, with its headers.
 fn last_values(records: &[(i32, LogRecord)]) -> BTreeMap<String, String> {
     let each = records.iter().map(|(_, record)| {
         let value = record.value.is_some().then(|| value_of(record));
@@ -197,7 +198,7 @@ fn headers(record: &LogRecord) -> String {
     each.collect::<Vec<_>>().join(" ")
 }
 
-/// The value as text, with the headers if there are any.
+/// Formats the value, with the headers if there are any.
 fn value_of(record: &LogRecord) -> String {
     let value = text(record.value.as_deref());
     if record.headers.is_empty() {
@@ -206,8 +207,8 @@ fn value_of(record: &LogRecord) -> String {
     format!("{value} [{}]", headers(record))
 }
 
-/// Whether keys end with a number that tells equal ones apart. Which number a row gets depends on what was in the store
-/// when the task started.
+/// Returns whether keys end with a sequence number that distinguishes duplicates. A row's number depends on the store's
+/// contents when the task started.
 fn is_numbered(spec: &StoreSpec) -> bool {
     let with_duplicates = matches!(
         spec.kind,
@@ -216,11 +217,11 @@ fn is_numbered(spec: &StoreSpec) -> bool {
             ..
         }
     );
-    // What waits for the grace of a join with a versioned table.
+    // The grace buffer of a join with a versioned table.
     with_duplicates || spec.name.ends_with("-Buffer")
 }
 
-/// What waits in a buffer has the offset of its input record, which depends on the transactions of the input's producers.
+/// Clears the input offset in a buffered value, because it depends on the transactions of the input's producers.
 fn without_offset(scenario: &Scenario, value: &mut [u8]) {
     let buffered = BufferedValue::decode_grace(value);
     if buffered.is_ok_and(|buffered| scenario.sources.contains(buffered.context.topic.as_str())) {
@@ -228,7 +229,7 @@ fn without_offset(scenario: &Scenario, value: &mut [u8]) {
     }
 }
 
-/// Rows whose keys differ by their number alone become one, with all their values in order.
+/// Merges rows whose keys differ only in their sequence number, keeping all values in order.
 fn without_numbers(rows: BTreeMap<Bytes, Bytes>) -> BTreeMap<Bytes, Bytes> {
     let mut all: BTreeMap<Bytes, Vec<Vec<u8>>> = BTreeMap::new();
     for (key, value) in rows {
@@ -282,7 +283,7 @@ fn differ(found: &[(i32, LogRecord)], expected: &[(i32, LogRecord)], compare: Co
     }
 }
 
-/// Bytes as text where they are, else as a number, as the key of a window (`key@start`) or in hexadecimal.
+/// Formats bytes as text if possible, otherwise as a number, a window key (`key@start`) or hex.
 pub(super) fn text(bytes: Option<&[u8]>) -> String {
     let Some(bytes) = bytes else { return "null".to_owned() };
     let readable = |bytes| {

@@ -1,4 +1,4 @@
-//! Processes and their stream threads: what is lost in a crash.
+//! Processes and their stream threads: the state that a crash loses.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -46,7 +46,7 @@ pub(super) struct Instance {
     pub(super) disk: MemoryDisk,
     /// Of the identity, which is new when the disk is.
     pub(super) identity: u32,
-    /// The identity of another, which somebody copied.
+    /// An identity copied from another instance.
     pub(super) borrowed: Option<String>,
     pub(super) up: bool,
     pub(super) stopping: bool,
@@ -60,9 +60,9 @@ pub(super) struct Instance {
     pub(super) disk_is_full: bool,
     /// Writes of it fail now and then.
     pub(super) writes_fail: bool,
-    /// It was full or failed at some time in this life: what fails may have begun then.
+    /// The disk was full or failed during this incarnation, which may explain later failures.
     pub(super) disk_was_bad: bool,
-    /// Until then every write takes long.
+    /// Until this time, every write is slow.
     pub(super) disk_slow_until_ms: i64,
     pub(super) global: Option<GlobalRun>,
     pub(super) globals: Arc<GlobalStores>,
@@ -71,7 +71,7 @@ pub(super) struct Instance {
     pub(super) threads: Vec<Option<Box<Thread>>>,
     /// Threads that have ended and will be replaced.
     pub(super) replacing: BTreeSet<usize>,
-    /// What failed in this life.
+    /// The failures of this incarnation.
     pub(super) failures: FailureLog,
 }
 
@@ -123,10 +123,10 @@ pub(super) struct Thread {
     pub(super) producer: Producer,
     pub(super) member: Membership,
     pub(super) beating: bool,
-    /// The last request of a member of a classic group, and whether its answer may be held back.
+    /// A classic member's last request, and whether its response may be delayed.
     pub(super) request: u64,
     pub(super) listens: bool,
-    /// Commands for the membership, taken between two requests, as from the shell's mailbox.
+    /// Commands for the membership, handled between requests, as with the shell's mailbox.
     pub(super) commands: Vec<MembershipCommand>,
     pub(super) alive_at_ms: i64,
     pub(super) beat_token: u64,
@@ -136,24 +136,24 @@ pub(super) struct Thread {
     pub(super) thread_loop: ThreadLoop,
     pub(super) round_token: u64,
     pub(super) wakes_at_ms: i64,
-    /// Rounds in a row in which it did nothing and was not to sleep.
+    /// The number of consecutive rounds in which the thread neither worked nor slept.
     pub(super) vain_rounds: u32,
     pub(super) call: Option<u64>,
     pub(super) called_at_ms: i64,
-    /// It waits for the answer and does nothing else.
+    /// Whether the thread is blocked waiting for a response.
     pub(super) blocked: bool,
     /// The call of a commit that has ended while the thread went on.
     pub(super) answered: Option<u64>,
     pub(super) restorer: Restorer,
-    /// It is in user code until then.
+    /// The thread is in user code until this time.
     pub(super) busy_until_ms: i64,
     pub(super) closing: bool,
-    /// It can't go on; after what time another takes its place, if one does.
+    /// Set if the thread cannot continue, with the delay until its replacement starts, if there is one.
     pub(super) dying: Option<Option<i64>>,
     pub(super) leaving: bool,
 }
 
-/// A record on its way to the broker.
+/// A record queued for the broker.
 #[derive(Clone)]
 pub(super) struct Queued {
     pub(super) topic_partition: TopicPartition,
@@ -163,16 +163,16 @@ pub(super) struct Queued {
     taken_ms: i64,
 }
 
-/// Without transactions a record that could not be delivered for so long is given up: less than a session, so that nothing of
-/// a process that slept through its own comes after what the next owner of its tasks wrote. Half of what the shell has, as the
-/// simulated session is.
+/// The delivery timeout without transactions. It is less than a session, so that records of a process that slept
+/// through its session cannot arrive after those of its tasks' next owner. Like the simulated session, it is half the
+/// shell's value.
 const RECORD_MS: i64 = 8_000;
 
 /// The producer: it sends in the background, in order within a partition.
 pub(super) struct Producer {
     pub(super) transactional_id: String,
     pub(super) session: Option<ProducerSession>,
-    /// It is open and has no transactions.
+    /// Whether the producer is open and non-transactional.
     pub(super) plain: bool,
     pub(super) queue: VecDeque<Queued>,
     /// Without transactions: records that ran out of their time.
@@ -199,7 +199,7 @@ impl Producer {
         }
     }
 
-    /// Takes all that the core has to send.
+    /// Queues all of the core's buffered output.
     pub(super) fn take(
         &mut self,
         core: &mut StreamThreadCore,
@@ -304,12 +304,12 @@ impl Producer {
         self.expired.extend(expired.into_iter().map(undelivered));
     }
 
-    /// Without transactions: what ran out of its time since the last call.
+    /// Returns the records that timed out since the last call. Only without transactions.
     pub(super) fn take_expired(&mut self) -> Vec<Undelivered> {
         std::mem::take(&mut self.expired)
     }
 
-    /// Without transactions: the first record and all of its partition behind it are refused for good.
+    /// Permanently rejects the first record and all later ones of its partition. Only without transactions.
     pub(super) fn refuse_first(&mut self) -> Vec<Undelivered> {
         let Some(first) = self.queue.front().map(|queued| queued.topic_partition.clone()) else {
             return Vec::new();
@@ -321,7 +321,7 @@ impl Producer {
         refused.into_iter().map(undelivered).collect()
     }
 
-    /// What is not sent yet is dropped; answers what was perhaps on the wire.
+    /// Drops the unsent records and returns those that may have been in flight.
     pub(super) fn purge(&mut self) -> Vec<Queued> {
         self.expired.clear();
         self.queue.drain(..).collect()

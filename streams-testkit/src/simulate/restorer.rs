@@ -34,7 +34,7 @@ impl Restorer {
         self.waiting.push_back(job);
     }
 
-    /// A finished job, if there is one.
+    /// Returns a finished job, if there is one.
     pub(super) fn try_result(&mut self) -> Option<Restored> {
         let restored = self.results.pop_front()?;
         self.wanted.remove(&(restored.task, restored.incarnation));
@@ -63,14 +63,14 @@ impl Restorer {
         }
     }
 
-    /// The consumer is of no use any more: the next job gets a new one.
+    /// Discards the consumer, so that the next job gets a new one.
     fn lose_consumer(&mut self, failure: &CallFailure) {
         for ended in self.restores.fail_all(failure) {
             self.end(ended);
         }
     }
 
-    /// Gives the state back with the result.
+    /// Returns the state together with the result.
     fn end(&mut self, ended: EndedRestore) {
         self.consumer.unassign(&ended.partitions);
         self.results.push_back(ended.restored);
@@ -78,7 +78,7 @@ impl Restorer {
 }
 
 impl World<'_> {
-    /// One round of the restore thread.
+    /// Runs one round of the restore thread.
     pub(super) fn restore(&mut self, key: Key) {
         if let Some(until_ms) = self.paused_until(key) {
             return self.at(until_ms, Event::Restore(key));
@@ -104,7 +104,7 @@ impl World<'_> {
             self.note(|| format!("{key}: its restore consumer fails"));
             return restorer.lose_consumer(&failure(FailureClass::Retriable, "_TRANSPORT"));
         }
-        // Partitions answer when they do.
+        // Partitions respond at arbitrary times.
         let clock_ms = self.clock_ms(key.instance);
         self.tell_limits(restorer, clock_ms);
         let ids: Vec<PartitionId> = restorer.restores.partitions().collect();
@@ -139,7 +139,7 @@ impl World<'_> {
         }
     }
 
-    /// Whether the changelogs are still those that the jobs began with.
+    /// Reports whether the changelogs are still the ones that the jobs started with.
     fn tell_logs(&self, restorer: &mut Restorer, clock_ms: i64) {
         let answer = |asked: LogQuestion| {
             let facts = self.facts_of(&asked.topic_partition);
@@ -150,7 +150,8 @@ impl World<'_> {
         restorer.restores.logs_known(&logs.collect(), clock_ms);
     }
 
-    /// What standbys may apply of source topics. As librdkafka, only what no open transaction is about to change.
+    /// Reports how far standbys may apply source topics. As with librdkafka, only offsets that no open transaction is
+    /// about to change are reported.
     fn tell_limits(&self, restorer: &mut Restorer, clock_ms: i64) {
         let wanted = restorer.restores.limits_wanted(clock_ms).into_iter();
         let stable = wanted.filter(|at| self.broker.is_stable(at));
@@ -165,7 +166,7 @@ impl World<'_> {
         restorer.restores.limits_known(&known.collect::<Vec<_>>());
     }
 
-    /// Now and then every copy is compared with its changelog.
+    /// Occasionally compares every standby with its changelog.
     fn check_standbys(&mut self, key: Key, restorer: &mut Restorer) {
         if !self.group.standbys() || !self.sequence_number().is_multiple_of(8) {
             return;

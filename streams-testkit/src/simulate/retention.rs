@@ -1,4 +1,4 @@
-//! What brokers do to logs by themselves: compaction, and retention that only takes what nobody may miss.
+//! The brokers' log cleanup: compaction, and retention that deletes only records that are no longer needed.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -10,9 +10,9 @@ use streams_state::Cleanup;
 use super::scenario::ChangelogTopic;
 use super::world::World;
 
-/// `delete.retention.ms` of the changelogs: so long a deletion stays at least.
+/// `delete.retention.ms` of the changelogs: the minimum time that a tombstone is kept.
 pub(super) const DELETE_RETENTION_MS: i64 = 120_000;
-/// How often it is noted where the logs end.
+/// How often the log end offsets are recorded.
 const NOTE_MS: i64 = 5_000;
 
 /// Where changelogs ended at some times, to know how old their records are.
@@ -23,7 +23,7 @@ pub(super) struct Ages {
 }
 
 impl Ages {
-    /// The first offset that is younger than `ms`.
+    /// Returns the first offset that is younger than `ms`.
     fn end_at(&self, topic_partition: &TopicPartition, ms: i64) -> i64 {
         let ends = self.ends.get(topic_partition);
         let known = ends.and_then(|ends| ends.iter().rev().find(|(at_ms, _)| *at_ms <= ms));
@@ -71,8 +71,8 @@ impl World<'_> {
         }
     }
 
-    /// The start of changelogs moves up to where nothing is lost that somebody still needs: behind records of windows that
-    /// are over (retention), or before the first record that is still its key's last (somebody deleted records).
+    /// Advances the changelogs' start offsets without losing needed records: past the records of expired windows
+    /// (retention), or up to the first record that is still its key's latest (record deletion).
     pub(super) fn trim_changelogs(&mut self) -> bool {
         let mut trimmed = false;
         for (number, topic_partition) in self.changelog_partitions() {
@@ -100,7 +100,7 @@ impl World<'_> {
         trimmed
     }
 
-    /// Inputs lose what is processed and committed.
+    /// Deletes the input records that are processed and committed.
     pub(super) fn trim_inputs(&mut self) -> bool {
         let mut trimmed = false;
         for topic in &self.scenario.trimmable {
@@ -120,7 +120,7 @@ impl World<'_> {
     }
 }
 
-/// The first record that is its key's last and no deletion.
+/// Returns the offset of the first record that is its key's latest and not a tombstone.
 fn first_needed(log: &Log) -> i64 {
     let mut last = BTreeMap::new();
     for record in log.read_committed(log.log_start(), usize::MAX).0 {
@@ -131,7 +131,7 @@ fn first_needed(log: &Log) -> i64 {
     first.unwrap_or_else(|| log.last_stable_offset())
 }
 
-/// The first record that is not older than the last one by more than the retention.
+/// Returns the offset of the first record that is within the retention time of the last one.
 ///
 /// Brokers keep a day more, which no run lasts. That day also covers a session whose row bears the time of a late record, so here a
 /// session is as old as its end.

@@ -1,4 +1,4 @@
-//! One run after another: without faults, with those of a seed, and what they are compared by.
+//! Executes the fault-free run and the run of each seed, and compares them.
 
 use streams_core::Error;
 use streams_core::config::ProcessingGuarantee;
@@ -37,7 +37,7 @@ impl Simulation {
         self.compare_of.get(topic).copied().unwrap_or(self.compare)
     }
 
-    /// A cache skips steps of results, so only the last ones can be compared.
+    /// Returns whether runs may use a cache. A cache skips intermediate results, so only final ones can be compared.
     pub(super) fn may_cache(&self) -> bool {
         let mut all = self.compare_of.values().chain([&self.compare]);
         all.clone().any(|compare| *compare == Compare::Latest)
@@ -71,7 +71,7 @@ impl Simulation {
         self.laws.iter().find_map(|law| law(&logs).err())
     }
 
-    /// Without faults every guarantee gives the same.
+    /// Checks that without faults, every guarantee produces the same result.
     fn as_exact(&self, written: &Written) -> Option<String> {
         if self.guarantee == ProcessingGuarantee::ExactlyOnceV2 {
             return None;
@@ -85,7 +85,7 @@ impl Simulation {
         difference.map(|what| format!("the run without faults differs from that of exactly once: {what}"))
     }
 
-    /// The run without faults must have written what the model says.
+    /// Checks that the fault-free run matches the model.
     fn as_expected(&self, written: Written, scenario: &Scenario) -> Result<Written, String> {
         let compare = |topic: &str| match self.comparison(topic) {
             Compare::Latest => Compare::Latest,
@@ -100,11 +100,11 @@ impl Simulation {
     pub(super) fn run_one(&self, scenario: &Scenario, expected: &Written, seed: u64, traced: bool) -> Run {
         let mut profile = FaultProfile::draw(&mut Seeded::new(seed), self.may_cache());
         if !scenario.is_transactional() {
-            // They are explained by what a transaction ties together.
+            // Detecting these relies on the atomicity of transactions.
             profile.calamity = None;
         }
         if scenario.is_classic && profile.calamity == Some(Calamity::IdentityCopied) {
-            // The group itself takes one of the two out, and that one says so.
+            // The group itself removes one of the two, which then reports it.
             profile.calamity = None;
         }
         if self.at_once {
@@ -115,7 +115,7 @@ impl Simulation {
         self.finish(world, expected)
     }
 
-    /// The inputs with the harmless records anywhere among them.
+    /// Returns the inputs with the harmless records inserted at random positions.
     pub(super) fn mixed_phases(&self, seed: u64) -> Phases {
         let mut phases = self.phases.clone();
         let mut rng = Seeded::new(seed ^ 0x01BE);

@@ -1,4 +1,4 @@
-//! What is simulated: a topology, its inputs, and how outputs are compared.
+//! The subject of a simulation: a topology, its inputs, and how outputs are compared.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -27,7 +27,7 @@ pub struct InputRecord {
 }
 
 impl InputRecord {
-    /// A record with key and value.
+    /// Creates a record with a key and a value.
     pub fn new(topic: &str, key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>, timestamp_ms: i64) -> Self {
         InputRecord {
             topic: topic.to_owned(),
@@ -38,7 +38,7 @@ impl InputRecord {
         }
     }
 
-    /// A record with a null value: it deletes its key's row.
+    /// Creates a tombstone, which deletes its key's row.
     pub fn delete(topic: &str, key: impl Into<Vec<u8>>, timestamp_ms: i64) -> Self {
         InputRecord {
             value: None,
@@ -46,7 +46,7 @@ impl InputRecord {
         }
     }
 
-    /// The same record with one more header.
+    /// Adds a header to the record.
     #[must_use]
     pub fn with_header(mut self, key: &str, value: &[u8]) -> Self {
         self.headers.add(key, Some(value));
@@ -54,10 +54,11 @@ impl InputRecord {
     }
 }
 
-/// The input: records in phases. The next phase begins when all of the last one is processed and committed.
+/// The input records, in phases. A phase starts once the previous one is fully processed and committed.
 ///
-/// Within a phase a topology may take records of different partitions in any order, as it may in production. Where
-/// results depend on that order (a table must be filled before it is joined) the inputs belong into different phases.
+/// Within a phase, a topology may process records of different partitions in any order, as in production. If results
+/// depend on that order, for example because a table must be loaded before it is joined, put the inputs in separate
+/// phases.
 pub type Phases = Vec<Vec<InputRecord>>;
 
 /// How an output topic is compared with that of the run without faults.
@@ -71,13 +72,13 @@ pub enum Compare {
     Values,
     /// The last value of each key: for results that a record cache may skip steps of.
     Latest,
-    /// Not at all, because the wall clock or offsets are in the results: [`Simulation::check`](super::Simulation::check) says
-    /// what must hold. Changelogs are topics too: with this as the comparison of all, they are not compared with the run without
-    /// faults either. Stores must equal their changelogs all the same.
+    /// No comparison, for results that include the wall clock or offsets. Use
+    /// [`Simulation::check`](super::Simulation::check) to state invariants instead. If this is the mode for all topics,
+    /// changelogs are not compared with the fault-free run either. Stores must still equal their changelogs.
     ByLaw,
 }
 
-/// What is simulated.
+/// The subject of a simulation.
 pub(super) struct Scenario {
     pub(super) topology: Arc<Topology>,
     pub(super) plan: Arc<TopologyPlan>,
@@ -86,11 +87,11 @@ pub(super) struct Scenario {
     pub(super) layout: TaskLayout,
     /// Topics that are read by tasks.
     pub(super) sources: BTreeSet<Arc<str>>,
-    /// Topics that are written and read by nobody of the application.
+    /// Topics that the application writes but does not read.
     pub(super) outputs: BTreeSet<Arc<str>>,
     /// Changelogs of our own.
     pub(super) changelogs: Vec<ChangelogTopic>,
-    /// Inputs that are read by tasks and serve for nothing else.
+    /// Inputs that tasks read and that have no other use.
     pub(super) trimmable: BTreeSet<Arc<str>>,
     pub(super) handlers: Arc<ErrorHandlers>,
     pub(super) guarantee: ProcessingGuarantee,
@@ -98,7 +99,8 @@ pub(super) struct Scenario {
     pub(super) is_classic: bool,
     /// The wall clock at the start.
     pub(super) start_ms: i64,
-    /// For how long nothing may change before a phase counts as done, ms: longer than any wall-clock punctuation.
+    /// How long nothing may change before a phase counts as done, in ms. Longer than any wall-clock punctuation
+    /// interval.
     pub(super) settle_ms: i64,
 }
 
@@ -119,7 +121,7 @@ pub(super) const APPLICATION_ID: &str = "app";
 
 impl Scenario {
     /// # Errors
-    /// When the topology can't be planned.
+    /// Fails if the topology cannot be planned.
     pub(super) fn new(
         topology: &Topology,
         partitions: &BTreeMap<String, i32>,
@@ -182,7 +184,7 @@ impl Scenario {
         })
     }
 
-    /// Whether records are claimed before they are processed.
+    /// Returns whether records are claimed before they are processed.
     pub(super) fn claims(&self) -> bool {
         self.guarantee == ProcessingGuarantee::AtMostOnce
     }
@@ -192,7 +194,7 @@ impl Scenario {
     }
 }
 
-/// Adds the topics that the test names and the topology does not, and answers them: records choose them.
+/// Adds and returns the topics that the test lists but the topology does not, because they are chosen per record.
 fn add_chosen(topics: &mut Topics, partitions: &BTreeMap<String, i32>) -> Vec<Arc<str>> {
     let mut chosen = Vec::new();
     for (topic, count) in partitions {

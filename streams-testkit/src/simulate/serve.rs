@@ -1,4 +1,4 @@
-//! The brokers serve requests, and threads get their answers.
+//! Serves requests on the brokers and delivers the responses to threads.
 
 use streams_core::TopicPartition;
 use streams_core::error::ProcessResult;
@@ -12,7 +12,7 @@ use super::process::{Key, Thread};
 use super::retention::DELETE_RETENTION_MS;
 use super::world::{Event, World};
 
-/// How often a client asks again inside a call, ms.
+/// How often a client retries within a call, in ms.
 const AGAIN_MS: i64 = 20;
 
 impl World<'_> {
@@ -33,7 +33,7 @@ impl World<'_> {
             self.calls.insert(number, call);
             return self.at(until_ms, Event::Execute(number));
         }
-        // What a dead process had sent is carried out all the same.
+        // A dead process's in-flight request is still executed.
         let sent = call.on_the_wire
             && !matches!(
                 call.request.kind(),
@@ -71,7 +71,7 @@ impl World<'_> {
         if !lives || matches!(call.fate, Fate::Late(_)) {
             self.note(|| format!("#{number} is carried out late: {served:?}"));
             if lives {
-                // Its failure may not have been heard yet.
+                // Its failure may not have been received yet.
                 self.calls.insert(number, call);
             }
             return;
@@ -180,7 +180,7 @@ impl World<'_> {
         true
     }
 
-    /// What the broker says about a changelog; its clean-up policy is that of the plan.
+    /// Returns the broker's information about a changelog, with the cleanup policy from the plan.
     pub(super) fn facts_of(&self, topic_partition: &TopicPartition) -> ChangelogFacts {
         let changelogs = &self.scenario.changelogs;
         let found = changelogs
@@ -204,7 +204,7 @@ impl World<'_> {
         facts
     }
 
-    /// Delivers what is left and answers the reports.
+    /// Delivers the remaining records and returns the delivery reports.
     fn flush(&mut self, key: Key, epoch: u32) -> Served {
         let Some(mut thread) = self.take(key) else {
             return Served::Outcome(timed_out());
@@ -248,7 +248,7 @@ impl World<'_> {
         }
     }
 
-    /// Without transactions a flush ends when each record is delivered or refused for good.
+    /// Without transactions, a flush ends when each record is delivered or permanently rejected.
     fn partly_flushed(&mut self, thread: &mut Thread, request: &Request) -> Outcome {
         let Request::Flush { epoch } = request else {
             return timed_out();
@@ -308,7 +308,7 @@ impl World<'_> {
             return self.die(key);
         }
         if !thread.blocked {
-            // The thread goes on meanwhile; it looks before its next effect.
+            // The thread continues in the meantime, and checks before its next effect.
             thread.answered = Some(number);
             if thread.wakes_at_ms <= self.now_ms + 60 && thread.busy_until_ms <= self.now_ms {
                 let token = self.number();
@@ -324,14 +324,14 @@ impl World<'_> {
         }
     }
 
-    /// A thread hears how its call ended.
+    /// Delivers a call's outcome to its thread.
     pub(super) fn hear(&mut self, thread: &mut Thread, number: u64) -> ProcessResult {
         let Some(call) = self.calls.get(&number) else {
             return Ok(());
         };
         let (fate, request) = (call.fate, call.request.clone());
         let answer = match fate {
-            // What is carried out later has no answer, and is not forgotten.
+            // A request that is executed later gets no response, but is kept.
             Fate::Late(_) => None,
             _ => self.calls.remove(&number).and_then(|call| call.answer),
         };

@@ -1,4 +1,5 @@
-//! The simulator tests itself: equal seeds give equal runs, a run says what it did, and broken adapters are found.
+//! Tests the simulator itself: equal seeds produce equal runs, a run reports what it did, and broken adapters are
+//! detected.
 #![allow(clippy::expect_used, clippy::panic)]
 
 #[path = "tests/standbys.rs"]
@@ -23,7 +24,7 @@ use crate::Seeded;
 /// A shell or broker that breaks one rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mutation {
-    /// The thread hears what the group says only behind its commit. Alone that must do no harm.
+    /// The thread receives the group's events only after its commit. On its own, that must do no harm.
     HearsLate,
     /// Group events arrive late, and commits use the current member epoch instead of that of the last applied event.
     NewestEpoch,
@@ -39,7 +40,7 @@ pub(super) enum Mutation {
     PositionOff,
     /// Records are sent twice.
     Duplicates,
-    /// Records get lost on their way, and nobody hears of it.
+    /// Records are silently lost in flight.
     Losses,
     /// Standbys apply a source topic up to its end instead of the committed offset.
     StandbyAhead,
@@ -88,7 +89,7 @@ impl World<'_> {
         (self.mutation != Some(Mutation::NoOffsets) || !nothing_moved).then_some(offsets)
     }
 
-    /// A client ends a transaction in which it sent nothing without asking.
+    /// A client ends an empty transaction without contacting the broker.
     pub(super) fn mutate_ended(&self, result: Result<(), TransactionError>) -> Result<(), TransactionError> {
         match (self.mutation, result) {
             (Some(Mutation::NoOffsets), Err(TransactionError::NotOpen)) => Ok(()),
@@ -100,7 +101,7 @@ impl World<'_> {
         matches!(self.mutation, Some(Mutation::HearsLate | Mutation::NewestEpoch)) && thread.core.has_uncommitted()
     }
 
-    /// The epoch as it is when the request is made.
+    /// Uses the member epoch at the time the request is sent.
     pub(super) fn mutate_group(&self, group: &GroupIdentity) -> GroupIdentity {
         let newest = self.group.epoch_of(&group.member_id);
         match self.mutation {
@@ -128,7 +129,7 @@ impl World<'_> {
         }
     }
 
-    /// Up to where a standby applies a source topic, if it does not ask what is committed.
+    /// Returns how far a standby applies a source topic if it ignores the committed offset.
     pub(super) fn ahead_of_commits(&self, at: &TopicPartition) -> Option<i64> {
         let end = self
             .broker
@@ -299,7 +300,7 @@ fn assert_found(mutations: &[(Mutation, &[&str], u64)]) {
     assert!(missed.is_empty(), "no seed finds {missed:?}");
 }
 
-/// What may go wrong in a run, by the names under which it is counted.
+/// Returns the faults injected in these runs, by counter name.
 fn faults_of(seeds: std::ops::Range<u64>) -> super::FaultCounts {
     let mut report = super::SimulationReport::default();
     for seed in seeds {
@@ -315,7 +316,7 @@ fn the_second_half_of_the_seeds_of_a_change_holds_under_faults() {
     assert!(!faults_of(150..300).is_empty());
 }
 
-/// The first half of the seeds that every change runs.
+/// Uses the first half of the seeds that run for every change.
 #[test]
 fn every_kind_of_fault_strikes_somewhere() {
     let mut faults = faults_of(0..150);

@@ -1,9 +1,9 @@
-//! What happened, in order, in lines that a person can read.
+//! A human-readable log of a run's events.
 
-/// Lines kept for a report; older ones give way, as the end of a run explains it.
+/// The number of lines kept for a report. Older ones are dropped, because the end of a run explains its failure.
 const KEPT_LINES: usize = 4_000;
 
-/// A trace: kept only when somebody will read it, since most runs succeed.
+/// A trace. It is only recorded on request, since most runs succeed.
 #[derive(Debug, Default)]
 pub(super) struct Trace {
     on: bool,

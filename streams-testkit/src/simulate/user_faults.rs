@@ -1,4 +1,4 @@
-//! Faults of user code: a topology asks here whether to fail, and fails only in a run with faults.
+//! Faults in user code. A topology calls these hooks, which fail only in runs with faults.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -6,13 +6,13 @@ use streams_core::BoxError;
 
 use crate::Seeded;
 
-/// What such a failure says: only failures of the simulation's own making are excused.
+/// The message of an injected failure. Only the simulation's own failures are tolerated.
 pub(super) const MARK: &str = "simulated failure of user code";
 
-/// Faults of a topology's own code. Processors and closures ask it at the places where the real ones may fail (a call to
-/// another service, a parser): in some runs it makes them fail now and then, in the run without faults never.
+/// Fault injection for a topology's own code. Processors and closures call it wherever real code could fail, such as a
+/// call to another service or a parser. It fails occasionally in some runs, and never in the fault-free run.
 ///
-/// A failure ends the stream thread, and another takes its place: what was done for the record before must be undone.
+/// A failure ends the stream thread, which is replaced. Any work already done for the record must be rolled back.
 ///
 /// # Example
 /// ```
@@ -48,12 +48,12 @@ impl UserFaults {
     /// Fails now and then.
     ///
     /// # Errors
-    /// Says that it is simulated.
+    /// Returns an error that is marked as simulated.
     pub fn may_fail(&self) -> Result<(), BoxError> {
         if self.strikes() { Err(MARK.into()) } else { Ok(()) }
     }
 
-    /// Panics now and then, for code that can't answer an error. The panic hook is not called, so nothing is printed.
+    /// Panics occasionally, for code that cannot return an error. The panic hook is not called, so nothing is printed.
     pub fn may_panic(&self) {
         if self.strikes() {
             std::panic::resume_unwind(Box::new(MARK.to_owned()));
@@ -74,7 +74,7 @@ impl UserFaults {
         strikes
     }
 
-    /// From now on so many of 10,000 calls fail.
+    /// Makes `of_10_000` of every 10,000 calls fail from now on.
     pub(super) fn arm(&self, seed: u64, of_10_000: u64) {
         *self.lock() = State {
             rng: Some(Seeded::new(seed)),
@@ -84,12 +84,12 @@ impl UserFaults {
         };
     }
 
-    /// Whether no call fails for the time being.
+    /// Suspends or resumes the failures.
     pub(super) fn hold(&self, held: bool) {
         self.lock().held = held;
     }
 
-    /// No call fails any more; answers how many have.
+    /// Stops the failures and returns how many calls failed.
     pub(super) fn disarm(&self) -> u64 {
         std::mem::take(&mut *self.lock()).failed
     }

@@ -1,4 +1,4 @@
-//! Whoever watches the world: what must hold at any time, when a phase is done, and when all is.
+//! Monitors the world: checks the invariants, and detects when a phase or the entire run is done.
 
 use streams_core::TopicPartition;
 use streams_core::test_driver::Log;
@@ -6,7 +6,7 @@ use streams_core::test_driver::Log;
 use super::world::{Event, QUIET_MS, SLOW_QUIET_MS, Undo, World};
 
 impl World<'_> {
-    /// Committed offsets never go back: that would be a commit of work which another member did already.
+    /// Checks that committed offsets never go back, which would mean committing work that another member already did.
     pub(super) fn check_offsets(&mut self) {
         let scenario = self.scenario;
         for topic in &scenario.sources {
@@ -29,13 +29,13 @@ impl World<'_> {
         }
     }
 
-    /// The highest event time of all inputs, ms.
+    /// Returns the highest event time of all inputs, in ms.
     pub(super) fn newest_ms(&self) -> Option<i64> {
         let records = self.phases.iter().flatten();
         records.map(|record| record.timestamp_ms).max()
     }
 
-    /// Looks whether a phase is done, and whether all is.
+    /// Checks whether the phase or the entire run is done.
     pub(super) fn watch(&mut self) {
         self.after(250, Event::Watch);
         let ends: i64 = self
@@ -54,7 +54,7 @@ impl World<'_> {
         if self.now_ms >= self.profile.until_ms && !self.healed && !self.is_struck() {
             self.heal();
         }
-        // Whoever has just got its tasks may still have something to do by the wall clock.
+        // A thread that has just received its tasks may still have wall-clock work to do.
         if self.phase + 1 >= self.phases.len() && !self.is_settled() {
             self.settled_since_ms = self.now_ms;
         }
@@ -73,7 +73,7 @@ impl World<'_> {
                 && self.profile.calamity.is_none()
                 && self.profile.until_ms > self.now_ms + 8_000
             {
-                // Nothing is left to go wrong with.
+                // There is no work left for faults to affect.
                 self.profile.until_ms = self.now_ms + 8_000;
             }
         }
@@ -91,7 +91,7 @@ impl World<'_> {
         }
     }
 
-    /// The end of a topic's data; the markers of commits that only moved positions do not count.
+    /// Returns the end of a topic's data, ignoring the markers of commits that only advanced positions.
     fn end_of(&self, topic: &str) -> i64 {
         let count = self.broker.partitions(topic).unwrap_or(0);
         let end = |partition| {
@@ -101,11 +101,11 @@ impl World<'_> {
         (0..count).map(end).sum()
     }
 
-    /// Whether every record of every input is committed as processed, and every global table has all.
+    /// Returns whether every input record is committed as processed, and every global table is fully loaded.
     pub(super) fn is_consumed(&self) -> bool {
         let scenario = self.scenario;
-        // What an open transaction has written may count; one that commits offsets alone, because the clock was looked at, does not.
-        // Whoever starts now reads global tables up to what no open transaction holds.
+        // An open transaction matters if it has written records, but not if it only commits offsets after a clock
+        // check. An instance that starts now reads global tables up to the last stable offset.
         let logs = scenario.topics.iter().flat_map(|(topic, count)| {
             (0..count).filter_map(move |partition| self.broker.log(&TopicPartition::new(topic, partition)))
         });
@@ -137,7 +137,7 @@ impl World<'_> {
         })
     }
 
-    /// Whether every task runs at exactly one thread, and it is the one that the group knows.
+    /// Returns whether every task runs on exactly the one thread that the group assigned it to.
     fn is_settled(&mut self) -> bool {
         let mut owned = Vec::new();
         for instance in self.instances.iter().filter(|instance| instance.up) {
@@ -150,12 +150,12 @@ impl World<'_> {
                 if !status.settled || thread.wakes_at_ms > self.now_ms + 500 {
                     return false;
                 }
-                // It can commit nothing until it has the answer, or has given up on it.
+                // It can commit nothing until it has received the response or timed out.
                 let waits = thread.call.is_some() && thread.answered.is_none();
                 if waits && self.now_ms - thread.called_at_ms > 250 {
                     return false;
                 }
-                // At most once the offsets are committed before the work: what it writes may still have to be sent.
+                // At-most-once commits offsets before the work, so its output may still have to be sent.
                 if self.scenario.claims() && thread.core.has_uncommitted() {
                     return false;
                 }
@@ -166,7 +166,7 @@ impl World<'_> {
         owned.iter().eq(self.group.tasks()) && self.group.is_stable()
     }
 
-    /// Nothing goes wrong from now on.
+    /// Ends all faults.
     fn heal(&mut self) {
         self.note(|| "nothing goes wrong from now on".to_owned());
         self.healed = true;
@@ -178,7 +178,7 @@ impl World<'_> {
         self.end_user_faults();
         for instance in 0..self.instances.len() {
             self.undo(Undo::DiskFreed(instance));
-            // Who is paused wakes up by itself.
+            // A paused instance wakes up by itself.
             self.hold_start(instance, 0);
             if let Some(machine) = self.instances.get_mut(instance) {
                 machine.writes_fail = false;
@@ -190,7 +190,7 @@ impl World<'_> {
         }
     }
 
-    /// The state of all, for a report.
+    /// Returns the state of everything, for a report.
     pub(super) fn show(&self) -> String {
         let mut lines = vec![
             self.group.show(),

@@ -23,7 +23,7 @@ use crate::Seeded;
 pub const START_MS: i64 = 1_000_000;
 /// `transaction.timeout.ms`.
 pub(super) const TRANSACTION_TIMEOUT_MS: i64 = 10_000;
-/// How long the application may take to be done once nothing goes wrong any more, ms.
+/// How long the application may take to finish after the faults have ended, in ms.
 pub(super) const QUIET_MS: i64 = 20 * 60_000;
 /// The same where user code is slow and stays so.
 pub(super) const SLOW_QUIET_MS: i64 = 3 * 60 * 60_000;
@@ -94,12 +94,12 @@ pub(super) struct World<'s> {
     pub(super) foreign: Foreign,
     pub(super) ages: Ages,
     pub(super) harm: Option<Harm>,
-    /// Inputs that come when the harm is undone.
+    /// Inputs that arrive once the damage is undone.
     pub(super) held_back: Vec<(usize, usize)>,
     /// An input that is held by a transaction for longer than any broker would.
     pub(super) hung_input: Option<TopicPartition>,
     pub(super) user_faults: Option<UserFaults>,
-    /// How often work may have been given up that was not committed: by a crash, a failure, a lost membership, an abort.
+    /// How often uncommitted work may have been discarded by a crash, a failure, a lost membership or an abort.
     pub(super) given_up: u64,
     pub(super) failure: Option<String>,
     pub(super) done: bool,
@@ -126,11 +126,12 @@ impl<'s> World<'s> {
         broker.delay_markers(profile.marker_pace > 0);
         let mut rng = Seeded::new(seed ^ 0x5EED);
         let mut group = Coordinator::new(std::sync::Arc::clone(&scenario.plan), scenario.tasks.clone());
-        // Whoever gets tasks early must take them up when the group is ready, however late that is.
+        // A member that gets its tasks early must start them once the group is ready, however late that is.
         let ready_within_ms = if profile.gives_early { 10_000 } else { 500 };
         group.ready_at_ms = start_ms + i64::try_from(rng.below(ready_within_ms)).unwrap_or(0);
         group.gives_early = profile.gives_early;
-        // Not drawn, so that other seeds stay what they are. A calamity must find every copy untouched.
+        // Not drawn from the generator, so that other seeds are unaffected. A fatal fault needs every copy of the state
+        // untouched.
         group.standbys = profile.instances > 1 && profile.calamity.is_none() && seed % 3 == 2;
         group.assignment_interval_ms = i64::try_from(rng.below(2) * 500).unwrap_or(0);
         let group = if scenario.is_classic {
@@ -185,7 +186,7 @@ impl<'s> World<'s> {
         self.at(self.now_ms + ms, event);
     }
 
-    /// How many events were planned so far.
+    /// Returns the number of events scheduled so far.
     pub(super) fn sequence_number(&self) -> u64 {
         self.sequence
     }
@@ -246,7 +247,7 @@ impl<'s> World<'s> {
             return;
         };
         let mut at_ms = self.now_ms;
-        // All at once, in a burst, or over the time in which things go wrong.
+        // The inputs arrive all together, in a burst, or spread over the fault period.
         let left_ms = u64::try_from(self.profile.until_ms - self.now_ms).unwrap_or(0);
         let over_ms = [0, 2_000, left_ms / self.phases.len().max(1) as u64, left_ms / 2];
         let over_ms = over_ms
@@ -298,13 +299,13 @@ impl<'s> World<'s> {
         }
     }
 
-    /// When the event's process is paused: the event comes again when it wakes up.
+    /// Returns when a paused process wakes up, at which point its event is delivered again.
     pub(super) fn paused_until(&self, key: Key) -> Option<i64> {
         let instance = self.instances.get(key.instance)?;
         (instance.paused_until_ms > self.now_ms).then_some(instance.paused_until_ms)
     }
 
-    /// As `paused_until`, for the stream threads: after a pause they may get the processor later than the heartbeats.
+    /// Like `paused_until`, for the stream threads, which may be scheduled later than the heartbeats after a pause.
     pub(super) fn stalled_until(&self, key: Key) -> Option<i64> {
         let instance = self.instances.get(key.instance)?;
         let until_ms = instance.paused_until_ms.max(instance.threads_stalled_until_ms);
@@ -319,7 +320,7 @@ impl<'s> World<'s> {
                 .map_or(0, |instance| instance.clock_offset_ms)
     }
 
-    /// Takes a living thread out, to be driven.
+    /// Takes a live thread out of the world in order to drive it.
     pub(super) fn take(&mut self, key: Key) -> Option<Box<Thread>> {
         let instance = self.instances.get_mut(key.instance)?;
         if !instance.up || instance.life != key.life {
@@ -387,7 +388,7 @@ impl<'s> World<'s> {
         }
     }
 
-    /// What the brokers do by themselves.
+    /// Runs the brokers' background work.
     fn tick(&mut self) {
         let after_ms = 20 + self.random_ms(80);
         self.after(after_ms, Event::Tick);

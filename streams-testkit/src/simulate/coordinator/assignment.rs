@@ -1,4 +1,4 @@
-//! Who gets which task: the target assignment, and the steps of each member towards it.
+//! The target assignment, and how each member converges to it.
 //!
 //! Source: `StickyTaskAssignor`, `CurrentAssignmentBuilder`.
 
@@ -10,7 +10,7 @@ use super::{Coordinator, State};
 use crate::Seeded;
 
 impl Coordinator {
-    /// Whether the target is that of the group's epoch.
+    /// Computes the target assignment if it is due. Returns whether the target matches the group epoch.
     pub(super) fn assign_if_due(&mut self, now_ms: i64) -> bool {
         if self.epoch == self.assignment_epoch {
             return true;
@@ -28,7 +28,8 @@ impl Coordinator {
         true
     }
 
-    /// One copy of each stateful task, in another process than the task's: where it was, else at the least loaded member.
+    /// Returns one standby per stateful task, in a different process from the active task: where it was before, or else
+    /// on the least loaded member.
     fn standby_targets(&self) -> BTreeMap<String, BTreeSet<TaskId>> {
         let mut target: BTreeMap<String, BTreeSet<TaskId>> = BTreeMap::new();
         if !self.standbys {
@@ -69,8 +70,8 @@ impl Coordinator {
         target
     }
 
-    /// `StickyTaskAssignor`: who had a task keeps it while under the quota, then who has a copy, the rest goes to the least
-    /// loaded.
+    /// Follows `StickyTaskAssignor`: a previous owner keeps its task while under the quota, then a member with a
+    /// standby gets it, and the rest go to the least loaded members.
     fn sticky_target(&self) -> BTreeMap<String, BTreeSet<TaskId>> {
         let quota = self.tasks.len().div_ceil(self.members.len().max(1));
         let mut left = self.tasks.clone();

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-/// Records of a key that are shown in front of the first that differs, and from there on.
+/// How many of a key's records are shown before the first difference, and from it onwards.
 const BEFORE: usize = 2;
 const FROM: usize = 4;
 
-/// Of the values of keys.
+/// Returns the first difference between the values of keys.
 pub(super) fn first_difference(
     found: &BTreeMap<String, String>,
     expected: &BTreeMap<String, String>,
@@ -22,7 +22,7 @@ pub(super) fn first_difference(
     more.map(|(key, value)| format!("{key} has: {value}\n  and should not be there"))
 }
 
-/// Of the records of keys: how many there are, and those around the first that differs.
+/// Returns the first difference between the records of keys, with their counts and the surrounding records.
 pub(super) fn first_in_lists(
     found: &BTreeMap<String, Vec<String>>,
     expected: &BTreeMap<String, Vec<String>>,

@@ -1,5 +1,5 @@
-//! What must hold without transactions: at least once nothing is lost, at most once nothing is doubled, and neither
-//! happens in a run in which nothing was given up.
+//! The checks without transactions: at-least-once loses nothing, at-most-once duplicates nothing, and neither happens
+//! in a run that discarded no work.
 
 use std::collections::BTreeMap;
 
@@ -9,11 +9,11 @@ use streams_core::test_driver::LogRecord;
 use super::{Written, text, value_of};
 use crate::simulate::scenario::Compare;
 
-/// How often each record is there.
+/// How often each record occurs.
 type Times = BTreeMap<String, usize>;
 
 impl Written {
-    /// How many output records there are too many, and too few, by what they are counted as.
+    /// Returns the numbers of surplus and missing output records, each with its counter name.
     pub(in crate::simulate) fn more_and_less(&self, expected: &Written) -> [(&'static str, u64); 2] {
         let (mut more, mut less) = (0, 0);
         for (topic, records) in &expected.outputs {
@@ -33,8 +33,8 @@ impl Written {
         ]
     }
 
-    /// The first thing that a run without transactions must not have led to; `gave_up` is whether something in it was given
-    /// up that was not committed.
+    /// Returns the first violation in a run without transactions. `gave_up` is whether the run discarded uncommitted
+    /// work.
     pub(in crate::simulate) fn breaks(
         &self,
         expected: &Written,
@@ -51,7 +51,7 @@ impl Written {
             let (found, compare) = (self.of_topic(topic), compare(topic));
             let what = match (compare, at_least) {
                 (Compare::Latest, true) => latest_differs(found, records),
-                // What was lost is missing in results too; what they may be is for the topology to say.
+                // Lost records are missing from results too, and which results are valid depends on the topology.
                 (Compare::Latest, false) | (Compare::ByLaw, _) => None,
                 (_, true) => lost(found, records, compare),
                 (_, false) => doubled(found, records, compare),
@@ -60,7 +60,7 @@ impl Written {
                 return Some(format!("{topic} (compared by {compare:?}): {what}"));
             }
         }
-        // Repeated records may not change a result, so they don't change what is stored either.
+        // If duplicates must not change a result, they do not change the stored state either.
         let results = expected.outputs.keys().all(|topic| compare(topic) == Compare::Latest);
         at_least
             .then(|| self.changelogs_differ(expected, &compare))

@@ -10,8 +10,8 @@ use streams_state::TaskState;
 use super::super::world::World;
 use super::stores::{bucket_of, dead_buckets, of_store, replayed, rows, rows_over};
 
-/// Compares a store of a standby with what its changelog holds below its position. Of a log from which records were
-/// removed since, a row may already lack what a later record replaces.
+/// Compares a standby's store with its changelog below its position. If records have since been removed from the log, a
+/// row that a later record replaces may already be missing there.
 pub(in crate::simulate) fn standby_differs(
     state: &mut TaskState,
     at: &StorePosition,
@@ -19,7 +19,7 @@ pub(in crate::simulate) fn standby_differs(
 ) -> Option<String> {
     let log = world.broker.log(&at.topic_partition)?;
     if at.position > log.last_stable_offset() {
-        // What was an active task until now is where its own commits are, whose markers may not be written yet.
+        // A task that was active until now is at the position of its own commits, whose markers may not be written yet.
         let applied = at.records > 0;
         return applied.then(|| format!("it is ahead of the last stable offset {}", log.last_stable_offset()));
     }

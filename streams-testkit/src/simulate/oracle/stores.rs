@@ -1,4 +1,4 @@
-//! A store is what its changelog holds.
+//! Checks that each store equals its changelog.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -17,7 +17,7 @@ use streams_state::{
 use super::super::world::World;
 use super::{changelogs, first_difference, text};
 
-/// Compares the stores of every running task with what a replay of their changelogs gives.
+/// Compares the stores of every running task with a replay of their changelogs.
 pub(in crate::simulate) fn stores_differ(world: &mut World<'_>) -> Option<String> {
     let logged: Vec<(u32, String, String)> = changelogs(world.scenario).collect();
     let mut machines = std::mem::take(&mut world.instances);
@@ -42,8 +42,8 @@ pub(in crate::simulate) fn stores_differ(world: &mut World<'_>) -> Option<String
     difference
 }
 
-/// A store is what its changelog holds. Where retention trimmed the changelog by time, rows of windows that are over may
-/// still be there, as they were when the store saw them last.
+/// Compares a store with its changelog. If retention trimmed the changelog by time, the store may still have rows of
+/// expired windows, with the values it last saw.
 fn store_differs(
     state: &mut TaskState,
     store: &str,
@@ -83,11 +83,11 @@ fn compare_store(
     Ok(first_difference(&known, &expected))
 }
 
-/// Tells the rows of windows and sessions that are over by the event times in their changelog. Where retention took the last of
-/// them from the log, a store may have one as it was before, or one that was deleted.
+/// Returns a predicate for the rows of windows and sessions that have expired according to their changelog's event
+/// times. If retention deleted such a row's last record, a store may have an earlier value or a deleted row.
 pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log) -> impl Fn(&str) -> bool + use<> {
     let spec = state.specs().find(|(_, spec)| spec.name == store);
-    // Behind the key a window has its start and a number of 4 bytes, a session its end and its start.
+    // After the key, a window has its start and a 4-byte number, and a session its end and its start.
     let (retention_ms, time_and_more) = match spec.map(|(_, spec)| spec.kind) {
         Some(StoreKind::Window { retention_ms, .. }) => (retention_ms, 24),
         Some(StoreKind::Session { retention_ms, .. }) => (retention_ms, 32),
@@ -102,8 +102,8 @@ pub(super) fn rows_over(state: &TaskState, store: &str, log: &Log) -> impl Fn(&s
     }
 }
 
-/// The first bucket that a store of windows or sessions must still have: rows die by event time, and nothing of that is
-/// in the changelog. 0 = it must have all.
+/// Returns the first bucket that a window or session store must still have, or 0 if it must have all. Rows expire by
+/// event time, which the changelog does not record.
 pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world: &World<'_>) -> u64 {
     let spec = state.specs().find(|(_, spec)| spec.name == store);
     let Some((
@@ -121,8 +121,8 @@ pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world
     else {
         return 0;
     };
-    // A wall clock may have moved the operator's time beyond all records. A restore goes by the committed one, which the state has
-    // only after a commit of its own.
+    // The wall clock may have advanced the operator's time beyond all records. A restore uses the committed time, which
+    // the state only has after its own commit.
     let name = format!("~{store}");
     let committed_ms = world.scenario.sources.iter().filter_map(|topic| {
         let (_, metadata) = world.broker.committed(&TopicPartition::new(&**topic, partition))?;
@@ -135,12 +135,12 @@ pub(super) fn dead_buckets(state: &TaskState, store: &str, partition: i32, world
     u64::try_from(live_from_ms / segment_interval_ms.max(1)).unwrap_or(0)
 }
 
-/// The bucket in front of a row's key, as it is shown.
+/// Parses the bucket prefix of a formatted row key.
 pub(super) fn bucket_of(key: &str) -> Option<u64> {
     u64::from_str_radix(key.get(..16)?, 16).ok()
 }
 
-/// A fresh store with all that a changelog holds.
+/// Returns a new store with the entire changelog replayed into it.
 pub(super) fn replayed(
     state: &TaskState,
     store: &str,
