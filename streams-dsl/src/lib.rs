@@ -1,7 +1,7 @@
 //! Kafka Streams for Rust: the one crate that an application depends on.
 //!
-//! A program builds a [`Topology`] with a [`StreamsBuilder`], tests it on a [`TopologyTestDriver`], and runs it with
-//! `KafkaStreams` (feature `kafka`):
+//! An application builds a [`Topology`] with a [`StreamsBuilder`], tests it on a [`TopologyTestDriver`], and runs it
+//! with `KafkaStreams` (feature `kafka`):
 //!
 //! ```
 //! use serde::{Deserialize, Serialize};
@@ -40,30 +40,34 @@
 //! # Ok::<(), BoxError>(())
 //! ```
 //!
-//! On a broker the last part is `KafkaStreams::new(topology, StreamsConfig::new("billing", "localhost:9092"))?.start()?`.
+//! To run it on a broker, replace the test driver with
+//! `KafkaStreams::new(topology, StreamsConfig::new("billing", "localhost:9092"))?.start()?`.
 //!
 //! # Where to look
 //!
-//! - **Write**: [`StreamsBuilder`] reads topics as [`KStream`], [`KTable`] and [`GlobalKTable`]; [`KStream::group_by_key`]
-//!   leads to [`KGroupedStream`] and, with [`TimeWindows`], to [`TimeWindowedKStream`]. [`Consumed`], [`Produced`],
-//!   [`Grouped`], [`Joined`] and [`Materialized`] say how; the methods that take them end in `_with`. Operators of one's
-//!   own are a [`Processor`] or [`FixedKeyProcessor`], with [`Stores`]. One closure between topics is a [`TransactionalLoop`].
-//! - **Bytes on topics**: [`DefaultSerde`] at the type, [`serdes`] for all others. Nulls are `Option`.
-//! - **Test**: [`TopologyTestDriver`], [`TestInput`], [`TestOutput`], or the shorter [`testing`]; on a real broker the crate `streams-testkit`.
+//! - **Write**: [`StreamsBuilder`] reads topics as [`KStream`], [`KTable`] and [`GlobalKTable`].
+//!   [`KStream::group_by_key`] returns a [`KGroupedStream`], which [`TimeWindows`] turns into a
+//!   [`TimeWindowedKStream`]. [`Consumed`], [`Produced`], [`Grouped`], [`Joined`] and [`Materialized`] hold options;
+//!   the methods that take them end in `_with`. For custom operators, implement [`Processor`] or [`FixedKeyProcessor`]
+//!   and create state with [`Stores`]. [`TransactionalLoop`] runs a single closure between topics.
+//! - **Serialize**: implement [`DefaultSerde`] for a type, or pass one of the [`serdes`]. Nulls are `Option`.
+//! - **Test**: [`TopologyTestDriver`], [`TestInput`], [`TestOutput`], or the shorter [`testing`] helpers. To test on a
+//!   real broker, use the `streams-testkit` crate.
 //! - **Change**: [`lock`] compares a topology with the one that ran before; [`Topology::to_mermaid`] draws it.
 //! - **Run**: `KafkaStreams` (feature `kafka`) with a [`StreamsConfig`]; state in RocksDB with the feature `rocksdb`.
-//! - **Errors**: [`Error`] is named for the decision it forces; [`ErrorHandlers`] decide about single records.
-//! - **Watch**: [`streams_metrics`] has the names, the application chooses the recorder of the crate `metrics`.
+//! - **Errors**: each [`Error`] variant is named for the action it requires; [`ErrorHandlers`] handle failed records.
+//! - **Monitor**: [`streams_metrics`] lists the metrics. The application installs a recorder for the `metrics` crate.
 //!
 //! # Features
 //!
-//! `kafka` (librdkafka: `KafkaStreams`) and `rocksdb` (state on disk) are on by default and compile C++. Without them, by
+//! `kafka` (librdkafka: `KafkaStreams`) and `rocksdb` (state on disk) are on by default and compile C++. With
 //! `default-features = false`, the DSL and the test driver need no C++.
 //!
-//! # In words
+//! # Conventions
 //!
-//! Closures get the key first, both by reference. Times are `Duration`, or milliseconds since the Unix epoch in names that
-//! end in `_ms`. Names of types, topics and settings are Kafka Streams'; each page names its Java counterpart.
+//! Closures receive the key and then the value, both by reference. Times are `Duration`s, or milliseconds since the
+//! Unix epoch in names that end in `_ms`. Types, topics and settings use Kafka Streams' names, and each page lists its
+//! Java counterpart.
 #![forbid(unsafe_code)]
 
 mod builder;
