@@ -275,7 +275,7 @@ impl World<'_> {
         self.plan_start(instance, after_ms);
     }
 
-    /// Requests that are on their way from a process which has just died: the brokers get to some of them only later.
+    /// Handles the in-flight requests of a process that has just died, some of which the brokers execute later.
     fn outlive(&mut self, instance: usize) {
         if !self.profile.outlives || self.healed {
             return;

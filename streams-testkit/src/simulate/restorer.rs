@@ -1,5 +1,5 @@
-//! What replays topics into stores beside the stream threads: the restore thread of each, and the global thread. What the
-//! restore thread does with what it has fetched is the core's [`SideBySide`]; its loop is that of the shipped shell
+//! Replays topics into stores concurrently with the stream threads: each one's restore thread, and the global thread.
+//! The restore thread passes fetched records to the core's [`SideBySide`], and its loop mirrors the production shell's
 //! (`streams-core/src/kafka/shell/restore/restorer/work.rs`).
 
 use std::collections::{BTreeSet, VecDeque};

@@ -52,7 +52,7 @@ impl<T> Latest<T> {
 }
 
 impl TaskContext {
-    /// Counts and keeps a failure of the record in hand.
+    /// Counts and keeps a failure of the current record.
     pub(crate) fn note_failure(&mut self, stage: ErrorStage, node: Option<&str>, error: &dyn Display) {
         self.counters.count_error(stage);
         let place = &self.current;

@@ -20,7 +20,7 @@ pub struct RecordContext {
     /// The headers of the source record.
     pub headers: Headers,
     pub(super) raw: Option<(Rc<PartitionBatch>, usize)>,
-    /// Which of the results that the record has released is in hand; 0 = the record itself.
+    /// The index of the current result among those that the record has released. 0 is the record itself.
     pub(crate) part: u32,
     /// How many it has released so far.
     pub(super) released: u32,

@@ -39,7 +39,7 @@ impl Found {
         partitions
     }
 
-    /// Returns the one partition's answer. Picking one of several would pass off a part as the whole.
+    /// Returns the only partition's result. Picking one of several would present a partial result as complete.
     pub(super) fn single(self, store: &str) -> Result<StoreAnswer, QueryError> {
         match self.others.is_empty() {
             true => Ok(self.first),

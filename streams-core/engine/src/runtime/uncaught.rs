@@ -200,8 +200,8 @@ impl FailureLog {
     }
 }
 
-/// Runs a task's nodes. User code that is not called through its node's guard (serdes, partitioners, stores' users) may
-/// panic too, and that is a failure of the record in hand.
+/// Runs a task's nodes. User code that is not called through its node's guard (serdes, partitioners, users of stores)
+/// may panic too, which counts as a failure of the current record.
 pub(super) fn guarded<T>(task: &mut Task, work: impl FnOnce(&mut Task) -> ProcessResult<T>) -> ProcessResult<T> {
     match catch_unwind(AssertUnwindSafe(|| work(task))) {
         Ok(result) => result,

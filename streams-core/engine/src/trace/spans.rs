@@ -87,7 +87,7 @@ impl Tracing {
 }
 
 impl TaskContext {
-    /// Processes the record in hand inside its spans: the tracer's and the log's.
+    /// Processes the current record inside its spans: the tracer's and the log's.
     #[cold]
     pub(crate) fn process_traced(&mut self, process: impl FnOnce(&mut Self) -> ProcessResult) -> ProcessResult {
         let span = self.start_process_span();

@@ -46,7 +46,7 @@ impl Instruction {
 pub struct Subscription<'a> {
     /// The hash of the left value, see [`hash128`](crate::murmur3::hash128); `None` for a null value.
     pub hash: Option<[u8; 16]>,
-    /// What to do.
+    /// The action to take.
     pub instruction: Instruction,
     /// The left row's serialized key.
     pub primary_key: &'a [u8],

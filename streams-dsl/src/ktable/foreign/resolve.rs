@@ -108,7 +108,7 @@ impl<K: 'static, V: Clone + 'static, KO: 'static, VO: 'static, V2: 'static> Reso
         Ok(present.then(|| hash128(&bytes)))
     }
 
-    /// Returns whether a response whose hash matches no form of the left row must be joined with it all the same.
+    /// Returns whether a response must be joined with the left row even though its hash matches no form of that row.
     ///
     /// Responses for one foreign key arrive in order, so joining one with a row that still has that foreign key is always
     /// correct. The response is dropped only if a later subscription is known to exist.

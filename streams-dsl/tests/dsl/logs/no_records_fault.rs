@@ -1,4 +1,4 @@
-//! Failures that no handler may let pass, because going on would lose more than the record in hand.
+//! Tests failures that no handler may skip, because continuing would lose more than the current record.
 
 use std::sync::Arc;
 

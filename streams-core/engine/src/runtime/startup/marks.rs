@@ -61,7 +61,8 @@ impl StreamThreadCore {
         !self.start_ups.guards.lost_stores.is_empty() && self.own_changelogs(id).next().is_some()
     }
 
-    /// Returns whether the local state belongs to changelogs that the group has given up on purpose, as after a reset.
+    /// Returns whether the local state belongs to changelogs that the group has deliberately abandoned, as after a
+    /// reset.
     pub(super) fn is_left_over(
         &self,
         id: TaskId,

@@ -231,7 +231,7 @@ fn rule_1_9_records_fetched_before_a_rewind_are_not_processed_after_it() {
     let mut world = world(false);
     world.run_to(|effect| matches!(effect, Effect::Flush { .. }));
     let process = world.process.as_mut().unwrap();
-    // On their way to the core when the transaction fails.
+    // These are fetched but not yet accepted when the transaction fails.
     let mut late = process.shell.fetch(&world.broker, 3);
     assert!(!late.is_empty());
     let now_ms = world.now_ms;

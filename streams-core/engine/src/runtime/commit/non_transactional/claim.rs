@@ -26,7 +26,7 @@ use crate::runtime::step::Step;
 use crate::task::{CommittedOffset, Task};
 use crate::{TaskId, TopicPartition};
 
-/// Offsets on their way to the group.
+/// Offsets whose commit is in flight.
 #[derive(Debug)]
 pub(super) struct Claim {
     offsets: Vec<(PartitionId, CommittedOffset)>,
