@@ -20,6 +20,7 @@
 # BACKFILL=1 measures runs with an end instead: a count behind a repartition topic, in any order and in that of event time.
 # METERING=1 compares streams-metering with a Java pipeline; METERING=ids measures its deduplication store. See metering.sh.
 # ORDER=1 compares processing.order=event_time with arrival on a repartition and a window; arrival gets a grace period that loses nothing.
+# ORDER=longer compares event-time order on ten times RECORDS with the same on RECORDS.
 # With RATE, the WHO "arrival" and "event_time" compare their latency through a repartition topic.
 # Wants Java 17, Maven and the tools of `cargo xtask setup`; builds `peer` and `rawloop` as a release build has them.
 # Each line is the harness's own; `latest=` of the two digests must be equal, or the script fails. Nothing else should run
@@ -135,10 +136,11 @@ fi
 failed=0
 pair_of=(ours java)
 if [ -n "${ORDER:-}" ]; then pair_of=(ordered arrival); fi
+if [ "${ORDER:-}" = longer ]; then pair_of=(longer ordered); fi
 
-compare_outputs() { # DIGESTS: checks that both have the same `latest`, then deletes the round's topics and state
+compare_outputs() { # DIGESTS: checks that equal inputs gave the same `latest`, then deletes the round's topics and state
     echo "$1"
-    if [ "$(grep -o ' latest=[^ ]*' <<<"$1" | uniq -d | wc -l)" -ne 1 ]; then
+    if [ "${pair_of[0]}" != longer ] && [ "$(grep -o ' latest=[^ ]*' <<<"$1" | uniq -d | wc -l)" -ne 1 ]; then
         echo "the outputs differ" >&2
         failed=1
     fi
@@ -172,6 +174,7 @@ fi
 harness gentable plans 4 10000 >/dev/null
 for keys in $(tr ' ' '\n' <<<"$modes" | cut -d: -f2 | sort -u); do
     harness gen "in-$keys" 4 "$records" "$bytes" "$keys"
+    if [ "${pair_of[0]}" = longer ]; then harness gen "in-$keys-longer" 4 $((10 * records)) "$bytes" "$keys"; fi
 done
 
 # Who is measured first meets a broker that is still compiling its code: the order changes with each round, and the first
@@ -214,7 +217,10 @@ one() { # WHO MODE IN ID
     local who=$1 mode=$2 in=$3 id=$4
     case $who in
         ours) measure ours "$mode" "$in" "out-ours-$id" "$work/peer" ;;
-        ordered) EXTRA=processing.order=event_time measure ordered "$mode" "$in" "out-ordered-$id" "$work/peer" ;;
+        ordered | longer)
+            if [ "$who" = longer ]; then in=$in-longer; fi
+            EXTRA=processing.order=event_time,${EXTRA:-} measure "$who" "$mode" "$in" "out-$who-$id" "$work/peer"
+            ;;
         arrival) GRACE_MS=31536000000 measure arrival "$mode" "$in" "out-arrival-$id" "$work/peer" ;;
         java) measure java "$mode" "$in" "out-java-$id" java -Xmx1g -cp "$work/classes:$work/libs/*" StreamsPeer ;;
         raw)
