@@ -133,7 +133,11 @@ impl Copy {
 
     /// Answers which seed finds the mutant, and how.
     fn seed(&self, mutant: &Mutant, seeds: &str) -> Result<Option<(String, String)>> {
-        let call = simulate::optimized_call(&["--seeds".to_owned(), seeds.to_owned()]);
+        let mut arguments = vec!["--seeds".to_owned(), seeds.to_owned()];
+        if order::ORDER.iter().any(|ordered| ordered.name == mutant.name) {
+            arguments.extend(["--topology", "ordered-*"].map(str::to_owned));
+        }
+        let call = simulate::optimized_call(&arguments);
         let output = self.output(mutant, &call)?;
         let said = String::from_utf8_lossy(&output.stderr);
         if output.status.success() {

@@ -1,7 +1,7 @@
 //! Simulates topologies under faults: `simulate [--seeds N] [--seed S] [--topology NAME] [--classic] [--trace]`.
 //!
 //! `--seeds N` runs the seeds from S (0) on, each with one of the topologies in turn; `--seed S` alone runs one seed. With `--classic`
-//! the members make a classic group instead of a streams group.
+//! the members make a classic group instead of a streams group. A NAME that ends with `*` selects the topologies that start with it.
 #![allow(clippy::expect_used, missing_docs)]
 
 mod topologies;
@@ -69,8 +69,14 @@ fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, Strin
 fn entry(name: Option<&str>, seed: u64) -> Result<&'static Entry, String> {
     let Some(name) = name else { return Ok(of_seed(seed)) };
     let names: Vec<&str> = all().map(|entry| entry.name).collect();
+    let is_chosen = |entry: &&Entry| match name.strip_suffix('*') {
+        Some(prefix) => entry.name.starts_with(prefix),
+        None => entry.name == name,
+    };
+    let turn = seed % all().filter(is_chosen).count().max(1) as u64;
     all()
-        .find(|entry| entry.name == name)
+        .filter(is_chosen)
+        .nth(turn as usize)
         .ok_or_else(|| format!("there is no topology `{name}`; there are {}", names.join(", ")))
 }
 

@@ -169,9 +169,19 @@ pub(super) const ORDER: [Mutant; 23] = [
         rule: "11",
         what: "a watermark is published outside the transaction",
         file: "streams-core/engine/src/test_driver/broker.rs",
-        old: "let metadata = |at: &TopicPartition| Some((at.clone(), self.committed(at)?.1.clone()));",
-        new: "let sent = |at: &TopicPartition| self.producers.values().find_map(|state| state.open.as_ref()?.offsets.get(at).map(|sent| sent.2.clone()));
-        let metadata = |at: &TopicPartition| Some((at.clone(), sent(at).filter(|_| BROKEN).or_else(|| Some(self.committed(at)?.1.clone()))?));",
+        old: "let transaction = self.transaction(session, now_ms)?;\n        for (topic_partition, offset, metadata) in offsets {",
+        new: "self.transaction(session, now_ms)?;
+        for (at, _, sent) in offsets.iter().filter(|_| BROKEN) {
+            let decode = |text: &str| crate::codec::CommitMetadata::decode(text).unwrap_or_default();
+            let Some((_, (_, committed))) = self.committed.get_mut(at) else { continue };
+            let mut metadata = decode(committed);
+            let (Some(mut progress), Some(sent)) = (metadata.progress(), decode(sent).progress()) else { continue };
+            progress.watermark_ms = sent.watermark_ms;
+            metadata.set_progress(progress);
+            *committed = metadata.encode().unwrap_or_default();
+        }
+        let transaction = self.transaction(session, now_ms)?;
+        for (topic_partition, offset, metadata) in offsets {",
     },
     Mutant {
         name: "stable-fence",
