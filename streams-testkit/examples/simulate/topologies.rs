@@ -45,7 +45,7 @@ pub(crate) struct Entry {
 
 /// All of them.
 pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
-    let lists: [&'static [Entry]; 11] = [
+    let lists: [&'static [Entry]; 12] = [
         &SIMPLE,
         &joins::ALL,
         &windowed::ALL,
