@@ -6,7 +6,7 @@ use std::ops::{Add, AddAssign, Mul, Neg, Sub, SubAssign};
 use std::str::FromStr;
 
 use bigdecimal::num_bigint::BigInt;
-use bigdecimal::{BigDecimal, Signed, Zero};
+use bigdecimal::{BigDecimal, Signed, ToPrimitive, Zero};
 use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -176,6 +176,10 @@ impl Decimal {
 
     /// Parses a number with up to `digits` digits on each side of the decimal point.
     fn parse(text: &str, digits: i64) -> Result<Decimal, Error> {
+        // Most quantities are small integers.
+        if let Ok(integer) = text.parse::<u64>() {
+            return Ok(integer.into());
+        }
         let is_plain = |c: char| c.is_ascii_digit() || "+-.eE".contains(c);
         let has_short_exponent = text.split(['e', 'E']).nth(1).is_none_or(|exponent| exponent.len() <= 4);
         let has_inner_sign = text.contains(".-") || text.contains(".+");
@@ -216,6 +220,18 @@ impl FromStr for Decimal {
 
 impl fmt::Display for Decimal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // Accounts are written at every commit, and `BigDecimal` allocates several times to format a number.
+        let (units, scale) = self.0.as_bigint_and_scale();
+        if let (Some(units), Ok(places @ 0..=18), None) =
+            (units.to_u64(), u32::try_from(scale), f.width().or(f.precision()))
+        {
+            let (whole, fraction, places) = (units / 10_u64.pow(places), units % 10_u64.pow(places), places as usize);
+            return if places == 0 {
+                write!(f, "{whole}")
+            } else {
+                write!(f, "{whole}.{fraction:0places$}")
+            };
+        }
         // A zero with a negative scale would print as "000".
         let scale = self.0.fractional_digit_count().max(0);
         f.pad(&self.0.with_scale(scale).to_plain_string())
@@ -280,7 +296,7 @@ impl<'a> Sum<&'a Decimal> for Decimal {
 
 impl Serialize for Decimal {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(&self.to_string())
+        serializer.collect_str(self)
     }
 }
 

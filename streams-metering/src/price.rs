@@ -173,7 +173,10 @@ impl Adjustments {
     }
 
     pub(crate) fn discounted(&self, amount: &Decimal) -> Decimal {
-        amount - &amount.percent(&self.discount_percent)
+        match self.discount_percent.is_zero() {
+            true => amount.clone(),
+            false => amount - &amount.percent(&self.discount_percent),
+        }
     }
 
     pub(crate) fn check(&self) -> Result<(), Error> {

@@ -91,6 +91,11 @@ impl Account {
         Ok(())
     }
 
+    /// Returns whether time may have changed the account since its last update.
+    pub(super) fn is_due(&self, now: Time) -> bool {
+        self.timer.is_none_or(|timer| timer <= now)
+    }
+
     pub(super) fn open_periods(&mut self, books: &Books<'_>) {
         while let Some((start, subscription, until)) = self.next_period().filter(|(start, ..)| *start <= books.now) {
             let mut period = Period::open(books, start..until, subscription, &self.levels);

@@ -96,7 +96,9 @@ impl Ledger {
                     now: now.max(value.as_of),
                     output: &mut output,
                 };
-                value.advance(&mut books)?;
+                if value.is_due(books.now) {
+                    value.advance(&mut books)?;
+                }
                 change(&mut value, &mut books)?;
                 value.advance(&mut books)?;
                 timer = value.move_timer(&books);

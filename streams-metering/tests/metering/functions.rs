@@ -167,3 +167,18 @@ fn a_huge_step_reports_a_bounded_number_of_levels() {
     let crossed = levels.crossed(&0.into(), &number("1e20"));
     assert_eq!((crossed.len(), crossed.last()), (1_001, Some(&number("1e20"))));
 }
+
+#[test]
+fn numbers_keep_their_digits_on_both_sides_of_the_limits_of_64_bits() {
+    let small = ["0", "7", "0.00", "0.05", "-0.05", "120.500", "0.000000000000000001"];
+    let large = [
+        "18446744073709551615",
+        "18446744073709551616",
+        "1.8446744073709551615",
+        "18.446744073709551615",
+    ];
+    for text in small.into_iter().chain(large) {
+        assert_eq!(number(text).to_string(), text);
+    }
+    assert_eq!(format!("{:>6}|{}", number("1.50"), number("+007")), "  1.50|7");
+}
