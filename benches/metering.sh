@@ -2,8 +2,9 @@
 # Part of compare.sh, which has set up the programs and the broker. RECORDS is the number of events, for CUSTOMERS (1,000) customers.
 #
 # METERING=1 runs streams-metering and tests/peers/MeteringPeer.java in turn and compares their bills.
-# METERING=ids runs streams-metering once within 512 MiB. It prints the time of each tenth of the input, the disk use per id, and the
-# time of a cold restore. With a HORIZON_S shorter than the input (50 ms per event), it shows that ids expire.
+# METERING=ids adds each of IDS ("5000000 50000000") ids to the changelog, restores it within 512 MiB, and then processes the events.
+# It prints the restore's time (running_s), the rate after it, the peak memory and the disk use per id. With IDS=0 and a HORIZON_S
+# shorter than the input (50 ms per event), it shows how many ids remain.
 # shellcheck disable=SC2154,SC2034 # compare.sh has the variables
 
 metering=(java -Xmx1g -cp "$work/classes:$work/libs/*" MeteringPeer)
@@ -11,22 +12,29 @@ metering=(java -Xmx1g -cp "$work/classes:$work/libs/*" MeteringPeer)
 ours=(env "EXTRA=processing.order=event_time,${EXTRA:-}" "$work/peer")
 
 bill() { # ID COMMAND...
-    harness topic "out-$1" 4 >/dev/null
+    harness topic "out-$1" 4 &>/dev/null
     STATE_DIR=$work/state/$1 harness bench "app-$1" usage -- "${@:2}" run metering "app-$1" usage "out-$1" 1 accounts
 }
 
 if [ "$METERING" = ids ]; then
     ours=(env "EXTRA=processing.order=event_time,memory.max.bytes=$((512 << 20))" "$work/peer")
-    PROGRESS=$((records / 10)) TIMEOUT_S=7200 bill ids "${ours[@]}"
-    disk_bytes() { du -scb "$@" | tail -1 | cut -f1; }
-    echo "bytes per id: state $(($(disk_bytes "$work/state/ids") / records))," \
-        "changelog $(($(disk_bytes "$work"/broker/data/app-ids-metering-ids-changelog-*) / records))"
-    "${metering[@]}" digest out-ids
-    STATE_DIR=$work/state/cold "${ours[@]}" run metering app-ids usage out-ids 1 accounts >"$work/cold.log" 2>&1 &
-    application=$!
-    while kill -0 "$application" && ! grep "STATE RUNNING.* restored=[1-9]" "$work/cold.log"; do sleep 1; done
-    grep VmHWM "/proc/$application/status"
-    kill "$application" && wait "$application"
+    for ids in ${IDS:-5000000 50000000}; do
+        changelog=app-$ids-metering-ids-changelog
+        # A short first run creates the topics and commits offsets.
+        harness topic "out-$ids" 4 >/dev/null
+        STATE_DIR=$work/state/$ids "${ours[@]}" run metering "app-$ids" usage "out-$ids" 1 accounts >"$work/first.log" 2>&1 &
+        application=$!
+        until [ -n "$(find "$work/broker/data" -path "*/$changelog-*.log" -size +100k)" ]; do
+            kill -0 "$application"
+            sleep 0.1
+        done
+        kill "$application" && wait "$application"
+        "${metering[@]}" seed "$changelog" "$ids"
+        TIMEOUT_S=3600 bill "$ids" "${ours[@]}"
+        echo "state: $(($(du -sb "$work/state/$ids" | cut -f1) / (ids + records))) bytes per id"
+        "${metering[@]}" digest "out-$ids"
+        if [ "$ids" = 0 ]; then harness digest "$changelog"; fi
+    done
     return
 fi
 

@@ -44,6 +44,8 @@ public class MeteringPeer {
     System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
     if (args[0].equals("gen")) {
       generate(args[1], args[2], Long.parseLong(args[3]), Integer.parseInt(args[4]));
+    } else if (args[0].equals("seed")) {
+      seed(args[1], Long.parseLong(args[2]));
     } else if (args[0].equals("run")) {
       StreamsPeer.start(topology(args[3], args[4]), args[2], 1, "");
     } else {
@@ -51,7 +53,7 @@ public class MeteringPeer {
     }
   }
 
-  /** Writes a subscription per customer and events 50 ms apart, of which one in 50 is sent twice. 50 million cover 29 days. */
+  /** Writes a subscription per customer and events 50 ms apart, of which one in 50 is sent twice. */
   static void generate(String usage, String accounts, long events, int customers) throws Exception {
     try (Admin admin = StreamsPeer.admin()) {
       StreamsPeer.topic(admin, usage, PARTITIONS);
@@ -81,6 +83,24 @@ public class MeteringPeer {
       long end = (START_MS + events * 50) / DAY_MS * DAY_MS + DAY_MS + DAY_MS / 12;
       for (int partition = 0; partition < PARTITIONS; partition++) {
         producer.send(new ProducerRecord<>(usage, partition, end, null, event(random, "closing", end)));
+      }
+    }
+  }
+
+  /**
+   * Appends ids to the changelog of streams-metering's id store, 50 ms apart and older than all events; 50 million cover 29 days.
+   * Each is a copy of a real row with a new key and new hashes: the 8 bytes after the version, and the 4 bytes after the state.
+   */
+  static void seed(String changelog, long ids) {
+    byte[][] real = new byte[1][];
+    StreamsPeer.read(changelog, record -> real[0] = record.value());
+    Random random = new Random(ids);
+    try (KafkaProducer<byte[], byte[]> producer = StreamsPeer.producer("20")) {
+      for (long i = ids; i > 0; i--) {
+        byte[] key = new byte[12], row = real[0].clone();
+        random.nextBytes(key);
+        ByteBuffer.wrap(row).putLong(1, random.nextLong()).putInt(10, random.nextInt());
+        producer.send(new ProducerRecord<>(changelog, null, START_MS - i * 50, key, row));
       }
     }
   }
