@@ -115,23 +115,20 @@ fn statements_equal_those_of_a_live_run_on_two_instances_under_sigkills() {
         .iter()
         .find(|statement| statement.kind == StatementKind::Final)
         .unwrap();
-    let (mut account, mut period) = (None, None);
-    wait_until("answers to queries", LIMIT, || {
-        account = query(&format!("/stores/metering-accounts?key={}", first.customer))?;
-        period = query(&format!(
-            "/stores/metering-periods?key={}/{}",
-            first.customer, first.start
-        ));
-        Ok(account.is_some() && period.is_some())
+    let mut found = None;
+    wait_until("the usage of March in a query", LIMIT, || {
+        let (customer, start) = (&first.customer, first.start);
+        let account = query(&format!("/stores/metering-accounts?key={customer}"));
+        let account = account.map(|json| serde_json::from_value::<Account>(json).unwrap());
+        let has_usage = |period: &Period| period.quantity("requests").is_positive();
+        let account = account.filter(|account| account.periods.last().is_some_and(has_usage));
+        found = account.zip(query(&format!("/stores/metering-periods?key={customer}/{start}")));
+        Ok(found.is_some())
     })
     .unwrap();
-    let account: Account = serde_json::from_value(account.unwrap()).unwrap();
-    let period: Period = serde_json::from_value(period.unwrap()).unwrap();
+    let (account, period) = found.unwrap();
+    let period: Period = serde_json::from_value(period).unwrap();
     assert!(account.balance.is_zero(), "the trial credit is used up: {account:?}");
-    assert!(
-        account.periods.last().unwrap().quantity("requests").is_positive(),
-        "{account:?}"
-    );
     assert!(
         period.counts.duplicate > 0 && period.counts.is_conserved(),
         "{period:?}"
