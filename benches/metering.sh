@@ -3,8 +3,9 @@
 #
 # METERING=1 runs streams-metering and tests/peers/MeteringPeer.java in turn and compares their bills.
 # METERING=ids adds each of IDS ("5000000 50000000") ids to the changelog, restores it within 512 MiB, and then processes the events.
-# It prints the restore's time (running_s), the rate after it, the peak memory and the disk use per id. With IDS=0 and a HORIZON_S
-# shorter than the input (50 ms per event), it shows how many ids remain.
+# It prints the restore's time (running_s), the peak memory and the disk use per id. Its rates include the restore, because upstream
+# tasks commit meanwhile; use total_s - running_s instead. With IDS=0 and a HORIZON_S shorter than the input (50 ms per event),
+# it shows how many ids remain.
 # shellcheck disable=SC2154,SC2034 # compare.sh has the variables
 
 metering=(java -Xmx1g -cp "$work/classes:$work/libs/*" MeteringPeer)
