@@ -27,7 +27,6 @@ chapters! {
     Scaling: "scaling.md";
     ErrorHandling: "errors.md";
     Guarantees: "guarantees.md";
-    DoINeedIt: "do-i-need-it.md";
     Transactions: "transactions.md";
     Security: "security.md";
     Logs: "logs.md";
