@@ -22,8 +22,9 @@ impl Database {
         let folder = self.path().join(FOLDER);
         let file = folder.join(format!("{family}-{number}.sst"));
         std::fs::create_dir_all(&folder).map_err(|error| StateError::io("create", &folder, error))?;
-        let failed = |error| self.scope.error("write a file of rows", error);
-        let options = self.lease.directory().shared().family_options(1);
+        let failed = |error| self.scope.error("write an SST file", error);
+        let layout = self.layouts.get(family).copied().unwrap_or_default();
+        let options = self.lease.directory().shared().family_options(1, layout);
         let mut writer = SstFileWriter::create(&options);
         writer.open(&file).map_err(failed)?;
         for (key, value) in rows.iter() {
@@ -47,7 +48,7 @@ impl Database {
         let ingested = self
             .db()
             .ingest_external_file_cf_opts(self.family(family)?, &how, vec![file]);
-        ingested.map_err(|error| self.scope.error("take over a file of rows", error))
+        ingested.map_err(|error| self.scope.error("ingest an SST file", error))
     }
 
     /// Sets whether a store is compacted after a few files, or only after many because more will follow. A newly opened
@@ -59,7 +60,7 @@ impl Database {
             .family(family)
             .map(|family| self.db().set_options_cf(family, &options));
         if let Ok(Err(error)) = set {
-            tracing::debug!(task = %self.scope.task, %error, "the files of a restore are merged when RocksDB likes");
+            tracing::debug!(task = %self.scope.task, %error, "cannot change the compaction trigger for a restore");
         }
     }
 }

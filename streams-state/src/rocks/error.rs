@@ -37,7 +37,7 @@ impl Scope {
             // If this fails, the next start encounters the same error and tries again.
             let noted = std::fs::write(self.path.join(CORRUPT), format!("{error}\n"));
             tracing::error!(task = %self.task, path = %path.display(), %error, noted = noted.is_ok(),
-                "state is corrupt: the next start puts it aside and restores it");
+                "local state is corrupt; the next start moves it aside and restores it from the changelogs");
             return StateError::Corrupt {
                 task: self.task.clone(),
                 path,

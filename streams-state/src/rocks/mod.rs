@@ -58,6 +58,8 @@ self_cell!(
 pub(crate) struct Database {
     db: OpenDb,
     scope: Scope,
+    /// The layout of each store's SST files.
+    layouts: Vec<options::TableLayout>,
     read_options: ReadOptions,
     /// The options that it was opened with, if they keep statistics.
     statistics: Option<rocksdb::Options>,
@@ -172,7 +174,7 @@ impl Database {
                     .map_err(|error| self.scope.error("reclaim", error))
             });
         if let Err(error) = reclaimed {
-            tracing::debug!(task = %self.scope.task, %error, "the space of an emptied store comes back with compaction");
+            tracing::debug!(task = %self.scope.task, %error, "cannot free the space of a cleared store now; compaction will");
         }
     }
 

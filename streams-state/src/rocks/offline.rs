@@ -114,7 +114,7 @@ impl StoredTask {
         let mut options = Options::default();
         // RocksDB starts a new info log even in read-only mode. Keep it out of the application's directory.
         options.set_db_log_dir(&log.0);
-        let families = DB::list_cf(&options, path).map_err(failed("look at its stores"))?;
+        let families = DB::list_cf(&options, path).map_err(failed("list its stores"))?;
         let db = DB::open_cf_for_read_only(&options, path, &families, false).map_err(failed("open it for reading"))?;
         let mut task = StoredTask {
             path: path.to_owned(),

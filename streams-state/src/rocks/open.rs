@@ -8,12 +8,14 @@ use rocksdb::{ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, ReadOption
 
 use super::bulk::remove_left_over;
 use super::error::{CORRUPT, OpenError, Scope};
+use super::options::TableLayout;
 use super::{Database, Families, OpenDb, Opened};
 use crate::directory::TaskLease;
 use crate::error::StateError;
+use crate::spec::StoreSpec;
 
 /// Opens a task's database with one column family per store, creating any that are missing.
-pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&str]) -> Result<Opened, StateError> {
+pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&StoreSpec]) -> Result<Opened, StateError> {
     let path = lease.directory().folder().join(task);
     let scope = Scope {
         task: task.to_owned(),
@@ -46,7 +48,7 @@ pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&str]) -> Resul
     }
 }
 
-fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&str]) -> Result<Arc<Database>, OpenError> {
+fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Result<Arc<Database>, OpenError> {
     let shared = lease.directory().shared();
     let tasks = lease.directory().open_task_count();
     let mut options = shared.database_options(tasks);
@@ -61,14 +63,16 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&str]) -> Result<Ar
         Folder::Empty => vec![DEFAULT_COLUMN_FAMILY_NAME.to_owned()],
     };
     // The column families of stores that the topology no longer has are left unchanged.
-    for family in stores.iter().map(|store| family_name(store)) {
+    for family in stores.iter().map(|store| family_name(&store.name)) {
         if !families.contains(&family) {
             families.push(family);
         }
     }
-    let descriptors = families
-        .iter()
-        .map(|name| ColumnFamilyDescriptor::new(name, shared.family_options(tasks)));
+    let descriptors = families.iter().map(|name| {
+        let store = stores.iter().find(|store| family_name(&store.name) == *name);
+        let layout = store.map_or(TableLayout::Default, |store| TableLayout::of(store));
+        ColumnFamilyDescriptor::new(name, shared.family_options(tasks, layout))
+    });
     let db = DB::open_cf_descriptors(&options, &scope.path, descriptors).map_err(|error| scope.open_error(error))?;
     let db = OpenDb::try_new(db, |db| {
         let handle = |name: &str| {
@@ -78,13 +82,14 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&str]) -> Result<Ar
         let metadata = handle(DEFAULT_COLUMN_FAMILY_NAME)?;
         let stores = stores
             .iter()
-            .map(|store| handle(&family_name(store)))
+            .map(|store| handle(&family_name(&store.name)))
             .collect::<Result<_, _>>()?;
         Ok(Families { metadata, stores })
     })?;
     Ok(Arc::new(Database {
         db,
         scope: scope.clone(),
+        layouts: stores.iter().map(|store| TableLayout::of(store)).collect(),
         read_options: ReadOptions::default(),
         statistics: shared.statistics.then_some(options),
         snapshots: AtomicUsize::new(0),
@@ -151,7 +156,8 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let directory = directory(home.path());
         let lease = directory.lease("0_0").unwrap();
-        let database = open(&lease, "0_0", &["store"]).unwrap().database;
+        let store = StoreSpec::key_value("store");
+        let database = open(&lease, "0_0", &[&store]).unwrap().database;
         let mut batch = database.batch();
         database.add(&mut batch, 0, Change::Put(b"key", b"value"));
         batch.0.put_cf(database.metadata(), b"position", b"1");
@@ -165,7 +171,7 @@ mod tests {
         logs.sort();
         assert_eq!(logs.len(), 2);
         choose(logs).iter().for_each(|log| std::fs::remove_file(log).unwrap());
-        open(&lease, "0_0", &["store"]).unwrap().set_aside.is_some()
+        open(&lease, "0_0", &[&store]).unwrap().set_aside.is_some()
     }
 
     #[test]

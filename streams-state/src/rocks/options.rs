@@ -3,11 +3,12 @@
 //! The example `write_path` measures the alternatives, and `docs/performance.md` has the results.
 
 use rocksdb::{
-    BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, Options, WriteBufferManager,
+    BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, Options, WriteBufferManager,
     WriteOptions,
 };
 
 use crate::budget::MemoryBudget;
+use crate::spec::{StoreKind, StoreSpec};
 
 /// Bounds the write-ahead log that opening must replay, because the least written column family pins a shared log. The
 /// size is divided among the tasks of a process, but each task gets at least `SMALLEST_LOG`.
@@ -22,6 +23,26 @@ const ARENA_BLOCK_BYTES: usize = 64 << 10;
 const FILE_BUFFER_BYTES: u64 = 128 << 10;
 /// The size at which the manifest is rolled over. Every flush appends to it, and opening reads all of it.
 const MANIFEST_BYTES: usize = 4 << 20;
+
+/// The layout of a store's SST files. RocksDB reads files of either layout.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) enum TableLayout {
+    /// The fastest lookups while the filters and indexes fit in the block cache.
+    #[default]
+    Default,
+    /// For very many small rows, such as deduplication ids. Filters and indexes are partitioned, so that a cache miss reads
+    /// 4 KiB instead of a whole file's filter. Data blocks are larger and have no hash index, which saves disk space.
+    Compact,
+}
+
+impl TableLayout {
+    pub(super) fn of(store: &StoreSpec) -> Self {
+        match store.kind {
+            StoreKind::Expiring { .. } => Self::Compact,
+            _ => Self::Default,
+        }
+    }
+}
 
 /// The block cache and memtables of all tasks, under one limit.
 pub(crate) struct SharedMemory {
@@ -106,7 +127,7 @@ impl SharedMemory {
     }
 
     /// Returns the column family options for a process with `tasks` open tasks, including this one.
-    pub(crate) fn family_options(&self, tasks: usize) -> Options {
+    pub(super) fn family_options(&self, tasks: usize, layout: TableLayout) -> Options {
         let mut table = BlockBasedOptions::default();
         table.set_block_cache(&self.cache);
         table.set_bloom_filter(10.0, false);
@@ -115,8 +136,17 @@ impl SharedMemory {
         // Charge index and filter blocks to the shared memory limit. Those of level 0 are pinned.
         table.set_cache_index_and_filter_blocks(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);
-        table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
-        table.set_data_block_hash_ratio(0.75);
+        match layout {
+            TableLayout::Default => {
+                table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
+                table.set_data_block_hash_ratio(0.75);
+            }
+            TableLayout::Compact => {
+                table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
+                table.set_partition_filters(true);
+                table.set_block_size(16 << 10);
+            }
+        }
         table.set_format_version(5);
         let mut options = Options::default();
         options.set_block_based_table_factory(&table);

@@ -59,11 +59,7 @@ impl TaskState {
         task: &str,
         specs: Vec<StoreSpec>,
     ) -> Result<Self, StateError> {
-        let durable: Vec<&str> = specs
-            .iter()
-            .filter(|spec| spec.persistent)
-            .map(|spec| spec.name.as_str())
-            .collect();
+        let durable: Vec<_> = specs.iter().filter(|spec| spec.persistent).collect();
         let opened = crate::rocks::open(&lease, task, &durable)?;
         let known = Known::read(task, &opened.database)?;
         let published = Published::default();
