@@ -97,7 +97,7 @@ impl Caller {
         };
         match tokio::time::timeout(timeout, exchange).await {
             Ok(answered) => answered,
-            Err(_) => Err(failed(format!("nothing within {} ms", timeout.as_millis()))),
+            Err(_) => Err(failed(format!("timed out after {} ms", timeout.as_millis()))),
         }
     }
 }

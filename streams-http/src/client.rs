@@ -143,9 +143,9 @@ impl StoresClient {
             asked.freshness.position.merge(seen);
         }
         let ask = Ask::of(&asked, Some(formats));
-        let mut pause = FIRST_PAUSE;
+        let (mut pause, mut previous_error) = (FIRST_PAUSE, None);
         loop {
-            let no_seed = || AskError::retry("no instance is known: name at least one");
+            let no_seed = || AskError::retry("the client has no seed instance; pass at least one to StoresClient::new");
             let (partition, host) = self.target(request).ok_or_else(no_seed)?;
             let left = end.saturating_duration_since(Instant::now()).min(ATTEMPT);
             let problem = match self.caller.ask(&host, store, &ask, (0, left)).await {
@@ -180,8 +180,13 @@ impl StoresClient {
                 _ => self.owner_is(store, partition, None),
             }
             if Instant::now() + pause >= end {
-                return Err(AskError::retry(problem.error));
+                // The deadline may have cut the last attempt short, so its error alone can hide the cause.
+                return Err(AskError::retry(match previous_error {
+                    Some(previous) if previous != problem.error => format!("{}; before that: {previous}", problem.error),
+                    _ => problem.error,
+                }));
             }
+            previous_error = Some(problem.error);
             tokio::time::sleep(pause).await;
             pause = (pause * 2).min(LONGEST_PAUSE);
         }
@@ -193,5 +198,34 @@ impl std::fmt::Debug for StoresClient {
         f.debug_struct("StoresClient")
             .field("seeds", &self.seeds)
             .finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use std::io::{Read, Write};
+    use std::net::TcpListener;
+
+    use super::*;
+
+    #[test]
+    fn a_last_attempt_that_times_out_keeps_the_earlier_error() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let host = HostInfo::new("127.0.0.1", listener.local_addr().unwrap().port());
+        // Answers one request. Later connections stay in the backlog, unanswered.
+        let server = std::thread::spawn(move || {
+            let (mut stream, _) = listener.accept().unwrap();
+            assert!(stream.read(&mut [0; 4096]).unwrap() > 0);
+            let response = b"HTTP/1.1 502 Bad Gateway\r\nconnection: close\r\ncontent-length: 0\r\n\r\n";
+            stream.write_all(response).unwrap();
+            (listener, stream)
+        });
+        let client = StoresClient::new([host], &Security::default()).unwrap().timeout(ATTEMPT);
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let result = runtime.block_on(client.store::<String, i64>("sums").get(&"key".to_owned()));
+        let error = result.unwrap_err().to_string();
+        assert!(error.contains("timed out") && error.contains("502"), "{error}");
+        server.join().unwrap();
     }
 }
