@@ -93,8 +93,8 @@ pub(crate) fn run(title: &str, stages: &[Stage], target_dir: &Path, on_failure: 
     run_with_background(title, stages, &[], target_dir, on_failure)
 }
 
-/// As [`run`], while the stages of `background` take the processor time that the others leave. These must not need C++: they have
-/// a target folder of their own, because cargo locks one while it compiles.
+/// Like [`run`], while the stages of `background` use the CPU time that the others leave. Cargo locks a target directory while it
+/// compiles, so those without C++ get their own. Those with C++ should only run what the other stages have compiled.
 pub(crate) fn run_with_background(
     title: &str,
     stages: &[Stage],
@@ -175,7 +175,10 @@ fn run_in_background(call: &Invocation, target_dir: &Path) -> Result<()> {
     let folder = target_dir.join("background");
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
     let log = folder.join(format!("{}.log", std::process::id()));
-    let there = call.clone().env("CARGO_TARGET_DIR", &folder.to_string_lossy());
+    let there = match call.needs_cpp() {
+        true => call.clone(),
+        false => call.clone().env("CARGO_TARGET_DIR", &folder.to_string_lossy()),
+    };
     let status = with_ticks(&call.shown(), &RocksDb::new(&folder), || {
         there.status_in_background(&log)
     })?;

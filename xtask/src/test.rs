@@ -8,6 +8,9 @@ use crate::cargo::{Invocation, LIBRARIES, Metadata};
 use crate::progress::{self, Stage};
 use crate::{setup, simulate};
 
+const SIMULATOR: &str = "simulator";
+const DOCTESTS: &str = "examples in the documentation";
+
 /// Runs one subset, or all.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     let subset = match args {
@@ -23,10 +26,12 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         _ => setup::Needs::Everything,
     };
     setup::ensure(needs)?;
-    // Tests with a broker wait for half of their time, which is enough for all that needs no C++.
-    let is_plain = |stage: &Stage| !stage.calls().iter().any(Invocation::needs_cpp);
+    // Tests that do not depend on the clock use the CPU time that the others spend waiting for brokers.
+    let can_wait = |stage: &Stage| {
+        [SIMULATOR, DOCTESTS].contains(&stage.name.as_str()) || !stage.calls().iter().any(Invocation::needs_cpp)
+    };
     let (background, stages): (Vec<_>, Vec<_>) =
-        stages.into_iter().partition(|stage| subset == "all" && is_plain(stage));
+        stages.into_iter().partition(|stage| subset == "all" && can_wait(stage));
     progress::run_with_background(
         &format!("test {subset}"),
         &stages,
@@ -41,7 +46,7 @@ pub(crate) fn stages(subset: &str, metadata: &Metadata) -> Result<Vec<Stage>> {
     Ok(match subset {
         "core" => vec![
             Stage::cargo("core without C++", core_tests()),
-            Stage::cargo("simulator", simulate::tests()),
+            Stage::cargo(SIMULATOR, simulate::tests()),
             xtask_tests(),
         ],
         "offline" => offline_stages(metadata)?,
@@ -86,7 +91,7 @@ pub(crate) fn whole() -> Invocation {
 
 /// Returns the stages that need no broker.
 fn offline_stages(metadata: &Metadata) -> Result<Vec<Stage>> {
-    // This includes the simulator's 300 seeds. Its self-tests need an optimized build, which the nightly run has.
+    // The simulator runs 300 seeds. Its self-tests need an optimized build, which the nightly run has.
     let self_tests = ["adapters_", "an_adapter_", "the_same_seed_"];
     let skipped = self_tests.map(|name| format!("--skip=simulate::tests::{name}"));
     let mut stages = vec![
@@ -94,9 +99,10 @@ fn offline_stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         xtask_tests(),
         Stage::cargo(
             "libraries with RocksDB and librdkafka",
-            whole().args(["--lib", "--bins", "--"]).args(skipped),
+            whole().args(["--lib", "--bins", "--", "--skip=simulate::"]),
         ),
-        Stage::cargo("examples in the documentation", whole().args(["--doc"])),
+        Stage::cargo(SIMULATOR, whole().args(["--lib", "--", "simulate::"]).args(skipped)),
+        Stage::cargo(DOCTESTS, whole().args(["--doc"])),
         test_binary("offline", metadata)?,
     ];
     let examples = example_tests(metadata);
@@ -180,8 +186,8 @@ mod tests {
         let all = names("all")?;
         for subset in ["core", "offline", "broker", "crash"] {
             for name in names(subset)? {
-                // Their parts run as operators, libraries and documentation.
-                let is_split = name == "core without C++" || name == "simulator";
+                // Its parts run as operators, libraries and documentation.
+                let is_split = name == "core without C++";
                 assert!(is_split || all.contains(&name), "{subset} has `{name}`, all has not");
             }
         }
