@@ -3,8 +3,8 @@
 //! The example `write_path` measures the alternatives, and `docs/performance.md` has the results.
 
 use rocksdb::{
-    BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, Options, WriteBufferManager,
-    WriteOptions,
+    BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, Options,
+    WriteBufferManager, WriteOptions,
 };
 
 use crate::budget::MemoryBudget;
@@ -90,7 +90,9 @@ impl SharedMemory {
 
     /// Returns the database options for a process with `tasks` open tasks, including this one.
     pub(super) fn database_options(&self, tasks: usize) -> Options {
-        let mut options = Options::default();
+        // Preallocating the log and the manifest would take at least 8 MiB per task, however little it stores.
+        let options = Options::default().get_options_from_string("allow_fallocate=false");
+        let mut options = options.unwrap_or_default();
         options.create_if_missing(true);
         options.create_missing_column_families(true);
         options.set_write_buffer_manager(&self.memtables);
@@ -180,6 +182,7 @@ pub(super) fn write_options() -> WriteOptions {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+    use std::os::unix::fs::MetadataExt;
     use std::path::Path;
 
     use crate::{EpochMetadata, MemoryBudget, StateDirectory, StateDirectoryConfig, StoreSpec, TaskState};
@@ -193,6 +196,19 @@ mod tests {
             _ => 0,
         });
         lengths.max().unwrap_or(0)
+    }
+
+    #[test]
+    fn a_task_with_one_row_takes_little_disk_space() {
+        let root = tempfile::tempdir().unwrap();
+        let directory = StateDirectory::open(StateDirectoryConfig::new(root.path(), "app")).unwrap();
+        let mut state = TaskState::open(&directory, "0_0", vec![StoreSpec::key_value("s")]).unwrap();
+        state.put(state.store_id("s").unwrap(), b"key", Some(b"value")).unwrap();
+        state.freeze().unwrap();
+        state.apply(&EpochMetadata::default()).unwrap();
+        let files = std::fs::read_dir(directory.folder().join("0_0")).unwrap();
+        let bytes: u64 = files.map(|file| file.unwrap().metadata().unwrap().blocks() * 512).sum();
+        assert!((1..256 << 10).contains(&bytes), "{bytes} bytes");
     }
 
     #[test]
