@@ -75,7 +75,7 @@ impl Families {
     pub(super) fn new() -> Self {
         let root = tempfile::tempdir().unwrap();
         let lease = directory(root.path()).lease("0_0").unwrap();
-        let opened = super::open(&lease, "0_0", &["a"]).unwrap();
+        let opened = super::open(&lease, "0_0", &[&StoreSpec::key_value("a")]).unwrap();
         Self { _root: root, opened }
     }
 

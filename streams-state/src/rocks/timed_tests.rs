@@ -199,3 +199,42 @@ proptest::proptest! {
         proptest::prop_assert_eq!(index, expected);
     }
 }
+
+#[test]
+fn compaction_frees_the_disk_space_of_expired_rows() {
+    const ROWS: i64 = 40_000;
+    const LIVE_ROWS: i64 = 4_000;
+    const VALUE_BYTES: usize = 500;
+    let root = tempfile::tempdir().unwrap();
+    let config = crate::StateDirectoryConfig {
+        // The memtables are smaller than the live rows, so every row reaches an SST file.
+        memory: crate::MemoryBudget::of(32 << 20),
+        ..crate::StateDirectoryConfig::new(root.path(), "app")
+    };
+    let directory = crate::StateDirectory::open(config).unwrap();
+    let mut state = TaskState::open(&directory, "0_0", vec![StoreSpec::expiring("ids", LIVE_ROWS)]).unwrap();
+    let id = state.store_id("ids").unwrap();
+    let mut random = fastrand::Rng::with_seed(1);
+    for start in (0..ROWS).step_by(1_000) {
+        let mut store = state.expiring(id).unwrap();
+        for key in store.dead(start).unwrap() {
+            store.put(&key.unwrap(), None, 0).unwrap();
+        }
+        for now in start..start + 1_000 {
+            let mut value = [0; VALUE_BYTES];
+            random.fill(&mut value);
+            store
+                .put(&random.u64(..).to_be_bytes(), Some(&value), now + LIVE_ROWS)
+                .unwrap();
+        }
+        state.freeze().unwrap();
+        state.apply(&EpochMetadata::default()).unwrap();
+    }
+    let database = state.database().unwrap().db();
+    database
+        .wait_for_compact(&rocksdb::WaitForCompactOptions::default())
+        .unwrap();
+    let rows_on_disk = state.property(id, "live-sst-files-size").unwrap() / VALUE_BYTES as u64;
+    let rows_on_disk = i64::try_from(rows_on_disk).unwrap();
+    assert!((LIVE_ROWS / 2..ROWS / 2).contains(&rows_on_disk), "{rows_on_disk} rows");
+}
