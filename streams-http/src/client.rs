@@ -182,7 +182,9 @@ impl StoresClient {
             if Instant::now() + pause >= end {
                 // The deadline may have cut the last attempt short, so its error alone can hide the cause.
                 return Err(AskError::retry(match previous_error {
-                    Some(previous) if previous != problem.error => format!("{}; before that: {previous}", problem.error),
+                    Some(previous) if previous != problem.error => {
+                        format!("{}; before that: {previous}", problem.error)
+                    }
                     _ => problem.error,
                 }));
             }
@@ -221,8 +223,13 @@ mod tests {
             stream.write_all(response).unwrap();
             (listener, stream)
         });
-        let client = StoresClient::new([host], &Security::default()).unwrap().timeout(ATTEMPT);
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let client = StoresClient::new([host], &Security::default())
+            .unwrap()
+            .timeout(ATTEMPT);
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .unwrap();
         let result = runtime.block_on(client.store::<String, i64>("sums").get(&"key".to_owned()));
         let error = result.unwrap_err().to_string();
         assert!(error.contains("timed out") && error.contains("502"), "{error}");
