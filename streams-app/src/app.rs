@@ -142,13 +142,14 @@ impl App {
             return command(arguments, &config, program.topology());
         }
         let has_brokers = properties.get("bootstrap.servers").is_some() || default_bootstrap().is_some();
-        let shows_sample = self.memory.has_sample() && !has_brokers && !args.selects_input();
+        let needs_memory = args.crash || !args.topic.is_empty();
+        let shows_sample = self.memory.has_sample() && (needs_memory || !(has_brokers || args.selects_input()));
         if shows_sample || !args.events.is_empty() {
             logging::install(args.log.clone(), InMemory::log_filter(&config, args), args.log_format)?;
             self.memory.run(program.topology(), &config, args)?;
             return Ok(ExitCode::SUCCESS);
         }
-        if args.crash || !args.topic.is_empty() {
+        if needs_memory {
             return Err(AppError::invalid("--crash and --topic need --events FILE"));
         }
         #[cfg(feature = "kafka")]

@@ -4,6 +4,7 @@ use std::fmt;
 use std::io::Write as _;
 use std::process::ExitCode;
 
+use streams_core::text::Printable;
 use streams_dsl::BoxError;
 
 /// The reason for a non-zero exit code. An application that stops gracefully or finishes its input exits with 0.
@@ -97,12 +98,7 @@ pub(crate) fn one_line(text: &str) -> String {
         if !joined.is_empty() {
             joined.push_str(if joined.ends_with([':', '?', '.']) { " " } else { "; " });
         }
-        for character in line.chars() {
-            match character.is_control() {
-                true => joined.extend(character.escape_default()),
-                false => joined.push(character),
-            }
-        }
+        joined.push_str(&Printable(line).to_string());
     }
     joined
 }

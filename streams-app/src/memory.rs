@@ -72,6 +72,7 @@ pub(crate) struct InMemory {
 /// These hooks apply to runs in memory.
 impl App {
     /// Sets events to process in memory when neither `--events` nor `bootstrap.servers` is given, as a demonstration.
+    /// `--crash` and `--topic` select them even if brokers are configured.
     pub fn sample(mut self, events: impl FnOnce() -> Result<Vec<Event>, BoxError> + 'static) -> Self {
         self.memory.sample = Some(Box::new(events));
         self

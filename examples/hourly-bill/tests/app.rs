@@ -7,6 +7,10 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
+use clap::Parser as _;
+use streams_app::prelude::*;
+use streams_app::{AppArgs, Event};
+
 const USAGE: &str = include_str!("../usage.jsonl");
 const BILLS: &str = r#"{"topic":"invoices","key":{"key":"web","start":"2026-01-05T10:00:00Z"},"value":{"requests":1,"bytes":7},"timestamp":"2026-01-05T10:00:00Z"}
 {"topic":"invoices","key":{"key":"web","start":"2026-01-05T10:00:00Z"},"value":{"requests":2,"bytes":12},"timestamp":"2026-01-05T10:59:59Z"}
@@ -192,4 +196,58 @@ fn flags_override_the_environment_which_overrides_the_file() {
         );
         assert!(run.code == 0 && run.out.contains(expected), "{run:?}");
     }
+}
+
+#[test]
+fn flags_before_or_after_a_command_override_the_environment() {
+    let variables: [(&str, &[u8]); 2] = [
+        ("STREAMS_BOOTSTRAP_SERVERS", b"from-variable:1"),
+        ("STREAMS_APPLICATION_ID", b"id-from-variable"),
+    ];
+    for arguments in [
+        "--bootstrap from-flag:1 --application-id id-from-flag streams describe --acls",
+        "--set bootstrap.servers=from-flag:1 --set application.id=id-from-flag streams describe --acls",
+        "streams describe --acls --bootstrap from-flag:1 --application-id=id-from-flag",
+        "--bootstrap from-flag:1 --application-id id-from-flag streams --config file describe --acls",
+    ] {
+        let run = run_with(b"", arguments, &variables);
+        let has_flags = run.out.contains("from-flag:1") && run.out.contains("id-from-flag");
+        assert!(has_flags && !run.out.contains("from-variable"), "{arguments}: {run:?}");
+    }
+}
+
+#[test]
+fn characters_that_disguise_text_are_escaped_in_output_and_errors() {
+    let (raw, escaped) = ("a\u{202e}\u{2028}\u{2066}\u{9b}b", r"a\u202e\u2028\u2066\u009bb");
+    let billed = run(&USAGE.replace("web", raw), "--events file");
+    assert_eq!(billed.out, BILLS.replace("web", escaped));
+    assert_one_line(&run("", &format!("--events {raw}")), 2, escaped);
+}
+
+#[test]
+fn kafka_bootstrap_replaces_the_sample_unless_a_flag_needs_memory() {
+    let not_kafka = TcpListener::bind("127.0.0.1:0").unwrap();
+    let (address, directory) = (not_kafka.local_addr().unwrap(), tempfile::tempdir().unwrap());
+    for (bootstrap, flag, expected) in [
+        (String::new(), "--log=warn", r#""value":"sampled""#),
+        (address.to_string(), "--crash", r#""value":"sampled""#),
+        (address.to_string(), "--topic=in:2", r#""value":"sampled""#),
+        (address.to_string(), "--connect-timeout=1", "Unavailable"),
+    ] {
+        let mut child = Command::new(std::env::current_exe().unwrap());
+        child.args(["app_with_a_sample", "--exact", "--ignored", "--nocapture"]);
+        child.env_clear().env("KAFKA_BOOTSTRAP", bootstrap).env("FLAG", flag);
+        let printed = String::from_utf8(child.current_dir(&directory).output().unwrap().stdout).unwrap();
+        assert!(printed.contains(expected), "{flag}: {printed}");
+    }
+}
+
+#[test]
+#[ignore = "run by kafka_bootstrap_replaces_the_sample_unless_a_flag_needs_memory"]
+fn app_with_a_sample() {
+    let Ok(flag) = std::env::var("FLAG") else { return };
+    let builder = StreamsBuilder::new();
+    builder.stream::<String, String>("in").to("out");
+    let app = App::new("sample", builder.build()).sample(|| Ok(vec![Event::new("in", "key", "sampled")]));
+    println!("{:?}", app.args(AppArgs::parse_from(["sample", &flag])).try_run());
 }

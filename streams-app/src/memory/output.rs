@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Write as _};
 
 use serde_json::json;
+use streams_core::text::Printable;
 use streams_core::topology::{NodeKind, SinkTopic};
 use streams_dsl::{BoxError, Topology, TopologyTestDriver};
 
@@ -54,14 +55,8 @@ fn write(driver: &TopologyTestDriver, topology: &Topology, dynamic: &[(String, i
             let key = decode(&key_format, record.key.as_deref());
             let value = decode(&value_format, record.value.as_deref());
             let line = format!(r#"{{"topic":{topic},"key":{key},"value":{value},"timestamp":{timestamp}}}"#);
-            // JSON allows DEL and the C1 controls inside strings, but terminals interpret them.
-            for character in line.chars() {
-                match character.is_control() {
-                    true => write!(out, "\\u{:04x}", u32::from(character))?,
-                    false => write!(out, "{character}")?,
-                }
-            }
-            writeln!(out)?;
+            // JSON allows DEL, C1 controls and bidirectional marks inside strings, but terminals interpret them.
+            writeln!(out, "{}", Printable(line))?;
         }
     }
     out.flush()
