@@ -1,5 +1,7 @@
 //! Opens a task's database. One that cannot be opened is set aside, never deleted.
 
+mod version;
+
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
@@ -17,6 +19,11 @@ use crate::spec::StoreSpec;
 /// Opens a task's database with one column family per store, creating any that are missing.
 pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&StoreSpec]) -> Result<Opened, StateError> {
     let path = lease.directory().folder().join(task);
+    version::check().map_err(|problem| StateError::Io {
+        action: "open",
+        path: path.clone(),
+        source: problem.into(),
+    })?;
     let scope = Scope {
         task: task.to_owned(),
         path,
