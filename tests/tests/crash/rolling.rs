@@ -1,18 +1,18 @@
-//! Rolling deploys of a changed topology, in event-time order and under load.
+//! Rolling deploys of an `App` with a changed topology, in event-time order and under load.
 #![allow(clippy::disallowed_methods, reason = "the tests measure the pause")]
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, Once};
 use std::time::{Duration, Instant};
 
+use streams_app::{App, AppArgs, Companion};
 use streams_core::kafka::group::{GroupTarget, describe_classic_group};
 use streams_core::kafka::upgrade::Upgrade;
 use streams_dsl::prelude::*;
 use streams_testkit::{ChildApp, Collector, Exit, NewRecord, RunningApp, is_child_of_test, wait_until};
 use streams_tests::{broker, classic_groups, unique};
 use tempfile::TempDir;
-use tokio::signal::unix::{SignalKind, signal};
 
 use crate::application::LIMIT;
 
@@ -22,7 +22,7 @@ const PARTITIONS: i32 = 3;
 
 /// Every version writes `VERSION COUNT` to `.out` for each record. Its name lists its other parts: `r` repartitions the
 /// input, `s` adds a store, `t` adds a store behind a new repartition topic, `x` renames the first store and `m` reads a
-/// missing topic.
+/// missing topic. `p` turns rolling deploys off.
 fn topology(id: &str, version: &str) -> Topology {
     let builder = StreamsBuilder::new();
     let mut input = builder.stream::<String, String>(&format!("{id}.in"));
@@ -77,27 +77,38 @@ fn instance() {
         .map(|setting| setting.split_once('=').unwrap());
     let config = config(&id, &bootstrap).state_dir(state);
     let config = settings.fold(config, |config, (key, value)| config.property(key, value).unwrap());
-    let streams = KafkaStreams::new(topology(&id, &version), config).unwrap();
-    if !version.contains('p') {
-        streams.enable_rolling_deploys().unwrap();
-    }
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.unwrap().block_on(async {
-        let mut term = signal(SignalKind::terminate()).unwrap();
-        streams.start().unwrap_or_else(|error| panic!("{error}"));
-        let mut was_ready = false;
-        while tokio::time::timeout(Duration::from_millis(50), term.recv())
-            .await
-            .is_err()
-        {
-            assert!(!streams.state().is_final(), "{:?}", streams.error());
-            if !was_ready && streams.is_ready() {
-                was_ready = true;
-                println!("READY");
-            }
-        }
-        assert!(streams.close_async(LIMIT).await);
+    let app = App::new(&id, topology(&id, &version)).args(AppArgs::default());
+    let app = app.defaults(|_| config).companion(|streams| {
+        let (streams, printed) = (Arc::clone(streams), Once::new());
+        Ok(PrintsReady { streams, printed })
     });
+    let app = match version.contains('p') {
+        true => app.without_rolling_deploys(),
+        false => app,
+    };
+    if let Err(error) = app.try_run() {
+        eprintln!("{error}");
+        std::process::exit(error.exit() as i32);
+    }
+}
+
+/// Prints `READY` when the instance first is. `App` polls its companions.
+struct PrintsReady {
+    streams: Arc<KafkaStreams>,
+    printed: Once,
+}
+
+impl Companion for PrintsReady {
+    fn is_running(&self) -> bool {
+        if self.streams.is_ready() {
+            self.printed.call_once(|| println!("READY"));
+        }
+        true
+    }
+
+    fn stop(self: Box<Self>, _: Duration) -> Result<(), BoxError> {
+        Ok(())
+    }
 }
 
 struct Service {
