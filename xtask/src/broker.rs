@@ -1,30 +1,35 @@
-//! `cargo xtask broker`: a Kafka to try things on.
+//! `cargo xtask broker`: a local Kafka for experiments.
 
 use std::os::unix::process::CommandExt as _;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, Result};
 
-use crate::cargo::{Invocation, Metadata};
-use crate::setup;
+use crate::cargo::{Invocation, Metadata, cache_dir};
+use crate::prebuilt::Prebuilt;
+use crate::{demo, setup};
 
-/// Becomes the testkit's program `broker`, so that it has the terminal: what is typed is written to topics, and Ctrl-C ends it.
+/// Replaces this process with the testkit's `broker`, which needs the terminal for typed records and Ctrl-C.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     setup::ensure(setup::Needs::Everything)?;
     let mut args = args.to_vec();
     if !args.iter().any(|arg| arg == "--data") {
-        // Applications keep their state, and that fits no other broker than the one that they had.
+        // The data is kept, because an application's local state matches only the broker that it ran on.
         let version = std::env::var("KAFKA_VERSION").map_or_else(|_| String::new(), |version| format!("-{version}"));
         let folder = Metadata::read()?.target_dir().join(format!("broker-data{version}"));
         args.extend(["--data".to_owned(), folder.display().to_string()]);
     }
-    let call = call(&args);
-    eprintln!("    {}", call.shown());
+    // With the demo's settings, the librdkafka that the demo has compiled is reused.
+    let call = call(Prebuilt::find(&cache_dir()).as_ref(), &args);
     let error = call.process().exec();
     Err(error).with_context(|| format!("cannot start `{}`", call.shown()))
 }
 
-/// How it is called. It compiles librdkafka and no RocksDB.
-pub(crate) fn call(args: &[String]) -> Invocation {
-    Invocation::new(["run", "--quiet", "-p", "streams-testkit", "--bin", "broker", "--"]).args(args.iter().cloned())
+/// Returns the call that runs the broker. It compiles librdkafka and no RocksDB.
+pub(crate) fn call(rocksdb: Option<&Prebuilt>, args: &[String]) -> Invocation {
+    let call = demo::in_profile(
+        Invocation::new(["run", "-p", "streams-testkit", "--bin", "broker"]),
+        rocksdb,
+    );
+    call.args(["--"]).args(args.iter().cloned())
 }

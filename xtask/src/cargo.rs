@@ -1,4 +1,4 @@
-//! How cargo is called: one place, so that every call compiles the C++ with the same flags.
+//! Builds every call of cargo, so that all of them compile the C++ with the same flags.
 
 mod guarded;
 mod metadata;
@@ -11,6 +11,7 @@ use std::sync::OnceLock;
 
 use anyhow::{Context, Result};
 
+pub(crate) use self::guarded::logged;
 pub(crate) use self::metadata::{Metadata, Package};
 
 /// The libraries that build without C++ when their default features are off.
@@ -36,7 +37,7 @@ pub(crate) struct Invocation {
 }
 
 impl Invocation {
-    /// A call of `cargo SUBCOMMAND ARGS`.
+    /// Creates a call of `cargo SUBCOMMAND ARGS`.
     pub(crate) fn new<I, S>(args: I) -> Self
     where
         I: IntoIterator<Item = S>,
@@ -48,13 +49,13 @@ impl Invocation {
         }
     }
 
-    /// The same call with one more environment variable.
+    /// Adds an environment variable.
     pub(crate) fn env(mut self, key: &str, value: &str) -> Self {
         self.env.push((key.to_owned(), value.to_owned()));
         self
     }
 
-    /// The same call with more arguments at the end.
+    /// Appends arguments.
     pub(crate) fn args<I, S>(mut self, args: I) -> Self
     where
         I: IntoIterator<Item = S>,
@@ -64,13 +65,13 @@ impl Invocation {
         self
     }
 
-    /// The arguments, beginning with the subcommand.
+    /// Returns the arguments, starting with the subcommand.
     #[cfg(test)]
     pub(crate) fn arguments(&self) -> &[String] {
         &self.args
     }
 
-    /// What a user types to repeat this call.
+    /// Returns the call as a shell command.
     pub(crate) fn shown(&self) -> String {
         let mut words: Vec<String> = self
             .env
@@ -82,7 +83,7 @@ impl Invocation {
         words.join(" ")
     }
 
-    /// The process to start, in the root of the workspace.
+    /// Returns the process to start in the workspace root.
     pub(crate) fn process(&self) -> Command {
         self.appended_to(Command::new(program()))
     }
@@ -103,7 +104,7 @@ impl Invocation {
         command
     }
 
-    /// Runs the call to its end; nothing of it outlives this process.
+    /// Runs the call. None of its processes outlives xtask.
     pub(crate) fn status(&self) -> Result<ExitStatus> {
         guarded::status(&self.process()).with_context(|| format!("cannot start `{}`", self.shown()))
     }
@@ -138,7 +139,7 @@ impl Invocation {
         guarded::status(&self.appended_to(shell)).with_context(|| format!("cannot start `{}`", self.shown()))
     }
 
-    /// Whether this call compiles C++: anything but a selection with the default features off, or of xtask alone.
+    /// Returns whether this call compiles C++. Only xtask and selections without default features do not.
     pub(crate) fn needs_cpp(&self) -> bool {
         let builds = self
             .args
@@ -149,12 +150,12 @@ impl Invocation {
         builds && !only_xtask && !plain
     }
 
-    /// The packages chosen with `-p`; none means the whole workspace.
+    /// Returns the packages chosen with `-p`; none means the whole workspace.
     pub(crate) fn packages(&self) -> Vec<&str> {
         self.values_of("-p")
     }
 
-    /// The features chosen with `--features`.
+    /// Returns the features chosen with `--features`.
     pub(crate) fn features(&self) -> Vec<&str> {
         self.values_of("--features")
             .into_iter()
@@ -162,12 +163,12 @@ impl Invocation {
             .collect()
     }
 
-    /// Whether `flag` stands before the `--` that ends cargo's own arguments.
+    /// Returns whether `flag` precedes the `--` that ends cargo's own arguments.
     pub(crate) fn has(&self, flag: &str) -> bool {
         self.own_args().any(|arg| arg == flag)
     }
 
-    /// The values of an option that is written as two words.
+    /// Returns the values of an option that is written as two words.
     pub(crate) fn values_of(&self, option: &str) -> Vec<&str> {
         let own: Vec<&str> = self.own_args().collect();
         own.iter()
@@ -186,7 +187,7 @@ fn is_cpp_feature(feature: &str) -> bool {
     matches!(feature.rsplit('/').next(), Some("kafka" | "rocksdb" | "default"))
 }
 
-/// Settings with which these packages of ours are built optimized. The C++ is not touched: its packages keep their profile.
+/// Returns the arguments that optimize these workspace packages. The C++ packages keep their profile.
 pub(crate) fn optimized(packages: &[&str], settings: &[&str]) -> Vec<String> {
     let each = |name: &&str| {
         let settings = settings.iter().chain(&["opt-level=3", "codegen-units=16"]);
@@ -198,7 +199,7 @@ pub(crate) fn optimized(packages: &[&str], settings: &[&str]) -> Vec<String> {
     settings.flat_map(|setting| ["--config".to_owned(), setting]).collect()
 }
 
-/// A word as a shell reads it.
+/// Quotes a word for the shell.
 pub(crate) fn quoted(word: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,@+".contains(c);
     if !word.is_empty() && word.chars().all(plain) {
@@ -208,17 +209,17 @@ pub(crate) fn quoted(word: &str) -> String {
     }
 }
 
-/// The cargo that runs us, so that `cargo +toolchain xtask` stays on its toolchain.
+/// Returns the cargo that started xtask, so that `cargo +toolchain xtask` stays on its toolchain.
 pub(crate) fn program() -> OsString {
     std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into())
 }
 
-/// The root folder of the workspace that this run is about. It is looked for at run time: checkouts that share a target
-/// folder share the compiled xtask too, so a path noted while compiling may be another checkout's.
+/// Returns the workspace root. It is found at run time, because checkouts that share a target directory also share the
+/// compiled xtask, so a compile-time path may belong to another checkout.
 pub(crate) fn root() -> &'static Path {
     static ROOT: OnceLock<PathBuf> = OnceLock::new();
     ROOT.get_or_init(|| {
-        // Cargo tells the folder of the package that it runs; whoever calls the program itself stands in the checkout.
+        // Cargo sets this variable. Without cargo, the current directory must be in the checkout.
         let told = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
         let here = std::env::current_dir().ok();
         let found = [told, here]
@@ -229,7 +230,7 @@ pub(crate) fn root() -> &'static Path {
     })
 }
 
-/// The nearest folder, from `start` upwards, that is a checkout of this project.
+/// Returns the nearest ancestor of `start` that is a checkout of this project.
 fn checkout_around(start: &Path) -> Option<PathBuf> {
     let is_checkout = |folder: &&Path| {
         ["Cargo.toml", "xtask/Cargo.toml", "streams-dsl/Cargo.toml"]
@@ -239,7 +240,7 @@ fn checkout_around(start: &Path) -> Option<PathBuf> {
     start.ancestors().find(is_checkout).map(Path::to_owned)
 }
 
-/// Where tools live that xtask installs for itself.
+/// Returns the directory of xtask's tools and the prebuilt RocksDB.
 pub(crate) fn cache_dir() -> PathBuf {
     let given = std::env::var_os("XDG_CACHE_HOME")
         .filter(|path| !path.is_empty())
@@ -248,7 +249,7 @@ pub(crate) fn cache_dir() -> PathBuf {
     given.unwrap_or_else(home).join("kafka-streams-rust")
 }
 
-/// Runs a quiet call and gives what it printed.
+/// Runs a call and returns its standard output.
 pub(crate) fn output(call: &Invocation) -> Result<String> {
     let done = call
         .process()

@@ -8,7 +8,7 @@ use anyhow::{Context, Result, bail};
 use crate::cargo::{Invocation, Metadata};
 use crate::setup;
 
-/// Runs the case runner; its exit code is ours and its last line is the last line printed.
+/// Runs the case runner; xtask returns its exit code and prints nothing after it.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     let [file] = args else {
         bail!("usage: cargo xtask cases FILE")
@@ -46,7 +46,7 @@ fn run(file: &str, needs: setup::Needs, call: impl Fn(&str) -> Invocation) -> Re
         .map_or(ExitCode::FAILURE, ExitCode::from))
 }
 
-/// How the runner is called.
+/// Returns the call of the runner.
 pub(crate) fn call(file: &str) -> Invocation {
     Invocation::new(["run", "--quiet", "-p", "streams-tests", "--bin", "cases", "--", file])
 }

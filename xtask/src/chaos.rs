@@ -1,4 +1,4 @@
-//! `cargo xtask chaos`: everything goes wrong, as a seed decides, while Kafka's own drivers verify. The crash tests own it.
+//! `cargo xtask chaos`: runs the crash tests' seeded faults while Kafka's own drivers verify the results.
 
 use std::process::ExitCode;
 
@@ -9,7 +9,7 @@ use crate::{setup, test};
 
 const USAGE: &str = "cargo xtask chaos --minutes N [--seed S] [--brokers 1|3] [--test eos|smoke]";
 
-/// Runs it; without `--brokers` and `--test` the rounds take turns.
+/// Runs the chaos test. Without `--brokers` and `--test`, the rounds alternate between their values.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     let call = call(args)?;
     setup::ensure(setup::Needs::Everything)?;
@@ -21,7 +21,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     })
 }
 
-/// How it is called.
+/// Returns the call of the chaos test.
 pub(crate) fn call(args: &[String]) -> Result<Invocation> {
     let mut call = test::test_binary_call("crash").args([
         "--",

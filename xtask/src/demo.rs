@@ -1,42 +1,79 @@
 //! `cargo xtask demo`: the billing example on a real Kafka, killed once in the middle.
 
+use std::collections::BTreeSet;
 use std::process::ExitCode;
 
-use anyhow::{Result, bail};
+use anyhow::Result;
 
-use crate::cargo::{Invocation, Metadata};
-use crate::progress;
+use crate::cargo::{self, Invocation, Metadata};
+use crate::prebuilt::Prebuilt;
+use crate::progress::bar;
 use crate::setup;
 
-/// Compiles the example, then runs it with `--demo`; further arguments (such as `--data DIR`) go to it.
+const PACKAGE: &str = "usage-billing";
+const PROFILE: &str = "demo";
+
+/// Compiles the example, then runs it with `--demo` and `args`, such as `--data DIR`.
 ///
-/// The example owns the demonstration: broker, feeding, SIGKILL, restart, tables, and an exit code that is 0 only if
-/// every invoice is right. xtask knows nothing of Kafka.
+/// The example starts the broker, kills and restarts the application, and exits with 0 only if every invoice is right.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
-    let metadata = Metadata::read()?;
-    if metadata.package("usage-billing").is_none() {
-        bail!("the billing example (examples/usage-billing) is not part of this checkout yet: there is no demo to run");
-    }
     if let Err(error) = setup::ensure(setup::Needs::Everything) {
         setup::ensure(setup::Needs::Cpp)?;
-        eprintln!("{error:#}\nWithout them there is no Kafka to start: the demo runs on the test driver.");
+        eprintln!("{error:#}\nKafka cannot start without them, so the demo runs in memory.");
     }
-    progress::run_call(&build(), &metadata.target_dir())?;
-    let call = run(args);
-    eprintln!("    {}", call.shown());
-    let status = call.status()?;
+    let rocksdb = match std::env::var_os("ROCKSDB_LIB_DIR") {
+        Some(_) => None,
+        None => Some(Prebuilt::obtain(false)?),
+    };
+    if !Metadata::read()?.target_dir().join(PROFILE).join(PACKAGE).exists() {
+        eprintln!("The demo is compiled once, in about 8 CPU-minutes.");
+    }
+    let packages = package_count()?;
+    let build = call("build", rocksdb.as_ref()).args(["--message-format=json-render-diagnostics"]);
+    bar::run("compiling the demo", &build.process(), |output| {
+        (compiled(output), packages)
+    })?;
+    let status = run(rocksdb.as_ref(), args).status()?;
     Ok(status
         .code()
         .and_then(|code| u8::try_from(code).ok())
         .map_or(ExitCode::FAILURE, ExitCode::from))
 }
 
-/// Compiling is a step of its own, so that the demo's own times hold no compilation.
-pub(crate) fn build() -> Invocation {
-    Invocation::new(["build", "-p", "usage-billing"])
+/// Adds the demo's profile to a call. The profile has a separate directory, so the RocksDB that the tests use is not
+/// touched. If the call needs RocksDB and `rocksdb` is `None`, the environment must set `ROCKSDB_LIB_DIR`.
+pub(crate) fn in_profile(call: Invocation, rocksdb: Option<&Prebuilt>) -> Invocation {
+    // librdkafka ignores the profile. These flags halve its compile time.
+    let flags = format!("-O1 -g0 {}", std::env::var("CFLAGS").unwrap_or_default());
+    let call = call.args(["--profile", PROFILE]).env("CFLAGS", flags.trim_end());
+    match rocksdb {
+        Some(rocksdb) => rocksdb.linked_by(call),
+        None => call,
+    }
 }
 
-/// The demonstration itself.
-pub(crate) fn run(args: &[String]) -> Invocation {
-    Invocation::new(["run", "--quiet", "-p", "usage-billing", "--", "--demo"]).args(args.iter().cloned())
+/// Returns a call of a cargo subcommand for the example.
+pub(crate) fn call(subcommand: &str, rocksdb: Option<&Prebuilt>) -> Invocation {
+    in_profile(Invocation::new([subcommand, "-p", PACKAGE]), rocksdb)
+}
+
+/// Returns the call that runs the demo.
+pub(crate) fn run(rocksdb: Option<&Prebuilt>, args: &[String]) -> Invocation {
+    let call = call("run", rocksdb).args(["--quiet", "--", "--demo"]);
+    call.args(args.iter().cloned())
+}
+
+fn package_count() -> Result<usize> {
+    let tree = Invocation::new(["tree", "-p", PACKAGE, "--edges=normal,build", "--prefix=none"]);
+    let tree = cargo::output(&tree)?;
+    Ok(BTreeSet::from_iter(tree.lines().map(|line| line.trim_end_matches(" (*)"))).len())
+}
+
+/// Counts the packages whose library cargo has reported as compiled.
+fn compiled(messages: &str) -> usize {
+    let artifacts = messages
+        .lines()
+        .filter_map(|line| line.strip_prefix(r#"{"reason":"compiler-artifact","package_id":""#));
+    let libraries = artifacts.filter(|rest| !rest.contains(r#""kind":["custom-build"]"#));
+    BTreeSet::from_iter(libraries.map(|rest| rest.split('"').next())).len()
 }

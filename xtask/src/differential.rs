@@ -1,4 +1,4 @@
-//! `cargo xtask differential`: seeded topologies through Java's test driver and ours.
+//! `cargo xtask differential`: compares seeded topologies in Java's test driver and this library's.
 
 use std::process::ExitCode;
 
@@ -7,7 +7,7 @@ use anyhow::Result;
 use crate::cargo::Invocation;
 use crate::setup;
 
-/// Runs it; its arguments are `--topologies N`, `--seed S`, `--case FILE`, `--show`.
+/// Runs the comparison; its arguments are `--topologies N`, `--seed S`, `--case FILE`, `--show`.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     setup::ensure(setup::Needs::Everything)?;
     let status = call(args).status()?;
@@ -17,7 +17,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         .map_or(ExitCode::FAILURE, ExitCode::from))
 }
 
-/// How it is called.
+/// Returns the call of the comparison.
 pub(crate) fn call(args: &[String]) -> Invocation {
     Invocation::new(["run", "--quiet", "-p", "streams-tests", "--bin", "differential", "--"]).args(args.iter().cloned())
 }

@@ -2,7 +2,7 @@
 
 use crate::cargo::{Invocation, LIBRARIES, Metadata};
 
-/// One call of clippy per feature of each library, that feature alone, and one with none.
+/// Returns one call of clippy for each feature of each library, and one without features.
 pub(crate) fn checks(metadata: &Metadata, with_cpp: bool) -> Vec<Invocation> {
     let mut calls = Vec::new();
     for name in LIBRARIES {
@@ -26,7 +26,7 @@ fn strict(call: Invocation) -> Invocation {
     call.args(["--", "-D", "warnings"])
 }
 
-/// Whether a feature of a library reaches RocksDB or librdkafka, through whatever other features.
+/// Returns whether a library's feature enables RocksDB or librdkafka, directly or through other features.
 fn needs_cpp(metadata: &Metadata, package: &str, feature: &str) -> bool {
     let features = metadata
         .package(package)

@@ -1,4 +1,4 @@
-//! `cargo xtask lint`: what is checked before anything is run.
+//! `cargo xtask lint`: the static checks.
 
 pub(crate) mod deny;
 mod guide;
@@ -72,7 +72,7 @@ pub(crate) fn stages(subset: &str) -> Result<Vec<Stage>> {
                 ]),
             ),
         ],
-        other => bail!("there is no subset `{other}`; there are core, house, deny, spelling, guide and all"),
+        other => bail!("unknown subset `{other}`; use core, house, deny, spelling, guide or all"),
     })
 }
 

@@ -16,6 +16,7 @@ mod lint;
 mod msrv;
 mod mutants;
 mod nightly;
+mod prebuilt;
 mod progress;
 mod release;
 mod sbom;
@@ -29,29 +30,31 @@ use std::process::ExitCode;
 const HELP: &str = "\
 cargo xtask COMMAND
 
-  setup                          finds what the build needs; on Debian and Ubuntu installs what is missing
+  setup                          checks the build's prerequisites, and installs them on Debian and Ubuntu
   test [offline|broker|crash|core|all]
                                  setup, then the tests in order of cost (default: all; core: without C++)
   lint [core|house|deny|spelling|guide|all]
                                  rustfmt, clippy, dependencies, spelling, the guide, house rules (default: all; core: without C++)
   demo [ARGS]                    setup, then the billing example on a real Kafka with one SIGKILL in the middle
+  rocksdb [--from-source] [PROJECT]
+                                 downloads or compiles RocksDB once for this host, and makes the Cargo project PROJECT link it
   broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]
-                                 a Kafka at localhost:9092 to try things on: shows what is in the topics, writes what is typed
-  bench [NAME [ARGS]]            one benchmark; without a name: the list
+                                 starts Kafka at localhost:9092, prints the topics' records and produces typed lines
+  bench [NAME [ARGS]]            runs one benchmark, or lists them
   cases FILE                     runs the operator cases of FILE through the test driver
   billing-cases FILE             runs the pricing and calendar cases of FILE through streams-metering, without C++
   differential [--topologies N] [--seed S] [--case FILE] [--show]
-                                 seeded topologies through Java's test driver and ours (default: 300 from seed 0)
+                                 compares seeded topologies with Java's test driver (default: 300 from seed 0)
   simulate [--optimized] [--seeds N] [--seed S] [--topology NAME] [--trace]
                                  the core under seeded faults, without C++ (default: 300 seeds)
   chaos --minutes N [--seed S] [--brokers 1|3] [--test eos|smoke]
                                  kills, pauses, cuts and full disks while Kafka's own drivers verify
   mutants [--list] [--seeds N] [--tests] [NAME...]
-                                 breaks the code rule by rule and shows which seed of the simulator or which test finds it
-  nightly [--list|NAME...]       the long runs
+                                 injects one bug at a time, and reports the simulator seed or the test that detects it
+  nightly [--list|NAME...]       runs the long checks
   release-fixtures               builds the released commit and rewrites the compatibility fixtures with it
 
-Compiled files go to CARGO_TARGET_DIR as with any cargo call; tools that xtask installs for itself go to
+Compiled files go to CARGO_TARGET_DIR. xtask keeps its tools and a prebuilt RocksDB in
 ${XDG_CACHE_HOME:-~/.cache}/kafka-streams-rust/.";
 
 fn main() -> ExitCode {
@@ -75,6 +78,7 @@ fn run(args: &[String]) -> anyhow::Result<ExitCode> {
         "test" => test::command(rest),
         "lint" => lint::command(rest),
         "demo" => demo::command(rest),
+        "rocksdb" => prebuilt::command(rest),
         "broker" => broker::command(rest),
         "bench" => bench::command(rest),
         "cases" => cases::command(rest),
@@ -89,6 +93,6 @@ fn run(args: &[String]) -> anyhow::Result<ExitCode> {
             println!("{HELP}");
             Ok(ExitCode::SUCCESS)
         }
-        other => anyhow::bail!("there is no command `{other}`\n\n{HELP}"),
+        other => anyhow::bail!("unknown command `{other}`\n\n{HELP}"),
     }
 }

@@ -1,7 +1,7 @@
-//! `cargo xtask mutants`: breaks a copy of the code, one rule at a time, and shows which seed of the simulator finds it, and
-//! which unit test. What neither finds tells of a fault that nobody plays.
+//! `cargo xtask mutants`: breaks one rule at a time in a copy of the code, and reports the simulator seed and the unit
+//! test that detect it. A mutant that survives both reveals a missing test.
 //!
-//! All mutants are compiled into one program, each behind a switch that an environment variable throws.
+//! All mutants are compiled into one program, and an environment variable enables one of them.
 
 mod list;
 mod order;
@@ -16,9 +16,9 @@ use self::list::{ALL, Mutant};
 use crate::cargo::{self, Invocation, Metadata};
 use crate::{setup, simulate};
 
-/// So many seeds are tried for a mutant, unless told otherwise.
+/// The default number of seeds for each mutant.
 const MOST_SEEDS: &str = "10000";
-/// Names the mutant that is switched on.
+/// The variable that names the enabled mutant.
 const SWITCH: &str = "STREAMS_MUTANT";
 /// The switch, appended to each crate that has a mutant.
 const ASKS: &str = r#"
@@ -131,7 +131,7 @@ impl Copy {
         process.env(SWITCH, mutant.name).output().context("cargo runs")
     }
 
-    /// Answers which seed finds the mutant, and how.
+    /// Returns the seed that detects the mutant, and the failure.
     fn seed(&self, mutant: &Mutant, seeds: &str) -> Result<Option<(String, String)>> {
         let mut arguments = vec!["--seeds".to_owned(), seeds.to_owned()];
         if order::ORDER.iter().any(|ordered| ordered.name == mutant.name) {
@@ -154,7 +154,7 @@ impl Copy {
         Ok(Some((format!("seed {seed} ({topology})"), how.replace('|', "/"))))
     }
 
-    /// Answers the first unit test that fails with the mutant: of its crate, else of the runtime, which uses the state.
+    /// Returns the first unit test that fails with the mutant, in its own crate or else in the runtime.
     fn test(&self, mutant: &Mutant) -> Result<Option<String>> {
         let package = mutant.file.split("/src/").next().unwrap_or_default().replace('/', "-");
         match self.test_of(mutant, &package)? {
@@ -181,7 +181,7 @@ impl Copy {
     }
 }
 
-/// A file of the copy: the same code, with the mutants that belong into it behind their switches.
+/// Returns a file's code with its mutants inserted, each under its condition.
 fn with_mutants(file: &str, mut text: String) -> Result<String> {
     for mutant in all().filter(|mutant| mutant.file == file) {
         if text.matches(mutant.old).count() != 1 {

@@ -63,6 +63,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     ));
     stages.extend(long_crash_tests(crash.calls(), &metadata.target_dir()));
     stages.push(Stage::cargo("slow", slow_tests()?));
+    stages.push(crate::prebuilt::stage());
     stages.push(Stage::check("release-upgrade", release::upgrade));
     // It starts its broker, kills its processes, and fails if a guarantee is broken.
     let example = Invocation::new(["run", "-p", "guarantees"]);

@@ -3,6 +3,7 @@
 // A progress display is made of wall-clock time; nothing else in xtask reads a clock.
 #![allow(clippy::disallowed_methods)]
 
+pub(crate) mod bar;
 mod rocksdb;
 
 use std::path::Path;
@@ -14,7 +15,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
 
-use self::rocksdb::RocksDb;
+pub(crate) use self::rocksdb::RocksDb;
 use crate::cargo::Invocation;
 
 /// How often a long step says that it is alive.
@@ -155,10 +156,7 @@ pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
     eprintln!("    {}", call.shown());
     let watch = RocksDb::new(target_dir);
     if call.needs_cpp() && !watch.is_compiled() {
-        eprintln!(
-            "    RocksDB is compiled once, which takes several minutes; demo, tests and benches share it ({}).",
-            target_dir.display()
-        );
+        eprintln!("    {}", RocksDb::ESTIMATE);
     }
     let status = with_ticks(&call.shown(), &watch, || call.status())?;
     if !status.success() {

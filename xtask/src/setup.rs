@@ -1,4 +1,4 @@
-//! `cargo xtask setup`: finds what the build needs, installs it where it can, says how where it cannot.
+//! `cargo xtask setup`: checks the build's prerequisites, and installs them or prints the command that does.
 
 mod find;
 mod platform;
@@ -10,25 +10,25 @@ use anyhow::{Context, Result, bail};
 pub(crate) use self::find::on_path;
 use self::platform::{Platform, advice, install, run};
 
-/// How much of the list a command needs.
+/// The prerequisites that a command needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Needs {
     /// Only Rust's own tools: the core without C++, lint without C++.
     Rust,
-    /// What compiles RocksDB and librdkafka.
+    /// The tools that compile RocksDB and librdkafka.
     Cpp,
-    /// Also what starts a Kafka for tests and demo.
+    /// Also the tools that start Kafka for the tests and the demo.
     Everything,
 }
 
-/// One thing that the build or the tests use.
+/// A prerequisite of the build or the tests.
 struct Tool {
     name: &'static str,
     why: &'static str,
     find: fn() -> Option<String>,
-    /// Variables of the environment that name a Kafka and so make this unnecessary; empty for what compiling needs.
+    /// Environment variables that specify a Kafka and so make this tool unnecessary. Empty for build tools.
     unless: &'static [&'static str],
-    /// Package names: Debian, Fedora, Arch, Homebrew. An empty name: nothing to install there.
+    /// Package names: Debian, Fedora, Arch, Homebrew. An empty name means that there is nothing to install.
     packages: [&'static str; 4],
 }
 
@@ -46,14 +46,14 @@ impl Tool {
 const TOOLS: [Tool; 7] = [
     Tool {
         name: "C and C++ compiler",
-        why: "RocksDB and librdkafka are C++ and C",
+        why: "compiles RocksDB and librdkafka",
         find: find::compiler,
         unless: &[],
         packages: ["g++", "gcc-c++", "gcc", ""],
     },
     Tool {
         name: "make",
-        why: "librdkafka's build",
+        why: "builds librdkafka",
         find: || find::program("make"),
         unless: &[],
         packages: ["make", "make", "make", ""],
@@ -67,7 +67,7 @@ const TOOLS: [Tool; 7] = [
     },
     Tool {
         name: "libclang",
-        why: "RocksDB's bindings are generated",
+        why: "generates RocksDB's bindings",
         find: find::libclang,
         unless: &[],
         packages: ["libclang-dev", "clang-devel", "clang", "llvm"],
@@ -81,7 +81,7 @@ const TOOLS: [Tool; 7] = [
     },
     Tool {
         name: "JDK 17 or newer",
-        why: "the Kafka that tests and demo start",
+        why: "runs Kafka for the tests and the demo",
         find: find::jdk,
         unless: &["KAFKA_BOOTSTRAP"],
         packages: [DEBIAN_JDK, "java-21-openjdk-devel", "jdk21-openjdk", "openjdk@21"],
@@ -95,7 +95,7 @@ const TOOLS: [Tool; 7] = [
     },
 ];
 
-/// Stands for the newest long-term JDK that the release has; Debian 12 has 17, Debian 13 has 21, Ubuntu has both.
+/// A placeholder for the newest long-term JDK that the release has; Debian 12 has 17, Debian 13 has 21, Ubuntu has both.
 const DEBIAN_JDK: &str = "JDK";
 
 /// `cargo xtask setup`.
@@ -104,10 +104,15 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         bail!("`cargo xtask setup` takes no arguments");
     }
     ensure(Needs::Everything)?;
+    for tool in &TOOLS {
+        if let Some(found) = (tool.find)() {
+            eprintln!("  found    {:18}  {found}", tool.name);
+        }
+    }
     Ok(ExitCode::SUCCESS)
 }
 
-/// Finds everything, installs what is missing if this machine allows it, else fails with the command to type.
+/// Installs the missing tools if this host allows it, and otherwise fails with the command that installs them.
 pub(crate) fn ensure(needs: Needs) -> Result<()> {
     rust_components()?;
     let tools: Vec<&Tool> = TOOLS.iter().filter(|tool| tool.is_needed(needs)).collect();
@@ -143,17 +148,11 @@ fn ensure_tools(tools: &[&'static Tool]) -> Result<()> {
     Ok(())
 }
 
-/// Prints what was found and gives what was not.
+/// Prints and returns the tools that are missing.
 fn report(tools: &[&'static Tool]) -> Vec<&'static Tool> {
-    let mut missing = Vec::new();
-    for tool in tools.iter().copied() {
-        match (tool.find)() {
-            Some(found) => eprintln!("  found    {:18}  {found}", tool.name),
-            None => {
-                eprintln!("  missing  {:18}  ({})", tool.name, tool.why);
-                missing.push(tool);
-            }
-        }
+    let missing: Vec<_> = tools.iter().copied().filter(|tool| (tool.find)().is_none()).collect();
+    for tool in &missing {
+        eprintln!("  missing  {:18}  ({})", tool.name, tool.why);
     }
     missing
 }

@@ -1,4 +1,4 @@
-//! `cargo xtask simulate`: the core in a seeded world where things go wrong. Compiles no C++.
+//! `cargo xtask simulate`: runs the engine under seeded faults. Compiles no C++.
 
 use std::process::ExitCode;
 
@@ -27,12 +27,12 @@ pub(crate) fn tests() -> Invocation {
     testkit("test").args(somewhat_optimized()).args(["--lib"])
 }
 
-/// How the simulator is called.
+/// Returns the call of the simulator.
 pub(crate) fn call(args: &[String]) -> Invocation {
     program(args, Vec::new())
 }
 
-/// The same for thousands of seeds: our own crates are optimized, and keep their assertions.
+/// Returns the call for thousands of seeds, with the workspace's crates optimized and their assertions enabled.
 pub(crate) fn optimized_call(args: &[String]) -> Invocation {
     program(args, cargo::optimized(&SIMULATED, &[]))
 }

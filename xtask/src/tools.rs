@@ -35,7 +35,11 @@ impl Tool {
             return Ok(program);
         }
         let call = self.install(&root);
-        eprintln!("    {} is installed once, some minutes: {}", self.name, call.shown());
+        eprintln!(
+            "    installing {} once, which takes a few minutes: {}",
+            self.name,
+            call.shown()
+        );
         call.run()?;
         // Only the program is needed again.
         std::fs::remove_dir_all(root.join("target"))

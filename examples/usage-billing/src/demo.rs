@@ -1,5 +1,6 @@
-//! `--demo`: a broker, real departures, one SIGKILL in the middle, every cent checked.
+//! `--demo`: bills real departures on a broker, with one SIGKILL in the middle, and checks every cent.
 
+use std::io::{IsTerminal as _, Write as _};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
@@ -8,7 +9,7 @@ use streams_testkit::{ChildApp, Error, Exit, Kafka};
 
 use crate::data::DataDir;
 use crate::feed::Feed;
-use crate::plain::{self, Expected};
+use crate::plain;
 use crate::report::{Results, verdict};
 use crate::statistics::field;
 use crate::topics::Names;
@@ -16,131 +17,146 @@ use crate::topics::Names;
 /// How long one of the two processes may run.
 const CHILD_LIMIT: Duration = Duration::from_secs(600);
 const SLICE: Duration = Duration::from_millis(100);
+/// The number of invoices that fit on a screen of 24 lines, with the rest of the summary.
+const SHOWN_INVOICES: usize = 16;
 
-/// Shows it all; `Err` if anything is wrong, a single cent included.
+/// Runs the demo and prints its summary.
 ///
 /// # Errors
-/// When something fails or any total or dead letter is not as it must be.
-#[allow(clippy::disallowed_methods, reason = "a program that tells how long its steps took")]
+/// Fails if a step fails, or any total or dead letter is wrong.
+#[allow(clippy::disallowed_methods, reason = "the summary reports how long the demo took")]
 pub fn run(kafka: &Kafka, prefix: &str, data: &DataDir) -> Result<()> {
-    let started = Instant::now();
+    let (started, bar) = (Instant::now(), Bar::start("writing the departures to Kafka"));
     let names = Names::with_prefix(prefix);
     let (feed, expected) = (Feed::read(data, |_| true)?, plain::compute(data, |_| true)?);
-    println!(
-        "Kafka at {}; feeding {} departures, {} of them undecodable",
-        kafka.bootstrap(),
-        feed.departures.len(),
-        feed.poisoned.len()
-    );
     names.create(kafka)?;
     feed.write_tables(kafka, &names)?;
     feed.write_departures(kafka, &names)?;
-    println!("fed after {:.1} s", started.elapsed().as_secs_f64());
+    drop(bar);
+
     let state = tempfile::tempdir()?;
     let billing = Billing {
         bootstrap: kafka.bootstrap().to_owned(),
         prefix: prefix.to_owned(),
         state_dir: state.path().join("state"),
+        total: feed.departures.len(),
     };
-    let half = feed.departures.len() / 2;
-    println!("\nBilling, to be killed (SIGKILL) after {half} departures:");
-    let killed = billing.until_end(&["--kill-after", &half.to_string()])?;
-    if killed.exit != Exit::Signal(9) {
-        bail!("the process should have been killed, it ended with {}", killed.exit);
-    }
-    println!("\nThe same command again, on the state that was left:");
-    let restarted = Instant::now();
-    let done = billing.until_end(&[])?;
-    if !done.exit.is_success() {
-        bail!("the second process ended with {}", done.exit);
-    }
-    let line = done
-        .lines
-        .iter()
-        .find(|line| line.starts_with("DONE"))
-        .context("the second process told no numbers")?;
-    println!("billed after {:.1} s", started.elapsed().as_secs_f64());
+    let half = billing.total / 2;
+    billing.run("billing", &["--kill-after", &half.to_string()], 0, Exit::Signal(9))?;
+    let lines = billing.run("resuming after SIGKILL", &[], half, Exit::Code(0))?;
+    let done = lines.iter().find(|line| line.starts_with("DONE"));
+    let done = done.context("the restarted process printed no statistics")?;
     let results = Results::read(kafka, &names)?;
-    show(&results, &expected, &feed, line);
+
+    let number = |name| field(done, name).unwrap_or_default();
+    let (departures, seconds) = (number("departures"), number("seconds"));
+    println!("{}", shortened(&results.invoice_table()));
     println!(
-        "restart to end: {:.1} s; all together {:.1} s",
-        restarted.elapsed().as_secs_f64(),
-        started.elapsed().as_secs_f64()
+        "SIGKILL after {half} departures; resumed in {:.1} s with {} changelog records read,\n\
+         then billed {departures} in {seconds:.1} s ({:.0} per second). {:.0} s in all, {} cancelled.",
+        number("first_after"),
+        number("restored"),
+        departures / seconds.max(0.001),
+        started.elapsed().as_secs_f64(),
+        results.cancelled,
     );
     verdict(&results, &expected, &feed)?;
-    println!("{NEXT}");
+    println!("Next: \"Start a project\" in README.md");
     Ok(())
 }
 
-fn show(results: &Results, expected: &Expected, feed: &Feed, line: &str) {
-    println!("\n{}", results.invoice_table());
-    println!(
-        "cancelled, not billed: {}; dead letters: {} of {}",
-        expected.cancelled,
-        results.dead_letters.len(),
-        feed.poisoned.len()
-    );
-    let number = |name| field(line, name).unwrap_or_default();
-    let (departures, seconds) = (number("departures"), number("seconds"));
-    println!(
-        "after the kill: first departure {:.2} s after the start; {departures} departures through all stages in {seconds:.2} s ({:.0} per second)",
-        number("first_after"),
-        departures / seconds.max(0.001)
-    );
-    println!(
-        "commits: {}, p50 {} ms, p90 {} ms (sampled)",
-        number("commits"),
-        number("commit_p50_ms"),
-        number("commit_p90_ms")
-    );
-    println!("records restored after the kill: {}", number("restored"));
+/// Returns the table with its header, at most `SHOWN_INVOICES` rows and its total.
+fn shortened(table: &str) -> String {
+    let mut lines: Vec<String> = table.lines().map(str::to_owned).collect();
+    let total = lines.len().saturating_sub(1);
+    if total > SHOWN_INVOICES + 1 {
+        lines.splice(SHOWN_INVOICES..total, [format!("({} more)", total - SHOWN_INVOICES)]);
+    }
+    lines.join("\n")
+}
+
+/// A progress bar on standard error, erased when it is dropped. Without a terminal, it is one line per step.
+#[derive(Debug)]
+pub struct Bar {
+    step: &'static str,
+    is_terminal: bool,
+}
+
+impl Bar {
+    /// Shows an empty bar for `step`.
+    #[must_use]
+    pub fn start(step: &'static str) -> Self {
+        let is_terminal = std::io::stderr().is_terminal();
+        if !is_terminal {
+            let _ = writeln!(std::io::stderr(), "{step}");
+        }
+        let bar = Bar { step, is_terminal };
+        bar.show(0, 1);
+        bar
+    }
+
+    fn show(&self, done: usize, total: usize) {
+        let filled = "#".repeat(30 * done.min(total) / total.max(1));
+        self.replace_line(&format!("[{filled:<30}] {}", self.step));
+    }
+
+    fn replace_line(&self, text: &str) {
+        if self.is_terminal {
+            let _ = write!(std::io::stderr(), "\r{text}\x1b[K");
+        }
+    }
+}
+
+impl Drop for Bar {
+    fn drop(&mut self) {
+        self.replace_line("");
+    }
 }
 
 struct Billing {
     bootstrap: String,
     prefix: String,
     state_dir: PathBuf,
-}
-
-struct Ended {
-    exit: Exit,
-    lines: Vec<String>,
+    /// The number of departures in the input.
+    total: usize,
 }
 
 impl Billing {
-    /// Runs this program as a process of its own, shows what it prints, and waits for its end.
-    fn until_end(&self, args: &[&str]) -> Result<Ended> {
+    /// Runs this program as a child process that must end with `expected`, and returns its output. The progress bar
+    /// starts at `before` departures.
+    fn run(&self, step: &'static str, args: &[&str], before: usize, expected: Exit) -> Result<Vec<String>> {
         let app = ChildApp::new(std::env::current_exe()?)
             .args(["--fed", "--prefix", self.prefix.as_str(), "--state-dir"])
             .arg(self.state_dir.as_os_str())
             .args(args.iter().copied())
             .env("KAFKA_BOOTSTRAP", &self.bootstrap);
-        let mut running = app.start()?;
-        let mut shown = 0;
+        let (mut running, bar) = (app.start()?, Bar::start(step));
+        let taken = |line: &String| line.strip_prefix("PROGRESS ")?.split(' ').next()?.parse::<usize>().ok();
         for _ in 0..CHILD_LIMIT.as_millis() / SLICE.as_millis() {
-            let exit = match running.wait(SLICE) {
-                Ok(exit) => Some(exit),
-                Err(Error::Timeout { .. }) => None,
+            let taken = running.lines().iter().rev().find_map(taken);
+            bar.show(before + taken.unwrap_or(0), self.total);
+            match running.wait(SLICE) {
+                Ok(exit) if exit == expected => return Ok(running.lines()),
+                Ok(exit) => {
+                    let last = running.lines().pop().unwrap_or_default();
+                    bail!("the billing process ended with {exit} instead of {expected}: {last}")
+                }
+                Err(Error::Timeout { .. }) => {}
                 Err(error) => return Err(error.into()),
-            };
-            let lines = running.lines();
-            lines
-                .iter()
-                .skip(shown)
-                .for_each(|line| println!("  {} | {line}", running.pid()));
-            shown = lines.len();
-            if let Some(exit) = exit {
-                return Ok(Ended { exit, lines });
             }
         }
-        bail!("the process did not end within {} s", CHILD_LIMIT.as_secs())
+        bail!("the billing process did not end within {} s", CHILD_LIMIT.as_secs())
     }
 }
 
-const NEXT: &str = "
-To try next:
-  cargo run -p usage-billing -- --data DIR          the whole year, if DIR has nycflights13's files
-  cargo run -p usage-billing -- --serve             keep it running; ctrl-c stops it gracefully
-  KAFKA_BOOTSTRAP=host:port cargo run …             on your own Kafka, with its own tools on the topics
-    … -p usage-billing -- --kill-after 9000         there: kill it yourself; the same command again goes on
-  cargo run -p word-count                           type lines, no broker needed";
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_table_keeps_its_header_and_total_and_counts_the_omitted_rows() {
+        let table = |rows: usize| format!("header\n{}all", "row\n".repeat(rows));
+        assert_eq!(shortened(&table(16)), table(16));
+        assert_eq!(shortened(&table(17)), table(15).replace("all", "(2 more)\nall"));
+    }
+}

@@ -28,26 +28,29 @@ pub(crate) struct Args {
     /// Kill this process with SIGKILL, once, after N departures; run the same command again to resume
     #[arg(long, value_name = "N")]
     kill_after: Option<u64>,
-    /// Show it all: a SIGKILL and a restart in the middle, every total checked
+    /// Bill with a SIGKILL and a restart in the middle, and check every total
     #[arg(long)]
     demo: bool,
-    /// Before the names of topics and group, so that several runs can share a broker
+    /// A prefix for the names of the topics and the group, so that several runs can share a broker
     #[arg(long, default_value = "", hide_default_value = true)]
     prefix: String,
-    /// Where local state lies [default: ./usage-billing-state, or a temporary folder beside a broker started here]
+    /// The directory for local state [default: ./usage-billing-state, or a temporary one with a temporary broker]
     #[arg(long, value_name = "DIR")]
     state_dir: Option<PathBuf>,
     /// Stream threads. More processes share the work too: the same command with --fed and another --state-dir
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..))]
     threads: u16,
-    /// The topics are fed already
+    /// Do not write the input, because the topics already contain it
     #[arg(long)]
     fed: bool,
 }
 
 /// Bills on a broker. Returns `false` if the tools that start one are missing.
 pub(crate) fn try_to_bill(args: &Args, data: &DataDir) -> Result<bool> {
-    match Kafka::start(KafkaOptions::default()) {
+    let bar = args.demo.then(|| demo::Bar::start("starting Kafka"));
+    let kafka = Kafka::start(KafkaOptions::default());
+    drop(bar);
+    match kafka {
         Ok(kafka) if args.demo => demo::run(&kafka, &demo_prefix(&kafka, &args.prefix), data)?,
         Ok(kafka) => bill(&kafka, args, data)?,
         Err(error) if error.is_missing_tool() => {
@@ -59,7 +62,7 @@ pub(crate) fn try_to_bill(args: &Args, data: &DataDir) -> Result<bool> {
     Ok(true)
 }
 
-/// A demonstration on a broker that outlives it takes topics of its own, so that it can be shown again.
+/// Returns a unique prefix on an external broker, so that the demo can be repeated.
 #[allow(clippy::disallowed_methods, reason = "a name that no other run has")]
 fn demo_prefix(kafka: &Kafka, prefix: &str) -> String {
     if !kafka.is_external() || !prefix.is_empty() {
@@ -86,7 +89,7 @@ fn bill(kafka: &Kafka, args: &Args, data: &DataDir) -> Result<()> {
         feed.write_tables(kafka, &names)?;
         feed.write_departures(kafka, &names)?;
     }
-    // State without its broker is worth nothing: beside a broker that ends with this process it ends too.
+    // State is useless without its broker, so a temporary broker gets a temporary state directory.
     let temporary = tempfile::tempdir()?;
     let usual = if kafka.is_external() {
         PathBuf::from("usage-billing-state")

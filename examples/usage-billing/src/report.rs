@@ -121,11 +121,11 @@ impl Results {
         found
     }
 
-    /// The invoices as a table.
+    /// Returns the invoices as a table of 80 columns.
     pub fn invoice_table(&self) -> String {
         let mut table = format!(
-            "{:<12} {:<28} {:>10} {:>11} {:>12} {:>9} {:>16}\n",
-            "invoice", "airline", "departures", "seats", "miles", "estimated", "amount in $"
+            "{:<10} {:<27} {:>10} {:>8} {:>9} {:>11}\n",
+            "invoice", "airline", "departures", "seats", "miles", "amount in $"
         );
         let mut sum = Totals::default();
         for (key, totals) in &self.invoices {
@@ -134,7 +134,6 @@ impl Results {
             sum.departures += totals.departures;
             sum.seats += totals.seats;
             sum.miles += totals.miles;
-            sum.estimated += totals.estimated;
             sum.amount_cents += totals.amount_cents;
         }
         line(&mut table, "all", "", &sum);
@@ -147,14 +146,13 @@ fn line(table: &mut String, key: &str, airline: &str, totals: &Totals) {
         departures,
         seats,
         miles,
-        estimated,
         amount_cents,
         ..
     } = totals;
     let amount = format!("{}.{:02}", amount_cents / 100, amount_cents % 100);
     let _ = writeln!(
         table,
-        "{key:<12} {airline:<28} {departures:>10} {seats:>11} {miles:>12} {estimated:>9} {amount:>16}"
+        "{key:<10} {airline:<27} {departures:>10} {seats:>8} {miles:>9} {amount:>11}"
     );
 }
 
@@ -204,7 +202,8 @@ pub fn verdict(results: &Results, expected: &Expected, feed: &Feed) -> Result<()
         anyhow::bail!("the bills are wrong:\n  {}", differences.join("\n  "));
     }
     println!(
-        "\nRight to the last digit: {} invoices, {} daily totals and {} late departures equal a plain recomputation from the files; the dead letters are exactly the {} undecodable records.",
+        "Right to the last digit: {} invoices, {} daily totals, {} late departures\n\
+         and {} dead letters equal a plain recomputation from the files.",
         expected.invoices.len(),
         expected.daily.len(),
         expected

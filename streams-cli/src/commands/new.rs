@@ -69,15 +69,8 @@ pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
         values.iter().fold(template.to_owned(), replace)
     };
     let mut files: Vec<(&str, String)> = FILES.iter().map(|(path, template)| (*path, fill(template))).collect();
-    let rocksdb = prebuilt_rocksdb();
-    if let Some(directory) = &rocksdb {
-        let config = format!(
-            "# Links the RocksDB that was built on this host. Delete this file to compile it instead.\n\
-             [env]\nROCKSDB_LIB_DIR = {}\nROCKSDB_STATIC = \"1\"\n",
-            quoted(directory)
-        );
-        files.push((".cargo/config.toml", config));
-    }
+    let (rocksdb, config) = prebuilt_rocksdb().unzip();
+    files.extend(config.map(|config| (".cargo/config.toml", config)));
 
     let directory = args.dir.clone().unwrap_or_else(|| PathBuf::from(&args.name));
     let shown = directory.display();
@@ -87,7 +80,9 @@ pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
     })?;
     let note = match &rocksdb {
         Some(directory) => format!("It links the RocksDB in {directory}."),
-        None => "Its first build compiles RocksDB, which takes 12 to 25 CPU-minutes.".to_owned(),
+        None => "Its first build compiles RocksDB, which takes up to 25 CPU-minutes. To avoid that, run `cargo xtask \
+                 rocksdb PROJECT` in the library's checkout."
+            .to_owned(),
     };
     let paths: Vec<&str> = files.iter().map(|(path, _)| *path).collect();
     Ok(Report {
@@ -164,15 +159,13 @@ fn quoted(text: &str) -> String {
     json!(text).to_string()
 }
 
-/// Returns the directory in which `cargo xtask` has left the RocksDB archive, if it has.
-fn prebuilt_rocksdb() -> Option<String> {
+/// Returns the directory in which `cargo xtask` has left a RocksDB, and the Cargo settings that link it.
+fn prebuilt_rocksdb() -> Option<(String, String)> {
     let variable = |name| std::env::var(name).ok().filter(|path| Path::new(path).is_absolute());
     let cache = variable("XDG_CACHE_HOME").or_else(|| Some(variable("HOME")? + "/.cache"))?;
     let directory = format!("{cache}/kafka-streams-rust/rocksdb-{ROCKSDB}");
-    Path::new(&directory)
-        .join("librocksdb.a")
-        .is_file()
-        .then_some(directory)
+    let config = std::fs::read_to_string(format!("{directory}/config.toml")).ok()?;
+    Some((directory, config))
 }
 
 /// Creates the directory with all files, or leaves nothing behind.

@@ -28,7 +28,7 @@ fn target() -> PathBuf {
 }
 
 /// Returns a directory outside the checkout, and exclusive use of the target directory.
-fn scratch() -> (TempDir, MutexGuard<'static, ()>) {
+pub(crate) fn scratch() -> (TempDir, MutexGuard<'static, ()>) {
     static TARGET: Mutex<()> = Mutex::new(());
     (
         TempDir::new().unwrap(),
@@ -36,14 +36,29 @@ fn scratch() -> (TempDir, MutexGuard<'static, ()>) {
     )
 }
 
+/// Returns a command whose builds use the shared target directory, and skip what only costs time in a test.
+pub(crate) fn command(program: &str) -> Command {
+    let mut command = Command::new(program);
+    command.env("CARGO_TARGET_DIR", target());
+    command.envs([("CARGO_PROFILE_DEV_DEBUG", "false"), ("CARGO_INCREMENTAL", "0")]);
+    if profile() == "dev" {
+        // librdkafka ignores the profile.
+        command.env("CFLAGS", "-O0 -g0");
+    }
+    command
+}
+
+fn profile() -> String {
+    std::env::var("SHIPPING_PROFILE").unwrap_or_else(|_| "dev".to_owned())
+}
+
 /// Runs a command that must succeed, and returns its standard output.
 fn run(program: &str, directory: &Path, arguments: &[&str]) -> String {
-    let mut command = Command::new(program);
-    command
+    let output = command(program)
         .args(arguments)
         .current_dir(directory)
-        .env("CARGO_TARGET_DIR", target());
-    let output = command.env("CARGO_PROFILE_DEV_DEBUG", "false").output().unwrap();
+        .output()
+        .unwrap();
     let (out, err) = (
         String::from_utf8_lossy(&output.stdout),
         String::from_utf8_lossy(&output.stderr),
@@ -62,6 +77,10 @@ fn generate(parent: &Path) -> PathBuf {
     let project = parent.join("usage-totals");
     let printed = new("usage-totals", &project, &["--git", &git_url()]);
     assert_eq!(printed.exit_code, 0, "{}", printed.err);
+    assert!(
+        project.join(".cargo/config.toml").is_file(),
+        "this test would compile RocksDB again; run `cargo xtask rocksdb --from-source` first"
+    );
     fs::copy(checkout().join("Cargo.lock"), project.join("Cargo.lock")).unwrap();
     project
 }
@@ -143,7 +162,7 @@ fn slow_a_generated_service_passes_its_tests() {
 fn slow_the_static_binary_runs_in_an_empty_root_as_a_user() {
     let (scratch, _target) = scratch();
     let (project, root) = (generate(scratch.path()), scratch.path().join("root"));
-    let profile = std::env::var("SHIPPING_PROFILE").unwrap_or_else(|_| "dev".to_owned());
+    let profile = profile();
     println!("{profile} {}", run("bash", &project, &["build-static.sh", &profile]));
     fs::create_dir_all(root.join("state")).unwrap();
     fs::copy(project.join("dist/usage-totals"), root.join("app")).unwrap();
@@ -293,7 +312,7 @@ fn run_readme_program(parent: &Path, source: &str, cargo_config: &str) -> PathBu
         None => format!("{line}\n"),
     };
     // The generated service supplies the settings that link the prebuilt RocksDB.
-    let rocksdb = fs::read_to_string(generate(parent).join(".cargo/config.toml")).unwrap_or_default();
+    let rocksdb = fs::read_to_string(generate(parent).join(".cargo/config.toml")).unwrap();
     let project = parent.join("billing");
     for (file, text) in [
         ("Cargo.toml", block("toml").lines().map(with_source).collect()),
@@ -304,11 +323,7 @@ fn run_readme_program(parent: &Path, source: &str, cargo_config: &str) -> PathBu
         fs::create_dir_all(project.join(file).parent().unwrap()).unwrap();
         fs::write(project.join(file), text).unwrap();
     }
-    run(
-        "cargo",
-        &project,
-        &["build", "--config", "profile.dev.package.\"*\".opt-level=0"],
-    );
+    run("cargo", &project, &["build"]);
 
     let kafka = broker_with(["usage", "invoices"]);
     let usage =

@@ -8,6 +8,7 @@ use streams_tests::prometheus::get;
 use streams_tests::{broker, project_file, unique};
 
 use crate::application::LIMIT;
+use crate::shipping;
 
 /// The tutorial's program, built with the workspace so that RocksDB is not compiled again.
 const PROGRAM: &str = env!("CARGO_BIN_EXE_tutorial");
@@ -60,11 +61,11 @@ fn the_program_bills_the_files() {
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_the_project_builds_from_an_empty_directory_without_cpp() {
-    let folder = tempfile::tempdir().unwrap();
+    let (folder, _target) = shipping::scratch();
     let checkout = project_file("Cargo.lock").parent().unwrap().to_owned();
     std::os::unix::fs::symlink(checkout, folder.path().join("kafka-streams-rust")).unwrap();
     let shell = |script: &str| {
-        let mut shell = Command::new("sh");
+        let mut shell = shipping::command("sh");
         shell.args(["-ec", script]).envs([("CC", "false"), ("CXX", "false")]);
         shell
     };

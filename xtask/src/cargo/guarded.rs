@@ -1,11 +1,13 @@
-//! A call of cargo that never outlives xtask, nor does anything that it started.
+//! Runs a command so that neither it nor its children outlive xtask.
 //!
-//! A shell stands between, in a process group of its own. It holds the read end of a pipe whose write end is ours: when
+//! A shell runs it in a separate process group, and holds the read end of a pipe whose write end is xtask's. When
 //! that closes, because xtask was stopped by Ctrl-C, SIGTERM or SIGKILL, the shell ends the group: cargo, compilers, tests.
-//! (Brokers of the testkit have groups of their own, and end in the same way with the test that started them.)
+//! (The testkit's brokers have separate groups, and end in the same way with the test that started them.)
 
+use std::fs::File;
 use std::io;
 use std::os::unix::process::CommandExt as _;
+use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
 
 /// `$@` is the program. `$$` is the group, in the watcher too. The watcher ignores the SIGTERM that it sends, and what has
@@ -31,10 +33,19 @@ kill "$watcher" 2>/dev/null
 exit "$status"
 "#;
 
-/// Runs a command to its end, under guard. It reads nothing from our standard input; its outputs are ours. A signal that
-/// ended it is told as 128 + its number.
+/// Runs a command without standard input and with xtask's outputs. A fatal signal is reported as 128 + its number.
 pub(super) fn status(command: &Command) -> io::Result<ExitStatus> {
-    let mut guarded = Command::new("sh");
+    run(command, Command::new("sh"))
+}
+
+/// Like [`status`], but writes both outputs to the file `log`.
+pub(crate) fn logged(command: &Command, log: &Path) -> io::Result<ExitStatus> {
+    let (mut shell, file) = (Command::new("sh"), File::create(log)?);
+    shell.stdout(file.try_clone()?).stderr(file);
+    run(command, shell)
+}
+
+fn run(command: &Command, mut guarded: Command) -> io::Result<ExitStatus> {
     guarded.args(["-c", WRAPPER, "sh"]);
     guarded.arg(command.get_program()).args(command.get_args());
     if let Some(folder) = command.get_current_dir() {

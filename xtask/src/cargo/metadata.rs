@@ -11,7 +11,7 @@ use super::{Invocation, output};
 pub(crate) struct Metadata(Value);
 
 impl Metadata {
-    /// Asks cargo; takes about 50 ms and needs no network.
+    /// Runs `cargo metadata`, which takes about 50 ms and needs no network.
     pub(crate) fn read() -> Result<Self> {
         let call = Invocation::new(["metadata", "--format-version=1", "--no-deps", "--locked"]);
         Ok(Self(
@@ -19,7 +19,7 @@ impl Metadata {
         ))
     }
 
-    /// Where cargo puts compiled files.
+    /// Returns the target directory.
     pub(crate) fn target_dir(&self) -> PathBuf {
         PathBuf::from(
             self.0
@@ -71,7 +71,7 @@ impl<'a> Package<'a> {
             .collect()
     }
 
-    /// Its features, each with what it switches on.
+    /// Returns its features, each with the features and dependencies that it enables.
     pub(crate) fn features(&self) -> Vec<(&'a str, Vec<&'a str>)> {
         let Some(table) = self.0.get("features").and_then(Value::as_object) else {
             return Vec::new();

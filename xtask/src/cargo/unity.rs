@@ -2,10 +2,10 @@
 //!
 //! Nearly every source reads the same headers and instantiates the same templates, and that is where most of the compiler's time
 //! goes. RocksDB supports being compiled as one unit (`make unity.a`), but its crate has no switch for it. So `xtask/unity/c++`
-//! stands in front of the compiler, on the `PATH` and not in `CXX`: cargo does not watch the `PATH`, so a plain call of cargo
-//! finds RocksDB compiled, whichever of the two came first.
+//! wraps the compiler. It is on the `PATH`, not in `CXX`, because cargo does not watch the `PATH`: cargo and xtask then share
+//! the result, whichever compiled it.
 //!
-//! `XTASK_UNITY_BUILD=off` compiles each source alone, and so does a compiler that is named in `CXX`.
+//! `XTASK_UNITY_BUILD=off` compiles each source separately, and so does setting `CXX`.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -13,13 +13,13 @@ use std::process::Command;
 
 use crate::setup::on_path;
 
-/// Tells the script which compiler it stands for.
+/// The variable that passes the real compiler to the script.
 const REAL_COMPILER: &str = "XTASK_REAL_CXX";
 
-/// Puts the script in front of the compiler that `command` would find.
+/// Makes `command` find the script before the real compiler.
 pub(super) fn apply(command: &mut Command) {
     let is_off = env::var_os("XTASK_UNITY_BUILD").is_some_and(|value| value == "off");
-    // Below another xtask the script is on the `PATH` already, and would be taken for the compiler.
+    // In a nested xtask the script is already on the `PATH`, and would be mistaken for the compiler.
     if is_off || env::var_os(REAL_COMPILER).is_some() {
         return;
     }

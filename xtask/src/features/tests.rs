@@ -12,9 +12,8 @@ use crate::{bench, broker, cases, demo, differential, lint, nightly, release, te
 /// Every call of cargo that some command makes, and those that the README tells users to type.
 fn all_calls(metadata: &Metadata) -> Result<Vec<Invocation>> {
     let mut calls = vec![
-        demo::build(),
-        demo::run(&[]),
-        broker::call(&[]),
+        demo::call("build", None),
+        broker::call(None, &[]),
         cases::call("FILE"),
         differential::call(&[]),
         word_count(),
@@ -151,7 +150,10 @@ fn every_call_uses_the_dev_profile() -> Result<()> {
     for call in all_calls(&Metadata::read()?)? {
         let profiles = call.values_of("--profile");
         assert!(!call.has("--release") && !call.has("-r"), "{}", call.shown());
-        assert!(profiles.iter().all(|profile| *profile == "dev"), "{}", call.shown());
+        // The demo links a prebuilt RocksDB, and the broker needs none.
+        let is_demo = call == demo::call("build", None) || call == broker::call(None, &[]);
+        let expected = if is_demo { "demo" } else { "dev" };
+        assert!(profiles.iter().all(|profile| *profile == expected), "{}", call.shown());
         // `cargo bench` alone would take the release profile.
         let is_bench = call.arguments().first().is_some_and(|sub| sub == "bench");
         assert!(!is_bench || profiles == ["dev"], "{}", call.shown());

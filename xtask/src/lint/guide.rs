@@ -1,5 +1,5 @@
-//! The user guide (`docs/guide`) as a book, by mdBook. Its Rust blocks are doctests of streams-dsl, its timelines a test
-//! there, its links a house rule; here it has to build.
+//! Checks that mdBook builds the guide (`docs/guide`). Tests of streams-dsl check its Rust blocks and timelines, and a
+//! house rule checks its links.
 
 use anyhow::{Context, Result, ensure};
 

@@ -3,56 +3,58 @@
 use std::path::{Path, PathBuf};
 
 use crate::cargo::CPP_PACKAGES;
+use crate::prebuilt::{self, ARCHIVE, Prebuilt};
 
-/// The sources that RocksDB's build compiles: the end of the scale.
+/// The number of source files in RocksDB's build.
 const SOURCES: usize = 343;
 
-/// The directory of the kept archive, in xtask's cache. `streams new` looks for it there.
-const KEPT: &str = "rocksdb-11.8.1";
-const ARCHIVE: &str = "librocksdb.a";
-
-/// Looks at the folders of RocksDB's build.
-pub(super) struct RocksDb {
+/// Inspects the directories of RocksDB's build.
+pub(crate) struct RocksDb {
     build: PathBuf,
 }
 
 impl RocksDb {
-    /// The builds below a target folder.
-    pub(super) fn new(target_dir: &Path) -> Self {
+    /// What to expect before the build.
+    pub(crate) const ESTIMATE: &str = "RocksDB is compiled once, in about 10 CPU-minutes (25 if CXX is set).";
+
+    /// Watches the builds in a target directory.
+    pub(crate) fn new(target_dir: &Path) -> Self {
         let build = target_dir.join("debug").join("build");
         Self { build }
     }
 
-    /// Whether some build has finished: the archive is written last.
-    pub(super) fn is_compiled(&self) -> bool {
+    /// Returns whether a build has finished. The archive is written last.
+    pub(crate) fn is_compiled(&self) -> bool {
         self.folders().iter().any(|folder| is_finished(folder))
     }
 
-    /// Copies the newest finished archive to `cache`, unless one is there.
-    pub(super) fn keep(&self, cache: &Path) -> std::io::Result<()> {
-        let kept = cache.join(KEPT).join(ARCHIVE);
+    /// Copies the newest finished archive to `cache`, unless one is there, and offers it to other projects.
+    pub(crate) fn keep(&self, cache: &Path) -> std::io::Result<()> {
+        let kept = prebuilt::directory(cache).join(ARCHIVE);
         let archives = self
             .folders()
             .into_iter()
             .map(|folder| folder.join("out").join(ARCHIVE));
         let dated = archives.filter_map(|path| Some((path.metadata().ok()?.modified().ok()?, path)));
-        let Some((_, archive)) = dated.max().filter(|_| !kept.exists()) else {
-            return Ok(());
-        };
-        std::fs::create_dir_all(cache.join(KEPT))?;
-        let partial = kept.with_extension(std::process::id().to_string());
-        std::fs::copy(archive, &partial)?;
-        std::fs::rename(partial, kept)
+        if let Some((_, archive)) = dated.max().filter(|_| !kept.exists()) {
+            prebuilt::replace(&kept, &std::fs::read(archive)?)?;
+        }
+        Prebuilt::find(cache).map_or(Ok(()), |found| found.offer(cache))
     }
 
-    /// The object files of builds that have not finished.
+    /// Returns the number of compiled source files, and of all.
+    pub(crate) fn position(&self) -> (usize, usize) {
+        (if self.is_compiled() { SOURCES } else { self.objects() }, SOURCES)
+    }
+
+    /// Counts the object files of builds that have not finished.
     pub(super) fn objects(&self) -> usize {
         let folders = self.folders();
         let unfinished = folders.iter().filter(|folder| !is_finished(folder));
         unfinished.map(|folder| count_objects(&folder.join("out"))).sum()
     }
 
-    /// A build whose count grows is under way; one whose count stands still was interrupted once.
+    /// Describes a build whose count is growing. A constant count belongs to an interrupted build.
     pub(super) fn shown(&self, before: usize, now: usize) -> String {
         if now <= before {
             return String::new();
@@ -91,15 +93,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kept_archive_is_named_after_the_locked_version() -> std::io::Result<()> {
-        let lock = std::fs::read_to_string(crate::cargo::root().join("Cargo.lock"))?;
-        let package = lock.split("name = \"librocksdb-sys\"\n").nth(1);
-        let version = package.and_then(|package| package.split(['+', '"']).nth(2));
-        assert_eq!(version, KEPT.strip_prefix("rocksdb-"));
-        Ok(())
-    }
-
-    #[test]
     fn a_build_is_counted_until_its_archive_is_there_and_then_kept() -> std::io::Result<()> {
         let target = std::env::temp_dir().join(format!("xtask-rocksdb-{}", std::process::id()));
         let out = target.join("debug/build/librocksdb-sys-0123/out");
@@ -111,10 +104,10 @@ mod tests {
         assert!(watch.shown(1, 2).contains("2 of about"));
         assert_eq!(watch.shown(2, 2), "");
         watch.keep(&target)?;
-        assert!(!target.join(KEPT).exists());
+        assert!(!prebuilt::directory(&target).exists());
         std::fs::write(out.join(ARCHIVE), "objects")?;
         watch.keep(&target)?;
-        assert_eq!(std::fs::read(target.join(KEPT).join(ARCHIVE))?, b"objects");
+        assert_eq!(std::fs::read(prebuilt::directory(&target).join(ARCHIVE))?, b"objects");
         assert_eq!((watch.objects(), watch.is_compiled()), (0, true));
         std::fs::remove_dir_all(target)
     }

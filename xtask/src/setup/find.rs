@@ -1,4 +1,4 @@
-//! Where the tools are, found by looking at files: starting a JVM or a compiler would take longer than all the rest.
+//! Finds tools by their files, because starting a JVM or a compiler would be slow.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -20,7 +20,7 @@ pub(crate) fn program(name: &str) -> Option<String> {
     on_path(name).map(|path| path.display().to_string())
 }
 
-/// A program in the folder of the cargo that runs us (a toolchain outside the PATH).
+/// Finds a program next to cargo, for a toolchain outside the PATH.
 pub(crate) fn beside_cargo(name: &str) -> Option<String> {
     let cargo = PathBuf::from(crate::cargo::program());
     let path = cargo.parent()?.join(name);
@@ -48,7 +48,7 @@ pub(crate) fn libclang() -> Option<String> {
     has_builtin_headers(&real).then(|| library.display().to_string())
 }
 
-/// OpenSSL's headers: told, known to pkg-config, or in the usual place.
+/// Finds OpenSSL's headers through its variables, in the usual directories or with pkg-config.
 pub(crate) fn openssl() -> Option<String> {
     let told = std::env::var_os("OPENSSL_INCLUDE_DIR").map(PathBuf::from);
     let told = told.or_else(|| std::env::var_os("OPENSSL_DIR").map(|folder| Path::new(&folder).join("include")));
@@ -151,7 +151,7 @@ fn libclang_in(folder: &Path) -> Option<PathBuf> {
     found.into_iter().next()
 }
 
-/// clang's headers lie in `lib/clang/VERSION/include`, beside the library or one folder further up.
+/// clang's headers are in `lib/clang/VERSION/include`, next to the library or in a parent directory.
 fn has_builtin_headers(library: &Path) -> bool {
     library.ancestors().skip(1).take(4).any(|folder| {
         let versions = folders_in(folder.join("clang"))

@@ -1,4 +1,4 @@
-//! What this machine installs with: done where that is safe to do, told where it is not.
+//! Installs packages on Debian and Ubuntu, and prints the command for other systems.
 
 use std::process::{Command, Stdio};
 
@@ -38,7 +38,7 @@ impl Platform {
         families.next().unwrap_or(Self::Other)
     }
 
-    /// What to type here.
+    /// Returns the install command, and the platform's index in `Tool::packages`.
     fn line(self) -> (&'static str, usize) {
         match self {
             Self::Debian | Self::Other => ("apt-get install -y --no-install-recommends", 0),
@@ -48,7 +48,7 @@ impl Platform {
         }
     }
 
-    /// The words before `apt-get`, if this is Debian and we may install: root, or sudo without a password.
+    /// Returns the prefix for `apt-get` on Debian, if the user is root or has sudo without a password.
     pub(super) fn installer(self) -> Option<Vec<&'static str>> {
         if self != Self::Debian {
             return None;
@@ -101,7 +101,7 @@ pub(super) fn advice(missing: &[&Tool], platform: Platform) -> String {
     text
 }
 
-/// Installs what is missing. Says first what it costs; what apt prints is shown only when it fails.
+/// Prints the size of the missing packages and installs them. apt's output is shown only if it fails.
 pub(super) fn install(sudo: &[&str], missing: &[&Tool]) -> Result<()> {
     run(&mut apt(sudo, &["update", "-q"]))?;
     let mut packages: Vec<String> = Vec::new();
@@ -119,7 +119,7 @@ pub(super) fn install(sudo: &[&str], missing: &[&Tool]) -> Result<()> {
             &[&["install", answer, "-q", "--no-install-recommends"], &*packages].concat(),
         )
     };
-    // With "no" apt tells the sizes and ends.
+    // With "no", apt prints the sizes and exits.
     let told = install("--assume-no").stdin(Stdio::null()).output();
     for line in told
         .map(|told| cost(&String::from_utf8_lossy(&told.stdout)))
@@ -130,7 +130,7 @@ pub(super) fn install(sudo: &[&str], missing: &[&Tool]) -> Result<()> {
     run(&mut install("-y"))
 }
 
-/// What apt says of an installation's size: one line about the download, one about the disk.
+/// Returns apt's lines about the download size and the disk space.
 fn cost(text: &str) -> Vec<String> {
     let tells = |line: &&str| line.starts_with("Need to get ") || line.starts_with("After this operation");
     let tells_newer = |line: &&str| line.starts_with("Download size:") || line.starts_with("Space needed:");
