@@ -82,7 +82,8 @@ impl StreamsBuilder {
     ) -> KStream<K, V> {
         let topics: Vec<Arc<str>> = topics.into_iter().map(Arc::from).collect();
         if topics.is_empty() {
-            self.shared.with(|graph| graph.found("a stream needs a topic"));
+            self.shared
+                .with(|graph| graph.found("a stream must read at least one topic"));
         }
         self.stream_from(topics, None, consumed)
     }

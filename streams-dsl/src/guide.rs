@@ -1,4 +1,4 @@
-//! The Rust blocks of the user guide (`docs/guide`) as doctests. `tests/guide.rs` checks that no chapter is missing here.
+//! The Rust blocks of the user guide (`docs/guide`) as doctests. `tests/dsl/guide.rs` checks that no chapter is missing here.
 
 macro_rules! chapters {
     ($($name:ident: $file:literal;)*) => {$(

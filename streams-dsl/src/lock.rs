@@ -44,7 +44,7 @@ pub const UPDATE: &str = "UPDATE_TOPOLOGY_LOCK";
 #[non_exhaustive]
 pub enum CheckError {
     /// The lockfile does not exist.
-    #[error("there is no {}: write it with {UPDATE}=1 and commit it", .path.display())]
+    #[error("the lockfile {} does not exist; generate it with {UPDATE}=1 and commit it", .path.display())]
     Missing {
         /// The expected path.
         path: PathBuf,
@@ -82,10 +82,12 @@ pub enum CheckError {
 
 fn how_to_go_on(verdict: LockVerdict) -> String {
     match verdict {
-        LockVerdict::Compatible => format!("If this is meant, write the lockfile anew with {UPDATE}=1 and commit it."),
+        LockVerdict::Compatible => {
+            format!("If this change is intended, regenerate the lockfile with {UPDATE}=1 and commit it.")
+        }
         LockVerdict::Rename | LockVerdict::NeedsReset => format!(
-            "Do what the findings say. If the application is reset instead, write the lockfile anew with {UPDATE}=reset and \
-             commit it."
+            "Follow the advice above. If you will reset the application instead, regenerate the lockfile with \
+             {UPDATE}=reset and commit it."
         ),
     }
 }

@@ -147,13 +147,13 @@ impl Run {
         for (key, value, At(time)) in expected {
             let (key, value) = (key.typed(), value.typed());
             let Some(record) = self.driver.read_record(topic) else {
-                panic!("{topic} lacks {key:?}: {value:?} at {time}")
+                panic!("{topic}: expected {key:?}: {value:?} at {time}, but found no more records")
             };
             let same =
                 record.key == bytes(topic, &key) && record.value == bytes(topic, &value) && record.timestamp_ms == time;
             assert!(
                 same,
-                "{topic} should have {key:?}: {value:?} at {time}, it has {:?}: {:?} at {}",
+                "{topic}: expected {key:?}: {value:?} at {time}, but found {:?}: {:?} at {}",
                 typed::<K::Typed>(topic, record.key.as_deref()),
                 typed::<V::Typed>(topic, record.value.as_deref()),
                 record.timestamp_ms
@@ -161,7 +161,7 @@ impl Run {
         }
         if let Some(more) = self.driver.read_record(topic) {
             panic!(
-                "{topic} has more: {:?}: {:?} at {}",
+                "{topic}: unexpected extra record {:?}: {:?} at {}",
                 typed::<K::Typed>(topic, more.key.as_deref()),
                 typed::<V::Typed>(topic, more.value.as_deref()),
                 more.timestamp_ms

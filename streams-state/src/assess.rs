@@ -114,8 +114,8 @@ pub enum RestoreReason {
 impl std::fmt::Display for RestoreReason {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Self::NoPosition => "there is no earlier state",
-            Self::AheadOfGroup => "the local state has more of its source topic than the group has committed",
+            Self::NoPosition => "there is no local state to resume from",
+            Self::AheadOfGroup => "the local state is ahead of the group's committed offset for its source topic",
             Self::CompactedAway => "the changelog was compacted beyond the position of the local state",
             Self::DeletionsMayBeGone => "the local state is older than half of the changelog's delete.retention.ms",
         })
@@ -140,7 +140,7 @@ impl std::fmt::Display for StopReason {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::TopicRecreated => {
-                f.write_str("the changelog topic was deleted and made again since this state was written")
+                f.write_str("the changelog topic was deleted and recreated since this state was written")
             }
             Self::PositionBeyondEnd { position, end } => {
                 write!(
@@ -240,11 +240,12 @@ impl std::fmt::Display for InputDisagreement {
         match self.committed {
             Some(committed) => write!(
                 f,
-                "{topic}-{partition}: the state contains the input up to {in_state}, committed is {committed}"
+                "{topic}-{partition}: the state contains input up to offset {in_state}, but the committed offset is \
+                 {committed}"
             ),
             None => write!(
                 f,
-                "{topic}-{partition}: the state contains the input up to {in_state}, nothing is committed"
+                "{topic}-{partition}: the state contains input up to offset {in_state}, but no offset is committed"
             ),
         }
     }

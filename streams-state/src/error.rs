@@ -11,7 +11,7 @@ pub type BoxError = Box<dyn std::error::Error + Send + Sync + 'static>;
 pub enum StateError {
     /// Another process holds the application directory: stop, or use another `state.dir`.
     #[error(
-        "{} is in use by {holder}: two processes must not share it; give each its own state.dir, or stop the other one",
+        "{} is in use by {holder}; give each process its own state.dir, or stop the other process",
         path.display()
     )]
     Locked {
@@ -21,13 +21,13 @@ pub enum StateError {
         holder: String,
     },
     /// The task is open already in this process (or a query still pins it): release it first.
-    #[error("state of task {task} is still open in this process: close it (and its queries) before it is opened again")]
+    #[error("the state of task {task} is still open in this process; close it and its queries before reopening it")]
     TaskBusy {
         /// The task.
         task: String,
     },
     /// The directory holds something that this library did not write: use another `state.dir`.
-    #[error("{} holds {found}, which this library did not write: choose another state.dir, or move it away", path.display())]
+    #[error("{} contains {found}, which this library did not write; choose another state.dir, or move it elsewhere", path.display())]
     Foreign {
         /// The directory or file.
         path: PathBuf,
@@ -36,8 +36,8 @@ pub enum StateError {
     },
     /// Written by a newer version: upgrade, or use another `state.dir`.
     #[error(
-        "{} has state format {found}, this version reads up to {known}: run the newer version, or move the directory away \
-         (state is then restored from the changelogs)",
+        "{} has state format {found}, but this version supports formats up to {known}; run the newer version, or move \
+         the directory elsewhere to restore the state from the changelogs",
         path.display()
     )]
     NewerFormat {
@@ -50,8 +50,8 @@ pub enum StateError {
     },
     /// `state.dir` points into an application directory of Kafka Streams for Java.
     #[error(
-        "{} is a directory of Kafka Streams for Java ({found}): local files are never shared with Java; \
-         set state.dir to its parent or to another folder",
+        "{} is a state directory of Kafka Streams for Java ({found}), which cannot be shared; set state.dir to its \
+         parent or to another directory",
         path.display()
     )]
     JavaDirectory {
@@ -61,7 +61,7 @@ pub enum StateError {
         found: String,
     },
     /// The file system is full. Free space and restart; nothing is lost, because the changelog's tail is replayed.
-    #[error("no space left for {}: free some space or move state.dir to a larger volume, then start again", path.display())]
+    #[error("no space left for {}; free some space or move state.dir to a larger volume, then restart", path.display())]
     DiskFull {
         /// The file or directory that was written.
         path: PathBuf,
@@ -70,7 +70,7 @@ pub enum StateError {
         source: BoxError,
     },
     /// The process may not read or write there.
-    #[error("no permission for {}: it must be readable and writable by this user", path.display())]
+    #[error("permission denied for {}; it must be readable and writable by this user", path.display())]
     Permission {
         /// The file or directory.
         path: PathBuf,
@@ -103,7 +103,7 @@ pub enum StateError {
         source: BoxError,
     },
     /// The storage engine found corrupt data. Stop the task; its next open sets the files aside, and it is restored.
-    #[error("state of task {task} in {} is damaged: {source}; the next start puts it aside and restores it", path.display())]
+    #[error("the state of task {task} in {} is corrupt: {source}; the next start will move it aside and restore it", path.display())]
     Corrupt {
         /// The task.
         task: String,
@@ -114,7 +114,7 @@ pub enum StateError {
         source: BoxError,
     },
     /// A row of the metadata family or a window row cannot be read.
-    #[error("task {task} has an unreadable {what}: move its directory {} away to restore it from the changelogs", path.display())]
+    #[error("task {task} has an unreadable {what}; move its directory {} elsewhere to restore it from the changelogs", path.display())]
     Unreadable {
         /// The task.
         task: String,
@@ -162,7 +162,7 @@ pub enum StateError {
         reason: String,
     },
     /// The task's state was closed. Send queries to its new owner.
-    #[error("state of task {task} was closed here: ask again, the task may have moved")]
+    #[error("the state of task {task} is closed on this instance; the task may have moved, so retry the query")]
     Closed {
         /// The task.
         task: String,

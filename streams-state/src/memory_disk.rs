@@ -151,13 +151,13 @@ impl DiskTask {
             return Err(StateError::Storage {
                 task: self.task.clone(),
                 action: "write",
-                source: "the disk in memory was told to fail".into(),
+                source: "injected write failure on the in-memory disk".into(),
             });
         }
         if disk.full {
             return Err(StateError::DiskFull {
                 path: self.task.as_str().into(),
-                source: "the disk in memory was told to be full".into(),
+                source: "injected disk-full error on the in-memory disk".into(),
             });
         }
         Ok(())

@@ -116,7 +116,7 @@ impl<S: KeyValueStore> SessionStore for Sessions<S> {
     fn put(&mut self, key: &[u8], start_ms: i64, end_ms: i64, value: Option<&[u8]>) -> Result<(), StateError> {
         let session = SessionKey { key, start_ms, end_ms };
         if start_ms < 0 || end_ms < start_ms {
-            let reason = format!("a session cannot reach from {start_ms} to {end_ms} ms");
+            let reason = format!("invalid session bounds: {start_ms} to {end_ms} ms");
             return Err(StateError::InvalidWindowKey {
                 store: String::new(),
                 reason,

@@ -434,7 +434,7 @@ impl ReadOnly<'_> {
     fn refuse(&self) -> StateError {
         StateError::EpochOrder {
             task: self.snapshot.shape.task.clone(),
-            reason: "a write to a snapshot, which can only be read",
+            reason: "cannot write to a read-only snapshot",
         }
     }
 }

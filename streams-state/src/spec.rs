@@ -168,7 +168,7 @@ impl StoreSpec {
             reason: reason.to_owned(),
         };
         if self.name.is_empty() {
-            return Err(invalid("a store needs a name"));
+            return Err(invalid("the store name must not be empty"));
         }
         match self.kind {
             StoreKind::Window {
@@ -184,11 +184,11 @@ impl StoreSpec {
             )),
             StoreKind::Versioned {
                 history_retention_ms, ..
-            } if history_retention_ms < 0 => {
-                Err(invalid("the history retention of a versioned store can't be negative"))
-            }
+            } if history_retention_ms < 0 => Err(invalid(
+                "the history retention of a versioned store must not be negative",
+            )),
             StoreKind::Expiring { default_ttl_ms } if default_ttl_ms < 1 => {
-                Err(invalid("rows must live for at least 1 ms"))
+                Err(invalid("the time to live must be at least 1 ms"))
             }
             _ => Ok(()),
         }

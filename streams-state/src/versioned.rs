@@ -127,7 +127,7 @@ impl<S: KeyValueStore> Versioned<S> {
         value: Option<&[u8]>,
     ) -> Result<VersionPut, StateError> {
         if from_ms < 0 {
-            let reason = format!("a version cannot begin at {from_ms} ms: event times below 0 are not supported");
+            let reason = format!("a version cannot start at {from_ms} ms: negative event times are not supported");
             return Err(StateError::InvalidWindowKey {
                 store: String::new(),
                 reason,

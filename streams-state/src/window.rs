@@ -113,7 +113,7 @@ fn next_after(sequence: u32) -> u32 {
 impl<S: KeyValueStore> WindowStore for Windowed<S> {
     fn put(&mut self, key: &[u8], start_ms: i64, value: Option<&[u8]>) -> Result<Option<u32>, StateError> {
         if start_ms < 0 {
-            let reason = format!("a window cannot start at {start_ms} ms: event times below 0 are not supported");
+            let reason = format!("a window cannot start at {start_ms} ms: negative event times are not supported");
             return Err(StateError::InvalidWindowKey {
                 store: String::new(),
                 reason,

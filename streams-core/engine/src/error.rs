@@ -35,7 +35,7 @@ pub enum Error {
     },
     /// A key or value failed to deserialize and the deserialization handler returned `Fail`.
     #[error(
-        "cannot read the {what} of {topic_partition} at offset {offset}: {}",
+        "cannot deserialize the {what} of {topic_partition} at offset {offset}: {}",
         Printable(source)
     )]
     Deserialize {
@@ -50,7 +50,7 @@ pub enum Error {
     },
     /// A key or value failed to serialize and the production handler returned `Fail`.
     #[error(
-        "node {node} of task {task} cannot write the {what} for topic {topic}{}: {}",
+        "node {node} of task {task} cannot serialize the {what} for topic {topic}{}: {}",
         place.as_ref().map(|place| format!(" at {place}")).unwrap_or_default(),
         Printable(source)
     )]
@@ -70,7 +70,7 @@ pub enum Error {
     },
     /// A serde is [unavailable](SerdeError::Unavailable) for a reason unrelated to the record. No handler was called.
     #[error(
-        "task {task} cannot go on at {place}, and has skipped nothing: {}",
+        "task {task} cannot continue at {place} (no record was skipped): {}",
         Printable(message)
     )]
     SerdeUnavailable {
@@ -108,7 +108,7 @@ pub enum Error {
     },
     /// The broker or the client permanently rejected a record.
     #[error(
-        "a record for {} was refused ({code}): {message}{}{}",
+        "a record for {} was rejected ({code}): {message}{}{}",
         destination(&topic_partition.topic, topic_partition.partition),
         create(&topic_partition.topic, code),
         grant(&["Write", "Describe"], Some(&topic_partition.topic), code, message)
@@ -135,7 +135,7 @@ pub enum Error {
         message: String,
     },
     /// An operation timed out.
-    #[error("{what} did not end within {waited_ms} ms ({setting} bounds it)")]
+    #[error("{what} timed out after {waited_ms} ms (limited by {setting})")]
     Timeout {
         /// The operation.
         what: String,
@@ -151,13 +151,13 @@ pub enum Error {
         message: String,
     },
     /// The group permanently rejected this member.
-    #[error("the group refused this member: {message}")]
+    #[error("the group rejected this member: {message}")]
     Membership {
         /// The coordinator's message and the remedy.
         message: String,
     },
     /// The state directory or a store failed.
-    #[error("state of {task}: {source}")]
+    #[error("state error in {task}: {source}")]
     State {
         /// The task, or `this process`.
         task: String,
@@ -174,11 +174,14 @@ pub enum Error {
         message: String,
     },
     /// A bounded run ([`run_until`](crate::runtime::EndingInputs)) is still in progress or was closed early.
-    #[error("the application has not reached the ends of its inputs: run it again, it goes on to the same ends")]
+    #[error(
+        "the application has not reached the end offsets of its inputs; run it again to continue to the same end offsets"
+    )]
     Unfinished,
     /// The same failure kept recurring although the thread was replaced each time.
     #[error(
-        "replacing the stream thread does not help, it failed {times} times: {source}; mend the cause, or let a handler pass it"
+        "stream thread failed {times} times with the same error: {source}; fix the cause or configure an error \
+         handler to skip the record"
     )]
     Repeated {
         /// The number of failures.
@@ -222,7 +225,7 @@ impl std::fmt::Display for FailurePlace {
                 offset,
             } => write!(f, "{topic_partition} at offset {offset}"),
             FailurePlace::Punctuation { time_ms } => write!(f, "a punctuation at {time_ms} ms"),
-            FailurePlace::Init => f.write_str("its init"),
+            FailurePlace::Init => f.write_str("initialization"),
         }
     }
 }
@@ -327,7 +330,7 @@ pub(crate) const INPUTS: &str = "(inputs)";
 fn disagreement(task: TaskId, store: &str) -> String {
     match store {
         INPUTS => format!("task {task} cannot start"),
-        _ => format!("state of task {task}, store {store} does not match its log"),
+        _ => format!("store {store} of task {task} is inconsistent"),
     }
 }
 
@@ -348,7 +351,7 @@ pub(crate) fn is_unknown_topic(code: &str) -> bool {
 /// Returns the remedy for a missing topic.
 fn create(topic: &str, code: &str) -> String {
     match is_unknown_topic(code) {
-        true => format!("; the brokers know no topic {topic}: create it, or correct its name in the topology"),
+        true => format!("; topic {topic} does not exist: create it, or correct its name in the topology"),
         false => String::new(),
     }
 }

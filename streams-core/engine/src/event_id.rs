@@ -94,7 +94,7 @@ impl FromStr for EventId {
     fn from_str(text: &str) -> Result<Self, BoxError> {
         let no_id = || {
             BoxError::from(format!(
-                "`{text}` is no event id: it should be `<topic>-<partition>@<offset>`"
+                "invalid event id `{text}`; expected `<topic>-<partition>@<offset>`"
             ))
         };
         // The topic may contain dashes too. Numbers have no sign or leading zeros, so each id has exactly one string
@@ -125,7 +125,7 @@ impl Serde<EventId> for EventIdText {
             return Err(SerdeError::Convert {
                 type_name: std::any::type_name::<EventId>(),
                 message: format!(
-                    "`{value}` would not be read back: the topic is empty, or the partition or offset is negative"
+                    "invalid event id `{value}`: the topic is empty, or the partition or offset is negative"
                 ),
             });
         }

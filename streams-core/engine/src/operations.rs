@@ -38,7 +38,7 @@ impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Change::Paused(_) => f.write_str("paused"),
-            Change::SubtopologyPaused { subtopology, .. } => write!(f, "paused of sub-topology {subtopology}"),
+            Change::SubtopologyPaused { subtopology, .. } => write!(f, "paused state of sub-topology {subtopology}"),
             Change::StreamThreads(_) => f.write_str("stream threads"),
             Change::RecordsPerSecond(_) => f.write_str("records per second"),
             Change::Handler { key, .. } => f.write_str(key),

@@ -61,12 +61,12 @@ impl SnapshotWanted {
     /// };
     /// assert_eq!(wanted.refusal(&[at(1, 70)]), None);
     /// assert!(wanted.refusal(&[at(1, 101)]).unwrap().contains("ends at 100"));
-    /// assert!(wanted.refusal(&[at(2, 70)]).unwrap().contains("made again"));
+    /// assert!(wanted.refusal(&[at(2, 70)]).unwrap().contains("recreated"));
     /// ```
     #[must_use]
     pub fn refusal(&self, marks: &[StateMark]) -> Option<String> {
         let mut useful = false;
-        let mut why = "it has none of the task's stores".to_owned();
+        let mut why = "it contains none of the task's stores".to_owned();
         for (store, facts) in &self.changelogs {
             // A store that is missing from the snapshot is restored as if there were no snapshot.
             let Some(mark) = marks.iter().find(|mark| mark.store == *store) else {
@@ -74,7 +74,7 @@ impl SnapshotWanted {
             };
             if mark.metadata.changelog_topic_id.is_none() || facts.topic_id.is_none() {
                 return Some(format!(
-                    "{store}: the broker tells no ids of topics, so its changelog may be another one"
+                    "{store}: the broker does not report topic ids, so the snapshot cannot be matched to the changelog"
                 ));
             }
             match assess(Some(&mark.metadata), facts, self.now_ms) {

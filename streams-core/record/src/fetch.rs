@@ -309,7 +309,7 @@ impl Fetched {
 
 /// An error met while fetching, of one partition or of the whole client.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("fetching failed ({kind:?}): {message}")]
+#[error("fetch failed ({kind:?}): {message}")]
 pub struct FetchError {
     /// The partition and its incarnation; `None` when the error concerns the client.
     pub partition: Option<(PartitionId, u64)>,

@@ -63,7 +63,7 @@ pub struct OutboxMark {
 
 /// A key, value or set of headers longer than Kafka's own limit of 2 GiB.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a record for topic {topic} is larger than Kafka can carry (2147483647 bytes per field): make it smaller")]
+#[error("a record for topic {topic} exceeds Kafka's limit of 2147483647 bytes per field; reduce its size")]
 pub struct RecordTooLarge {
     /// The topic the record was meant for.
     pub topic: String,

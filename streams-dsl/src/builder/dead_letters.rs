@@ -58,7 +58,9 @@ impl Downstream<RawBytes, RawBytes> for ReadLetters {
         let letter = cx.try_user(&self.0.name, || {
             let (key, value) = (record.key.clone(), record.value.clone());
             FailedRecord::of(key, value, record.timestamp_ms, record.headers).ok_or_else(|| {
-                BoxError::from("this is no dead letter: it lacks the headers of KIP-1034 that name the failed record")
+                BoxError::from(
+                    "the record is not a dead letter: it lacks the KIP-1034 headers that identify the failed record",
+                )
             })
         })?;
         match letter {

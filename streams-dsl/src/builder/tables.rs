@@ -135,7 +135,7 @@ impl StreamsBuilder {
         let flags = Arc::new(TableFlags::default());
         let store_name = self.shared.with(|graph| {
             if materialized.history.is_some() {
-                graph.found(format!("global table `{topic}` can't be versioned"));
+                graph.found(format!("global table `{topic}` cannot be versioned"));
             }
             let store_name = graph.names.store(&format!("{topic}-"), materialized.name.as_deref());
             let source_name = graph.names.node(

@@ -11,10 +11,10 @@ use streams_core::topology::{Topology, TopologyError};
 pub(super) fn unnamed(topology: &Topology) -> impl Iterator<Item = TopologyError> {
     let generated = |name: &&Arc<str>| is_generated(name);
     let stores = topology.store_names().filter(generated).map(|store| {
-        format!("store `{store}`, and with it its changelog, has a generated name: name it, with `Materialized::named`, `StreamJoined::store_named`, `TableJoined::named`, `Joined::named` or `Suppressed::with_name`")
+        format!("store `{store}` and its changelog have generated names; name the store with `Materialized::named`, `StreamJoined::store_named`, `TableJoined::named`, `Joined::named` or `Suppressed::with_name`")
     });
     let topics = topology.repartition_topic_names().filter(generated).map(|topic| {
-        format!("repartition topic `{topic}` has a generated name: name it, with `Grouped::named`, `Joined::named`, `StreamJoined::named`, `TableJoined::named` or `Repartitioned::named`")
+        format!("repartition topic `{topic}` has a generated name; name it with `Grouped::named`, `Joined::named`, `StreamJoined::named`, `TableJoined::named` or `Repartitioned::named`")
     });
     let all: Vec<String> = stores.chain(topics).collect();
     all.into_iter()

@@ -91,8 +91,9 @@ impl Graph {
         let Some(node) = self.node_mut(id) else { return };
         match &mut node.kind {
             Kind::Repartition(_) => {
-                let sentence =
-                    format!("`{name}` can't name a repartition afterwards: use `Repartitioned::named(\"{name}\")`");
+                let sentence = format!(
+                    "cannot rename an existing repartition to `{name}`; use `Repartitioned::named(\"{name}\")`"
+                );
                 self.findings.push(TopologyError::Invalid(sentence));
                 return;
             }

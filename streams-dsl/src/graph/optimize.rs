@@ -58,7 +58,7 @@ impl Optimizer {
         if source.types.0 != other.0 {
             let topics: Vec<&str> = source.names().collect();
             let sentence = format!(
-                "topic {} is read as {} and as {}: a topic has one type; read it once and map",
+                "topic {} is read as both {} and {}; read it once with one type, then map the records",
                 topics.join(", "),
                 source.types.1,
                 other.1
@@ -74,7 +74,8 @@ impl Optimizer {
         if source.reset != other {
             let topics: Vec<&str> = source.names().collect();
             let sentence = format!(
-                "topic {} is read with the offset resets {:?} and {other:?}: it is read once, so give it one",
+                "topic {} is read with conflicting offset reset policies, {:?} and {other:?}; use the same policy for \
+                 both",
                 topics.join(", "),
                 source.reset
             );

@@ -140,7 +140,7 @@ impl<K: Clone + 'static, A: 'static> CogroupedKStream<K, A> {
         let flags = Arc::new(TableFlags::default());
         let added = builder.with(|graph: &mut Graph| {
             if inputs.iter().any(|input| !input.builder().same_as(&builder)) {
-                graph.found("streams of two builders can't be aggregated together");
+                graph.found("cannot cogroup streams from different builders");
             }
             let step = Step::CogroupAggregate;
             let store = graph.names.store(step.prefix(), materialized.name.as_deref());

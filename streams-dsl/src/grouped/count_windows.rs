@@ -55,7 +55,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     #[must_use]
     pub fn count_windowed(&self, records: u32) -> CountWindowedKStream<K, V> {
         if records < 1 {
-            let sentence = "a window must have at least 1 record";
+            let sentence = "a count window must hold at least 1 record";
             self.stream.builder.with(|graph| graph.found(sentence));
         }
         CountWindowedKStream {

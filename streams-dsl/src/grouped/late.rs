@@ -87,7 +87,7 @@ impl<K: 'static, A: 'static> TimeWindowedCogroupedKStream<K, A> {
     ) -> KStream<Windowed<K>, V> {
         input.late_in(
             table,
-            "`late` takes the table that a windowed cogroup made, and one of the cogrouped streams",
+            "`late` requires the result table of a windowed cogroup and one of the cogrouped streams",
         )
     }
 }
@@ -102,7 +102,7 @@ impl<K: 'static, A: 'static> SessionWindowedCogroupedKStream<K, A> {
     ) -> KStream<Windowed<K>, V> {
         input.late_in(
             table,
-            "`late` takes the table that a windowed cogroup made, and one of the cogrouped streams",
+            "`late` requires the result table of a windowed cogroup and one of the cogrouped streams",
         )
     }
 }
@@ -114,7 +114,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
     pub fn late<A: 'static>(&self, table: &KTable<K, A>) -> KStream<K, V> {
         self.late_in(
             table,
-            "`late` takes a versioned table that an aggregation of this grouped stream made",
+            "`late` requires the versioned result table of an aggregation of this grouped stream",
         )
     }
 
@@ -132,7 +132,7 @@ fn late_of<K: 'static, V: 'static, A: 'static>(
     let node = table.builder.with(|graph| {
         let flags = graph.node(table.node).map(|node| node.flags).unwrap_or_default();
         if !same_builder || flags.hands_late_on != Some(TypeId::of::<(K, V)>()) {
-            graph.found("`late` takes the table that an aggregation of this windowed stream made, and nothing that follows from it");
+            graph.found("`late` requires the result table of an aggregation of this windowed stream, not a table derived from it");
         }
         add_late(graph, table.node, missed_windows::<K, V>())
     });

@@ -41,7 +41,7 @@ impl<K: 'static, I: 'static> Serde<(K, I)> for PairSerde<K, I> {
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<(K, I), SerdeError> {
         let (key, item) = bytes.and_then(split).ok_or_else(|| SerdeError::Convert {
             type_name: std::any::type_name::<(K, I)>(),
-            message: "the key is shorter than the length at its start".to_owned(),
+            message: "the key is shorter than its length prefix".to_owned(),
         })?;
         Ok((self.0.deserialize(topic, Some(key))?, self.1.deserialize(topic, item)?))
     }

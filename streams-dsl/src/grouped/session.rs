@@ -73,7 +73,8 @@ pub(super) fn shape(windows: SessionWindows, retention: Option<Duration>) -> (Sh
     let retention_ms = retention.map_or(needed_ms, millis);
     let too_short = (retention_ms < needed_ms).then(|| {
         format!(
-            "the retention of {retention_ms} ms is too short: sessions with a gap of {} ms and their grace need {needed_ms} ms",
+            "the retention of {retention_ms} ms is too short: a session gap of {} ms plus the grace period requires \
+             {needed_ms} ms",
             windows.gap_ms()
         )
     });

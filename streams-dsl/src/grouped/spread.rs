@@ -66,7 +66,7 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
         if parts < 1 {
             self.stream
                 .builder
-                .with(|graph| graph.found("keys must be spread over at least 1 part"));
+                .with(|graph| graph.found("`spread_over` requires at least 1 part"));
         }
         SpreadKGroupedStream {
             grouped: self.clone(),

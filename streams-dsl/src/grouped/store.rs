@@ -86,7 +86,7 @@ impl<K: 'static, V: 'static> KGroupedStream<K, V> {
             let store = graph.names.store(names.step.prefix(), materialized.name.as_deref());
             if materialized.history.is_some() && !matches!(shape, Shape::KeyValue) {
                 graph.found(format!(
-                    "the rows of windows have no versions: take `versioned` from the materialization of `{store}`"
+                    "windowed stores cannot be versioned; remove `versioned` from the materialization of `{store}`"
                 ));
             }
             let name = graph.names.node(names.step, None);

@@ -320,7 +320,7 @@ impl<K: 'static, V: 'static, A: 'static> Downstream<K, Change<V>> for TableAggre
         })?;
         match update {
             Update::NullKey => {
-                let error: BoxError = "a change with a null key can't be aggregated".into();
+                let error: BoxError = "cannot aggregate a change with a null key".into();
                 cx.user_code_failed(&self.name, error)
             }
             Update::Skipped | Update::Deferred => Ok(()),

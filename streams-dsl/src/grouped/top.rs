@@ -61,7 +61,7 @@ const MAX_N: usize = 10_000;
 
 fn check(builder: &Shared, n: usize) {
     if !(1..=MAX_N).contains(&n) {
-        builder.with(|graph| graph.found(format!("`top_n` was given n = {n}; use 1 to {MAX_N}")));
+        builder.with(|graph| graph.found(format!("`top_n` requires n between 1 and {MAX_N}, got {n}")));
     }
 }
 

@@ -198,7 +198,7 @@ impl<K: 'static, V: 'static> TimeWindowedKStream<K, V> {
     #[must_use]
     pub fn emit_strategy(mut self, emit: EmitStrategy) -> Self {
         if emit == EmitStrategy::OnWindowClose && matches!(self.windows, WindowKind::Unlimited(_)) {
-            let sentence = "unlimited windows are never closed: they can't be emitted on close";
+            let sentence = "unlimited windows never close, so they cannot be emitted on close";
             self.grouped.stream.builder.with(|graph| graph.found(sentence));
         }
         self.emit = emit;
@@ -264,7 +264,8 @@ pub(super) fn sizes<K>(
     let retention_ms = retention.map_or(needed_ms, millis);
     let too_short = (retention_ms < needed_ms).then(|| {
         format!(
-            "the retention of {retention_ms} ms is too short: windows of {} ms with their grace need {needed_ms} ms",
+            "the retention of {retention_ms} ms is too short: a window size of {} ms plus the grace period requires \
+             {needed_ms} ms",
             ends.longest_ms()
         )
     });

@@ -150,7 +150,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     {
         let store = self.builder.with(|graph| {
             if within.within_ms < 1 {
-                graph.found("duplicates must be looked for within at least 1 ms");
+                graph.found("the deduplication interval must be at least 1 ms");
             }
             let prefix = Step::DropDuplicates.prefix();
             graph.names.store(prefix, materialized.name.as_deref())

@@ -48,7 +48,7 @@ impl<K, V, V2, F: Fn(&K, &V, &EventId) -> V2> Downstream<K, V> for MapWithId<K, 
         let id = EventId::of_record(cx.record_context());
         let made = cx.try_user(&self.parts.name, || {
             let id = id.ok_or_else(|| {
-                BoxError::from("a record that a punctuation made has no event id: take the id before, or make one")
+                BoxError::from("a record created by a punctuation has no event id; read the id upstream of the punctuation, or generate one")
             })?;
             Ok((self.map)(record.key, record.value, &id))
         })?;

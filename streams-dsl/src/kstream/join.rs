@@ -174,7 +174,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let same_builder = self.builder.same_as(&other.builder);
         if !same_builder {
             self.builder
-                .with(|graph| graph.found("streams of two builders can't be joined"));
+                .with(|graph| graph.found("cannot join streams from different builders"));
         }
         if let Some(problem) = windows.problem() {
             self.builder.with(|graph| graph.found(problem));

@@ -130,8 +130,9 @@ impl<K: DefaultSerde, V: DefaultSerde> KStream<K, V> {
         let AsOf { store, history, .. } = as_of;
         if let Some(grace) = as_of.grace.filter(|grace| grace > history) {
             let (grace_ms, history_ms) = (millis(grace), millis(*history));
-            let sentence =
-                format!("`{store}`: records wait for {grace_ms} ms, so its history can't be {history_ms} ms");
+            let sentence = format!(
+                "`{store}`: the history retention ({history_ms} ms) must be at least the grace period ({grace_ms} ms)"
+            );
             self.builder.with(|graph| graph.found(sentence));
         }
         let key: SharedSerde<K> = right.key.clone().unwrap_or_else(K::shared);

@@ -120,7 +120,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         });
         let node = self.builder.with(|graph| {
             if !same_builder {
-                graph.found("a stream can't be joined with a global table of another builder");
+                graph.found("cannot join a stream with a global table from a different builder");
             }
             // Java uses this name for the inner join too.
             let name = graph.names.node(Step::LeftJoin, joined.name.as_deref());

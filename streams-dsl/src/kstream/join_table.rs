@@ -179,7 +179,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         sources.extend(table.sources.iter().filter(|source| !stream.sources.contains(source)));
         let node = self.builder.with(|graph| {
             if !same_builder {
-                graph.found("a stream can't be joined with a table of another builder");
+                graph.found("cannot join a stream with a table from a different builder");
             }
             let name = graph.names.node(step, joined.name.as_deref());
             for node in stored_by {
@@ -192,8 +192,8 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             }
             if let Some(history_ms) = history_ms.filter(|history_ms| *history_ms < grace_ms) {
                 graph.found(format!(
-                    "join `{name}` waits for {grace_ms} ms, but the versions of its table are kept for {history_ms} ms: give \
-                     `Materialized::versioned` at least the grace"
+                    "join `{name}` has a grace period of {grace_ms} ms, but its table's history retention is only \
+                     {history_ms} ms; pass at least the grace period to `Materialized::versioned`"
                 ));
             }
             graph.copartitions.push(sources.clone());
@@ -216,7 +216,11 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             if is_versioned {
                 self.offer_late(graph, (node, node), &stream.sources);
             }
-            graph.join_by_key(node, table.stored_key(), vec![stream.sources.clone(), table.sources.clone()]);
+            graph.join_by_key(
+                node,
+                table.stored_key(),
+                vec![stream.sources.clone(), table.sources.clone()],
+            );
             node
         });
         KStream {

@@ -45,8 +45,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// Not in Java.
     #[must_use]
     pub fn late<K2, V2>(&self, result: &KStream<K2, V2>) -> KStream<K, V> {
-        let problem = "`late` takes the stream that `drop_duplicates`, a join of streams or a join with a versioned table made of \
-                       this stream, and nothing that follows from it";
+        let problem = "`late` requires the direct result of `drop_duplicates`, a stream-stream join or a versioned table join on this stream, not a stream derived from it";
         self.late_for(
             (&result.builder, result.node),
             (self.key.clone(), self.value.clone()),
@@ -116,7 +115,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
     pub fn late(&self) -> KStream<K, Option<V>> {
         let node = self.builder.with(|graph| {
             if self.view.stored_by != [self.node] || !graph.is_versioned(&self.view.stored_by) {
-                graph.found("`late` needs a table with a versioned store of its own: use `Materialized::versioned`");
+                graph.found("`late` requires a table with its own versioned store; use `Materialized::versioned`");
             }
             graph.materialize(self.node);
             add_late(graph, self.node, self.expired_rows(|parts| Rc::new(PassThrough(parts))))

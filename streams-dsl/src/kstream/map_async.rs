@@ -140,7 +140,7 @@ impl<K, V, V2: Send + 'static> Downstream<K, V> for MapAsync<K, V2> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         self.answers.with(cx, |cx, value| {
             let value = value.ok_or_else(|| Error::Bug {
-                what: "a record of `map_async` had no call".to_owned(),
+                what: "no call was made for a record in `map_async`".to_owned(),
             })?;
             self.children.forward(cx, record.with_value(value))
         })

@@ -27,7 +27,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let same_builder = self.builder.same_as(&other.builder);
         let node = self.builder.with(|graph| {
             if !same_builder {
-                graph.found("streams of two builders can't be merged");
+                graph.found("cannot merge streams from different builders");
             }
             let name = graph.names.node(Step::Merge, None);
             let parents: &[_] = if same_builder {

@@ -334,7 +334,7 @@ impl<K, V, F: Fn(&Record<'_, K, V>, &mut RecordMeta)> Downstream<K, V> for Updat
 fn check_time(cx: &mut TaskContext, node: &str, timestamp_ms: i64) -> ProcessResult<bool> {
     let checked = cx.try_user(node, || match timestamp_ms {
         0.. => Ok(()),
-        _ => Err(format!("a record can't have the event time {timestamp_ms}: it must not be negative").into()),
+        _ => Err(format!("invalid event time {timestamp_ms}: it must not be negative").into()),
     })?;
     Ok(checked.is_some())
 }

@@ -99,7 +99,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let (node, sources) = self.builder.with(|graph| {
             if retries.delays_ms.is_empty() {
                 graph.found(format!(
-                    "the retries `{}` have no delay: give each further attempt one",
+                    "the retries `{}` have no delays; specify one delay per retry",
                     retries.name
                 ));
             }
@@ -167,7 +167,7 @@ where
         let topic = &cx.record_context().topic;
         let tier = self.tiers.iter().position(|tier| tier == topic).map_or(0, |at| at + 1);
         let Some(event_id) = event_id(cx, tier, record.headers) else {
-            let error = "a record that a punctuation made has no event id, which retries need: call the step before";
+            let error = "retries require an event id, but a record created by a punctuation has none; move this step upstream of the punctuation";
             return cx.user_code_failed(&self.name, error.into());
         };
         let number = u32::try_from(tier + 1).unwrap_or(u32::MAX);
@@ -218,7 +218,7 @@ impl<K: 'static, V: 'static, V2, F> Attempts<K, V, V2, F> {
         tracing::debug!(
             topic = &*place.topic, partition = place.partition, offset = place.offset, event_id = %streams_core::text::Printable(&attempt.event_id),
             trace_id = crate::traces::TraceContext::trace_id_of(record.headers), attempt = attempt.number, delay_ms,
-            result = "retried", "a record is tried again later"
+            result = "retried", "record scheduled for retry"
         );
         let mut headers = without_ours(record.headers);
         let due_ms = cx.now_ms().saturating_add(delay_ms);
@@ -282,8 +282,9 @@ impl Downstream<Waiting, Waiting> for Tier {
         if let Some(count) = self.partitions.filter(|count| partition >= *count) {
             return Err(Box::new(Error::Topics {
                 message: format!(
-                    "topic {} has {count} partitions, and task {} wants to write to partition {partition}: the inputs that are \
-                     merged before the retries have different partition counts; give them the same, or repartition before",
+                    "topic {} has {count} partitions, but task {} needs to write to partition {partition}: the inputs \
+                     merged upstream of the retries have different partition counts; use equal counts, or \
+                     repartition first",
                     self.topic,
                     cx.task()
                 ),

@@ -7,9 +7,9 @@ use streams_core::Windowed;
 /// Both are in the same partition as the row, because a windowed key is partitioned by its inner key only. The trait is
 /// sealed to preserve this.
 #[diagnostic::on_unimplemented(
-    message = "a stream with keys `{Self}` can't be joined with a table with keys `{KT}`",
-    label = "these keys differ",
-    note = "give the stream the table's keys with `select_key`, or join a global table, whose key is made from the record"
+    message = "cannot join a stream with keys `{Self}` to a table with keys `{KT}`",
+    label = "the key types differ",
+    note = "change the stream's key with `select_key`, or join a global table, which derives the lookup key from the record"
 )]
 pub trait TableKey<KT>: sealed::Sealed<KT> {
     /// Returns the key of the table row.

@@ -39,9 +39,9 @@ impl<K: 'static, N: 'static> KStream<K, N> {
 /// A stream that can be converted to a table because its values are `Option`s.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` can't be a table: its values can't be null, so no row could ever be deleted",
-    label = "only a stream of `Option`s becomes a table",
-    note = "make the values optional before: `.map_values(|_key, value| Some(value.clone()))`"
+    message = "cannot convert `{Self}` to a table: its values cannot be null, so no row could ever be deleted",
+    label = "expected a stream of `Option` values",
+    note = "wrap the values first: `.map_values(|_key, value| Some(value.clone()))`"
 )]
 pub trait UpdatesOf<K, V> {
     /// Converts the stream to a table.

@@ -7,9 +7,9 @@ use crate::ktable::KTable;
 
 /// A grouped stream. No `KStream` implements this trait.
 #[diagnostic::on_unimplemented(
-    message = "a stream has to be grouped before it is counted or put into windows",
+    message = "a stream must be grouped before it is counted or windowed",
     label = "`{Self}` is not grouped",
-    note = "`.group_by_key()` groups it by its keys, `.group_by(|key, value| …)` by keys of your own"
+    note = "call `.group_by_key()` to group by the current key, or `.group_by(|key, value| …)` to group by a new key"
 )]
 pub trait InGroups<K, V> {
     /// Counts the records of each group.

@@ -122,7 +122,7 @@ where
 {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult {
         if self.from.is_null(record.key) {
-            let error: BoxError = "a row with a null key can't be grouped".into();
+            let error: BoxError = "cannot group a row with a null key".into();
             return cx.user_code_failed(&self.name, error);
         }
         if !record.value.is_latest {

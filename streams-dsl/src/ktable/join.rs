@@ -186,7 +186,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
         let same_builder = self.builder.same_as(&other.builder);
         let node = self.builder.with(|graph| {
             if !same_builder {
-                graph.found("tables of two builders can't be joined");
+                graph.found("cannot join tables from different builders");
             }
             // A node id from another builder is invalid here; the build fails anyway.
             let other_node = if same_builder { other.node } else { self.node };

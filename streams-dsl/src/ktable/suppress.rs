@@ -92,16 +92,16 @@ impl<K: 'static, V: 'static> KTable<K, V> {
 
     fn check(&self, graph: &mut Graph, suppressed: &Suppressed<K>) {
         if graph.is_versioned(&self.view.stored_by) {
-            graph.found("versioned tables can't be suppressed: suppress it before it is stored with versions");
+            graph.found("cannot suppress a versioned table; call `suppress` before materializing it as versioned");
         }
         if !matches!(suppressed.until, Until::WindowCloses(_)) {
             return;
         }
         if self.closing.is_none() {
-            graph.found("`until_window_closes` needs the table of a windowed aggregation");
+            graph.found("`until_window_closes` requires the result table of a windowed aggregation");
         }
         if suppressed.full == Some(WhenFull::EmitEarly) {
-            graph.found("final results can't be emitted early: bound the buffer with `shut_down_when_full`");
+            graph.found("final results cannot be emitted early; bound the buffer with `shut_down_when_full`");
         }
     }
 
@@ -237,7 +237,7 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
         }
         if self.full == WhenFull::ShutDown {
             let error = format!(
-                "the buffer holds {} keys and {} bytes, more than it may: give it a greater bound, or let it emit early",
+                "the suppression buffer is full ({} keys, {} bytes); raise its limit, or allow it to emit early",
                 self.buffer.len(),
                 self.buffer.bytes()
             );

@@ -113,8 +113,7 @@ impl TransactionalLoop {
     #[cfg(feature = "kafka")]
     pub fn instance(&self, config: StreamsConfig) -> ProcessResult<KafkaStreams> {
         if config.processing_guarantee != ProcessingGuarantee::ExactlyOnceV2 {
-            let message = "a transactional loop needs `processing.guarantee=exactly_once_v2`; to run it without transactions, give its \
-                           `topology()` to `KafkaStreams::new`";
+            let message = "a transactional loop needs `processing.guarantee=exactly_once_v2`; to run it without transactions, pass its `topology()` to `KafkaStreams::new`";
             return Err(Box::new(Error::Config {
                 message: message.to_owned(),
             }));

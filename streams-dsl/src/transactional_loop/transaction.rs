@@ -69,7 +69,7 @@ impl LoopTransaction<'_> {
         let mistake = match (queue, record.timestamp_ms) {
             (Some(queue), 0..) => return queue.records.push(record),
             (Some(_), time_ms) => format!("a record for {topic} has the negative event time {time_ms}"),
-            (None, _) => format!("the output {topic} belongs to another loop: declare it with `output` of this one"),
+            (None, _) => format!("the output {topic} belongs to another loop; declare it with this loop's `output`"),
         };
         self.mistake.get_or_insert(mistake.into());
     }

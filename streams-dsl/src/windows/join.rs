@@ -120,8 +120,8 @@ impl JoinWindows {
     pub(crate) fn problem(&self) -> Option<String> {
         (self.size_ms() < 0).then(|| {
             format!(
-                "join windows that begin {} ms after a record and end {} ms after it hold nothing: let the far bound reach \
-                 beyond what is demanded at least",
+                "the join window is empty: it starts {} ms after a record and ends {} ms after it; its end must not \
+                 be before its start",
                 self.before_ms.saturating_neg(),
                 self.after_ms
             )

@@ -65,6 +65,6 @@ impl SessionWindows {
 
     /// Returns an error message if the gap is invalid.
     pub(crate) fn problem(&self) -> Option<String> {
-        (self.gap_ms < 1).then(|| "the gap of sessions must be at least 1 ms".to_owned())
+        (self.gap_ms < 1).then(|| "the session gap must be at least 1 ms".to_owned())
     }
 }

@@ -111,13 +111,13 @@ impl TimeWindows {
             return Some(problem);
         }
         if self.size_ms < 1 {
-            return Some("a window's size must be at least 1 ms".to_owned());
+            return Some("the window size must be at least 1 ms".to_owned());
         }
         let advance = self.advance_ms;
         let fits = (1..=self.size_ms).contains(&advance);
         (!fits).then(|| {
             format!(
-                "windows of {} ms must advance by 1 ms to their size, not by {advance} ms",
+                "the window advance must be between 1 ms and the window size ({} ms), got {advance} ms",
                 self.size_ms
             )
         })

@@ -45,7 +45,7 @@ impl UnlimitedWindows {
 
     /// Returns an error message if the start is negative.
     pub(crate) fn problem(&self) -> Option<String> {
-        (self.start_ms < 0).then(|| format!("windows can't start before the epoch, at {} ms", self.start_ms))
+        (self.start_ms < 0).then(|| format!("windows cannot start before the Unix epoch, got {} ms", self.start_ms))
     }
 }
 

@@ -261,7 +261,7 @@ fn timers_that_could_not_work_are_errors() {
             .process_with(|| Alarms, connect.clone())
             .process_with(|| Alarms, connect);
     };
-    assert!(failure(shared, "a").contains("give each its own"));
+    assert!(failure(shared, "a").contains("use a separate timer store"));
 }
 
 const SIDE: SideOutput<String, i64> = SideOutput::new("side");
@@ -295,7 +295,7 @@ fn a_side_output_of_the_same_types_stays_separate_and_must_be_read() {
         run(false)
             .unwrap_err()
             .to_string()
-            .contains("nothing reads the side output `side`")
+            .contains("the side output `side` of")
     );
     let misplaced = try_driver(ProcessingOrder::Arrival, 1, |b| {
         drop(b.stream::<String, i64>("in").side_output(&SIDE))

@@ -115,8 +115,8 @@ fn a_store_of_another_name_is_a_rename_and_its_old_name_is_told() {
     let renamed = |b: &StreamsBuilder| windowed(b, TimeWindows::of(HOUR).grace(MINUTE), "invoices".into());
     let (verdict, text, group) = change(hourly, renamed);
     assert_eq!(verdict, LockVerdict::Rename);
-    assert!(text.contains("the store `bills` is called `invoices` now"), "{text}");
-    assert!(text.contains("name it `bills` again"), "{text}");
+    assert!(text.contains("the store `bills` was renamed to `invoices`"), "{text}");
+    assert!(text.contains("rename it back to `bills`"), "{text}");
     assert!(group, "the changelog has another name: {text}");
 }
 
@@ -126,10 +126,10 @@ fn windows_of_another_size_need_a_reset() {
     let (verdict, text, _) = change(hourly, longer);
     assert_eq!(verdict, LockVerdict::NeedsReset);
     assert!(
-        text.contains("store `bills`: window.size.ms is `7200000`, before `3600000`"),
+        text.contains("store `bills`: window.size.ms changed from `3600000` to `7200000`"),
         "{text}"
     );
-    assert!(text.contains("give the store a new name"), "{text}");
+    assert!(text.contains("rename the store"), "{text}");
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn another_retention_is_compatible_and_the_topic_is_altered_by_hand() {
     let (verdict, text, group) = change(hourly, longer);
     assert_eq!(verdict, LockVerdict::Compatible);
     assert!(
-        text.contains("store `bills`: retention.ms is `86400000`, before `3660000`"),
+        text.contains("store `bills`: retention.ms changed from `3660000` to `86400000`"),
         "{text}"
     );
     assert!(text.contains("bin/kafka-configs.sh"), "{text}");
@@ -157,7 +157,7 @@ fn another_serde_needs_a_reset() {
     let (verdict, text, group) = change(|b| count(b, "counts".into()), as_json);
     assert_eq!(verdict, LockVerdict::NeedsReset);
     assert!(
-        text.contains("store `counts`: value is `json`, before `long`"),
+        text.contains("store `counts`: value changed from `long` to `json`"),
         "{text}"
     );
     assert!(!group, "the brokers do not know formats: {text}");
@@ -183,7 +183,7 @@ fn another_type_of_the_same_format_is_compatible() {
     let (verdict, text, _) = change(before, after);
     assert_eq!(verdict, LockVerdict::Compatible);
     assert!(
-        text.contains("store `prices`: value.type is `i32`, before `i64`"),
+        text.contains("store `prices`: value.type changed from `i64` to `i32`"),
         "{text}"
     );
     let (verdict, text, _) = change(before, stored_otherwise);
@@ -199,7 +199,7 @@ fn a_store_of_another_kind_needs_a_reset() {
     let (verdict, text, _) = change(hourly, plain);
     assert_eq!(verdict, LockVerdict::NeedsReset);
     assert!(
-        text.contains("store `bills`: kind is `key-value`, before `window`"),
+        text.contains("store `bills`: kind changed from `window` to `key-value`"),
         "{text}"
     );
 }
@@ -217,13 +217,13 @@ fn a_store_that_is_gone_leaves_its_changelog_and_is_told() {
     let (verdict, text, group) = change(two, one);
     assert_eq!(verdict, LockVerdict::Compatible);
     assert!(
-        text.contains("the store `sums` is gone") && text.contains("delete its changelog (sums-changelog)"),
+        text.contains("the store `sums` was removed") && text.contains("delete its changelog (sums-changelog)"),
         "{text}"
     );
     assert!(group, "{text}");
     let (verdict, text, _) = change(one, two);
     assert_eq!(verdict, LockVerdict::Compatible);
-    assert!(text.contains("the store `sums` is new: it begins empty"), "{text}");
+    assert!(text.contains("the store `sums` is new: it starts empty"), "{text}");
 }
 
 /// Builds two counts of one stream with generated names, after `filters` filters.
@@ -244,12 +244,12 @@ fn an_operator_inserted_before_generated_names_is_a_rename_of_each() {
     let (verdict, text, _) = change(unnamed_counts(0), unnamed_counts(1));
     assert_eq!(verdict, LockVerdict::Rename);
     let store = "KSTREAM-AGGREGATE-STATE-STORE-";
-    let renamed = |old: &str, new: &str| format!("the store `{store}{old}` is called `{store}{new}` now");
+    let renamed = |old: &str, new: &str| format!("the store `{store}{old}` was renamed to `{store}{new}`");
     assert!(text.contains(&renamed("0000000001", "0000000002")), "{text}");
     assert!(text.contains(&renamed("0000000004", "0000000005")), "{text}");
     assert!(text.contains(&format!("name it `{store}0000000001`")), "{text}");
     assert!(
-        text.contains("the repartition topic `KSTREAM-AGGREGATE-STATE-STORE-0000000004-repartition` is called"),
+        text.contains("the repartition topic `KSTREAM-AGGREGATE-STATE-STORE-0000000004-repartition` was renamed to"),
         "{text}"
     );
     assert!(
@@ -293,7 +293,7 @@ fn a_generated_name_that_went_over_to_other_rows_is_found() {
     let (verdict, text, _) = change(counts(0), counts(3));
     assert_eq!(verdict, LockVerdict::Rename);
     assert!(
-        text.contains("are another operator's, and would be taken for its own"),
+        text.contains("belong to another operator, and this store would read them as its own"),
         "{text}"
     );
 }
@@ -315,14 +315,14 @@ fn a_generated_name_that_comes_or_goes_among_its_like_is_not_taken_for_sure() {
     let (verdict, text, _) = change(counts(1, &[]), counts(2, &[]));
     assert_eq!(verdict, LockVerdict::Rename, "{text}");
     assert!(
-        text.contains("is new, and like `KSTREAM-AGGREGATE-STATE-STORE-0000000001`"),
+        text.contains("is new, and differs from `KSTREAM-AGGREGATE-STATE-STORE-0000000001`"),
         "{text}"
     );
-    assert!(text.contains("give the new one a name"), "{text}");
+    assert!(text.contains("name the new store"), "{text}");
     let (verdict, text, _) = change(counts(2, &[]), counts(1, &[]));
     assert_eq!(verdict, LockVerdict::Rename, "{text}");
     assert!(
-        text.contains("STORE-0000000003` is gone, and like `KSTREAM-AGGREGATE-STATE-STORE-0000000001`"),
+        text.contains("STORE-0000000003` was removed, and differs from `KSTREAM-AGGREGATE-STATE-STORE-0000000001`"),
         "{text}"
     );
     let of_its_own = counts(0, &["KSTREAM-AGGREGATE-STATE-STORE-0000000001", "again"]);
@@ -364,7 +364,7 @@ fn sub_topologies_that_move_are_restored_under_other_task_ids() {
     let (verdict, text, _) = change(counts(&["b"]), counts(&["a", "b"]));
     assert_eq!(verdict, LockVerdict::Compatible, "{text}");
     assert!(
-        text.contains("the sub-topology that reads b has the number 1, before 0"),
+        text.contains("the sub-topology that reads b was renumbered from 0 to 1"),
         "{text}"
     );
 }
@@ -383,7 +383,7 @@ fn another_partition_count_or_format_of_a_repartition_needs_a_reset() {
     );
     assert_eq!((verdict, group), (LockVerdict::NeedsReset, true), "{text}");
     assert!(
-        text.contains("repartition topic `spread-repartition`: partitions is `16`, before `8`"),
+        text.contains("repartition topic `spread-repartition`: partitions changed from `8` to `16`"),
         "{text}"
     );
     let json = || {
@@ -393,7 +393,7 @@ fn another_partition_count_or_format_of_a_repartition_needs_a_reset() {
     };
     let (verdict, text, _) = change(repartitioned(of_8), repartitioned(json));
     assert_eq!(verdict, LockVerdict::NeedsReset, "{text}");
-    assert!(text.contains("value is `json`, before `long`"), "{text}");
+    assert!(text.contains("value changed from `long` to `json`"), "{text}");
     let (verdict, text, _) = change(
         repartitioned(of_8),
         repartitioned(|| Repartitioned::named("shard").partitions(8)),
@@ -415,17 +415,20 @@ fn a_changelog_switched_on_needs_a_reset() {
     );
     let (verdict, text, _) = change(off, on);
     assert_eq!(verdict, LockVerdict::NeedsReset);
-    assert!(text.contains("changelog is `counts-changelog`, before `off`"), "{text}");
+    assert!(
+        text.contains("changelog changed from `off` to `counts-changelog`"),
+        "{text}"
+    );
     let (verdict, text, _) = change(on, off);
     assert_eq!(verdict, LockVerdict::Compatible);
     assert!(
-        text.contains("changelog is `off`, before `counts-changelog`: the rows stay on their disk"),
+        text.contains("changelog changed from `counts-changelog` to `off`: the rows are kept only on the local disk"),
         "{text}"
     );
     assert!(!text.contains("cleanup.policy"), "{text}");
     let (verdict, text, _) = change(on, count(|| Materialized::named("counts").in_memory()));
     assert_eq!(verdict, LockVerdict::Compatible);
-    assert!(text.contains("place is `memory`, before `disk`"), "{text}");
+    assert!(text.contains("place changed from `disk` to `memory`"), "{text}");
 }
 
 #[test]
@@ -440,7 +443,7 @@ fn times_of_rows_and_of_joins_show() {
     };
     let (verdict, text, _) = change(ttl(MINUTE), ttl(HOUR));
     assert_eq!(verdict, LockVerdict::Compatible);
-    assert!(text.contains("ttl.ms is `3600000`, before `60000`"), "{text}");
+    assert!(text.contains("ttl.ms changed from `60000` to `3600000`"), "{text}");
     let joined = |within| {
         move |b: &StreamsBuilder| {
             let (left, right) = (b.stream::<String, i64>("left"), b.stream::<String, i64>("right"));
@@ -455,7 +458,7 @@ fn times_of_rows_and_of_joins_show() {
     let (verdict, text, _) = change(joined(SECOND), joined(MINUTE));
     assert_eq!(verdict, LockVerdict::Compatible);
     assert!(
-        text.contains("store `j-this-join-store`: retention.ms is `120000`, before `2000`"),
+        text.contains("store `j-this-join-store`: retention.ms changed from `2000` to `120000`"),
         "{text}"
     );
 }
@@ -498,7 +501,7 @@ fn a_file_is_missing_then_written_then_compared() {
     let error = lock::compare(&built(hourly), &path).unwrap_err();
     assert!(matches!(error, CheckError::Missing { .. }), "{error}");
     assert!(
-        error.to_string().contains("write it with UPDATE_TOPOLOGY_LOCK=1"),
+        error.to_string().contains("generate it with UPDATE_TOPOLOGY_LOCK=1"),
         "{error}"
     );
     lock::write(&built(hourly), &path).unwrap();

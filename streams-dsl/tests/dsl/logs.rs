@@ -168,7 +168,7 @@ fn warnings_about_old_records(materialized: Materialized<String, i64>, age_ms: i
         let warned = driver.core().status().totals.lagging_tasks;
         assert!(warned <= 1);
     });
-    log.lines("older than their changelog keeps records")
+    log.lines("older than their changelog's retention")
 }
 
 #[test]

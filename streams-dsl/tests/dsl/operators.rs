@@ -160,7 +160,7 @@ fn build_reports_every_finding() {
         panic!("several things are wrong")
     };
     let text = TopologyError::Several(findings).to_string();
-    for part in ["must advance by", "`a b`", "`not a name`", "is read as"] {
+    for part in ["the window advance must be", "`a b`", "`not a name`", "is read as"] {
         assert!(text.contains(part), "{part} is not in: {text}");
     }
 }

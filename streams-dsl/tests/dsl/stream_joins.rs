@@ -412,5 +412,5 @@ fn join_windows_that_hold_nothing_are_found_when_the_topology_is_built() {
     left.join_with(&right, |_, l, r| format!("({l},{r})"), windows, named())
         .to("out");
     let Err(found) = builder.build() else { panic!("built") };
-    assert!(found.to_string().contains("hold nothing"), "{found}");
+    assert!(found.to_string().contains("the join window is empty"), "{found}");
 }

@@ -184,7 +184,7 @@ fn tables_of_two_builders_are_not_joined() {
         panic!("they are of two builders")
     };
     let error = error.to_string();
-    assert!(error.contains("two builders"), "{error}");
+    assert!(error.contains("different builders"), "{error}");
 }
 
 #[test]

@@ -145,7 +145,7 @@ fn a_wrong_name_or_type_is_told_with_what_there_is() {
     ];
     for error in stores {
         assert!(
-            error.to_string().ends_with("their stores, of whatever kind, are sums"),
+            error.to_string().ends_with("available stores (of any kind): sums"),
             "{error}"
         );
     }

@@ -32,7 +32,10 @@ fn optimization_is_none_all_or_a_list() {
     assert_eq!(two.to_string(), "reuse.ktable.source.topics,merge.repartition.topics");
     for (wrong, part) in [
         ("some", "use none, all, reuse"),
-        ("all,single.store.self.join", "`all` stands alone"),
+        (
+            "all,single.store.self.join",
+            "`all` cannot be combined with other values",
+        ),
     ] {
         let pairs = [
             ("application.id", "app"),
@@ -52,8 +55,8 @@ fn a_setting_that_the_topology_was_built_without_is_told() {
     let error = builder.build().unwrap().check_config(&asked).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "the topology was built without topology.optimization, dsl.store.format, which the settings ask for: build it with \
-         `build_with(&TopologyConfig::of(&config))`, or take the setting out"
+        "the topology was built without topology.optimization, dsl.store.format, which the configuration sets; build it with \
+         `build_with(&TopologyConfig::of(&config))`, or remove the setting"
     );
     let topology = builder.build_with(&TopologyConfig::of(&asked)).unwrap();
     assert_eq!(topology.check_config(&asked), Ok(()));

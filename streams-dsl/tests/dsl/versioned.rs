@@ -154,7 +154,7 @@ fn a_global_table_with_versions_is_refused() {
     let builder = StreamsBuilder::new();
     builder.global_table_with::<String, String>("G", Consumed::default(), Materialized::named("g").versioned(HOUR));
     let error = builder.build().err().unwrap().to_string();
-    assert!(error.contains("can't be versioned"), "{error}");
+    assert!(error.contains("cannot be versioned"), "{error}");
 }
 
 /// Stores each record at the time in its value, and forwards the version that was valid one millisecond earlier.

@@ -401,7 +401,7 @@ fn unlimited_windows_can_not_be_emitted_on_close() {
         .emit_strategy(EmitStrategy::OnWindowClose)
         .count("s");
     let error = builder.build().err().unwrap().to_string();
-    assert!(error.contains("never closed"), "{error}");
+    assert!(error.contains("never close"), "{error}");
 }
 
 mod suppress {
@@ -463,7 +463,7 @@ mod suppress {
         );
         pipe(&mut strict, "a", "1", 0);
         let failed = strict.pipe("in", Some(b"b"), Some(b"1"), 1, Headers::empty());
-        assert!(failed.unwrap_err().to_string().contains("the buffer holds 2 keys"));
+        assert!(failed.unwrap_err().to_string().contains("buffer is full (2 keys"));
     }
 
     #[test]
@@ -502,6 +502,6 @@ mod suppress {
             .count("s")
             .suppress(Suppressed::until_window_closes().emit_early_when_full());
         let error = builder.build().err().unwrap().to_string();
-        assert!(error.contains("can't be emitted early"), "{error}");
+        assert!(error.contains("cannot be emitted early"), "{error}");
     }
 }

@@ -208,7 +208,7 @@ impl<T: TaskUnderTest> World<T> {
 
     fn freeze(&mut self) -> Result<(), String> {
         let refused = self.frozen.is_some();
-        same("freeze is refused", &self.state()?.freeze().is_err(), &refused)?;
+        same("freeze is rejected", &self.state()?.freeze().is_err(), &refused)?;
         if !refused {
             self.open.epoch += 1;
             self.frozen = Some(self.open.clone());
@@ -220,7 +220,7 @@ impl<T: TaskUnderTest> World<T> {
     fn apply(&mut self) -> Result<(), String> {
         let Some(frozen) = self.frozen.take() else {
             return same(
-                "apply is refused",
+                "apply is rejected",
                 &self.state()?.apply(&EpochMetadata::default()).is_err(),
                 &true,
             );

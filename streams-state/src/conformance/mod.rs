@@ -51,6 +51,6 @@ fn same<T: PartialEq + std::fmt::Debug>(what: &str, found: &T, wanted: &T) -> Re
     if found == wanted {
         Ok(())
     } else {
-        Err(format!("{what}: found {found:?}, wanted {wanted:?}"))
+        Err(format!("{what}: found {found:?}, expected {wanted:?}"))
     }
 }

@@ -82,7 +82,7 @@ pub fn session_store<S: SessionStore>(cases: u32, make: impl Fn() -> S) -> Resul
             step(&mut store, &mut model, &mut held, op)?;
         }
         held.into_iter()
-            .try_for_each(|(rows, wanted)| same("an iterator kept over later writes", &collect(rows)?, &wanted))
+            .try_for_each(|(rows, wanted)| same("an iterator held across later writes", &collect(rows)?, &wanted))
     })
 }
 

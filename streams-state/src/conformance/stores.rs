@@ -105,7 +105,7 @@ fn collect(rows: RangeIter) -> Result<Vec<(Bytes, Bytes)>, String> {
 /// Checks that old iterators still yield the rows from when they were created.
 pub(super) fn check_held(held: Held) -> Result<(), String> {
     held.into_iter()
-        .try_for_each(|(rows, wanted)| same("an iterator kept over later writes", &collect(rows)?, &wanted))
+        .try_for_each(|(rows, wanted)| same("an iterator held across later writes", &collect(rows)?, &wanted))
 }
 
 pub(super) fn window_step(
@@ -158,5 +158,5 @@ fn collect_windows(rows: WindowIter) -> Result<Vec<WindowModelRow>, String> {
 
 pub(super) fn check_held_windows(held: HeldWindows) -> Result<(), String> {
     held.into_iter()
-        .try_for_each(|(rows, wanted)| same("an iterator kept over later writes", &collect_windows(rows)?, &wanted))
+        .try_for_each(|(rows, wanted)| same("an iterator held across later writes", &collect_windows(rows)?, &wanted))
 }

@@ -80,7 +80,7 @@ impl StateDirectory {
                 continue;
             };
             remove(&directory.path)?;
-            tracing::info!(path = %directory.path.display(), "state unused for longer than state.cleanup.delay.ms is removed");
+            tracing::info!(path = %directory.path.display(), "removed state that was unused for longer than state.cleanup.delay.ms");
             removed.push(directory.path);
         }
         Ok(removed)

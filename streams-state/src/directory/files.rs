@@ -44,7 +44,7 @@ fn is_task_name(name: &str) -> bool {
 pub(super) fn check_application_id(id: &str) -> Result<(), StateError> {
     let safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
     if id.is_empty() || id == "." || id == ".." || !id.chars().all(safe) {
-        let reason = format!("application.id {id:?} must be made of letters, digits, '.', '_' and '-'");
+        let reason = format!("application.id {id:?} must contain only letters, digits, '.', '_' and '-'");
         return Err(StateError::InvalidSpec {
             store: id.to_owned(),
             reason,
@@ -71,7 +71,7 @@ pub(super) fn check_marker(folder: &Path) -> Result<bool, StateError> {
         Some(_) => Ok(true),
         None => Err(StateError::Foreign {
             path: marker,
-            found: "another text than our format marker".to_owned(),
+            found: "an unrecognized format marker".to_owned(),
         }),
     }
 }
@@ -144,7 +144,7 @@ pub(super) struct DirectoryLock(pub(super) File);
 impl Drop for DirectoryLock {
     fn drop(&mut self) {
         if let Err(error) = self.0.unlock() {
-            tracing::debug!(%error, "the lock of the state directory goes with its file");
+            tracing::debug!(%error, "failed to unlock the state directory; closing the lock file will release it");
         }
     }
 }
@@ -213,8 +213,8 @@ pub(super) fn temporary_folder_warning(state_dir: &Path) -> Option<String> {
     let temporary = known.into_iter().chain([std::env::temp_dir()]).map(|path| real(&path));
     let found = temporary.into_iter().find(|folder| state_dir.starts_with(folder))?;
     Some(format!(
-        "state.dir {} lies in {}, which may be emptied at any time: every start may have to restore all state; \
-         set state.dir to a permanent folder",
+        "state.dir {} is under {}, which may be cleared at any time, so any start may have to restore all state; set \
+         state.dir to a persistent directory",
         state_dir.display(),
         found.display()
     ))

@@ -46,8 +46,8 @@ impl ProcessIdentity {
             return None;
         };
         Some(format!(
-            "the identity in {} was not made here ({reason}): this process has a new one, {}; \
-             if the directory was copied from a running instance, remove the copy's state",
+            "the process identity in {} was not created here ({reason}), so this process uses a new one, {}; if the \
+             directory was copied from a running instance, delete the copied state",
             folder.display(),
             self.process_id
         ))
@@ -100,7 +100,10 @@ impl Fingerprint {
 
     fn difference(&self, other: &Self) -> Option<String> {
         if self.host != other.host {
-            return Some(format!("it was made on host {:?}, this is {:?}", self.host, other.host));
+            return Some(format!(
+                "it was created on host {:?}, but this host is {:?}",
+                self.host, other.host
+            ));
         }
         if self.inode != other.inode || self.created_at_ms != other.created_at_ms {
             return Some("the file is a copy".to_owned());
@@ -164,7 +167,7 @@ impl IdentityFile {
             Ok(found) => found,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
             Err(error) if error.kind() == std::io::ErrorKind::InvalidData => {
-                return Ok(Some(Err("it is no text".to_owned())));
+                return Ok(Some(Err("it is not valid UTF-8".to_owned())));
             }
             Err(error) => return Err(StateError::io("read", &path, error)),
         };
@@ -177,7 +180,7 @@ impl IdentityFile {
                 });
             }
             Ok(file) => Ok((file, Fingerprint::of(&metadata))),
-            Err(error) => Err(format!("it cannot be read: {error}")),
+            Err(error) => Err(format!("it cannot be parsed: {error}")),
         }))
     }
 

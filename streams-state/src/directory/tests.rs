@@ -317,7 +317,7 @@ fn a_temporary_folder_is_warned_about() {
         directory
             .warnings()
             .iter()
-            .any(|warning| warning.contains("may be emptied"))
+            .any(|warning| warning.contains("may be cleared"))
     );
 }
 

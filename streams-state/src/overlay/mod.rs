@@ -69,7 +69,7 @@ impl<B: CommittedStore> Overlay<B> {
     /// [`StateError::EpochOrder`] if an epoch is already frozen.
     pub fn freeze(&mut self) -> Result<(), StateError> {
         if !self.frozen.is_empty() {
-            let reason = "freeze before the frozen epoch was applied or dropped";
+            let reason = "cannot freeze: the previous frozen epoch has not been applied or dropped";
             return Err(StateError::EpochOrder {
                 task: String::new(),
                 reason,

@@ -15,7 +15,7 @@ impl TaskState {
     /// [`StateError::EpochOrder`] if an epoch is already frozen; at most one can be in flight.
     pub fn freeze(&mut self) -> Result<(), StateError> {
         if self.frozen {
-            return Err(self.out_of_order("freeze before the frozen epoch was applied or dropped"));
+            return Err(self.out_of_order("cannot freeze: the previous frozen epoch has not been applied or dropped"));
         }
         for store in &mut self.stores {
             store.overlay.freeze()?;
@@ -35,7 +35,7 @@ impl TaskState {
     /// none of it is in the base: close the state, reopen it and replay the changelog's tail.
     pub fn apply(&mut self, epoch: &EpochMetadata) -> Result<(), StateError> {
         if !self.frozen {
-            return Err(self.out_of_order("apply without a frozen epoch"));
+            return Err(self.out_of_order("cannot apply: no epoch is frozen"));
         }
         self.check_disk()?;
         let mut metadata = self.metadata.clone();

@@ -93,14 +93,14 @@ impl Layout {
     #[cold]
     pub(super) fn refused(self, store: &str, key: &[u8]) -> StateError {
         let what = match self {
-            Self::Plain | Self::Expiring => "longer than any record",
-            Self::Window { .. } => "no window key (key, start, sequence number)",
-            Self::Session { .. } => "no session key (key, end, start)",
+            Self::Plain | Self::Expiring => "too long",
+            Self::Window { .. } => "not a window key (key, start, sequence number)",
+            Self::Session { .. } => "not a session key (key, end, start)",
         };
         StateError::InvalidWindowKey {
             store: store.to_owned(),
             reason: format!(
-                "its changelog holds a key of {} bytes that is {what}: is the topic the right one?",
+                "its changelog contains a key of {} bytes that is {what}; check that this is the right topic",
                 key.len()
             ),
         }

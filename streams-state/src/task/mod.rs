@@ -433,7 +433,7 @@ fn unknown(shape: &Shape, id: StoreId) -> StateError {
 fn check_specs(task: &str, specs: &[StoreSpec]) -> Result<(), StateError> {
     let safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
     if task.is_empty() || !task.chars().all(safe) {
-        let reason = "a task's name is made of letters, digits, '_' and '-'".to_owned();
+        let reason = "a task name must contain only letters, digits, '_' and '-'".to_owned();
         return Err(StateError::InvalidSpec {
             store: task.to_owned(),
             reason,
@@ -443,7 +443,7 @@ fn check_specs(task: &str, specs: &[StoreSpec]) -> Result<(), StateError> {
     for spec in specs {
         spec.check()?;
         if !names.insert(spec.name.as_str()) {
-            let reason = "two stores of this name in one task: rename one".to_owned();
+            let reason = "the task has two stores with this name; rename one".to_owned();
             return Err(StateError::InvalidSpec {
                 store: spec.name.clone(),
                 reason,

@@ -45,7 +45,7 @@ impl TaskState {
         if specs.iter().any(|spec| spec.persistent) {
             tracing::warn!(
                 task,
-                "this build has no feature `rocksdb`: persistent stores are kept in memory"
+                "the `rocksdb` feature is disabled; persistent stores will be kept in memory"
             );
         }
         let mut state = Self::in_memory(task, specs)?;

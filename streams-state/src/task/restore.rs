@@ -59,7 +59,9 @@ impl TaskState {
             return match records.into_iter().next() {
                 None if self.defers_index(id)? => self.restore_expiring(id, [], metadata),
                 None => self.restore_gathered(id, metadata, |_| Ok(())),
-                Some(_) => Err(self.out_of_order("restore of a store by plain rows, whose rows have times")),
+                Some(_) => {
+                    Err(self.out_of_order("cannot restore a versioned or expiring store from rows without timestamps"))
+                }
             };
         }
         self.check_idle(id)?;
@@ -238,8 +240,8 @@ impl TaskState {
         }
         error.unwrap_or_else(|| StateError::Storage {
             task: self.shape.task.clone(),
-            action: "write a file of rows",
-            source: "the thread that wrote it has panicked".into(),
+            action: "write an SST file",
+            source: "the writer thread panicked".into(),
         })
     }
 
@@ -322,7 +324,7 @@ impl TaskState {
     /// Fails if no full restore was started, or the storage cannot be written.
     pub fn finish_full_restore(&mut self, id: StoreId, metadata: StoreMetadata) -> Result<(), StateError> {
         if !self.store(id)?.from_zero {
-            return Err(self.out_of_order("finish of a full restore that was not begun"));
+            return Err(self.out_of_order("cannot finish a full restore that was not started"));
         }
         while !self.settle_full_restore(id)? {
             self.wait_for_writing(id)?;
@@ -366,7 +368,9 @@ impl TaskState {
     pub(super) fn check_idle(&self, id: StoreId) -> Result<(), StateError> {
         let store = self.store(id)?;
         if store.overlay.is_dirty() || store.overlay.has_frozen() {
-            return Err(self.out_of_order("restore of a store that an epoch wrote to: apply or drop the epoch first"));
+            return Err(
+                self.out_of_order("cannot restore a store with uncommitted writes; apply or drop the epoch first")
+            );
         }
         Ok(())
     }

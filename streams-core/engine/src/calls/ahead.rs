@@ -15,7 +15,7 @@ use crate::processor::{RawRecord, RecordTimes, SourceNode, TaskContext, catch_us
 use crate::{BoxError, EventId, TopicPartition};
 
 /// Only visible if the source later reads the record successfully; usually the source's own handler is called instead.
-const UNREAD: &str = "the record could not be read, or had no event time, when its call was due";
+const UNREAD: &str = "the record could not be deserialized or had no event time when its call was due";
 
 /// Key and value of a record, and its event time.
 type Read = (Box<dyn Any>, i64);
@@ -269,7 +269,7 @@ impl CallsAhead {
     fn start(&mut self, cx: &mut TaskContext, number: usize) -> ProcessResult {
         let typed = self.record(number).and_then(|record| record.typed.take());
         let record = self.records.get(number - self.first);
-        let record = record.ok_or_else(|| Error::bug("a call for a record that does not wait"))?;
+        let record = record.ok_or_else(|| Error::bug("a call was started for a record that is not queued"))?;
         // Serdes may block, so they run before the runner's context is entered.
         let typed = match typed {
             None => self.read(cx, record)?.map(|(typed, _)| typed),
@@ -317,7 +317,7 @@ impl CallsAhead {
         (began_ms, below): (i64, usize),
     ) {
         if self.paused_until_ms.is_none() && std::mem::take(&mut self.told_pause) {
-            tracing::info!(node = &*self.step.node, topic_partition = %self.input, "calls succeed again");
+            tracing::info!(node = &*self.step.node, topic_partition = %self.input, "calls are succeeding again");
         }
         self.settle(number, Ok(Some(Rc::clone(answer))));
         let Some(lane) = self.leave_lane(number) else { return };
@@ -331,7 +331,7 @@ impl CallsAhead {
         cx.counters.paused_calls += 1;
         if !std::mem::replace(&mut self.told_pause, true) {
             let offset = self.record(number).map(|record| record.batch.offset(record.index));
-            tracing::warn!(node = &*self.step.node, topic_partition = %self.input, offset, reason = pause.reason, "a call has paused the input");
+            tracing::warn!(node = &*self.step.node, topic_partition = %self.input, offset, reason = pause.reason, "a call paused the input");
         }
         let until_ms = cx.now_ms.saturating_add(pause.pause_ms);
         self.paused_until_ms = self.paused_until_ms.max(Some(until_ms));
@@ -346,7 +346,7 @@ impl CallsAhead {
         let Some(delay_ms) = self.step.settings.calls.delay_ms(failed_before, &error) else {
             return self.settle(number, Err(error));
         };
-        tracing::debug!(node = &*self.step.node, topic_partition = %self.input, offset, error = %crate::text::Printable(&error), delay_ms, "a call is made again");
+        tracing::debug!(node = &*self.step.node, topic_partition = %self.input, offset, error = %crate::text::Printable(&error), delay_ms, "retrying a failed call");
         self.places
             .insert(number, Place::RetriesAt(cx.now_ms.saturating_add(delay_ms)));
     }

@@ -82,7 +82,7 @@ impl PauseInput {
 
 /// The error of an attempt that did not complete within [`AsyncCalls::timeout`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the call had no answer within {timeout:?} (`AsyncCalls::timeout`); it may have been carried out all the same")]
+#[error("the call timed out after {timeout:?} (`AsyncCalls::timeout`); it may still have taken effect")]
 pub struct CallTimedOut {
     /// The timeout that elapsed.
     pub timeout: Duration,

@@ -100,7 +100,7 @@ impl AsyncCalls {
         ];
         let (setting, _) = zeros.into_iter().find(|(_, is_zero)| *is_zero)?;
         Some(format!(
-            "the calls `{}` have a `{setting}` of 0: give them more",
+            "async calls `{}`: `{setting}` must be greater than 0",
             self.name
         ))
     }

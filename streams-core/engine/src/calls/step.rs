@@ -124,7 +124,7 @@ impl<A: Send + 'static> Answers<A> {
             Some(Ok(Some(answer))) if answer.is::<A>() => go_on(cx, answer.downcast_ref()),
             Some(Err(error)) => cx.user_code_failed(node, error),
             _ => Err(Error::bug(format!(
-                "{}-{} at offset {} came to `{node}` without its answer",
+                "{}-{} at offset {} reached `{node}` without the result of its call",
                 at.topic, at.partition, at.offset
             ))),
         }
@@ -137,4 +137,4 @@ impl CallStep {
     }
 }
 
-const OTHER_TYPES: &str = "the step calls with other types than its source reads";
+const OTHER_TYPES: &str = "the call's key and value types differ from those of its source";

@@ -247,7 +247,7 @@ impl StreamsConfig {
             built.bound_by_transaction(self.transaction_timeout_ms());
         }
         if client == Client::Producer && self.processing_guarantee != ProcessingGuarantee::ExactlyOnceV2 {
-            built.leave_out("transactional.id", "only `exactly_once_v2` has transactions");
+            built.leave_out("transactional.id", "only `exactly_once_v2` uses transactions");
         }
         for (name, value) in self.fixed(client, ids, thread) {
             built.fix(name, value);

@@ -76,7 +76,7 @@ pub(super) fn check(properties: &BTreeMap<String, String>) -> Vec<(&'static str,
         None if get("sasl.oauthbearer.method").is_some_and(|method| method.eq_ignore_ascii_case("oidc")) => {
             problems.push((
                 URL,
-                "it is missing, and `sasl.oauthbearer.method=oidc` needs it".to_owned(),
+                "required by `sasl.oauthbearer.method=oidc`, but not set".to_owned(),
             ));
         }
         Some(url) if url.starts_with("https://") || url.starts_with("http://") => {
@@ -91,12 +91,15 @@ pub(super) fn check(properties: &BTreeMap<String, String>) -> Vec<(&'static str,
                 ),
             ] {
                 if get(key).or(get(alias)).is_none() {
-                    problems.push((key, "it is missing: give it, or Java's `sasl.jaas.config`".to_owned()));
+                    problems.push((
+                        key,
+                        "required, but not set; set it or Java's `sasl.jaas.config`".to_owned(),
+                    ));
                 }
             }
         }
         Some(url) if !url.starts_with("file:/") => {
-            problems.push((URL, "it must start with `https://`, `http://` or `file:/`".to_owned()));
+            problems.push((URL, "must start with `https://`, `http://` or `file:/`".to_owned()));
         }
         _ => {}
     }
@@ -105,7 +108,8 @@ pub(super) fn check(properties: &BTreeMap<String, String>) -> Vec<(&'static str,
         !name.is_empty() && name != "auth" && name.bytes().all(|byte| byte.is_ascii_alphabetic())
     };
     if get(EXTENSIONS).is_some_and(|extensions| !extensions.split(',').all(is_extension)) {
-        let remedy = "give `name=value` pairs separated by commas; a name consists of letters and is not `auth`";
+        let remedy =
+            "expected comma-separated `name=value` pairs; a name must contain only letters and must not be `auth`";
         problems.push((EXTENSIONS, remedy.to_owned()));
     }
     problems

@@ -37,15 +37,20 @@ pub(super) fn check(properties: &BTreeMap<String, String>) -> Vec<(&'static str,
         Some("PLAIN" | "SCRAM-SHA-256" | "SCRAM-SHA-512") => ["sasl.username", "sasl.password"]
             .into_iter()
             .find(|key| properties.get(*key).is_none_or(String::is_empty))
-            .map(|key| (key, "it is missing: give it, or Java's `sasl.jaas.config`".to_owned())),
+            .map(|key| {
+                (
+                    key,
+                    "required, but not set; set it or Java's `sasl.jaas.config`".to_owned(),
+                )
+            }),
         Some("OAUTHBEARER") => return oidc::check(properties),
         Some(other) => Some((
             "sasl.mechanism",
-            format!("`{other}` is not built in: use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"),
+            format!("`{other}` is not supported; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"),
         )),
         None => Some((
             "sasl.mechanism",
-            "it is missing: give PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER".to_owned(),
+            "required, but not set; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER".to_owned(),
         )),
     };
     problem.into_iter().collect()
@@ -60,14 +65,15 @@ fn trust_store<'s>(get: &impl Fn(&str) -> Option<&'s str>, built: &mut Built) {
             Store::Pem => built.set("ssl.ca.location", path),
             Store::Pkcs12 | Store::Other => built.refuse(
                 "ssl.truststore.location",
-                "only PEM is read: export the certificates (`keytool -exportcert -rfc`, or `openssl pkcs12 -nokeys`) and set `ssl.truststore.type=PEM`",
+                "only PEM is supported; export the certificates (`keytool -exportcert -rfc`, or `openssl pkcs12 \
+                 -nokeys`) and set `ssl.truststore.type=PEM`",
             ),
         }
     }
     if get("ssl.truststore.password").is_some() {
         built.warn(
             "ssl.truststore.password",
-            "it has no effect here: certificates in PEM have no password",
+            "has no effect: PEM certificates have no password",
         );
     }
 }
@@ -96,7 +102,8 @@ fn key_store<'s>(get: &impl Fn(&str) -> Option<&'s str>, built: &mut Built) {
         }
         Store::Other => built.refuse(
             "ssl.keystore.location",
-            "JKS is not read: convert it (`keytool -importkeystore -deststoretype pkcs12`) and set `ssl.keystore.type=PKCS12`",
+            "JKS is not supported; convert it (`keytool -importkeystore -deststoretype pkcs12`) and set \
+             `ssl.keystore.type=PKCS12`",
         ),
     }
 }
@@ -127,17 +134,19 @@ fn login(jaas: &str, built: &mut Built) -> Result<(), String> {
             oidc::translate_options(options(jaas), built);
             return Ok(());
         }
-        "Krb5LoginModule" => return Err("Kerberos is not compiled in: use PLAIN, SCRAM, OAUTHBEARER or TLS".to_owned()),
+        "Krb5LoginModule" => {
+            return Err("Kerberos is not supported by this build; use PLAIN, SCRAM, OAUTHBEARER or TLS".to_owned());
+        }
         // Not quoted: it may be the password.
         _ if !class.ends_with("LoginModule") => {
             return Err(
-                "it begins with no login module that is known here: give PlainLoginModule, ScramLoginModule or OAuthBearerLoginModule"
+                "must start with a login module; use PlainLoginModule, ScramLoginModule or OAuthBearerLoginModule"
                     .to_owned(),
             );
         }
         _ => {
             return Err(format!(
-                "the login module `{class}` is not known here: give PlainLoginModule, ScramLoginModule or OAuthBearerLoginModule"
+                "unsupported login module `{class}`; use PlainLoginModule, ScramLoginModule or OAuthBearerLoginModule"
             ));
         }
     }
@@ -147,7 +156,7 @@ fn login(jaas: &str, built: &mut Built) -> Result<(), String> {
             .iter()
             .find(|(key, _)| key == name)
             .map(|(_, value)| value.clone());
-        found.ok_or_else(|| format!("it has no `{name}=\"…\"`"))
+        found.ok_or_else(|| format!("missing option `{name}=\"…\"`"))
     };
     built.set("sasl.username", option("username")?);
     built.set("sasl.password", option("password")?);

@@ -107,7 +107,7 @@ impl Setting for bool {
 impl Setting for PathBuf {
     fn from_text(text: &str) -> Result<Self, String> {
         if text.is_empty() {
-            Err("a path is not empty".to_owned())
+            Err("the path must not be empty".to_owned())
         } else {
             Ok(PathBuf::from(text))
         }
@@ -140,7 +140,7 @@ fn one_of<T: Copy>(text: &str, choices: &[(&str, T)]) -> Result<T, String> {
         .map(|(_, value)| *value)
         .ok_or_else(|| {
             let names: Vec<_> = choices.iter().map(|(name, _)| *name).collect();
-            format!("`{text}` is none of {}", names.join(", "))
+            format!("`{text}` is not one of {}", names.join(", "))
         })
 }
 
@@ -199,7 +199,7 @@ impl Setting for OffsetReset {
     fn from_text(text: &str) -> Result<Self, String> {
         let Some(duration) = text.strip_prefix("by_duration:") else {
             return one_of(text, &Self::NAMED)
-                .map_err(|message| message + ", by_duration:PT1H (any duration of ISO 8601)");
+                .map_err(|message| message + ", by_duration:PT1H (any ISO 8601 duration)");
         };
         // Months and years have no fixed length and are rejected.
         SpanParser::new()
@@ -207,7 +207,7 @@ impl Setting for OffsetReset {
             .and_then(|span| span.to_duration(SpanRelativeTo::days_are_24_hours()))
             .and_then(Duration::try_from)
             .map(Self::ByDuration)
-            .map_err(|_| format!("`{duration}` is no duration of ISO 8601 in days, hours, minutes and seconds without a minus: write PT30M or P7D"))
+            .map_err(|_| format!("invalid duration `{duration}`; expected a non-negative ISO 8601 duration in days, hours, minutes and seconds, such as PT30M or P7D"))
     }
 
     fn to_text(&self) -> String {
@@ -238,7 +238,8 @@ impl Setting for DslStore {
             "RocksDBDslStoreSuppliers" | "rocksDB" => Ok(DslStore::RocksDb),
             "InMemoryDslStoreSuppliers" | "in_memory" => Ok(DslStore::InMemory),
             _ => Err(format!(
-                "`{text}` can't be loaded here: use rocksDB, in_memory or the class of one of them; a store of your own is given in code, with `Stores::custom`"
+                "unsupported store type `{text}`; use rocksDB, in_memory or the Java class name of either, or set a \
+                 custom store in code with `Stores::custom`"
             )),
         }
     }
@@ -262,7 +263,8 @@ impl Setting for OnError {
             | "DefaultProductionExceptionHandler" => Ok(OnError::Fail),
             "LogAndContinueExceptionHandler" | "LogAndContinueProcessingExceptionHandler" => Ok(OnError::Continue),
             _ => Err(format!(
-                "`{text}` is not a handler known here: use LogAndFailExceptionHandler or LogAndContinueExceptionHandler, or give your own in code"
+                "unknown handler `{text}`; use LogAndFailExceptionHandler or LogAndContinueExceptionHandler, or set a \
+                 custom handler in code"
             )),
         }
     }

@@ -103,21 +103,21 @@ pub static TABLE: &[Key] = &[
         .default("exactly_once_v2")
         .note("`exactly_once_v2`, `at_least_once` (Java's default) or `at_most_once` (not in Java)."),
     key("group.protocol", Text, "classic", Honoured).default("auto").note(
-        "`streams` (KIP-1071, brokers 4.2 and later), `classic` (brokers 2.8 and later), `consumer` (KIP-848, brokers 4.0 and later) or `auto`. `auto` uses `streams` if the brokers support it, otherwise `classic`. `consumer` must be set explicitly: it has no standby tasks, and its group never becomes a streams group.",
+        "`streams` (KIP-1071, brokers 4.2 and later), `classic` (brokers 2.8 and later), `consumer` (KIP-848, brokers 4.0 and later) or `auto`. `auto` uses `streams` if the brokers support it, otherwise `classic`. With rolling deploys, which `App` enables, `auto` means `classic`. `consumer` must be set explicitly: it has no standby tasks, and its group never becomes a streams group.",
     ),
     key("commit.interval.ms", Long, "30000", Honoured)
         .default("100")
         .note("Defaults to 100 under exactly-once (as in Java) or `processing.order=event_time`, otherwise to 30000. Under exactly-once it must be less than `transaction.timeout.ms` (10000). `at_most_once` commits before it processes, so there this is the maximum delay before state changes are applied."),
     key("state.dir", Text, "${java.io.tmpdir}/kafka-streams", Honoured)
         .default("/tmp/kafka-streams")
-        .note("A path under `/tmp` or `/var/tmp` causes a warning. The directory cannot be shared with a Java application."),
+        .note("A path under `/tmp` or `/var/tmp` causes a warning. The directory cannot be shared with a Java application. `App` defaults to `NAME-state`."),
     key("statestore.cache.max.bytes", Long, "10485760", Honoured)
         .default("a part of memory.max.bytes")
         .note("Shared by all threads; 0 emits every update."),
     key("cache.max.bytes.buffering", Long, "10485760", Honoured)
         .default("")
         .note("Deprecated alias of `statestore.cache.max.bytes`, which takes precedence."),
-    key("max.task.idle.ms", Long, "0", Honoured).note("−1 never waits; 0 waits only for data known to be on the broker."),
+    key("max.task.idle.ms", Long, "0", Honoured).note("Applies to arrival order. −1 never waits; 0 waits only for data known to be on the broker."),
     key("buffered.records.per.partition", Int, "1000", Honoured),
     key("task.timeout.ms", Long, "300000", Honoured),
     key("poll.ms", Long, "100", Honoured).note("The maximum time to wait for records when the thread is idle."),
@@ -139,7 +139,7 @@ pub static TABLE: &[Key] = &[
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
         .note("Deprecated alias of `production.exception.handler`, which takes precedence."),
-    ours("processing.order", Text, "arrival", "`event_time` makes results independent of backlog, speed and the number of instances. `arrival` is Java's behaviour. See [Event time](guide/src/event-time.md)."),
+    ours("processing.order", Text, "arrival", "`event_time` makes results independent of backlog, speed and the number of instances. `arrival` is Java's behaviour. `App` defaults to `event_time`. See [Event time](guide/src/event-time.md)."),
     ours("max.input.delay.ms", Long, "1000", "Under `event_time`, how long to wait for an input partition that has no new records. 9223372036854775807 waits indefinitely."),
     ours("max.time.ahead.ms", Long, "300000 under event_time, else unlimited", "How far an input record's event time may be ahead of the wall clock or of its Kafka timestamp. A record beyond this limit counts as dropped and goes to the bad-record stream or the dead-letter topic, if there is one."),
     ours("commit.adaptive", Boolean, "true", "Commits as soon as all received records are processed, without waiting for the commit interval, at most 100 times per second. Between commits, the thread waits until the transaction coordinator reports that the previous commit's markers are written. Without `commit.pipelined`, it waits four times the duration of a commit instead."),
@@ -209,7 +209,7 @@ pub static TABLE: &[Key] = &[
         "processing.exception.handler.global.enabled",
         Boolean,
         "false",
-        Limited(&["false"], "errors in global stores always stop the client; leave it at false"),
+        Limited(&["false"], "the error handlers always apply to global stores; leave it at false"),
     ),
     key(
         "upgrade.from",

@@ -287,7 +287,7 @@ fn keys_without_effect_are_told_with_the_reason() {
         "{told:?}"
     );
     assert!(
-        told[1].starts_with("consumer.group.remote.assignor: it has no effect here"),
+        told[1].starts_with("consumer.group.remote.assignor: has no effect"),
         "{told:?}"
     );
 }

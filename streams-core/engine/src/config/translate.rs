@@ -44,14 +44,17 @@ impl Built {
     pub(super) fn fix(&mut self, name: &str, value: String) {
         let before = self.properties.insert(name.to_owned(), value.clone());
         if let Some(before) = before.filter(|before| !same_value(name, before, &value)) {
-            self.warn(name, format!("it is always `{value}` here; `{before}` is not taken"));
+            self.warn(
+                name,
+                format!("`{before}` is ignored, because the library always uses `{value}`"),
+            );
         }
     }
 
     /// Removes a property that must not be set, with a warning if it was.
     pub(super) fn leave_out(&mut self, name: &str, reason: &str) {
         if self.properties.remove(name).is_some() {
-            self.warn(name, format!("it is not taken: {reason}"));
+            self.warn(name, format!("ignored: {reason}"));
         }
     }
 
@@ -75,7 +78,7 @@ impl Built {
             self.set(name, limit_ms.to_string());
             self.warn(
                 java_key,
-                format!("the producer gets {limit_ms} ms, not {value}: it may not exceed `transaction.timeout.ms`"),
+                format!("the producer uses {limit_ms} ms instead of {value}, because the value must not exceed `transaction.timeout.ms`"),
             );
         }
     }
@@ -106,7 +109,7 @@ pub(super) fn translate(client: Client, settings: &BTreeMap<&str, (Option<Scope>
         if !known.clients.contains(client.letter()) {
             // A key without a prefix applies only to the clients that support it.
             if !matches!(scope, None | Some(Scope::All)) {
-                built.warn(&shown, "this client has no such key: it is not taken");
+                built.warn(&shown, "ignored, because this client has no such setting");
             }
             continue;
         }
@@ -126,7 +129,7 @@ fn apply(built: &mut Built, rule: Rule, key: &str, value: &str) {
             Err(_) => built.refuse(key, format!("`{value}` is not a number of bytes")),
         },
         Rule::Security | Rule::Ours => {}
-        Rule::NotApplicable(reason) => built.warn(key, format!("it has no effect here: {reason}")),
+        Rule::NotApplicable(reason) => built.warn(key, format!("has no effect: {reason}")),
         Rule::Refused(advice) => built.refuse(key, advice),
     }
 }

@@ -91,7 +91,7 @@ impl Redriven {
                 .as_deref()
                 .and_then(|value| std::str::from_utf8(value).ok());
             if text.and_then(|text| self.parse(text)).is_none() {
-                tracing::warn!("a note about records that were sent back can't be read, and is left out");
+                tracing::warn!("ignoring a malformed marker of redriven dead letters");
             }
         }
         is_note

@@ -102,7 +102,7 @@ pub fn read(json: &str) -> Option<ClientReport> {
     let statistics: Statistics = match serde_json::from_str(json) {
         Ok(statistics) => statistics,
         Err(error) => {
-            tracing::debug!(%error, "the statistics of a client can't be read");
+            tracing::debug!(%error, "failed to parse client statistics");
             return None;
         }
     };

@@ -27,8 +27,8 @@ pub(super) use timers::NO_TIMER_METHOD;
 /// of aborted work. Java counterpart: `org.apache.kafka.streams.processor.api.Processor`.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a processor of keys `{KIn}` and values `{VIn}`",
-    label = "the processors made here do not take this stream's records",
-    note = "a processor implements `Processor<{KIn}, {VIn}, KOut, VOut>`: first the types of the stream, then those it forwards"
+    label = "this processor does not accept the stream's key and value types",
+    note = "implement `Processor<{KIn}, {VIn}, KOut, VOut>`: the stream's key and value types, followed by the output types"
 )]
 pub trait Processor<KIn, VIn, KOut, VOut>: 'static {
     /// Runs once before the first record, after the stores are restored. Look up stores and schedule punctuations here.
@@ -80,9 +80,9 @@ pub trait Processor<KIn, VIn, KOut, VOut>: 'static {
 
 /// A factory that creates one processor per task. Implemented by every `Fn() -> P`.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` does not make processors",
-    label = "a processor for each task is wanted here, not a processor",
-    note = "pass what makes one: a closure `|| …`, or a function"
+    message = "`{Self}` is not a processor supplier",
+    label = "expected a supplier that creates one processor per task",
+    note = "pass a closure `|| …` or a function that returns the processor"
 )]
 pub trait ProcessorSupplier<P>: Send + Sync + 'static {
     /// Creates a processor.
@@ -115,7 +115,7 @@ struct NodeParts {
 
 /// A fatal failure of a child node. The thread stops even if the processor ignores this error.
 #[derive(Debug, thiserror::Error)]
-#[error("a node downstream failed, the thread stops")]
+#[error("a downstream node failed; the thread is stopping")]
 pub struct ForwardFailed;
 
 impl<KOut, VOut> Deref for ProcessorContext<'_, KOut, VOut> {

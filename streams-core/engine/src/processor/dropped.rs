@@ -174,7 +174,7 @@ impl UnloggedDrops {
             topic = &*self.topic,
             partition = self.partition,
             offset = self.offset,
-            "records were dropped; the place is that of the last one"
+            "records were dropped; the topic, partition and offset identify the last one"
         );
         (self.records, self.told_ms) = (0, Some(now_ms));
         false

@@ -91,8 +91,8 @@ impl<'a, K: ?Sized, V: ?Sized> FixedKeyRecord<'a, K, V> {
 /// forward on a schedule. Java counterpart: `org.apache.kafka.streams.processor.api.FixedKeyProcessor`.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a fixed-key processor of keys `{K}` and values `{V}`",
-    label = "the processors made here do not take this stream's records",
-    note = "a fixed-key processor implements `FixedKeyProcessor<{K}, {V}, VOut>`: first the types of the stream, then the value it forwards"
+    label = "this processor does not accept the stream's key and value types",
+    note = "implement `FixedKeyProcessor<{K}, {V}, VOut>`: the stream's key and value types, followed by the output value type"
 )]
 pub trait FixedKeyProcessor<K, V, VOut>: 'static {
     /// Runs once before the first record, after the stores are restored. Look up stores and schedule punctuations here.

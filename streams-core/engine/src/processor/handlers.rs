@@ -170,12 +170,17 @@ impl ProcessingHandler for LogAndContinue {
 
 impl ProductionHandler for LogAndFail {
     fn handle_serialization(&self, context: &ErrorContext, topic: &str, error: &SerdeError) -> HandlerResponse {
-        log(context, &format!("writing for topic {topic}"), error, Decision::Fail);
+        log(
+            context,
+            &format!("serialization for topic {topic}"),
+            error,
+            Decision::Fail,
+        );
         Decision::Fail.into()
     }
 
     fn handle_send(&self, topic: &str, code: &str, message: &str, retriable: bool) -> ProductionDecision {
-        tracing::warn!(topic, code, message, retriable, "a record was not sent");
+        tracing::warn!(topic, code, message, retriable, "failed to send a record");
         if retriable {
             ProductionDecision::Retry
         } else {
@@ -186,12 +191,17 @@ impl ProductionHandler for LogAndFail {
 
 impl ProductionHandler for LogAndContinue {
     fn handle_serialization(&self, context: &ErrorContext, topic: &str, error: &SerdeError) -> HandlerResponse {
-        log(context, &format!("writing for topic {topic}"), error, Decision::Resume);
+        log(
+            context,
+            &format!("serialization for topic {topic}"),
+            error,
+            Decision::Resume,
+        );
         Decision::Resume.into()
     }
 
     fn handle_send(&self, topic: &str, code: &str, message: &str, retriable: bool) -> ProductionDecision {
-        tracing::warn!(topic, code, message, retriable, "a record was not sent");
+        tracing::warn!(topic, code, message, retriable, "failed to send a record");
         if retriable {
             ProductionDecision::Retry
         } else {
@@ -323,7 +333,8 @@ impl TaskContext {
                 topic = &*place.topic,
                 partition = place.partition,
                 offset = place.offset,
-                "a record of a global store gets no dead letter: every instance reads it, and it stays in its topic"
+                "no dead letter is written for a global store's record, because every instance reads it; the record \
+                 remains in its topic"
             );
             return Ok(());
         }

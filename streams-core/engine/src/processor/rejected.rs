@@ -73,7 +73,7 @@ impl Rejected {
     }
 
     fn message(&self, place: &FailurePlace) -> String {
-        format!("{self}; it was made of {place}")
+        format!("{self}; it was produced from {place}")
     }
 
     fn error(&self, place: &FailurePlace, note: &str) -> Box<Error> {
@@ -86,7 +86,7 @@ impl Rejected {
 
     /// Returns the error for a changelog record.
     pub(super) fn as_row(&self, place: &FailurePlace) -> Box<Error> {
-        self.error(place, "a row must be in its changelog, so no handler can let it pass")
+        self.error(place, "it is a changelog record, so no handler can skip it")
     }
 
     /// Returns the error for a dead letter.
@@ -134,7 +134,7 @@ pub fn cause_of(code: &str) -> &'static str {
              default the brokers' log.message.timestamp.after.max.ms and log.message.timestamp.before.max.ms)"
         }
         _ => {
-            "it has a null key while the topic has cleanup.policy=compact, or it failed another validation of the broker"
+            "it has a null key while the topic has cleanup.policy=compact, or it failed another broker-side validation"
         }
     }
 }

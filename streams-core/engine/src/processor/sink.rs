@@ -279,8 +279,8 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         match cx.topics().ask_for_partitions(topic)? {
             None if self.partitioner.is_some() => Err(Box::new(Error::Topics {
                 message: format!(
-                    "the partitioner of node {} in task {} needs the partitions of topic {topic}, which does not exist: create it, \
-                     or correct its name in the topology",
+                    "the partitioner of node {} in task {} needs the partition count of topic {topic}, which does not \
+                     exist: create it, or correct its name in the topology",
                     self.name,
                     cx.task()
                 ),

@@ -380,7 +380,8 @@ pub(super) fn unreadable(at: &TopicPartition, offset: i64, what: &'static str, s
 #[cold]
 pub(super) fn invalid(node: &str, at: &TopicPartition, record: &FetchedRecord<'_>) -> Box<Error> {
     let message = format!(
-        "source {node} got the timestamp {}: use another timestamp policy (skip, partition time, or an own extractor) to go on",
+        "source {node} read the invalid timestamp {}; to continue, use another timestamp policy (skip, partition \
+         time, or a custom extractor)",
         record.timestamp_ms
     );
     Box::new(Error::Timestamp {

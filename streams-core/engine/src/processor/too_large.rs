@@ -45,16 +45,16 @@ impl fmt::Display for TooLarge {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (topic, max_bytes) = (&self.topic_partition.topic, self.max_bytes);
         match self.bytes {
-            Some(bytes) => write!(f, "it has {bytes} bytes as a batch of its own, and ")?,
-            None => f.write_str("a field of it is longer than Kafka can carry (2147483647 bytes)")?,
+            Some(bytes) => write!(f, "its size is {bytes} bytes as a single-record batch, but ")?,
+            None => f.write_str("one of its fields exceeds Kafka's limit of 2147483647 bytes")?,
         }
         match self.bound {
             _ if self.bytes.is_none() => {}
-            Bound::Topic => write!(f, "topic {topic} takes {max_bytes} (its max.message.bytes)")?,
-            Bound::Client => write!(f, "this client takes {max_bytes} (producer.max.request.size)")?,
+            Bound::Topic => write!(f, "topic {topic} accepts at most {max_bytes} (max.message.bytes)")?,
+            Bound::Client => write!(f, "this client accepts at most {max_bytes} (producer.max.request.size)")?,
         }
         match self.key {
-            Some((length, hash)) => write!(f, "; its key has {length} bytes, murmur2 {hash}"),
+            Some((length, hash)) => write!(f, "; its key has {length} bytes and murmur2 hash {hash}"),
             None => f.write_str("; its key is null"),
         }
     }

@@ -94,7 +94,7 @@ impl TaskContext {
             node: node.to_owned(),
             task: self.task(),
             place: self.place(),
-            message: format!("{error}; no handler can let that pass"),
+            message: format!("{error}; no handler can skip this error"),
         })
     }
 
@@ -164,10 +164,7 @@ impl<T: 'static> GuardedSerde<T> for dyn Serde<T> {
 pub fn ask_handler<R>(ask: impl FnOnce() -> R, fail: R) -> R {
     catch_unwind(AssertUnwindSafe(ask)).unwrap_or_else(|panic| {
         let message = panic_message(&*panic);
-        tracing::error!(
-            message,
-            "an error handler itself failed, which counts as its answer Fail"
-        );
+        tracing::error!(message, "an error handler panicked; treating its decision as Fail");
         fail
     })
 }
@@ -178,7 +175,7 @@ pub fn panic_message(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
     text.map_or_else(
-        || "a panic without a message".to_owned(),
+        || "panicked without a message".to_owned(),
         |text| format!("panicked: {text}"),
     )
 }

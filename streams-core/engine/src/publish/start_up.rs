@@ -48,7 +48,7 @@ impl StartUp {
         tracing::info!(
             phase,
             took_ms = took_ns / 1_000_000,
-            "a part of the thread's start is over"
+            "stream thread startup phase finished"
         );
         let gauge = self.labels.and("phase", phase).gauge(&table::STARTUP_LATENCY);
         self.told.push((gauge, float(took_ns) * MS));

@@ -13,7 +13,7 @@ use crate::serde::SerdeError;
 #[non_exhaustive]
 pub enum QueryError {
     /// The topology has no such store.
-    #[error("there is no store `{store}`; the stores are {}", known.join(", "))]
+    #[error("unknown store `{store}`; available stores: {}", known.join(", "))]
     NoSuchStore {
         /// The requested name.
         store: String,
@@ -21,7 +21,7 @@ pub enum QueryError {
         known: Vec<String>,
     },
     /// The store has other types.
-    #[error("store `{store}` is a {has}; it was asked as a {asked}")]
+    #[error("store `{store}` is a {has}, but was queried as a {asked}")]
     OtherTypes {
         /// The store.
         store: String,
@@ -31,7 +31,7 @@ pub enum QueryError {
         asked: String,
     },
     /// No instance can serve the query.
-    #[error("store `{store}` can't answer that: {reason}")]
+    #[error("invalid query for store `{store}`: {reason}")]
     Invalid {
         /// The store.
         store: String,
@@ -39,7 +39,7 @@ pub enum QueryError {
         reason: String,
     },
     /// The partition is about to be hosted here, or is moving between instances. Retry shortly.
-    #[error("store `{store}`, {}: {reason}; ask again in a moment", partition_text(*partition))]
+    #[error("store `{store}`, {} is unavailable: {reason}; retry shortly", partition_text(*partition))]
     Moving {
         /// The store.
         store: String,
@@ -49,7 +49,7 @@ pub enum QueryError {
         reason: String,
     },
     /// Another instance hosts the partition.
-    #[error("store `{store}`, {} is not in this instance; {}", partition_text(*partition), owner_text(owner.as_ref()))]
+    #[error("store `{store}`, {} is not hosted by this instance; {}", partition_text(*partition), owner_text(owner.as_ref()))]
     NotHere {
         /// The store.
         store: String,
@@ -59,7 +59,7 @@ pub enum QueryError {
         owner: Option<HostInfo>,
     },
     /// The local state has not reached the requested position, or may be staler than allowed.
-    #[error("store `{store}`, partition {partition} is not fresh enough here: {reason}")]
+    #[error("store `{store}`, partition {partition} is too stale on this instance: {reason}")]
     Behind {
         /// The store.
         store: String,
@@ -72,7 +72,8 @@ pub enum QueryError {
     },
     /// A snapshot or row iterator was revoked because its task closed or moved, or it was held for a minute.
     #[error(
-        "the snapshot of store `{store}` was taken back, because its task closed or it was held for too long; ask again"
+        "the snapshot of store `{store}` was revoked, because its task closed or it was held for too long; retry the \
+         query"
     )]
     TakenBack {
         /// The store.
@@ -88,7 +89,8 @@ pub enum QueryError {
     },
     /// The stream thread did not respond in time.
     #[error(
-        "the stream thread did not answer within {waited_ms} ms; it may be in a long call of user code: ask again, or ask for committed state"
+        "the stream thread did not respond within {waited_ms} ms and may be blocked in user code; retry, or query \
+         committed state"
     )]
     Timeout {
         /// The time waited, in milliseconds.
@@ -103,7 +105,7 @@ pub enum QueryError {
         source: SerdeError,
     },
     /// The storage failed.
-    #[error("store `{store}` can't be read: {source}")]
+    #[error("cannot read store `{store}`: {source}")]
     State {
         /// The store.
         store: String,
@@ -112,9 +114,10 @@ pub enum QueryError {
     },
     /// The key is not in this instance, and the store's rows are not placed so that the other instances can be ruled out.
     #[error(
-        "store `{store}` has no row for the key in this instance, but partitions {remote:?} on other instances may: its rows are \
-         not known to be placed by their keys. Query it with `streams_http::StoresClient`, which asks all partitions, or name the \
-         partition with `in_partition`. For a processor's store, declare the placement with `partitioned_by` or `partitioned_by_key`"
+        "store `{store}` has no row for the key on this instance, but partitions {remote:?} on other instances may \
+         have one, because the store is not known to be partitioned by its key. Query it with \
+         `streams_http::StoresClient`, which searches all partitions, or specify the partition with `in_partition`. \
+         For a processor's store, declare the partitioning with `partitioned_by` or `partitioned_by_key`"
     )]
     Unplaced {
         /// The store.
@@ -133,7 +136,7 @@ pub enum QueryError {
         partitions: Vec<i32>,
     },
     /// A request to another instance failed or returned an invalid response.
-    #[error("{host} did not answer: {reason}")]
+    #[error("request to {host} failed: {reason}")]
     Remote {
         /// The remote host.
         host: String,
@@ -189,17 +192,16 @@ impl QueryError {
 
 fn partition_text(partition: Option<i32>) -> String {
     partition.map_or_else(
-        || "some partition".to_owned(),
+        || "a partition".to_owned(),
         |partition| format!("partition {partition}"),
     )
 }
 
 fn owner_text(owner: Option<&HostInfo>) -> String {
     match owner {
-        Some(owner) => format!("ask {owner}"),
-        None => {
-            "who has it is not known: set `application.server` in every instance, and do not use the group protocol `consumer`"
-                .to_owned()
-        }
+        Some(owner) => format!("query {owner}"),
+        None => "its owner is unknown: set `application.server` on every instance, and do not use the group protocol \
+             `consumer`"
+            .to_owned(),
     }
 }

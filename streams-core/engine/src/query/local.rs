@@ -106,7 +106,7 @@ impl LocalStores {
                 let (key, value) = (&formats.key.type_name, &formats.value.type_name);
                 of(kind_name(spec.kind), key, value)
             }
-            _ => "store whose rows are its operation's own affair".to_owned(),
+            _ => "store that is internal to its operator".to_owned(),
         };
         Err(QueryError::OtherTypes {
             store: name.to_owned(),
@@ -159,7 +159,7 @@ impl LocalStores {
             (Some(_), None, None) => {
                 return Err(QueryError::Invalid {
                     store: store.clone(),
-                    reason: "a question about many keys is asked of one partition: say which".to_owned(),
+                    reason: "a query over multiple keys must specify a partition".to_owned(),
                 });
             }
         };
@@ -249,7 +249,7 @@ impl LocalStores {
             None => Ok(held.clone()),
             Some((topic, at, offset)) => Err(QueryError::Invalid {
                 store: store.to_owned(),
-                reason: format!("the snapshot is older than offset {offset} of {topic}-{at}: take another one"),
+                reason: format!("the snapshot is older than offset {offset} of {topic}-{at}; take a new snapshot"),
             }),
         }
     }
@@ -279,7 +279,8 @@ impl LocalStores {
                 store: store.to_owned(),
                 partition: Some(partition),
                 reason: format!(
-                    "the group has not answered for {lost_ms} ms and may have given it to another instance"
+                    "the group coordinator has not responded for {lost_ms} ms and may have assigned it to another \
+                     instance"
                 ),
             });
         } else if let Some(served) = self.board.active(task) {
@@ -311,12 +312,13 @@ impl LocalStores {
             let (lag, current_ms) = copy.get();
             let age_ms = self.around.now_ms().saturating_sub(current_ms).max(0);
             if Position::default().missing(&freshness.position, counts).is_some() {
-                let reason = "a copy can't tell which records of the inputs it contains".to_owned();
+                let reason = "a standby replica does not track which input records it contains".to_owned();
                 refused.get_or_insert_with(|| behind(owner(), reason));
             } else if freshness.max_staleness_ms.is_some_and(|max_ms| age_ms > max_ms)
                 || freshness.max_lag.is_some_and(|max| lag > max)
             {
-                let reason = format!("the copy here was complete {age_ms} ms ago and misses {lag} offsets");
+                let reason =
+                    format!("the local standby replica was last caught up {age_ms} ms ago and lags by {lag} offsets");
                 refused.get_or_insert_with(|| behind(owner(), reason));
             } else if let Ok((result, position)) = take(&served) {
                 let role = StoreRole::Standby { lag, age_ms };
@@ -339,17 +341,20 @@ impl LocalStores {
             reason: reason.to_owned(),
         };
         if task == TaskId::GLOBAL {
-            return moving("it is being filled");
+            return moving("it is still being loaded");
         }
         if self.board.is_assigned(task) {
-            return moving("it is about to run in this instance");
+            return moving("its task is still starting on this instance");
         }
         if let Some(count) = self.board.tasks_of(task.subtopology)
             && !(0..count).contains(&task.partition)
         {
             return QueryError::Invalid {
                 store: store.to_owned(),
-                reason: format!("there is no partition {}, there are {count}", task.partition),
+                reason: format!(
+                    "partition {} does not exist; the partition count is {count}",
+                    task.partition
+                ),
             };
         }
         let (hosts, own) = (self.board.hosts(), self.board.own_host());
@@ -364,7 +369,7 @@ impl LocalStores {
                 partition: Some(task.partition),
                 owner: None,
             },
-            _ => moving("it is on its way between two instances"),
+            _ => moving("it is moving between instances"),
         }
     }
 

@@ -124,7 +124,7 @@ impl LocalStores {
         count.ok_or_else(|| QueryError::Moving {
             store: store.to_owned(),
             partition: None,
-            reason: "how many partitions there are is not known yet".to_owned(),
+            reason: "the partition count is not known yet".to_owned(),
         })
     }
 }

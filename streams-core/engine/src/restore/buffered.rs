@@ -105,8 +105,8 @@ impl BufferedRows {
             task: self.task,
             store: changelog.name.clone(),
             reason: format!(
-                "the record of {} at offset {offset} is no entry of a suppress buffer: {reason}; let the application that \
-                 wrote it empty the buffer, or reset this one",
+                "the record of {} at offset {offset} is not a valid suppression buffer entry: {reason}; run the \
+                 application that wrote it until the buffer is empty, or reset this application",
                 changelog.topic_partition
             ),
         })

@@ -206,7 +206,7 @@ impl ChangelogReader {
                     running.failure = Some(failure());
                 }
             }
-            None => tracing::debug!(%error, "the restore consumer met an error; it goes on by itself"),
+            None => tracing::debug!(%error, "the restore consumer reported an error; it will retry automatically"),
         }
     }
 
@@ -385,17 +385,19 @@ impl Running {
             if !part.following.at_end {
                 tracing::warn!(
                     task_id = %task, store = changelog_name, topic = &*at.topic, partition = at.partition, offset, target, waited_ms,
-                    "the restore gets no answer from the leader of its changelog; it goes on when that broker can be reached"
+                    "no response from the changelog's leader; the restore will resume when that broker is reachable"
                 );
             } else if news == StallEvent::Hangs {
                 tracing::error!(
                     task_id = %task, store = changelog_name, topic = &*at.topic, partition = at.partition, offset, target, waited_ms,
-                    "the restore waits for an open transaction of another producer, and no broker keeps one open for so long: `streams txn list --topic` names the producer, `streams txn abort` ends it"
+                    "the restore is blocked by another producer's hanging transaction; find the producer with \
+                     `streams txn list --topic` and abort the transaction with `streams txn abort`"
                 );
             } else {
                 tracing::warn!(
                     task_id = %task, store = changelog_name, topic = &*at.topic, partition = at.partition, offset, target,
-                    "the restore waits for an open transaction of another producer; the broker ends it at its transaction timeout; if not, `streams txn list --topic` says what holds it"
+                    "the restore is waiting for another producer's open transaction, which the broker aborts when it \
+                     times out; if the wait continues, find the producer with `streams txn list --topic`"
                 );
             }
         }
@@ -422,7 +424,7 @@ impl Running {
     fn keep(&mut self) {
         for changelog in &self.job.changelogs {
             if let Err(error) = super::keep(&mut self.job.state, changelog) {
-                tracing::warn!(task_id = %self.job.task, store = changelog.name, %error, "what was restored could not be kept; it is read again");
+                tracing::warn!(task_id = %self.job.task, store = changelog.name, %error, "failed to save restore progress; the records will be read again");
             }
         }
     }
@@ -434,7 +436,7 @@ impl Running {
             super::finish(&mut self.job.state, changelog, part.position)?;
             tracing::info!(
                 task_id = %self.job.task, store = changelog.name, restored = part.records, to = part.position,
-                "store is restored"
+                "store restored"
             );
         }
         Ok(())
@@ -497,7 +499,7 @@ fn failure_of(error: &FetchError, fatal: bool, topic: Option<&str>) -> CallFailu
         }
         (FetchErrorKind::Unreadable { offset }, Some(topic)) => (
             "UNREADABLE",
-            format!(" ({topic} at offset {offset}): if a replica is whole, make it the leader"),
+            format!(" ({topic} at offset {offset}); if another replica is intact, make it the leader"),
         ),
         _ => ("FETCH", String::new()),
     };
@@ -516,7 +518,7 @@ fn not_wanted() -> CallFailure {
     CallFailure {
         class: FailureClass::Retriable,
         code: "NOT_WANTED".to_owned(),
-        message: "the task was given away or lost".to_owned(),
+        message: "the task was revoked or lost".to_owned(),
     }
 }
 

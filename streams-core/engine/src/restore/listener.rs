@@ -166,7 +166,7 @@ pub fn tell_suspended(listener: &dyn StandbyUpdateListener, ended: &SuspendedSta
 fn guarded(call: impl FnOnce()) {
     if let Err(panic) = catch_unwind(AssertUnwindSafe(call)) {
         let message = crate::processor::panic_message(&*panic);
-        tracing::error!(message, "a listener of restores or standbys panicked; they go on");
+        tracing::error!(message, "a restore or standby listener panicked; continuing");
     }
 }
 

@@ -207,7 +207,7 @@ impl StreamThreadCore {
                 let offsets = self.closed_offsets()?;
                 if offsets.is_empty() {
                     return Err(Error::bug(
-                        "a transaction would commit without offsets, that is without fencing",
+                        "attempted to commit a transaction without offsets, which would bypass fencing",
                     ));
                 }
                 Effect::SendOffsets {
@@ -218,7 +218,7 @@ impl StreamThreadCore {
             }
             Step::Commit => Effect::CommitTransaction { epoch },
             Step::Apply => Effect::Apply { epoch },
-            _ => return Err(Error::bug(format!("{step:?} is no step of a commit"))),
+            _ => return Err(Error::bug(format!("{step:?} is not a commit step"))),
         }))
     }
 
@@ -227,7 +227,7 @@ impl StreamThreadCore {
             .commit
             .closed
             .as_ref()
-            .ok_or_else(|| Error::bug("offsets of an epoch that is not closed"))?;
+            .ok_or_else(|| Error::bug("requested the offsets of a commit epoch that is not closed"))?;
         let offsets = closed.tasks.iter().flat_map(|(_, task)| task.offsets.iter().cloned());
         Ok(offsets.collect())
     }
@@ -260,7 +260,7 @@ impl StreamThreadCore {
             (Step::Apply, Outcome::Done) => self.epoch_ended(now_ms),
             (Step::CommitOffsets, Outcome::Done) => self.offsets_committed(now_ms),
             (Step::Send | Step::SendOffsets, Outcome::Done) => {}
-            (step, outcome) => return Err(Error::bug(format!("{outcome:?} does not answer {step:?}"))),
+            (step, outcome) => return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
         Ok(())
     }
@@ -328,7 +328,7 @@ impl StreamThreadCore {
         let span = self.commit_span();
         let _commit = span.enter();
         let Some(closed) = &self.commit.closed else {
-            return Err(Error::bug("nothing to apply"));
+            return Err(Error::bug("no closed commit epoch to apply"));
         };
         let acked = |slot: u32| closed.reports.highest.get(&slot).copied();
         let applied = self.applied();
@@ -336,7 +336,7 @@ impl StreamThreadCore {
         for (id, epoch) in &closed.tasks {
             if let Some(Slot::Running(task)) = self.tasks.get_mut(id) {
                 if let Err(error) = task.apply(epoch, now_ms, &acked, applied) {
-                    tracing::error!(task_id = %id, %error, "an epoch whose changelog is written could not be written to the local store; it will be replayed from the changelog");
+                    tracing::error!(task_id = %id, %error, "failed to write a commit epoch to the local store; it is in the changelog and will be replayed from there");
                     failed.push((*id, epoch.schedules.clone()));
                 }
             }

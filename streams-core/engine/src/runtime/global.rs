@@ -100,7 +100,9 @@ impl GlobalCore {
                     task: TaskId::GLOBAL,
                     store: topic_partition.topic.to_string(),
                     reason: format!(
-                        "the global store has applied {topic_partition} up to {start_offset}, but the topic ends at {end}: it was truncated or made again; delete the local state of the global stores to fill them anew"
+                        "the global store has applied {topic_partition} up to offset {start_offset}, but the topic \
+                         ends at {end}, so it was truncated or recreated; delete the local state of the global stores \
+                         to rebuild them"
                     ),
                 }));
             }
@@ -297,12 +299,13 @@ fn fetch_failed(error: &FetchError) -> ProcessResult {
     match error.kind {
         // `LoginWatch` bounds logins that keep failing.
         FetchErrorKind::Transport | FetchErrorKind::Authentication | FetchErrorKind::Other(_) => {
-            tracing::warn!(%error, "fetching for the global stores met an error; the client goes on by itself");
+            tracing::warn!(%error, "fetch for the global stores failed; the client will retry automatically");
             Ok(())
         }
         _ => Err(Box::new(Error::Topics {
             message: format!(
-                "a global table can't be read any more: {error}; mend the topic or the permission, or delete the local state of the global stores to fill them anew"
+                "cannot read a global table: {error}; fix the topic or its ACLs, or delete the local state of the \
+                 global stores to rebuild them"
             ),
         })),
     }

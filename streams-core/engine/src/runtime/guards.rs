@@ -49,7 +49,7 @@ impl GuardSettings {
 
 /// Describes a changelog whose topic id is not the committed one.
 pub(crate) fn recreated(topic: &str) -> String {
-    format!("the changelog {topic} was deleted and made again after the last commit")
+    format!("the changelog {topic} was deleted and recreated after the last commit")
 }
 
 fn option(name: &str, value: &str) -> String {

@@ -16,19 +16,22 @@ impl LoginWatch {
     pub fn observe(&mut self, failure: Option<&str>, now_ms: i64, timeout_ms: i64) -> ProcessResult {
         let Some(failure) = failure else {
             if self.0.take().is_some() {
-                tracing::info!("logins no longer fail");
+                tracing::info!("authentication is succeeding again");
             }
             return Ok(());
         };
         if self.0.is_none() {
-            tracing::warn!(failure, "logins keep failing; the thread stops after task.timeout.ms");
+            tracing::warn!(
+                failure,
+                "authentication keeps failing; the thread will stop after task.timeout.ms"
+            );
         }
         let waited_ms = now_ms - *self.0.get_or_insert(now_ms);
         if waited_ms < timeout_ms {
             return Ok(());
         }
         Err(Box::new(Error::Timeout {
-            what: format!("logging in ({failure}; check the credentials of this client)"),
+            what: format!("authentication ({failure}; check this client's credentials)"),
             waited_ms,
             setting: "task.timeout.ms",
         }))

@@ -145,7 +145,7 @@ impl StreamThreadCore {
         self.membership.assigned.set(BTreeSet::new());
         self.totals.tasks_closed += self.tasks.len() as u64;
         for (id, slot) in std::mem::take(&mut self.tasks) {
-            tracing::info!(task_id = %id, "the task is lost");
+            tracing::info!(task_id = %id, "task lost");
             if let Slot::Running(task) = slot {
                 self.retire(id, task.counters());
                 drop(task.into_committed());
@@ -220,7 +220,7 @@ impl StreamThreadCore {
                 Some(Slot::Running(task)) => drop(task.close()?),
                 _ => {}
             }
-            tracing::info!(task_id = %id, standby, "the task is given away");
+            tracing::info!(task_id = %id, standby, "task revoked");
             self.totals.tasks_closed += 1;
             self.partitions.release(id);
             self.start_ups.forget_task(id, &self.plan);

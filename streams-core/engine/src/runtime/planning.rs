@@ -48,7 +48,7 @@ impl StreamThreadCore {
     pub fn on_outcome(&mut self, outcome: Outcome, now_ms: i64) -> ProcessResult {
         self.commit.observe_time(now_ms);
         let Some(step) = self.in_flight.take() else {
-            return Err(Error::bug("an outcome without an effect"));
+            return Err(Error::bug("received an outcome while no effect was in flight"));
         };
         let span = match step.is_of_commit() {
             true => self.commit_span(),

@@ -112,7 +112,7 @@ impl Standbys {
     pub(super) fn take_up(&mut self) {
         let leaving: Vec<TaskId> = self.tasks().filter(|id| !self.wanted.contains(id)).collect();
         for id in leaving {
-            tracing::info!(task_id = %id, "the standby is given away");
+            tracing::info!(task_id = %id, "standby task revoked");
             match self.slots.remove(&id) {
                 Some(StandbySlot::Waiting { state: Some(state), .. }) => self.give_away(id, state),
                 Some(StandbySlot::Ready(Some(job))) => self.give_away(id, job.state),
@@ -145,7 +145,7 @@ impl Standbys {
         tracing::warn!(
             code = failure.code,
             message = failure.message,
-            "standbys can't be taken up now; it is tried again"
+            "failed to start standby tasks; will retry"
         );
         self.after_ms = now_ms + RETRY_MS * 10;
     }
@@ -261,7 +261,7 @@ impl StreamThreadCore {
         if !restored.stores.is_empty() {
             self.totals.standbys_promoted += 1;
             let lag: i64 = restored.stores.iter().map(StorePosition::lag).sum();
-            tracing::info!(task_id = %id, lag, "the standby becomes active with its open state");
+            tracing::info!(task_id = %id, lag, "promoting the standby task to active, reusing its open state");
         }
         self.suspended(&restored, SuspendReason::Promoted);
         if let Some(Slot::Recalled { schedules, .. }) = self.tasks.get_mut(&id) {
@@ -277,14 +277,14 @@ impl StreamThreadCore {
         let id = restored.task;
         match restored.failure {
             Some(RestoreFailure::Fatal(error)) => {
-                tracing::error!(task_id = %id, %error, "the standby's state can't be kept; it is opened again after a pause");
+                tracing::error!(task_id = %id, %error, "failed to update the standby's state; it will be reopened after a delay");
                 close(id, restored.state);
                 self.standbys.rest(id, None, now_ms);
             }
             Some(RestoreFailure::Call(failure)) => {
                 tracing::info!(
                     task_id = %id, code = failure.code, message = failure.message,
-                    "the standby's changelogs are looked at again"
+                    "rechecking the standby's changelogs"
                 );
                 self.standbys.again(id, Some(restored.state), now_ms);
             }
@@ -312,7 +312,7 @@ impl StreamThreadCore {
 fn usable(restored: Restored) -> Option<TaskState> {
     match restored.failure {
         Some(RestoreFailure::Fatal(error)) => {
-            tracing::warn!(task_id = %restored.task, %error, "the state is opened anew");
+            tracing::warn!(task_id = %restored.task, %error, "reopening the task's state");
             close(restored.task, restored.state);
             None
         }
@@ -323,6 +323,6 @@ fn usable(restored: Restored) -> Option<TaskState> {
 fn close(id: TaskId, state: TaskState) {
     match state.close() {
         Ok(()) | Err(StateError::TaskBusy { .. }) => {}
-        Err(error) => tracing::warn!(task_id = %id, %error, "the standby's state was not closed cleanly"),
+        Err(error) => tracing::warn!(task_id = %id, %error, "failed to close the standby's state cleanly"),
     }
 }

@@ -217,7 +217,7 @@ impl StreamThreadCore {
             }
             Step::Restore(task) => Ok(self.start_restore(*task)),
             Step::Assign(task) => self.start_task(*task, now_ms),
-            _ => Err(Error::bug(format!("{step:?} is no step of a start-up"))),
+            _ => Err(Error::bug(format!("{step:?} is not a startup step"))),
         }
     }
 
@@ -230,7 +230,7 @@ impl StreamThreadCore {
                 self.changelogs_known(&facts.into_iter().collect(), now_ms)
             }
             (Step::Assign(_), Outcome::Done) => Ok(()),
-            (step, outcome) => Err(Error::bug(format!("{outcome:?} does not answer {step:?}"))),
+            (step, outcome) => Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
     }
 
@@ -239,24 +239,20 @@ impl StreamThreadCore {
         let since_ms = self.start_ups.failed(what, now_ms);
         if failure.class != FailureClass::Retriable {
             return Err(Box::new(Error::Kafka {
-                what: "the start-up of tasks".to_owned(),
+                what: "task startup".to_owned(),
                 code: failure.code,
                 message: failure.message,
             }));
         }
         if now_ms - since_ms > self.settings.task_timeout_ms {
-            let what = format!("the start-up of tasks ({}: {})", failure.code, failure.message);
+            let what = format!("task startup ({}: {})", failure.code, failure.message);
             return Err(Box::new(Error::Timeout {
                 what,
                 waited_ms: now_ms - since_ms,
                 setting: "task.timeout.ms",
             }));
         }
-        tracing::info!(
-            code = failure.code,
-            message = failure.message,
-            "the start-up of tasks is tried again"
-        );
+        tracing::info!(code = failure.code, message = failure.message, "retrying task startup");
         self.start_ups.after_ms = now_ms + RETRY_MS;
         Ok(())
     }
@@ -264,7 +260,7 @@ impl StreamThreadCore {
     fn subtopology(&self, task: TaskId) -> ProcessResult<&SubtopologyPlan> {
         self.plan
             .subtopology(task.subtopology)
-            .ok_or_else(|| Error::bug(format!("task {task} is of no sub-topology")))
+            .ok_or_else(|| Error::bug(format!("task {task} belongs to no sub-topology")))
     }
 }
 

@@ -261,13 +261,13 @@ impl ThreadLoop {
         if waited_ms > STOP_IDLE_MS && !io.core().has_uncommitted() && !io.core().has_claimed() {
             tracing::warn!(
                 waited_ms,
-                "the thread ends in the middle of a change of its tasks; nothing is uncommitted"
+                "stopping the thread during a task reassignment; there is no uncommitted work"
             );
             return Ok(None);
         }
         if waited_ms > within_ms {
             return Err(Box::new(Error::Timeout {
-                what: "the last commit; what is not committed is processed again after the next start".to_owned(),
+                what: "the final commit (uncommitted records will be reprocessed after the next start)".to_owned(),
                 waited_ms: within_ms,
                 setting: "transaction.timeout.ms",
             }));

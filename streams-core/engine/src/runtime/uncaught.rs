@@ -208,7 +208,7 @@ pub(super) fn guarded<T>(task: &mut Task, work: impl FnOnce(&mut Task) -> Proces
         Err(panic) => {
             let (id, message) = (task.id(), panic_message(&*panic));
             Err(Box::new(Error::Processing {
-                node: "(not known)".to_owned(),
+                node: "(unknown)".to_owned(),
                 task: id,
                 place: task.parts().1.place(),
                 message,
@@ -238,7 +238,7 @@ mod tests {
 
     fn outage() -> Box<Error> {
         Box::new(Error::Timeout {
-            what: "the start-up of tasks".to_owned(),
+            what: "task startup".to_owned(),
             waited_ms: 300_000,
             setting: "task.timeout.ms",
         })
@@ -270,7 +270,7 @@ mod tests {
             Box::new(Error::TaskCorrupted {
                 task: TaskId::new(0, 0),
                 store: "counts".to_owned(),
-                reason: "a stored row can't be read".to_owned(),
+                reason: "cannot deserialize a stored row".to_owned(),
             })
         };
         let mut log = FailureLog::default();
@@ -312,7 +312,7 @@ mod tests {
             Box::new(Error::Produce {
                 topic_partition: TopicPartition::new("out", 0),
                 code: TOO_LARGE.to_owned(),
-                message: format!("it was made of {}", FailurePlace::Punctuation { time_ms }),
+                message: format!("it was produced from {}", FailurePlace::Punctuation { time_ms }),
             })
         };
         let failures: [fn(i64) -> Box<Error>; 3] = [|time_ms| punctuation_of("bill", time_ms), unwritable, too_large];

@@ -54,7 +54,8 @@ pub(super) fn unreadable(task: TaskId, store: &str, source: &SerdeError) -> Box<
         return stop;
     }
     let reason = format!(
-        "a stored row can't be read ({source}): either the serde or the type changed under existing state, or the serde wrote a value that it cannot read; use a type and serde that read the stored bytes"
+        "cannot deserialize a stored row ({source}): either the serde or the type changed after the row was written, \
+         or the serde wrote a value that it cannot read; use a type and serde that can read the stored bytes"
     );
     Box::new(Error::TaskCorrupted {
         task,

@@ -34,7 +34,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let taken = {
             let mut cache = self.cache.borrow_mut();
             let Some(slot) = cache.slot_mut(at) else {
-                return Err(Error::bug("a dirty cache slot is gone"));
+                return Err(Error::bug("a dirty cache slot is missing"));
             };
             let Some(context) = slot.context.take() else {
                 return Ok(());
@@ -89,7 +89,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 Ok(existed)
             }
             Held::Out => Err(Error::bug(format!(
-                "store {}: a dirty value is lent out",
+                "store {}: a dirty value is still borrowed",
                 self.base.name
             ))),
         }

@@ -229,8 +229,8 @@ impl StoreBuilder {
             task: cx.task(),
             store: self.name.to_string(),
             reason: format!(
-                "at {} a cached row is gone, because an `update` did not give it back; nothing of that is committed: to leave a row \
-                 alone, answer the row as it came",
+                "a cached row was lost at {}, because an `update` did not return it; this work was not committed. To \
+                 leave a row unchanged, return it as it was passed in",
                 cx.place()
             ),
         })

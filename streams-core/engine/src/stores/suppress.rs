@@ -177,7 +177,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         };
         self.measure();
         let Some(waiting) = self.get(cx, &key)? else {
-            return Err(self.rows.corrupted(cx, "an entry of the buffer has no row"));
+            return Err(self.rows.corrupted(cx, "a suppression buffer entry has no row"));
         };
         self.rows.put(cx, &key, None)?;
         let typed_key = self.rows.decode(cx, &*self.key, &key)?;

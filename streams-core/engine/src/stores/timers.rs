@@ -265,7 +265,7 @@ impl<K: 'static> TimerStore<K> {
             .rows
             .base
             .encode_key(cx, &self.key, key)?
-            .ok_or("a timer needs a key that is not null")?;
+            .ok_or("a timer's key must not be null")?;
         Ok([&[0][..], &id.to_be_bytes(), &key].concat())
     }
 

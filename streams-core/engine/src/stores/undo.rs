@@ -12,7 +12,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     pub(super) fn take_for_update(&self, cx: &TaskContext, at: u32) -> ProcessResult<(Held<V>, Option<Vec<u8>>)> {
         let mut cache = self.cache.borrow_mut();
         let Some(slot) = cache.slot_mut(at) else {
-            return Err(Error::bug("a cache slot is gone"));
+            return Err(Error::bug("a cache slot is missing"));
         };
         let dirty = slot.context.is_some();
         if !dirty {

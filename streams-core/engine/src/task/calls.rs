@@ -65,7 +65,7 @@ fn source_of(topology: &Topology, step: &CallStep) -> ProcessResult<usize> {
     let message = match (source, step.mistake()) {
         (Some(source), None) => return Ok(source),
         (_, Some(mistake)) => mistake,
-        (None, None) => format!("`{}` makes calls: give it a source as its one parent", step.node),
+        (None, None) => format!("`{}` makes async calls, so its only parent must be a source", step.node),
     };
     Err(Box::new(Error::Config { message }))
 }

@@ -350,7 +350,7 @@ impl Task {
     /// Closes a task that has nothing uncommitted and returns its state.
     pub(crate) fn close(self) -> ProcessResult<TaskState> {
         if self.cx.state.is_dirty() || self.cx.state.has_frozen() {
-            return Err(Error::bug(format!("task {} is closed with uncommitted work", self.id)));
+            return Err(Error::bug(format!("task {} was closed with uncommitted work", self.id)));
         }
         Ok(self.into_committed().0)
     }
@@ -360,7 +360,7 @@ impl Task {
             // A panic in a user's close must not keep the others from closing.
             if let Err(panic) = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| hook(&mut self.cx))) {
                 let message = crate::processor::panic_message(&*panic);
-                tracing::warn!(task_id = %self.id, message, "a processor's close failed");
+                tracing::warn!(task_id = %self.id, message, "a processor panicked in `close`");
             }
         }
     }

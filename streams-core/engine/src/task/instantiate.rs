@@ -214,7 +214,7 @@ pub(super) fn committed_times(
         let text = input.committed.as_ref().map_or("", |(_, metadata)| metadata);
         let metadata = CommitMetadata::decode(text).unwrap_or_else(|error| {
             // As Java: metadata of an unknown version means that the times are unknown, not that the task can't start.
-            tracing::warn!(topic_partition = %input.topic_partition, %error, "offset-commit metadata can't be read; partition time and operator times start anew");
+            tracing::warn!(topic_partition = %input.topic_partition, %error, "cannot parse the offset commit metadata; resetting partition time and operator times");
             CommitMetadata::default()
         });
         partition_times.push(metadata.partition_time_ms.unwrap_or(-1));

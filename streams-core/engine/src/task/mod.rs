@@ -141,7 +141,11 @@ impl Task {
         let task = self.id;
         self.order.iter_mut().for_each(order::Order::unblock);
         let queue = self.queues.iter_mut().find(|queue| queue.id == partition);
-        queue.ok_or_else(|| Error::bug(format!("task {task} got records of a partition that it does not own")))
+        queue.ok_or_else(|| {
+            Error::bug(format!(
+                "task {task} received records for a partition that it does not own"
+            ))
+        })
     }
 
     /// Sets whether the task proceeds without the inputs that it would otherwise wait for.

@@ -110,7 +110,8 @@ impl Order {
             if cx.source.plan.is_some() && progress_of(input).is_none() && cx.is_from_the_future(*time_ms, -1) {
                 tracing::warn!(
                     topic_partition = %input.topic_partition, partition_time_ms = *time_ms,
-                    "the committed partition time is more than max.time.ahead.ms in the future, so it starts again with the next record; windows that it has closed stay closed"
+                    "the committed partition time is more than max.time.ahead.ms in the future; resetting it from the \
+                     next record. Windows that it closed stay closed"
                 );
                 *time_ms = -1;
             }

@@ -24,7 +24,7 @@ pub enum TransactionError {
     #[error("the transaction is not open")]
     NotOpen,
     /// The markers of the last transaction are still being written (`CONCURRENT_TRANSACTIONS`); retry.
-    #[error("the last transaction is still being ended")]
+    #[error("the previous transaction is still completing")]
     Busy,
 }
 

@@ -31,7 +31,7 @@ impl MemoryConsumer {
                 return Outcome::Failed(CallFailure {
                     class: FailureClass::Stop,
                     code: "_INVALID_ARG".to_owned(),
-                    message: format!("{} is assigned already", assignment.topic_partition),
+                    message: format!("{} is already assigned", assignment.topic_partition),
                 });
             }
             let position = Position {
@@ -80,7 +80,7 @@ impl MemoryConsumer {
                 fetched.push(Fetched::Error(FetchError {
                     partition: Some((*id, incarnation)),
                     kind: FetchErrorKind::OutOfRange { offset: position.next },
-                    message: format!("offset {} is outside {topic_partition}", position.next),
+                    message: format!("offset {} is out of range for {topic_partition}", position.next),
                 }));
                 continue;
             }

@@ -245,7 +245,7 @@ impl TopologyTestDriver {
         let log = self
             .broker
             .log_mut(&topic_partition)
-            .ok_or_else(|| Error::bug("a topic without its partition"))?;
+            .ok_or_else(|| Error::bug("a partition of the topic is missing"))?;
         let offset = log.append(record.clone(), None);
         if let Some(global) = &mut self.global {
             let id = global
@@ -423,7 +423,7 @@ impl TopologyTestDriver {
             }
         }
         Err(Error::bug(
-            "the topology is still busy after a million rounds: does it write to its own input?",
+            "the topology is still busy after a million iterations; check whether it writes to its own input",
         ))
     }
 

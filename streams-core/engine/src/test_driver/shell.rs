@@ -239,7 +239,7 @@ impl MemoryShell {
                 core.on_epoch(core.group().clone());
                 Outcome::Done
             }
-            Effect::Restore(_) => return Err(Error::bug("a restore is no effect with an outcome")),
+            Effect::Restore(_) => return Err(Error::bug("a restore was executed as an ordinary effect")),
         })
     }
 
@@ -377,7 +377,7 @@ fn restore(mut job: RestoreJob, broker: &MemoryBroker) -> Restored {
                     failure = Some(RestoreFailure::Call(CallFailure {
                         class: FailureClass::Retriable,
                         code: "OPEN_TRANSACTION".to_owned(),
-                        message: format!("{} waits for an open transaction", changelog.topic_partition),
+                        message: format!("{} is blocked by an open transaction", changelog.topic_partition),
                     }));
                 }
             }

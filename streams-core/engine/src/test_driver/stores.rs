@@ -190,7 +190,7 @@ impl TopologyTestDriver {
         store: &str,
         ask: impl FnMut(&S, &mut TaskContext) -> ProcessResult<Option<R>>,
     ) -> ProcessResult<Option<R>> {
-        let kind = format!("store of the type `{}`", std::any::type_name::<S>());
+        let kind = format!("store of type `{}`", std::any::type_name::<S>());
         self.first_in(store, &kind, ask)
     }
 
@@ -255,7 +255,7 @@ impl TopologyTestDriver {
             .collect();
         Box::new(Error::Topics {
             message: format!(
-                "the tasks have no {kind} named `{store}`; their stores, of whatever kind, are {}",
+                "no task has a {kind} named `{store}`; available stores (of any kind): {}",
                 stores.join(", ")
             ),
         })
@@ -273,7 +273,8 @@ impl QueryEnvironment for HandMovedClock {
     fn ask(&self, _: TaskId, request: &StoreRequest) -> Result<StorePage, QueryError> {
         Err(QueryError::Invalid {
             store: request.store.clone(),
-            reason: "the test driver has no thread to ask: its `ask_store` sees what is not committed".to_owned(),
+            reason: "the test driver has no stream thread to query; use `ask_store` to read uncommitted state"
+                .to_owned(),
         })
     }
 }

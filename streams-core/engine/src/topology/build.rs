@@ -186,7 +186,8 @@ impl Topology {
             && *known != partitions
         {
             self.problems.push(TopologyError::Invalid(format!(
-                "repartition topic `{name}` is wanted with {} and with {} partitions: give it one count",
+                "repartition topic `{name}` is declared with conflicting partition counts ({} and {}); use the same \
+                 count",
                 count_text(*known),
                 count_text(partitions)
             )));
@@ -241,5 +242,5 @@ impl Topology {
 }
 
 fn count_text(partitions: Option<i32>) -> String {
-    partitions.map_or_else(|| "its feeders'".to_owned(), |count| count.to_string())
+    partitions.map_or_else(|| "inherited from upstream".to_owned(), |count| count.to_string())
 }

@@ -5,13 +5,13 @@
 #[non_exhaustive]
 pub enum TopologyError {
     /// A name is invalid. It must have 1 to 249 characters from `[a-zA-Z0-9._-]` and must not be `.` or `..`.
-    #[error("`{name}` can't be a name: use 1 to 249 of the characters a-z A-Z 0-9 . _ -")]
+    #[error("invalid name `{name}`; use 1 to 249 characters from a-z A-Z 0-9 . _ -")]
     InvalidName {
         /// The name.
         name: String,
     },
     /// Two nodes or two stores have the same name.
-    #[error("there are two {what}s named `{name}`: give one of them another name")]
+    #[error("there are two {what}s named `{name}`; rename one of them")]
     Duplicate {
         /// `node` or `store`.
         what: &'static str,
@@ -29,7 +29,7 @@ pub enum TopologyError {
         name: String,
     },
     /// One topic read by two sources.
-    #[error("topic `{topic}` is read by `{first}` and by `{second}`: read it once and use the stream twice")]
+    #[error("topic `{topic}` is read by both `{first}` and `{second}`; read it once and reuse the stream")]
     TopicReadTwice {
         /// The topic.
         topic: String,
@@ -39,7 +39,7 @@ pub enum TopologyError {
         second: String,
     },
     /// A parent's output types differ from its child's input types.
-    #[error("`{parent}` gives {gives}, but its child `{child}` takes {takes}")]
+    #[error("`{parent}` outputs {gives}, but its child `{child}` expects {takes}")]
     Types {
         /// The parent.
         parent: String,
@@ -51,7 +51,7 @@ pub enum TopologyError {
         takes: &'static str,
     },
     /// A node uses a store that it is not connected to.
-    #[error("`{node}` uses store `{store}` without being connected to it: name it where the processor is added")]
+    #[error("`{node}` uses store `{store}` without being connected to it; list the store when adding the processor")]
     StoreNotConnected {
         /// The node.
         node: String,
@@ -59,7 +59,9 @@ pub enum TopologyError {
         store: String,
     },
     /// A store is requested as the wrong type.
-    #[error("`{node}` uses store `{store}` as {wanted}, which it is not (or it does not exist in this task)")]
+    #[error(
+        "`{node}` uses store `{store}` as {wanted}, but the store has a different type or does not exist in this task"
+    )]
     StoreType {
         /// The node.
         node: String,
@@ -69,21 +71,21 @@ pub enum TopologyError {
         wanted: &'static str,
     },
     /// Topics that are joined have different partition counts.
-    #[error("topics that are joined must have equal partition counts: {counts}")]
+    #[error("joined topics must have equal partition counts: {counts}")]
     CoPartitioning {
         /// `topic: count, …`.
         counts: String,
     },
     /// Source topics that do not exist.
-    #[error("topics that are read do not exist: {}: create them before the application starts", .topics.join(", "))]
+    #[error("missing source topics: {}; create them before starting the application", .topics.join(", "))]
     MissingTopics {
         /// All missing topics, by full name.
         topics: Vec<String>,
     },
     /// An existing internal topic has a different partition count than the topology needs.
     #[error(
-        "internal topic `{topic}` has {actual} partitions, but the topology needs {needed}: the partition count of a \
-         topic that feeds it, or the one given to a repartition, has changed; take that back, move the state with `streams reshard`, \
+        "internal topic `{topic}` has {actual} partitions, but the topology needs {needed}: the partition count of an \
+         upstream topic or of a repartition has changed; revert that change, move the state with `streams reshard`, \
          or reset the application"
     )]
     PartitionCount {
@@ -96,8 +98,8 @@ pub enum TopologyError {
     },
     /// A node's clocks, or those of all nodes of its sub-topology, do not fit into the metadata of an offset commit.
     #[error(
-        "the operator clocks of the sub-topology of `{node}` need {characters} characters in the metadata of an offset \
-         commit, and brokers accept {limit}: shorten the names of its stores, or split it with a repartition"
+        "the operator clocks in the sub-topology of `{node}` need {characters} characters of offset commit metadata, \
+         but brokers accept {limit}; shorten its store names, or split it with a repartition"
     )]
     OperatorClocks {
         /// The sub-topology's first node.

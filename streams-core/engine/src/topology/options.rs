@@ -43,12 +43,13 @@ impl Optimization {
                 "single.store.self.join" => optimization.single_store_self_join = true,
                 "none" | "all" => {
                     return Err(TopologyError::Invalid(format!(
-                        "topology.optimization can't be `{text}`: `{name}` stands alone"
+                        "invalid topology.optimization `{text}`: `{name}` cannot be combined with other values"
                     )));
                 }
                 other => {
                     return Err(TopologyError::Invalid(format!(
-                        "topology.optimization can't be `{other}`: use none, all, reuse.ktable.source.topics, merge.repartition.topics or single.store.self.join"
+                        "invalid topology.optimization `{other}`; use none, all, reuse.ktable.source.topics, \
+                         merge.repartition.topics or single.store.self.join"
                     )));
                 }
             }
@@ -177,7 +178,8 @@ impl Topology {
             return Ok(());
         }
         Err(TopologyError::Invalid(format!(
-            "the topology was built without {}, which the settings ask for: build it with `build_with(&TopologyConfig::of(&config))`, or take the setting out",
+            "the topology was built without {}, which the configuration sets; build it with \
+             `build_with(&TopologyConfig::of(&config))`, or remove the setting",
             ignored.join(", ")
         )))
     }

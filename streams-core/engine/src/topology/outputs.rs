@@ -74,7 +74,7 @@ impl Topology {
                 )));
             } else if read.contains(&**old) {
                 findings.push(TopologyError::Invalid(format!(
-                    "`{old}` is an input too: with another output nobody would write it"
+                    "cannot redirect `{old}`: it is also an input, and nothing would write to it any more"
                 )));
             }
         }
@@ -93,7 +93,7 @@ impl Topology {
             match factory.writing_to(topic) {
                 Some(other) => *factory = other,
                 None => findings.push(TopologyError::Invalid(format!(
-                    "sink `{}` was made by hand and can't write to another topic",
+                    "cannot redirect sink `{}` to another topic, because it is a custom sink",
                     node.name
                 ))),
             }
@@ -118,8 +118,8 @@ mod tests {
         let with = |old: &str| topology.with_outputs(&BTreeMap::from([(old.to_owned(), "x".to_owned())]));
         let refused = |old| with(old).err().unwrap().to_string();
         assert!(refused("other").contains("the outputs are loop, out"));
-        assert!(refused("loop").contains("an input too"));
-        assert!(refused("out").contains("made by hand"), "these sinks are no typed ones");
+        assert!(refused("loop").contains("also an input"));
+        assert!(refused("out").contains("custom sink"), "these sinks are no typed ones");
         assert!(topology.with_outputs(&BTreeMap::new()).is_ok());
     }
 }

@@ -35,9 +35,10 @@ impl TopicPattern {
         let whole = Regex::new(text).and_then(|_| Regex::new(&format!("^(?:{text})$")));
         let regex = whole.map_err(|error| {
             let reason = error.to_string();
-            let reason = reason.lines().last().unwrap_or("it can't be read").trim();
+            let reason = reason.lines().last().unwrap_or("syntax error").trim();
             TopologyError::Invalid(format!(
-                "`{text}` can't be a pattern of topics, as it is no regular expression ({reason}): correct it, or name the topics"
+                "topic pattern `{text}` is not a valid regular expression ({reason}); correct it, or list the topics \
+                 by name"
             ))
         })?;
         Ok(TopicPattern {
@@ -118,9 +119,9 @@ impl Topology {
         });
         let findings = unbound.map(|(node, pattern)| {
             TopologyError::Invalid(format!(
-                "source `{node}` reads topics by the pattern `{}`, and members of a streams group (KIP-1071) must name their \
-                 topics: name them with `stream_of`, or make the topology with `Topology::with_topics` from those that exist; \
-                 a group whose topics change has to be reset",
+                "source `{node}` subscribes to the pattern `{}`, but a streams group (KIP-1071) requires explicit \
+                 topic names; list them with `stream_of`, or resolve the pattern against the existing topics with \
+                 `Topology::with_topics`. The group must be reset if its topics change",
                 pattern.as_str()
             ))
         });
@@ -143,8 +144,8 @@ impl Topology {
         for (source, pattern) in self.source_patterns() {
             for topic in self.named_sources().filter(|topic| pattern.matches(&topic.name)) {
                 findings.push(TopologyError::Invalid(format!(
-                    "topic `{}` is read by name, and by source `{source}` too, as it fits its pattern `{}`: read it once, and \
-                     give the pattern what the name does not fit",
+                    "topic `{}` is read by name and also by source `{source}`, whose pattern `{}` matches it; read it \
+                     only once, for example by excluding it from the pattern",
                     topic.name,
                     pattern.as_str()
                 )));

@@ -139,8 +139,8 @@ impl<'a> Counts<'a> {
             }
             if !progress {
                 return Err(TopologyError::Invalid(format!(
-                    "the partition count of {} follows from no topic that exists, as these topics feed only each other: \
-                     give one of them a number of partitions",
+                    "cannot derive the partition count of {} from an existing topic, because these topics only feed \
+                     each other; set the partition count of one of them",
                     waiting.join(", ")
                 )));
             }
@@ -207,7 +207,7 @@ impl<'a> Counts<'a> {
         topics.sort();
         let text = |topic: &&Arc<str>| {
             let given = if self.repartition.contains_key(&***topic) {
-                " (given to the repartition)"
+                " (set on the repartition)"
             } else {
                 ""
             };

@@ -97,7 +97,7 @@ fn a_loop_takes_its_count_from_outside_or_is_refused() {
     let closed = ["repartition r", "source s: =r", "sink k: =r < s"];
     let error = resolve(&closed, &[]).unwrap_err().to_string();
     assert!(
-        error.contains("app-r") && error.contains("give one of them a number"),
+        error.contains("app-r") && error.contains("set the partition count of one of them"),
         "{error}"
     );
 }
@@ -147,7 +147,7 @@ fn a_given_count_that_does_not_fit_the_join_is_refused() {
     let mut lines = [&JOIN_AFTER_REPARTITION[..], &["copartition =r tb"]].concat();
     lines[0] = "repartition r 5";
     let error = resolve(&lines, &[("ta", 3), ("tb", 8)]).unwrap_err();
-    let counts = "app-r: 5 (given to the repartition), tb: 8".to_owned();
+    let counts = "app-r: 5 (set on the repartition), tb: 8".to_owned();
     assert_eq!(error, TopologyError::CoPartitioning { counts });
 }
 

@@ -62,14 +62,14 @@ impl Topology {
             .iter()
             .any(|node| matches!(node.kind, NodeKind::Source { .. }))
         {
-            let text = "the topology reads no topic: add a source, a stream or a table";
+            let text = "the topology reads no topic; add a source, a stream or a table";
             findings.push(TopologyError::Invalid(text.to_owned()));
         }
         let indices = self.node_indices();
         for (index, node) in self.nodes.iter().enumerate() {
             if node.parents.is_empty() && !matches!(node.kind, NodeKind::Source { .. }) {
                 findings.push(TopologyError::Invalid(format!(
-                    "`{}` has no parent: name at least one",
+                    "`{}` has no parent; specify at least one",
                     node.name
                 )));
             }
@@ -81,7 +81,7 @@ impl Topology {
                 match known.map(|parent| &parent.kind) {
                     None => findings.push(unknown(&node.name, "parent", parent)),
                     Some(NodeKind::Sink { .. }) => findings.push(TopologyError::Invalid(format!(
-                        "sink `{parent}` can't be a parent of `{}`: read its topic with a source",
+                        "sink `{parent}` cannot be a parent of `{}`; read its topic with a source instead",
                         node.name
                     ))),
                     Some(_) => {}
@@ -99,7 +99,7 @@ impl Topology {
                     .map(|s| unknown(&node.name, "store", s)),
             );
             if !node.stores.is_empty() && !matches!(node.kind, NodeKind::Processor { .. }) {
-                let text = format!("`{}` can't use a store: only processors can", node.name);
+                let text = format!("`{}` cannot use a store, because it is not a processor", node.name);
                 findings.push(TopologyError::Invalid(text));
             }
         }
@@ -111,7 +111,8 @@ impl Topology {
             .collect();
         for store in self.stores.keys().filter(|store| !used.contains(&***store)) {
             findings.push(TopologyError::Invalid(format!(
-                "store `{store}` was added, but no processor is connected to it: name it where its processor is added, or leave it out"
+                "store `{store}` was added, but no processor is connected to it; list it when adding its processor, \
+                 or remove it"
             )));
         }
         for global in &self.global_stores {
@@ -121,7 +122,8 @@ impl Topology {
                 .is_some_and(|store| store.changelog.is_some())
             {
                 findings.push(TopologyError::Invalid(format!(
-                    "global store `{}` can't have a changelog, its topic is one: switch logging off",
+                    "global store `{}` cannot have a changelog, because it is restored from its source topic; disable \
+                     logging",
                     global.store
                 )));
             }
@@ -134,7 +136,8 @@ impl Topology {
             let nodes = group.nodes.iter().filter_map(|node| self.nodes.get(*node));
             let names: Vec<&str> = nodes.map(|node| &*node.name).collect();
             findings.push(TopologyError::Invalid(format!(
-                "a global store is filled by one source and one processor, and nothing else can be linked to them: {}",
+                "a global store must have exactly one source and one processor, with no other node connected to them; \
+                 found: {}",
                 names.join(", ")
             )));
         }
@@ -146,7 +149,7 @@ impl Topology {
             let topics = topics_of(node);
             if topics.is_empty() && matches!(node.kind, NodeKind::Source { pattern: None, .. }) {
                 findings.push(TopologyError::Invalid(format!(
-                    "source `{}` reads no topic: name at least one",
+                    "source `{}` reads no topic; specify at least one",
                     node.name
                 )));
             }
@@ -187,7 +190,7 @@ impl Topology {
             .filter(|(topic, _)| topic.internal && !written.contains(*topic))
         {
             let text = format!(
-                "repartition topic `{}` is read by `{}`, but nothing writes it: add a sink",
+                "repartition topic `{}` is read by `{}`, but nothing writes to it; add a sink",
                 topic.name, reader.name
             );
             findings.push(TopologyError::Invalid(text));
@@ -198,7 +201,7 @@ impl Topology {
             .filter_map(|(name, count)| Some((name, (*count)?)))
         {
             if count < 1 {
-                let text = format!("repartition topic `{name}` can't have {count} partitions: give at least 1");
+                let text = format!("repartition topic `{name}` cannot have {count} partitions; use at least 1");
                 findings.push(TopologyError::Invalid(text));
             }
         }

@@ -56,7 +56,7 @@ fn all_findings_are_reported_together() {
             name: "p".into(),
         },
         unknown("p", "parent", "missing"),
-        TopologyError::Invalid("sink `k` can't be a parent of `q`: read its topic with a source".into()),
+        TopologyError::Invalid("sink `k` cannot be a parent of `q`; read its topic with a source instead".into()),
         TopologyError::TopicReadTwice {
             topic: "t".into(),
             first: "s!".into(),
@@ -101,7 +101,7 @@ fn stores_are_known_and_belong_to_processors() {
         findings,
         [
             unknown("nowhere", "node", "ghost"),
-            TopologyError::Invalid("`s` can't use a store: only processors can".into()),
+            TopologyError::Invalid("`s` cannot use a store, because it is not a processor".into()),
             unknown("p", "store", "nowhere"),
         ]
     );
@@ -133,7 +133,7 @@ fn a_store_may_be_added_again_but_not_another_of_its_name() {
 fn a_global_store_stands_alone_and_is_not_logged() {
     let mut wrong = topology(&["source s: t"]);
     wrong.add_global_store(store("g"), "tg", ("gs", source()), ("gp", node()));
-    assert!(wrong.validate().unwrap_err().to_string().contains("switch logging off"));
+    assert!(wrong.validate().unwrap_err().to_string().contains("disable logging"));
     let linked = findings(&["global g: tg gs gp", "proc p < gp"]);
     assert_eq!(linked.len(), 1);
     assert!(linked[0].to_string().ends_with("gs, gp, p"));
@@ -155,9 +155,9 @@ fn internal_topics_are_declared_written_and_have_partitions() {
         [unknown("k", "repartition topic", "r")]
     );
     let unwritten = findings(&["repartition r", "source s: =r"]);
-    assert!(unwritten[0].to_string().contains("nothing writes it"));
+    assert!(unwritten[0].to_string().contains("nothing writes to it"));
     let empty = findings(&["repartition r 0", "source s: t", "sink k: =r < s", "source s2: =r"]);
-    assert!(empty[0].to_string().contains("can't have 0 partitions"));
+    assert!(empty[0].to_string().contains("cannot have 0 partitions"));
     let twice = findings(&[
         "repartition r 2",
         "repartition r 3",
@@ -165,7 +165,7 @@ fn internal_topics_are_declared_written_and_have_partitions() {
         "sink k: =r < s",
         "source s2: =r",
     ]);
-    assert!(twice[0].to_string().contains("with 2 and with 3 partitions"));
+    assert!(twice[0].to_string().contains("conflicting partition counts (2 and 3)"));
 }
 
 #[test]

@@ -9,9 +9,9 @@
 pub enum MembershipError {
     /// The broker does not support streams groups, or they are disabled (error 35).
     #[error(
-        "the brokers cannot host the streams group `{group}`: {reason}. Use brokers of version 4.2 or newer with the feature \
-         streams.version at 1 (bin/kafka-features.sh --bootstrap-server … upgrade --feature streams.version=1), \
-         or set group.protocol=classic"
+        "the brokers cannot host the streams group `{group}`: {reason}. Use Kafka 4.2 or newer with the feature \
+         streams.version=1 (bin/kafka-features.sh --bootstrap-server … upgrade --feature streams.version=1), or set \
+         group.protocol=classic"
     )]
     StreamsGroupsUnsupported {
         /// The group.
@@ -21,11 +21,12 @@ pub enum MembershipError {
     },
     /// The group has another topology (error 42). It keeps it even when all members have left.
     #[error(
-        "the topology differs from the one that the group `{group}` has, and a streams group does not change its topology: \
-         {}. Stop all members and run `streams upgrade --bootstrap … --application-id {group} --from topology.lock.before --to \
-         topology.lock --apply` with the lockfiles of the old and the new version (without --apply it is a dry run): it gives the \
-         group the new topology and keeps the committed offsets and the rows of renamed stores. A change of processing.order needs this too. Or use a new application.id, \
-         which starts from nothing. Broker: {broker_message}",
+        "the topology differs from that of the streams group `{group}`, which cannot change its topology: {}. Stop \
+         all members and run `streams upgrade --bootstrap … --application-id {group} --from topology.lock.before --to \
+         topology.lock --apply` with the lockfiles of the old and the new version (without --apply it is a dry run). \
+         This updates the group's topology and keeps the committed offsets and the rows of renamed stores. Changing \
+         processing.order also requires it. Alternatively, use a new application.id, which starts without state or \
+         offsets. Broker: {broker_message}",
         describe_differences(differences)
     )]
     TopologyChanged {
@@ -38,9 +39,9 @@ pub enum MembershipError {
     },
     /// The group id belongs to a group of another type (error 69).
     #[error(
-        "the group `{group}` is of another type: {broker_message} If it is in use, choose another application.id. If its \
-         consumers are stopped, delete it (bin/kafka-groups.sh shows its type; deleting loses its offsets); an empty group \
-         of the classic protocol is converted without that"
+        "the group `{group}` has a different type: {broker_message} If it is in use, choose another application.id. \
+         If its consumers are stopped, delete it (bin/kafka-groups.sh shows its type; deleting it loses its offsets). \
+         An empty classic group is converted automatically"
     )]
     NotAStreamsGroup {
         /// The group.
@@ -51,17 +52,17 @@ pub enum MembershipError {
     /// Live members of the group have another protocol (error 23): Java's Kafka Streams, plain consumers, or a streams
     /// group.
     #[error(
-        "the group `{group}` has live members that this application can't share it with: members of a Java application, plain \
-         consumers, or instances that run with another group.protocol or processing.order. Stop them all (bin/kafka-consumer-groups.sh \
-         --bootstrap-server … --describe --group {group} --members shows them); this application then goes on at their \
-         committed offsets. Or choose another application.id"
+        "the group `{group}` has live members that are incompatible with this application: members of a Java \
+         application, plain consumers, or instances with a different group.protocol or processing.order. Stop them \
+         all (bin/kafka-consumer-groups.sh --bootstrap-server … --describe --group {group} --members lists them), and \
+         this application will resume from their committed offsets. Alternatively, choose another application.id"
     )]
     OtherProtocol {
         /// The group.
         group: String,
     },
     /// The brokers are too old for any supported protocol.
-    #[error("the brokers are too old for the group `{group}`: {reason}. Kafka 2.8 or newer is needed")]
+    #[error("the brokers are too old for the group `{group}`: {reason}. Kafka 2.8 or newer is required")]
     BrokersTooOld {
         /// The group.
         group: String,
@@ -102,7 +103,8 @@ pub enum MembershipError {
     },
     /// The group has as many members as the brokers allow (error 81).
     #[error(
-        "the group `{group}` is full: raise group.streams.max.size of the brokers, or start fewer stream threads. Broker: {broker_message}"
+        "the group `{group}` is full: raise group.streams.max.size on the brokers, or start fewer stream threads. \
+         Broker: {broker_message}"
     )]
     GroupFull {
         /// The group.
@@ -111,7 +113,7 @@ pub enum MembershipError {
         broker_message: String,
     },
     /// The topology was rejected (errors 130, 131, 132).
-    #[error("the brokers refuse the topology of the group `{group}` (error {code}): {broker_message}")]
+    #[error("the brokers rejected the topology of the group `{group}` (error {code}): {broker_message}")]
     InvalidTopology {
         /// The group.
         group: String,
@@ -121,14 +123,15 @@ pub enum MembershipError {
         broker_message: String,
     },
     /// The topology cannot be encoded for a coordinator.
-    #[error("the topology cannot be described to the group: {reason}")]
+    #[error("cannot encode the topology for the group coordinator: {reason}")]
     TopologyNotDescribable {
         /// The problem with it.
         reason: String,
     },
     /// A request or response violated the protocol, which is a bug on one side.
     #[error(
-        "the coordinator of the group `{group}` and this client do not understand each other: {reason}. Please report it with the broker's version"
+        "protocol error between this client and the coordinator of the group `{group}`: {reason}. Please report this, \
+         including the broker version"
     )]
     Protocol {
         /// The group.
@@ -137,7 +140,7 @@ pub enum MembershipError {
         reason: String,
     },
     /// The coordinator returned an unexpected error.
-    #[error("the coordinator of the group `{group}` answered with error {code}: {broker_message}")]
+    #[error("the coordinator of the group `{group}` returned error {code}: {broker_message}")]
     Unexpected {
         /// The group.
         group: String,
@@ -148,7 +151,8 @@ pub enum MembershipError {
     },
     /// No coordinator responds. The member keeps retrying.
     #[error(
-        "no coordinator of the group `{group}` could be reached for {failing_ms} ms (bootstrap.servers {bootstrap}): {cause}. Check the address, the network, and that the brokers run"
+        "could not reach the coordinator of the group `{group}` for {failing_ms} ms (bootstrap.servers {bootstrap}): \
+         {cause}. Check the address and the network, and that the brokers are running"
     )]
     Unreachable {
         /// The group.
@@ -162,7 +166,7 @@ pub enum MembershipError {
     },
     /// The broker or this client rejected the other because of certificates, credentials or mismatched security
     /// protocols.
-    #[error("no secure connection to {server} for the group `{group}`: {reason}")]
+    #[error("cannot establish a secure connection to {server} for the group `{group}`: {reason}")]
     Security {
         /// The group.
         group: String,
@@ -173,13 +177,15 @@ pub enum MembershipError {
     },
     /// The permission to end the transaction of another producer is missing (error 31).
     #[error(
-        "not authorized to end the transaction of another producer: allow ALTER on the cluster to the principal of this client{}",
+        "not authorized to abort another producer's transaction: allow ALTER on the cluster to the principal of this \
+         client{}",
         grant_text("Alter on the cluster", &["Alter"], "--cluster")
     )]
     ClusterAuthorization,
     /// A broker does not support a request that only operators need.
     #[error(
-        "{server} does not support request {request} in version {version}; listing and describing transactions needs Kafka 3.0 or newer, and other requests Kafka 2.8"
+        "{server} does not support version {version} of request {request}; listing and describing transactions \
+         requires Kafka 3.0 or newer, and other requests require Kafka 2.8"
     )]
     RequestUnknown {
         /// The broker.
@@ -203,8 +209,7 @@ pub enum MembershipError {
 
 fn describe_differences(differences: &[String]) -> String {
     if differences.is_empty() {
-        return "what the broker shows of it is equal, so the difference is in what it does not show (co-partitioned topics, \
-                or the order of topics or configs)"
+        return "the parts that the broker reports are identical, so the difference is in a part that it does not report (co-partitioned topics, or the order of topics or configs)"
             .to_owned();
     }
     differences.join("; ")

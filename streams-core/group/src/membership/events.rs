@@ -140,9 +140,11 @@ impl fmt::Display for LostReason {
         f.write_str(match self {
             Self::Fenced => "the coordinator has removed this member",
             Self::GroupDeleted => "the group was deleted",
-            Self::PollIntervalExceeded => "the stream thread did not loop for max.poll.interval.ms",
-            Self::OutOfStep => "an answer of the coordinator was lost and its state could not be read",
-            Self::ClaimInDoubt => "it is not known whether a claim of this member will be carried out",
+            Self::PollIntervalExceeded => "the stream thread did not poll within max.poll.interval.ms",
+            Self::OutOfStep => {
+                "a response from the coordinator was lost, and this member's state could not be read back"
+            }
+            Self::ClaimInDoubt => "the outcome of this member's claim is unknown",
         })
     }
 }

@@ -17,7 +17,7 @@ use super::topology_wire::{GroupTopology, Subtopology, TopicInfo};
 /// };
 /// assert_eq!(
 ///     differences(&of("orders"), &of("order")),
-///     ["sub-topology 0 reads `orders`, in the group it does not", "sub-topology 0 does not read `order`, in the group it does"],
+///     ["sub-topology 0 reads `orders` in this topology, but not in the group's", "sub-topology 0 does not read `order` in this topology, but does in the group's"],
 /// );
 /// ```
 pub fn differences(ours: &GroupTopology, stored: &GroupTopology) -> Vec<String> {
@@ -28,7 +28,7 @@ pub fn differences(ours: &GroupTopology, stored: &GroupTopology) -> Vec<String> 
         match stored.get(id) {
             Some(stored) => compare_subtopologies(subtopology, stored, &mut found),
             None => found.push(format!(
-                "sub-topology {id} ({}) is not in the group",
+                "sub-topology {id} ({}) is not in the group's topology",
                 reads(subtopology)
             )),
         }
@@ -36,7 +36,7 @@ pub fn differences(ours: &GroupTopology, stored: &GroupTopology) -> Vec<String> 
     for (id, subtopology) in &stored {
         if !ours.contains_key(id) {
             found.push(format!(
-                "sub-topology {id} of the group ({}) is missing here",
+                "the group's sub-topology {id} ({}) is missing from this topology",
                 reads(subtopology)
             ));
         }
@@ -75,19 +75,19 @@ fn compare_names(id: u32, verb: (&str, &str), ours: &[String], stored: &[String]
     let before = found.len();
     for topic in ours.iter().filter(|topic| !stored.contains(topic)) {
         found.push(format!(
-            "sub-topology {id} {} `{topic}`, in the group it does not",
+            "sub-topology {id} {} `{topic}` in this topology, but not in the group's",
             verb.0
         ));
     }
     for topic in stored.iter().filter(|topic| !ours.contains(topic)) {
         found.push(format!(
-            "sub-topology {id} does not {} `{topic}`, in the group it does",
+            "sub-topology {id} does not {} `{topic}` in this topology, but does in the group's",
             verb.1
         ));
     }
     if found.len() == before && !stored.is_sorted() {
         found.push(format!(
-            "sub-topology {id}: the group has the topics it {} in another order",
+            "sub-topology {id}: the topics it {} are in a different order in the group's topology",
             verb.0
         ));
     }
@@ -105,7 +105,7 @@ fn compare_topics(
     for (name, topic) in &ours {
         let place = format!("sub-topology {id}, {kind} `{name}`");
         let Some(theirs) = theirs.get(name) else {
-            found.push(format!("{place} is not in the group"));
+            found.push(format!("{place} is not in the group's topology"));
             continue;
         };
         // A count that was left to the coordinator is reported with its resolved value.
@@ -124,11 +124,13 @@ fn compare_topics(
     }
     for name in theirs.keys().filter(|name| !ours.contains_key(*name)) {
         found.push(format!(
-            "sub-topology {id}, {kind} `{name}` of the group is missing here"
+            "sub-topology {id}: the group's {kind} `{name}` is missing from this topology"
         ));
     }
     if !stored.is_sorted_by(|a, b| a.name <= b.name) {
-        found.push(format!("sub-topology {id}: the group has the {kind}s in another order"));
+        found.push(format!(
+            "sub-topology {id}: the {kind}s are in a different order in the group's topology"
+        ));
     }
 }
 
@@ -157,7 +159,9 @@ fn compare_configs(place: &str, ours: &TopicInfo, stored: &TopicInfo, found: &mu
         }
     }
     if found.len() == before && !stored.configs.is_sorted() {
-        found.push(format!("{place}: the group has the configs in another order"));
+        found.push(format!(
+            "{place}: the configs are in a different order in the group's topology"
+        ));
     }
 }
 
@@ -233,11 +237,11 @@ mod tests {
         assert_eq!(
             differences(&ours, &base()),
             [
-                "sub-topology 0 does not write `app-r-repartition`, in the group it does",
+                "sub-topology 0 does not write `app-r-repartition` in this topology, but does in the group's",
                 "sub-topology 1, repartition topic `app-r-repartition`: partitions is 8 here and 0 in the group",
                 "sub-topology 1, changelog `app-sums-changelog`: replication factor is 3 here and -1 in the group",
                 "sub-topology 1, changelog `app-sums-changelog`: retention.ms is 5 here and not set in the group",
-                "sub-topology 2 (reads new) is not in the group",
+                "sub-topology 2 (reads new) is not in the group's topology",
             ]
         );
     }
@@ -250,9 +254,9 @@ mod tests {
         assert_eq!(
             differences(&ours, &base()),
             [
-                "sub-topology 1, changelog `app-totals-changelog` is not in the group",
-                "sub-topology 1, changelog `app-sums-changelog` of the group is missing here",
-                "sub-topology 0 of the group (reads kin) is missing here",
+                "sub-topology 1, changelog `app-totals-changelog` is not in the group's topology",
+                "sub-topology 1: the group's changelog `app-sums-changelog` is missing from this topology",
+                "the group's sub-topology 0 (reads kin) is missing from this topology",
             ]
         );
     }
@@ -264,7 +268,9 @@ mod tests {
         let place = "sub-topology 1, changelog `app-sums-changelog`";
         assert_eq!(
             differences(&base(), &stored),
-            [format!("{place}: the group has the configs in another order")]
+            [format!(
+                "{place}: the configs are in a different order in the group's topology"
+            )]
         );
     }
 }

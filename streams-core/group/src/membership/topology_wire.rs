@@ -82,7 +82,7 @@ pub struct CopartitionGroup {
 #[non_exhaustive]
 pub enum TopologyError {
     /// A co-partition group names a topic that its sub-topology does not read.
-    #[error("sub-topology {subtopology} has the topic `{topic}` in a co-partition group and does not read it")]
+    #[error("sub-topology {subtopology} lists the topic `{topic}` in a co-partition group, but does not read it")]
     CopartitionTopicUnknown {
         /// The sub-topology.
         subtopology: u32,

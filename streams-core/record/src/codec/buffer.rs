@@ -144,10 +144,7 @@ impl BufferedValue {
                 reader.end()?;
                 Ok(Self::without_prior(record.clone(), old, new, time_ms, buffered_prior))
             }
-            Some(other) => Err(invalid(
-                Self::WHAT,
-                format!("version {other:?}, which is not known here"),
-            )),
+            Some(other) => Err(invalid(Self::WHAT, format!("unsupported version {other:?}"))),
         }
     }
 

@@ -24,10 +24,7 @@ pub struct ChangeBytes<'a> {
 pub fn encode_change(new: Option<&[u8]>, old: Option<&[u8]>, out: &mut Vec<u8>) -> Result<(), CodecError> {
     let flag = match (new, old) {
         (None, None) => {
-            return Err(invalid(
-                WHAT,
-                "neither an old nor a new value: a change without either is not sent",
-            ));
+            return Err(invalid(WHAT, "a change must have an old or a new value"));
         }
         (None, Some(_)) => 0,
         (Some(_), None) => 1,
@@ -47,7 +44,7 @@ pub fn encode_change(new: Option<&[u8]>, old: Option<&[u8]>, out: &mut Vec<u8>) 
 /// # Errors
 /// Fails if the flag is unknown or the bytes are truncated.
 pub fn decode_change(bytes: &[u8]) -> Result<ChangeBytes<'_>, CodecError> {
-    let (flag, mut body) = bytes.split_last().ok_or_else(|| invalid(WHAT, "no bytes"))?;
+    let (flag, mut body) = bytes.split_last().ok_or_else(|| invalid(WHAT, "the input is empty"))?;
     let mut is_latest = true;
     if *flag >= 3 {
         let (latest, rest) = body
@@ -68,7 +65,7 @@ pub fn decode_change(bytes: &[u8]) -> Result<ChangeBytes<'_>, CodecError> {
         _ => {
             return Err(invalid(
                 WHAT,
-                format!("flag {flag}; a newer version may have written it"),
+                format!("unknown flag {flag}; a newer version may have written it"),
             ));
         }
     };

@@ -91,7 +91,8 @@ impl CommitMetadata {
             return Err(invalid(
                 WHAT,
                 format!(
-                    "{} characters, but a broker takes {}: use fewer or shorter names of windowed stores",
+                    "{} characters exceed the broker's limit of {}; use fewer windowed stores or shorter names for \
+                     them",
                     text.len(),
                     Self::MAX_CHARACTERS
                 ),
@@ -125,7 +126,7 @@ impl CommitMetadata {
                 partition_time_ms,
                 entries: entries(reader)?,
             }),
-            other => Err(invalid(WHAT, format!("version {other}, which is not known here"))),
+            other => Err(invalid(WHAT, format!("unsupported version {other}"))),
         }
     }
 }

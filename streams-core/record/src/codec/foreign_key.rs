@@ -77,7 +77,7 @@ impl<'a> Subscription<'a> {
         let first = reader.u8()?;
         let code = reader.u8()?;
         let instruction =
-            Instruction::from_byte(code).ok_or_else(|| invalid(Self::WHAT, format!("instruction {code}")))?;
+            Instruction::from_byte(code).ok_or_else(|| invalid(Self::WHAT, format!("unknown instruction {code}")))?;
         let hash = take_hash(first, &mut reader)?;
         let rest = reader.rest();
         let (primary_key, primary_partition) = match first & !NO_HASH {
@@ -91,10 +91,7 @@ impl<'a> Subscription<'a> {
                     left: rest.len(),
                 })?,
             version => {
-                return Err(invalid(
-                    Self::WHAT,
-                    format!("version {version}, which is not known here"),
-                ));
+                return Err(invalid(Self::WHAT, format!("unsupported version {version}")));
             }
         };
         Ok(Subscription {
@@ -133,10 +130,7 @@ impl<'a> SubscriptionResponse<'a> {
         let mut reader = Reader::new(Self::WHAT, bytes);
         let first = reader.u8()?;
         if first & !NO_HASH != 0 {
-            return Err(invalid(
-                Self::WHAT,
-                format!("version {}, which is not known here", first & !NO_HASH),
-            ));
+            return Err(invalid(Self::WHAT, format!("unsupported version {}", first & !NO_HASH)));
         }
         let hash = take_hash(first, &mut reader)?;
         Ok(SubscriptionResponse {

@@ -70,7 +70,7 @@ pub(super) fn encode_sized_headers(headers: &Headers, out: &mut Vec<u8>) -> Resu
 pub(super) fn decode_sized_headers(reader: &mut Reader<'_>) -> Result<Headers, CodecError> {
     let size = reader.varint()?;
     if size < 0 {
-        return Err(invalid(WHAT, format!("a size of {size}")));
+        return Err(invalid(WHAT, format!("invalid size {size}")));
     }
     decode_headers(reader.bytes(reader.length(size)?)?)
 }

@@ -5,7 +5,7 @@
 #[non_exhaustive]
 pub enum CodecError {
     /// The bytes end too early.
-    #[error("{what}: {needed} bytes are needed where {left} are left")]
+    #[error("{what} is truncated: {needed} bytes needed, {left} left")]
     Truncated {
         /// The layout that was read.
         what: &'static str,
@@ -99,7 +99,7 @@ impl<'a> Reader<'a> {
 
     /// Validates a count or length, which must not be negative.
     pub(super) fn length(&self, value: i32) -> Result<usize, CodecError> {
-        usize::try_from(value).map_err(|_| invalid(self.what, format!("a length of {value}")))
+        usize::try_from(value).map_err(|_| invalid(self.what, format!("invalid length {value}")))
     }
 
     /// Reads a four-byte length (−1 for null) and that many bytes.
@@ -140,7 +140,10 @@ impl<'a> Reader<'a> {
         if self.rest.is_empty() {
             return Ok(());
         }
-        Err(invalid(self.what, format!("{} bytes are left over", self.rest.len())))
+        Err(invalid(
+            self.what,
+            format!("{} unexpected trailing bytes", self.rest.len()),
+        ))
     }
 }
 
@@ -156,7 +159,7 @@ pub(super) fn put_varint(value: i32, out: &mut Vec<u8>) {
 
 /// Converts a length to the wire format's signed 32 bits.
 pub(super) fn length_i32(what: &'static str, length: usize) -> Result<i32, CodecError> {
-    i32::try_from(length).map_err(|_| invalid(what, format!("{length} are too many, the format ends at 2^31-1")))
+    i32::try_from(length).map_err(|_| invalid(what, format!("length {length} exceeds the format's limit of 2^31-1")))
 }
 
 /// Appends four bytes of length, −1 for null, and the bytes.

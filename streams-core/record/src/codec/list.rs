@@ -48,7 +48,7 @@ pub fn encode_list<'a>(
                 if element.len() != size {
                     return Err(invalid(
                         WHAT,
-                        format!("an element of {} bytes where each has {size}", element.len()),
+                        format!("an element has {} bytes, expected {size}", element.len()),
                     ));
                 }
                 out.extend_from_slice(element);
@@ -78,7 +78,7 @@ pub fn decode_list(encoding: ListEncoding, bytes: &[u8]) -> Result<Vec<Option<&[
         (strategy, _) => {
             return Err(invalid(
                 WHAT,
-                format!("it begins with {strategy}, which is not for elements as {encoding:?}"),
+                format!("serialization strategy {strategy} does not match the element encoding {encoding:?}"),
             ));
         }
     };
@@ -100,7 +100,7 @@ fn fixed_elements<'a>(reader: &mut Reader<'a>, size: usize) -> Result<Vec<Option
     if reader.length(count)? > null_at.len() + reader.capacity(usize::MAX, size) {
         return Err(invalid(
             WHAT,
-            format!("it claims {count} elements and has bytes for fewer"),
+            format!("the data is too short for the declared {count} elements"),
         ));
     }
     let mut nulls = null_at.into_iter().peekable();

@@ -46,7 +46,7 @@ impl Position {
         let mut reader = Reader::new(WHAT, bytes);
         match reader.u8()? {
             0 => {}
-            version => return Err(invalid(WHAT, format!("version {version}, which is not known here"))),
+            version => return Err(invalid(WHAT, format!("unsupported version {version}"))),
         }
         let mut position = Position::default();
         let topics = reader.i32()?;

@@ -17,7 +17,8 @@ impl<V, S: Serde<V>> Serde<Change<V>> for ChangeSerde<S> {
     fn serialize(&self, topic: &str, value: &Change<V>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         if !value.is_latest {
             return Err(convert_error::<Change<V>>(
-                "a change that is not the latest of its key would be read back as the latest",
+                "cannot serialize a change that is not the latest for its key, because it would be deserialized as \
+                 the latest",
             ));
         }
         let new = to_bytes(&self.0, topic, value.new.as_ref())?;

@@ -142,9 +142,9 @@ fn read_error<T>(cause: serde_json::Error) -> SerdeError {
         _ if text.starts_with("recursion limit exceeded") => {
             "the JSON is nested deeper than its depth limit allows (128 levels or more)".to_owned()
         }
-        (Category::Eof, None) => "the JSON text ends too early".to_owned(),
+        (Category::Eof, None) => "unexpected end of JSON input".to_owned(),
         (Category::Data, None) => "the JSON has another shape".to_owned(),
-        (Category::Syntax | Category::Io, None) => "the text is no JSON".to_owned(),
+        (Category::Syntax | Category::Io, None) => "invalid JSON".to_owned(),
     };
     let hint = match text.starts_with("invalid type: null") && matches!(&*what, "expected f64" | "expected f32") {
         true => ", found null, which some writers use for NaN and infinity; make the field an `Option` to read it",
@@ -182,8 +182,8 @@ mod tests {
             (r#""secret""#, "expected struct Usage at line 1"),
             (r#"{"secret":1}"#, "another shape"),
             ("{}", "missing field `project`"),
-            ("{secret", "no JSON"),
-            (r#"{"secret"#, "ends too early"),
+            ("{secret", "invalid JSON"),
+            (r#"{"secret"#, "unexpected end"),
         ];
         for (text, expected) in cases {
             let error = error(text);

@@ -41,7 +41,7 @@ pub enum SerdeError {
         type_name: &'static str,
     },
     /// The bytes have the wrong length for the type.
-    #[error("{type_name} takes {expected} bytes, got {actual}")]
+    #[error("{type_name} requires {expected} bytes, got {actual}")]
     Length {
         /// The target Rust type.
         type_name: &'static str,
@@ -150,8 +150,8 @@ pub type SharedSerde<T> = Arc<dyn Serde<T>>;
 #[diagnostic::on_unimplemented(
     message = "`{Self}` has no default serde",
     label = "this type cannot be written to a topic",
-    note = "for a type of yours: `impl DefaultSerde for {Self} {{ type Serde = Json<Self>; }}`",
-    note = "for others: make an owned value of a type that has one (`String`, integers, `Vec<u8>`), or pass one with a `…_with` method"
+    note = "for your own type, add `impl DefaultSerde for {Self} {{ type Serde = Json<Self>; }}`",
+    note = "for other types, convert to an owned type that has a default serde (`String`, integers, `Vec<u8>`), or pass a serde to a `…_with` method"
 )]
 pub trait DefaultSerde: Sized + 'static {
     /// The serde.

@@ -32,8 +32,8 @@ impl<K, S: Serde<K>> Serde<Part<K>> for PartOfKey<S> {
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Part<K>, SerdeError> {
         let parts = bytes.ok_or_else(null_of::<Part<K>>)?.split_last_chunk();
-        let (key, number) = parts
-            .ok_or_else(|| convert_error::<Part<K>>("a part of a key ends with the 4 bytes of the part's number"))?;
+        let (key, number) =
+            parts.ok_or_else(|| convert_error::<Part<K>>("the key is too short to end with a 4-byte part number"))?;
         Ok(Part {
             of: self.0.deserialize(topic, Some(key))?,
             number: u32::from_be_bytes(*number),
@@ -72,7 +72,7 @@ impl<V, S: Serde<V>> Serde<Part<Option<V>>> for PartOfValue<S> {
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Part<Option<V>>, SerdeError> {
         let parts = bytes.ok_or_else(null_of::<Part<V>>)?.split_first_chunk::<5>();
-        let wrong = || convert_error::<Part<V>>("a part begins with the 4 bytes of its number, and a 0 or a 1");
+        let wrong = || convert_error::<Part<V>>("a part must start with a 4-byte part number followed by 0 or 1");
         let ([number @ .., present], value) = parts.ok_or_else(wrong)?;
         let of = match (present, value) {
             (0, []) => None,
@@ -116,10 +116,10 @@ impl<V, S: Serde<V>> Serde<Parts<V>> for PartsList<S> {
             let (before, length_at) = (out.len() + 4, out.len());
             out.extend_from_slice(&[0; 4]);
             if !self.0.serialize(topic, value, out)? {
-                return Err(convert_error::<Parts<V>>("a list of parts cannot hold a null"));
+                return Err(convert_error::<Parts<V>>("a list of parts cannot contain a null"));
             }
             let length = u32::try_from(out.len().saturating_sub(before))
-                .map_err(|_| convert_error::<Parts<V>>("a part has more than 4 GiB"))?;
+                .map_err(|_| convert_error::<Parts<V>>("a part is larger than 4 GiB"))?;
             if let Some(bytes) = out.get_mut(length_at..before) {
                 bytes.copy_from_slice(&length.to_be_bytes());
             }
@@ -129,7 +129,7 @@ impl<V, S: Serde<V>> Serde<Parts<V>> for PartsList<S> {
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<Parts<V>, SerdeError> {
         let mut rest = bytes.ok_or_else(null_of::<Parts<V>>)?;
-        let cut_off = || convert_error::<Parts<V>>("a list of parts ends within one");
+        let cut_off = || convert_error::<Parts<V>>("the list of parts is truncated");
         let mut parts = BTreeMap::new();
         while !rest.is_empty() {
             let (number, after) = rest.split_first_chunk::<4>().ok_or_else(cut_off)?;

@@ -214,7 +214,7 @@ impl Serde<uuid::Uuid> for UuidText {
     fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<uuid::Uuid, SerdeError> {
         let text: [u8; 36] = fixed::<uuid::Uuid, 36>(bytes)?;
         // The parser's own message quotes the data.
-        uuid::Uuid::try_parse_ascii(&text).map_err(|_| convert_error::<uuid::Uuid>("the text is no UUID"))
+        uuid::Uuid::try_parse_ascii(&text).map_err(|_| convert_error::<uuid::Uuid>("invalid UUID"))
     }
 
     fn list_element_size(&self) -> Option<usize> {

@@ -67,9 +67,7 @@ impl<K, S: Serde<K>> Serde<Windowed<K>> for TimeWindowed<S> {
         let (key, start) = bytes
             .ok_or_else(null_of::<Windowed<K>>)?
             .split_last_chunk()
-            .ok_or_else(|| {
-                convert_error::<Windowed<K>>("a key in a time window ends with the 8 bytes of the window's start")
-            })?;
+            .ok_or_else(|| convert_error::<Windowed<K>>("a time-windowed key must end with the 8-byte window start"))?;
         let start_ms = i64::from_be_bytes(*start);
         let open = Window::new(start_ms, i64::MAX);
         let window = self.ends.map_or(open, |ends| ends.window_of_key(key, start_ms));
@@ -114,7 +112,7 @@ impl<K, S: Serde<K>> Serde<Windowed<K>> for SessionWindowed<S> {
             .split_last_chunk()
             .and_then(|(rest, start)| rest.split_last_chunk().map(|(key, end)| (key, end, start)))
             .ok_or_else(|| {
-                convert_error::<Windowed<K>>("a key in a session window ends with the 16 bytes of its end and start")
+                convert_error::<Windowed<K>>("a session-windowed key must end with the window end and start (16 bytes)")
             })?;
         let key = self.0.deserialize(topic, Some(key))?;
         Ok(Windowed::new(

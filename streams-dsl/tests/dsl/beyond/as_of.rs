@@ -119,7 +119,7 @@ fn a_grace_beyond_the_history_is_found_by_the_build() {
     worth(&builder, AsOf::stored_in("values", SECOND).grace(MINUTE));
     let error = builder.build().err().unwrap().to_string();
     assert!(
-        error.contains("records wait for 60000 ms, so its history can't be 1000 ms"),
+        error.contains("the history retention (1000 ms) must be at least the grace period (60000 ms)"),
         "{error}"
     );
 }

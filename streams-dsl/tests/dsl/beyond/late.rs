@@ -155,7 +155,7 @@ fn only_the_table_of_an_aggregation_of_the_stream_has_late_records() {
     minutes.late(&large).to("late");
     let error = builder.build().err().unwrap().to_string();
     assert!(
-        error.contains("`late` takes the table that an aggregation of this windowed stream made"),
+        error.contains("`late` requires the result table of an aggregation of this windowed stream"),
         "{error}"
     );
 
@@ -170,5 +170,8 @@ fn only_the_table_of_an_aggregation_of_the_stream_has_late_records() {
         .windowed_by(TimeWindows::of(MINUTE));
     minutes.late(&words.count("counts")).to("late");
     let error = builder.build().err().unwrap().to_string();
-    assert!(error.contains("`late` takes the table"), "other values: {error}");
+    assert!(
+        error.contains("`late` requires the result table"),
+        "other values: {error}"
+    );
 }

@@ -184,7 +184,7 @@ fn late_needs_a_step_that_has_late_records_of_that_stream() {
         b.stream::<String, i64>("other").late(&unique).to("late");
     });
     for error in [after_a_filter, of_another_stream] {
-        assert!(error.contains("`late` takes the stream that"), "{error}");
+        assert!(error.contains("`late` requires the direct result"), "{error}");
     }
     let unversioned = error(|b| drop(b.table::<String, i64>("in").late().to("late")));
     assert!(unversioned.contains("Materialized::versioned"), "{unversioned}");

@@ -67,7 +67,7 @@ fn an_n_of_zero_is_rejected() {
         .group_by_key()
         .top_n(0, |value| *value, "top");
     let error = builder.build().err().unwrap().to_string();
-    assert!(error.contains("n = 0; use 1 to 10000"), "{error}");
+    assert!(error.contains("between 1 and 10000, got 0"), "{error}");
 }
 
 #[test]

@@ -20,7 +20,7 @@ fn numbers(builder: &StreamsBuilder, topic: &str) -> streams_dsl::KStream<String
 type Mistake = (&'static str, fn(&StreamsBuilder));
 
 const MISTAKES: [Mistake; 16] = [
-    ("can't have 0 partitions", |b| {
+    ("cannot have 0 partitions", |b| {
         let none = Repartitioned::named("none").partitions(0);
         numbers(b, "in").repartition_with(none).to("out");
     }),
@@ -42,7 +42,7 @@ const MISTAKES: [Mistake; 16] = [
         let short = Materialized::named("short").retention(10 * MILLISECOND);
         numbers(b, "in").group_by_key().windowed_by(windows).count(short);
     }),
-    ("the rows of windows have no versions", |b| {
+    ("windowed stores cannot be versioned", |b| {
         let windows = TimeWindows::of(SECOND);
         numbers(b, "in")
             .group_by_key()
@@ -54,13 +54,13 @@ const MISTAKES: [Mistake; 16] = [
         let right = numbers(b, "r").repartition_with(Repartitioned::named("r").partitions(3));
         left.join(&right, |_, l, r| l + r, JoinWindows::of(SECOND)).to("out");
     }),
-    ("hold nothing", |b| {
+    ("the join window is empty", |b| {
         let windows = JoinWindows::of(SECOND).later_by_at_least(MINUTE);
         numbers(b, "l")
             .join(&numbers(b, "r"), |_, l, r| l + r, windows)
             .to("out");
     }),
-    ("offset resets Earliest and Latest", |b| {
+    ("offset reset policies, Earliest and Latest", |b| {
         b.stream_with(
             "reset",
             Consumed::<String, i64>::default().reset(AutoOffsetReset::Earliest),
@@ -72,7 +72,7 @@ const MISTAKES: [Mistake; 16] = [
         )
         .to("b");
     }),
-    ("a topic has one type", |b| {
+    ("read it once with one type", |b| {
         numbers(b, "typed").to("a");
         b.stream::<String, String>("typed").to("b");
     }),
@@ -80,7 +80,7 @@ const MISTAKES: [Mistake; 16] = [
         numbers(b, "twice").to("a");
         b.table::<String, i64>("twice").to_stream().to("b");
     }),
-    ("versioned tables can't be suppressed", |b| {
+    ("cannot suppress a versioned table", |b| {
         let table = b.table_with::<String, i64>("t", Consumed::default(), Materialized::named("v").versioned(HOUR));
         table
             .suppress(Suppressed::until_time_limit(SECOND))
@@ -88,7 +88,7 @@ const MISTAKES: [Mistake; 16] = [
             .to("out");
     }),
     (
-        "waits for 7200000 ms, but the versions of its table are kept for 3600000 ms",
+        "grace period of 7200000 ms, but its table's history retention is only 3600000 ms",
         |b| {
             let table = b.table_with::<String, i64>("t", Consumed::default(), Materialized::named("v").versioned(HOUR));
             let joined = Joined::named("late").grace(2 * HOUR);
@@ -97,13 +97,13 @@ const MISTAKES: [Mistake; 16] = [
                 .to("out");
         },
     ),
-    ("can't be a name", |b| {
+    ("invalid name", |b| {
         numbers(b, "in").group_by_key().count("my store");
     }),
-    ("no regular expression", |b| {
+    ("not a valid regular expression", |b| {
         b.stream_pattern::<String, i64>("in-[", Consumed::default()).to("out");
     }),
-    ("topic `in-a` is read by name, and by source", |b| {
+    ("topic `in-a` is read by name and also by source", |b| {
         numbers(b, "in-a").to("a");
         b.stream_pattern::<String, i64>("in-.*", Consumed::default()).to("b");
     }),

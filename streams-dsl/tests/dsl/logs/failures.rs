@@ -345,7 +345,7 @@ fn a_handler_that_panics_has_let_nothing_pass() {
                 "the first failure is the one that counts: {error}"
             );
         });
-        assert_eq!(log.lines("an error handler itself failed").len(), 1, "{}", stage.name);
+        assert_eq!(log.lines("an error handler panicked").len(), 1, "{}", stage.name);
     }
 }
 

@@ -47,7 +47,11 @@ fn lines_about_a_record_have_its_place_trace_business_key_attempt_and_result() {
     let log = log_of(StreamsConfig::new("app", "localhost:9092"), "secret");
     let (place, trace) = ("topic=\"in\" partition=0 offset=0", &format!("trace_id=\"{TRACE}\""));
     assert_has(&log, "TRACE streams_core::record", &[place, trace]);
-    assert_has(&log, "tried again", &[place, trace, "attempt=1", "result=\"retried\""]);
+    assert_has(
+        &log,
+        "scheduled for retry",
+        &[place, trace, "attempt=1", "result=\"retried\""],
+    );
     assert_has(
         &log,
         "processing failed",

@@ -256,7 +256,7 @@ fn rule_3_1_an_update_of_a_processor_that_fails_leaves_what_earlier_records_put_
 fn rule_3_1_a_cached_row_that_an_update_keeps_for_itself_is_never_taken_for_deleted() {
     let mut driver = driver(summing, ErrorHandlers::default(), 1 << 20).unwrap();
     let error = pipe_together(&mut driver, &[1, 15, 20]).unwrap_err().to_string();
-    assert!(error.contains("answer the row as it came"), "{error}");
+    assert!(error.contains("return it as it was passed in"), "{error}");
 }
 
 struct NoBegin {
@@ -303,7 +303,10 @@ fn code_whose_init_fails_gets_no_record() {
         };
         let ended = driver(build, going_on(), 0).and_then(|mut driver| pipe(&mut driver, 1));
         let error = ended.unwrap_err().to_string();
-        assert!(error.contains("its init") && error.contains("unlucky"), "{error}");
+        assert!(
+            error.contains("at initialization") && error.contains("unlucky"),
+            "{error}"
+        );
     }
 }
 
@@ -317,7 +320,7 @@ fn a_full_buffer_that_is_to_shut_down_does_so_and_makes_no_dead_letter_of_what_i
     let mut driver = driver(build, going_on(), 0).unwrap();
     pipe(&mut driver, 1).unwrap();
     let error = pipe(&mut driver, 2).unwrap_err().to_string();
-    assert!(error.contains("more than it may"), "{error}");
+    assert!(error.contains("the suppression buffer is full"), "{error}");
 }
 
 #[test]

@@ -160,7 +160,7 @@ fn a_wrong_type_name_or_kind_is_an_error_that_says_what_the_store_has() {
     let error = driver.store::<String, String>("sums").err().unwrap();
     assert_eq!(
         error.to_string(),
-        "store `sums` is a key-value store with keys `String` and values `i64`; it was asked as a key-value store with keys `String` and values `String`"
+        "store `sums` is a key-value store with keys `String` and values `i64`, but was queried as a key-value store with keys `String` and values `String`"
     );
     let error = driver.store::<String, i64>("windows").err().unwrap();
     assert!(
@@ -288,7 +288,9 @@ fn a_question_in_bytes_gives_rows_that_are_taken_apart() {
     request.partition = Some(7);
     let error = stores.ask(&request).unwrap_err();
     assert!(
-        error.to_string().contains("there is no partition 7, there are 3"),
+        error
+            .to_string()
+            .contains("partition 7 does not exist; the partition count is 3"),
         "{error}"
     );
 }

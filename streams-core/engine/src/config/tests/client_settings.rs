@@ -27,8 +27,12 @@ fn what_the_library_depends_on_wins_with_a_warning() {
     assert_eq!(with(&pairs, Client::Main)["enable.auto.commit"], "false");
     assert_eq!(with(&pairs, Client::Producer)["transactional.id"], "app-p-1");
     let told = warnings(&pairs).join("\n");
-    for key in ["enable.auto.commit", "transactional.id", "acks"] {
-        assert!(told.contains(&format!("{key}: it is always")), "{told}");
+    for (key, value) in [
+        ("enable.auto.commit", "true"),
+        ("transactional.id", "mine"),
+        ("acks", "1"),
+    ] {
+        assert!(told.contains(&format!("{key}: `{value}` is ignored")), "{told}");
     }
     assert_eq!(
         warnings(&[("producer.acks", "-1"), ("consumer.isolation.level", "READ_COMMITTED")]),
@@ -83,11 +87,7 @@ fn without_transactions_a_producer_has_no_transactional_id_and_commits_come_ever
             (producer["enable.idempotence"].as_str(), producer["acks"].as_str()),
             ("true", "all")
         );
-        assert!(
-            warnings(&pairs)
-                .join("\n")
-                .contains("transactional.id: it is not taken")
-        );
+        assert!(warnings(&pairs).join("\n").contains("transactional.id: ignored"));
         assert_eq!(parsed(&pairs).unwrap().effective_commit_interval_ms(), 30_000);
     }
 }
@@ -119,12 +119,15 @@ fn logins_that_cannot_work_are_told_before_anything_starts() {
     let sasl = ("security.protocol", "SASL_SSL");
     let problems = |pairs: &[(&str, &str)]| parsed(pairs).map_err(|error| error.to_string());
     for (pairs, word) in [
-        (vec![sasl], "sasl.mechanism: it is missing"),
-        (vec![sasl, ("sasl.mechanism", "GSSAPI")], "`GSSAPI` is not built in"),
-        (vec![sasl, ("sasl.mechanism", "PLAIN")], "sasl.username: it is missing"),
+        (vec![sasl], "sasl.mechanism: required, but not set"),
+        (vec![sasl, ("sasl.mechanism", "GSSAPI")], "`GSSAPI` is not supported"),
+        (
+            vec![sasl, ("sasl.mechanism", "PLAIN")],
+            "sasl.username: required, but not set",
+        ),
         (
             vec![sasl, ("sasl.mechanism", "SCRAM-SHA-256"), ("sasl.username", "u")],
-            "sasl.password: it is missing",
+            "sasl.password: required, but not set",
         ),
     ] {
         let told = problems(&pairs).unwrap_err();

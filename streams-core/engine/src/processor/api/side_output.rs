@@ -46,7 +46,7 @@ impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
         let forwarded = match readers.peek() {
             Some(_) => readers.try_for_each(|child| child.process(self.cx, record)),
             None => Err(Box::new(Error::from(TopologyError::Invalid(format!(
-                "nothing reads the side output `{}` of {}; call `side_output` on the processor's stream",
+                "the side output `{}` of {} is not read by any node; call `side_output` on the processor's stream",
                 output.name, self.node.name
             ))))),
         };

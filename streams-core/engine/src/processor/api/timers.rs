@@ -38,7 +38,8 @@ where
             };
             if !timers.attach(cx, &parts.name, wake)? {
                 let reason = format!(
-                    "the timer store {name} is connected to {} and to another processor; give each its own",
+                    "the timer store {name} is connected to both {} and another processor; use a separate timer store \
+                     for each",
                     parts.name
                 );
                 return Err(Box::new(Error::from(TopologyError::Invalid(reason))));

@@ -61,16 +61,16 @@ impl ChangelogReader {
                     Some(LogStatus::Refused { message }) => message.clone(),
                     Some(LogStatus::There { topic_id, .. }) if known_id.is_some_and(|known| known != *topic_id) => {
                         is_any_remade = true;
-                        format!("the topic {} was deleted and made again", at.topic)
+                        format!("the topic {} was deleted and recreated", at.topic)
                     }
                     Some(LogStatus::There { end: Some(end), .. }) if *end < target => {
-                        format!("{at} was truncated: it ended at {target}, and ends at {end} now")
+                        format!("{at} was truncated: its end offset went from {target} to {end}")
                     }
                     Some(LogStatus::There { .. }) | None => continue,
                 };
                 tracing::warn!(
                     task_id = %running.job.task, store = changelog.name, reason = message,
-                    "the changelog has changed while it was read; the state is compared with it again"
+                    "the changelog changed during the restore; validating the local state against it again"
                 );
                 running
                     .failure
@@ -98,7 +98,10 @@ impl Running {
             (None, _) => self.confirmation = Confirmation::Given,
             // Start-up makes the same request, limited by `task.timeout.ms`. The progress is kept.
             (Some(changelog), Confirmation::Unanswered { since_ms }) if now_ms - since_ms >= CONFIRM_LIMIT_MS => {
-                let message = format!("no broker describes the topic {}", changelog.topic_partition.topic);
+                let message = format!(
+                    "no broker returned metadata for topic {}",
+                    changelog.topic_partition.topic
+                );
                 self.failure
                     .get_or_insert(again("CHANGELOG_UNCONFIRMED", message).into());
             }

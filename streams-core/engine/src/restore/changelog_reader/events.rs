@@ -107,7 +107,7 @@ impl Running {
             tracing::info!(
                 task_id = %self.job.task, restored = progress.restored, remaining = progress.remaining,
                 per_second = progress.per_second, left_ms = progress.left_ms, waiting = progress.waiting,
-                "the task is being restored"
+                "restoring task"
             );
         }
     }

@@ -341,7 +341,7 @@ impl Running {
             if !part.following.settled && part.position >= part.following.target {
                 finish(state, changelog, part.position)?;
                 part.settled(changelog);
-                tracing::info!(task_id = %task, store = changelog.name, position = part.position, "the standby's store is warm");
+                tracing::info!(task_id = %task, store = changelog.name, position = part.position, "standby store caught up");
             }
             if part.following.settled && now_ms - part.following.expired_ms >= EXPIRE_EVERY_MS {
                 part.following.expired_ms = now_ms;
@@ -399,7 +399,7 @@ impl Running {
                 false => crate::restore::keep(state, changelog),
             };
             if let Err(error) = kept {
-                tracing::warn!(task_id = %self.job.task, store = changelog.name, %error, "how far the standby is could not be written; it is read again from where it was");
+                tracing::warn!(task_id = %self.job.task, store = changelog.name, %error, "failed to save the standby's position; it will resume from the last saved position");
             }
         }
     }
@@ -460,7 +460,8 @@ fn too_old() -> CallFailure {
     CallFailure {
         class: FailureClass::Retriable,
         code: "DELETIONS_MAY_BE_GONE".to_owned(),
-        message: "the standby was not updated for so long that deletions may be gone from its changelog".to_owned(),
+        message: "the standby is so far behind that compaction may have removed tombstones from its changelog"
+            .to_owned(),
     }
 }
 

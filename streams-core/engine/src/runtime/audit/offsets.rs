@@ -101,7 +101,7 @@ impl Audit<'_> {
                 found = had_records(logs, &self.missing(sub))?.then(|| at.clone());
             }
             if let Some(at) = found {
-                let evidence = format!("the changelog {at} has history");
+                let evidence = format!("the changelog {at} has been written to");
                 let task = TaskId::new(sub.id, at.partition);
                 return Ok(Some(self.lost(Evidence::Records, task, &evidence)));
             }
@@ -138,7 +138,7 @@ impl Audit<'_> {
                 }
                 let ranges = logs.ranges(std::slice::from_ref(&changelog))?;
                 if logs.with_record(&ranges)?.is_some() {
-                    let evidence = format!("the changelog {changelog} has history");
+                    let evidence = format!("the changelog {changelog} has been written to");
                     return Ok(Some(match is_partial {
                         true => self.lost(Evidence::Records, self.task_of(first), &evidence),
                         false => self.moved_back(Evidence::Records, first, &evidence),
@@ -170,7 +170,7 @@ impl Audit<'_> {
         let upstream = || writers.iter().flat_map(|sub| self.offsets.of(sub));
         let partitions: Vec<_> = self.partitions_of(topic).collect();
         let unread: Vec<_> = partitions.iter().filter(|at| !self.offsets.has(at)).cloned().collect();
-        let history = |at: &TopicPartition| format!("the repartition topic {at} has history");
+        let history = |at: &TopicPartition| format!("the repartition topic {at} has been written to");
 
         // Records are purged only after their offset was committed.
         let unread = logs.ranges(&unread)?;
@@ -273,9 +273,10 @@ impl Audit<'_> {
 
     fn moved_back(&self, kind: Evidence, at: &TopicPartition, evidence: &str) -> Finding {
         let reason = format!(
-            "the offset of {at} was set to {}, but {evidence}, so stores downstream would have input counted twice. To \
-             continue, set the offsets of the input partitions to where the application was: {}. To process all input again, \
-             {}. If the input from that offset on is new to the stores, start once with `allow.input.replay=true`",
+            "the offset of {at} was set to {}, but {evidence}, so downstream stores would count input twice. To \
+             continue, set the offsets of the input partitions to where the application was: {}. To process all input \
+             again, {}. If the input from that offset on is new to the stores, start once with \
+             `allow.input.replay=true`",
             self.offsets.0.get(at).map_or(0, |committed| committed.offset),
             self.set_offsets(),
             self.settings.reset(self.plan)

@@ -162,14 +162,14 @@ fn rule_2_5_history_without_offsets_stops_the_application() {
     let stateless = || Cluster::new().records("in", 0, 0..3);
     stateless()
         .records(R, 0, 0..4)
-        .stops(REKEYED_STATELESS, "app-r-repartition-0 has history");
+        .stops(REKEYED_STATELESS, "app-r-repartition-0 has been written to");
     stateless()
         .records(R, 0, 4..4)
-        .stops(REKEYED_STATELESS, "app-r-repartition-0 has history");
+        .stops(REKEYED_STATELESS, "app-r-repartition-0 has been written to");
     let windows_have_expired = &["source s: in", "proc p < s [c]"];
     stateless()
         .records(C, 0, 4..4)
-        .stops(windows_have_expired, "app-c-changelog-0 has history");
+        .stops(windows_have_expired, "app-c-changelog-0 has been written to");
 }
 
 #[test]
@@ -180,7 +180,7 @@ fn rule_2_5_the_offsets_of_one_side_of_a_repartition_topic_are_not_enough() {
         .stops(REKEYED, "no committed offset of in-0");
     cluster()
         .by_hand("in", 0, 3)
-        .stops(REKEYED_STATELESS, "app-r-repartition-0 has history");
+        .stops(REKEYED_STATELESS, "app-r-repartition-0 has been written to");
     let restored = || cluster().by_hand("in", 0, 3).by_hand(R, 0, 4);
     restored().starts(REKEYED);
     restored()

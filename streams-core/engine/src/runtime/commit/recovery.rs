@@ -77,7 +77,7 @@ impl StreamThreadCore {
                 tracing::info!(
                     result = "aborted",
                     abort_reason = self.producer.abort_reason.name(),
-                    "the transaction has ended"
+                    "transaction ended"
                 );
                 Ok(())
             }
@@ -96,7 +96,7 @@ impl StreamThreadCore {
             | Step::Release => Ok(()),
             Step::ListEnds => {
                 let Outcome::Ends(ends) = outcome else {
-                    return Err(Error::bug(format!("{outcome:?} does not answer {step:?}")));
+                    return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}")));
                 };
                 self.ends_known(&ends.into_iter().collect(), now_ms);
                 Ok(())
@@ -137,7 +137,7 @@ impl StreamThreadCore {
     }
 
     pub(in crate::runtime) fn step_failed(&mut self, step: Step, failure: CallFailure, now_ms: i64) -> ProcessResult {
-        tracing::debug!(?step, code = failure.code, message = failure.message, class = ?failure.class, attempt = self.producer.retries() + 1, "a step failed");
+        tracing::debug!(?step, code = failure.code, message = failure.message, class = ?failure.class, attempt = self.producer.retries() + 1, "step failed");
         if step == Step::Unassign {
             self.partitions.unassign_failed();
         }
@@ -167,7 +167,7 @@ impl StreamThreadCore {
                 ?step,
                 code = failure.code,
                 message = failure.message,
-                "a step failed and is left out"
+                "step failed; skipping it"
             );
             return Ok(());
         }
@@ -190,7 +190,7 @@ impl StreamThreadCore {
                     code = failure.code,
                     message = failure.message,
                     epoch = self.commit.epoch,
-                    "the transaction is aborted; its records are processed again"
+                    "aborting the transaction; its records will be reprocessed"
                 );
                 self.abort_and_rebuild(AbortReason::Refused);
                 Ok(())
@@ -199,7 +199,7 @@ impl StreamThreadCore {
                 tracing::info!(
                     code = failure.code,
                     epoch = self.commit.epoch,
-                    "the transaction is aborted: the group no longer knows this member or its epoch"
+                    "aborting the transaction: the group no longer recognizes this member or its epoch"
                 );
                 self.abort_and_rebuild(AbortReason::StaleMember);
                 // A fenced member would otherwise learn it only at its next heartbeat.
@@ -222,7 +222,7 @@ impl StreamThreadCore {
                     code = failure.code,
                     message = failure.message,
                     epoch = self.commit.epoch,
-                    "the producer is made anew; what it had not committed is processed again"
+                    "recreating the producer; uncommitted records will be reprocessed"
                 );
                 self.recreate_and_rebuild();
                 Ok(())
@@ -245,7 +245,8 @@ impl StreamThreadCore {
             timeout_ms,
             records,
             next,
-            "the transaction was open for longer than transaction.timeout.ms: its records are processed again, in smaller transactions; raise transaction.timeout.ms if records take that long"
+            "the transaction was open for longer than transaction.timeout.ms; its records will be reprocessed in \
+             smaller transactions. Raise transaction.timeout.ms if records take this long to process"
         );
     }
 
@@ -295,7 +296,7 @@ impl StreamThreadCore {
             code = failure.code,
             message = failure.message,
             in_time,
-            "the producer was fenced and is made anew; what it had not committed is processed again"
+            "the producer was fenced; recreating it and reprocessing uncommitted records"
         );
         self.recreate_and_rebuild();
         Ok(())
@@ -306,7 +307,8 @@ impl StreamThreadCore {
         let in_time = self.producer.is_in_time(now_ms, self.settings.transaction_timeout_ms);
         if in_time && self.producer.is_fenced_again(now_ms) {
             let reason = format!(
-                "another process uses the transactional id of this one ({}): give each process its own state.dir or process.id",
+                "another process is using the same transactional id ({}); give each process its own state.dir or \
+                 process.id",
                 failure.message
             );
             return Err(Box::new(Error::TaskMigrated { reason }));

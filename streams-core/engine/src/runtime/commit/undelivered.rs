@@ -29,7 +29,7 @@ impl StreamThreadCore {
             return Ok(());
         }
         let hint = if decision == ProductionDecision::Resume {
-            " (it can't be dropped: the broker refused it inside a transaction)"
+            " (it cannot be skipped, because the broker rejected it inside a transaction)"
         } else {
             ""
         };
@@ -81,7 +81,7 @@ impl StreamThreadCore {
         if records > 0 {
             tracing::warn!(
                 records,
-                "records that could not be sent were dropped, as the production handler says"
+                "records that could not be sent were dropped, as decided by the production exception handler"
             );
         }
         self.totals.dropped_at_send += records;

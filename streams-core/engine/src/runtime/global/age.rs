@@ -75,7 +75,7 @@ impl GlobalState {
         tracing::warn!(
             store = name,
             topic = &*at.topic,
-            "deletions that the global store has not seen may be gone from its topic: it is filled anew"
+            "compaction may have removed tombstones that the global store has not read; rebuilding the store"
         );
         // First rewind the positions without marking the store as fresh, so that it is also reloaded after a crash from
         // here on.
@@ -99,7 +99,8 @@ pub(super) fn remade(store: &str, topic: &str) -> Box<Error> {
         task: TaskId::GLOBAL,
         store: store.to_owned(),
         reason: format!(
-            "the topic {topic} was deleted and made again since this state was written; delete the local state of the global stores to fill them anew"
+            "the topic {topic} was deleted and recreated since this state was written; delete the local state of the \
+             global stores to rebuild them"
         ),
     })
 }

@@ -21,7 +21,7 @@ impl StreamThreadCore {
                     topic,
                     before,
                     partitions,
-                    "a topic has another number of partitions; the tasks start again"
+                    "a topic's partition count changed; restarting the tasks"
                 );
                 changed = true;
             }

@@ -99,7 +99,7 @@ impl StreamThreadCore {
 
     fn fetch_failed(&mut self, error: &crate::fetch::FetchError) -> ProcessResult {
         let Some((partition, incarnation)) = error.partition else {
-            tracing::warn!(error = %error, "fetching met an error; the client goes on by itself");
+            tracing::warn!(error = %error, "fetch failed; the client will retry automatically");
             return Ok(());
         };
         let Some(owned) = self.partitions.current(partition, incarnation) else {
@@ -108,25 +108,28 @@ impl StreamThreadCore {
         let topic_partition = owned.topic_partition.clone();
         match error.kind {
             FetchErrorKind::OutOfRange { offset } if self.reset_to(&topic_partition.topic).is_some() => {
-                tracing::warn!(%topic_partition, offset, "the position is outside the log: starting again by auto.offset.reset");
+                tracing::warn!(%topic_partition, offset, "offset out of range; resetting it according to auto.offset.reset");
                 self.abort_and_rebuild(AbortReason::OutOfRange);
                 self.start_ups.reset(topic_partition, offset);
                 Ok(())
             }
             FetchErrorKind::OutOfRange { .. } => Err(Box::new(Error::Topics {
                 message: format!(
-                    "the position in {topic_partition} is outside the log ({}): records were deleted before they were read; set auto.offset.reset to go on without them",
+                    "the position in {topic_partition} is outside the log ({}): records were deleted before they were read; set \
+                     auto.offset.reset to continue without them",
                     error.message
                 ),
             })),
             // `on_logins` bounds logins that keep failing.
             FetchErrorKind::Transport | FetchErrorKind::Authentication | FetchErrorKind::Other(_) => {
-                tracing::debug!(%topic_partition, error = %error, "fetching met an error; the client goes on by itself");
+                tracing::debug!(%topic_partition, error = %error, "fetch failed; the client will retry automatically");
                 Ok(())
             }
             FetchErrorKind::Unreadable { offset } => Err(Box::new(Error::Topics {
                 message: format!(
-                    "cannot read {topic_partition} at offset {offset}: {}; nothing behind it is processed. If a replica is whole, make it the leader; else set the group's offset behind it to go on without these records",
+                    "cannot read {topic_partition} at offset {offset}: {}; no later record will be processed. If \
+                     another replica is intact, make it the leader; otherwise move the group's offset past these \
+                     records to skip them",
                     error.message
                 ),
             })),
@@ -153,7 +156,8 @@ fn remedy(kind: FetchErrorKind, topic: &str) -> String {
             return grant_text(permission, &["Read"], "--group APPLICATION_ID");
         }
         FetchErrorKind::UnknownTopic => {
-            "; the topic was deleted: create it again, or take it out of the topology (if it was made anew, its offsets begin anew: reset the application)"
+            "; the topic was deleted: recreate it, or remove it from the topology (a recreated topic's offsets start \
+             over, so reset the application)"
         }
         _ => "",
     };

@@ -52,7 +52,7 @@ impl RetainedStores {
     pub(in crate::runtime) fn give(&self, task: TaskId, state: &mut TaskState) {
         let kept = self.lock().remove(&task);
         if let Some(kept) = kept {
-            tracing::info!(task_id = %task, "the stores in memory go on from the standby that was taken away");
+            tracing::info!(task_id = %task, "reusing the in-memory stores of the revoked standby task");
             state.go_on_with(kept.stores);
         }
     }

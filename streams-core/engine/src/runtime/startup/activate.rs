@@ -157,7 +157,7 @@ impl StreamThreadCore {
             Ok(()) => drop(self.start_ups.without_offsets.remove(&id)),
             // Another owner may have committed offsets after they were fetched, while this thread was paused.
             Err(error) if self.start_ups.without_offsets.insert(id) => {
-                tracing::info!(task_id = %id, %error, "there are rows and no offsets; the offsets are asked for again");
+                tracing::info!(task_id = %id, %error, "the state has rows, but the group has no committed offsets; fetching the offsets again");
                 self.start_ups.after_ms = now_ms + RETRY_MS;
                 let state = Some(state);
                 self.tasks.insert(id, Slot::Waiting { state, schedules });
@@ -170,7 +170,7 @@ impl StreamThreadCore {
         let plan = self
             .plan
             .subtopology(id.subtopology)
-            .ok_or_else(|| Error::bug(format!("task {id} is of no sub-topology")))?;
+            .ok_or_else(|| Error::bug(format!("task {id} belongs to no sub-topology")))?;
         // A task keeps its numbers over rebuilds: they stay small, and reports of aborted epochs never count anyway.
         let (next, stores) = (self.start_ups.next_slot, u32::try_from(plan.stores.len()).unwrap_or(0));
         let first_slot = *self.start_ups.first_slots.entry(id).or_insert(next);
@@ -225,7 +225,7 @@ impl StreamThreadCore {
         // A failed restore may not have been retried, because nothing was left to read.
         self.start_ups.succeeded(Failing::Restore(id));
         self.totals.tasks_created += 1;
-        tracing::info!(task_id = %id, "the task runs");
+        tracing::info!(task_id = %id, "task running");
         Ok(Some(Effect::Assign { partitions }))
     }
 }

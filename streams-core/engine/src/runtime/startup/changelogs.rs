@@ -97,7 +97,7 @@ impl StreamThreadCore {
         let changelogs = match compared {
             Ok(changelogs) => changelogs,
             Err(error) if state.was_brought() && matches!(*error, Error::TaskCorrupted { .. }) => {
-                tracing::warn!(task_id = %id, %error, "the snapshot does not match: the task is restored from its changelogs");
+                tracing::warn!(task_id = %id, %error, "the snapshot does not match; restoring the task from its changelogs");
                 let closed = state.close().and_then(|()| self.start_ups.opener.refuse_brought(id));
                 closed.map_err(|error| Error::state(id, error))?;
                 self.start_ups.after_ms = now_ms + RETRY_MS;
@@ -106,7 +106,7 @@ impl StreamThreadCore {
             // Another thread of this process held the state until now, and may have made progress after the committed
             // and end offsets were listed. Fetch them again while holding the state before trusting them.
             Err(error) if !in_hand && matches!(*error, Error::TaskCorrupted { .. }) => {
-                tracing::info!(task_id = %id, %error, "state and log disagree; the log is looked at again");
+                tracing::info!(task_id = %id, %error, "the local state does not match the brokers' offsets; fetching them again");
                 self.start_ups.after_ms = now_ms + RETRY_MS;
                 return Ok(Slot::Waiting {
                     state: Some(state),
@@ -202,7 +202,7 @@ impl StreamThreadCore {
             let topic_partition = TopicPartition::new(&*changelog.topic.name, id.partition);
             let mut facts = self
                 .facts_of(id, changelog, facts)
-                .ok_or_else(|| Error::bug(format!("no answer for {topic_partition}")))?;
+                .ok_or_else(|| Error::bug(format!("the response has no entry for {topic_partition}")))?;
             let source = inputs.iter().find(|input| input.topic_partition == topic_partition);
             facts.source_topic_committed =
                 source.map(|input| input.committed.as_ref().map_or(facts.log_start, |(offset, _)| *offset));
@@ -288,7 +288,7 @@ impl StreamThreadCore {
                 self.totals.states_opened += 1;
                 self.standbys.kept.give(id, &mut state);
                 if let Some(path) = state.was_set_aside() {
-                    tracing::warn!(task_id = %id, path = %path.display(), "state that could not be opened was set aside; the task is restored from its changelogs");
+                    tracing::warn!(task_id = %id, path = %path.display(), "moved aside local state that could not be opened; restoring the task from its changelogs");
                 }
                 Ok(Some(state))
             }

@@ -42,7 +42,7 @@ impl StreamThreadCore {
             for topic_partition in self.input_partitions(id)? {
                 let committed = offsets
                     .get(&topic_partition)
-                    .ok_or_else(|| Error::bug(format!("no answer for {topic_partition}")))?
+                    .ok_or_else(|| Error::bug(format!("the response has no entry for {topic_partition}")))?
                     .clone();
                 // If another owner has since committed beyond the rejected offset, resume from there.
                 let refused = self.start_ups.reset_next.remove(&topic_partition);
@@ -177,7 +177,7 @@ impl StreamThreadCore {
                     continue;
                 };
                 input.start_offset = *offset;
-                tracing::info!(task_id = %id, topic_partition = %at, offset, "the input starts where its reset policy says");
+                tracing::info!(task_id = %id, topic_partition = %at, offset, "starting the input at the offset chosen by its reset policy");
                 let committed = input.committed.as_ref().map(|(offset, _)| *offset);
                 if remembers && *policy != Some(ResetTo::Earliest) && committed != Some(*offset) {
                     let (task, offset) = (*id, *offset);
@@ -205,7 +205,7 @@ impl StreamThreadCore {
                         &self.start_ups.guards.reset(&self.plan),
                     ));
                 }
-                tracing::warn!(task_id = %id, topic_partition = %at, committed, offset, "the input was truncated or made anew: it is read from here, below what was committed");
+                tracing::warn!(task_id = %id, topic_partition = %at, committed, offset, "the input was truncated or recreated; resuming before the committed offset");
             }
         }
         Ok(())
@@ -214,7 +214,9 @@ impl StreamThreadCore {
 
 fn read_again(task: TaskId, at: &TopicPartition, committed: i64, reset: &str) -> Box<Error> {
     let reason = format!(
-        "{at} ends below the committed offset {committed}: it was truncated or made anew, and auto.offset.reset=earliest or by_duration would count its records twice; if it was truncated, go on at its end with auto.offset.reset=latest; if it was made anew, {reset}"
+        "{at} ends before the committed offset {committed}: it was truncated or recreated, and \
+         auto.offset.reset=earliest or by_duration would count its records twice. If it was truncated, continue at \
+         its end with auto.offset.reset=latest. If it was recreated, {reset}"
     );
     Box::new(Error::TaskCorrupted {
         task,

@@ -68,7 +68,7 @@ impl StreamThreadCore {
                 }
                 self.standbys.committed.clear();
             }
-            (step, outcome) => return Err(Error::bug(format!("{outcome:?} does not answer {step:?}"))),
+            (step, outcome) => return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
         Ok(())
     }
@@ -95,7 +95,7 @@ impl StreamThreadCore {
         let followed = match opened {
             Ok(Some(mut state)) => match self.followed(id, &mut state, facts, now_ms) {
                 Err(error) if matches!(*error, Error::TaskCorrupted { .. }) => {
-                    tracing::error!(task_id = %id, %error, "the standby keeps its rows and follows nothing; its task would stop here");
+                    tracing::error!(task_id = %id, %error, "pausing the standby and keeping its rows; an active task would stop with this error");
                     // Closed, it would lose its stores in memory, and with them all that is known of the old log.
                     return self.standbys.rest(id, Some(state), now_ms);
                 }
@@ -119,7 +119,7 @@ impl StreamThreadCore {
             }
             Ok(None) => self.standbys.again(id, None, now_ms),
             Err(error) => {
-                tracing::error!(task_id = %id, %error, "the standby can't be taken up; it is tried again after a pause");
+                tracing::error!(task_id = %id, %error, "failed to start the standby task; will retry after a delay");
                 self.standbys.rest(id, None, now_ms);
             }
         }
@@ -138,7 +138,7 @@ impl StreamThreadCore {
             let at = TopicPartition::new(&*changelog.topic.name, id.partition);
             let mut facts = self
                 .facts_of(id, changelog, facts)
-                .ok_or_else(|| Error::bug(format!("no answer for {at}")))?;
+                .ok_or_else(|| Error::bug(format!("the response has no entry for {at}")))?;
             if changelog.source_topic {
                 let committed = self.standbys.committed.get(&at).copied().flatten();
                 facts.source_topic_committed = Some(committed.unwrap_or(facts.log_start));

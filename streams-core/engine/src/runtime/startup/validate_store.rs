@@ -42,7 +42,7 @@ pub(super) fn judge(
     let known = state.store_metadata(store).copied();
     let verdict = match assess(known.as_ref(), facts, now_ms) {
         Verdict::Stop { reason } if wanted_for.gives_rows_up(state, reason) => {
-            tracing::warn!(task_id = %id, store = name, %topic_partition, %reason, "the standby does not match its changelog: it is emptied and restored");
+            tracing::warn!(task_id = %id, store = name, %topic_partition, %reason, "the standby does not match its changelog; clearing and restoring it");
             assess(None, facts, now_ms)
         }
         verdict => verdict,
@@ -56,14 +56,15 @@ pub(super) fn judge(
         Verdict::Tail { from, to } | Verdict::KeepRowsFrom { from, to } => (from, to),
         Verdict::FullRestore { reason, from, to } => {
             if from < to {
-                tracing::info!(task_id = %id, store = name, from, to, %reason, "the store is restored from zero");
+                tracing::info!(task_id = %id, store = name, from, to, %reason, "starting a full restore of the store");
             }
             (from_zero, resumed) = (true, false);
             (from, to)
         }
         Verdict::Stop { reason } => {
             let reason = format!(
-                "{reason} ({topic_partition}); if the changelog is right, delete the local state of task {id} to rebuild it, and that of its standbys"
+                "{reason} ({topic_partition}); if the changelog is correct, delete the local state of task {id} and \
+                 of its standbys to rebuild it"
             );
             return Err(Box::new(Error::TaskCorrupted {
                 task: id,

@@ -120,7 +120,8 @@ impl StreamThreadCore {
                     offset,
                     end,
                     waited_ms = now_ms - standing.since_ms,
-                    "an open transaction of another producer holds the input, and no broker keeps one open for so long: find it with kafka-transactions.sh find-hanging and abort it"
+                    "the input is blocked by another producer's hanging transaction; find it with \
+                     kafka-transactions.sh find-hanging and abort it"
                 );
             }
             found.insert(

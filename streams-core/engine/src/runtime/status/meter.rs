@@ -194,7 +194,9 @@ impl StreamThreadCore {
             let retention_ms = retention_ms(&changelog).unwrap_or(-1);
             tracing::warn!(
                 task_id = %id, store = &*changelog.store, changelog = &*changelog.topic.name, lag_ms, retention_ms,
-                "the records are older than their changelog keeps records: the broker may delete the changelog, and a lost store could not be restored; for input of the past give the store the topic config retention.ms=-1"
+                "the records are older than their changelog's retention, so the broker may delete them from the \
+                 changelog and a lost store could not be restored; to process historical input, set the topic config \
+                 retention.ms=-1 on the store"
             );
         }
     }

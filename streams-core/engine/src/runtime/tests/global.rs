@@ -189,7 +189,7 @@ fn rule_2_4c_a_global_topic_that_was_made_anew_stops() {
     let error = start(&world, 2, HOUR_MS).unwrap_err();
     assert!(matches!(*error, Error::TaskCorrupted { .. }), "{error}");
     assert!(
-        error.to_string().contains("prices was deleted and made again"),
+        error.to_string().contains("prices was deleted and recreated"),
         "{error}"
     );
 }
@@ -218,7 +218,7 @@ fn rule_2_4c_a_global_topic_that_is_made_anew_while_it_is_read_stops() {
     let mut core = filling(&world());
     look(&mut core, 1, 2, HOUR_MS).unwrap();
     let text = look(&mut core, 2, 2, 2 * HOUR_MS).unwrap_err().to_string();
-    assert!(text.contains("prices was deleted and made again"), "{text}");
+    assert!(text.contains("prices was deleted and recreated"), "{text}");
 }
 
 #[test]

@@ -290,7 +290,7 @@ fn rule_4_4_a_record_that_the_broker_refuses_stops_the_thread_whatever_the_handl
     let resume: Arc<dyn ProductionHandler> = Arc::new(LogAndContinue);
     let (world, answer) = undelivered(Some(resume), "MSG_SIZE_TOO_LARGE", false);
     let text = answer.unwrap_err().to_string();
-    assert!(text.contains("can't be dropped"), "{text}");
+    assert!(text.contains("cannot be skipped"), "{text}");
     assert!(world.all("out").is_empty());
 }
 

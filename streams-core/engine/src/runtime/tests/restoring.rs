@@ -224,7 +224,10 @@ fn rule_2_5_committed_offsets_that_were_set_back_stop_the_task_and_say_what_to_d
     let error = world.run(|_, _| false).unwrap_err();
     assert!(matches!(*error, Error::TaskCorrupted { .. }), "{error}");
     let text = error.to_string();
-    assert!(text.contains("in-1") && text.contains("committed is 3"), "{text}");
+    assert!(
+        text.contains("in-1") && text.contains("the committed offset is 3"),
+        "{text}"
+    );
     assert!(text.contains("counted twice"), "{text}");
 }
 

@@ -377,7 +377,7 @@ fn rule_1_13_a_duel_under_replaced_threads_ends_too() {
     let mut log = FailureLog::default();
     let duel = || {
         Box::new(Error::TaskMigrated {
-            reason: "another process uses the transactional id of this one".to_owned(),
+            reason: "another process is using the same transactional id".to_owned(),
         })
     };
     for at in 0..4 {

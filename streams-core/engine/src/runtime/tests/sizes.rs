@@ -41,11 +41,11 @@ fn rule_4_4_a_record_above_the_limit_of_its_topic_is_refused_before_it_is_sent_a
     for words in [
         "MSG_SIZE_TOO_LARGE",
         "71 bytes",
-        "topic out takes 70 (its max.message.bytes)",
-        "its key has 1 bytes, murmur2 ",
+        "topic out accepts at most 70 (max.message.bytes)",
+        "its key has 1 bytes and murmur2 hash ",
         "producer.max.request.size",
         "production handler",
-        "it was made of in-",
+        "it was produced from in-",
     ] {
         assert!(text.contains(words), "{words}: {text}");
     }
@@ -106,13 +106,7 @@ fn rule_4_4_a_row_above_the_limit_of_its_changelog_stops_the_thread_whatever_han
         let mut world = world(topology, &limits, cache_bytes);
         world.handlers = resume(None);
         let (text, world) = error(world);
-        for words in [
-            CHANGELOG,
-            "77 bytes",
-            "takes 76",
-            "murmur2",
-            "no handler can let it pass",
-        ] {
+        for words in [CHANGELOG, "77 bytes", "takes 76", "murmur2", "no handler can skip it"] {
             assert!(text.contains(words), "{words}: {text}");
         }
         assert!(world.all(CHANGELOG).is_empty() && world.all("out").is_empty());

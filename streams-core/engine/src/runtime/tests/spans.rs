@@ -209,7 +209,7 @@ fn a_transaction_that_took_too_long_is_logged_with_the_setting_to_raise() {
             .on_outcome(super::failure(FailureClass::Abortable), late_ms)
             .unwrap();
     });
-    let names_it = |(_, text): &(String, String)| text.contains("raise transaction.timeout.ms");
+    let names_it = |(_, text): &(String, String)| text.contains("Raise transaction.timeout.ms");
     assert!(recorded.events.iter().any(names_it), "{:?}", recorded.events);
 }
 

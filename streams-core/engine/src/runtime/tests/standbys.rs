@@ -528,7 +528,7 @@ fn rule_2_4c_a_standby_whose_changelog_was_made_again_does_not_take_over_with_no
             beside_topic(warm, 2).unwrap();
             assign(warm, 2, &TASKS[1..], &[]);
             let text = beside_topic(warm, 2).unwrap_err().to_string();
-            assert!(text.contains("deleted and made again"), "{text}");
+            assert!(text.contains("deleted and recreated"), "{text}");
         });
     }
 }

@@ -112,7 +112,8 @@ impl Task {
                 order.warned_ms = Some(self.cx.now_ms);
                 tracing::warn!(
                     topic_partition = %queue.topic_partition, source_time_ms = time_ms, reached_ms, total = count.get(),
-                    "a record arrived after its source time had passed, so results can differ from a replay; it is processed now. Raise max.input.delay.ms if producers are this slow"
+                    "a record arrived after its source time had passed, so results can differ from a replay; \
+                     processing it now. Raise max.input.delay.ms if producers are this slow"
                 );
             }
         }

@@ -22,8 +22,8 @@ pub(super) fn compare(old: &TopologyLock, new: &TopologyLock) -> LockReport {
     if findings.is_empty() && old != new {
         findings.push(LockFinding {
             verdict: LockVerdict::Compatible,
-            what: "the file differs".to_owned(),
-            advice: "nothing that is there depends on it".to_owned(),
+            what: "the lockfile differs".to_owned(),
+            advice: "no existing data depends on it".to_owned(),
         });
     }
     // The worst first; else in the order in which they were found.
@@ -107,7 +107,7 @@ impl Found {
 
     fn stores(&mut self, pairs: &Pairs<'_>, old: &Members<'_>, new: &Members<'_>) {
         for (was, is) in &pairs.renamed {
-            let what = format!("the store `{was}` is called `{is}` now");
+            let what = format!("the store `{was}` was renamed to `{is}`");
             self.add(LockVerdict::Rename, what, store_renamed(was, is, old));
         }
         let kept = pairs.same.iter().map(|name| (*name, *name));
@@ -129,35 +129,35 @@ impl Found {
             let topic = changelog.map_or("off", String::as_str);
             self.add(
                 LockVerdict::Compatible,
-                format!("the store `{name}` is gone"),
+                format!("the store `{name}` was removed"),
                 format!(
-                    "its rows are used no more, and a later store of this name would find them again: delete its changelog \
-                     ({topic}) when no older version runs any more"
+                    "its rows are no longer used, but a future store with this name would restore them; delete its \
+                     changelog ({topic}) once no older version is running"
                 ),
             );
         }
         for (name, like) in &pairs.unsure_gone {
             self.add(
                 LockVerdict::Rename,
-                format!("the store `{name}` is gone, and like `{like}` in everything but its generated number"),
+                format!("the store `{name}` was removed, and differs from `{like}` only in its generated number"),
                 format!(
-                    "if the one that is gone was written before, `{like}` now has its rows: give what is left the names that it \
-                     had"
+                    "if the removed store was defined first, `{like}` now has its rows; give the remaining stores \
+                     their previous names"
                 ),
             );
         }
         for (name, like) in &pairs.unsure {
             self.add(
                 LockVerdict::Rename,
-                format!("the store `{name}` is new, and like `{like}` in everything but its generated number"),
+                format!("the store `{name}` is new, and differs from `{like}` only in its generated number"),
                 format!(
-                    "if it was written before `{like}`, each now has the rows of another: give the new one a name, and if the \
-                     others have moved, give them the names that they had"
+                    "if it is defined before `{like}`, each store now has another store's rows; name the new store, \
+                     and give any renumbered stores their previous names"
                 ),
             );
         }
         for name in &pairs.added {
-            let advice = "it begins empty: it does not know what was read before".to_owned();
+            let advice = "it starts empty and does not reflect input that was already processed".to_owned();
             self.add(LockVerdict::Compatible, format!("the store `{name}` is new"), advice);
         }
     }
@@ -167,10 +167,10 @@ impl Found {
             let given = was.strip_suffix("-repartition").unwrap_or(was);
             self.add(
                 LockVerdict::Rename,
-                format!("the repartition topic `{was}` is called `{is}` now"),
+                format!("the repartition topic `{was}` was renamed to `{is}`"),
                 format!(
-                    "what is in the old topic and not yet read would be lost: name the operation `{given}` (`Grouped::named`, \
-                     `Joined::named`, `Repartitioned::named`), or let the old version read the topic to its end first"
+                    "unread records in the old topic would be lost; name the operation `{given}` (`Grouped::named`, \
+                     `Joined::named`, `Repartitioned::named`), or let the old version drain the topic first"
                 ),
             );
         }
@@ -186,29 +186,33 @@ impl Found {
         for name in &pairs.removed {
             self.add(
                 LockVerdict::Compatible,
-                format!("the repartition topic `{name}` is gone"),
-                "let the old version read it to its end first, and delete it then",
+                format!("the repartition topic `{name}` was removed"),
+                "let the old version drain it first, then delete it",
             );
         }
         for (name, like) in &pairs.unsure_gone {
             self.add(
                 LockVerdict::Rename,
-                format!("the repartition topic `{name}` is gone, and like `{like}` in everything but its generated number"),
-                "what is in the topics and not yet read may be read by another operation: give what is left the names that it \
-                 had, or let the old version read the topics to their end first",
+                format!(
+                    "the repartition topic `{name}` was removed, and differs from `{like}` only in its generated number"
+                ),
+                "unread records in these topics may be read by the wrong operation; give the remaining topics their \
+                 previous names, or let the old version drain them first",
             );
         }
         for (name, like) in &pairs.unsure {
             self.add(
                 LockVerdict::Rename,
-                format!("the repartition topic `{name}` is new, and like `{like}` in everything but its generated number"),
-                "what is in the topics and not yet read may be read by another operation: name the new one, and if the others \
-                 have moved, give them the names that they had",
+                format!(
+                    "the repartition topic `{name}` is new, and differs from `{like}` only in its generated number"
+                ),
+                "unread records in these topics may be read by the wrong operation; name the new topic, and give any \
+                 renumbered topics their previous names",
             );
         }
         for name in &pairs.added {
             let what = format!("the repartition topic `{name}` is new");
-            self.add(LockVerdict::Compatible, what, "it is made at the start");
+            self.add(LockVerdict::Compatible, what, "it will be created at startup");
         }
     }
 
@@ -230,7 +234,11 @@ impl Found {
                 continue;
             };
             let (was, is) = (values.0.unwrap_or("not set"), values.1.unwrap_or("not set"));
-            self.add(verdict, format!("{place}: {fact} is `{is}`, before `{was}`"), advice);
+            self.add(
+                verdict,
+                format!("{place}: {fact} changed from `{was}` to `{is}`"),
+                advice,
+            );
         }
     }
 
@@ -249,20 +257,20 @@ impl Found {
                 Some(now) if now == *id => {}
                 Some(now) => self.add(
                     LockVerdict::Compatible,
-                    format!("the sub-topology that reads {topics} has the number {now}, before {id}"),
-                    "its tasks have other ids: their state is restored from the changelogs, once",
+                    format!("the sub-topology that reads {topics} was renumbered from {id} to {now}"),
+                    "its task ids change, so their state will be restored from the changelogs once",
                 ),
                 None => match new.get(id).map(reads).filter(|now| find(old, now).is_none()) {
                     Some(now) => self.add(
                         LockVerdict::Compatible,
-                        format!("sub-topology {id} reads {now}, before {topics}"),
-                        "a topic that is new here is read from where auto.offset.reset says; it must have the partitions \
-                         that the others have where they are joined",
+                        format!("sub-topology {id} now reads {now} instead of {topics}"),
+                        "a newly added topic starts at the offset chosen by auto.offset.reset; if it is joined, it \
+                         must have the same partition count as the other topics",
                     ),
                     None => self.add(
                         LockVerdict::Compatible,
-                        format!("sub-topology {id}, which read {topics}, is gone or a part of another"),
-                        "the committed offsets of topics that are still read are used",
+                        format!("sub-topology {id}, which read {topics}, was removed or merged into another"),
+                        "topics that are still read keep their committed offsets",
                     ),
                 },
             }
@@ -273,7 +281,7 @@ impl Found {
                 self.add(
                     LockVerdict::Compatible,
                     format!("sub-topology {id}, which reads {topics}, is new"),
-                    "a topic that was not read before is read from where auto.offset.reset says",
+                    "a topic that was not read before starts at the offset chosen by auto.offset.reset",
                 );
             }
         }
@@ -285,19 +293,18 @@ fn store_renamed(was: &str, is: &str, old: &Members<'_>) -> String {
     let mut advice = String::new();
     if old.contains_key(is) {
         advice.push_str(&format!(
-            "the rows that are there under `{is}` are another operator's, and would be taken for its own; "
+            "the existing rows under `{is}` belong to another operator, and this store would read them as its own; "
         ));
     } else {
-        advice.push_str("its rows stay under the old name, and it begins empty; ");
+        advice.push_str("its rows stay under the old name, so it starts empty; ");
     }
     if generated(is).is_some() {
         advice.push_str(&format!(
-            "its name is generated and its number moved with the operators before it: name it `{was}` \
-             (`Materialized::named`, `StreamJoined::store_named`, `Suppressed::with_name`), and the rows are found, also \
-             after the next edit"
+            "its generated name changed with the operators before it. To keep the rows, now and after later edits, \
+             name it `{was}` (`Materialized::named`, `StreamJoined::store_named`, `Suppressed::with_name`)"
         ));
     } else {
-        advice.push_str(&format!("name it `{was}` again to keep them"));
+        advice.push_str(&format!("rename it back to `{was}` to keep its rows"));
     }
     advice
 }

@@ -16,7 +16,7 @@ const HEAD: &str = "\
 pub enum LockError {
     /// A line that is neither a section nor a fact, or a fact before the first section.
     #[error(
-        "line {line} of the lockfile can't be read: `{text}`: restore the file from version control, or write it anew"
+        "cannot parse line {line} of the lockfile: `{text}`; restore the file from version control, or regenerate it"
     )]
     Line {
         /// The line's number, from 1.
@@ -26,7 +26,7 @@ pub enum LockError {
     },
     /// The format version is missing or newer than this library supports.
     #[error(
-        "the lockfile has the version `{found}`, this program reads versions up to 1: use the version of the library that \
+        "unsupported lockfile version `{found}` (this library reads versions up to 1); use the library version that \
          wrote it, or a newer one"
     )]
     Version {

@@ -61,7 +61,7 @@ impl LockReport {
 impl fmt::Display for LockReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Some(verdict) = self.verdict() else {
-            return f.write_str("nothing that outlives the program has changed");
+            return f.write_str("no changes to stores or topics");
         };
         write!(f, "{verdict}")?;
         for finding in &self.findings {
@@ -70,9 +70,10 @@ impl fmt::Display for LockReport {
         if self.group_refuses {
             write!(
                 f,
-                "\nA streams group keeps the topology that it was made with and refuses this one, also where everything is \
-                 compatible: stop all members and run `streams upgrade`, which keeps the committed offsets; or use a new \
-                 application.id, which starts from nothing. With rolling deploys, as in `App`, this does not apply."
+                "\nA streams group keeps the topology that it was created with and rejects this one, even if every \
+                 change is compatible. Stop all members and run `streams upgrade`, which keeps the committed offsets, \
+                 or use a new application.id, which starts without state or offsets. This does not apply to rolling \
+                 deploys, as in `App`."
             )?;
         }
         Ok(())

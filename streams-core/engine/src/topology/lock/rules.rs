@@ -6,8 +6,7 @@ use super::LockVerdict::{self, Compatible, NeedsReset};
 /// The verdict on a change to one fact, and the remedy.
 pub(super) type Rule = (LockVerdict, &'static str);
 
-const RESET: &str = "take the change back; or give the store a new name, which begins empty, or reset the application \
-                     (docs/guide, \"Naming and upgrades\")";
+const RESET: &str = "revert the change, rename the store (it then starts empty), or reset the application (docs/guide, \"Naming and upgrades\")";
 
 /// Separates the names in `value.older`.
 pub(super) const BETWEEN_FORMATS: &str = " | ";
@@ -24,14 +23,17 @@ pub(super) fn of_versions(fact: &str, old: &Facts, new: &Facts) -> Option<Rule> 
     match fact {
         "value" if is_read(old.get("value")?) => Some((
             Compatible,
-            "values of the old form are read, and written in the new one when they change; the old program does not read the \
-             new form, so stop all its instances first",
+            "values in the old format are still read, and are written in the new format when they change; the old \
+             version cannot read the new format, so stop all its instances first",
         )),
-        "value.older" if older(old).all(is_read) => Some((Compatible, "every form that was read is still read")),
+        "value.older" if older(old).all(is_read) => {
+            Some((Compatible, "all previously readable formats are still readable"))
+        }
         "value.older" => Some((
             NeedsReset,
-            "values of a form that is no longer read may still be there: keep its upcaster until `streams migrate` of the \
-             program that has it finds none, in every deployment; then this change is safe",
+            "the store may still contain values in a format that is no longer readable; keep its upcaster until \
+             `streams migrate`, run with the version that has the upcaster, finds no such values in any deployment. \
+             This change is then safe",
         )),
         _ => None,
     }
@@ -43,36 +45,36 @@ pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> 
         "kind" | "key" | "value" | "value.time" | "window.size.ms" | "global" => (NeedsReset, RESET),
         "key.type" | "value.type" => (
             Compatible,
-            "only the type's name differs, the format is the same; see to it that the type reads the rows that are there",
+            "only the type name changed, not the format; make sure that the new type can read the existing rows",
         ),
         "retention.ms" | "history.ms" | "ttl.ms" => (
             Compatible,
-            "rows live by the new time from now on; what was dropped does not come back, and the retention.ms or \
-             min.compaction.lag.ms of a changelog that exists has to be altered by hand (bin/kafka-configs.sh)",
+            "the new retention applies from now on, and expired rows are not recovered; update retention.ms or \
+             min.compaction.lag.ms of an existing changelog manually (bin/kafka-configs.sh)",
         ),
-        "place" => (Compatible, "the rows are restored from the changelog, once"),
+        "place" => (Compatible, "the rows will be restored from the changelog once"),
         "from" => (
             Compatible,
-            "the rows stay, and what comes now is added to them; where that is not meant, give the store a new name",
+            "the existing rows are kept and new input is added to them; if that is not intended, rename the store",
         ),
         "changelog" if old == Some("off") => (
             NeedsReset,
-            "the rows that are there are not in the new changelog and would be lost with their disk: give the store a new \
-             name, or reset the application",
+            "the existing rows are not in the new changelog and would be lost if the disk is lost; rename the store, \
+             or reset the application",
         ),
         "changelog" if new == Some("off") => (
             Compatible,
-            "the rows stay on their disk and are lost with it, and with a task that moves",
+            "the rows are kept only on the local disk, and are lost if the disk is lost or the task moves",
         ),
         "changelog" => (
             NeedsReset,
-            "the rows that are there are those of another topic: give the store a new name, or reset the application",
+            "the existing rows came from another topic; rename the store, or reset the application",
         ),
         config if config.starts_with("changelog.") => (
             Compatible,
-            "a changelog that exists keeps its configs: alter them by hand (bin/kafka-configs.sh)",
+            "an existing changelog keeps its configs; update them manually (bin/kafka-configs.sh)",
         ),
-        _ => (Compatible, "nothing that is there depends on it"),
+        _ => (Compatible, "no existing data depends on it"),
     }
 }
 
@@ -81,32 +83,32 @@ pub(super) fn of_repartition(fact: &str, (old, new): (Option<&str>, Option<&str>
     match fact {
         "key" => (
             NeedsReset,
-            "keys of the new form go to other partitions than those that are there: give the repartition a new name and \
-             let the old version read the old topic to its end first, or reset the application",
+            "keys in the new format map to different partitions than the existing keys; rename the repartition and \
+             let the old version drain the old topic first, or reset the application",
         ),
         "value" => (
             NeedsReset,
-            "the records that are there and not yet read have the old form: let the old version read the topic to its end \
-             first, or give the repartition a new name",
+            "unread records are in the old format; let the old version drain the topic first, or rename the \
+             repartition",
         ),
         "partitions" if [old, new].iter().flatten().any(|count| count.parse::<i32>().is_ok()) => (
             NeedsReset,
-            "a topic keeps its number of partitions, and keys would move between tasks: take the number back, or reset the \
-             application",
+            "an existing topic keeps its partition count, and keys would move between tasks; revert the count, or \
+             reset the application",
         ),
         "key.type" | "value.type" => (
             Compatible,
-            "only the type's name differs, the format is the same; see to it that the type reads the records that are there",
+            "only the type name changed, not the format; make sure that the new type can read the existing records",
         ),
         "from" | "partitions" => (
             Compatible,
-            "the number of partitions follows from the topics that feed it and must not change: see to it that no new one \
-             has more",
+            "the partition count is derived from the upstream topics and must not change; make sure that no new \
+             upstream topic has more partitions",
         ),
         config if config.starts_with("config.") => (
             Compatible,
-            "a topic that exists keeps its configs: alter them by hand (bin/kafka-configs.sh)",
+            "an existing topic keeps its configs; update them manually (bin/kafka-configs.sh)",
         ),
-        _ => (Compatible, "nothing that is there depends on it"),
+        _ => (Compatible, "no existing data depends on it"),
     }
 }

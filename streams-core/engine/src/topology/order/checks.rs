@@ -26,9 +26,10 @@ impl Topology {
             };
             if self.operator_clocks.iter().any(|clock| clock.node == node.name) {
                 return Err(TopologyError::Invalid(format!(
-                    "processing.order=event_time cannot order the input of {}: it depends on {cause}, whose records return to \
-                     the tasks that caused them. If two branches of one stream meet again, call `repartition()` on both. After a \
-                     foreign-key join, write the result to a topic and read that; or use processing.order=arrival",
+                    "processing.order=event_time cannot order the input of {}: it depends on {cause}, whose records \
+                     return to the tasks that caused them. If two branches of one stream are joined or merged, call \
+                     `repartition()` on both. After a foreign-key join, write the result to a topic and read that; or \
+                     use processing.order=arrival",
                     node.name
                 )));
             }

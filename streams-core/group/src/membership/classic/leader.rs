@@ -72,7 +72,7 @@ impl ClassicMember {
         if let Some(alarm) = known.iter().find(|member| member.alarms) {
             status.push(WireStatus {
                 code: 4,
-                detail: format!("member {} asked for it", alarm.candidate.member_id),
+                detail: format!("requested by member {}", alarm.candidate.member_id),
             });
         }
         let shares = match &report {
@@ -163,7 +163,8 @@ impl ClassicMember {
             status.push(WireStatus {
                 code: 0,
                 detail:
-                    "the member that leads the group has another topology: this one gets tasks when all have the same"
+                    "the group leader has a different topology; this member will be assigned tasks once all members \
+                     have the same one"
                         .to_owned(),
             });
         }
@@ -200,7 +201,7 @@ fn statuses(report: &TopicsReport) -> Vec<WireStatus> {
         TopicsReport::NotReady(statuses) => statuses.iter().map(wire).collect(),
         TopicsReport::Unknown(cause) => vec![WireStatus {
             code: 5,
-            detail: format!("the topics can't be looked at now: {cause}"),
+            detail: format!("cannot check the topics right now: {cause}"),
         }],
     }
 }

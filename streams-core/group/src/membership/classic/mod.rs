@@ -272,12 +272,12 @@ impl ClassicMember {
             Phase::Ended => ClassicStep::End,
             Phase::Overslept { leave_due } if *leave_due => {
                 *leave_due = false;
-                ClassicStep::Leave(self.leave("the stream thread did not loop for max.poll.interval.ms"))
+                ClassicStep::Leave(self.leave("the stream thread did not poll within max.poll.interval.ms"))
             }
             Phase::Overslept { .. } => ClassicStep::Wait {
                 until_ms: now_ms + OVERSLEPT_CHECK_MS,
             },
-            Phase::Leaving { .. } => ClassicStep::Leave(self.leave("the stream thread is closed")),
+            Phase::Leaving { .. } => ClassicStep::Leave(self.leave("the stream thread is closing")),
             Phase::Quieting { until_ms } if now_ms < *until_ms => ClassicStep::Wait { until_ms: *until_ms },
             Phase::Joining if std::mem::take(&mut self.looks_elsewhere) => ClassicStep::Elsewhere,
             Phase::Joining if now_ms < due_ms => self.wait_until(due_ms),
@@ -485,9 +485,9 @@ impl ClassicMember {
             protocol: self.protocol().to_owned(),
             metadata: subscription.to_bytes(),
             reason: if self.generation < 0 {
-                "a stream thread joins"
+                "a stream thread is joining"
             } else {
-                "the group rebalances"
+                "the group is rebalancing"
             }
             .to_owned(),
         }

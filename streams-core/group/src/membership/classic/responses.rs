@@ -107,7 +107,7 @@ impl ClassicMember {
         match Assignment::read(&response.assignment) {
             Ok(assignment) => self.assign(assignment.data.unwrap_or_default(), now_ms),
             Err(error) => {
-                let reason = format!("its assignment does not read: {error}");
+                let reason = format!("cannot decode the assignment: {error}");
                 self.end(self.notices.misunderstood(&reason));
             }
         }
@@ -116,7 +116,7 @@ impl ClassicMember {
 
     fn assign(&mut self, data: AssignedData, now_ms: i64) {
         let (Some(active), Some(standby)) = (ids(&data.active), ids(&data.standby)) else {
-            let reason = "the leader assigned a task that there can't be";
+            let reason = "the leader assigned an invalid task id";
             return self.end(self.notices.misunderstood(reason));
         };
         let mut given = super::Tasks { active, standby };
@@ -260,7 +260,7 @@ impl ClassicMember {
                 }
                 self.cadence.failed(now_ms);
                 self.notices
-                    .failing(&mut self.cadence, "the coordinator is loading or elsewhere", now_ms);
+                    .failing(&mut self.cadence, "the coordinator is loading or has moved", now_ms);
                 self.throttle(throttle_ms, now_ms);
                 if answer == Answer::OtherCoordinator {
                     return Coordination::FindAgain;
@@ -297,10 +297,9 @@ impl ClassicMember {
             }
             Answer::Replaced => {
                 let (key, value) = ("group.instance.id", self.config.instance_id.clone());
-                let reason =
-                    "another process uses the same identity and has taken this one's place: give each process its \
-                              own state.dir, process.id or group.instance.id"
-                        .to_owned();
+                let reason = "another process with the same identity has replaced this one; give each process its own \
+                     state.dir, process.id or group.instance.id"
+                    .to_owned();
                 let error = MembershipError::Setting { key, value, reason };
                 self.end(MembershipEvent::Fatal { error });
             }
@@ -351,8 +350,7 @@ impl ClassicMember {
             26 => MembershipError::Setting {
                 key: "session.timeout.ms",
                 value: self.config.session_timeout_ms.to_string(),
-                reason: "the brokers take values from group.min.session.timeout.ms (6000 by default) to \
-                         group.max.session.timeout.ms (1800000)"
+                reason: "the brokers accept values from group.min.session.timeout.ms (6000 by default) to group.max.session.timeout.ms (1800000)"
                     .to_owned(),
             },
             code => MembershipError::Unexpected {

@@ -174,7 +174,7 @@ impl DescribedGroup {
             if flag != -1 {
                 let value = i64::from(flag);
                 return Err(WireError::Impossible {
-                    what: "topology description that was not asked for",
+                    what: "unrequested topology description",
                     value,
                     at: 0,
                 });

@@ -150,7 +150,7 @@ fn read_partition(bytes: &mut Reader<'_>) -> Result<FetchedLog, WireError> {
         bytes.skip_tags()?;
     }
     let _preferred_replica = bytes.i32()?;
-    let records = bytes.length("length of records")?.unwrap_or(0);
+    let records = bytes.length("records length")?.unwrap_or(0);
     log.batches = batch_heads(bytes.take(records)?)?;
     bytes.skip_tags()?;
     Ok(log)
@@ -169,7 +169,7 @@ pub fn batch_heads(log: &[u8]) -> Result<Vec<BatchHead>, WireError> {
         let mut front = Reader::new(front);
         let (first_offset, length) = (front.i64()?, front.i32()?);
         let impossible = WireError::Impossible {
-            what: "length of a batch",
+            what: "batch length",
             value: i64::from(length),
             at: log.len() - behind.len(),
         };

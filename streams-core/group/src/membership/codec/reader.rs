@@ -198,7 +198,7 @@ impl<'a> Reader<'a> {
     /// # Errors
     /// [`WireError::Impossible`] for a length beyond the message.
     pub fn bytes(&mut self) -> Result<Vec<u8>, WireError> {
-        let len = self.length("length of bytes")?.unwrap_or(0);
+        let len = self.length("byte array length")?.unwrap_or(0);
         self.take(len).map(<[u8]>::to_vec)
     }
 

@@ -20,18 +20,23 @@ pub struct ServerFirst<'m> {
 impl<'m> ServerFirst<'m> {
     /// Parses the message. The error describes the problem.
     pub fn read(message: &'m [u8], our_nonce: &str) -> Result<Self, String> {
-        let text = std::str::from_utf8(message).map_err(|_| "its first message is not text".to_owned())?;
-        let nonce = field(text, "r=").ok_or("its first message has no nonce")?;
+        let text =
+            std::str::from_utf8(message).map_err(|_| "the server-first message is not valid UTF-8".to_owned())?;
+        let nonce = field(text, "r=").ok_or("the server-first message has no nonce")?;
         if !nonce.starts_with(our_nonce) || nonce.len() == our_nonce.len() {
-            return Err("its nonce does not go on from ours: somebody may stand between".to_owned());
+            return Err(
+                "the server's nonce does not extend the client's, which may indicate a man-in-the-middle attack"
+                    .to_owned(),
+            );
         }
         let salt = field(text, "s=").and_then(|salt| STANDARD.decode(salt).ok());
-        let salt = salt.ok_or("its first message has no salt")?;
+        let salt = salt.ok_or("the server-first message has no salt")?;
         let iterations = field(text, "i=").and_then(|count| count.parse::<u32>().ok());
-        let iterations = iterations.ok_or("its first message has no number of iterations")?;
+        let iterations = iterations.ok_or("the server-first message has no iteration count")?;
         if !(MIN_ITERATIONS..=MAX_ITERATIONS).contains(&iterations) {
             return Err(format!(
-                "it asks for {iterations} iterations; between {MIN_ITERATIONS} and {MAX_ITERATIONS} are taken"
+                "the server requested {iterations} iterations, but only {MIN_ITERATIONS} to {MAX_ITERATIONS} are \
+                 accepted"
             ));
         }
         Ok(ServerFirst {
@@ -46,9 +51,9 @@ impl<'m> ServerFirst<'m> {
 /// Returns the signature in the server's final message, or `None` if it has none. Fails if the server reports an error
 /// or the message is not text.
 pub fn server_signature(message: &[u8]) -> Result<Option<Vec<u8>>, String> {
-    let text = std::str::from_utf8(message).map_err(|_| "its last message is not text".to_owned())?;
+    let text = std::str::from_utf8(message).map_err(|_| "the server-final message is not valid UTF-8".to_owned())?;
     if let Some(error) = field(text, "e=") {
-        return Err(format!("it answers {error}"));
+        return Err(format!("the server returned the error {error}"));
     }
     Ok(field(text, "v=").and_then(|signature| STANDARD.decode(signature).ok()))
 }

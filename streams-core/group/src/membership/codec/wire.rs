@@ -12,7 +12,7 @@ pub use super::writer::Writer;
 #[non_exhaustive]
 pub enum WireError {
     /// The bytes end inside a field.
-    #[error("message is cut short: {needed} bytes needed at byte {at}, {left} left")]
+    #[error("message is truncated: {needed} bytes needed at byte {at}, {left} left")]
     Truncated {
         /// Position of the field.
         at: usize,
@@ -22,7 +22,7 @@ pub enum WireError {
         left: usize,
     },
     /// A length or a flag has a value that the format does not allow.
-    #[error("message has an impossible {what} ({value}) at byte {at}")]
+    #[error("message has an invalid {what} ({value}) at byte {at}")]
     Impossible {
         /// The field.
         what: &'static str,
@@ -38,13 +38,13 @@ pub enum WireError {
         at: usize,
     },
     /// Bytes remain after the end of the message.
-    #[error("message has {left} bytes more than its format")]
+    #[error("message has {left} unexpected trailing bytes")]
     LeftOver {
         /// Number of bytes.
         left: usize,
     },
     /// The response belongs to another request.
-    #[error("answer has correlation id {got} where {expected} was asked")]
+    #[error("response has correlation id {got}, expected {expected}")]
     Correlation {
         /// The id that was sent.
         expected: i32,

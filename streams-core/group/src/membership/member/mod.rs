@@ -154,7 +154,7 @@ impl Member {
                 return Err(MembershipError::Setting {
                     key,
                     value: String::new(),
-                    reason: "it must not be empty".into(),
+                    reason: "must not be empty".into(),
                 });
             }
         }

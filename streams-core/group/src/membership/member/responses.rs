@@ -184,7 +184,7 @@ impl Member {
         match response.tasks.as_ref().map(TaskSet::from_wire) {
             Some(Some(tasks)) => self.assign(tasks),
             Some(None) => {
-                let reason = "it assigned a task of a sub-topology that was never sent";
+                let reason = "it assigned a task of an unknown sub-topology";
                 return self.end(self.notices.misunderstood(reason));
             }
             // The lost response may have revoked tasks. Report nothing until that is known: under the newer epoch a
@@ -285,8 +285,9 @@ impl Member {
                 let key = "group.instance.id";
                 let value = self.config.instance_id.take().unwrap_or_default();
                 let reason = format!(
-                    "the brokers have no static members of streams groups (Kafka 4.4 has), so this member goes on without: when \
-                     it leaves, its tasks move. Broker: {broker_message}"
+                    "the brokers do not support static membership in streams groups (added in Kafka 4.4), so this \
+                     member continues as a dynamic member and its tasks will move when it leaves. Broker: \
+                     {broker_message}"
                 );
                 let error = MembershipError::Setting { key, value, reason };
                 self.notices.tell(MembershipEvent::Refused { error });
@@ -367,8 +368,8 @@ impl Member {
     }
 
     fn explain_without_group(&mut self, broker_message: String) {
-        let unknown =
-            "the broker does not show the group's topology now (a source topic is missing, or it cannot be described)";
+        let unknown = "the broker did not return the group's topology (a source topic is missing, or the group cannot be \
+             described)";
         self.end_changed(vec![unknown.to_owned()], broker_message);
     }
 
@@ -408,7 +409,9 @@ fn fatal(group: String, code: i16, broker_message: String) -> MembershipError {
         82 => MembershipError::Setting {
             key: "group.instance.id",
             value: group,
-            reason: format!("another process uses the same one: give each its own. Broker: {broker_message}"),
+            reason: format!(
+                "another process is using the same id; give each process its own. Broker: {broker_message}"
+            ),
         },
         130..=132 => MembershipError::InvalidTopology {
             group,

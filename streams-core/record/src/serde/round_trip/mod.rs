@@ -103,7 +103,7 @@ fn compare(written: &Findings, back: Result<Findings, SerdeError>, encoding: Enc
         written.keys().for_each(Finding::remember_as_safe);
         return Ok(());
     }
-    let mut message = "the value would not be read back".to_owned();
+    let mut message = "the value could not be deserialized after serialization".to_owned();
     message.extend(failure.map(|failure| format!(" ({failure})")));
     for (separator, cause) in [": ", "; or ", "; or "].into_iter().zip(causes) {
         message.extend([separator, &cause.explain(encoding)]);

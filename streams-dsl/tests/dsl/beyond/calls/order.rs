@@ -140,7 +140,7 @@ fn settings_that_would_answer_nothing_fail_the_build() {
         .map(&builder.stream("in"), calls().concurrency(0))
         .to("out");
     let error = builder.build().err().unwrap().to_string();
-    assert!(error.contains("`ask` have a `concurrency` of 0"), "{error}");
+    assert!(error.contains("`ask`: `concurrency` must be greater than 0"), "{error}");
 }
 
 #[test]

@@ -61,7 +61,7 @@ fn rule_2_4c_a_topic_that_is_made_again_ends_restores_and_standbys() {
     for standby in [false, true] {
         let (mut restores, _) = begun(standby);
         let ended = round(&mut restores, Some((ANOTHER, 9)), 10_000).unwrap();
-        assert!(reason(&ended).contains("deleted and made again"));
+        assert!(reason(&ended).contains("deleted and recreated"));
     }
 }
 
@@ -70,7 +70,7 @@ fn rule_2_4c_rows_of_two_topics_are_never_a_finished_restore() {
     let (mut restores, id) = begun(false);
     restores.take(rows(id, 2..5));
     let ended = round(&mut restores, Some((ANOTHER, 5)), 1).unwrap();
-    assert!(reason(&ended).contains("deleted and made again"));
+    assert!(reason(&ended).contains("deleted and recreated"));
     let state = &ended.restored.state;
     assert!(state.is_restoring_from_zero(state.store_id("counts").unwrap()).unwrap());
 }

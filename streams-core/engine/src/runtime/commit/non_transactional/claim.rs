@@ -181,7 +181,7 @@ impl StreamThreadCore {
         if !self.may_try_again(now_ms) {
             return Err(self.waited_too_long("claiming records", &failure, now_ms));
         }
-        tracing::info!(code = failure.code, message = failure.message, class = ?failure.class, "a claim did not succeed");
+        tracing::info!(code = failure.code, message = failure.message, class = ?failure.class, "failed to claim records");
         if *step == Step::ClaimClocks && matches!(failure.class, FailureClass::Retriable | FailureClass::StaleMember) {
             self.steps.push_front(Step::ClaimClocks);
         }
@@ -221,11 +221,11 @@ impl StreamThreadCore {
             })
         };
         if claim.offsets.iter().all(holds) {
-            tracing::info!("the claim whose answer was lost was carried out");
+            tracing::info!("the claim succeeded, although its response was lost");
             return self.claim_succeeded();
         }
         tracing::warn!(
-            "a claim was not carried out, or not yet: this member leaves the group and joins it anew, so that it never is"
+            "a claim has not taken effect; leaving and rejoining the group so that it cannot take effect later"
         );
         self.join_anew();
         Ok(())
@@ -254,7 +254,7 @@ impl StreamThreadCore {
             return Err(stop(&Step::ReadBack, failure));
         }
         if !self.may_try_again(now_ms) {
-            return Err(self.waited_too_long("reading a claim back", &failure, now_ms));
+            return Err(self.waited_too_long("verifying a claim", &failure, now_ms));
         }
         self.steps.push_front(Step::ReadBack);
         self.steps.push_front(wait(now_ms + PAUSE_MS, None));

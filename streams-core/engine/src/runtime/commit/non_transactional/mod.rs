@@ -182,7 +182,7 @@ impl StreamThreadCore {
             code = failure.code,
             message = failure.message,
             epoch = self.commit.epoch,
-            "what was processed since the last commit is given up; reading goes on at the committed offsets"
+            "discarding the work since the last commit; resuming from the committed offsets"
         );
         match failure.class {
             FailureClass::Abortable => self.abort_and_rebuild(AbortReason::Refused),
@@ -199,7 +199,7 @@ impl StreamThreadCore {
         tracing::warn!(
             code = failure.code,
             message = failure.message,
-            "the producer is made anew"
+            "recreating the producer"
         );
         self.steps.retain(|step| *step != Step::Settle);
         self.steps.push_front(Step::RecreateProducer);
@@ -254,7 +254,7 @@ impl StreamThreadCore {
             (Step::Claim | Step::ClaimClocks, Outcome::Done) => return self.claim_succeeded(),
             (Step::ReadBack, Outcome::Committed(offsets)) => return self.read_back(&offsets),
             (Step::Rejoin, Outcome::Done) | (Step::Settle, _) => {}
-            (step, outcome) => return Err(Error::bug(format!("{outcome:?} does not answer {step:?}"))),
+            (step, outcome) => return Err(Error::bug(format!("unexpected outcome {outcome:?} for step {step:?}"))),
         }
         Ok(())
     }

@@ -73,7 +73,7 @@ impl StreamThreadCore {
                 tracing::info!(
                     code = failure.code,
                     message = failure.message,
-                    "the offsets are committed again"
+                    "retrying the offset commit"
                 );
                 self.steps.push_front(Step::CommitOffsets);
                 self.steps.push_front(wait(now_ms + PAUSE_MS, None));
@@ -91,7 +91,8 @@ impl StreamThreadCore {
                 tracing::info!(
                     code = failure.code,
                     epoch = self.commit.epoch,
-                    "the group no longer knows this member or its epoch: reading goes on at the committed offsets, and records since then are repeated"
+                    "the group no longer recognizes this member or its epoch; resuming from the committed offsets, so \
+                     later records will be processed again"
                 );
                 self.abort_and_rebuild(AbortReason::StaleMember);
                 self.steps.push_back(Step::HeartbeatNow);
@@ -145,7 +146,7 @@ impl StreamThreadCore {
             let is_bad =
                 |failed: &&Undelivered| !failed.retriable && failed.topic_partition.topic == good.topic_partition.topic;
             let failed = causes().find(is_bad).unwrap_or(good);
-            let hint = " (it can't be dropped: the broker refused good records with it; filter it out before the sink)";
+            let hint = " (it cannot be skipped, because the broker also rejected valid records in its batch; filter it out before the sink)";
             return Err(undelivered_error(failed, hint));
         }
         if self.claims() || !again {
@@ -156,7 +157,8 @@ impl StreamThreadCore {
             tracing::warn!(
                 records,
                 next,
-                "output was not delivered within delivery.timeout.ms; its input is processed again, with fewer records per commit"
+                "output was not delivered within delivery.timeout.ms; reprocessing its input with fewer records per \
+                 commit"
             );
         }
         if again {

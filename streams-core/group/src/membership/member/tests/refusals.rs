@@ -24,12 +24,12 @@ fn refused_join(code: i16, message: &str) -> String {
 fn refusals_say_what_to_do() {
     for (code, message, words) in [
         (35, "The version of API is not supported.", "streams.version=1"),
-        (69, "Group app is not a streams group.", "of another type"),
+        (69, "Group app is not a streams group.", "has a different type"),
         (30, "Group authorization failed.", "allow READ on the group"),
         (29, "Topic authorization failed.", "prefix `app-`"),
         (81, "full", "group.streams.max.size"),
-        (42, "MemberId can't be empty.", "do not understand each other"),
-        (130, "no writer", "refuse the topology"),
+        (42, "MemberId can't be empty.", "protocol error"),
+        (130, "no writer", "rejected the topology"),
         (99, "what", "error 99"),
     ] {
         let text = refused_join(code, message);
@@ -103,7 +103,7 @@ fn a_changed_topology_is_explained_without_a_description_too() {
         },
         1,
     );
-    assert!(fatal_text(&mut member).contains("does not show"));
+    assert!(fatal_text(&mut member).contains("did not return"));
 }
 
 #[test]

@@ -53,7 +53,7 @@ fn brokers_without_static_members_are_joined_without_and_that_is_said() {
         MembershipEvent::Refused { error } => {
             let text = error.to_string();
             assert!(
-                text.contains("group.instance.id = `shop-1`") && text.contains("goes on without"),
+                text.contains("group.instance.id = `shop-1`") && text.contains("continues as a dynamic member"),
                 "{text}"
             );
         }
