@@ -1,4 +1,4 @@
-//! Topologies by hand: sources, processors, sinks and stores by name (Java's Processor API).
+//! Manually built topologies: sources, processors, sinks and stores by name (Java's Processor API).
 
 use std::sync::Arc;
 
@@ -252,7 +252,7 @@ impl TopologyBuilder {
         self
     }
 
-    /// The topology.
+    /// Returns the topology.
     ///
     /// # Errors
     /// Reports all problems together: invalid names, parents and stores, and topics read twice.

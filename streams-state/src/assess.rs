@@ -12,7 +12,7 @@ pub enum Cleanup {
     Compact,
     /// Old segments are deleted.
     Delete,
-    /// Both: what Kafka Streams sets for window changelogs.
+    /// Both compaction and deletion, which Kafka Streams sets for window changelogs.
     CompactDelete,
 }
 

@@ -207,7 +207,7 @@ fn sort(bytes: &[u8], rows: &mut [Row], shared: usize, depth: usize) {
                 .iter()
                 .any(|row| longer(row) || row.key_len != equal.first().map_or(0, |row| row.key_len))
         {
-            continue; // One key, in the order in which it came.
+            continue; // Rows of one key stay in arrival order.
         }
         if depth < DEEPEST && equal.iter().all(|row| row.key_len as usize >= seen) {
             sort(bytes, equal, seen, depth + 1);

@@ -143,7 +143,8 @@ impl DiskTask {
     }
 
     /// # Errors
-    /// [`StateError::DiskFull`]: nothing can be written now; [`StateError::Storage`]: this write fails.
+    /// Fails with [`StateError::DiskFull`] if nothing can be written now, or with [`StateError::Storage`] if only this
+    /// write fails.
     pub(crate) fn check_writable(&self) -> Result<(), StateError> {
         let mut disk = self.disk.lock();
         if disk.failing > 0 {

@@ -115,7 +115,7 @@ impl<S: KeyValueStore> Versioned<S> {
         self.put_scheduled(key, (from_ms, from_ms), value)
     }
 
-    /// As [`put`](Self::put), for a version that became known at `known_ms`, before it is valid. The history counts
+    /// Like [`put`](Self::put), for a version that became known at `known_ms`, before it is valid. The history counts
     /// from that time, so a version in the future does not expire the current ones.
     ///
     /// # Errors

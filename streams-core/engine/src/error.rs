@@ -164,7 +164,7 @@ pub enum Error {
         /// The underlying error.
         source: StateError,
     },
-    /// The topology can't be built or run.
+    /// The topology cannot be built or run.
     #[error(transparent)]
     Topology(#[from] crate::topology::TopologyError),
     /// The configuration is invalid.

@@ -101,7 +101,7 @@ impl PartitionBatch {
         self.push_named(offset, timestamp_ms, leader_epoch, key, value, headers)
     }
 
-    /// As [`push`](Self::push), for header names that may be owned (a client repairs names that are not UTF-8).
+    /// Like [`push`](Self::push), for header names that may be owned (a client repairs names that are not UTF-8).
     #[must_use]
     #[doc(hidden)]
     pub fn push_named<'h, N: AsRef<str>>(
@@ -307,7 +307,7 @@ impl Fetched {
     }
 }
 
-/// An error met while fetching, of one partition or of the whole client.
+/// A fetch error that affects one partition or the entire client.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("fetch failed ({kind:?}): {message}")]
 pub struct FetchError {

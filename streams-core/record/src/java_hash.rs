@@ -15,7 +15,7 @@ pub trait JavaHash {
 }
 
 impl JavaHash for str {
-    /// `s[0]*31^(n-1) + … + s[n-1]` over UTF-16 code units, in wrapping 32-bit arithmetic (`String.hashCode`).
+    /// Returns `s[0]*31^(n-1) + … + s[n-1]` over UTF-16 code units, in wrapping 32-bit arithmetic (`String.hashCode`).
     fn java_hash(&self) -> i32 {
         self.encode_utf16()
             .fold(0i32, |hash, unit| hash.wrapping_mul(31).wrapping_add(i32::from(unit)))
@@ -181,7 +181,7 @@ impl<T: JavaHash + PartialEq> JavaHashSet<T> {
     }
 }
 
-/// `(h ^ (h >>> 16)) & (capacity - 1)`; `capacity` is a power of two.
+/// Returns `(h ^ (h >>> 16)) & (capacity - 1)`; `capacity` is a power of two.
 fn bucket_index(hash: i32, capacity: usize) -> usize {
     let hash = hash.cast_unsigned();
     (hash ^ (hash >> 16)) as usize & capacity.wrapping_sub(1)

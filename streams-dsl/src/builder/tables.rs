@@ -27,10 +27,11 @@ impl StreamsBuilder {
     /// Reads a topic of rows that can take effect in the future, such as next month's prices, as a versioned table. `consumed`
     /// extracts the time at which a row takes effect, and `materialized` must be [versioned](Materialized::versioned).
     ///
-    /// A row that takes effect after its Kafka timestamp is processed at that timestamp. It therefore advances no clock, holds
-    /// back no other record, and is not rejected by `max.time.ahead.ms`. [`join_table`](crate::KStream::join_table) finds it from
-    /// its effective time on. Other operators, such as `to_stream`, `repartition` and joins of tables, see it at once. The changelog
-    /// is never compacted, because that would remove a current row in favor of a future one.
+    /// A row that takes effect after its Kafka timestamp is processed at that timestamp. It therefore advances no
+    /// clock, holds back no other record, and is not rejected by `max.time.ahead.ms`.
+    /// [`join_table`](crate::KStream::join_table) finds it from its effective time on. Other operators, such as
+    /// `to_stream`, `repartition` and joins of tables, see it immediately. The changelog is never compacted, because
+    /// that would remove a current row in favor of a future one.
     ///
     /// ```
     /// use streams_dsl::{prelude::*, testing::*};

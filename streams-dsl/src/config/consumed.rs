@@ -85,7 +85,7 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
         self.timestamps(Timestamps::Extracted(Arc::new(extractor)))
     }
 
-    /// As [`timestamps_by`](Self::timestamps_by), with an extractor that can fail. The record then goes to
+    /// Like [`timestamps_by`](Self::timestamps_by), with an extractor that can fail. The record then goes to
     /// [`bad_records`](crate::KStream::bad_records), or else to the processing handler and the dead-letter topic.
     ///
     /// ```
@@ -110,7 +110,7 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
         }))
     }
 
-    /// As [`try_timestamps_by`](Self::try_timestamps_by), for an extractor that needs the headers. The record has its
+    /// Like [`try_timestamps_by`](Self::try_timestamps_by), for an extractor that needs the headers. The record has its
     /// Kafka timestamp.
     #[must_use]
     pub fn try_timestamps_by_record<E: Into<BoxError>>(

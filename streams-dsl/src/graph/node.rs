@@ -76,7 +76,7 @@ pub(crate) struct NodeFlags {
     pub(crate) delay_ms: Option<i64>,
     /// For a windowed aggregation: how far the timestamp of a result can be before the end of its window.
     pub(crate) window_span_ms: i64,
-    /// It may change values: a repartition below it can't move above it.
+    /// The node may change values, so a downstream repartition cannot move above it.
     pub(crate) value_changing: bool,
     /// It runs a user's processor, which can have side outputs.
     pub(crate) is_processor: bool,
@@ -84,7 +84,7 @@ pub(crate) struct NodeFlags {
     pub(crate) merge: bool,
     /// It wants records with null keys (left joins): repartitions above it let them pass (KIP-962).
     pub(crate) takes_null_keys: bool,
-    /// It aggregates records of these keys and values by windows, and hands late ones to children of their own.
+    /// The key and value types of a windowed aggregation, which forwards its late records to separate children.
     pub(crate) hands_late_on: Option<TypeId>,
 }
 

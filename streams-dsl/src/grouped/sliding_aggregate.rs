@@ -55,11 +55,11 @@ enum Base<'w> {
 /// A summary of the stored windows around a record.
 #[derive(Default)]
 struct Around {
-    /// The starts that were met.
+    /// The start times of the windows that were found.
     starts: Vec<i64>,
     /// The window that ends last before the record.
     before: Option<StoredWindow>,
-    /// The first window met that holds the record's time and more after it.
+    /// The first window found that contains the record's time and extends past it.
     after: Option<StoredWindow>,
     /// The record's own left window, where it is stored already.
     own_left: bool,
@@ -81,7 +81,7 @@ where
         let observed = self.node.clocks.observe(cx, record.timestamp_ms);
         let last_end = record.timestamp_ms.saturating_add(self.windows.difference_ms());
         if self.windows.closing().is_closed(last_end, observed) {
-            // It would have ended this one.
+            // Report the window that would have ended with this record.
             let start = record.timestamp_ms.saturating_sub(self.windows.difference_ms()).max(0);
             return self.node.miss(cx, self.window(start), record);
         }

@@ -311,7 +311,7 @@ fn a_generated_name_that_comes_or_goes_among_its_like_is_not_taken_for_sure() {
             }
         }
     };
-    // Whether the new one was written first or last can't be seen.
+    // The lockfile does not show whether the new store was defined first or last.
     let (verdict, text, _) = change(counts(1, &[]), counts(2, &[]));
     assert_eq!(verdict, LockVerdict::Rename, "{text}");
     assert!(

@@ -1,4 +1,4 @@
-//! Topologies by hand, on the test driver.
+//! Manually built topologies, on the test driver.
 
 use streams_dsl::{
     BoxError, Consumed, DriverOptions, Partitions, Processor, ProcessorContext, Produced, Record, Stores,

@@ -1,4 +1,4 @@
-//! Rows that die, on the test driver.
+//! Rows with a time to live, on the test driver.
 
 use streams_core::TopicPartition;
 use streams_core::fetch::{PartitionBatch, PartitionId};

@@ -235,7 +235,7 @@ impl StateDirectory {
         &self.shared
     }
 
-    /// Leases a task to a single owner in this process, so that a previous owner can't write to its stores.
+    /// Leases a task to a single owner in this process, so that a previous owner cannot write to its stores.
     pub(crate) fn lease(self: &Arc<Self>, task: &str) -> Result<Arc<TaskLease>, StateError> {
         if !self.open_tasks().insert(task.to_owned()) {
             return Err(StateError::TaskBusy { task: task.to_owned() });

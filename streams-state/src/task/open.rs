@@ -175,7 +175,7 @@ impl Known {
             }
             let position = self.positions.remove(&spec.name);
             if let Some(Some(progress)) = self.from_zero.get(&spec.name) {
-                // Not `with_task_time`: nothing was applied to this store by an epoch since.
+                // Not `with_task_time`: no epoch has been applied to this store since.
                 metadata.set_store(StoreId(id), Some(*progress));
                 continue;
             }

@@ -260,7 +260,7 @@ impl CallsAhead {
             .map(|(number, _)| *number);
         let has_room = self.places.len() < self.step.settings.calls.concurrency;
         match self.ready.first() {
-            // Goes before a later retry, which may pause the input repeatedly.
+            // A new call goes before the retry of a later record, which may pause the input repeatedly.
             Some(new) if has_room && retry.is_none_or(|retry| *new < retry) => self.ready.pop_first(),
             _ => retry,
         }

@@ -19,7 +19,7 @@ pub struct ConfigProblem {
 pub struct ConfigWarning {
     /// The key, by Java's name where there is one.
     pub key: String,
-    /// What happens instead.
+    /// The problem, and its effect or remedy.
     pub message: String,
 }
 

@@ -119,7 +119,7 @@ impl Redriven {
     fn insert_run(&mut self, place: &TopicPartition, first: i64, last: i64) {
         let runs = self.runs.entry(place.clone()).or_default();
         let (mut first, mut last) = (first, last);
-        // All runs that touch it become part of it.
+        // Merge all adjacent or overlapping runs into the new one.
         while let Some((other_first, other_last)) = runs
             .range(..=last.saturating_add(1))
             .next_back()

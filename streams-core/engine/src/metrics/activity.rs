@@ -42,7 +42,7 @@ pub struct WatermarkActivity {
     pub awaited: Option<TopicPartition>,
     /// The memory of its reorder buffers.
     pub buffered_bytes: usize,
-    /// As the metric `out-of-order-records-total`.
+    /// The value of the metric `out-of-order-records-total`.
     pub out_of_order_records: u64,
 }
 
@@ -64,9 +64,9 @@ pub struct InputActivity {
     pub topic: Arc<str>,
     /// The source node that reads it.
     pub node: Arc<str>,
-    /// As the metric `records-lag`; `None` until the consumer's next statistics (`statistics.interval.ms`).
+    /// The value of the metric `records-lag`; `None` until the consumer's next statistics (`statistics.interval.ms`).
     pub lag: Option<u64>,
-    /// As the metric `last-stable-offset-lag`; `None` as for `lag`.
+    /// The value of the metric `last-stable-offset-lag`; `None` as for `lag`.
     pub last_stable_offset_lag: Option<u64>,
 }
 

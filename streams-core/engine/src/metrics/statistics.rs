@@ -132,7 +132,7 @@ pub fn read(json: &str) -> Option<ClientReport> {
     for (name, topic) in &statistics.topics {
         for (number, partition) in &topic.partitions {
             let (readable, end) = (partition.ls_offset, partition.hi_offset);
-            // Partition -1 holds records of a producer that have none yet.
+            // Partition -1 holds a producer's records that have not been assigned a partition yet.
             if *number >= 0 && readable >= 0 && end >= 0 {
                 let at = TopicPartition::new(&**name, *number);
                 report.ends.insert(at, LogEnds { readable, end });

@@ -1,4 +1,4 @@
-//! One topic that feeds a join, and what the topology says about how it is written.
+//! One topic that feeds a join, and what the topology declares about how it is written.
 
 use std::sync::Arc;
 
@@ -64,8 +64,9 @@ impl Side {
         sides
     }
 
-    /// Returns the key as the join serializes it, so that sides with different key formats can be compared. Returns `None`
-    /// for a record that says nothing about the partitioner: it is unreadable, or it was sent to several partitions.
+    /// Returns the key as the join serializes it, so that sides with different key formats can be compared. Returns
+    /// `None` for a record that gives no evidence about the partitioner: it is unreadable, or it was sent to several
+    /// partitions.
     pub(super) fn key_of(
         &self,
         record: &Placed<'_>,
@@ -83,7 +84,7 @@ impl Side {
                 return None;
             }
             let typed = self.source.read_key(&self.topic, key)?;
-            // The join's key has another type if windows lie between the source and the join.
+            // The join's key has another type if there are windows between the source and the join.
             (join.write_key)(serde_topic, &*typed).or_else(|| Some(self.source.partition_bytes(key).to_vec()))
         };
         // A serde that panics does so again when the record is processed, and is reported there.

@@ -189,8 +189,9 @@ impl TaskContext {
         self.note_dropped(Some(reason));
     }
 
-    /// As [`drop_record`](Self::drop_record), for a record that Java's operator loses without counting it. It is left out of
-    /// [`TaskCounters::dropped_records`](super::TaskCounters::dropped_records), which stays comparable with Java's total.
+    /// Like [`drop_record`](Self::drop_record), for a record that Java's operator loses without counting it. It is left
+    /// out of [`TaskCounters::dropped_records`](super::TaskCounters::dropped_records), which stays comparable with
+    /// Java's total.
     pub fn count_loss(&mut self, reason: DropReason) {
         self.counters.count_reason(reason);
         self.note_dropped(Some(reason));

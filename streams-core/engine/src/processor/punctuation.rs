@@ -32,7 +32,7 @@ struct Schedule {
     interval_ms: i64,
     next_ms: i64,
     callback: Callback,
-    /// It fires only when asked to by `wake_by`. Its owner derives that time from a store.
+    /// It fires only when requested by `wake_by`. Its owner derives that time from a store.
     is_alarm: bool,
 }
 

@@ -55,7 +55,7 @@ impl<K: 'static, V: 'static> RowReader for TypedRows<K, V> {
             Timestamps::SkipInvalid if record_ms < 0 => return Ok(None),
             Timestamps::PartitionTimeOnInvalid if record_ms < 0 => match row.partition_time_ms {
                 Some(time) if time < 0 => return Ok(None),
-                // It had one when it was processed; the row counts, not its time.
+                // A partition time existed when the record was processed. Keep the row even if its time is unknown.
                 time => time.unwrap_or(-1),
             },
             // The wall-clock time of the original processing is unknown. Java also restores the record's own timestamp.

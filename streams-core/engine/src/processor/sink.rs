@@ -300,7 +300,7 @@ impl<K: 'static, V: 'static> Sink<K, V> {
                 .topic(&self.name, topic, Direction::Produced)
                 .count(copies, payload),
         }
-        // A record of the future has no latency.
+        // A record with a future timestamp counts as zero latency.
         self.meter
             .e2e_ms
             .note(u64::try_from(cx.now_ms - timestamp_ms).unwrap_or(0));

@@ -10,7 +10,7 @@ use super::{Labels, float};
 
 #[derive(Default)]
 pub(super) struct DatabaseMetrics {
-    /// As they were the last time.
+    /// The statistics as last published.
     told: BTreeMap<&'static str, Statistic>,
     counters: BTreeMap<&'static str, Counter>,
     gauges: BTreeMap<&'static str, Gauge>,

@@ -10,7 +10,7 @@ use crate::topology::{NodeKind, Placement, SinkTopic, SourceTopic, SubtopologyPl
 /// The topics whose records reach each store. Its tasks may read others too, with more partitions.
 pub(super) type StoreSources = BTreeMap<Arc<str>, Vec<Arc<str>>>;
 
-/// Java: `InternalTopologyBuilder.stateStoreNameToFullSourceTopicNames`.
+/// Returns a store's source topics. Java: `InternalTopologyBuilder.stateStoreNameToFullSourceTopicNames`.
 pub(super) fn store_sources(topology: &Topology, plan: &TopologyPlan) -> StoreSources {
     let subs = plan.subtopologies.iter();
     let stores = subs.flat_map(|sub| sub.stores.iter().map(move |store| (sub, store)));

@@ -351,7 +351,7 @@ impl Running {
                 moved();
             }
             if part.position >= changelog.to && !part.settled {
-                // The last files of all stores are written side by side, while others are still read.
+                // The last files of all stores are written concurrently, while others are still read.
                 let settled = self.job.state.settle_full_restore(changelog.store);
                 part.settled = settled.map_err(|error| super::failed(&self.job.state, error))?;
                 self.standstill.moved(now_ms);

@@ -1,4 +1,4 @@
-//! What the runtime passes to a restorer, and the results that it gets back.
+//! The jobs that the runtime passes to a restorer, and their results.
 
 use std::collections::BTreeMap;
 
@@ -131,7 +131,7 @@ pub enum FailureClass {
     StaleMember,
     /// The producer must be destroyed; the outcome of its transaction is unknown.
     Fatal,
-    /// As `Fatal`: another producer has our transactional id, or our transaction timed out.
+    /// Like `Fatal`: another producer has the same transactional id, or the transaction timed out.
     Fenced,
     /// The outcome is unknown: there was no response, or an ambiguous one. Only applies to non-transactional calls; the
     /// outcome of a transaction is never queried.

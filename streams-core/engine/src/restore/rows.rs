@@ -52,7 +52,7 @@ impl SourceRows {
             partition_time_ms: (known_ms != UNKNOWN).then_some(known_ms),
         };
         let record_ms = record.timestamp_ms;
-        // Processing has kept a row from the future at its Kafka timestamp.
+        // A row with a future event time was stored with its Kafka timestamp when it was processed.
         let is_future = |time_ms: i64| record_ms >= 0 && time_ms.saturating_sub(record_ms) > self.max_time_ahead_ms;
         let time = self.reader.event_time(&row, &self.handlers)?;
         let time = time.map(|time_ms| if is_future(time_ms) { record_ms } else { time_ms });

@@ -79,7 +79,7 @@ type Verdict = Result<Option<Finding>, CallFailure>;
 /// A committed offset.
 struct Committed {
     offset: i64,
-    /// `None` if the offset was set by hand: Kafka's tools write no metadata.
+    /// `None` if the offset was set manually: Kafka's tools write no metadata.
     metadata: Option<CommitMetadata>,
 }
 

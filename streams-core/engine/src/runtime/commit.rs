@@ -295,7 +295,7 @@ impl StreamThreadCore {
         let epoch = self.commit.epoch;
         self.commit.epoch = epoch.wrapping_add(1).max(1);
         if self.is_at_least_once() && !closed.offsets_follow {
-            return; // applied because memory was short; its commit comes when it is due
+            return; // Applied early because memory was short; it is committed when the commit is due.
         }
         self.commit.last_commit_ms = now_ms;
         self.commit.pace.committed(now_ms - closed.started_ms);
@@ -317,7 +317,7 @@ impl StreamThreadCore {
         );
     }
 
-    /// Executes [`Effect::Apply`]: writes the closed epoch to the stores, one batch per task. A store that can't be
+    /// Executes [`Effect::Apply`]: writes the closed epoch to the stores, one batch per task. A store that cannot be
     /// written (disk full) only lags behind its changelog, so its task is closed, reopened after a delay and replays
     /// the changelog's tail.
     ///

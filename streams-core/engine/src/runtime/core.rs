@@ -104,7 +104,7 @@ impl StreamThreadCore {
     /// Records that the output buffers were passed to the producer.
     pub fn outboxes_sent(&mut self) {
         self.count_in_flight();
-        // One task may have filled it all; not each of them can keep that much.
+        // One task may have used the entire budget, but the tasks cannot all keep a buffer of that size.
         let keep_bytes = self.settings.max_uncommitted_bytes / self.tasks.len().max(1);
         for slot in self.tasks.values_mut() {
             if let Slot::Running(task) = slot {

@@ -1,5 +1,5 @@
 //! Task assignment and revocation. Group events arrive on one ordered channel together with the member epoch. A commit
-//! uses the member id and epoch of the last event applied here, so a thread that was fenced and has rejoined can't
+//! uses the member id and epoch of the last event applied here, so a thread that was fenced and has rejoined cannot
 //! commit old work under its new epoch.
 
 pub(super) mod outdated;

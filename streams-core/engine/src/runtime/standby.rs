@@ -49,7 +49,7 @@ pub(super) struct Standbys {
     slots: BTreeMap<TaskId, StandbySlot>,
     /// The standbys of the latest assignment, effective once the thread has applied it.
     pub(super) wanted: BTreeSet<TaskId>,
-    /// Questions to the cluster wait until then.
+    /// No request is sent to the cluster before this time.
     after_ms: i64,
     /// The committed offsets of source topics that serve as changelogs, kept until they are used. `None` if nothing is
     /// committed.
@@ -227,7 +227,7 @@ impl StreamThreadCore {
         self.standbys.follow(task).map(Effect::Restore)
     }
 
-    /// Takes back the state of an ended standby job. Returns the job if it was not a standby's.
+    /// Reclaims the state of an ended standby job. Returns the job if it was not a standby's.
     pub(super) fn on_standby_back(&mut self, restored: Restored, now_ms: i64) -> Option<Restored> {
         let (id, lease) = (restored.task, restored.incarnation);
         self.totals.standby_records += restored.stores.iter().map(|store| store.records).sum::<u64>();

@@ -37,7 +37,7 @@ const STOP_IDLE_MS: i64 = 5_000;
 /// closing its clients.
 const AFTER_STOP_MS: i64 = 15_000;
 
-/// What the next step does.
+/// The loop's next step.
 #[derive(Clone, Copy, Debug)]
 enum Stage {
     Start,
@@ -138,7 +138,8 @@ impl ThreadLoop {
                 Some(Stage::Start)
             }
             Stage::FinishClaimed => {
-                // At most once, the offsets of these records are committed already: skipping them would lose them.
+                // Under at-most-once, the offsets of these records are already committed, so skipping them would lose
+                // them.
                 if io.core().has_claimed() {
                     io.process(io.now_ms(), self.chunk_size, |_, _| true)?;
                 }

@@ -105,7 +105,8 @@ impl FailureLog {
         self.react_to(thread, None, error, answer, now_ms)
     }
 
-    /// As [`react`](Self::react), with the core of the stream thread, which knows whether a punctuation was the cause.
+    /// Like [`react`](Self::react), with the core of the stream thread, which knows whether a punctuation was the
+    /// cause.
     #[doc(hidden)]
     pub fn react_to(
         &mut self,

@@ -17,7 +17,7 @@ const ENTRY_OVERHEAD_BYTES: usize = 48;
 /// The contents of a slot.
 #[derive(Debug)]
 pub(crate) enum Held<V> {
-    /// The value was lent out; the task's bytes have the truth.
+    /// The value is borrowed; the task's byte store is authoritative.
     Out,
     /// The row does not exist.
     Absent,

@@ -15,7 +15,7 @@ pub(super) struct Decoder<V> {
     pub(super) store: Arc<str>,
     pub(super) task: TaskId,
     pub(super) timestamped: bool,
-    /// The time of rows that have none of their own, ms since the Unix epoch.
+    /// The timestamp for rows that are stored without one, in milliseconds since the Unix epoch.
     pub(super) timestamp_ms: i64,
 }
 

@@ -9,7 +9,7 @@ use super::queue::PartitionQueue;
 pub(crate) enum Readiness {
     /// Every input has a record, or waiting is over.
     Ready,
-    /// As `Ready`, but an input without records was waited for in vain (`enforced-processing`).
+    /// Like `Ready`, but the wait for an empty input timed out (`enforced-processing`).
     Enforced,
     /// Nothing to process.
     Empty,

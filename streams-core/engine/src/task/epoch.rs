@@ -296,7 +296,7 @@ impl Task {
                 .iter()
                 .map(|(input, offset)| ((input.topic.to_string(), input.partition), *offset))
                 .collect(),
-            // A copy that belongs to the offsets.
+            // The stored operator times must correspond to the stored offsets.
             operator_times: match applied {
                 Applied::Ahead => Vec::new(),
                 Applied::Committed | Applied::Claimed => epoch.operator_times.clone(),

@@ -161,7 +161,7 @@ impl Task {
             order.refresh_timer(&mut cx)?;
         }
         let committed_schedules = cx.punctuations.next_times();
-        // What `init` wrote or forwarded belongs to the next commit, with this task's offsets.
+        // Writes and forwards made by `init` belong to the next commit, with this task's offsets.
         let touched = !cx.outbox.is_empty() || cx.state.is_dirty() || stores.is_dirty();
         drop(entered);
         Ok(Task {
@@ -213,7 +213,7 @@ pub(super) fn committed_times(
     for input in inputs {
         let text = input.committed.as_ref().map_or("", |(_, metadata)| metadata);
         let metadata = CommitMetadata::decode(text).unwrap_or_else(|error| {
-            // As Java: metadata of an unknown version means that the times are unknown, not that the task can't start.
+            // As in Java, metadata of an unknown version means that the times are unknown; the task still starts.
             tracing::warn!(topic_partition = %input.topic_partition, %error, "cannot parse the offset commit metadata; resetting partition time and operator times");
             CommitMetadata::default()
         });

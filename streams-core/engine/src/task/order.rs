@@ -230,7 +230,7 @@ impl Order {
                 take(at)
             };
         }
-        // Without a record, an idle input lets time pass only as far as some connected input has come.
+        // Without a record, an idle input advances time only as far as some connected input has reached.
         let has_reached = |(at, _, queue): (usize, i64, &PartitionQueue)| {
             let polled_ms = self
                 .polled(at, queue)

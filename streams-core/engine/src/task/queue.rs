@@ -40,7 +40,7 @@ pub(crate) struct PartitionQueue {
     pub(crate) committed: Option<i64>,
     /// It starts at a place that moves with time (`auto.offset.reset`: `latest`, `by_duration`), and the group does not know that yet.
     pub(crate) start_is_uncommitted: bool,
-    /// At most once: how many of the waiting records are claimed. `None` = no claim is needed.
+    /// Under at-most-once, how many of the waiting records are claimed. `None` = no claim is needed.
     claimed: Option<usize>,
     /// Its records wait until they are due.
     delay: Option<Delay>,

@@ -34,7 +34,7 @@ const UNORDERED: SourceTime = SourceTime {
     },
 };
 
-/// What one progress poll has established for one input of a task.
+/// The result of one progress poll for one input of a task.
 #[derive(Clone, Debug)]
 pub(crate) struct Polled {
     /// Records that were not in this input's log at the poll have at least this source time, if producers keep to the delay.
@@ -68,7 +68,7 @@ pub(crate) struct ReorderBuffer {
     read_to: i64,
     /// The source time of each writer's latest record. A writer's times never decrease, so this is a watermark too.
     writers: BTreeMap<TaskId, i64>,
-    /// The high watermark at the first poll. Records from there on come from tasks that exist.
+    /// The high watermark at the first poll. Later records were written by tasks that currently exist.
     live_from: i64,
     fences: VecDeque<OrderFence>,
     polled: Option<Polled>,
@@ -119,7 +119,8 @@ impl ReorderBuffer {
             self.read_to = offset + 1;
             let key = (time.unwrap_or(UNORDERED), offset);
             if time.is_none() || key <= self.released_to.key {
-                // Below the cursor's offset it has been released before. Above, its place in the order has passed.
+                // A record below the cursor's offset was already released. One at or above it has missed its place in
+                // the order.
                 if offset >= self.released_to.read_to {
                     self.released_to.read_to = offset + 1;
                     self.note_released(key, time.is_some());
@@ -215,7 +216,7 @@ impl ReorderBuffer {
         });
     }
 
-    /// Keeps the earliest records that fit into `keep_bytes`, at least one, in batches of their own.
+    /// Keeps the earliest records that fit into `keep_bytes`, at least one, in separate batches.
     fn shrink(&mut self, keep_bytes: usize) -> ProcessResult {
         let (mut kept, mut bytes) = (Vec::new(), 0);
         for (key, (batch, index)) in std::mem::take(&mut self.records) {

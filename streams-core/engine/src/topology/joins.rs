@@ -48,7 +48,7 @@ impl KeyedJoin {
     }
 }
 
-/// What a topology declares about its joins.
+/// The join declarations of a topology.
 #[derive(Clone, Default)]
 pub(crate) struct Joins {
     /// Each join with its name and the topics of each of its operands.

@@ -1,5 +1,5 @@
-//! What `processing.order=event_time` means for a topology: the topics that are ordered, how far each node's input can lag
-//! behind source time, and the caches that must be off.
+//! A topology's plan under `processing.order=event_time`: the topics that are ordered, how far each node's input can
+//! lag behind source time, and the caches that must be off.
 
 mod checks;
 mod stores;

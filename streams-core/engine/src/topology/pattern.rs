@@ -31,7 +31,7 @@ impl TopicPattern {
     /// # Errors
     /// Fails if `text` is not a valid regular expression.
     pub fn new(text: &str) -> Result<Self, TopologyError> {
-        // By itself first: `a)(b` is none, although it would be one in parentheses.
+        // Compile it unwrapped first: `a)(b` is invalid, but would be valid inside parentheses.
         let whole = Regex::new(text).and_then(|_| Regex::new(&format!("^(?:{text})$")));
         let regex = whole.map_err(|error| {
             let reason = error.to_string();

@@ -168,7 +168,7 @@ impl<'a> Counts<'a> {
                 None => findings.push(self.differing(group)),
             }
         }
-        // A later group may have moved a topic of an earlier one.
+        // A later group may have changed the partition count of a topic in an earlier one.
         if findings.is_empty() {
             let moved = groups.iter().filter(|group| self.distinct(group.iter()).len() > 1);
             findings.extend(moved.map(|group| self.differing(group)));

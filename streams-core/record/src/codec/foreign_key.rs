@@ -3,7 +3,7 @@
 
 use super::io::{CodecError, Reader, invalid, length_i32};
 
-/// The high bit of the first byte says that there is no hash.
+/// The high bit of the first byte indicates that there is no hash.
 const NO_HASH: u8 = 0x80;
 
 /// The action that the right side should take on a subscription.

@@ -96,7 +96,7 @@ fn fixed_elements<'a>(reader: &mut Reader<'a>, size: usize) -> Result<Vec<Option
     null_at.sort_unstable();
     null_at.dedup();
     let count = reader.i32()?;
-    // A null needs no bytes in the list itself but has its index, so a count beyond both cannot be true.
+    // A null needs no bytes in the list itself but has its index, so a count that exceeds both is invalid.
     if reader.length(count)? > null_at.len() + reader.capacity(usize::MAX, size) {
         return Err(invalid(
             WHAT,

@@ -13,7 +13,7 @@ pub struct OperatorTime(usize);
 struct OperatorClock {
     key: Arc<str>,
     time_ms: i64,
-    /// As the group has it.
+    /// The time in the group's committed offset metadata.
     committed_ms: i64,
     /// How far records keep it behind source time, because older results are still buffered upstream.
     hold_ms: Option<i64>,

@@ -283,8 +283,8 @@ impl TaskContext {
             return Ok(());
         };
         if rejected.code() == INVALID_TIMESTAMP && (record.slot > 0 || self.has_invalid_row) {
-            // The store has the row, and only an abort removes it, so the broker must reject it. Outputs get their timestamps
-            // from such rows; behind a cache the handler would be told of the wrong input record.
+            // The store has the row, and only an abort removes it, so the broker must reject it. Outputs get their
+            // timestamps from such rows; downstream of a cache the handler would be passed the wrong input record.
             if record.slot > 0 {
                 self.topics.note_invalid_row(&limits.name, record.timestamp_ms);
             }

@@ -177,8 +177,8 @@ impl Audit<'_> {
         if let Some((at, _)) = unread.iter().find(|(_, range)| range.start > 0) {
             return Ok(Some(self.lost(Evidence::Records, self.task_of(at), &history(at))));
         }
-        // A writer that has committed once accounts for the records. Offsets set by hand must be complete instead, unless
-        // records may be written before their commit.
+        // A writer that has committed once accounts for the records. Offsets set manually must be complete instead,
+        // unless records may be written before their commit.
         let is_external = |at: &TopicPartition| !self.plan.reads_repartition(&at.topic);
         let is_restored = self.guarantee != ProcessingGuarantee::AtLeastOnce
             && upstream().all(|(at, _)| !self.offsets.is_live(at))

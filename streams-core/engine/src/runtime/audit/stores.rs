@@ -43,7 +43,8 @@ impl Audit<'_> {
         None
     }
 
-    /// Finds a store that is gone while another one is new. Only dropping a store, or only adding one, loses nothing.
+    /// Finds a store that was removed while another one was added. Only dropping a store, or only adding one, loses
+    /// nothing.
     pub(super) fn renamed_store(&self, task: TaskId, logs: &mut dyn Logs) -> Verdict {
         let (mut gone, mut new) = self.changes_by_marks();
         let has_marks = |sub| {
@@ -75,7 +76,7 @@ impl Audit<'_> {
         !stores.any(|known| **known == *store) && !self.settings.allows_loss_of(store)
     }
 
-    /// Returns the stores that are gone and those that are new. Deleting a changelog gives its store up.
+    /// Returns the removed stores and the new ones. Deleting a store's changelog marks the store as abandoned.
     fn changes_by_marks(&self) -> (Vec<String>, Vec<String>) {
         let marks = self.offsets.metadata().flat_map(CommitMetadata::changelog_marks);
         let marked: BTreeSet<&str> = marks.map(|mark| mark.store).collect();
@@ -98,8 +99,8 @@ impl Audit<'_> {
         )
     }
 
-    /// The same for offsets without marks: those of Java, of the first release, or set by hand. A store is new if its changelog
-    /// is empty.
+    /// Like `changes_by_marks`, for offsets without marks: those committed by Java or the first release, or set
+    /// manually. A store is new if its changelog is empty.
     fn changes_by_topics(&self, logs: &mut dyn Logs) -> Result<(Vec<String>, Vec<String>), CallFailure> {
         let (mut gone, mut new) = (Vec::new(), Vec::new());
         if !self.offsets.0.values().any(|committed| committed.offset > 0) {

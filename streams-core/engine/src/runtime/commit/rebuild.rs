@@ -8,7 +8,7 @@ use crate::runtime::step::Step;
 impl StreamThreadCore {
     /// Drops the planned steps, except those that remain necessary: an unusable producer must still be replaced, the
     /// group still waits for its acknowledgement, an in-doubt claim may still take effect, and a stalled thread must
-    /// still hear from the group.
+    /// still receive a response from the group.
     pub(in crate::runtime) fn clear_steps(&mut self) -> KeptSteps {
         let any = |is: fn(&Step) -> bool| self.steps.iter().any(is);
         let kept = KeptSteps {

@@ -26,9 +26,10 @@ impl StreamThreadCore {
             if self.has_awaited_progress() {
                 return now_ms >= self.next_progress_commit_ms(now_ms);
             }
-            // Positions that only passed markers ride along at the interval, so that the lag reaches 0.
+            // Positions that advanced only past transaction markers are committed at the interval, so that the lag
+            // reaches 0.
             let markers = self.running().any(Task::has_passed_markers);
-            // An application that ends is waited for.
+            // A bounded run has no minimum delay, because its caller is waiting for it to finish.
             let least_ms = if self.settings.ends.is_some() { 0 } else { 1_000 };
             return markers && now_ms - self.commit.last_commit_ms >= self.settings.commit_interval_ms.max(least_ms);
         }

@@ -21,7 +21,7 @@ impl StreamThreadCore {
     ) -> ProcessResult {
         let step = self.in_flight.take();
         if self.commit.closed.is_none() && step != Some(Step::Send) {
-            return Ok(()); // of an epoch that was dropped meanwhile; its abort is planned
+            return Ok(()); // The report belongs to an epoch that has since been dropped; its abort is already planned.
         }
         let decision = self.production_decision(&topic_partition.topic, code, message, retriable);
         if decision == ProductionDecision::Retry && retriable {

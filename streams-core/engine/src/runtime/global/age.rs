@@ -1,4 +1,4 @@
-//! Decides whether a global store's local contents can be reused. They can't if unread tombstones may have been
+//! Decides whether a global store's local contents can be reused. They cannot if unread tombstones may have been
 //! compacted away or if the topic was recreated.
 
 use streams_state::{ChangelogFacts, Cleanup, EpochMetadata, StateError, StoreId, StoreMetadata};

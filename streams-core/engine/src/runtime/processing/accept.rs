@@ -44,7 +44,7 @@ impl StreamThreadCore {
     /// commit is in flight must call this before each fetch, because no effects are returned then and the commit may
     /// take a long time.
     pub fn backpressure(&mut self) -> (Vec<PartitionId>, Vec<PartitionId>) {
-        // A thousand records may be a gigabyte. An empty queue is never full, so every partition gets on.
+        // A thousand records may be a gigabyte. An empty queue is never full, so every partition makes progress.
         let max_bytes = self.partition_share_bytes();
         let full: Vec<_> = self
             .running()

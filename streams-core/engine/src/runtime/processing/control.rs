@@ -84,7 +84,7 @@ impl StreamThreadCore {
     /// is fetched, in milliseconds. Returns `None` if some need not wait, or none is queued.
     pub(in crate::runtime) fn idle_ms(&self, now_ms: i64) -> Option<i64> {
         let with_records = self.working().filter(|task| task.workable() > 0);
-        // A task that does not wait is less than any that does.
+        // `None` (a task that is not waiting) sorts before any `Some`.
         let until_ms = with_records.map(|task| task.idles_until_ms(now_ms)).min()??;
         Some(until_ms.saturating_sub(now_ms))
     }

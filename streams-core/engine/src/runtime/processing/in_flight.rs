@@ -39,7 +39,7 @@ impl InFlight {
         (self.records, self.bytes) = (records, bytes);
     }
 
-    /// Returns how many more records fit beside `unsent_bytes` of output.
+    /// Returns how many more records fit in addition to `unsent_bytes` of output.
     fn room(&self, unsent_bytes: usize) -> usize {
         if self.reported_ms.is_none() {
             return usize::MAX;

@@ -27,7 +27,7 @@ impl StreamThreadCore {
     pub(super) fn set_horizons(&mut self, now_ms: i64) -> ProcessResult {
         let waits_for_send = self.has_ordered_output();
         for subtopology in self.processing.in_time_order.clone() {
-            // The two oldest: the horizon of a task is the oldest record of the others.
+            // Track the two oldest records, because a task's horizon is the oldest record among the other tasks.
             let (mut oldest, mut second) = ((i64::MAX, None), i64::MAX);
             let ids = self.tasks.keys().filter(|id| id.subtopology == subtopology);
             let ids: Vec<_> = ids.copied().filter(|id| !self.stands_still(*id)).collect();

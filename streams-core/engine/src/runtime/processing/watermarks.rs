@@ -1,7 +1,8 @@
 //! Computes the watermarks of all connected tasks from a progress poll, for `processing.order=event_time`.
 //!
-//! Writers never claim to be idle: a committed claim would still stand after days of downtime. A reader establishes it instead,
-//! from committed offsets that have reached the high watermarks. Input that is blocked or waiting therefore never counts as silence.
+//! Writers never claim to be idle: a committed claim would still be in effect after days of downtime. A reader
+//! establishes it instead, from committed offsets that have reached the high watermarks. Input that is blocked or
+//! waiting therefore never counts as silence.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -92,7 +93,7 @@ impl StreamThreadCore {
         let delivered_ms = trusted_ms.map(|now_ms| now_ms.saturating_sub(self.topology.time.max_input_delay_ms));
         let tasks = self.connected_tasks(&order);
         for (task, group, inputs) in &tasks {
-            // What the task has committed, and the lowest watermark of its inputs if it has committed all of them.
+            // The task's committed progress, and the lowest watermark of its inputs if it has committed all of them.
             let (mut committed_ms, mut timer_ms, mut inputs_ms) = (i64::MAX, i64::MAX, i64::MAX);
             let mut slowest: Option<(i64, &TopicPartition)> = None;
             for input in inputs {

@@ -54,7 +54,8 @@ impl StreamThreadCore {
             || self.standbys.follows(task, incarnation)
     }
 
-    /// Takes back a restored state. A result with an older lease is discarded, because the task has a new owner.
+    /// Reclaims a task's state from the restorer. A result with an older lease is discarded, because the task has a new
+    /// owner.
     ///
     /// # Errors
     /// Fails if the restore failed permanently.
@@ -102,7 +103,7 @@ impl StreamThreadCore {
             }
             Some(failure) => {
                 if restored.records.values().any(|records| *records > 0) {
-                    // It gets on: only a standstill is bounded.
+                    // The restore made progress. The timeout applies only to a stalled restore.
                     self.start_ups.succeeded(Failing::Restore(restored.task));
                 }
                 // Keep the progress: the next attempt resumes from the stored position.
@@ -171,7 +172,8 @@ impl StreamThreadCore {
             .plan
             .subtopology(id.subtopology)
             .ok_or_else(|| Error::bug(format!("task {id} belongs to no sub-topology")))?;
-        // A task keeps its numbers over rebuilds: they stay small, and reports of aborted epochs never count anyway.
+        // A task keeps its slot numbers across rebuilds: they stay small, and reports of aborted epochs are ignored
+        // anyway.
         let (next, stores) = (self.start_ups.next_slot, u32::try_from(plan.stores.len()).unwrap_or(0));
         let first_slot = *self.start_ups.first_slots.entry(id).or_insert(next);
         if first_slot == next {

@@ -79,7 +79,7 @@ impl StreamThreadCore {
         let sources = self.standby_sources(&[id]);
         let has_offsets = sources.iter().all(|at| self.standbys.committed.contains_key(at));
         if !has_offsets || !at.iter().all(|at| facts.contains_key(at)) {
-            return; // it came while the question was on its way
+            return; // It was assigned while the request was in flight.
         }
         let Some(state) = self.standbys.take_state(id) else {
             return;
@@ -96,7 +96,7 @@ impl StreamThreadCore {
             Ok(Some(mut state)) => match self.followed(id, &mut state, facts, now_ms) {
                 Err(error) if matches!(*error, Error::TaskCorrupted { .. }) => {
                     tracing::error!(task_id = %id, %error, "pausing the standby and keeping its rows; an active task would stop with this error");
-                    // Closed, it would lose its stores in memory, and with them all that is known of the old log.
+                    // Closing it would lose its in-memory stores, and with them all information about the old log.
                     return self.standbys.rest(id, Some(state), now_ms);
                 }
                 followed => followed.and_then(|changelogs| {

@@ -20,7 +20,7 @@ const LOOK_MS: i64 = 60_000;
 pub struct HangingTransaction {
     /// The partition.
     pub topic_partition: TopicPartition,
-    /// The offset that its reader can't pass.
+    /// The offset that its reader cannot pass.
     pub offset: i64,
     /// The end of the log.
     pub end: i64,

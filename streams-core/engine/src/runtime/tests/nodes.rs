@@ -1,4 +1,4 @@
-//! A topology by hand: copy, or count by key with a store.
+//! A Processor API topology: a pass-through, or a count by key with a store.
 
 use std::rc::Rc;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! What the loop of a stream thread needs from its clients.
+//! The interface between a stream thread's loop and its clients.
 
 use crate::TaskId;
 use crate::error::ProcessResult;
@@ -56,12 +56,12 @@ pub trait ThreadIo {
         continues: impl FnMut(&dyn Fn() -> i64, bool) -> bool,
     ) -> ProcessResult<usize>;
 
-    /// A round starts.
+    /// Called when a round starts.
     fn start_round(&mut self, _now_ms: i64) {}
-    /// The core has received an assignment with this number of active tasks.
+    /// Called when the core has received an assignment with this number of active tasks.
     fn assigned(&mut self, _tasks: usize) {}
-    /// The round has processed its records.
+    /// Called when the round has processed its records.
     fn processed(&mut self, _records: usize) {}
-    /// A round ends. `is_final` is whether the group has assigned all the tasks that it will.
+    /// Called when a round ends. `is_final` is whether the group has assigned all the tasks that it will.
     fn end_round(&mut self, _is_final: bool) {}
 }

@@ -26,7 +26,7 @@ pub(super) fn compare(old: &TopologyLock, new: &TopologyLock) -> LockReport {
             advice: "no existing data depends on it".to_owned(),
         });
     }
-    // The worst first; else in the order in which they were found.
+    // Sort the most severe findings first, and otherwise keep their order.
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.verdict));
     LockReport {
         findings,
@@ -89,7 +89,7 @@ fn group_sees(lock: &TopologyLock) -> Vec<(&Section, Vec<(&String, &String)>)> {
         let facts = facts.iter().filter(|(fact, _)| seen(section, fact));
         (section, facts.collect())
     });
-    // A store without a changelog, and one that is global, is none of the group's business.
+    // Global stores and stores without a changelog are not part of the group's topology.
     let logged = |(section, facts): &(&Section, Vec<(&String, &String)>)| {
         !matches!(section, Section::Store(_)) || facts.iter().any(|(fact, _)| fact.starts_with("changelog."))
     };

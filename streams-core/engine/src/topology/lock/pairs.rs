@@ -125,7 +125,7 @@ fn pair_family<'a>(old: &[(&'a str, &'a Facts)], new: &[(&'a str, &'a Facts)], p
     let mut added: Vec<&str> = lone(|pair| pair.1, new.len())
         .filter_map(|at| new.get(at).map(|one| one.0))
         .collect();
-    // Of one name and unlike anything else: the member itself has changed.
+    // A name that was both removed and added, and resembles no other member, is the same member with changes.
     let changed: Vec<&str> = removed.iter().copied().filter(|name| added.contains(name)).collect();
     removed.retain(|name| !changed.contains(name));
     added.retain(|name| !changed.contains(name));
@@ -136,12 +136,12 @@ fn pair_family<'a>(old: &[(&'a str, &'a Facts)], new: &[(&'a str, &'a Facts)], p
 
 /// Returns the longest ordered sequence of pairs of similar members, preferring equal names on a tie.
 fn align(old: &[(&str, &Facts)], new: &[(&str, &Facts)]) -> Vec<(usize, usize)> {
-    // The best score of the members from these two places on.
+    // The best score for the members from these two indices onward.
     let mut best: BTreeMap<(usize, usize), usize> = BTreeMap::new();
     let at = |best: &BTreeMap<(usize, usize), usize>, o: usize, n: usize| best.get(&(o, n)).copied().unwrap_or(0);
     let weight = |o: usize, n: usize| {
         let ((old_name, old), (new_name, new)) = (old.get(o)?, new.get(n)?);
-        // A pair more counts for more than all equal names.
+        // One additional pair outweighs any number of equal names.
         alike(old, new).then(|| 1_000 + usize::from(old_name == new_name))
     };
     for o in (0..old.len()).rev() {

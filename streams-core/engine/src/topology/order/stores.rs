@@ -1,4 +1,5 @@
-//! What event-time order means for stores: which inputs feed tables, which caches are off, and which changelogs tasks purge.
+//! The effects of event-time order on stores: which inputs feed tables, which caches are off, and which changelogs
+//! tasks purge.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

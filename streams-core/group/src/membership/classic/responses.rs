@@ -93,7 +93,7 @@ impl ClassicMember {
             return Coordination::Keep;
         }
         if self.alarm_until_ms.is_some() {
-            // The leader either knows by now or never will.
+            // The leader has either received the shutdown request by now or never will.
             self.leave_now();
             return Coordination::Keep;
         }

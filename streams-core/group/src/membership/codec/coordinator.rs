@@ -13,14 +13,14 @@ const GROUP: i8 = 0;
 /// Key type of transactional ids.
 const TRANSACTION: i8 = 1;
 
-/// Asks for the coordinator of one group.
+/// Requests the coordinator of one group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FindCoordinatorRequest {
     /// The group.
     pub group_id: String,
 }
 
-/// Asks for the coordinator of one transactional id.
+/// Requests the coordinator of one transactional id.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FindTransactionCoordinatorRequest {
     /// The id.

@@ -9,7 +9,7 @@ use super::wire::{Reader, Wire, WireError, Writer};
 /// Highest version of this codec.
 pub const HIGHEST_VERSION: i16 = 1;
 
-/// Asks about one group, without authorized operations and without the topology's description.
+/// Requests the description of one group, without authorized operations and without the topology's description.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DescribeRequest {
     /// The group.

@@ -9,7 +9,7 @@ use super::wire::{Reader, Wire, WireError, Writer};
 /// The only version of this codec.
 pub const VERSION: i16 = 0;
 
-/// Asks about one group, without authorized operations.
+/// Requests the description of one group, without authorized operations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DescribeConsumerRequest {
     /// The group.

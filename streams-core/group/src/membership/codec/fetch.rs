@@ -14,7 +14,7 @@ pub const VERSIONS: (i16, i16) = (11, VERSION);
 /// How long a broker may wait for records, in milliseconds. This codec only fetches offsets that have records.
 const MAX_WAIT_MS: i32 = 500;
 
-/// Asks the leader of a partition for batches, up to the high watermark.
+/// Requests batches from a partition's leader, up to the high watermark.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FetchRequest {
     /// The topic.

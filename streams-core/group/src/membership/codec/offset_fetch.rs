@@ -13,7 +13,7 @@ pub const VERSION: i16 = 8;
 /// The lowest and highest supported versions.
 pub const VERSIONS: (i16, i16) = (7, VERSION);
 
-/// Asks for the offsets of one group, without those of open transactions.
+/// Requests the offsets of one group, without those of open transactions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OffsetFetchRequest {
     /// The group.

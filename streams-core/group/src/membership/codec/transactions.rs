@@ -55,7 +55,7 @@ impl Request for WriteProbeRequest {
     }
 }
 
-/// Asks a broker for the transactions that it coordinates.
+/// Requests the transactions that a broker coordinates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListTransactionsRequest {
     /// Only those in one of these states, such as `Ongoing`; empty = all.
@@ -108,7 +108,7 @@ impl Request for ListTransactionsRequest {
     }
 }
 
-/// Asks a coordinator about transactions that it has.
+/// Requests the details of transactions from their coordinator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DescribeTransactionsRequest {
     /// Their transactional ids.

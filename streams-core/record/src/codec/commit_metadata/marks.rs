@@ -12,7 +12,7 @@ use super::CommitMetadata;
 const LOG: &str = "log:";
 const RETIRED: &str = "retired:";
 
-/// What a commit recorded about the changelog of one store.
+/// The state of one store's changelog, as recorded by a commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct ChangelogMark<'m> {

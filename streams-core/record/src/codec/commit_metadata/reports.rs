@@ -1,4 +1,4 @@
-//! What tasks commit for tools, among the named entries of the offset metadata: drop counts and lateness cutoffs.
+//! Reports that tasks commit for tools, in the named entries of the offset metadata: drop counts and lateness cutoffs.
 //!
 //! Like operator clocks, these entries only grow. Their keys contain a slash, which no store name can.
 
@@ -15,7 +15,7 @@ const DROPPED_AT: &str = "~drop-at/";
 /// A store's name follows. Records with an event time below the value are late for its operator. Without a name, the entry
 /// indicates that the task commits its cutoffs.
 pub const LATE_BEFORE: &str = "~late/";
-/// As [`LATE_BEFORE`], for an operator that also discards duplicates.
+/// Like [`LATE_BEFORE`], for an operator that also discards duplicates.
 pub const DEDUPLICATES_FROM: &str = "~dedupe/";
 
 /// Returns the keys of a task's drop count and of its last drop's time.

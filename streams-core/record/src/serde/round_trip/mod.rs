@@ -35,7 +35,8 @@ pub enum Encoding {
 /// Appends `value` to `out` with `write`, provided that `read` gets it back.
 ///
 /// # Errors
-/// Returns the error of `write`, or one that names the field that would not come back. `out` is unchanged then.
+/// Returns the error of `write`, or one that names the field that would not survive a round trip. `out` is unchanged
+/// then.
 pub fn write_checked<T: Serialize>(
     value: &T,
     out: &mut Vec<u8>,

@@ -147,7 +147,7 @@ impl<'de, V: Visitor<'de>> Visitor<'de> for FloatOrName<V> {
     }
 
     fn visit_f64<E: Error>(self, value: f64) -> Result<V::Value, E> {
-        // Through the decimal text: a cast would round a second time.
+        // Convert through the decimal string, because a cast would round a second time.
         match self.is_f32.then(|| value.to_string().parse()) {
             Some(Ok(narrow)) => self.visitor.visit_f32(narrow),
             _ => self.visitor.visit_f64(value),

@@ -79,7 +79,8 @@ impl StreamThreadCore {
             return false;
         }
         let touched = self.running().any(Task::is_touched);
-        // Positions that only passed markers ride along at the interval, so that the lag reaches 0.
+        // Positions that advanced only past transaction markers are committed at the interval, so that the lag reaches
+        // 0.
         let markers = || {
             now_ms - self.commit.last_commit_ms >= self.settings.commit_interval_ms.max(1_000)
                 && self.running().any(Task::has_passed_markers)
@@ -145,7 +146,7 @@ impl StreamThreadCore {
 
     pub(super) fn claim_succeeded(&mut self) -> ProcessResult {
         let Some(claim) = self.commit.non_transactional.claim.take() else {
-            return Ok(()); // the tasks were lost meanwhile: its records are lost with them
+            return Ok(()); // The tasks were lost while the claim was in flight, and the claimed records with them.
         };
         self.totals.commits += 1;
         self.commit.non_transactional.stalled = false;

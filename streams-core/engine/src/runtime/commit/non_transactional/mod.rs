@@ -35,7 +35,7 @@ const PAUSE_MS: i64 = 100;
 
 /// A thread that has had no response for this long may have lost its tasks, in milliseconds.
 const STILL_MS: i64 = 10_000;
-/// How long such a thread waits to hear from the group, in milliseconds. A coordinator that is down for longer
+/// How long such a thread waits for a response from the group, in milliseconds. A coordinator that is down for longer
 /// reassigns no tasks. A member that is only cut off from the coordinator then continues, as in Java.
 const HEAR_MS: i64 = 45_000;
 
@@ -62,7 +62,7 @@ pub(in crate::runtime) struct NonTransactionalState {
     /// An old claim may still take effect, so nothing is processed or claimed until the thread has joined as a new
     /// member.
     rejoining: bool,
-    /// The claimed records can't be processed before others are claimed too.
+    /// The claimed records cannot be processed until more records are claimed.
     stalled: bool,
     /// The last time passed to the thread, in milliseconds since the Unix epoch.
     told_ms: Option<i64>,
@@ -165,7 +165,7 @@ impl StreamThreadCore {
         match failure.class {
             FailureClass::Stop => return Err(stop(step, failure)),
             FailureClass::Retriable if self.may_try_again(now_ms) => {
-                // It waits for the brokers itself.
+                // No backoff is needed, because the call itself waits for the brokers.
                 self.steps.push_front(step.clone());
                 return Ok(());
             }

@@ -42,7 +42,7 @@ impl StreamThreadCore {
 
     pub(in crate::runtime) fn offsets_committed(&mut self, now_ms: i64) {
         let Some(closed) = &self.commit.closed else {
-            return; // the tasks were lost meanwhile
+            return; // The tasks were lost while the call was in flight.
         };
         for (id, epoch) in &closed.tasks {
             if let Some(Slot::Running(task)) = self.tasks.get_mut(id) {
@@ -120,7 +120,7 @@ impl StreamThreadCore {
         now_ms: i64,
     ) -> ProcessResult {
         if self.commit.closed.is_none() {
-            return Ok(()); // of an epoch that was given up
+            return Ok(()); // The report belongs to an abandoned epoch.
         }
         let (mut again, mut fails) = (false, None);
         let causes = || undelivered.iter().filter(|failed| !failed.bystander);
@@ -141,7 +141,7 @@ impl StreamThreadCore {
         if let Some(failed) = fails {
             return Err(undelivered_error(failed, ""));
         }
-        // Good records may not be left out, and would be in one batch with the bad one at every try.
+        // Valid records must not be skipped, and every retry would put them in the same batch as the invalid one.
         if let Some(good) = bystanders().next().filter(|_| !self.claims()) {
             let is_bad =
                 |failed: &&Undelivered| !failed.retriable && failed.topic_partition.topic == good.topic_partition.topic;
