@@ -154,7 +154,7 @@ impl<T: 'static> GuardedSerde<T> for dyn Serde<T> {
 
     #[inline]
     fn deserialize_guarded(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
-        guard_serde::<T, _>(|| self.deserialize(topic, bytes))
+        guard_serde::<T, _>(|| crate::serde::store_read::scope(|| self.deserialize(topic, bytes)))
     }
 }
 

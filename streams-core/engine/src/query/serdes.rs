@@ -161,7 +161,7 @@ impl<K: 'static, V: 'static> RowSerdes<K, V> {
     }
 
     fn value(&self, row: &QueryRow) -> Result<V, QueryError> {
-        let value = self.value.deserialize(&self.topic, Some(&row.value));
+        let value = crate::serde::store_read::scope(|| self.value.deserialize(&self.topic, Some(&row.value)));
         value.map_err(|source| self.unusable(source))
     }
 

@@ -11,6 +11,8 @@ mod primitives;
 #[doc(hidden)]
 pub mod round_trip;
 mod shared;
+#[doc(hidden)]
+pub mod store_read;
 #[cfg(test)]
 mod tests;
 mod windowed;
