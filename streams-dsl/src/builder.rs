@@ -72,7 +72,7 @@ impl StreamsBuilder {
         self.stream_of([topic], consumed)
     }
 
-    /// Reads several topics of the same types as one stream, without an order between them; at least one.
+    /// Reads one or more topics of the same types as a single stream. There is no order between the topics.
     ///
     /// Java counterpart: `stream(Collection)`.
     pub fn stream_of<'a, K: 'static, V: 'static>(
@@ -88,7 +88,7 @@ impl StreamsBuilder {
         self.stream_from(topics, None, consumed)
     }
 
-    /// Reads all topics whose whole names fit a pattern, as [`stream_of`](Self::stream_of) reads topics by name.
+    /// Reads all topics whose entire names match a pattern, as [`stream_of`](Self::stream_of) reads topics by name.
     ///
     /// Members of a streams group must list their topics (KIP-1071), so `KafkaStreams` rejects such a topology, as Java
     /// does under that protocol, until [`Topology::with_topics`] supplies the topics. The test driver reads the
@@ -141,7 +141,8 @@ impl StreamsBuilder {
         }
     }
 
-    /// Reads a topic as a table: the last value of each key. A null value deletes, a null key is dropped and counted.
+    /// Reads a topic as a table: the last value of each key. A null value deletes the row. A record with a null key is
+    /// dropped and counted.
     ///
     /// Rows are stored only if a later step, such as a join, looks them up, or if the store is named with
     /// [`table_with`](Self::table_with).

@@ -73,7 +73,7 @@ impl TopologyBuilder {
         self
     }
 
-    /// Adds a node that reads all topics whose whole names fit a pattern; see
+    /// Adds a node that reads all topics whose entire names match a pattern; see
     /// [`StreamsBuilder::stream_pattern`](crate::StreamsBuilder::stream_pattern). Java: `addSource` with a `Pattern`.
     pub fn add_pattern_source<K: 'static, V: 'static>(
         &mut self,
@@ -111,7 +111,7 @@ impl TopologyBuilder {
         self
     }
 
-    /// Adds a node that writes the records of its parents to a topic, which has to exist. Java: `addSink`.
+    /// Adds a node that writes the records of its parents to a topic, which must exist. Java: `addSink`.
     pub fn add_sink<'a, K: 'static, V: 'static>(
         &mut self,
         name: &str,

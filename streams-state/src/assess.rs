@@ -68,7 +68,7 @@ impl ChangelogFacts {
 pub enum Verdict {
     /// The store is current: nothing is fetched.
     Current,
-    /// Replay the records from the store's position up to `to`; offsets, `to` excluded.
+    /// Replay the records from the store's position up to, but excluding, the offset `to`.
     Tail {
         /// First offset to read.
         from: i64,

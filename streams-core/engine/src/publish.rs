@@ -107,7 +107,7 @@ impl Total {
     }
 }
 
-/// Hands a sample over; `scale` turns its unit into the histogram's.
+/// Publishes a sample; `scale` converts its unit to the histogram's.
 fn hand_over(samples: &Samples, histogram: &Histogram, scale: f64) {
     samples.take(|value| histogram.record(float(value) * scale));
 }

@@ -6,7 +6,7 @@ pub use crate::packed_headers::HeaderIter;
 
 use crate::packed_headers;
 
-/// The number the runtime gave a partition when it assigned it; every fetched thing carries it back.
+/// The number that the runtime gave a partition when it assigned it. Every fetch result carries it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct PartitionId(pub u32);
 
@@ -319,7 +319,7 @@ pub struct FetchError {
     pub message: String,
 }
 
-/// Fetch errors by the decision they force.
+/// Fetch errors, classified by the response that they require.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FetchErrorKind {
@@ -344,7 +344,7 @@ pub enum FetchErrorKind {
     UnknownTopic,
     /// The broker rejected the credentials.
     Authentication,
-    /// Connection trouble, repaired by the client itself: information, not an error.
+    /// A connection problem that the client recovers from by itself. It is informational.
     Transport,
     /// The client cannot continue, and must be closed and recreated.
     Fatal,

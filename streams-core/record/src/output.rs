@@ -115,7 +115,7 @@ impl OutputBuffer {
     /// `None` is a null key or value; `slot` is the number under which acknowledged offsets are reported, 0 = none.
     ///
     /// # Errors
-    /// [`RecordTooLarge`] when a field is longer than Kafka can carry; the outbox is then as before.
+    /// Returns [`RecordTooLarge`] if a field exceeds Kafka's limit. The buffer is then unchanged.
     #[allow(
         clippy::too_many_arguments,
         reason = "a record has this many parts, and a struct would be built per record"

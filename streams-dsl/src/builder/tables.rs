@@ -118,8 +118,8 @@ impl StreamsBuilder {
         }
     }
 
-    /// Reads a topic as a global table: every instance has all of it, whatever its partitions, before anything is
-    /// processed. Java: `globalTable`.
+    /// Reads a topic as a global table: every instance loads all its partitions before anything is processed. Java:
+    /// `globalTable`.
     pub fn global_table<K: DefaultSerde, V: DefaultSerde + Clone>(&self, topic: &str) -> GlobalKTable<K, V> {
         self.global_table_with(topic, Consumed::default(), Materialized::unnamed())
     }

@@ -7,7 +7,7 @@ use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::topology::AutoOffsetReset;
 use streams_core::{BoxError, Headers, Record};
 
-/// How a topic is read: serdes, event times, where to start, the node's name.
+/// Settings for reading a topic: serdes, event times, the start offset and the node's name.
 ///
 /// ```
 /// use streams_dsl::{Consumed, StreamsBuilder};
@@ -78,8 +78,9 @@ impl<K: 'static, V: 'static> Consumed<K, V> {
         self
     }
 
-    /// Finds the event time (milliseconds since the Unix epoch) in key or value. A negative result drops the record and
-    /// counts it. A table's deletes have no value: they keep the record's own time. Java: a custom `TimestampExtractor`.
+    /// Extracts the event time (milliseconds since the Unix epoch) from the key or value. If the result is negative,
+    /// the record is dropped and counted. A table's tombstones have no value, so they keep the record's timestamp.
+    /// Java: a custom `TimestampExtractor`.
     #[must_use]
     pub fn timestamps_by(self, extractor: impl Fn(&K, &V, RecordTimes) -> i64 + Send + Sync + 'static) -> Self {
         self.timestamps(Timestamps::Extracted(Arc::new(extractor)))

@@ -24,7 +24,7 @@ pub(crate) use node::{
 pub(crate) struct Shared(Arc<Mutex<Graph>>);
 
 impl Shared {
-    /// Works on the graph. Not to be nested.
+    /// Runs a closure on the graph. Calls must not be nested.
     pub(crate) fn with<R>(&self, work: impl FnOnce(&mut Graph) -> R) -> R {
         work(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
@@ -118,7 +118,7 @@ impl Graph {
         }
     }
 
-    /// Notes something that is wrong; `build` reports it with the rest.
+    /// Records a problem, which `build` reports with all others.
     pub(crate) fn found(&mut self, sentence: impl Into<String>) {
         self.findings.push(TopologyError::Invalid(sentence.into()));
     }

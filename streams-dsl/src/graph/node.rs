@@ -23,7 +23,7 @@ pub(crate) struct GraphNode {
     pub(crate) companions: Vec<(Companion, String)>,
     /// The suffix appended to an explicit name to form this node's name.
     pub(crate) own_suffix: &'static str,
-    /// How this merge of a stream–stream join is done on one store, should both its streams be the same.
+    /// How this merge of a stream–stream join is rewritten to use one store, if both sides are the same stream.
     pub(crate) one_store_join: Option<Arc<OneStoreJoin>>,
 }
 
@@ -44,9 +44,9 @@ pub(crate) struct LateOutlet {
 
 /// The information that the optimizer needs to run a self join on one store.
 pub(crate) struct OneStoreJoin {
-    /// The nodes that store each side; the first stays.
+    /// The nodes that store each side; the rewrite keeps the first.
     pub(crate) windowed: [NodeId; 2],
-    /// The nodes that join each side; both go.
+    /// The nodes that join each side; the rewrite removes both.
     pub(crate) joins: [NodeId; 2],
     /// The store that stays.
     pub(crate) store: Arc<str>,
@@ -70,7 +70,7 @@ pub(crate) enum Companion {
 /// The properties of a node that the optimizer needs.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct NodeFlags {
-    /// It may change keys: below it, repartitions can be one.
+    /// The node may change keys, so the repartitions downstream of it can be merged.
     pub(crate) key_changing: bool,
     /// How far the timestamps that it forwards can be behind its event time; see `Topology::declare_delay`.
     pub(crate) delay_ms: Option<i64>,
@@ -82,7 +82,7 @@ pub(crate) struct NodeFlags {
     pub(crate) is_processor: bool,
     /// It joins several streams into one.
     pub(crate) merge: bool,
-    /// It wants records with null keys (left joins): repartitions above it let them pass (KIP-962).
+    /// The node accepts null keys (left joins), so upstream repartitions keep them (KIP-962).
     pub(crate) takes_null_keys: bool,
     /// The key and value types of a windowed aggregation, which forwards its late records to separate children.
     pub(crate) hands_late_on: Option<TypeId>,

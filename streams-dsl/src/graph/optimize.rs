@@ -23,7 +23,7 @@ impl Optimizer {
         }
     }
 
-    /// Sources of the same set of topics become the first of them (`mergeDuplicateSourceNodes`).
+    /// Merges sources of the same set of topics into the first of them (`mergeDuplicateSourceNodes`).
     pub(super) fn merge_equal_sources(&mut self) {
         let mut first: BTreeMap<(bool, BTreeSet<String>), NodeId> = BTreeMap::new();
         for at in 0..self.graph.nodes.len() {

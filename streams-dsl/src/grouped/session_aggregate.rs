@@ -39,7 +39,7 @@ where
     })
 }
 
-/// Hands the changes of a flushed store on, at the end of their session.
+/// Forwards the changes of a flushed store, timestamped with their session's end.
 struct ForwardSessions<K, A>(Rc<Children<Windowed<K>, Change<A>>>);
 
 impl<K, A> FlushListener<Windowed<K>, A> for ForwardSessions<K, A> {

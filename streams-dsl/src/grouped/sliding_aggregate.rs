@@ -61,9 +61,9 @@ struct Around {
     before: Option<StoredWindow>,
     /// The first window found that contains the record's time and extends past it.
     after: Option<StoredWindow>,
-    /// The record's own left window, where it is stored already.
+    /// Whether the record's own left window is already stored.
     own_left: bool,
-    /// The record's own right window, where it is stored already.
+    /// Whether the record's own right window is already stored.
     own_right: bool,
     /// The time of the record before.
     previous_ms: Option<i64>,

@@ -21,7 +21,7 @@ use crate::windows::Closing;
 #[derive(Clone, Copy)]
 pub(super) struct Names {
     pub(super) step: Step,
-    /// `count` with a `Materialized` that has no name draws one number more.
+    /// `count` with an unnamed `Materialized` allocates one more name index.
     pub(super) burns_if_unnamed: bool,
 }
 

@@ -101,7 +101,7 @@ impl<K, V> Clone for KStream<K, V> {
 
 /// A step's effect on the stream's keys.
 pub(crate) enum Keys<K> {
-    /// They may be others: serdes are unknown, and a repartition is needed before grouping or joining.
+    /// The keys may have changed: their serdes are unknown, and a repartition is needed before grouping or joining.
     Changed,
     /// They are the same.
     Kept(Option<SharedSerde<K>>),
@@ -124,7 +124,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         self
     }
 
-    /// Adds a step without state below this one.
+    /// Adds a stateless step downstream of this one.
     pub(crate) fn step<K2: 'static, V2: 'static>(
         &self,
         step: Step,

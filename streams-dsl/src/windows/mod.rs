@@ -47,7 +47,7 @@ pub(crate) fn latest_before_overflow(reach_ms: i64) -> i64 {
     (i64::MAX - reach_ms.max(0)).max(i64::MAX / 2)
 }
 
-/// When windows of a kind are closed, by their end and the stream time (ms since the Unix epoch).
+/// Determines when windows close, from their end and the stream time (ms since the Unix epoch).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Closing {
     /// How long a window accepts records after its end: the grace period, plus the gap for sessions.
@@ -92,7 +92,7 @@ impl Closing {
         self.lag_ms.saturating_add(longest)
     }
 
-    /// Windows with an end up to this one, included, are closed.
+    /// Windows that end at or before this time are closed.
     pub(crate) fn last_closed_end_ms(self, stream_time_ms: i64) -> i64 {
         self.last_closed_end_at(self.close_time_ms(stream_time_ms))
     }
@@ -130,7 +130,7 @@ impl Closing {
 
 /// Windows that can be computed from a timestamp alone.
 pub(crate) trait Enumerable: Copy + Send + Sync + 'static {
-    /// Visits the windows that hold a time, by ascending start, up to the first failure.
+    /// Visits the windows that contain a time in ascending order of start, and stops at the first failure.
     fn try_each<E>(&self, timestamp_ms: i64, each: impl FnMut(Window) -> Result<(), E>) -> Result<(), E>;
 
     /// Returns the latest timestamp whose windows can be represented.

@@ -255,8 +255,8 @@ impl StateDirectory {
     }
 }
 
-/// Keeps a task from being opened twice in a process. Held by the task's state and by its database, which a query may
-/// keep open a little longer.
+/// Prevents a task from being opened twice in a process. Held by the task's state and by its database, which a query
+/// may keep open a little longer.
 #[derive(Debug)]
 pub(crate) struct TaskLease {
     directory: Arc<StateDirectory>,

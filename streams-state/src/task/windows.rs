@@ -22,7 +22,7 @@ impl TaskState {
 
     /// Sets the value of `key` in the window that starts at `start_ms`, in the open epoch; `None` deletes it. With
     /// retained duplicates a row is added, and deletions are ignored (as in Java). Returns the row's sequence number,
-    /// which belongs into its changelog key ([`crate::codec::window_key::WindowKey`]); `None` if nothing was written.
+    /// which belongs in its changelog key ([`crate::codec::window_key::WindowKey`]); `None` if nothing was written.
     ///
     /// # Errors
     /// Unknown store, not a window store, a negative start, or the storage could not be read.

@@ -33,7 +33,7 @@ struct Waiting {
     is_settled: bool,
 }
 
-/// One of the step's places for calls.
+/// One of the step's concurrent call slots.
 enum Place {
     /// Includes the number of the first record that had not arrived when the call started. A lookup's result may be
     /// older than that record.
@@ -51,16 +51,16 @@ pub(crate) struct CallsAhead {
     records: VecDeque<Waiting>,
     /// The number of the first of them.
     first: usize,
-    /// How many of them, from the first on, are settled.
+    /// The number of leading records that are settled.
     answered: usize,
     partition_time_ms: i64,
-    /// Records by key. Only the first of a lane is called.
+    /// Records by key. Only the first record of each lane is called.
     lanes: HashMap<Rc<[u8]>, VecDeque<usize>>,
     /// Records that only wait for a free slot. The oldest goes first, because all others eventually wait for it.
     ready: BTreeSet<usize>,
     places: BTreeMap<usize, Place>,
     paused_until_ms: Option<i64>,
-    /// A pause is in the log, and no call has succeeded since.
+    /// A pause was logged, and no call has succeeded since.
     told_pause: bool,
     cache: AnswerCache,
 }

@@ -18,7 +18,7 @@ type LookupKey = Box<dyn Fn(&dyn Any) -> Result<Option<Vec<u8>>, BoxError>>;
 /// The result of a record's calls. `None` means that there is nothing to look up.
 pub(super) type Outcome = Result<Option<Rc<dyn Any>>, BoxError>;
 
-/// A step that calls, without its types. Records are `(K, V)`, as the source reads them.
+/// A type-erased step that makes calls. Records are `(K, V)`, as the source reads them.
 pub(crate) struct CallStep {
     pub(crate) node: Arc<str>,
     pub(super) settings: Lookups,

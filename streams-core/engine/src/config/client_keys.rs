@@ -10,7 +10,7 @@ pub(super) enum Rule {
     As(&'static str),
     /// librdkafka's property of this name, in KiB where Java has bytes.
     Kilobytes(&'static str),
-    /// librdkafka's property of this name; Java's −1 is its 0.
+    /// librdkafka's property of this name; Java's −1 maps to 0.
     SystemSize(&'static str),
     /// Combined with other security keys to derive librdkafka's properties.
     Security,

@@ -9,7 +9,7 @@ use crate::{TaskId, TopicPartition};
 
 /// The number of failures kept per kind. The oldest is evicted first.
 const KEPT_FAILURES: usize = 50;
-/// A failed record's message is cut here.
+/// The length at which a failed record's message is truncated.
 const MOST_MESSAGE_CHARACTERS: usize = 500;
 
 /// A record that failed without ending its thread. After an aborted transaction it fails, and is listed, again.

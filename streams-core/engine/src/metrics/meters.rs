@@ -175,7 +175,7 @@ pub struct NodeMeter {
     pub join_misses: Cell<u64>,
     /// Final results of windows that were emitted on close.
     pub finals: Cell<u64>,
-    /// How long it took to emit those that were due together, ns (DEBUG).
+    /// The time to emit the results that became due together, in nanoseconds (DEBUG).
     pub finals_ns: Samples,
     recording: Recording,
 }

@@ -127,7 +127,7 @@ impl Group {
 /// The type of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// Only grows, from 0 at the start of the process.
+    /// Increases monotonically from 0 at process start.
     Counter,
     /// A current value.
     Gauge,
@@ -159,7 +159,7 @@ pub enum Unit {
 /// The origin of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// Kafka Streams has it under this name.
+    /// Kafka Streams has a metric with this name.
     Java,
     /// Only this library has it.
     Ours,

@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use crate::TopicPartition;
 
-/// How far an input reaches, as of the last fetch.
+/// An input's end offsets, as of the last fetch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogEnds {
     /// The offset after the last readable record: the last stable offset under `read_committed`.
@@ -33,7 +33,7 @@ pub struct ClientReport {
     pub(crate) connection_attempts: u64,
     pub(crate) outgoing_bytes: u64,
     pub(crate) incoming_bytes: u64,
-    /// The longest delay by a quota since the last report.
+    /// The longest quota throttle time since the last report.
     pub(crate) throttle_ms: i64,
     /// The bytes that a producer currently buffers.
     pub(crate) buffered_bytes: u64,

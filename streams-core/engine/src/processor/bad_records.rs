@@ -10,7 +10,7 @@ use crate::error::ProcessResult;
 /// A serialized key or value from the source topic.
 pub type RawBytes = Option<Vec<u8>>;
 
-/// Where the bad records of some topics go.
+/// The destination of the bad records of a set of topics.
 struct Outlet {
     topics: Box<[Arc<str>]>,
     children: Rc<Children<RawBytes, RawBytes>>,
@@ -79,7 +79,7 @@ impl TaskContext {
         !self.bad_records.waiting.is_empty()
     }
 
-    /// Hands the bad records on that were noted, in the order of their failures.
+    /// Forwards the recorded bad records, in the order in which they failed.
     pub(crate) fn forward_bad_records(&mut self) -> ProcessResult {
         if !self.has_bad_records() {
             return Ok(());

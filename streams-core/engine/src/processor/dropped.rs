@@ -121,7 +121,7 @@ struct UnloggedDrops {
 #[derive(Debug)]
 pub(super) struct DropLog {
     reasons: [UnloggedDrops; DropReason::ALL.len()],
-    /// Left out before repartition topics, which `dropped-records-total` does not count.
+    /// Records dropped before repartition topics, which `dropped-records-total` does not count.
     unpartitioned: UnloggedDrops,
     waits: bool,
     deduplication: deduplication::Deduplication,

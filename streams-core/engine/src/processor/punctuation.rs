@@ -23,7 +23,7 @@ pub struct PunctuatorId(pub(crate) u32);
 
 pub(crate) type Callback = Rc<dyn Fn(&mut TaskContext, PunctuatorId, i64) -> ProcessResult>;
 
-/// When schedules are due next, by name: wall clock or stream time, milliseconds.
+/// The next due time of each schedule, by name, in milliseconds of wall-clock or stream time.
 pub(crate) type Schedules = Vec<(u32, i64)>;
 
 struct Schedule {

@@ -63,8 +63,8 @@ impl RecordContext {
         }
     }
 
-    /// Becomes the place of a newer record with these times and headers. The topic is mostly the same one, and then its
-    /// name is not touched.
+    /// Updates the context to a newer record with these times and headers. The topic is usually the same, in which case
+    /// its name is not rewritten.
     pub(crate) fn move_to(&mut self, newer: &RecordContext, timestamp_ms: i64, headers: &Headers) {
         if !Arc::ptr_eq(&self.topic, &newer.topic) {
             self.topic = Arc::clone(&newer.topic);

@@ -140,7 +140,8 @@ pub(super) fn guard_serde<T, R>(code: impl FnOnce() -> Result<R, SerdeError>) ->
     })
 }
 
-/// For stores. A panic of their serde must not fly into the processor that uses them, where it would be the record's failure.
+/// Serde calls for stores. A serde's panic must not unwind into the processor that uses the store, where it would be
+/// treated as the record's failure.
 pub(crate) trait GuardedSerde<T> {
     fn serialize_guarded(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError>;
     fn deserialize_guarded(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError>;

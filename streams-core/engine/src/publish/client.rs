@@ -5,7 +5,7 @@ use ::metrics::Gauge;
 use super::{Labels, Total, float, float_of, millis};
 use crate::metrics::{RecordingLevel, table};
 
-/// How the partitions of a topic are kept.
+/// The replication status of a topic's partitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TopicReplicas {
     /// Partitions that lack replicas in sync.
@@ -14,7 +14,7 @@ pub struct TopicReplicas {
     pub under_min_isr: Option<usize>,
 }
 
-/// The replicas of an application's topics. As many series as the topology has topics.
+/// The replicas of an application's topics. There is one series per topic.
 pub struct ReplicaMetrics(Labels);
 
 impl ReplicaMetrics {
@@ -94,7 +94,7 @@ impl ClientMetrics {
         labels.gauge(&table::LAST_POLL_SECONDS_AGO).set(seconds);
     }
 
-    /// Bytes by part, in use and allowed.
+    /// The bytes in use and the limit, for each part.
     pub fn memory(&self, in_use: &[(&'static str, u64)], limits: &[(&'static str, u64)]) {
         for (metric, parts) in [(&table::MEMORY_BYTES, in_use), (&table::MEMORY_LIMIT_BYTES, limits)] {
             for (part, bytes) in parts {

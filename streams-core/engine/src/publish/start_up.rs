@@ -1,4 +1,4 @@
-//! How long the phases of a thread's start took.
+//! The durations of a thread's startup phases.
 
 use ::metrics::Gauge;
 
@@ -11,13 +11,13 @@ use crate::metrics::table;
 pub enum Phase {
     /// Until the group gave tasks.
     Join,
-    /// From then until all of them ran.
+    /// From then until all tasks were running.
     Restore,
     /// From then until a record was processed.
     FirstRecord,
 }
 
-/// When the phases of a thread's start ended, nanoseconds of its clock.
+/// The end times of a thread's startup phases, in nanoseconds of its clock.
 pub(super) struct StartUp {
     labels: Labels,
     began_ns: u64,
@@ -37,7 +37,7 @@ impl StartUp {
         }
     }
 
-    /// Transactions were initialized; only the first time belongs to the start.
+    /// Transactions were initialized; only the first time counts as startup.
     pub(super) fn initialized(&mut self, took_ns: u64) {
         if !std::mem::replace(&mut self.initialized, true) {
             self.tell("init", took_ns);

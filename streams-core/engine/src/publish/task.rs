@@ -168,7 +168,7 @@ impl TaskMetrics {
         }
     }
 
-    /// Replaces every handle by a new one of the current recorder.
+    /// Replaces every handle with a new one from the current recorder.
     fn again(&mut self) {
         let labels = &self.labels;
         self.totals.iter_mut().for_each(|(total, _)| total.again(labels));

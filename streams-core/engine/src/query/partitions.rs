@@ -7,7 +7,7 @@ use super::{LocalStores, QueryError};
 use crate::murmur2::partition_for_key;
 use crate::topology::{NodeKind, Placement, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyPlan};
 
-/// The topics whose records reach each store. Its tasks may read others too, with more partitions.
+/// The topics whose records reach each store. Its tasks may also read other topics with more partitions.
 pub(super) type StoreSources = BTreeMap<Arc<str>, Vec<Arc<str>>>;
 
 /// Returns a store's source topics. Java: `InternalTopologyBuilder.stateStoreNameToFullSourceTopicNames`.

@@ -24,7 +24,7 @@ struct List {
     assigned: BTreeMap<u64, BTreeSet<TaskId>>,
     /// By stream thread too.
     contacts: BTreeMap<u64, Box<dyn GroupContact>>,
-    /// How many partitions each topic has that tasks read.
+    /// The partition count of each topic that tasks read.
     partitions: BTreeMap<Arc<str>, i32>,
     /// How many tasks each sub-topology has.
     tasks: BTreeMap<u32, i32>,

@@ -12,9 +12,9 @@ pub(super) type Decode<T> = Box<dyn Fn(&QueryRow) -> Result<T, QueryError> + Sen
 
 /// The source of one partition's rows.
 pub(super) enum Part {
-    /// A snapshot: all rows are of one commit.
+    /// A snapshot: all rows are from one commit.
     Held(HeldPartition),
-    /// The stream thread, page by page as the state is then.
+    /// The stream thread, which reads each page from the state at that moment.
     Live(i32, Freshness),
 }
 

@@ -168,7 +168,7 @@ impl<K: 'static, V: 'static> RowSerdes<K, V> {
     /// Deserializes a row's value, with its event time (ms since the Unix epoch; -1 if the store keeps none).
     ///
     /// # Errors
-    /// [`QueryError::Unconvertible`]: the bytes are of another type.
+    /// Returns [`QueryError::Unconvertible`] if the bytes are of a different type.
     pub fn value_and_timestamp(&self, row: &QueryRow) -> Result<ValueAndTimestamp<V>, QueryError> {
         Ok(ValueAndTimestamp {
             value: self.value(row)?,

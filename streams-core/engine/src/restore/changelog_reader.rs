@@ -27,7 +27,7 @@ use events::Speed;
 use follow::{Following, Pace};
 pub use follow::{StandbyEvent, StorePosition};
 
-/// How far one changelog of a job is.
+/// The progress of one changelog in a job.
 struct Part {
     id: PartitionId,
     position: i64,
@@ -57,7 +57,7 @@ struct Running {
     served: Option<(ServedTask, StandbyFreshness)>,
 }
 
-/// A restore that has ended, well or not.
+/// A restore that has ended, successfully or not.
 pub struct EndedRestore {
     /// The result, for [`StreamThreadCore::on_restored`](crate::runtime::StreamThreadCore::on_restored).
     pub restored: Restored,
@@ -65,7 +65,7 @@ pub struct EndedRestore {
     pub changelogs: Vec<(ChangelogRestore, i64)>,
     /// The partitions that the consumer no longer needs to fetch.
     pub partitions: Vec<PartitionId>,
-    /// Where the stores are; empty for a standby.
+    /// The stores' positions; empty for a standby.
     at: Vec<StorePosition>,
     /// The span of the task.
     pub span: Span,
@@ -279,7 +279,7 @@ impl ChangelogReader {
         Some(ended)
     }
 
-    /// Ends all restores, as failed: the consumer is of no use any more, or the thread closes.
+    /// Fails all restores, because the consumer is unusable or the thread is closing.
     pub fn fail_all(&mut self, failure: &CallFailure) -> Vec<EndedRestore> {
         let running = std::mem::take(&mut self.running).into_iter();
         let ended: Vec<_> = running

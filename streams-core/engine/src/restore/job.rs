@@ -38,13 +38,13 @@ pub struct ChangelogRestore {
     /// Whether records at or beyond `to` must not be applied. In a source topic that serves as the changelog, those
     /// records have not been processed yet.
     pub exact_end: bool,
-    /// Whether the store is emptied first and marked until it is done.
+    /// Whether the store is cleared first, and marked as restoring until the restore completes.
     pub from_zero: bool,
     /// Whether this resumes an interrupted full restore, in which case the store is not cleared.
     pub resumed: bool,
     /// Whether the value is stored with the record's timestamp as a prefix.
     pub timestamped: bool,
-    /// How a source topic's records are read as rows; `None` for a changelog of our own, where each is one.
+    /// How a source topic's records are read as rows; `None` for an internal changelog, where every record is a row.
     pub rows: Option<SourceRows>,
     /// How entries of a suppress buffer are read; `None` for every other store.
     pub buffered: Option<BufferedRows>,
@@ -68,9 +68,9 @@ pub struct RestoreJob {
     pub state: TaskState,
     /// The changelogs to replay.
     pub changelogs: Vec<ChangelogRestore>,
-    /// The job has no end: its changelogs are followed until the core waits for it no more
-    /// ([`waits_for_restore`](crate::runtime::StreamThreadCore::waits_for_restore)). [`ChangelogRestore::to`] is then how far a source
-    /// topic may be applied at first, and the end of the other changelogs when they were listed.
+    /// The job has no end: its changelogs are followed until the core stops waiting for it
+    /// ([`waits_for_restore`](crate::runtime::StreamThreadCore::waits_for_restore)). [`ChangelogRestore::to`] is then
+    /// how far a source topic may be applied at first, and the end of the other changelogs when they were listed.
     pub standby: bool,
 }
 
@@ -93,13 +93,13 @@ pub struct Restored {
     pub state: TaskState,
     /// Records applied, per store.
     pub records: BTreeMap<String, u64>,
-    /// How far the stores of a standby are; empty for a restore.
+    /// The positions of a standby's stores; empty for a restore.
     pub stores: Vec<StorePosition>,
     /// Why it did not end well.
     pub failure: Option<RestoreFailure>,
 }
 
-/// Why a restore did not end well.
+/// The reason why a restore failed.
 #[derive(Debug)]
 pub enum RestoreFailure {
     /// A Kafka call failed. Its class determines whether it is retried.
@@ -151,14 +151,14 @@ pub struct CallFailure {
     pub message: String,
 }
 
-/// How far the restore of a task is.
+/// The progress of a task's restore.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RestoreProgress {
     /// Changelog records applied so far.
     pub restored: u64,
-    /// Offsets that are still to be read; transaction markers count.
+    /// The offsets that remain to be read, including transaction markers.
     pub remaining: u64,
-    /// Offsets that were passed in a second, over the last seconds.
+    /// The offsets read per second, over the last few seconds.
     pub per_second: u64,
     /// The estimated remaining time at the current rate, in milliseconds. `None` while there is no estimate.
     pub left_ms: Option<u64>,

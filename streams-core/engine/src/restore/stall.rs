@@ -5,7 +5,7 @@ use crate::restore::job::HANGING_MS;
 /// How long a replay may make no progress before the cause is reported, in milliseconds.
 const STALLED_MS: i64 = 5_000;
 
-/// How long a replay has not moved. Times are milliseconds of one clock.
+/// Tracks how long a replay has been stalled. Times are in milliseconds, from one clock.
 ///
 /// ```
 /// use streams_core::restore::{StallDetector, StallEvent};

@@ -11,7 +11,7 @@ pub use crate::restore::job::{
 use crate::task::CommittedOffset;
 use crate::{TaskId, TopicPartition};
 
-/// The identity a commit is fenced by: the pair of the last membership event that the thread has applied.
+/// The identity that fences a commit: the member id and epoch of the last membership event that the thread has applied.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct GroupIdentity {
     /// The member's id.
@@ -137,8 +137,8 @@ pub enum Effect {
     },
     /// Abort the transaction.
     AbortTransaction,
-    /// Without transactions: commit these offsets by an OffsetCommit of our own, which carries the member's identity. All
-    /// of them are committed when it succeeds.
+    /// Without transactions: commit these offsets with this library's own OffsetCommit request, which carries the
+    /// member's identity. All of them are committed when it succeeds.
     CommitOffsets {
         /// The offsets.
         offsets: Vec<CommittedOffset>,

@@ -17,7 +17,7 @@ use crate::topology::TopologyPlan;
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EndingInputs {
-    /// Written by others: read up to an offset.
+    /// Written by other producers, and read up to an end offset.
     pub given: BTreeSet<Arc<str>>,
     /// Topics that the application writes itself, such as repartition topics. They are read until drained.
     pub drained: BTreeSet<Arc<str>>,

@@ -274,7 +274,7 @@ impl GlobalCore {
             .all(|(topic_partition, position)| self.ends.get(topic_partition).is_none_or(|end| position >= *end))
     }
 
-    /// Records left out since the start: null keys, bad records let pass (`dropped-records-total`).
+    /// Records dropped since the start: null keys and skipped bad records (`dropped-records-total`).
     #[must_use]
     pub fn dropped_records(&self) -> u64 {
         self.task.counters().dropped_records

@@ -53,8 +53,8 @@ pub struct RuntimeSettings {
     /// Breaks ties between a task's inputs whose records have the same event time, where any order is valid. 0 always
     /// takes the first input; other seeds give other orders. For tests, whose results should not depend on it.
     pub order_seed: u64,
-    /// Reads each of these inputs only below the offset, and commits exactly that; other inputs have no end. `None` = the
-    /// application has none.
+    /// Reads each of these inputs only below the offset, and commits exactly that; other inputs have no end. `None` if
+    /// the run is unbounded.
     pub ends: Option<Arc<BTreeMap<TopicPartition, i64>>>,
     /// Runs [calls](crate::calls) concurrently with the thread. With `None`, they are polled in place.
     pub call_runner: Option<Arc<dyn CallRunner>>,

@@ -5,7 +5,7 @@ use streams_state::TaskState;
 use crate::processor::Schedules;
 use crate::task::{Task, TaskInput};
 
-/// Where a task is in its life.
+/// A task's lifecycle state.
 pub(super) enum Slot {
     /// Assigned, but start-up has not begun. After a rebuild, holds the state and the punctuation schedules to resume
     /// with.

@@ -22,13 +22,14 @@ use crate::restore::StorePosition;
 use crate::{TaskId, TopicPartition};
 use retained_stores::RetainedStores;
 
-/// How long a standby waits for a state that another thread of the process still has, or for a call that failed, ms.
+/// How long a standby waits, in milliseconds, after a failed call or for state that another thread of the process still
+/// holds.
 const RETRY_MS: i64 = 100;
 /// How long a standby backs off when its state cannot be read or written, in ms. A full disk does not recover
 /// immediately.
 const REST_MS: i64 = 10_000;
 
-/// Where a standby is in its life.
+/// A standby's lifecycle state.
 #[allow(
     clippy::large_enum_variant,
     reason = "as many as standby tasks, and most have lent their state"
@@ -184,7 +185,7 @@ impl Standbys {
         self.slots.insert(id, StandbySlot::Waiting { state, after_ms });
     }
 
-    /// Its state is being brought from elsewhere.
+    /// Makes a standby wait while its state is being downloaded.
     pub(super) fn wait_for_copy(&mut self, id: TaskId, now_ms: i64) {
         let (state, after_ms) = (None, now_ms + BRING_MS);
         self.slots.insert(id, StandbySlot::Waiting { state, after_ms });

@@ -32,7 +32,7 @@ pub struct CoreTotals {
     pub tasks_created: u64,
     /// Assignment changes.
     pub rebalances: u64,
-    /// Times that the membership was lost with all tasks.
+    /// The number of times that the membership and all tasks were lost.
     pub memberships_lost: u64,
     /// Tasks revoked or closed.
     pub tasks_closed: u64,

@@ -29,7 +29,7 @@ pub(super) enum Step {
     CommitOffsets,
     /// At most once: the offsets of records that are about to be processed.
     Claim,
-    /// At most once: the clocks of operators, before anything is sent that follows from them.
+    /// At most once: the operator clocks, before any output that depends on them is sent.
     ClaimClocks,
     /// Check whether a claim that got no response took effect.
     ReadBack,

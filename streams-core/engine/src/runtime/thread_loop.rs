@@ -18,7 +18,7 @@ const ROUND_RECORDS: usize = 4_000;
 const ROUND_MS: i64 = 50;
 /// A chunk that took no longer than this grows.
 const FAST_MS: i64 = 5;
-/// A chunk that took longer than this shrinks.
+/// The chunk size is reduced if a chunk takes longer than this.
 const SLOW_MS: i64 = 20;
 /// A chunk reads the clock after its first record and then at this interval, because user code can turn slow at any record.
 const CLOCK_RECORDS: usize = 16;

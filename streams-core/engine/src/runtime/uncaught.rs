@@ -15,10 +15,10 @@ use crate::{TaskId, TopicPartition};
 const MOST_FAILURES: u32 = 5;
 /// How long a failure is remembered. One that recurs a day later is not a loop.
 const REMEMBERED_MS: i64 = 3_600_000;
-/// The first replacement waits this long, each further one twice as long, milliseconds.
+/// The delay before the first replacement, in milliseconds. It doubles for each further one.
 const FIRST_PAUSE_MS: i64 = 500;
 const LONGEST_PAUSE_MS: i64 = 60_000;
-/// A thread that lived this long starts over with the shortest pause.
+/// A thread that ran for this long resets the backoff.
 const LIVED_WELL_MS: i64 = 600_000;
 
 /// The response to an error that ended a stream thread.
@@ -85,7 +85,7 @@ struct Failures {
 #[derive(Debug, Default)]
 pub struct FailureLog {
     places: BTreeMap<Place, Failures>,
-    /// Replacements in a row and the time of the last failure, by thread.
+    /// The number of consecutive replacements and the time of the last failure, by thread.
     threads: BTreeMap<usize, Failures>,
     /// The punctuation that caused the last failure at a place, if one did.
     punctuations: BTreeMap<Place, (TaskId, Punctuation)>,

@@ -48,7 +48,7 @@ impl ByteRows {
         unreadable(cx.task(), &self.base.name, source)
     }
 
-    /// Bytes that are in no layout of this store.
+    /// Returns the error for bytes that match no layout of this store.
     pub(super) fn corrupted(&self, cx: &TaskContext, reason: impl std::fmt::Display) -> Box<Error> {
         Box::new(Error::TaskCorrupted {
             task: cx.task(),
@@ -57,7 +57,7 @@ impl ByteRows {
         })
     }
 
-    /// Maps a failure of the task's bytes.
+    /// Maps an error of the task's byte store.
     pub(super) fn state<T>(&self, cx: &TaskContext, result: Result<T, StateError>) -> ProcessResult<T> {
         result.map_err(|source| Error::state(cx.task(), source))
     }
@@ -68,7 +68,7 @@ impl ByteRows {
         })
     }
 
-    /// Sets a row in the task's bytes; `None` deletes it.
+    /// Sets a row in the task's byte store; `None` deletes it.
     pub(super) fn put(&self, cx: &mut TaskContext, key: &[u8], value: Option<&[u8]>) -> ProcessResult {
         let started = self.base.meter.start();
         let written = cx.state().put(self.base.id, key, value);
@@ -115,7 +115,7 @@ impl ByteRows {
     }
 }
 
-/// Rows that are read one by one; counted as open while they live.
+/// An iterator over rows. It counts as open until it is dropped.
 pub(super) struct OpenRows {
     rows: RangeIter,
     _open: OpenIterator,

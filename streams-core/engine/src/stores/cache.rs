@@ -38,10 +38,10 @@ pub(crate) struct Slot<V> {
     pub(crate) old: Option<Box<[u8]>>,
     /// The context of the last update, while the entry is dirty.
     pub(crate) context: Option<RecordContext>,
-    /// Whether the row existed before the first update since the last flush: the delete of a row that never was is
-    /// neither logged nor forwarded.
+    /// Whether the row existed before the first update since the last flush: the deletion of a row that never existed
+    /// is neither logged nor forwarded.
     pub(crate) existed: bool,
-    /// Not yet in the task's bytes.
+    /// Not yet in the task's byte store.
     pub(crate) unserialized: bool,
     value_len: usize,
     charged: usize,
@@ -58,7 +58,7 @@ pub(crate) struct Cache<V> {
     dirty: Vec<u32>,
     /// Entries that a flush has taken and not written yet, last first.
     flushing: Vec<u32>,
-    /// Entries that are not yet in the task's bytes, and some that are.
+    /// Entries that are not yet in the task's byte store, and some that are.
     to_serialize: Vec<u32>,
     charged: usize,
 }
@@ -188,7 +188,7 @@ impl<V> Cache<V> {
         !(self.dirty.is_empty() && self.flushing.is_empty())
     }
 
-    /// Forgets an entry; the task's bytes have the truth.
+    /// Evicts an entry; the task's byte store is authoritative.
     pub(crate) fn remove(&mut self, at: u32) {
         let Some(slot) = self.slots.get_mut(at as usize) else {
             return;
@@ -209,7 +209,7 @@ impl<V> Cache<V> {
         self.free.push(at);
     }
 
-    /// Forgets the clean entries whose key is `dead`; the task's bytes have the truth.
+    /// Evicts the clean entries whose key is `dead`; the task's byte store is authoritative.
     pub(crate) fn forget(&mut self, dead: impl Fn(&[u8]) -> bool) {
         for at in 0..u32::try_from(self.slots.len()).unwrap_or(NONE) {
             let goes = |slot: &Slot<V>| slot.charged > 0 && slot.context.is_none() && dead(&slot.key);

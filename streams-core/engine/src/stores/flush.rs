@@ -126,7 +126,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             .map_or(Held::Absent, |value| Held::Value(value, time.unwrap_or(timestamp_ms))))
     }
 
-    /// Puts the dirty entries into the task's bytes without logging or forwarding them, so that a scan sees them.
+    /// Puts the dirty entries into the task's byte store without logging or forwarding them, so that a scan sees them.
     pub(super) fn serialize_dirty(&self, cx: &mut TaskContext) -> ProcessResult {
         let unserialized = self.cache.borrow_mut().take_unserialized();
         for at in unserialized {
@@ -144,7 +144,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(())
     }
 
-    /// Writes a row into the task's bytes. Returns the stored length, or `None` for a delete; the bytes stay in the value buffer.
+    /// Writes a row into the task's byte store. Returns the stored length, or `None` for a delete. The bytes stay in
+    /// the value buffer.
     fn store(&self, cx: &mut TaskContext, key: &[u8], value: Option<(&V, i64)>) -> ProcessResult<Option<usize>> {
         let mut buffer = std::mem::take(&mut *self.value_buffer.borrow_mut());
         buffer.clear();
@@ -190,7 +191,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         result.map(|()| len)
     }
 
-    /// Forgets the entries that `next` names until the thread's caches fit their budget.
+    /// Evicts the entries that `next` returns until the thread's caches fit their budget.
     pub(super) fn forget_while_over(&self, next: fn(&Cache<V>) -> Option<u32>) {
         let mut cache = self.cache.borrow_mut();
         while self.base.budget.is_over() {

@@ -145,7 +145,7 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
         self.rows.range(cx, None, None, Direction::Forward)
     }
 
-    /// Learns the rows of the task's state, before the first use.
+    /// Records the order of the rows in the task's state, before the first use.
     fn learn(&self, cx: &mut TaskContext) -> ProcessResult {
         if self.order.borrow().is_some() {
             return Ok(());

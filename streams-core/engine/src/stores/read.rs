@@ -143,7 +143,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         Ok(at)
     }
 
-    /// Decodes the stored bytes of a key, past the cache.
+    /// Decodes the stored bytes of a key, bypassing the cache.
     pub(super) fn read_stored<R>(
         &self,
         cx: &TaskContext,

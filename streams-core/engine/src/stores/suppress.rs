@@ -31,7 +31,7 @@ struct Index {
 }
 
 impl Index {
-    /// Notes an entry, which keeps its place if it waits already.
+    /// Records an entry, which keeps its position if it is already buffered.
     fn set(&mut self, time_ms: i64, key: &[u8], size: usize) {
         let time_ms = *self.by_key.entry(key.into()).or_insert(time_ms);
         let before = self.by_time.insert((time_ms, key.into()), size);

@@ -11,7 +11,7 @@ use crate::error::{Error, ProcessResult};
 use crate::processor::{OperatorTime, TaskContext};
 use crate::{Record, Window};
 
-/// The time from which on a user needs rows.
+/// The earliest time for which a user of the store needs rows.
 pub(super) type LiveFrom = Rc<dyn Fn(&TaskContext) -> Option<i64>>;
 
 /// How long a store keeps rows that no operator manages.

@@ -37,7 +37,7 @@ pub(crate) enum Applied {
     Claimed,
 }
 
-/// The entry of a claim's metadata that no other claim has. Java keeps entries that it does not know.
+/// The metadata entry that is unique to a claim. Java keeps entries that it does not know.
 const CLAIM: &str = "claim";
 
 /// A task's contribution to a commit.

@@ -17,7 +17,7 @@ pub(crate) enum Horizon {
 }
 
 impl Horizon {
-    /// Of a task that keeps no order with others.
+    /// The task is not ordered relative to other tasks.
     pub(crate) const OPEN: Horizon = Horizon::UpTo(i64::MAX);
 
     /// Returns whether the head of a queue may be processed.

@@ -52,7 +52,7 @@ pub(crate) struct TaskLimits {
     pub(crate) ends: bool,
 }
 
-/// A running task with its nodes, stores and queues. It never leaves the thread that made it.
+/// A running task with its nodes, stores and queues. It never leaves the thread that created it.
 pub(crate) struct Task {
     id: TaskId,
     /// The `task{task_id}` span, entered while the task works.
@@ -75,7 +75,7 @@ pub(crate) struct Task {
     /// `None` in arrival order.
     order: Option<order::Order>,
     purge: purge::ChangelogPurge,
-    /// How far in event time it may go.
+    /// The event time up to which it may process.
     pub(crate) horizon: Horizon,
     limits: TaskLimits,
     /// Something was processed or punctuated since the last commit.

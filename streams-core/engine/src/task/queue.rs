@@ -38,7 +38,8 @@ pub(crate) struct PartitionQueue {
     pub(crate) partition_time_ms: i64,
     /// The offset of the last commit known to have succeeded, with its metadata.
     pub(crate) committed: Option<i64>,
-    /// It starts at a place that moves with time (`auto.offset.reset`: `latest`, `by_duration`), and the group does not know that yet.
+    /// Its start offset depends on the time (`auto.offset.reset` is `latest` or `by_duration`) and is not committed
+    /// yet.
     pub(crate) start_is_uncommitted: bool,
     /// Under at-most-once, how many of the waiting records are claimed. `None` = no claim is needed.
     claimed: Option<usize>,

@@ -86,7 +86,7 @@ struct LinkedNodes<'a> {
 
 struct LinkedNode<'a> {
     definition: &'a NodeDefinition,
-    /// How many nodes can be reached from here, counting one once for every way to it. Wraps, as Java's `int`.
+    /// The number of reachable nodes, counting each once per path to it. Wraps around, like Java's `int`.
     size: i32,
     predecessors: Vec<usize>,
     successors: Vec<usize>,
@@ -163,8 +163,8 @@ impl<'a> LinkedNodes<'a> {
             .map(|node| (std::cmp::Reverse(node.size), &*node.definition.name))
     }
 
-    /// Adds to the size of a node, and to that of each node above it once for every way down from there. The ways are
-    /// counted, not walked: there can be exponentially many.
+    /// Adds to the size of a node, and to that of each ancestor once per path from it. The paths are counted rather
+    /// than walked, because there can be exponentially many.
     fn grow(&mut self, at: usize, delta: i32) {
         let mut ways = vec![0i32; self.nodes.len()];
         if let Some(way) = ways.get_mut(at) {

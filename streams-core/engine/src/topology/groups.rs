@@ -9,7 +9,7 @@ use super::Topology;
 pub(crate) struct NodeGroup {
     /// The number, part of every task id.
     pub(crate) id: u32,
-    /// The nodes' places in the topology, ascending: parents before children.
+    /// The nodes' indices in the topology, ascending: parents before children.
     pub(crate) nodes: Vec<usize>,
     /// Whether it populates a global store. Such a group is numbered too, but has no tasks.
     pub(crate) global: bool,

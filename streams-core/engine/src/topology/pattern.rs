@@ -139,7 +139,7 @@ impl Topology {
         topics.flatten().filter(|topic| !topic.internal)
     }
 
-    /// Names of topics that fit a pattern too: they would be read twice.
+    /// Reports named topics that also match a pattern, because they would be read twice.
     pub(super) fn check_patterns(&self, findings: &mut Vec<TopologyError>) {
         for (source, pattern) in self.source_patterns() {
             for topic in self.named_sources().filter(|topic| pattern.matches(&topic.name)) {

@@ -127,7 +127,7 @@ pub enum LostReason {
     Fenced,
     /// The group was deleted.
     GroupDeleted,
-    /// The stream thread did not loop for `max.poll.interval.ms`. The member rejoins when the thread loops again.
+    /// The stream thread did not poll within `max.poll.interval.ms`. The member rejoins when the thread polls again.
     PollIntervalExceeded,
     /// The coordinator's state could not be determined after a response was lost.
     OutOfStep,
@@ -247,7 +247,7 @@ pub enum MembershipCommand {
     },
     /// Send a heartbeat immediately, for example because the coordinator has rejected a commit.
     HeartbeatNow,
-    /// The stream thread has looped at this time (milliseconds of the clock that the membership runs by).
+    /// The stream thread polled at this time, in milliseconds of the membership's clock.
     Alive {
         /// The time.
         at_ms: i64,

@@ -8,7 +8,7 @@ use crate::Headers;
 pub const SUPPRESS_VERSION_HEADER: &str = "v";
 /// The version that is written.
 pub const SUPPRESS_VERSION_VALUE: [u8; 1] = [3];
-/// In the place of the old value's length: it equals the prior one.
+/// Written instead of the old value's length if the old value equals the prior one.
 const SAME_AS_PRIOR: i32 = -2;
 
 /// The origin and timestamp of a buffered record.

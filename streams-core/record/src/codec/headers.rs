@@ -29,7 +29,7 @@ pub fn encode_headers(headers: &Headers, out: &mut Vec<u8>) -> Result<(), CodecE
     Ok(())
 }
 
-/// Reads headers; no bytes are no headers.
+/// Reads headers. Empty input means no headers.
 ///
 /// # Errors
 /// Fails if the bytes are not a header list, or there are trailing bytes.

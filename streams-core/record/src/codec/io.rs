@@ -14,7 +14,7 @@ pub enum CodecError {
         /// The number of bytes that were left.
         left: usize,
     },
-    /// A piece has a value that the layout does not allow.
+    /// A field has a value that the layout does not allow.
     #[error("{what}: {message}")]
     Invalid {
         /// The layout that was read or written.

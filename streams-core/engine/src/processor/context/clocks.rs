@@ -37,7 +37,7 @@ pub(super) struct Clocks {
     committed_stream_time_ms: i64,
     /// Whether records since the last commit may be reprocessed after their rows were written (at-least-once).
     repeats: bool,
-    /// The clocks are read as they were committed.
+    /// The clocks report their committed values.
     as_committed: bool,
 }
 

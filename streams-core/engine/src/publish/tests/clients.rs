@@ -50,7 +50,7 @@ fn a_task_shows_how_far_it_is_behind_in_each_input_until_it_is_given_away() {
         metrics.publish_consumer(&reported(0), [(TASK, &input, 40), (TASK, &other, 0)].into_iter());
         assert_eq!(lags(), [60, 30]);
         assert_eq!(seen.gauge("kafka_streams_thread_records_lag_max{thread_id=t-1}"), 60.0);
-        // Processed further than was known of the log.
+        // Processing is ahead of the last known log end offset.
         metrics.publish_consumer(&reported(0), [(TASK, &input, 120)].into_iter());
         assert_eq!(lags(), [0, 30]);
         let left = CoreStatus {

@@ -84,7 +84,7 @@ impl Speed {
 }
 
 impl Running {
-    /// Offsets that were passed in all changelogs.
+    /// The number of offsets read, over all changelogs.
     fn passed(&self) -> u64 {
         let parts = self.parts.iter().zip(&self.job.changelogs);
         let passed = parts.map(|(part, changelog)| part.position.saturating_sub(changelog.from));

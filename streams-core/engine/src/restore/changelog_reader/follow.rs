@@ -14,13 +14,13 @@ use crate::restore::job::{CallFailure, ChangelogRestore, FailureClass, RestoreFa
 use crate::restore::{apply_from, failed, finish, under_way};
 use crate::{TaskId, TopicPartition};
 
-/// How much of a source topic a standby holds that is not committed yet, bytes a partition, before it fetches no more.
+/// The uncommitted source topic data that a standby buffers before it stops fetching, in bytes per partition.
 const HELD_BYTES: usize = 4 << 20;
 /// How often the committed offsets of source topics are requested, in milliseconds.
 const LIMITS_EVERY_MS: i64 = 500;
 /// How old a standby's stored metadata may become while nothing changes, in milliseconds.
 const STAMP_MS: i64 = 600_000;
-/// How often windows that are over are dropped, milliseconds.
+/// The interval at which expired windows are dropped, in milliseconds.
 const EXPIRE_EVERY_MS: i64 = 60_000;
 /// How much longer than its store a standby keeps windows, milliseconds of event time: as long as their changelog does
 /// (`windowstore.changelog.additional.retention.ms`).
@@ -93,7 +93,7 @@ pub(super) struct Following {
     at_end_now: bool,
     /// The start of the current period of uninterrupted fetching. `None` if the partition is not being fetched.
     since_ms: Option<i64>,
-    /// It has stood at the end of the log.
+    /// It has reached the end of the log.
     was_current: bool,
     expired_ms: i64,
     stamped_ms: i64,

@@ -8,7 +8,7 @@
 pub(super) const BUSY_MARKERS_MS: i64 = 6;
 /// The minimum time that markers take on an idle broker.
 const QUIET_MARKERS_MS: i64 = 3;
-/// How long news of them is waited for.
+/// How long to wait for a report on the markers.
 #[doc(hidden)]
 pub const WATCHED_MARKERS_MS: i64 = 50;
 /// Never more than a hundred commits a second.
@@ -25,7 +25,7 @@ enum Markers {
     Written { after_ms: i64 },
 }
 
-/// The last commits, as far as the next one goes by them. Times are milliseconds.
+/// The recent commit history that the next commit's timing depends on. Times are in milliseconds.
 #[derive(Debug, Default)]
 pub(in crate::runtime) struct Pace {
     pub(in crate::runtime) took_ms: i64,

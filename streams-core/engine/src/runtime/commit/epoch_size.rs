@@ -4,11 +4,11 @@
 /// A commit that reached the limit raises it by this fraction (1/n), and by at least one record.
 const GROWTH: usize = 8;
 
-/// The bound on the records of an epoch; none until a transaction ran out of its time.
+/// The limit on an epoch's records; there is none until a transaction has timed out.
 #[derive(Debug, Default)]
 pub(in crate::runtime) struct EpochSize {
     limit: Option<usize>,
-    /// Where the bound goes away: as many records as an epoch had that ran out of its time.
+    /// The size at which the limit is lifted: the record count of an epoch that timed out.
     enough: usize,
     /// Records of the open epoch.
     records: usize,

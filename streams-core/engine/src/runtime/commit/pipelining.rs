@@ -21,7 +21,7 @@ pub(in crate::runtime) struct Pipelining {
     longest_ms: i64,
     /// Commits that are still waited for.
     pause: u32,
-    /// How many that will be after the next time-out.
+    /// The value of that count after the next timeout.
     next_pause: u32,
 }
 

@@ -20,11 +20,11 @@ pub struct Controls {
     pub paused: bool,
     /// The tasks of these sub-topologies are paused.
     pub paused_subtopologies: BTreeSet<u32>,
-    /// How many records this thread may process a second, over all tasks; `None` = as many as it can.
+    /// The records per second that this thread may process, over all tasks; `None` is unlimited.
     pub records_per_second: Option<u32>,
 }
 
-/// A bucket of records, in thousandths, that fills with time.
+/// A token bucket, in thousandths of a record.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::runtime) struct Throttle {
     thousandths: i64,

@@ -2,7 +2,7 @@
 
 use crate::runtime::core::StreamThreadCore;
 
-/// The longest sleep while something restores or waits for the group, milliseconds: neither wakes the thread.
+/// The longest sleep in milliseconds during a restore or a wait for the group, because neither wakes the thread.
 const LOOK_AGAIN_MS: i64 = 5;
 
 impl StreamThreadCore {

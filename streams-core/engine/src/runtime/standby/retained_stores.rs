@@ -9,7 +9,7 @@ use streams_state::{MemoryStores, TaskState};
 
 use crate::TaskId;
 
-/// How long they are kept, milliseconds: a task changes hands within a few heartbeats, of 5 s by default.
+/// How long they are retained, in milliseconds. A task moves within a few heartbeats, which are 5 s apart by default.
 pub(in crate::runtime) const KEPT_MS: i64 = 30_000;
 
 /// The stores of former standbys, shared by the stream threads of a process. They hold no lease, so they block no

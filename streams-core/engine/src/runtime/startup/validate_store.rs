@@ -9,7 +9,7 @@ use crate::{TaskId, TopicPartition};
 /// The purpose for which a state is validated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Use {
-    /// For a task that is to process: a disagreement with the log stops the thread.
+    /// For an active task: a mismatch with the changelog stops the thread.
     Active,
     /// For a standby, where a mismatch stops nothing.
     Standby,

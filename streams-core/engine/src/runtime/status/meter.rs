@@ -32,7 +32,7 @@ pub struct CommitSample {
 /// Why a transaction was aborted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum AbortReason {
-    /// A call of the transaction failed in a way that leaves only an abort.
+    /// A transactional call failed, and the transaction can only be aborted.
     #[default]
     Refused,
     /// The group no longer knows this member or its epoch.

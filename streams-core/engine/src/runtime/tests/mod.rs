@@ -1,4 +1,5 @@
-//! The core in a small world: a broker in memory that outlives the process, a process that can be killed after any effect.
+//! A test harness for the core: an in-memory broker that outlives the process, and a process that can be killed after
+//! any effect.
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::indexing_slicing, clippy::panic)]
 
 mod adaptive;
@@ -65,7 +66,7 @@ pub(super) struct World {
     pub(super) process: Option<Process>,
     /// The assigned tasks.
     pub(super) tasks: Vec<TaskId>,
-    /// The tasks that it keeps warm copies of.
+    /// The tasks for which it keeps standby replicas.
     pub(super) standbys: Vec<TaskId>,
     pub(super) transactional_id: &'static str,
     /// Where state outlives the process, if it does.
@@ -256,7 +257,7 @@ impl World {
         &mut self.process.as_mut().unwrap().core
     }
 
-    /// Runs to the first effect that `is` wants, without carrying it out.
+    /// Runs up to the first effect that matches `is`, without executing it.
     pub(super) fn run_to(&mut self, is: impl Fn(&Effect) -> bool) {
         assert!(self.run(|_, effect| is(effect)).unwrap(), "there was no such effect");
     }

@@ -134,7 +134,7 @@ fn a_copy_answers_within_the_staleness_that_is_allowed() {
     stale.freshness = fresh.freshness.clone();
     stale.freshness.max_lag = Some(0);
     assert_eq!(ask(&world, &stale).unwrap().0, Some(2));
-    // It becomes active, and is no copy any more.
+    // It becomes active, and is no longer a standby.
     assign(&mut world, 3, &both, &[]);
     world.run_to_end();
     assert_eq!(ask(&world, &stale).unwrap(), (Some(2), StoreRole::Active));

@@ -52,7 +52,7 @@ fn rule_1_1_work_begun_before_a_loss_is_not_committed_with_the_epoch_of_the_rejo
     ] {
         let mut world = world(false);
         world.run_to(is);
-        // Meanwhile B had the tasks, committed all of the input, and left.
+        // In the meantime, B had the tasks, committed all of the input, and left.
         let (mut offsets, mut ends) = (Vec::new(), Vec::new());
         for partition in [0, 1] {
             let input = TopicPartition::new("in", partition);

@@ -87,7 +87,7 @@ fn rule_2_7_a_history_does_not_end_before_the_offsets_of_what_it_is_read_for_are
             let mut world = World::new(topology(), 0);
             world.settings.guarantee = ProcessingGuarantee::AtLeastOnce;
             world.disk = Some(MemoryDisk::default());
-            // A record every 20 s, and ten minutes without any now and then.
+            // A record every 20 s, and ten minutes without any at times.
             world.feed((0..30).map(|at| ("b", at * 20_000 + at / 5 * 600_000)));
             world.start();
             world

@@ -107,7 +107,7 @@ fn rule_2_7_rows_do_not_expire_before_the_offsets_of_what_they_are_read_for_are_
         let mut world = World::new(by_minute(), 0);
         world.settings.guarantee = ProcessingGuarantee::AtLeastOnce;
         world.disk = Some(MemoryDisk::default());
-        // Five records a minute, and an hour without any now and then.
+        // Five records a minute, and an hour without any at times.
         world.feed((0..40).map(|at| ("b", at * SIZE_MS / 5 + at / 8 * 60 * SIZE_MS)));
         world.start();
         world

@@ -75,9 +75,9 @@ pub struct ClassicConfig {
     pub session_timeout_ms: i32,
     /// `heartbeat.interval.ms`.
     pub heartbeat_interval_ms: i64,
-    /// How long the others wait for this member in a rebalance, milliseconds (Java: `max.poll.interval.ms`).
+    /// How long the other members wait for this member in a rebalance, milliseconds (Java: `max.poll.interval.ms`).
     pub rebalance_timeout_ms: i32,
-    /// `max.poll.interval.ms`: a stream thread silent for longer loses its tasks.
+    /// `max.poll.interval.ms`: a stream thread that does not poll for longer than this loses its tasks.
     pub max_poll_interval_ms: i64,
     /// `num.standby.replicas`. Only the leader's value is used.
     pub standby_replicas: usize,

@@ -36,7 +36,7 @@ pub use self::responses::{Answer, Coordination};
 pub struct MemberConfig {
     /// The group (application id).
     pub group_id: String,
-    /// Member id, constant for the stream thread's life.
+    /// Member id, constant for the stream thread's lifetime.
     pub member_id: String,
     /// Process id, shared by the stream threads of a process.
     pub process_id: String,
@@ -51,7 +51,7 @@ pub struct MemberConfig {
     pub endpoint: Option<(String, u16)>,
     /// How long the coordinator waits for revoked tasks, milliseconds (Java: `max.poll.interval.ms`).
     pub rebalance_timeout_ms: i32,
-    /// `max.poll.interval.ms`: a stream thread silent for longer loses its tasks.
+    /// `max.poll.interval.ms`: a stream thread that does not poll for longer than this loses its tasks.
     pub max_poll_interval_ms: i64,
     /// `streams.heartbeat.max.ms`: upper bound of the time between heartbeats; `None` is the coordinator's interval.
     pub heartbeat_max_ms: Option<i64>,

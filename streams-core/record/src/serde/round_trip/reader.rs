@@ -54,7 +54,7 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for NamedFloats<T> {
 #[derive(Clone, Copy)]
 struct Room<'a> {
     levels: usize,
-    /// Apart from the error, because postcard's errors carry no message.
+    /// Stored separately from the error, because postcard's errors carry no message.
     exceeded: &'a Cell<bool>,
     named_floats: bool,
 }

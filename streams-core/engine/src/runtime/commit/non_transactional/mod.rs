@@ -51,7 +51,7 @@ pub(in crate::runtime) enum Offsets {
 /// The state that a non-transactional core keeps between steps.
 #[derive(Debug, Default)]
 pub(in crate::runtime) struct NonTransactionalState {
-    /// Since when calls fail, milliseconds since the Unix epoch.
+    /// The time at which calls started failing, in milliseconds since the Unix epoch.
     failing_since_ms: Option<i64>,
     /// The in-flight commit was rejected once because of a stale member epoch.
     refused_as_stale: bool,
