@@ -44,7 +44,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
     /// .pipe("amounts", [("a", 5, at(0)), ("b", 0, at(1))])
     /// .pipe("amounts", [("c", "five", at(2))])
     /// .gives("shares", [("a", 20, at(0))])
-    /// .gives("bad", [("b", "panicked: attempt to divide by zero", at(1)), ("c", "i64 takes 8 bytes, got 4", at(2))]);
+    /// .gives("bad", [("b", "panicked: attempt to divide by zero", at(1)), ("c", "i64 requires 8 bytes, got 4", at(2))]);
     /// ```
     ///
     /// Not in Java, which can send such records to one topic (`errors.dead.letter.queue.topic.name`) but not process

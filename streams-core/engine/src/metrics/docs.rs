@@ -9,8 +9,9 @@ const HEAD: &str = "# Metrics
 This page is generated from the table in `streams-core/engine/src/metrics/`. One test compares the page with the table,
 and another compares the table with the metrics of a running application.
 
-The library publishes through the [`metrics`](https://docs.rs/metrics) facade and installs no recorder. `App` installs one if it serves HTTP. Otherwise,
-install one **before** `KafkaStreams::start`. Stream threads publish their metrics every 100 ms and the instance once a
+The library publishes through the [`metrics`](https://docs.rs/metrics) facade and installs no recorder.
+`App` installs one if it serves HTTP. Otherwise, install one **before** `KafkaStreams::start`.
+Stream threads publish their metrics every 100 ms and the instance once a
 second, never per record. Values from librdkafka's statistics (lags, requests) are updated every 5 seconds
 (`statistics.interval.ms`; 0 disables them).
 

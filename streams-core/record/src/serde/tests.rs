@@ -25,7 +25,7 @@ fn a_null_for_a_plain_type_proposes_the_option() {
 #[test]
 fn a_wrong_length_says_both_lengths() {
     let error = i64::shared().deserialize("t", Some(&[0; 4])).unwrap_err();
-    assert_eq!(error.to_string(), "i64 takes 8 bytes, got 4");
+    assert_eq!(error.to_string(), "i64 requires 8 bytes, got 4");
 }
 
 #[test]

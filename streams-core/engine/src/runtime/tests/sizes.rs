@@ -92,7 +92,7 @@ fn rule_4_4_a_dead_letter_above_the_limit_of_its_own_topic_stops_the_thread() {
     world.handlers = resume(Some("dead"));
     let (text, _) = error(world);
     assert!(
-        text.contains("topic dead takes 100") && text.contains("it is a dead letter"),
+        text.contains("topic dead accepts at most 100") && text.contains("it is a dead letter"),
         "{text}"
     );
 }
@@ -106,7 +106,7 @@ fn rule_4_4_a_row_above_the_limit_of_its_changelog_stops_the_thread_whatever_han
         let mut world = world(topology, &limits, cache_bytes);
         world.handlers = resume(None);
         let (text, world) = error(world);
-        for words in [CHANGELOG, "77 bytes", "takes 76", "murmur2", "no handler can skip it"] {
+        for words in [CHANGELOG, "77 bytes", "at most 76", "murmur2", "no handler can skip it"] {
             assert!(text.contains(words), "{words}: {text}");
         }
         assert!(world.all(CHANGELOG).is_empty() && world.all("out").is_empty());
