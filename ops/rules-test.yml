@@ -1,7 +1,7 @@
 # For each alert of rules.yml: series that fire it (job "ill") and series that do not (job "well").
-# Each test lists all alerts that fire at its time, so an alert too many is found as well as one too few.
+# Each test lists all alerts that fire at its time, so both extra and missing alerts are detected.
 #   promtool test rules ops/rules-test.yml
-# `a+bxn` in the values: from a, n times b more; one value a minute.
+# `a+bxn` in the values: start at a and add b, n times; one value per minute.
 rule_files: [rules.yml]
 evaluation_interval: 1m
 tests:
@@ -24,7 +24,7 @@ tests:
           - exp_labels: { job: ill, instance: a, severity: critical }
             exp_annotations:
               summary: ill on a has stopped with an error
-              description: The state is 6 (5 pending error, 6 error). The last ERROR line of its log says why and what to do. Nothing that was committed is lost.
+              description: The state is 6 (5 pending error, 6 error). The last ERROR line of its log gives the cause and the remedy. No committed work is lost.
               runbook_url: docs/guide/src/runbooks.md#the-application-stopped
 
   - name: a stream thread that failed and was replaced
@@ -39,7 +39,7 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 20m
 
-  - name: a thread that a closure holds
+  - name: a thread blocked by a closure
     interval: 1m
     input_series:
       - { series: 'kafka_streams_thread_last_poll_seconds_ago{job="ill", instance="a", thread_id="a-1"}', values: '0 0 30+60x10' }
@@ -49,7 +49,7 @@ tests:
         eval_time: 5m
         exp_samples: [{ labels: '{alertname="KafkaStreamsThreadStuck", job="ill"}', value: 1 }]
 
-  - name: records wait and nothing is processed
+  - name: records are waiting and nothing is processed
     interval: 1m
     input_series:
       - { series: 'kafka_streams_task_records_lag{job="ill", instance="a", task_id="0_0", topic="in"}', values: '500x20' }
@@ -65,7 +65,7 @@ tests:
         eval_time: 12m
         exp_samples: [{ labels: '{alertname="KafkaStreamsNoProgress", job="ill"}', value: 1 }]
 
-  - name: a watermark that stands still while records wait
+  - name: a stalled watermark while records are waiting
     interval: 1m
     input_series:
       - { series: 'kafka_streams_task_watermark_lag_seconds{job="ill", task_id="1_0"}', values: '1+60x15' }
@@ -90,7 +90,7 @@ tests:
         eval_time: 8m
         exp_samples: [{ labels: '{alertname="KafkaStreamsOutOfOrderRecords", job="ill"}', value: 1 }]
 
-  - name: more comes than is processed
+  - name: input arrives faster than it is processed
     interval: 1m
     input_series:
       # 100 records a second are processed, 110 come.
@@ -109,7 +109,7 @@ tests:
         eval_time: 50m
         exp_samples: [{ labels: '{alertname="KafkaStreamsLagGrows", job="ill", topic="in"}', value: 1 }]
 
-  - name: a group that does not come to rest
+  - name: a group that keeps rebalancing
     interval: 1m
     input_series:
       - { series: 'kafka_streams_client_state{job="ill", instance="a"}', values: '2 1x20' }
@@ -149,7 +149,7 @@ tests:
         eval_time: 12m
         exp_samples: [{ labels: '{alertname="KafkaStreamsFencedLoop", job="ill"}', value: 1 }]
 
-  - name: a transaction that ran out of its time
+  - name: a transaction that timed out
     interval: 1m
     input_series:
       - { series: 'kafka_streams_thread_transaction_timeout_total{job="ill", instance="a", thread_id="a-1"}', values: '0x5 1x20' }
@@ -159,7 +159,7 @@ tests:
         eval_time: 8m
         exp_samples: [{ labels: '{alertname="KafkaStreamsTransactionTimeout", job="ill"}', value: 1 }]
 
-  - name: an open transaction of somebody else
+  - name: an open transaction of another producer
     interval: 1m
     input_series:
       - { series: 'kafka_streams_task_last_stable_offset_lag{job="ill", instance="a", task_id="0_0", topic="in"}', values: '0 3+10x20' }
@@ -174,7 +174,7 @@ tests:
         eval_time: 12m
         exp_samples: [{ labels: '{alertname="KafkaStreamsInputHeldBack", job="ill"}', value: 1 }]
 
-  - name: a transaction that nobody ends
+  - name: a hanging transaction
     interval: 1m
     input_series:
       - { series: 'kafka_streams_thread_hanging_transactions{job="ill", instance="a", thread_id="a-1"}', values: '0 2x10' }
@@ -184,7 +184,7 @@ tests:
         eval_time: 3m
         exp_samples: [{ labels: '{alertname="KafkaStreamsHangingTransaction", job="ill"}', value: 1 }]
 
-  - name: records that can't be read, with a dead letter topic and without
+  - name: records that cannot be read, with a dead letter topic and without
     interval: 1m
     input_series:
       - { series: 'kafka_streams_task_record_errors_total{job="ill", instance="a", task_id="0_0", stage="deserialization"}', values: '0x3 2x20' }
@@ -282,7 +282,7 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 35m
 
-  - name: a restore that takes long
+  - name: a slow restore
     interval: 1m
     input_series:
       - { series: 'kafka_streams_state_updater_active_restoring_tasks{job="ill", instance="a", thread_id="a-1"}', values: '4x10 1x20' }
@@ -312,11 +312,11 @@ tests:
         exp_alerts:
           - exp_labels: { job: ill, instance: a, severity: warning }
             exp_annotations:
-              summary: ill on a uses 95% of its memory
-              description: At 100 % the system kills the process. It would go on from its last commit, and meet the same limit again.
+              summary: ill on a uses 95% of its memory limit
+              description: At 100 % the system kills the process. It would resume from its last commit and reach the same limit again.
               runbook_url: docs/guide/src/runbooks.md#memory
 
-  - name: a disk that takes nothing more
+  - name: a full disk
     interval: 1m
     input_series:
       - { series: 'kafka_streams_state_background_errors{job="ill", instance="a", task_id="0_0", rocksdb_state_id="rows"}', values: '0 1x10' }

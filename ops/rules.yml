@@ -1,18 +1,18 @@
 # Alerts for applications of this library. `job` is the application and `instance` the process, as your scrape configuration
-# names them. Severity `critical`: results stand still or will be lost, wake somebody. `warning`: look at it today.
-# Each runbook_url leads to a heading of the guide, see ops/README.md.
+# sets them. Severity `critical`: results are stalled or will be lost, so page someone. `warning`: investigate today.
+# Each runbook_url links to a heading in the guide; see ops/README.md.
 # Check after a change: promtool check rules ops/rules.yml && promtool test rules ops/rules-test.yml
 groups:
   - name: kafka-streams
     rules:
-      # Is it alive?
+      # Liveness
       - alert: KafkaStreamsFailed
         expr: kafka_streams_client_state >= 5
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.instance }} has stopped with an error"
-          description: "The state is {{ $value }} (5 pending error, 6 error). The last ERROR line of its log says why and what to do. Nothing that was committed is lost."
+          description: "The state is {{ $value }} (5 pending error, 6 error). The last ERROR line of its log gives the cause and the remedy. No committed work is lost."
           runbook_url: docs/guide/src/runbooks.md#the-application-stopped
 
       - alert: KafkaStreamsThreadFails
@@ -20,8 +20,8 @@ groups:
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "a stream thread of {{ $labels.job }} on {{ $labels.instance }} ended with an error"
-          description: "Another thread may have taken its place. The ERROR line in the log names the record or the call that failed."
+          summary: "a stream thread of {{ $labels.job }} on {{ $labels.instance }} failed"
+          description: "The thread may have been replaced. The ERROR line in the log identifies the record or the call that failed."
           runbook_url: docs/guide/src/runbooks.md#the-application-stopped
 
       - alert: KafkaStreamsThreadStuck
@@ -29,11 +29,11 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.thread_id }} has not asked for records for {{ $value | humanizeDuration }}"
-          description: "Something holds the thread: a closure that waits for the network or a lock, or the disk. After max.poll.interval.ms the group gives its tasks to others."
+          summary: "{{ $labels.thread_id }} has not polled for {{ $value | humanizeDuration }}"
+          description: "The thread is blocked by the disk, or by a closure waiting for the network or a lock. After max.poll.interval.ms the group reassigns its tasks."
           runbook_url: docs/guide/src/runbooks.md#no-progress
 
-      # Is it caught up?
+      # Lag
       - alert: KafkaStreamsNoProgress
         expr: |
           sum by (job, instance) (kafka_streams_task_records_lag) > 0
@@ -41,12 +41,12 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} on {{ $labels.instance }} processes nothing, and {{ $value | humanize }} records wait"
-          description: "There is input that could be read, and for ten minutes no record was processed."
+          summary: "{{ $labels.job }} on {{ $labels.instance }} is not processing, and {{ $value | humanize }} records are waiting"
+          description: "Input is available, but no record has been processed for ten minutes."
           runbook_url: docs/guide/src/runbooks.md#no-progress
 
       - alert: KafkaStreamsLagGrows
-        # Growing, and more than a minute's work at the speed of now.
+        # The lag is growing and exceeds one minute of work at the current rate.
         expr: |
           delta((sum by (job, topic) (kafka_streams_task_records_lag))[15m:1m]) > 0
           and sum by (job, topic) (kafka_streams_task_records_lag)
@@ -54,8 +54,8 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} falls behind on {{ $labels.topic }}"
-          description: "{{ $value | humanize }} more records wait than 15 minutes ago, and catching up would take more than a minute if no more came."
+          summary: "{{ $labels.job }} is falling behind on {{ $labels.topic }}"
+          description: "{{ $value | humanize }} more records are waiting than 15 minutes ago. Catching up would take over a minute even without new input."
           runbook_url: docs/guide/src/runbooks.md#lag-grows
 
       - alert: KafkaStreamsWatermarkStalled
@@ -86,7 +86,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.instance }} has been rebalancing for ten minutes"
-          description: "It restores nothing, and its tasks do not run. The group waits for a member, or topics are missing."
+          description: "Its tasks are neither running nor restoring. The group is waiting for a member, or topics are missing."
           runbook_url: docs/guide/src/runbooks.md#stuck-group
 
       # Transactions
@@ -98,8 +98,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} on {{ $labels.instance }} aborts its transactions"
-          description: "{{ $value | humanize }} aborts in 5 minutes, more than one for ten commits. What is aborted is processed again: results stay right, and come late."
+          summary: "{{ $labels.job }} on {{ $labels.instance }} is aborting transactions"
+          description: "{{ $value | humanize }} aborts in 5 minutes, more than one per ten commits. Aborted work is reprocessed, so results are correct but delayed."
           runbook_url: docs/guide/src/runbooks.md#abort-spike
 
       - alert: KafkaStreamsFencedLoop
@@ -107,8 +107,8 @@ groups:
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} on {{ $labels.instance }} is fenced again and again"
-          description: "{{ $value | humanize }} producers were fenced in ten minutes. Most likely a second process runs with the same identity."
+          summary: "{{ $labels.job }} on {{ $labels.instance }} is being fenced repeatedly"
+          description: "{{ $value | humanize }} producers were fenced in ten minutes. Most likely a second process is running with the same identity."
           runbook_url: docs/guide/src/runbooks.md#fenced-loop
 
       - alert: KafkaStreamsTransactionTimeout
@@ -116,12 +116,12 @@ groups:
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "a transaction of {{ $labels.job }} on {{ $labels.instance }} ran out of its time"
-          description: "Its records are processed again in smaller transactions. If it repeats, a record takes longer than transaction.timeout.ms, or the brokers are slow."
+          summary: "a transaction of {{ $labels.job }} on {{ $labels.instance }} timed out"
+          description: "Its records are reprocessed in smaller transactions. If this recurs, a record takes longer than transaction.timeout.ms, or the brokers are slow."
           runbook_url: docs/guide/src/runbooks.md#transaction-timeout
 
       - alert: KafkaStreamsInputHeldBack
-        # The last stable offset does not move on: records are there, and none may be read.
+        # The last stable offset is not advancing: records exist, but none can be read.
         expr: |
           min by (job, instance, task_id, topic) (min_over_time(kafka_streams_task_last_stable_offset_lag[5m])) > 0
           and sum by (job, instance, task_id, topic) (rate(kafka_streams_topic_records_consumed_total[5m])) == 0
@@ -129,8 +129,8 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "an open transaction holds {{ $labels.topic }} back from {{ $labels.job }}"
-          description: "{{ $value | humanize }} records of task {{ $labels.task_id }} can't be read: a producer of the topic has had a transaction open for minutes."
+          summary: "an open transaction blocks {{ $labels.topic }} for {{ $labels.job }}"
+          description: "{{ $value | humanize }} records of task {{ $labels.task_id }} cannot be read: a producer of the topic has had a transaction open for minutes."
           runbook_url: docs/guide/src/runbooks.md#stuck-last-stable-offset
 
       - alert: KafkaStreamsHangingTransaction
@@ -138,8 +138,8 @@ groups:
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} partitions are held by a transaction that nobody will end"
-          description: "{{ $labels.job }} on {{ $labels.instance }} has stood still there for 15 minutes, longer than any broker keeps a transaction open. It has to be aborted by hand. The log names topic, partition and offset."
+          summary: "{{ $value }} partitions are blocked by a hanging transaction"
+          description: "{{ $labels.job }} on {{ $labels.instance }} has been blocked for 15 minutes, longer than any broker keeps a transaction open. Abort the transaction manually. The log gives the topic, partition and offset."
           runbook_url: docs/guide/src/runbooks.md#stuck-last-stable-offset
 
       # Records
@@ -148,8 +148,8 @@ groups:
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} can't deal with some records ({{ $labels.stage }})"
-          description: "{{ $value | humanize }} records failed in 5 minutes. A handler let them pass, or the thread stopped."
+          summary: "{{ $labels.job }} is failing on some records ({{ $labels.stage }})"
+          description: "{{ $value | humanize }} records failed in 5 minutes. An error handler skipped them, or the thread stopped."
           runbook_url: docs/guide/src/runbooks.md#poison-pill
 
       - alert: KafkaStreamsDeadLetters
@@ -157,8 +157,8 @@ groups:
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} writes dead letters"
-          description: "{{ $value | humanize }} records in 5 minutes went to the dead letter topic and into no result. Each carries headers that say where it came from and why."
+          summary: "{{ $labels.job }} is writing dead-letter records"
+          description: "{{ $value | humanize }} records in 5 minutes went to the dead-letter topic and are missing from the results. Their headers give the origin and the error."
           runbook_url: docs/guide/src/runbooks.md#poison-pill
 
       # Loss. `increase` misses a burst that comes before a series' first scrape, so each rule also fires for a series that is new
@@ -173,7 +173,7 @@ groups:
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} drops records as {{ $labels.reason }}"
+          summary: "{{ $labels.job }} is dropping records as {{ $labels.reason }}"
           description: "{{ $value | humanize }} records in 10 minutes arrived after their grace period and are missing from the results."
           runbook_url: docs/guide/src/runbooks.md#dropped-records
 
@@ -187,7 +187,7 @@ groups:
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} drops records ({{ $labels.reason }})"
+          summary: "{{ $labels.job }} is dropping records ({{ $labels.reason }})"
           description: "{{ $value | humanize }} records in 10 minutes could not be processed and are missing from the results."
           runbook_url: docs/guide/src/runbooks.md#dropped-records
 
@@ -201,7 +201,7 @@ groups:
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} drops incomplete records ({{ $labels.reason }})"
+          summary: "{{ $labels.job }} is dropping incomplete records ({{ $labels.reason }})"
           description: "{{ $value | humanize }} records in 10 minutes had no key, value or partition where one is needed."
           runbook_url: docs/guide/src/runbooks.md#dropped-records
 
@@ -215,7 +215,7 @@ groups:
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} drops records without a key before a repartition"
+          summary: "{{ $labels.job }} is dropping records without a key before a repartition"
           description: "{{ $value | humanize }} records in 10 minutes had a null key and were not written to the repartition topic."
           runbook_url: docs/guide/src/runbooks.md#dropped-records
 
@@ -229,7 +229,7 @@ groups:
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} drops outdated table updates"
+          summary: "{{ $labels.job }} is dropping outdated table updates"
           description: "{{ $value | humanize }} updates in 10 minutes were older than their row. Foreign-key joins do this routinely; silence the alert for them."
           runbook_url: docs/guide/src/runbooks.md#dropped-records
 
@@ -243,7 +243,7 @@ groups:
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} drops results that it cannot send"
+          summary: "{{ $labels.job }} is dropping results that it cannot send"
           description: "{{ $value | humanize }} records in 10 minutes could not be sent, and the production handler skipped them."
           runbook_url: docs/guide/src/runbooks.md#dropped-records
 
@@ -258,7 +258,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} skipped input that was no longer in its topic"
-          description: "{{ $value | humanize }} offsets were deleted before they were read, and auto.offset.reset moved past them. The log names the partition and the offsets."
+          description: "{{ $value | humanize }} offsets were deleted before they were read, and auto.offset.reset moved past them. The log gives the partition and the offsets."
           runbook_url: docs/guide/src/runbooks.md#skipped-input
 
       # State
@@ -267,8 +267,8 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} on {{ $labels.instance }} has restored state for 15 minutes"
-          description: "{{ $value }} tasks give no results until their stores are there."
+          summary: "{{ $labels.job }} on {{ $labels.instance }} has been restoring state for 15 minutes"
+          description: "{{ $value }} tasks produce no results until their stores are restored."
           runbook_url: docs/guide/src/runbooks.md#restore-slow
 
       - alert: KafkaStreamsMemoryNearLimit
@@ -278,8 +278,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory"
-          description: "At 100 % the system kills the process. It would go on from its last commit, and meet the same limit again."
+          summary: "{{ $labels.job }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit"
+          description: "At 100 % the system kills the process. It would resume from its last commit and reach the same limit again."
           runbook_url: docs/guide/src/runbooks.md#memory
 
       - alert: KafkaStreamsStorageErrors
@@ -287,18 +287,18 @@ groups:
         for: 0m
         labels: { severity: critical }
         annotations:
-          summary: "RocksDB can't write on {{ $labels.instance }}"
+          summary: "RocksDB cannot write on {{ $labels.instance }}"
           description: "{{ $value }} flushes or compactions of {{ $labels.job }} failed. Most likely the disk is full."
           runbook_url: docs/guide/src/runbooks.md#disk-full
 
-      # The cluster, as far as this application needs it
+      # Replication of the application's topics
       - alert: KafkaStreamsTopicUnderMinIsr
         expr: max by (job, topic) (kafka_streams_under_min_isr_partitions) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.topic }} takes no records from {{ $labels.job }}"
-          description: "{{ $value }} partitions have fewer replicas in sync than min.insync.replicas. Nothing that writes there can be committed."
+          summary: "{{ $labels.topic }} is not accepting records from {{ $labels.job }}"
+          description: "{{ $value }} partitions have fewer in-sync replicas than min.insync.replicas. Transactions that write to them cannot commit."
           runbook_url: docs/guide/src/runbooks.md#replicas-are-missing
 
       - alert: KafkaStreamsTopicUnderReplicated
@@ -306,6 +306,6 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.topic }} of {{ $labels.job }} lacks replicas"
-          description: "{{ $value }} partitions have been without some of their replicas for 15 minutes. One more broker down may stop the application."
+          summary: "{{ $labels.topic }} of {{ $labels.job }} is under-replicated"
+          description: "{{ $value }} partitions have been under-replicated for 15 minutes. One more broker failure may stop the application."
           runbook_url: docs/guide/src/runbooks.md#replicas-are-missing

@@ -72,9 +72,8 @@ impl Format {
                 .parse::<f64>()
                 .map(|it| it.to_be_bytes().to_vec())
                 .map_err(|error| number(&error)),
-            Format::Hex => {
-                from_hex(text).ok_or_else(|| format!("`{text}` are not hexadecimal digits, two for each byte"))
-            }
+            Format::Hex => from_hex(text)
+                .ok_or_else(|| format!("invalid hex string `{text}`: expected two hexadecimal digits per byte")),
         }
     }
 }

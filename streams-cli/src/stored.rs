@@ -68,7 +68,7 @@ impl Rows {
                 None => {
                     let names = names(&stores);
                     return Err(Failure::of(format!(
-                        "the topology has no store {store}; it has {names}"
+                        "unknown store {store}; the topology's stores are {names}"
                     )));
                 }
             },

@@ -7,7 +7,7 @@ pub(crate) fn time_ms(text: &str) -> Result<i64, String> {
     }
     let time: jiff::Timestamp = text
         .parse()
-        .map_err(|error: jiff::Error| format!("{error}; a time is written as 2026-12-01T00:00:00Z"))?;
+        .map_err(|error: jiff::Error| format!("{error}; expected a time such as 2026-12-01T00:00:00Z"))?;
     Ok(time.as_millisecond())
 }
 

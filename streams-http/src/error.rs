@@ -10,7 +10,7 @@ use streams_core::query::QueryDecision;
 #[non_exhaustive]
 pub enum ServerError {
     /// Binding the address failed.
-    #[error("the server can't listen on {address}: {source}; choose another port, or end who has it")]
+    #[error("cannot listen on {address}: {source}; choose another port, or stop the process that uses it")]
     Listen {
         /// The address.
         address: SocketAddr,
@@ -18,7 +18,7 @@ pub enum ServerError {
         source: std::io::Error,
     },
     /// A certificate or key is unusable.
-    #[error("TLS can't be set up with {what}: {source}")]
+    #[error("cannot set up TLS with {what}: {source}")]
     Tls {
         /// The file.
         what: String,
@@ -26,10 +26,10 @@ pub enum ServerError {
         source: BoxError,
     },
     /// The process already has a metrics recorder.
-    #[error("this process has a metrics recorder already: install one only, and give clones of it to whoever needs it")]
+    #[error("a metrics recorder is already installed in this process; install only one and share clones of it")]
     Recorder,
     /// Spawning the server thread failed.
-    #[error("the server's thread can't be started: {0}")]
+    #[error("failed to start the server thread: {0}")]
     Thread(std::io::Error),
 }
 

@@ -71,7 +71,7 @@ pub trait HealthSource: Send + Sync {
 impl HealthSource for streams_core::kafka::Health {
     async fn started(&self) -> Result<(), BoxError> {
         let health = self.clone();
-        holds(move || health.has_started(), "the instance has not finished its start").await
+        holds(move || health.has_started(), "the instance is still starting").await
     }
 
     async fn live(&self) -> Result<(), BoxError> {
@@ -83,7 +83,7 @@ impl HealthSource for streams_core::kafka::Health {
         let health = self.clone();
         holds(
             move || health.is_ready(),
-            "not all tasks are running, a stream thread is stuck, or an input hangs",
+            "some tasks are not running, a stream thread is stuck, or a hanging transaction blocks an input",
         )
         .await
     }
@@ -150,7 +150,7 @@ impl Checks {
             failures.push(match answer.await {
                 Ok(Ok(Ok(()))) => continue,
                 Ok(Ok(Err(reason))) => format!("{name}: {reason}"),
-                Ok(Err(_)) => format!("{name}: no answer within {} ms", self.timeout.as_millis()),
+                Ok(Err(_)) => format!("{name}: no response within {} ms", self.timeout.as_millis()),
                 Err(_) => format!("{name}: the check panicked"),
             });
         }

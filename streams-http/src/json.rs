@@ -33,7 +33,7 @@ pub(crate) fn to_json(format: &str, bytes: &[u8]) -> Value {
 /// Serializes a key given in a URL.
 pub(crate) fn key_bytes(format: &str, text: &str) -> Result<Vec<u8>, String> {
     if let Some(raw) = text.strip_prefix(RAW) {
-        return Bytes::parse(raw).ok_or_else(|| format!("`{raw}` is no base64 for addresses, without padding"));
+        return Bytes::parse(raw).ok_or_else(|| format!("`{raw}` is not valid unpadded URL-safe base64"));
     }
     fn parse<T: std::str::FromStr, const N: usize>(text: &str, write: fn(T) -> [u8; N]) -> Option<Vec<u8>> {
         text.parse().ok().map(|value| write(value).to_vec())
@@ -48,7 +48,7 @@ pub(crate) fn key_bytes(format: &str, text: &str) -> Result<Vec<u8>, String> {
         "boolean" => parse(text, |value: bool| [u8::from(value)]),
         _ => None,
     };
-    bytes.ok_or_else(|| format!("the store's keys are `{format}`, and `{text}` is none; bytes are given as {RAW}…"))
+    bytes.ok_or_else(|| format!("`{text}` is not a valid `{format}` key; to pass raw bytes, use {RAW}…"))
 }
 
 #[cfg(test)]

@@ -89,8 +89,8 @@ fn status(operations: &dyn Operations) -> Value {
 
 async fn change(State(app): State<App>, headers: HeaderMap, body: Result<Json<Wanted>, JsonRejection>) -> Response {
     if !app.guarded {
-        let text =
-            "nothing is changed through a port without a bearer token: give the server one (Security::bearer_token)";
+        let text = "changes over HTTP are disabled because the server has no bearer token; set one with \
+             Security::bearer_token";
         return problem(StatusCode::FORBIDDEN, text, &[]);
     }
     let wanted = match body {
@@ -100,7 +100,7 @@ async fn change(State(app): State<App>, headers: HeaderMap, body: Result<Json<Wa
     let who = headers
         .get(WHO)
         .and_then(|name| name.to_str().ok())
-        .unwrap_or("somebody");
+        .unwrap_or("anonymous");
     let who = format!("{} over HTTP", who.chars().take(MOST_NAME).collect::<String>());
     // Removing a thread blocks until it has stopped.
     let changed = tokio::task::spawn_blocking(move || {

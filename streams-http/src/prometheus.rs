@@ -196,9 +196,13 @@ impl PrometheusRecorder {
             tracing::warn!(
                 metric = key.name(),
                 max_series = self.0.max_series,
-                "the recorder is full and refuses new series: look for a label with many values, or raise PrometheusOptions::max_series"
+                "the metrics recorder is full and rejects new series; check for a high-cardinality label, or increase \
+                 PrometheusOptions::max_series"
             );
-            self.describe(REFUSED, "Requests for a new series that found the recorder full.");
+            self.describe(
+                REFUSED,
+                "Requests for a new series that were rejected because the recorder was full.",
+            );
         }
         series.inspect(|series| series.wanted())
     }

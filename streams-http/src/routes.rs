@@ -160,7 +160,7 @@ async fn ask(
         && asked != has
     {
         let text = format!(
-            "store `{store}` has keys `{}` and values `{}`; it was asked for `{}` and `{}`",
+            "store `{store}` has `{}` keys and `{}` values, but the query expects `{}` and `{}`",
             has.0, has.1, asked.0, asked.1
         );
         return Err(Problem::new(400, text));
@@ -208,7 +208,7 @@ impl Wanted {
         let lists = query.key().is_none();
         let (partition, after) = match self.after.as_deref() {
             Some(text) => {
-                let place = place(text).ok_or("`after` is the `next` of the answer before")?;
+                let place = place(text).ok_or("invalid `after`: pass the `next` value of the previous response")?;
                 (Some(place.0), place.1)
             }
             None => (self.partition.or(lists.then_some(0)), None),
@@ -268,7 +268,7 @@ impl Wanted {
                 },
                 (None, None) => StoreQuery::Get { key },
             },
-            ("versioned", None) => return Err("a versioned store is asked by `key`".to_owned()),
+            ("versioned", None) => return Err("a query of a versioned store requires `key`".to_owned()),
             (_, Some(key)) => StoreQuery::Get { key },
             (_, None) => StoreQuery::Range { from, to, direction },
         })

@@ -93,7 +93,8 @@ fn combine(request: &StoreRequest, expected: i32, answers: Answers) -> Result<An
     }
     let mut hits = hits.into_iter();
     let Some(first) = hits.next() else {
-        return miss.ok_or_else(|| Problem::new(400, "`after` is the `next` of the answer before"));
+        return miss
+            .ok_or_else(|| Problem::new(400, "invalid `after`: pass the `next` value of the previous response"));
     };
     let partitions = first.source.partitions;
     let (mut page, host) = first.into_parts();

@@ -250,7 +250,11 @@ impl StateServer {
     /// Fails if the address cannot be bound or TLS cannot be set up.
     pub fn listen(self, address: SocketAddr) -> Result<RunningServer, ServerError> {
         if !address.ip().is_loopback() && self.security.token.is_none() {
-            tracing::warn!(%address, "everybody who reaches this address can read all that it serves: set a bearer token");
+            tracing::warn!(
+                %address,
+                "the HTTP server has no authentication, so anyone who can reach this address can read its data; set a \
+                 bearer token"
+            );
         }
         let failed = |source| ServerError::Listen { address, source };
         let router = self.router()?;
@@ -300,7 +304,7 @@ impl StateServer {
                 }
             });
             if let Err(error) = served {
-                tracing::error!(%error, "the HTTP server has ended");
+                tracing::error!(%error, "the HTTP server failed");
             }
             runtime.shutdown_timeout(STOP);
         };

@@ -61,7 +61,7 @@ pub(crate) fn router(health: Health, checks: Checks) -> Router {
             Ok(Some(document)) => Ok(([(header::CACHE_CONTROL, "no-store")], Json(document))),
             Ok(None) => Err((
                 StatusCode::SERVICE_UNAVAILABLE,
-                "the application has dropped its instance\n".to_owned(),
+                "the instance has been dropped\n".to_owned(),
             )),
             Err(error) => Err((StatusCode::INTERNAL_SERVER_ERROR, error.to_string())),
         }

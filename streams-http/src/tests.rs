@@ -266,7 +266,7 @@ fn other_types_are_refused_by_name_and_a_dead_owner_is_to_be_asked_again() {
             .await
             .unwrap_err();
         assert_eq!(error.decision, QueryDecision::GiveUp);
-        assert!(error.message.contains("values `long`"), "{error}");
+        assert!(error.message.contains("`long` values"), "{error}");
         drop(owner);
         let error = client
             .store::<String, i64>("sums")

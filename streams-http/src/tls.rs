@@ -48,7 +48,7 @@ pub(crate) fn connector(security: &Security) -> Result<HttpsConnector<HttpConnec
     let path = security
         .authorities
         .as_deref()
-        .unwrap_or(Path::new("the system's authorities"));
+        .unwrap_or(Path::new("the system's CA certificates"));
     let mut builder = of_file(path, SslConnector::builder(SslMethod::tls_client()))?;
     if let Some(authorities) = &security.authorities {
         of_file(authorities, builder.set_ca_file(authorities))?;
@@ -81,7 +81,7 @@ async fn accept(listener: TcpListener, acceptor: SslAcceptor, began: mpsc::Sende
         let (stream, peer) = match listener.accept().await {
             Ok(accepted) => accepted,
             Err(error) => {
-                tracing::debug!(%error, "a connection could not be taken");
+                tracing::debug!(%error, "failed to accept a connection");
                 tokio::time::sleep(PAUSE).await;
                 continue;
             }
@@ -96,8 +96,8 @@ async fn accept(listener: TcpListener, acceptor: SslAcceptor, began: mpsc::Sende
             };
             match tokio::time::timeout(HANDSHAKE, Pin::new(&mut stream).accept()).await {
                 Ok(Ok(())) => drop(place.send((stream, peer))),
-                Ok(Err(error)) => tracing::debug!(%peer, %error, "no TLS session"),
-                Err(_) => tracing::debug!(%peer, "the TLS session did not begin in time"),
+                Ok(Err(error)) => tracing::debug!(%peer, %error, "the TLS handshake failed"),
+                Err(_) => tracing::debug!(%peer, "the TLS handshake timed out"),
             }
         });
     }

@@ -39,7 +39,7 @@ impl<'de> Deserialize<'de> for Bytes {
         let text = std::borrow::Cow::<'de, str>::deserialize(deserializer)?;
         Self::parse(&text)
             .map(Bytes)
-            .ok_or_else(|| serde::de::Error::custom("bytes are base64 for addresses, without padding"))
+            .ok_or_else(|| serde::de::Error::custom("expected unpadded URL-safe base64"))
     }
 }
 

@@ -74,7 +74,7 @@ impl BlockingDatabase {
             tokio::task::yield_now().await;
             done
         };
-        let (doing, limit) = ("working in the database", self.timeout);
+        let (doing, limit) = ("running a database transaction", self.timeout);
         let done = session
             .runtime
             .block_on(async { tokio::time::timeout(limit, work).await });
@@ -104,7 +104,11 @@ impl BlockingDatabase {
             return Ok(session);
         }
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.map_err(|error| OutboxError::Config(format!("no runtime for a connection: {error}")))?;
+        let runtime = runtime.map_err(|error| {
+            OutboxError::Config(format!(
+                "failed to start the async runtime for a database connection: {error}"
+            ))
+        })?;
         Ok(Session { client: None, runtime })
     }
 }

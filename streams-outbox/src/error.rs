@@ -19,7 +19,7 @@ pub enum OutboxError {
         source: tokio_postgres::Error,
     },
     /// A PostgreSQL request timed out.
-    #[error("{doing}: PostgreSQL has not answered within {} s", limit.as_secs())]
+    #[error("{doing}: PostgreSQL did not respond within {} s", limit.as_secs())]
     DatabaseSlow {
         /// The operation that timed out.
         doing: &'static str,
@@ -49,8 +49,9 @@ pub enum OutboxError {
     },
     /// The outbox was relayed under another name, so the relay cannot determine which rows were sent.
     #[error(
-        "this outbox was relayed as `{known}` and shall now be relayed as `{given}`: what the relays of the old name have sent stands in \
-         their receipts. Keep the name; or stop all relays, see that `streams_outbox` has no claimed rows, and empty `streams_outbox_slot`"
+        "cannot relay this outbox as `{given}`: it was relayed as `{known}`, and the receipts of sent events are \
+         stored under that name. Keep the old name, or stop all relays, check that `streams_outbox` has no claimed \
+         rows, and empty `streams_outbox_slot`"
     )]
     Renamed {
         /// The previous name.
@@ -60,9 +61,10 @@ pub enum OutboxError {
     },
     /// The receipts are missing, so the outcome of the last batch is unknown.
     #[error(
-        "the receipts of slot {slot} in {topic} are gone (batch {batch} had one at offset {offset}): was the topic deleted, or is this \
-         another cluster? Whether the claimed rows were sent can only be seen in their topics, by the header `event-id`. Then empty \
-         `streams_outbox_slot`, with all relays stopped: claimed rows are sent again unless they are set to `sent`"
+        "the receipts of slot {slot} are missing from {topic} (batch {batch} had one at offset {offset}); the topic \
+         was deleted, or this is a different cluster. Check which claimed rows were sent by searching their topics for \
+         the `event-id` header. Then stop all relays and empty `streams_outbox_slot`; claimed rows are sent again \
+         unless you set them to `sent`"
     )]
     ReceiptsLost {
         /// The slot.
@@ -76,9 +78,10 @@ pub enum OutboxError {
     },
     /// The database is behind Kafka, because a backup was restored or a lagging standby took over.
     #[error(
-        "Kafka has batch {committed} of slot {slot}, and the database has claimed no more than {claimed}: it was restored from an older \
-         state, so events that are marked as unsent may have been sent. Compare them with their topics by the header `event-id`; or \
-         start the relay with `send_again_after_restore`, if whoever reads them knows an event that comes twice"
+        "the database is behind Kafka: slot {slot} committed batch {committed}, but the last claimed batch is \
+         {claimed}. The database was restored to an older state, so events marked as unsent may have been sent. \
+         Compare them with their topics by the `event-id` header, or start the relay with `send_again_after_restore` \
+         if the consumers deduplicate events"
     )]
     DatabaseIsOlder {
         /// The slot.
@@ -123,7 +126,7 @@ fn told(error: &tokio_postgres::Error) -> String {
 fn advice(error: &tokio_postgres::Error) -> &'static str {
     match error.code() {
         Some(code) if *code == SqlState::UNDEFINED_TABLE || *code == SqlState::UNDEFINED_COLUMN => {
-            "; apply the migrations: `Database::migrate`, or the files in `streams-outbox/migrations`"
+            "; apply the migrations with `Database::migrate` or from `streams-outbox/migrations`"
         }
         Some(code) if *code == SqlState::INSUFFICIENT_PRIVILEGE => {
             "; grant SELECT, INSERT, UPDATE and DELETE on the tables `streams_…` to this user"

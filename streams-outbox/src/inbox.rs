@@ -165,7 +165,7 @@ impl Inbox {
         let mut deleted = 0;
         loop {
             let some = sql::execute(client, delete, &[&self.consumer, &age_ms, &MAX_DELETED_IDS]).await;
-            match some.map_err(OutboxError::database("deleting old ids of the inbox"))? {
+            match some.map_err(OutboxError::database("deleting old ids from the inbox"))? {
                 0 => return Ok(deleted),
                 some => deleted += some,
             }
@@ -177,7 +177,7 @@ async fn begin(client: &mut Client) -> Result<Box<Transaction<'_>>, OutboxError>
     let begun = client.transaction().await;
     begun
         .map(Box::new)
-        .map_err(OutboxError::database("beginning the work for an event"))
+        .map_err(OutboxError::database("beginning the transaction for an event"))
 }
 
 /// A blocking [`Inbox`] for synchronous code, such as the closures of a topology. It keeps one connection per

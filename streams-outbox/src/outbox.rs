@@ -64,7 +64,7 @@ impl fmt::Display for OutboxStatus {
         }
         match self.oldest_unsent_s {
             Some(age_s) => writeln!(f, "the oldest unsent event is {age_s:.0} s old")?,
-            None => writeln!(f, "everything is sent")?,
+            None => writeln!(f, "all events are sent")?,
         }
         for event in &self.stuck {
             let StuckEvent {
@@ -75,7 +75,7 @@ impl fmt::Display for OutboxStatus {
             } = event;
             let behind = aggregate
                 .as_ref()
-                .map_or(String::new(), |aggregate| format!(", and {aggregate} waits for it"));
+                .map_or(String::new(), |aggregate| format!(", blocking aggregate {aggregate}"));
             writeln!(
                 f,
                 "stuck: {}",
@@ -161,7 +161,7 @@ impl Outbox {
     async fn count(&self, statement: &str, of: &dyn sql::Parameter) -> Result<u64, OutboxError> {
         let counted = sql::query_one(&self.client, statement, &[of]).await;
         let counted = counted.and_then(|row| row.try_get::<_, i64>(0));
-        let counted = counted.map_err(OutboxError::database("counting events of the outbox"))?;
+        let counted = counted.map_err(OutboxError::database("counting outbox events"))?;
         Ok(counted.unsigned_abs())
     }
 
@@ -172,7 +172,7 @@ impl Outbox {
     pub async fn redrive(&self, event_id: Option<&str>) -> Result<u64, OutboxError> {
         let again = "update streams_outbox set status = 'pending', attempts = 0 where status = 'stuck' and ($1::text is null or event_id = $1)";
         let again = sql::execute(&self.client, again, &[&event_id]).await;
-        again.map_err(OutboxError::database("sending stuck events again"))
+        again.map_err(OutboxError::database("redriving stuck events"))
     }
 
     /// Deletes a stuck event without sending it, which unblocks its aggregate. Returns `false` if no stuck event has

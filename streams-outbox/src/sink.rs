@@ -54,8 +54,7 @@ impl OffsetSink {
             let positions = rows.iter().map(|row| Ok((row.try_get(0)?, row.try_get(1)?)));
             positions.collect::<Result<_, tokio_postgres::Error>>()
         };
-        read.await
-            .map_err(OutboxError::database("reading the offsets of a sink"))
+        read.await.map_err(OutboxError::database("reading a sink's offsets"))
     }
 
     /// Writes one partition's records in offset order and returns how many were new. `work` receives only the new
@@ -72,7 +71,7 @@ impl OffsetSink {
         offset: impl Fn(&R) -> i64,
         work: impl AsyncFnOnce(&Transaction<'_>, &[R]) -> Result<(), E>,
     ) -> Result<usize, InboxError<E>> {
-        const LOCKING: &str = "reading the offset of a sink";
+        const LOCKING: &str = "reading a sink's offset";
         let Some(last) = records.last() else { return Ok(0) };
         let transaction = client.transaction().await.map_err(OutboxError::database(LOCKING))?;
         let next = self.lock(&transaction, topic, partition).await;
@@ -86,9 +85,9 @@ impl OffsetSink {
         let moved = "update streams_sink_offset set next_offset = $4, updated_at = now() where sink = $1 and topic = $2 and partition = $3";
         let next = offset(last) + 1;
         let moved = sql::execute(&transaction, moved, &[&self.sink, &topic, &partition, &next]).await;
-        moved.map_err(OutboxError::database("moving the offset of a sink"))?;
+        moved.map_err(OutboxError::database("updating a sink's offset"))?;
         let committed = transaction.commit().await;
-        committed.map_err(OutboxError::database("committing the rows of a sink"))?;
+        committed.map_err(OutboxError::database("committing a sink's rows"))?;
         Ok(new.len())
     }
 

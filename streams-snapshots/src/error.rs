@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 #[non_exhaustive]
 pub enum SnapshotError {
     /// The URL or prefix is invalid.
-    #[error("the snapshots' address is none: {0}")]
+    #[error("invalid snapshot URL: {0}")]
     Address(String),
     /// The object store rejected the request or failed. Check its permissions or retry later.
     #[error("the object store failed: {0}")]
@@ -24,7 +24,7 @@ pub enum SnapshotError {
         source: std::io::Error,
     },
     /// An object is corrupt. Its snapshot is skipped in favour of the next older one.
-    #[error("{object} is damaged: {what}")]
+    #[error("{object} is corrupt: {what}")]
     Damaged {
         /// The object.
         object: String,
@@ -32,16 +32,16 @@ pub enum SnapshotError {
         what: String,
     },
     /// The attempt timed out. The next one reuses the uploaded files, so no action is needed unless this repeats.
-    #[error("the snapshot was not saved within {limit_s} s; the next attempt goes on from here")]
+    #[error("saving the snapshot timed out after {limit_s} s; the next attempt reuses the uploaded files")]
     TooLong {
         /// The time limit of an attempt, in seconds.
         limit_s: u64,
     },
     /// The transfer threads could not be started.
-    #[error("no threads for transfers: {0}")]
+    #[error("failed to start the transfer threads: {0}")]
     Threads(#[source] std::io::Error),
     /// The transfer was cancelled because the snapshot is no longer needed.
-    #[error("the snapshot is not needed any more")]
+    #[error("the transfer was cancelled because the snapshot is no longer needed")]
     Stopped,
 }
 

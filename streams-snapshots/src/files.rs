@@ -145,7 +145,7 @@ impl ObjectSnapshots {
         };
         let found = match self.store.get(from).await {
             Ok(found) => found,
-            Err(object_store::Error::NotFound { .. }) => return Err(damaged("it is not there")),
+            Err(object_store::Error::NotFound { .. }) => return Err(damaged("the object is missing")),
             Err(error) => return Err(SnapshotError::store(error)),
         };
         let part = into.join(format!("{}.part", file.name));
@@ -157,13 +157,13 @@ impl ObjectSnapshots {
             bytes += chunk.len() as u64;
             transfer.moved(chunk.len() as u64);
             if bytes > file.bytes {
-                return Err(damaged("it is longer than what was saved"));
+                return Err(damaged("it is larger than the manifest states"));
             }
             hash.update(&chunk);
             to.write_all(&chunk).map_err(failed)?;
         }
         if bytes != file.bytes || hex(&hash.finalize()) != file.sha256 {
-            return Err(damaged("its checksum is not that of what was saved"));
+            return Err(damaged("its checksum does not match the manifest"));
         }
         to.sync_all().map_err(failed)?;
         drop(to);

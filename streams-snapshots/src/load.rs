@@ -32,13 +32,13 @@ impl ObjectSnapshots {
                 Ok(Some(manifest)) => manifest,
                 Ok(None) => continue,
                 Err(error) => {
-                    tracing::warn!(task_id = %task, snapshot, %error, "a snapshot is left out");
+                    tracing::warn!(task_id = %task, snapshot, %error, "skipping an unreadable snapshot");
                     failed = Some(error);
                     continue;
                 }
             };
             if let Some(reason) = wanted.refusal(&manifest.marks()) {
-                tracing::info!(task_id = %task, snapshot, reason, "a snapshot does not fit");
+                tracing::info!(task_id = %task, snapshot, reason, "skipping a snapshot that does not match the task");
                 continue;
             }
             match self.load_files(&manifest, &place, into, transfer).await {
@@ -51,7 +51,7 @@ impl ObjectSnapshots {
                 }
                 Err(SnapshotError::Stopped) => return Err(SnapshotError::Stopped),
                 Err(error) => {
-                    tracing::warn!(task_id = %task, snapshot, %error, "a snapshot is left out");
+                    tracing::warn!(task_id = %task, snapshot, %error, "skipping an unreadable snapshot");
                     failed = Some(error);
                 }
             }
@@ -73,7 +73,7 @@ impl ObjectSnapshots {
                 // A read-only client cannot write this entry. If a file is then deleted, the load falls back to another
                 // snapshot.
                 if let Err(error) = self.write(&note, manifest).await {
-                    tracing::debug!(%error, "nobody is told that this snapshot is needed");
+                    tracing::debug!(%error, "failed to mark the snapshot as in use");
                 }
                 tokio::time::sleep(self.age.max(Duration::from_secs(1))).await;
             }
@@ -87,7 +87,7 @@ impl ObjectSnapshots {
                 if let Err(SnapshotError::Damaged { .. }) = &brought
                     && let Err(error) = self.write(&place.damaged().join(file.object.as_str()), manifest).await
                 {
-                    tracing::debug!(%error, "nobody is told that a file is damaged");
+                    tracing::debug!(%error, "failed to mark a snapshot file as corrupt");
                 }
                 brought
             });
@@ -99,7 +99,7 @@ impl ObjectSnapshots {
             _ = needed => Err(SnapshotError::Stopped),
         };
         if let Err(error) = self.delete(&note).await {
-            tracing::debug!(%error, "the note that this snapshot was needed goes with its age");
+            tracing::debug!(%error, "failed to delete the snapshot's in-use marker; it will expire");
         }
         let fetched = brought?;
         remove_others(manifest, into)?;

@@ -68,16 +68,16 @@ impl Manifest {
         if manifest.format > FORMAT || manifest.state_format > STATE_FORMAT {
             let (format, state) = (manifest.format, manifest.state_format);
             return Err(format!(
-                "format {format} with state format {state} is of a newer version"
+                "format {format} with state format {state} was written by a newer version"
             ));
         }
         if manifest.files.len() > MOST_FILES {
-            return Err(format!("{} files", manifest.files.len()));
+            return Err(format!("too many files: {}", manifest.files.len()));
         }
         for file in &manifest.files {
             for name in [&file.name, &file.object] {
                 if !is_plain(name) {
-                    return Err(format!("{name:?} is no name of a file"));
+                    return Err(format!("invalid file name {name:?}"));
                 }
             }
         }
@@ -185,7 +185,7 @@ mod tests {
     fn names_that_would_leave_the_folder_are_refused() {
         for name in ["../lock", "/etc/passwd", "a/b", "", "..", ".hidden", "a\\b", "a\0b"] {
             let error = Manifest::read(&manifest(name).write().unwrap()).unwrap_err();
-            assert!(error.contains("no name of a file"), "{name}: {error}");
+            assert!(error.contains("invalid file name"), "{name}: {error}");
         }
     }
 

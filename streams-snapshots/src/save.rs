@@ -41,7 +41,7 @@ impl ObjectSnapshots {
         let now = self.store.head(&written).await.map_err(SnapshotError::store)?;
         // Best effort: a later run deletes the rest.
         if let Err(error) = self.collect(&place, &id, &now).await {
-            tracing::warn!(task_id = %snapshot.owner.task, %error, "old snapshots could not be deleted");
+            tracing::warn!(task_id = %snapshot.owner.task, %error, "failed to delete old snapshots");
         }
         Ok(saved)
     }
@@ -123,7 +123,10 @@ impl ObjectSnapshots {
                     known.extend(sound.map(|file| ((file.sha256.clone(), file.bytes), file)));
                 }
                 // Its files are uploaded again.
-                Err(error @ SnapshotError::Damaged { .. }) => tracing::warn!(%error, "a snapshot can't be built upon"),
+                Err(error @ SnapshotError::Damaged { .. }) => tracing::warn!(
+                    %error,
+                    "an earlier snapshot is corrupt; its files will be uploaded again"
+                ),
                 Err(error) => return Err(error),
             }
         }

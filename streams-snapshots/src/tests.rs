@@ -177,7 +177,7 @@ fn a_damaged_file_is_found_gives_way_to_the_snapshot_before_and_is_saved_again()
     let error = load_until(&snapshots, &wanted(1), into.path(), &|| true)
         .unwrap_err()
         .to_string();
-    assert!(error.contains("damaged"), "{error}");
+    assert!(error.contains("is corrupt"), "{error}");
     assert_eq!(save(&snapshots, SECOND, mark(1, 80)).unwrap().new_files, 2);
     assert_eq!(load(&snapshots, &wanted(1)).1, map(SECOND));
 }

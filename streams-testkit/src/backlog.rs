@@ -52,7 +52,7 @@ impl Backlog {
             .set("isolation.level", "read_committed")
             .set("fetch.wait.max.ms", "20")
             .create()
-            .map_err(Error::client(format!("look at group {group}")))?;
+            .map_err(Error::client(format!("describe group {group}")))?;
         let mut partitions = Vec::new();
         for topic in topics {
             let count = settled(|| partitions_of(&consumer, topic.as_ref()))?;
@@ -76,7 +76,7 @@ impl Backlog {
         for (topic, partition) in &self.partitions {
             let (start, end) = settled(|| {
                 let ends = self.consumer.fetch_watermarks(topic, *partition, REQUEST_LIMIT);
-                ends.map_err(Error::client(format!("find the end of {topic}-{partition}")))
+                ends.map_err(Error::client(format!("fetch the end offset of {topic}-{partition}")))
             })?;
             // Without a committed offset, count from the log start.
             let from = committed.get(&(topic.clone(), *partition)).copied().unwrap_or(start);
@@ -125,7 +125,7 @@ impl Backlog {
 
     /// Returns whether any partition has a record after the given offset.
     fn records_behind(&self, from: &[(String, i32, i64)]) -> Result<bool> {
-        let what = || "read what is not committed".to_owned();
+        let what = || "read the uncommitted records".to_owned();
         let mut assignment = TopicPartitionList::new();
         for (topic, partition, offset) in from {
             let added = assignment.add_partition_offset(topic, *partition, Offset::Offset(*offset));

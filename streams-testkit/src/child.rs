@@ -67,7 +67,7 @@ impl ChildApp {
         let found = folders.map(|folder| folder.join(name)).find(|path| path.is_file());
         found.map(Self::new).ok_or_else(|| {
             Error::Usage(format!(
-                "there is no binary {name} near {}: run `cargo build -p {name}` first",
+                "cannot find binary {name} near {}; run `cargo build -p {name}` first",
                 here.display()
             ))
         })
@@ -165,7 +165,7 @@ pub fn is_child_of_test(name: &str) -> bool {
 }
 
 fn current_exe() -> Result<PathBuf> {
-    std::env::current_exe().map_err(Error::io("find", Path::new("the running program")))
+    std::env::current_exe().map_err(Error::io("find", Path::new("the current executable")))
 }
 
 /// A running child process. Its standard output and standard error are collected together, line by line.
@@ -201,11 +201,11 @@ impl RunningApp {
                 return Ok(line);
             }
             if let Some(exit) = ended {
-                return Err(self.failed(format!("ended ({exit}) without printing the line that was waited for")));
+                return Err(self.failed(format!("exited ({exit}) without printing the expected line")));
             }
             if deadline.expired() {
                 return Err(Error::Timeout {
-                    waiting_for: format!("a line of {}", self.path.display()),
+                    waiting_for: format!("a line from {}", self.path.display()),
                     waited: timeout,
                     seen: format!("it printed:\n{}", self.tail()),
                 });
@@ -231,7 +231,7 @@ impl RunningApp {
     /// [`Error::Timeout`] with the last lines if it still runs after `timeout`.
     pub fn wait(&mut self, timeout: Duration) -> Result<Exit> {
         let exit = self.process.wait(timeout)?;
-        self.ended(exit, "to end", timeout)
+        self.ended(exit, "to exit", timeout)
     }
 
     /// Kills the process with SIGKILL.
@@ -250,7 +250,7 @@ impl RunningApp {
     /// [`Error::Timeout`] with the last lines if it still runs after `timeout`.
     pub fn terminate(&mut self, timeout: Duration) -> Result<Exit> {
         let exit = self.process.terminate(timeout)?;
-        self.ended(exit, "to end after SIGTERM", timeout)
+        self.ended(exit, "to exit after SIGTERM", timeout)
     }
 
     /// Suspends the process with SIGSTOP. It keeps its connections but sends nothing, as in a long pause.
@@ -274,7 +274,7 @@ impl RunningApp {
         exit.ok_or_else(|| Error::Timeout {
             waiting_for: format!("{} {what}", self.path.display()),
             waited: timeout,
-            seen: format!("it still runs; it printed:\n{}", self.tail()),
+            seen: format!("it is still running; it printed:\n{}", self.tail()),
         })
     }
 

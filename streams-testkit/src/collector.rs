@@ -94,7 +94,7 @@ impl Record {
     pub fn value_json<T: serde::de::DeserializeOwned>(&self) -> Result<T> {
         let bytes = self.value.as_deref().unwrap_or(b"null");
         serde_json::from_slice(bytes)
-            .map_err(|error| Error::Usage(format!("the value of {self} cannot be read: {error}")))
+            .map_err(|error| Error::Usage(format!("cannot deserialize the value of {self}: {error}")))
     }
 
     /// Returns the value of the first header with this name, or `None` if it is missing or null.
@@ -298,7 +298,7 @@ impl Reading {
     /// Waits until all transactions below the high watermark have ended, so that a just-committed one is read.
     fn settle(&mut self, bootstrap: &str) -> Result<()> {
         let high_watermarks = Topics::new(bootstrap).end_offsets(&self.topic)?;
-        let settled = wait_until("the end of all transactions", SETTLE_LIMIT, || {
+        let settled = wait_until("all transactions to complete", SETTLE_LIMIT, || {
             self.open = ends(&self.consumer, &self.topic)?;
             let is_below = |(partition, end): (&i32, &i64)| self.open.get(partition).is_some_and(|open| open < end);
             Ok(!high_watermarks.iter().any(is_below))
@@ -316,10 +316,10 @@ impl Reading {
         while !self.open.is_empty() {
             if deadline.expired() {
                 return Err(Error::Timeout {
-                    waiting_for: format!("the end of topic {}", self.topic),
+                    waiting_for: format!("the end offsets of topic {}", self.topic),
                     waited: COLLECT_LIMIT,
                     seen: format!(
-                        "partitions {:?} were not read to their ends; {}",
+                        "partitions {:?} were not read to their end offsets; {}",
                         self.open.keys(),
                         seen(&self.records)
                     ),
@@ -374,7 +374,7 @@ impl Reading {
 /// Summarizes the records seen, for a timeout error.
 fn seen(records: &[Record]) -> String {
     if records.is_empty() {
-        return "saw no record".to_owned();
+        return "saw no records".to_owned();
     }
     let newest = records.iter().rev().take(SHOWN);
     let shown: String = newest.map(|record| format!("\n  {record}")).collect();

@@ -15,9 +15,9 @@ pub type Result<T, E = Error> = std::result::Result<T, E>;
 pub enum Error {
     /// Java was not found. Install it or use a running broker.
     #[error(
-        "no Java found (looked at {searched}). A test broker needs Java {needed} or newer: \
-         on Debian or Ubuntu `apt-get install openjdk-17-jre-headless maven`, elsewhere any JDK {needed}+ with `java` in PATH \
-         or JAVA_HOME set. Or set KAFKA_BOOTSTRAP=host:port to use a broker that already runs"
+        "Java not found (searched {searched}). A test broker needs Java {needed} or later: on Debian or Ubuntu run \
+         `apt-get install openjdk-17-jre-headless maven`; elsewhere install any JDK {needed}+ and put `java` in PATH \
+         or set JAVA_HOME. Or set KAFKA_BOOTSTRAP=host:port to use a running broker"
     )]
     JavaMissing {
         /// The locations that were searched.
@@ -51,7 +51,8 @@ pub enum Error {
     },
     /// Maven could not fetch the jars.
     #[error(
-        "Maven could not fetch the jars of Kafka {version} (is its repository reachable?). Its output ends:\n{output}"
+        "Maven failed to fetch the jars of Kafka {version}; check that its repository is reachable. End of its \
+         output:\n{output}"
     )]
     Fetch {
         /// The requested Kafka version.
@@ -79,7 +80,7 @@ pub enum Error {
         source: std::io::Error,
     },
     /// The broker process exited or did not respond in time.
-    #[error("the test broker did not start: {reason}. Its log is {log}; it ends:\n{tail}")]
+    #[error("the test broker did not start: {reason}. End of its log, {log}:\n{tail}")]
     BrokerStart {
         /// A description of the failure.
         reason: String,
@@ -90,8 +91,8 @@ pub enum Error {
     },
     /// An external broker cannot be stopped, killed or paused.
     #[error(
-        "cannot {action} the broker at {bootstrap}: it was named by KAFKA_BOOTSTRAP and is not ours. \
-         Use KafkaOptions::own_broker() for tests that need this"
+        "cannot {action} the broker at {bootstrap}: it is an external broker, set by KAFKA_BOOTSTRAP. Use \
+         KafkaOptions::own_broker() for tests that need this"
     )]
     ExternalBroker {
         /// The requested action.
@@ -120,7 +121,7 @@ pub enum Error {
         seen: String,
     },
     /// A child process failed or exited too early.
-    #[error("the child process {program} {reason}. Its output ends:\n{tail}")]
+    #[error("the child process {program} {reason}. End of its output:\n{tail}")]
     Child {
         /// The program.
         program: PathBuf,

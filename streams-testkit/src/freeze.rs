@@ -24,9 +24,9 @@ pub fn freeze(pid: i32) -> Result<()> {
     let threads = PathBuf::from(format!("/proc/{pid}/task"));
     let stopped = || Ok((!runs(&threads)).then_some(()));
     poll(Deadline::after(LIMIT), stopped)?.ok_or_else(|| Error::Timeout {
-        waiting_for: format!("process {pid} to stand still after SIGSTOP"),
+        waiting_for: format!("process {pid} to stop after SIGSTOP"),
         waited: LIMIT,
-        seen: "some of its threads still run".to_owned(),
+        seen: "some of its threads are still running".to_owned(),
     })
 }
 
@@ -40,7 +40,7 @@ pub fn thaw(pid: i32) -> Result<()> {
 
 fn send_to(pid: i32, signal: Signal) -> Result<()> {
     let Some(process) = Pid::from_raw(pid) else {
-        return Err(Error::Usage(format!("{pid} is no process id")));
+        return Err(Error::Usage(format!("{pid} is not a valid process id")));
     };
     send(process, signal, Path::new(&format!("process {pid}")))
 }

@@ -149,7 +149,7 @@ fn producer(bootstrap: &str, transactional_id: Option<&str>) -> Result<TestProdu
     }
     config
         .create_with_context(Reports::default())
-        .map_err(Error::client("make a producer"))
+        .map_err(Error::client("create a producer"))
 }
 
 pub(crate) fn produce(
@@ -181,7 +181,7 @@ fn send_all(
         return Err(Error::Timeout {
             waiting_for: format!("the delivery reports of {sent} records to topic {topic}"),
             waited: REQUEST_LIMIT,
-            seen: format!("only {} came", reports.len()),
+            seen: format!("only {} arrived", reports.len()),
         });
     }
     reports

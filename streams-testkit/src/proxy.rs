@@ -193,7 +193,7 @@ impl Shared {
             // Connect on a separate thread, so that others need not wait. If spawning fails, the connection is dropped.
             let started = pump::spawn("proxy-requests", move || shared.serve(client));
             if let Err(error) = started {
-                tracing::warn!(%error, "a proxy refuses a connection");
+                tracing::warn!(%error, "the proxy rejected a connection");
             }
         }
     }

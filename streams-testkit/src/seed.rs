@@ -38,7 +38,7 @@ impl Seeded {
             Ok(text) => text
                 .trim()
                 .parse()
-                .map_err(|_| Error::Usage(format!("{SEED_VARIABLE}={text} is not a number of 64 bits")))?,
+                .map_err(|_| Error::Usage(format!("{SEED_VARIABLE}={text} is not a 64-bit number")))?,
             // The hasher's keys are random per process: entropy without another dependency.
             Err(_) => std::collections::hash_map::RandomState::new().build_hasher().finish(),
         };

@@ -183,9 +183,9 @@ impl Supervised {
     pub(crate) fn kill(&mut self) -> Result<Exit> {
         self.signal(Signal::KILL)?;
         self.wait(KILL_LIMIT)?.ok_or_else(|| Error::Timeout {
-            waiting_for: format!("the end of {} after SIGKILL", self.path.display()),
+            waiting_for: format!("{} to exit after SIGKILL", self.path.display()),
             waited: KILL_LIMIT,
-            seen: format!("process {} is still there", self.pid()),
+            seen: format!("process {} is still running", self.pid()),
         })
     }
 
@@ -199,7 +199,7 @@ impl Supervised {
 impl Drop for Supervised {
     fn drop(&mut self) {
         if let Err(error) = self.kill() {
-            tracing::warn!(%error, "a child process may be left");
+            tracing::warn!(%error, "a child process may still be running");
         }
         // Close this last: while the program runs, closing it would make the watcher delete the directory.
         drop(self.lifeline.take());

@@ -61,7 +61,7 @@ impl Topics {
         for result in results {
             result.map_err(|(_, code)| Error::client(what())(KafkaError::AdminOp(code)))?;
         }
-        crate::wait_until(&format!("the end of topic {name}"), REQUEST_LIMIT, || {
+        crate::wait_until(&format!("the deletion of topic {name}"), REQUEST_LIMIT, || {
             // A streams group's coordinator can recreate an internal topic between two checks.
             let is_recreated = || length().is_some_and(|length| Some(length) < length_before);
             Ok(!self.list()?.iter().any(|listed| listed == name) || is_recreated())
@@ -227,14 +227,14 @@ impl Topics {
     }
 
     fn admin(&self) -> Result<AdminClient<DefaultClientContext>> {
-        self.config().create().map_err(Error::client("make an admin client"))
+        self.config().create().map_err(Error::client("create an admin client"))
     }
 
     fn reader(&self, isolation: Isolation) -> Result<BaseConsumer> {
         self.config()
             .set("isolation.level", isolation.name())
             .create()
-            .map_err(Error::client("make a consumer"))
+            .map_err(Error::client("create a consumer"))
     }
 }
 
@@ -244,9 +244,9 @@ fn answer<T>(what: &str, future: impl Future<Output = Result<T, KafkaError>>) ->
     let limit = REQUEST_LIMIT + Duration::from_secs(5);
     block_on(future, Deadline::after(limit))
         .ok_or_else(|| Error::Timeout {
-            waiting_for: format!("the answer to: {what}"),
+            waiting_for: format!("the response to: {what}"),
             waited: limit,
-            seen: "there was none".to_owned(),
+            seen: "none arrived".to_owned(),
         })?
         .map_err(Error::client(what))
 }
@@ -294,7 +294,7 @@ pub(crate) fn ends(consumer: &BaseConsumer, topic: &str) -> Result<BTreeMap<i32,
         .map(|partition| {
             let (_, end) = consumer
                 .fetch_watermarks(topic, partition, REQUEST_LIMIT)
-                .map_err(Error::client(format!("find the end of {topic}-{partition}")))?;
+                .map_err(Error::client(format!("fetch the end offset of {topic}-{partition}")))?;
             Ok((partition, end))
         })
         .collect()

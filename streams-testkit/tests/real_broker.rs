@@ -239,7 +239,7 @@ fn a_port_that_is_taken_is_named_before_anything_is_started() {
     let listener = std::net::TcpListener::bind(("127.0.0.1", 0)).unwrap();
     let port = listener.local_addr().unwrap().port();
     let error = Kafka::start(KafkaOptions::own_broker().port(port)).unwrap_err();
-    assert!(error.to_string().contains(&format!("port {port} is taken")), "{error}");
+    assert!(error.to_string().contains(&format!("port {port} is in use")), "{error}");
 }
 
 #[test]
@@ -261,7 +261,7 @@ fn the_program_for_a_first_try_writes_what_is_typed_and_shows_what_is_in_its_top
     let first = next();
     let address = first
         .strip_prefix("Kafka is at ")
-        .and_then(|rest| rest.strip_suffix(". Ctrl-C ends this."));
+        .and_then(|rest| rest.strip_suffix(". Press Ctrl-C to stop."));
     let address = address.unwrap_or_else(|| panic!("{first}"));
     assert_eq!(next(), "To write a record: TOPIC KEY VALUE");
     let topics = Topics::new(address);

@@ -42,18 +42,18 @@ pub fn run(kafka: &Kafka, prefix: &str) -> Result<()> {
         );
     }
     if !broken.is_empty() {
-        bail!("a guarantee was broken:\n  {}", broken.join("\n  "));
+        bail!("a guarantee was violated:\n  {}", broken.join("\n  "));
     }
     println!("\n{}", meaning());
     Ok(())
 }
 
 fn meaning() -> &'static str {
-    "Lost and doubled are orders in the output topic; counted and off by are the sum of the counts in the store.
-at_least_once doubled what it had sent since its last commit. Its counts may be right here, by luck: a kill while
-the cache is being written leaves them too high.
-at_most_once commits the offsets of a batch before it works on it. Each kill lost the orders of that batch that were
-not sent yet, and the counts of the whole batch, which were still in the cache."
+    "`lost` and `doubled` count orders in the output topic; `counted` and `off by` refer to the sum of the counts in the store.
+at_least_once duplicated the records sent since its last commit. Its counts may be correct here by chance: a kill
+during a cache flush leaves them too high.
+at_most_once commits the offsets of a batch before processing it. Each kill lost the batch's unsent orders, and the
+counts of the entire batch, which were still in the cache."
 }
 
 /// One guarantee: the processes one after the other, then what they left.
@@ -70,7 +70,7 @@ fn under_kills(kafka: &Kafka, prefix: &str, guarantee: &str) -> Result<Tally> {
         let exit = running.wait(LIMIT).with_context(|| output(&running))?;
         if exit != Exit::Signal(9) {
             bail!(
-                "the process should have killed itself, it ended with {exit}: {}",
+                "expected the process to kill itself, but it exited with {exit}: {}",
                 output(&running)
             );
         }
@@ -83,7 +83,7 @@ fn under_kills(kafka: &Kafka, prefix: &str, guarantee: &str) -> Result<Tally> {
     .with_context(|| output(&running))?;
     let exit = running.terminate(LIMIT)?;
     if !exit.is_success() {
-        bail!("the last process ended with {exit}: {}", output(&running));
+        bail!("the last process exited with {exit}: {}", output(&running));
     }
     tally(kafka, &names)
 }
@@ -100,7 +100,7 @@ fn start(kafka: &Kafka, guarantee: &str, names: &Names, state_dir: &Path, kill_a
 }
 
 fn output(running: &RunningApp) -> String {
-    format!("it printed:\n{}", running.lines().join("\n"))
+    format!("its output:\n{}", running.lines().join("\n"))
 }
 
 /// What a reader of committed records finds.
@@ -116,7 +116,7 @@ fn tally(kafka: &Kafka, names: &Names) -> Result<Tally> {
             .as_deref()
             .unwrap_or_default()
             .try_into()
-            .context("a count has eight bytes")?;
+            .context("a count must be 8 bytes long")?;
         last.insert(record.key_text(), i64::from_be_bytes(bytes));
     }
     Ok(Tally::new(ORDERS, numbers, last.into_values()))

@@ -35,7 +35,7 @@ fn main() -> ExitCode {
 fn run(args: &Args) -> Result<()> {
     streams_app::init_logging("error")?;
     if let (Some(guarantee), Some(state_dir)) = (&args.as_application, &args.state_dir) {
-        let bootstrap = std::env::var("KAFKA_BOOTSTRAP").context("KAFKA_BOOTSTRAP names the broker")?;
+        let bootstrap = std::env::var("KAFKA_BOOTSTRAP").context("set KAFKA_BOOTSTRAP to the broker's address")?;
         return app::run(
             &bootstrap,
             guarantee,

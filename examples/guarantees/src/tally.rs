@@ -48,18 +48,18 @@ impl Tally {
             ProcessingGuarantee::AtMostOnce => (true, false),
         };
         let findings = [
-            (self.lost > 0 && !may_lose, format!("{} orders are lost", self.lost)),
+            (self.lost > 0 && !may_lose, format!("{} orders were lost", self.lost)),
             (
                 self.doubled > 0 && !may_double,
-                format!("{} orders are doubled", self.doubled),
+                format!("{} orders were duplicated", self.doubled),
             ),
             (
                 self.counted < orders && !may_lose,
-                format!("{} of {orders} orders are counted", self.counted),
+                format!("only {} of {orders} orders were counted", self.counted),
             ),
             (
                 self.counted > orders && !may_double,
-                format!("{} orders are counted, there are {orders}", self.counted),
+                format!("{} orders were counted, but there are only {orders}", self.counted),
             ),
         ];
         let broken = findings.into_iter().filter(|(is_broken, _)| *is_broken);

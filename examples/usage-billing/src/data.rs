@@ -120,7 +120,10 @@ impl DataDir {
         let forms = ["csv", "csv.gz", "csv.zip"].map(|form| self.0.join(format!("{name}.{form}")));
         forms.into_iter().find(|path| path.is_file()).with_context(|| {
             let directory = self.0.display();
-            format!("there is no {name}.csv (or .csv.gz, .csv.zip) in {directory}: see data/README.md for where the files come from")
+            format!(
+                "cannot find {name}.csv (or .csv.gz, .csv.zip) in {directory}; see data/README.md for where to get the \
+                 files"
+            )
         })
     }
 }
@@ -225,7 +228,7 @@ mod tests {
     fn a_missing_file_is_named() {
         let folder = tempfile::tempdir().unwrap();
         let error = DataDir::new(folder.path()).planes().err().unwrap();
-        assert!(error.to_string().contains("there is no planes.csv"), "{error}");
+        assert!(error.to_string().contains("cannot find planes.csv"), "{error}");
     }
 
     #[test]

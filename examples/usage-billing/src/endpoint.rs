@@ -24,7 +24,7 @@ pub fn serve(streams: &KafkaStreams, address: SocketAddr) -> Result<RunningServe
         None => StateServer::new().health_source("streams", streams.health()),
     };
     let server = server.metrics(PrometheusRecorder::default().install()?).listen(address);
-    let server = server.context("nothing can be served: choose another --metrics-port (0: any)")?;
+    let server = server.context("cannot start the HTTP server; choose another --metrics-port (0 picks a free port)")?;
     println!("METRICS http://{}/metrics", server.address());
     if has_page {
         println!("PAGE http://{}/status", server.address());

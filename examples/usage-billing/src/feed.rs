@@ -69,7 +69,7 @@ impl Feed {
             ));
         }
         if arrivals.is_empty() {
-            bail!("there is no departure to feed");
+            bail!("the data contains no departures");
         }
         arrivals.sort_by_key(|(arrival_ms, row, _)| (*arrival_ms, *row));
         let mut feed = Feed {
@@ -157,7 +157,7 @@ fn planes(data: &DataDir, timestamp_ms: i64) -> Result<Vec<FeedRecord>> {
         let seats = row
             .seats
             .parse()
-            .with_context(|| format!("seats `{}` of {}", row.seats, row.tailnum))?;
+            .with_context(|| format!("invalid seats `{}` for {}", row.seats, row.tailnum))?;
         let value = Some(serde_json::to_vec(&Plane {
             seats,
             model: row.model,
@@ -209,8 +209,8 @@ fn write_once(kafka: &Kafka, topic: &str, records: &[FeedRecord]) -> Result<()> 
         Ok(0) => write(kafka, topic, records),
         Ok(count) if count == records.len() => Ok(()),
         _ => bail!(
-            "topic {topic} holds {there} records, not 0 or {}: it was fed with other data or the feeder was interrupted. \
-             Delete the topics, or use others by --prefix",
+            "topic {topic} has {there} records, expected 0 or {}: it holds other data, or loading was interrupted. \
+             Delete the topics, or choose others with --prefix",
             records.len()
         ),
     }

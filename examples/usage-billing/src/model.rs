@@ -52,8 +52,8 @@ impl RawDeparture {
     /// # Errors
     /// A text that says which column can't be read.
     pub fn scheduled_ms(&self) -> Result<i64, String> {
-        let hour =
-            time::parse_utc(&self.time_hour).ok_or_else(|| format!("time_hour `{}` is no UTC time", self.time_hour))?;
+        let hour = time::parse_utc(&self.time_hour)
+            .ok_or_else(|| format!("time_hour `{}` is not a UTC time", self.time_hour))?;
         Ok(hour + number("minute", &self.minute)? * MINUTE_MS)
     }
 
@@ -79,7 +79,7 @@ fn number(column: &str, text: &str) -> Result<i64, String> {
         .filter(|number| column != "distance" || MILES.contains(number));
     number
         .map(i64::from)
-        .ok_or_else(|| format!("{column} `{text}` is no number in the valid range"))
+        .ok_or_else(|| format!("{column} `{text}` is not a number in the valid range"))
 }
 
 /// A raw departure whose numbers and times can be read. What can't be read is not decoded, so it goes to the
@@ -301,6 +301,6 @@ mod tests {
     #[test]
     fn a_number_that_is_none_is_not_decoded() {
         let error = serde_json::from_str::<Departure>(&raw("517", "far")).unwrap_err();
-        assert!(error.to_string().contains("distance `far` is no number"), "{error}");
+        assert!(error.to_string().contains("distance `far` is not a number"), "{error}");
     }
 }

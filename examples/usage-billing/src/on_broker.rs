@@ -77,14 +77,14 @@ fn demo_prefix(kafka: &Kafka, prefix: &str) -> String {
 fn bill(kafka: &Kafka, args: &Args, data: &DataDir) -> Result<()> {
     if args.kill_after.is_some() && !kafka.is_external() {
         bail!(
-            "--kill-after needs a broker that outlives this process: set KAFKA_BOOTSTRAP=host:port (a run with --serve \
-             prints the address of its broker, use --prefix beside it), or see --demo"
+            "--kill-after needs a broker that outlives this process; set KAFKA_BOOTSTRAP=host:port (a run with --serve \
+             prints its broker's address; use a different --prefix), or use --demo"
         );
     }
     let names = Names::with_prefix(&args.prefix);
     if !args.fed {
         let feed = Feed::read(data, |_| true)?;
-        println!("feeding {} departures to {}", feed.departures.len(), kafka.bootstrap());
+        println!("sending {} departures to {}", feed.departures.len(), kafka.bootstrap());
         names.create(kafka)?;
         feed.write_tables(kafka, &names)?;
         feed.write_departures(kafka, &names)?;

@@ -38,7 +38,7 @@ pub fn compute(data: &DataDir, take: impl Fn(usize) -> bool) -> Result<Expected>
             row.tailnum,
             row.seats
                 .parse::<i64>()
-                .with_context(|| format!("seats `{}`", row.seats))?,
+                .with_context(|| format!("invalid seats `{}`", row.seats))?,
         );
     }
     let airlines = data
@@ -61,7 +61,7 @@ pub fn compute(data: &DataDir, take: impl Fn(usize) -> bool) -> Result<Expected>
         let miles: i64 = row
             .distance
             .parse()
-            .with_context(|| format!("distance `{}`", row.distance))?;
+            .with_context(|| format!("invalid distance `{}`", row.distance))?;
         let bill = Totals {
             airline: airlines.get(&row.carrier).cloned(),
             departures: 1,

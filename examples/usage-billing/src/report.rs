@@ -62,7 +62,7 @@ impl Results {
         let dead_letters = read(&names.dead_letters())?;
         let mut corrections: BTreeMap<String, Totals> = BTreeMap::new();
         for (key, value) in read(&names.corrections())? {
-            let event = serde_json::from_slice(&value.unwrap_or_default()).context("a correction")?;
+            let event = serde_json::from_slice(&value.unwrap_or_default()).context("invalid correction record")?;
             let totals = corrections.entry(text(key)).or_default();
             *totals = std::mem::take(totals).with(&event);
         }
@@ -103,7 +103,7 @@ impl Results {
         ];
         for (topic, is, must) in counts {
             if is != must {
-                found.push(format!("{topic} holds {is} records, it must hold {must}"));
+                found.push(format!("{topic} has {is} records, expected {must}"));
             }
         }
         let (mut is, mut must) = (self.dead_letters.clone(), feed.poisoned.clone());
@@ -112,11 +112,7 @@ impl Results {
         if is != must {
             let keys =
                 |records: &[(String, Option<Vec<u8>>)]| records.iter().map(|(key, _)| key.clone()).collect::<Vec<_>>();
-            found.push(format!(
-                "billing.dlq holds {:?}, it must hold {:?}",
-                keys(&is),
-                keys(&must)
-            ));
+            found.push(format!("billing.dlq has {:?}, expected {:?}", keys(&is), keys(&must)));
         }
         found
     }
@@ -166,7 +162,7 @@ fn latest(records: Vec<KeyValue>) -> Result<BTreeMap<String, Totals>> {
         let key = text(key);
         match value {
             Some(value) => {
-                let totals = serde_json::from_slice(&value).with_context(|| format!("the totals of {key}"))?;
+                let totals = serde_json::from_slice(&value).with_context(|| format!("invalid totals for {key}"))?;
                 latest.insert(key, totals);
             }
             None => {
@@ -182,7 +178,7 @@ fn compare(topic: &str, is: &BTreeMap<String, Totals>, must: &BTreeMap<String, T
     let different: Vec<_> = keys.filter(|key| is.get(*key) != must.get(*key)).collect();
     for key in different.iter().take(SHOWN) {
         found.push(format!(
-            "{topic} {key}: {:?}, it must be {:?}",
+            "{topic} {key}: {:?}, expected {:?}",
             is.get(*key),
             must.get(*key)
         ));
@@ -202,8 +198,8 @@ pub fn verdict(results: &Results, expected: &Expected, feed: &Feed) -> Result<()
         anyhow::bail!("the bills are wrong:\n  {}", differences.join("\n  "));
     }
     println!(
-        "Right to the last digit: {} invoices, {} daily totals, {} late departures\n\
-         and {} dead letters equal a plain recomputation from the files.",
+        "Verified: {} invoices, {} daily totals, {} late departures and\n\
+         {} dead letters exactly match an independent recomputation from the files.",
         expected.invoices.len(),
         expected.daily.len(),
         expected

@@ -75,14 +75,14 @@ fn text(report: &AuditReport) -> String {
             lines.push(format!("{what}: {count}"));
         }
     };
-    tell(report.repeated_inputs, "ids that came in more than once");
+    tell(report.repeated_inputs, "duplicate ids in the input");
     tell(report.waiting, "events not processed yet");
-    tell(report.inputs_without_id, "records of the input without an id");
-    tell(report.outputs_without_id, "records of the output without an id");
+    tell(report.inputs_without_id, "input records without an id");
+    tell(report.outputs_without_id, "output records without an id");
     let found = [
         (report.missing_ids, "MISSING", &report.missing),
         (report.too_many_ids, "TOO MANY", &report.too_many),
-        (report.unknown_ids, "NEVER CAME IN", &report.unknown),
+        (report.unknown_ids, "NOT IN INPUT", &report.unknown),
     ];
     for (count, what, some) in found.into_iter().filter(|(count, _, _)| *count > 0) {
         let id = |of: &IdCount| format!("  {} (in {}, out {})", of.id, of.inputs, of.outputs);
@@ -90,11 +90,11 @@ fn text(report: &AuditReport) -> String {
         lines.extend(some.iter().map(id));
         let more = count.saturating_sub(u64::try_from(some.len()).unwrap_or(u64::MAX));
         if more > 0 {
-            lines.push(format!("  and {more} more: --show"));
+            lines.push(format!("  and {more} more; use --show to list them"));
         }
     }
     if report.is_fine() {
-        lines.push("Everything that was processed went out, nothing too often.".to_owned());
+        lines.push("Every processed event is in the output, and none appears too often.".to_owned());
     }
     table::lines(&lines)
 }

@@ -41,7 +41,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let topic = match store {
         None => format!("{}-{}-changelog", config.application_id, args.store),
         Some(store) => {
-            let unlogged = || Failure::of(format!("the store {} has no changelog", args.store));
+            let unlogged = || Failure::of(format!("store {} has no changelog", args.store));
             store.changelog.clone().ok_or_else(unlogged)?
         }
     };
@@ -81,7 +81,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         }
     }
     let text = match rows.is_empty() {
-        true => format!("{topic}: no such row"),
+        true => format!("{topic}: no matching rows"),
         false => table(["PARTITION", "OFFSET", "TIME", "KEY", "WINDOW", "VALUE"], &rows),
     };
     Ok(Report {

@@ -68,7 +68,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let Some(application) = application else {
         let file = args.lock.as_ref().ok_or_else(|| no_topology("--lock"))?;
         if args.acls || args.card || args.mermaid {
-            return Err(no_topology("a lockfile does not say what is written"));
+            return Err(no_topology("a lockfile does not list the outputs"));
         }
         return Ok(stores(&lockfile(file)?.stores_of(&config.application_id)));
     };
@@ -98,7 +98,8 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
 
 fn no_topology(what: &str) -> Failure {
     Failure::of(format!(
-        "the topology is not known: {what}. Ask in the application's own binary, or give its lockfile by --lock"
+        "this command needs the topology ({what}); run it with the application's own binary, or pass a lockfile with \
+         --lock"
     ))
 }
 
@@ -140,7 +141,7 @@ fn page(card: &Card) -> String {
         false => format!("{} ({} → {})", output.topic, output.key, output.value),
     });
     let stores = card.stores.iter();
-    let stores = stores.map(|store| format!("{} ({}, by {})", store.store, store.kind, store.key));
+    let stores = stores.map(|store| format!("{} ({}, keyed by {})", store.store, store.kind, store.key));
     let letters = card.dead_letters.clone();
     let rows = [
         ("input", list(card.inputs.iter().cloned().collect())),
@@ -151,11 +152,11 @@ fn page(card: &Card) -> String {
         ("retries", list(card.retries.clone())),
         (
             "dead letters",
-            letters.unwrap_or_else(|| "none: a record that fails stops it".to_owned()),
+            letters.unwrap_or_else(|| "none: a failed record stops the application".to_owned()),
         ),
         (
             "owner",
-            card.owner.clone().unwrap_or_else(|| "not told: --owner".to_owned()),
+            card.owner.clone().unwrap_or_else(|| "not set; use --owner".to_owned()),
         ),
     ];
     let rows = rows.map(|(what, is)| format!("| {what} | {is} |"));

@@ -118,7 +118,10 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
             }
             let (outcome, hint) = match apply {
                 true => (redrive.apply(), ""),
-                false => (redrive.plan(|_, _, _| {}), "\nNothing was sent: --apply does it."),
+                false => (
+                    redrive.plan(|_, _, _| {}),
+                    "\nNothing was sent. Run again with --apply to redrive the records.",
+                ),
             };
             Ok(redriven(&outcome.map_err(Failure::of)?, hint))
         }
@@ -144,17 +147,17 @@ fn list(redrive: &Redrive, limit: usize) -> Result<Report, Failure> {
             "{origin}{id} {}: {} ({}{})",
             letter.exception,
             letter.message,
-            word(fate),
+            describe(fate),
             risk.map_or(String::new(), |risk| format!(", but such records {risk}"))
         ));
         letters.push(described(letter, fate, risk));
     };
     let report = redrive.plan(visit).map_err(Failure::of)?.report;
     if more > 0 {
-        lines.push(format!("… and {more} more: --limit shows them"));
+        lines.push(format!("… and {more} more; increase --limit to list them"));
     }
     if lines.is_empty() {
-        lines.push(format!("{}: no such letter", report.topic));
+        lines.push(format!("{}: no matching dead-letter records", report.topic));
     }
     Ok(Report {
         text: table::lines(&lines),
@@ -177,6 +180,18 @@ fn described(letter: &FailedRecord, fate: LetterFate, risk: Option<&RedriveRisk>
     })
 }
 
+/// Returns the text that the listing shows for a record's status.
+fn describe(fate: LetterFate) -> &'static str {
+    match fate {
+        LetterFate::Send { .. } => "can be redriven",
+        LetterFate::Sent => "already redriven",
+        LetterFate::LeftOut => "excluded by the filter",
+        LetterFate::NoRecord => "has no input record",
+        LetterFate::NoTopic => "its topic does not exist",
+    }
+}
+
+/// Returns the value of the JSON field `fate`. Scripts compare it, so it must not change.
 fn word(fate: LetterFate) -> &'static str {
     match fate {
         LetterFate::Send { .. } => "can go back",

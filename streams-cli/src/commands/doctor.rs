@@ -58,11 +58,14 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
     let topics = facts.topics.len();
     let mut text = match findings.is_empty() {
-        true => format!("{topics} topics, the group, its transactions and settings were looked at: nothing is wrong."),
+        true => format!("Checked {topics} topics, the group, its transactions and the settings: no problems found."),
         false => findings.iter().map(told).collect::<Vec<_>>().join("\n\n"),
     };
     if args.instance.is_empty() {
-        text.push_str("\nNot checked: records dropped by global tables or refused when sending. --instance URL reads those counts.");
+        text.push_str(
+            "\nNot checked: records dropped by global tables or rejected when sent. Pass --instance URL to include \
+             them.",
+        );
     }
     let is_fine = findings.iter().all(|finding| finding.severity == Severity::Note);
     Report::of(&findings, text, is_fine)
@@ -101,7 +104,7 @@ fn of_instance(url: &str) -> Result<Vec<DroppedRecords>, streams_dsl::BoxError> 
 
 fn told(finding: &Finding) -> String {
     format!(
-        "{} {}: {}\n  do:  {}\n  see: {} ({})",
+        "{} {}: {}\n  fix: {}\n  see: {} ({})",
         finding.severity.to_string().to_uppercase(),
         Printable(&finding.subject),
         Printable(&finding.reason),

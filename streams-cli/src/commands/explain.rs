@@ -40,7 +40,8 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
     let own = || {
         Failure::of(
-            "only the application's own binary has its topology: `billing streams explain …`; see `streams help`",
+            "`explain` needs the topology: run it with the application's own binary, as in `billing streams explain \
+             …`; see `streams help`",
         )
     };
     let known = application.ok_or_else(own)?;
@@ -120,7 +121,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
             "key": auto(&cause.key), "value": auto(&cause.value), "rows": rows, "outputs": outputs.collect::<Vec<_>>(),
         }));
     }
-    lines.push(format!("{} of {read} records changed it.", documents.len()));
+    lines.push(format!("{} of {read} records changed this key.", documents.len()));
     Ok(Report {
         text: table::lines(&lines),
         json: json!({ "store": args.store, "key": args.key, "read": read, "changes": documents }),

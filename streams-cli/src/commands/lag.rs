@@ -38,7 +38,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let rows: Vec<_> = report.partitions.iter().map(row).collect();
     let headings = ["TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "HELD BACK", "OLDEST"];
     let text = format!(
-        "{}\n\n{} is {} behind",
+        "{}\n\n{} has a total lag of {}",
         table(headings, &rows),
         report.application_id,
         report.lag

@@ -29,7 +29,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     Ok(Report {
         text: match args.apply {
             true => report.to_string(),
-            false => format!("{report}\nNothing was changed: --apply does it."),
+            false => format!("{report}\nNothing was changed. Run again with --apply to rewrite the rows."),
         },
         json: json!({
             "applied": report.applied,

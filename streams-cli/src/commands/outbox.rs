@@ -61,7 +61,9 @@ enum Command {
 
 pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
     let Some(connection) = &args.database else {
-        return Err(Failure::of("which database? --database, or STREAMS_OUTBOX_DATABASE"));
+        return Err(Failure::of(
+            "no database specified; pass --database or set STREAMS_OUTBOX_DATABASE",
+        ));
     };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime
@@ -80,7 +82,7 @@ async fn answer(connection: &str, command: &Command) -> Result<Report, OutboxErr
                 true => outbox.redrive(event.as_deref()).await?,
                 false => outbox.count_stuck(event.as_deref()).await?,
             };
-            changed("redrive", events, done, "stuck events are tried again")
+            changed("redrive", events, done, "stuck events", "queued for retry")
         }
         Command::Discard { event, apply } => {
             let done = *apply;
@@ -88,7 +90,7 @@ async fn answer(connection: &str, command: &Command) -> Result<Report, OutboxErr
                 true => u64::from(outbox.discard(event).await?),
                 false => outbox.count_stuck(Some(event)).await?,
             };
-            changed("discard", events, done, "stuck events are deleted")
+            changed("discard", events, done, "stuck events", "deleted")
         }
         Command::Purge {
             older_than_hours,
@@ -99,19 +101,18 @@ async fn answer(connection: &str, command: &Command) -> Result<Report, OutboxErr
                 true => outbox.purge(age).await?,
                 false => outbox.count_sent(age).await?,
             };
-            changed("purge", events, done, "sent events are deleted")
+            changed("purge", events, done, "sent events", "deleted")
         }
     })
 }
 
-fn changed(word: &str, events: u64, applied: bool, what: &str) -> Report {
-    let hint = if applied {
-        ""
-    } else {
-        "\nNothing was changed: --apply does it."
+fn changed(word: &str, events: u64, applied: bool, what: &str, action: &str) -> Report {
+    let text = match applied {
+        true => format!("{events} {what} were {action}"),
+        false => format!("{events} {what} would be {action}\nNothing was changed. Run again with --apply to do this."),
     };
     Report {
-        text: format!("{events} {what}{hint}"),
+        text,
         json: json!({ "command": word, "events": events, "applied": applied }),
         is_fine: true,
     }

@@ -164,7 +164,7 @@ fn who(holder: &Holder) -> String {
     match &holder.transactional_id {
         Some(id) => format!("{} (producer {})", Printable(id), holder.producer_id),
         None => format!(
-            "producer {}, whose transaction no coordinator knows: it hangs",
+            "producer {}, whose transaction is hanging (unknown to every coordinator)",
             holder.producer_id
         ),
     }

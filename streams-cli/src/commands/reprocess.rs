@@ -13,7 +13,7 @@ use crate::time::time_ms;
 /// with its own state.dir, can share the work unless the command warns against it. Exits with 1 if records were dropped
 /// as late. Only available in the application's own binary.
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Example, by the application's own binary:
+#[command(after_help = "Example, using the application's own binary:
   billing streams reprocess --as billing-december --from 2026-12-01T00:00:00Z --until 2027-01-03T00:00:00Z --output-suffix -december")]
 pub(crate) struct Args {
     /// The application.id of this run: its group, state and internal topics are named after it
@@ -38,7 +38,7 @@ pub(crate) struct Args {
 
 pub(super) fn old_and_new(text: &str) -> Result<(String, String), String> {
     let parts = text.split_once('=').map(|(old, new)| (old.to_owned(), new.to_owned()));
-    parts.ok_or_else(|| "it is OLD=NEW".to_owned())
+    parts.ok_or_else(|| "expected OLD=NEW".to_owned())
 }
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
@@ -47,7 +47,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     if let Some(from) = args.from {
         if args.until.is_some_and(|until| until <= from) {
             return Err(Failure::of(
-                "--from is not before --until, so there is nothing between them",
+                "the time range is empty: --from must be earlier than --until",
             ));
         }
         until = until.from_time_ms(from);
@@ -67,7 +67,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
 
 /// Late records are unintentionally missing from the results, so a calling script must be able to detect them.
 fn finished(records: u64, dropped: &[(DropReason, u64)]) -> Report {
-    let mut text = format!("Done: this process took {records} records.");
+    let mut text = format!("Done: this process handled {records} records.");
     for (reason, records) in dropped {
         text += &format!("\n  dropped as {reason}: {records}");
     }
@@ -75,7 +75,8 @@ fn finished(records: u64, dropped: &[(DropReason, u64)]) -> Report {
         .iter()
         .any(|(reason, _)| matches!(reason, DropReason::Late | DropReason::Expired));
     if !is_fine {
-        text += "\nThe results lack what came too late. See whether it was as late in the input (the guide: Reprocess a month, Late records).";
+        text += "\nLate records are missing from the results. Check whether they were also late in the input; see \"Late \
+             records\" in the guide's chapter on reprocessing.";
     }
     let by_reason: Map<String, Value> = dropped
         .iter()
@@ -100,7 +101,7 @@ fn preview(preview: &ReprocessPreview) -> Report {
             "outputs": preview.outputs,
             "warnings": preview.warnings.iter().map(ToString::to_string).collect::<Vec<_>>(),
         }),
-        text: format!("{preview}Nothing was changed: --apply does it."),
+        text: format!("{preview}Nothing was changed. Run again with --apply to start reprocessing."),
         is_fine: true,
     }
 }

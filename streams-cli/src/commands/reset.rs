@@ -75,10 +75,7 @@ fn text(plan: &ResetPlan, is_done: bool) -> String {
     };
     let rows: Vec<_> = plan.offsets.iter().map(row).collect();
     let mut parts = vec![match rows.is_empty() {
-        true => format!(
-            "{} has read nothing: there are no offsets to move.",
-            plan.application_id
-        ),
+        true => format!("{} has no committed offsets to reset.", plan.application_id),
         false => table(["TOPIC", "PARTITION", "FROM", "TO"], &rows),
     }];
     let mut list = |what: &str, names: Vec<&str>| {
@@ -88,20 +85,20 @@ fn text(plan: &ResetPlan, is_done: bool) -> String {
     };
     let verb = if is_done { "Deleted" } else { "To be deleted" };
     list(
-        &format!("{verb}, topics"),
+        &format!("{verb} (topics)"),
         plan.deleted_topics.iter().map(String::as_str).collect(),
     );
     list(
-        &format!("{verb}, state of tasks"),
+        &format!("{verb} (local task state)"),
         plan.local_tasks.iter().map(String::as_str).collect(),
     );
     list(
-        "Not touched, because they may be another application's (--own TOPIC, or --lock)",
+        "Skipped because they may belong to another application (include them with --own TOPIC or --lock)",
         plan.doubtful_topics.iter().map(String::as_str).collect(),
     );
     parts.push(match is_done {
-        true => "Done. Remove its state on other machines before you start it there.".to_owned(),
-        false => "Nothing was changed: --apply does it.".to_owned(),
+        true => "Done. Delete the application's local state on other hosts before starting it there.".to_owned(),
+        false => "Nothing was changed. Run again with --apply to reset the application.".to_owned(),
     });
     parts.join("\n")
 }

@@ -52,7 +52,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     if tasks.is_empty() {
         let (folder, application) = (folder.display(), &config.application_id);
         return Err(Failure::of(format!(
-            "{folder} has no such state of {application}: --state-dir says where it is"
+            "found no matching state of {application} in {folder}; check --state-dir"
         )));
     }
     match &args.store {
@@ -79,11 +79,11 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
                 .map_err(Failure::of)?;
             }
             let mut text = match rows.is_empty() {
-                true => "No such row.".to_owned(),
+                true => "No matching rows.".to_owned(),
                 false => table(["TASK", "KEY", "WINDOW", "TIME", "VALUE"], &rows),
             };
             if more {
-                text.push_str("\n… and more: --limit shows them");
+                text.push_str("\n… and more; increase --limit to list them");
             }
             Ok(Report {
                 text,

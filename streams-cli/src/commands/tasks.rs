@@ -45,12 +45,12 @@ pub(crate) fn run(_: &Args, target: &Target, application: Option<&Application>) 
         report.application_id, report.protocol, report.state
     );
     if rows.is_empty() {
-        text.push_str("It has no members: no instance runs, or none has joined yet.");
+        text.push_str("The group has no members: no instance is running, or none has joined yet.");
     } else {
-        text.push_str(&table(["THREAD", "HOST", "EPOCH", "ACTIVE", "COPIES", "MOVES"], &rows));
+        text.push_str(&table(["THREAD", "HOST", "EPOCH", "ACTIVE", "STANDBY", "MOVES"], &rows));
     }
     if !report.without_member.is_empty() {
-        text.push_str(&format!("\nNobody has {}", report.without_member.join(" ")));
+        text.push_str(&format!("\nUnassigned: {}", report.without_member.join(" ")));
     }
     let is_fine = report.is_fine();
     let mut report = Report::of(&report, text, is_fine)?;
@@ -91,7 +91,7 @@ fn describe(watermarks: &[InputWatermark], now_ms: i64) -> String {
         .filter(|input| input.lag > 0 && input.buffered_bytes.is_none());
     if let Some(input) = unread.min_by_key(|input| input.watermark_ms) {
         text.push_str(&format!(
-            "\nTasks downstream wait for {}-{}: it has unread records and the lowest watermark.",
+            "\nDownstream tasks are waiting for {}-{}: it has unread records and the lowest watermark.",
             input.topic, input.partition
         ));
     }

@@ -71,7 +71,11 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
             let what = match (id, topic, partition) {
                 (Some(id), _, _) => AbortTarget::Id(id.clone()),
                 (None, Some(topic), Some(partition)) => AbortTarget::Holder(TopicPartition::new(&**topic, *partition)),
-                _ => return Err(Failure::of("--id, or --topic and --partition, say which transaction")),
+                _ => {
+                    return Err(Failure::of(
+                        "no transaction specified; pass --id, or both --topic and --partition",
+                    ));
+                }
             };
             abort(&inspector, &what, *apply)
         }
@@ -99,7 +103,7 @@ fn transactions(found: &[TransactionReport]) -> Result<Report, Failure> {
         "PARTITIONS",
     ];
     let text = match rows.is_empty() {
-        true => "No transaction is open.".to_owned(),
+        true => "No open transactions.".to_owned(),
         false => table(headings, &rows),
     };
     Report::of(&found, text, true)
@@ -113,13 +117,13 @@ fn holders(found: &[Holder], topic: &str) -> Result<Report, Failure> {
             format!("{}/{}", of.producer_id, of.producer_epoch),
             of.transactional_id
                 .clone()
-                .unwrap_or_else(|| "none: it hangs".to_owned()),
+                .unwrap_or_else(|| "none (hanging)".to_owned()),
             moment(of.last_write_ms),
         ]
     };
     let rows: Vec<_> = found.iter().map(row).collect();
     let mut text = match rows.is_empty() {
-        true => format!("{topic}: no open transaction holds it."),
+        true => format!("{topic}: no open transactions."),
         false => table(
             [
                 "PARTITION",
@@ -134,7 +138,8 @@ fn holders(found: &[Holder], topic: &str) -> Result<Report, Failure> {
     let hanging = found.iter().find(|holder| holder.transactional_id.is_none());
     if let Some(holder) = hanging {
         text.push_str(&format!(
-            "\nNobody will end what hangs: streams txn abort --topic {topic} --partition {}",
+            "\nA hanging transaction never times out. To abort it, run: streams txn abort --topic {topic} --partition \
+             {}",
             holder.partition
         ));
     }
@@ -145,7 +150,7 @@ fn abort(inspector: &Inspector, what: &AbortTarget, apply: bool) -> Result<Repor
     let aborted = inspector.abort(what, apply).map_err(Failure::of)?;
     let (what, json) = match &aborted {
         Aborted::Transaction(of) => {
-            let open = of.age_ms.map_or("nothing is open".to_owned(), |age_ms| {
+            let open = of.age_ms.map_or("no open transaction".to_owned(), |age_ms| {
                 format!("open for {}", span(age_ms))
             });
             let partitions = of.partitions.join(" ");
@@ -156,7 +161,7 @@ fn abort(inspector: &Inspector, what: &AbortTarget, apply: bool) -> Result<Repor
         }
         Aborted::Hanging(of) => (
             format!(
-                "{}-{} from offset {} on, of producer {}",
+                "{}-{} from offset {}, producer {}",
                 of.topic, of.partition, of.start_offset, of.producer_id
             ),
             json!(of),
@@ -165,7 +170,7 @@ fn abort(inspector: &Inspector, what: &AbortTarget, apply: bool) -> Result<Repor
     let text = match apply {
         true => format!("Aborted: {}", what.trim_end()),
         false => format!(
-            "It would be aborted: {}\nNothing was changed: --apply does it.",
+            "Would abort: {}\nNothing was changed. Run again with --apply to abort it.",
             what.trim_end()
         ),
     };

@@ -92,8 +92,8 @@ fn preview(preview: &Preview) -> Report {
     let obstacles: Vec<String> = plan.obstacles.iter().map(ToString::to_string).collect();
     let is_fine = obstacles.is_empty();
     let text = match is_fine {
-        true => format!("{preview}\nNothing was changed: --apply does it."),
-        false => format!("{preview}\nNothing was changed, and nothing can be before the obstacles are gone."),
+        true => format!("{preview}\nNothing was changed. Run again with --apply to upgrade."),
+        false => format!("{preview}\nNothing was changed. Resolve the blockers above, then run this command again."),
     };
     Report {
         json: json!({

@@ -123,7 +123,7 @@ impl AdminClient {
         let client = Client::new(Kind::Admin, &config, config.tokens());
         client
             .map(|client| AdminClient(Arc::new(client)))
-            .map_err(|e| ClientError::new("making an admin client", "", e))
+            .map_err(|e| ClientError::new("creating an admin client", "", e))
     }
 
     /// Creates topics and waits until the controller has them. Returns one result per topic.
@@ -214,7 +214,7 @@ impl AdminClient {
         topics: &[&str],
         timeout_ms: u64,
     ) -> Result<Vec<String>, ClientError> {
-        const DESCRIBING: &str = "looking for the permissions on topic";
+        const DESCRIBING: &str = "checking the permissions on topic";
         if topics.is_empty() {
             return Ok(Vec::new());
         }
@@ -434,7 +434,7 @@ pub(super) fn list_offsets(
         );
     }
     let found = |partition: &TopicPartition| {
-        let missing = || ClientError::invalid(LISTING, partition.to_string(), "the broker's answer leaves it out");
+        let missing = || ClientError::invalid(LISTING, partition.to_string(), "missing from the broker's response");
         listed
             .get(partition)
             .map(|offset| (partition.clone(), *offset))

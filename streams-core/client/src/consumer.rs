@@ -77,7 +77,7 @@ impl BatchConsumer {
     /// Fails if `group.id` is missing or librdkafka rejects a property.
     pub fn new(config: impl Into<ClientProperties>) -> Result<Self, ClientError> {
         let config = config.into();
-        const MAKING: &str = "making a consumer";
+        const MAKING: &str = "creating a consumer";
         let group_id = config
             .iter()
             .rev()
@@ -113,7 +113,11 @@ impl BatchConsumer {
             }
             match Topic::new(&self.client, name) {
                 Ok(topic) => self.known.push((name.to_owned(), topic)),
-                Err(error) => tracing::debug!(topic = name, ?error, "the topic's leaders are looked for later"),
+                Err(error) => tracing::debug!(
+                    topic = name,
+                    ?error,
+                    "failed to prefetch the topic's partition leaders; will look them up later"
+                ),
             }
         }
     }
@@ -154,7 +158,7 @@ impl BatchConsumer {
             return Err(ClientError::invalid(
                 ASSIGNING,
                 subject,
-                "the partition or its id is assigned already",
+                "the partition or its id is already assigned",
             ));
         }
         let list = start_list(partitions)?;
@@ -371,7 +375,7 @@ fn start_list(partitions: &[AssignedPartition]) -> Result<PartitionList, ClientE
         let subject = format!("{}-{}", partition.topic, partition.partition);
         if partition.start_offset < 0 {
             let message = format!(
-                "start offset {} is not an offset: resolve it first",
+                "start offset {} is a logical offset; resolve it to an absolute offset first",
                 partition.start_offset
             );
             return Err(ClientError::invalid(ASSIGNING, subject, message));

@@ -97,7 +97,7 @@ impl RejectedRecord {
 
 /// A record that was not delivered.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a record for {} was not delivered: {message} ({name})", crate::error::destination(topic, *partition))]
+#[error("failed to deliver a record to {}: {message} ({name})", crate::error::destination(topic, *partition))]
 pub struct DeliveryFailure {
     /// The topic.
     pub topic: String,

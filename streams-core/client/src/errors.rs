@@ -126,7 +126,7 @@ impl ClientErrorKind {
                 };
                 grant_text(permission, operations, &resource)
             }
-            Self::TimedOut => "; nothing is known, ask again".to_owned(),
+            Self::TimedOut => "; the result is unknown, so retry the request".to_owned(),
             _ => String::new(),
         }
     }
@@ -229,7 +229,8 @@ pub struct TxnError {
 fn advice(code: i32) -> &'static str {
     match code {
         code::INVALID_TRANSACTION_TIMEOUT => {
-            "; `transaction.timeout.ms` is above what the brokers take (their `transaction.max.timeout.ms`): lower it, or raise theirs"
+            "; `transaction.timeout.ms` exceeds the brokers' `transaction.max.timeout.ms`: lower the first or increase \
+             the second"
         }
         _ => "",
     }

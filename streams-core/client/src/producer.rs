@@ -94,7 +94,7 @@ impl TransactionalProducer {
     /// Fails if librdkafka rejects a property or the thread cannot be started.
     pub fn new(config: impl Into<ClientProperties>) -> Result<Self, TxnError> {
         let config = config.into();
-        const MAKING: &str = "making a producer";
+        const MAKING: &str = "creating a producer";
         let failed = |error| TxnError::new(MAKING, error, None);
         let merged = defaults::merge(defaults::PRODUCER, &config, defaults::PRODUCER_MANDATORY);
         let client = Arc::new(Client::new(Kind::Producer, &merged, config.tokens()).map_err(failed)?);
@@ -165,7 +165,7 @@ impl TransactionalProducer {
                 Some(topic) => self.produce(topic, &record, epoch),
                 None => Err(NativeError::new(
                     code::UNKNOWN_TOPIC,
-                    "the outbox has no topic with this index",
+                    "the output buffer has no topic with this index",
                 )),
             };
             taken.map_err(|error| {
@@ -258,7 +258,7 @@ impl TransactionalProducer {
         if record.slot > MAX_SLOT {
             return Err(NativeError::new(
                 code::INVALID_ARG,
-                format!("slot {} is above {MAX_SLOT}", record.slot),
+                format!("slot {} exceeds the maximum of {MAX_SLOT}", record.slot),
             ));
         }
         let opaque = pack(epoch, record.slot);
@@ -284,8 +284,10 @@ impl TransactionalProducer {
                 Err(error) if error.code == code::QUEUE_FULL && !deadline.has_passed() => {}
                 Err(error) if error.code == code::QUEUE_FULL => {
                     let waited_ms = self.send_wait_ms;
-                    let message =
-                        format!("the producer's queue stayed full for {waited_ms} ms: is the broker reachable?");
+                    let message = format!(
+                        "the producer's queue stayed full for {waited_ms} ms; check that the brokers are \
+                             reachable"
+                    );
                     return Err(NativeError {
                         retriable: true,
                         ..NativeError::new(code::QUEUE_FULL, message)
@@ -362,7 +364,7 @@ impl Drop for TransactionalProducer {
     /// Discards unsent records, stops the event thread and destroys the client, in bounded time.
     fn drop(&mut self) {
         if let Err(error) = self.client.purge() {
-            tracing::debug!(code = error.code, "purging a producer that is closed failed");
+            tracing::debug!(code = error.code, "failed to purge the producer while closing it");
         }
         self.shared.stop.store(true, Ordering::Release);
         self.events.interrupt();

@@ -48,7 +48,7 @@ impl Applications {
             .find(|(_, config)| !ids.insert(config.application_id.clone()))
         {
             return Err(refused(format!(
-                "two applications of one process have the application.id {}: more threads are num.stream.threads",
+                "duplicate application.id {} in one process; to run more threads, set num.stream.threads instead",
                 twice.application_id
             )));
         }
@@ -112,8 +112,8 @@ fn parts(total: u64, given: &[Option<i64>]) -> ProcessResult<Vec<u64>> {
     let each = total.saturating_sub(taken) / others.max(1);
     if taken > total || (others > 0 && each < LEAST_BYTES) {
         return Err(refused(format!(
-            "{total} bytes are too little for {} applications: memory.max.bytes of some is {taken} together, and {each} are left \
-             for each of the others, which need {LEAST_BYTES}",
+            "a memory budget of {total} bytes is too small for {} applications: their memory.max.bytes settings total \
+             {taken}, which leaves {each} for each application without that setting, and the minimum is {LEAST_BYTES}",
             given.len()
         )));
     }

@@ -60,7 +60,7 @@ impl Findings {
                 let why = overview.error.as_ref().map(ToString::to_string);
                 let text = format!(
                     "The instance has stopped: {}",
-                    why.as_deref().unwrap_or("its start failed")
+                    why.as_deref().unwrap_or("it failed to start")
                 );
                 self.add(Severity::Critical, Some("The application stopped"), text);
             }
@@ -73,7 +73,7 @@ impl Findings {
         if let (Some(used), Some(limit)) = (overview.memory_bytes, overview.memory_limit_bytes)
             && used > limit / 10 * 9
         {
-            let text = "The process uses more than 90 % of the memory it may have.";
+            let text = "The process is using more than 90 % of its memory limit.";
             self.add(Severity::Warning, Some("Memory"), text);
         }
     }
@@ -113,11 +113,11 @@ impl Findings {
         }
         for input in thread.metadata.status.iter().flat_map(|status| &status.hanging) {
             let (at, offset) = (&input.topic_partition, input.offset);
-            let text = format!("A transaction that never ended holds {at} at offset {offset}.");
+            let text = format!("A hanging transaction blocks {at} at offset {offset}.");
             self.add(Severity::Critical, Some("Stuck last stable offset"), text);
         }
         for (task, _) in thread.metadata.restores.iter().filter(|(_, restore)| restore.hanging) {
-            let text = format!("A transaction that never ended holds the restore of task {task}.");
+            let text = format!("A hanging transaction blocks the restore of task {task}.");
             self.add(Severity::Critical, Some("Stuck last stable offset"), text);
         }
         if let Some(records) = thread.metadata.status.as_ref().and_then(|status| status.most_records) {
@@ -134,7 +134,7 @@ impl Findings {
             self.add(Severity::Warning, None, format!("Sub-topology {number} is paused."));
         }
         if let Some(rate) = operations.records_per_second {
-            self.add(Severity::Info, None, format!("Throttled to {rate} records a second."));
+            self.add(Severity::Info, None, format!("Throttled to {rate} records per second."));
         }
     }
 }

@@ -38,7 +38,7 @@ fn a_check_that_fails_hangs_or_panics_fails_its_probe_alone_and_reasons_need_the
         .unwrap();
     let ask = |path, headers| request(server.address(), path, headers);
     assert_eq!(ask("/ready", ""), (503, "no\n".to_owned()));
-    let reasons = "no\nb: no answer within 1 ms\nc: the check panicked\nshop/d: db-7 refuses\n";
+    let reasons = "no\nb: no response within 1 ms\nc: the check panicked\nshop/d: db-7 refuses\n";
     assert_eq!(ask("/ready", "Authorization: Bearer secret\r\n").1, reasons);
     assert_eq!((ask("/live", "").0, ask("/started", "").0), (200, 200));
 }

@@ -56,7 +56,7 @@ pub(super) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Re
         |(key, value): (&String, &String)| format!("{key}='{}' ", value.replace('\\', r"\\").replace('\'', r"\'"));
     let config = parameters.iter().map(quoted).collect::<String>().parse();
     Ok((
-        config.map_err(OutboxError::database("reading the connection string"))?,
+        config.map_err(OutboxError::database("parsing the connection string"))?,
         tls,
     ))
 }

@@ -70,7 +70,7 @@ pub trait InboxStore: Send {
 #[async_trait]
 impl InboxStore for Transaction<'_> {
     async fn note(&mut self, consumer: &str, event_id: &str) -> Result<Seen, OutboxError> {
-        const NOTING: &str = "noting an event in the inbox";
+        const NOTING: &str = "recording an event in the inbox";
         // The update changes nothing but locks the row, so that a purge cannot delete the result before it is read.
         let note = "insert into streams_inbox (consumer, event_id) values ($1, $2) \
                     on conflict (consumer, event_id) do update set answer = null where false";
@@ -85,7 +85,7 @@ impl InboxStore for Transaction<'_> {
     }
 
     async fn finish(self: Box<Self>, consumer: &str, event_id: &str, answer: Option<&[u8]>) -> Result<(), OutboxError> {
-        const COMMITTING: &str = "committing the work for an event";
+        const COMMITTING: &str = "committing the transaction for an event";
         // Run this even without a result. If the work ignored a failed statement, COMMIT would roll back and report
         // success, whereas this statement fails.
         let keep =

@@ -52,16 +52,18 @@ impl Default for CallSettings {
 #[non_exhaustive]
 pub enum CallError {
     /// The provider rejected the request and did nothing.
-    #[error("the provider refuses: {0}")]
+    #[error("the provider rejected the request: {0}")]
     Refused(String),
     /// The breaker is open and nothing was sent. Pause the input and retry the same request.
-    #[error("the provider is left alone for {retry_ms} ms; nothing was sent")]
+    #[error("the provider's circuit breaker is open for {retry_ms} ms; nothing was sent")]
     Paused {
         /// How long to wait, in milliseconds.
         retry_ms: i64,
     },
     /// The call may have taken effect. Retry with the same key until the outcome is known.
-    #[error("whether it happened is not known after {tries} tries; call again with the same key ({last})")]
+    #[error(
+        "the outcome of the call is unknown after {tries} attempts ({last}); call again with the same idempotency key"
+    )]
     Unknown {
         /// The number of attempts in this call.
         tries: u32,
@@ -70,14 +72,15 @@ pub enum CallError {
     },
     /// The key was already used for a different request.
     #[error(
-        "the idempotency key `{0}` was used for another request: a key is made of what it is about, and of nothing else"
+        "idempotency key `{0}` was already used for a different request; derive each key only from the operation that \
+         it identifies"
     )]
     KeyReused(String),
     /// The key cannot be stored, so nothing was sent. Retrying does not help.
-    #[error("an idempotency key has at most {LONGEST_KEY} bytes and no NUL; nothing was sent")]
+    #[error("invalid idempotency key: it must be at most {LONGEST_KEY} bytes and contain no NUL; nothing was sent")]
     BadKey,
     /// A request or response cannot be converted to JSON.
-    #[error("no JSON: {0}")]
+    #[error("failed to convert a request or response to or from JSON: {0}")]
     Json(#[from] serde_json::Error),
     /// PostgreSQL failed, possibly before the call's outcome was recorded. Retry with the same key.
     #[error(transparent)]
@@ -207,7 +210,7 @@ impl<P: Provider> Calls<P> {
             let answer = match looked {
                 Ok(Some(answer)) => Ok(answer),
                 Err(error) if !self.provider.knows_keys() => {
-                    Err(ProviderError::Unknown(format!("looking it up: {error}")))
+                    Err(ProviderError::Unknown(format!("the lookup failed: {error}")))
                 }
                 Ok(None) | Err(_) => self.within(self.provider.call(idempotency_key, request)).await,
             };
@@ -227,7 +230,10 @@ impl<P: Provider> Calls<P> {
                 }
                 Err(error) if tries >= self.settings.tries => return Err(CallError::Unknown { tries, last: error }),
                 Err(error) => {
-                    tracing::warn!(provider = self.name, idempotency_key, tries, error = %Printable(&error), "the call is made again with its key");
+                    tracing::warn!(
+                        provider = self.name, idempotency_key, tries, error = %Printable(&error),
+                        "the call failed; retrying with the same idempotency key"
+                    );
                     let pause = self.settings.pause.saturating_mul(1 << (tries - 1).min(16));
                     tokio::time::sleep(pause).await;
                     last = Some(error);
@@ -268,7 +274,7 @@ impl<P: Provider> Calls<P> {
     async fn within<T>(&self, call: impl Future<Output = Result<T, ProviderError>>) -> Result<T, ProviderError> {
         let limit = self.settings.deadline;
         let called = tokio::time::timeout(limit, call).await;
-        called.unwrap_or_else(|_| Err(ProviderError::Unknown(format!("no answer within {limit:?}"))))
+        called.unwrap_or_else(|_| Err(ProviderError::Unknown(format!("no response within {limit:?}"))))
     }
 
     /// Returns the recorded outcome of an earlier call, if any.
@@ -300,7 +306,7 @@ impl<P: Provider> Calls<P> {
 
     /// Records an attempt. Returns whether it is the first with this key.
     async fn note(&self, client: &Client, key: &str, digest: &Fingerprint) -> Result<bool, CallError> {
-        const NOTING: &str = "noting an attempt";
+        const NOTING: &str = "recording an attempt";
         let note = "insert into streams_attempt (provider, idempotency_key, request_digest) values ($1, $2, sha256($3)) \
                     on conflict (provider, idempotency_key) do update set attempts = streams_attempt.attempts + 1, updated_at = now() \
                     where streams_attempt.request_digest in (sha256($3), sha256($4)) returning attempts";
@@ -325,7 +331,7 @@ impl<P: Provider> Calls<P> {
         let ended = sql::execute(client, end, &[&self.name, &key, &status, &answer, &error]).await;
         ended
             .map(|_| ())
-            .map_err(OutboxError::database("noting the end of an attempt"))
+            .map_err(OutboxError::database("recording the result of an attempt"))
     }
 
     fn breaker_locked(&self) -> MutexGuard<'_, Breaker> {
@@ -359,7 +365,11 @@ impl<P: Provider> Calls<P> {
             .state
             .send_if_modified(|known| std::mem::replace(known, state) != state);
         if changed {
-            tracing::info!(provider = self.name, ?state, "the provider's breaker has changed");
+            tracing::info!(
+                provider = self.name,
+                ?state,
+                "the provider's circuit breaker changed state"
+            );
         }
     }
 

@@ -120,7 +120,7 @@ impl<K: Send + 'static, P: Provider + 'static> AsyncMapper<K, P::Request> for Pr
             Err(_) => {
                 self.connect_anew();
                 return Err(
-                    PauseInput::new(ASK_AGAIN, format!("the call had no end within {:?}", self.limit())).into(),
+                    PauseInput::new(ASK_AGAIN, format!("the call did not finish within {:?}", self.limit())).into(),
                 );
             }
         };

@@ -19,14 +19,14 @@ use serde::de::DeserializeOwned;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProviderError {
     /// A definite rejection, such as a declined card. The call had no effect, and a retry would fail too.
-    #[error("refused: {0}")]
+    #[error("rejected: {0}")]
     Refused(String),
     /// The call definitely had no effect and can be retried, as after a failed connection or rate limiting.
-    #[error("not done: {0}")]
+    #[error("not executed: {0}")]
     NotDone(String),
     /// The call may have taken effect, as after a timeout, a broken connection or an internal error. Use this if in
     /// doubt.
-    #[error("unknown: {0}")]
+    #[error("outcome unknown: {0}")]
     Unknown(String),
 }
 
@@ -49,7 +49,9 @@ pub trait Provider: Send + Sync {
     /// outcome as unknown, so the call is repeated with the same key.
     async fn look_up(&self, idempotency_key: &str) -> Result<Option<Self::Answer>, ProviderError> {
         let _ = idempotency_key;
-        Err(ProviderError::Unknown("this provider can't be asked".to_owned()))
+        Err(ProviderError::Unknown(
+            "this provider does not support lookups".to_owned(),
+        ))
     }
 
     /// Returns whether repeating a key is harmless. Defaults to `true`.

@@ -103,7 +103,7 @@ impl Log {
 
     /// Opens a new producer. On return, the transactions of the slot's older producers are committed or aborted.
     pub(crate) fn open(&mut self, slot: Slot) -> Result<Outcome, OutboxError> {
-        const OPENING: &str = "opening the outbox's producer";
+        const OPENING: &str = "creating the outbox producer";
         self.close();
         let id = format!("{}-outbox-{}", self.outbox, slot.number);
         let producer = TransactionalProducer::new(self.with(&[("transactional.id", id)])).map_err(kafka(OPENING))?;
@@ -114,7 +114,7 @@ impl Log {
 
     /// Reads the slot's last receipt. Call this after [`open`](Self::open), so that the slot has no open transaction.
     pub(crate) fn receipt(&self, slot: Slot) -> Result<Outcome, OutboxError> {
-        const READING: &str = "reading the receipts of the outbox";
+        const READING: &str = "reading the outbox receipts";
         let topic = self.receipts();
         let lost = |known: Receipt| OutboxError::ReceiptsLost {
             slot: slot.number,
@@ -154,7 +154,7 @@ impl Log {
     }
 
     fn has_receipts(&self, consumer: &BatchConsumer, topic: &str) -> Result<bool, OutboxError> {
-        let failed = kafka::<ClientError>("looking for the outbox's receipts");
+        let failed = kafka::<ClientError>("describing the outbox receipts topic");
         let described = consumer.metadata(&[topic], self.call_ms).map_err(&failed)?;
         match described.into_iter().next() {
             Some((_, Ok(_))) => Ok(true),
@@ -169,7 +169,7 @@ impl Log {
     }
 
     fn make_receipts(&self, topic: &str) -> Result<(), OutboxError> {
-        const MAKING: &str = "making the topic of the outbox's receipts";
+        const MAKING: &str = "creating the outbox receipts topic";
         let admin = self.admin().map_err(kafka(MAKING))?;
         // Use broker timestamps: a receipt has its last event's time, which may be outside the accepted range.
         let configs = [
@@ -193,10 +193,10 @@ impl Log {
 
     /// Sends the events and the receipt and waits for delivery, without committing.
     pub(crate) fn send(&mut self, slot: Slot, batch: i64, events: &[ClaimedEvent]) -> Result<Outcome, OutboxError> {
-        const SENDING: &str = "sending events of the outbox";
+        const SENDING: &str = "sending outbox events";
         let (receipts, call_ms) = (self.receipts(), self.call_ms);
         let Some(producer) = &mut self.producer else {
-            return Err(kafka(SENDING)("there is no producer"));
+            return Err(kafka(SENDING)("the producer is not open"));
         };
         self.records.clear();
         for (event, number) in events.iter().zip(1..) {
@@ -239,7 +239,7 @@ impl Log {
         }
         let reason = match (sent, producer.unreported(&reports)) {
             (Ok(_), 0) => return Ok(Outcome::Done),
-            (Ok(_), missing) => format!("{missing} records were given up"),
+            (Ok(_), missing) => format!("{missing} records were not delivered"),
             (Err(error), _) => error.to_string(),
         };
         match self.forbidden(events) {
@@ -254,15 +254,15 @@ impl Log {
         let topics = Vec::from_iter(events.iter().map(|event| &*event.topic).collect::<BTreeSet<_>>());
         let forbidden = self.admin()?.forbidden(TopicOperation::Write, &topics, self.call_ms)?;
         let events = events.iter().filter(|event| forbidden.contains(&event.topic));
-        let reason = |topic| format!("the permission Write on topic {topic} is missing (TOPIC_AUTHORIZATION_FAILED)");
+        let reason = |topic| format!("missing Write permission on topic {topic} (TOPIC_AUTHORIZATION_FAILED)");
         Ok(events.map(|event| refusal(event, reason(&event.topic), true)).collect())
     }
 
     /// Commits the open transaction.
     pub(crate) fn commit(&mut self, events: usize) -> Result<Outcome, OutboxError> {
-        const COMMITTING: &str = "committing events of the outbox";
+        const COMMITTING: &str = "committing outbox events";
         let Some(producer) = &self.producer else {
-            return Err(kafka(COMMITTING)("there is no producer"));
+            return Err(kafka(COMMITTING)("the producer is not open"));
         };
         producer.commit(self.call_ms).map_err(kafka(COMMITTING))?;
         let number = u32::try_from(events).unwrap_or(u32::MAX).saturating_add(1);
@@ -295,7 +295,7 @@ fn last_receipt(
     end: i64,
 ) -> Result<Option<Receipt>, OutboxError> {
     let failed = |reason: String| OutboxError::Kafka {
-        doing: "reading the receipts of the outbox",
+        doing: "reading the outbox receipts",
         reason,
     };
     let assigned = AssignedPartition {
@@ -322,7 +322,7 @@ fn last_receipt(
                         let text = record.value.and_then(|value| std::str::from_utf8(value).ok());
                         let batch = text.and_then(|text| text.parse().ok()).ok_or_else(|| {
                             failed(format!(
-                                "what lies at offset {} of {topic}-{} is none",
+                                "the record at offset {} of {topic}-{} is not a receipt",
                                 record.offset, slot.number
                             ))
                         })?;
@@ -337,7 +337,7 @@ fn last_receipt(
         }
     }
     Err(failed(format!(
-        "nothing came for {RECEIPTS_LIMIT_MS} ms before offset {end}"
+        "received no records for {RECEIPTS_LIMIT_MS} ms before reaching offset {end}"
     )))
 }
 
@@ -345,7 +345,7 @@ fn push(records: &mut Outbox, event: &ClaimedEvent, number: u32) -> Result<(), S
     // The client would reject this entire batch and every later one, because `records` keeps its topic names.
     if !(1..=TOPIC_BYTES).contains(&event.topic.len()) || event.topic.contains('\0') {
         return Err(format!(
-            "the name of a topic has 1 to {TOPIC_BYTES} of a-z A-Z 0-9 . _ -"
+            "invalid topic name: expected 1 to {TOPIC_BYTES} characters from a-z A-Z 0-9 . _ -"
         ));
     }
     let topic = records.topic(&event.topic);

@@ -55,7 +55,7 @@ impl PostgresSource {
         }
         self.client
             .as_mut()
-            .ok_or_else(|| OutboxError::Config("there is no connection".to_owned()))
+            .ok_or_else(|| OutboxError::Config("not connected to the database".to_owned()))
     }
 }
 
@@ -66,7 +66,7 @@ impl OutboxSource for PostgresSource {
     }
 
     async fn take_slot(&mut self) -> Result<Outcome, OutboxError> {
-        const TAKING: &str = "taking a slot of the outbox";
+        const TAKING: &str = "acquiring an outbox slot";
         const TAKE: &str = "
             update streams_outbox_slot set
                 epoch = epoch + 1, owner = $1, backend = pg_backend_pid(), lease_until = now() + $2::bigint * interval '1 millisecond'
@@ -99,7 +99,7 @@ impl OutboxSource for PostgresSource {
     }
 
     async fn settle(&mut self, slot: Slot, receipt: Option<Receipt>) -> Result<Outcome, OutboxError> {
-        const SETTLING: &str = "settling what a slot had claimed";
+        const SETTLING: &str = "resolving a slot's claimed rows";
         let (lease_ms, after_restore) = (self.settings.lease_ms, self.settings.after_restore);
         let client = self.client().await?;
         let settled = within(SETTLING, async {
@@ -118,7 +118,12 @@ impl OutboxSource for PostgresSource {
             let freed = sql::execute(&transaction, free, &[&slot.number]).await?;
             keep(&transaction, slot, lease_ms).await?;
             transaction.commit().await?;
-            tracing::info!(slot = slot.number, ?receipt, freed, "slot of the outbox is settled");
+            tracing::info!(
+                slot = slot.number,
+                ?receipt,
+                freed,
+                "resolved the claimed rows of an outbox slot"
+            );
             Ok(Ok(Outcome::Done))
         });
         settled
@@ -131,7 +136,7 @@ impl OutboxSource for PostgresSource {
     }
 
     async fn claim(&mut self, slot: Slot, most: usize) -> Result<(Outcome, Vec<ClaimedEvent>), OutboxError> {
-        const CLAIMING: &str = "claiming rows of the outbox";
+        const CLAIMING: &str = "claiming outbox rows";
         let most_bytes = self.settings.most_bytes;
         let client = self.client().await?;
         within(CLAIMING, async {
@@ -162,7 +167,7 @@ impl OutboxSource for PostgresSource {
 
     async fn mark_sent(&mut self, slot: Slot, receipt: Receipt) -> Result<Outcome, OutboxError> {
         let client = self.client().await?;
-        within("marking rows of the outbox as sent", async {
+        within("marking outbox rows as sent", async {
             let Some((transaction, _)) = own(client, slot).await? else {
                 return Ok(Outcome::Lost);
             };
@@ -176,7 +181,7 @@ impl OutboxSource for PostgresSource {
     async fn release(&mut self, slot: Slot, batch: i64, refusals: &[Refusal]) -> Result<Outcome, OutboxError> {
         let retry = self.settings.retry;
         let client = self.client().await?;
-        within("letting go rows of the outbox", async {
+        within("releasing outbox rows", async {
             let Some((transaction, _)) = own(client, slot).await? else {
                 return Ok(Outcome::Lost);
             };
@@ -195,7 +200,7 @@ impl OutboxSource for PostgresSource {
     async fn keep_house(&mut self, slot: Slot) -> Result<Outcome, OutboxError> {
         let (lease_ms, retention_ms) = (self.settings.lease_ms, self.settings.retention_ms);
         let client = self.client().await?;
-        within("keeping a slot of the outbox", async {
+        within("renewing the lease of an outbox slot", async {
             let Some((transaction, _)) = own(client, slot).await? else {
                 return Ok(Outcome::Lost);
             };
@@ -214,7 +219,7 @@ impl OutboxSource for PostgresSource {
 
     async fn leave(&mut self, slot: Slot) -> Result<Outcome, OutboxError> {
         let client = self.client().await?;
-        within("giving a slot of the outbox back", async {
+        within("releasing an outbox slot", async {
             let leave = "update streams_outbox_slot set lease_until = '-infinity', backend = null where slot = $1 and epoch = $2";
             sql::execute(client, leave, &[&slot.number, &slot.epoch]).await?;
             Ok(Outcome::Done)
@@ -224,7 +229,7 @@ impl OutboxSource for PostgresSource {
 
     async fn measure(&mut self) -> Result<Measures, OutboxError> {
         let client = self.client().await?;
-        within("measuring the outbox", async {
+        within("collecting outbox metrics", async {
             let measure = "select coalesce(extract(epoch from now() - (select min(created_at) from streams_outbox where status <> 'sent')), 0)::float8, \
                            (select count(*) from streams_outbox where status = 'stuck')";
             let row = sql::query_one(client, measure, &[]).await?;
@@ -349,14 +354,14 @@ async fn refuse(transaction: &Transaction<'_>, refusal: &Refusal, retry: Retry) 
             attempts,
             pause_ms,
             reason,
-            "Kafka refuses an event; it is tried again"
+            "Kafka rejected an event; will retry"
         ),
         None => tracing::error!(
             event_id,
             topic,
             attempts,
             reason,
-            "an event is stuck; what follows in its aggregate waits"
+            "an event is stuck and blocks the later events of its aggregate"
         ),
     }
     Ok(())

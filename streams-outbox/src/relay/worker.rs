@@ -42,12 +42,14 @@ impl RelayWorker {
         if config.outbox.is_empty() || !config.outbox.chars().all(is_name) {
             let outbox = &config.outbox;
             let reason = format!(
-                "`{outbox}` can't be the name of an outbox: topics are called after it (letters, digits, `.`, `_`, `-`)"
+                "invalid outbox name `{outbox}`: it is used in topic names, so it may contain only letters, digits, \
+                 `.`, `_` and `-`"
             );
             return Err(OutboxError::Config(reason));
         }
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.map_err(|error| OutboxError::Config(format!("no runtime for the relay: {error}")))?;
+        let runtime = runtime
+            .map_err(|error| OutboxError::Config(format!("failed to start the relay's async runtime: {error}")))?;
         let house_ms = i64::try_from(HOUSE.min(config.lease / 3).as_millis()).unwrap_or(i64::MAX);
         Ok(RelayWorker {
             core: RelayCore::new(config.batch_rows, house_ms),
@@ -72,7 +74,7 @@ impl RelayWorker {
             Ok(outcome) => self.core.on(self.now_ms(), outcome),
             Err(error) if error.needs_a_decision() => return Err(error),
             Err(error) => {
-                tracing::warn!(outbox = self.outbox, %error, "the relay begins anew");
+                tracing::warn!(outbox = self.outbox, %error, "the outbox relay failed; restarting it");
                 metrics::counter!("kafka_streams_outbox_failures_total", "outbox" => self.outbox.clone()).increment(1);
                 // Drop a connection in an unknown state. Keep a healthy one, which shows other relays that this one is
                 // alive.
@@ -140,7 +142,7 @@ impl RelayWorker {
                 metrics::gauge!("kafka_streams_outbox_stuck", "outbox" => outbox).set(measures.stuck as f64);
             }
             Err(error) => {
-                tracing::debug!(outbox = self.outbox, %error, "the outbox can't be measured");
+                tracing::debug!(outbox = self.outbox, %error, "failed to collect outbox metrics");
                 self.rows.disconnect();
             }
         }
@@ -205,12 +207,13 @@ impl Relay {
             .name("outbox-relay".to_owned())
             .spawn(move || {
                 if let Err(error) = run(worker, &stopped) {
-                    tracing::error!(%error, "the relay of the outbox has stopped");
+                    tracing::error!(%error, "the outbox relay stopped with an error");
                     *of_thread.lock().unwrap_or_else(PoisonError::into_inner) = Some(error);
                 }
                 drop(ends);
             });
-        let thread = thread.map_err(|error| OutboxError::Config(format!("no thread for the relay: {error}")))?;
+        let thread =
+            thread.map_err(|error| OutboxError::Config(format!("failed to start the relay thread: {error}")))?;
         Ok(Relay {
             stop: Some(stop),
             thread: Some(thread),
@@ -233,7 +236,7 @@ impl Relay {
     pub fn stop(mut self, timeout: Duration) -> Result<(), OutboxError> {
         self.stop = None;
         if self.ended.recv_timeout(timeout) == Err(RecvTimeoutError::Timeout) {
-            tracing::warn!("the relay of the outbox is left behind in a step that does not end");
+            tracing::warn!("the outbox relay did not stop in time; leaving its thread running");
             self.thread = None;
         }
         let error = self.error.lock().unwrap_or_else(PoisonError::into_inner).take();

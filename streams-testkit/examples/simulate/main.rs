@@ -46,14 +46,14 @@ fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, Strin
     let (mut classic, mut trace) = (false, false);
     while let Some(word) = words.next() {
         let mut value = || words.next().ok_or_else(|| format!("{word} needs a value"));
-        let number = |text: String| text.parse::<u64>().map_err(|_| format!("{text} is no number"));
+        let number = |text: String| text.parse::<u64>().map_err(|_| format!("{text} is not a number"));
         match word.as_str() {
             "--seed" => first = Some(number(value()?)?),
             "--seeds" => seeds = Some(number(value()?)?),
             "--topology" => topology = Some(value()?),
             "--classic" => classic = true,
             "--trace" => trace = true,
-            other => return Err(format!("what is {other}? {USAGE}")),
+            other => return Err(format!("unknown argument {other}; {USAGE}")),
         }
     }
     let default = if first.is_some() { 1 } else { 300 };
@@ -77,7 +77,7 @@ fn entry(name: Option<&str>, seed: u64) -> Result<&'static Entry, String> {
     all()
         .filter(is_chosen)
         .nth(turn as usize)
-        .ok_or_else(|| format!("there is no topology `{name}`; there are {}", names.join(", ")))
+        .ok_or_else(|| format!("unknown topology `{name}`; expected one of {}", names.join(", ")))
 }
 
 /// One seed's topology, what it came to, and how long it took.
@@ -98,7 +98,9 @@ fn run_seed(arguments: &Arguments, seed: u64) -> Result<Ran, String> {
     let report = simulation.run(seed..seed + 1).map_err(|failure| {
         let name = entry.name;
         let classic = if arguments.classic { " --classic" } else { "" };
-        format!("topology {name}: {failure}\nagain: cargo xtask simulate --seed {seed} --topology {name}{classic}")
+        format!(
+            "topology {name}: {failure}\nto reproduce: cargo xtask simulate --seed {seed} --topology {name}{classic}"
+        )
     })?;
     Ok((entry.name, report, started.elapsed()))
 }
@@ -149,7 +151,7 @@ fn run(arguments: &Arguments) -> Result<(), String> {
     );
     for (name, part) in &parts {
         println!(
-            "  {name}: {} seeds, {} records, {} ms a seed",
+            "  {name}: {} seeds, {} records, {} ms per seed",
             part.seeds,
             part.records,
             part.took.as_millis() / u128::from(part.seeds.max(1))
@@ -159,7 +161,7 @@ fn run(arguments: &Arguments) -> Result<(), String> {
         println!("  {count:>9} {what}");
     }
     let (seeds, seen, topologies) = (report.seeds, parts.len(), all().count());
-    println!("all {seeds} seeds hold, with {seen} of {topologies} topologies");
+    println!("all {seeds} seeds passed, covering {seen} of {topologies} topologies");
     Ok(())
 }
 

@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use streams_testkit::{Error, Following, Kafka, KafkaOptions, NewRecord};
 
-const USAGE: &str = "\
-broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]
+const USAGE: &str = "broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]
 
-Starts a Kafka at localhost:9092, or at the port N (0 = any free one), and makes the topics that are not there yet. Ctrl-C ends it.
-Its data are kept in DIR; without one they end with it. With KAFKA_BOOTSTRAP=host:port it starts none and uses that one.
+Starts a Kafka broker at localhost:9092, or on port N (0 picks a free port), and creates any missing topics.
+Press Ctrl-C to stop it. Its data is kept in DIR; without --data it is deleted on exit.
+With KAFKA_BOOTSTRAP=host:port, uses that broker instead of starting one.
 
-It shows what is committed to these topics from now on, and writes what is typed: TOPIC KEY VALUE; without a VALUE a null, which
-deletes.";
+Prints the records committed to these topics from now on, and produces each line that you type as TOPIC KEY VALUE.
+Omit VALUE to produce a tombstone.";
 
 /// Kafka's default port.
 const PORT: u16 = 9_092;
@@ -58,8 +58,8 @@ fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, Strin
                 let number = words.next().and_then(|number| number.parse().ok());
                 port = number.ok_or("--port needs a number")?;
             }
-            ("--data", _) => data = Some(words.next().ok_or("--data needs a folder")?.into()),
-            (option, _) if option.starts_with('-') => return Err(format!("there is no option {option}")),
+            ("--data", _) => data = Some(words.next().ok_or("--data needs a directory")?.into()),
+            (option, _) if option.starts_with('-') => return Err(format!("unknown option {option}")),
             (_, Some((topic, partitions))) => {
                 let partitions = partitions.parse().ok().filter(|count| *count > 0);
                 let partitions = partitions.ok_or_else(|| format!("{word}: the number of partitions is missing"))?;
@@ -88,7 +88,7 @@ fn run(arguments: &Arguments) -> Result<(), Error> {
         let (following, topic) = (kafka.collector().follow(topic)?, topic.clone());
         std::thread::spawn(move || show(following, &topic));
     }
-    println!("Kafka is at {}. Ctrl-C ends this.", kafka.bootstrap());
+    println!("Kafka is at {}. Press Ctrl-C to stop.", kafka.bootstrap());
     println!("To write a record: TOPIC KEY VALUE");
     let (sender, lines) = std::sync::mpsc::sync_channel(MOST_LINES);
     std::thread::spawn(move || {
@@ -131,7 +131,7 @@ fn record(line: &str) -> Result<Option<(String, NewRecord)>, String> {
     let (topic, key, value) = match (words.next(), words.next(), words.next()) {
         (Some(topic), Some(key), value) => (topic, key, value),
         (None | Some(""), ..) => return Ok(None),
-        _ => return Err("a record is a line of TOPIC KEY VALUE".to_owned()),
+        _ => return Err("expected a line of the form TOPIC KEY VALUE".to_owned()),
     };
     let record = value.map_or_else(|| NewRecord::tombstone(key), |value| NewRecord::new(key, value));
     Ok(Some((topic.to_owned(), record)))

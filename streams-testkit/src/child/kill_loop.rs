@@ -118,7 +118,7 @@ impl KillLoop {
             let delay = self.seeded.duration(&self.delay);
             if let Some(exit) = running.process.wait(delay)? {
                 return Err(running.failed(format!(
-                    "ended by itself ({exit}) before kill {kill} of {}; seed {}",
+                    "exited ({exit}) before kill {kill} of {}; seed {}",
                     self.kills,
                     self.seeded.seed()
                 )));
@@ -176,7 +176,7 @@ impl KillLoop {
             return Ok(exit);
         }
         let seed = self.seeded.seed();
-        Err(running.failed(format!("ended badly ({exit}); seed {seed}")))
+        Err(running.failed(format!("failed ({exit}); seed {seed}")))
     }
 
     fn check(&self, deadline: Deadline, timeout: Duration, running: &RunningApp) -> Result<()> {
@@ -184,10 +184,10 @@ impl KillLoop {
             return Ok(());
         }
         Err(Error::Timeout {
-            waiting_for: format!("the work to be done under {} kills", self.kills),
+            waiting_for: format!("the work to finish despite {} kills", self.kills),
             waited: timeout,
             seen: format!(
-                "it is not; seed {}; the last process printed:\n{}",
+                "it did not; seed {}; the last process printed:\n{}",
                 self.seeded.seed(),
                 running.tail()
             ),

@@ -131,5 +131,5 @@ fn a_bad_end_after_the_last_kill_fails_the_loop() {
     let error = KillLoop::new(0, Seeded::new(42))
         .run(&shell("exit 4"), LIMIT, || Ok(false))
         .unwrap_err();
-    assert!(error.to_string().contains("ended badly (exit code 4)"), "{error}");
+    assert!(error.to_string().contains("failed (exit code 4)"), "{error}");
 }

@@ -22,7 +22,7 @@ pub(super) fn find_or_make(java: &Java, jars: &Distribution) -> Option<PathBuf> 
     match try_find_or_make(java, jars) {
         Ok(archive) => Some(archive),
         Err(error) => {
-            tracing::warn!(%error, "no class-data archive: brokers start more slowly");
+            tracing::warn!(%error, "no class-data archive is available; brokers will start more slowly");
             None
         }
     }
@@ -43,8 +43,8 @@ fn try_find_or_make(java: &Java, jars: &Distribution) -> Result<PathBuf> {
 
 /// Runs a broker briefly. On exit, the JVM archives the classes that it loaded.
 fn make(java: &Java, jars: &Distribution, archive: &Path) -> Result<()> {
-    tracing::info!("making the class-data archive of the test broker, once (some 10 s)");
-    let work = tempfile::tempdir().map_err(Error::io("make a folder in", std::env::temp_dir()))?;
+    tracing::info!("creating the test broker's class-data archive (first run only, about 10 s)");
+    let work = tempfile::tempdir().map_err(Error::io("create a directory in", std::env::temp_dir()))?;
     let unfinished = archive.with_extension(format!("{}.tmp", std::process::id()));
     let flag = format!("-XX:ArchiveClassesAtExit={}", unfinished.display());
     let options = KafkaOptions::own_broker().data_dir(work.path()).profile(Profile::Small);

@@ -165,7 +165,7 @@ impl KafkaCluster {
     /// # Errors
     /// [`Error::Client`]; [`Error::Usage`] if the offsets topic, which the first group creates, does not exist yet.
     pub fn coordinator_of(&self, group: &str) -> Result<i32> {
-        let what = || format!("look for the coordinator of {group}");
+        let what = || format!("find the coordinator of {group}");
         let client: BaseConsumer = ClientConfig::new()
             .set("bootstrap.servers", &self.bootstrap)
             .create()
@@ -181,7 +181,7 @@ impl KafkaCluster {
         let count = i32::try_from(partitions.len()).unwrap_or(0);
         if count == 0 {
             return Err(Error::Usage(format!(
-                "{OFFSETS_TOPIC} does not exist yet: start a group first"
+                "{OFFSETS_TOPIC} does not exist yet; start a consumer group first"
             )));
         }
         let partition = (java_hash(group) & i32::MAX) % count;
@@ -189,7 +189,7 @@ impl KafkaCluster {
         leader
             .map(|found| found.leader())
             .filter(|leader| *leader >= 0)
-            .ok_or_else(|| Error::Usage(format!("{OFFSETS_TOPIC}-{partition} has no leader now")))
+            .ok_or_else(|| Error::Usage(format!("{OFFSETS_TOPIC}-{partition} currently has no leader")))
     }
 
     /// Returns whether all replicas of all partitions are in sync.
@@ -197,7 +197,7 @@ impl KafkaCluster {
     /// # Errors
     /// [`Error::Client`].
     pub fn in_sync(&self) -> Result<bool> {
-        let what = || "look for replicas that are behind".to_owned();
+        let what = || "check for out-of-sync replicas".to_owned();
         let client: BaseConsumer = ClientConfig::new()
             .set("bootstrap.servers", &self.bootstrap)
             .create()
@@ -260,7 +260,7 @@ impl KafkaCluster {
         let count = self.brokers.len();
         let index = usize::try_from(node - 1).unwrap_or(usize::MAX);
         let found = self.brokers.get_mut(index);
-        found.ok_or_else(|| Error::Usage(format!("there is no node {node}: this cluster has 1 to {count}")))
+        found.ok_or_else(|| Error::Usage(format!("unknown node {node}; this cluster has nodes 1 to {count}")))
     }
 }
 

@@ -188,7 +188,7 @@ impl Layout {
         let id = text.lines().find_map(|line| line.strip_prefix("cluster.id="));
         id.map(|id| Some(id.to_owned())).ok_or_else(|| {
             Error::Usage(format!(
-                "{} has no cluster.id: not the folder of a test broker",
+                "{} has no cluster.id, so it is not a test broker's directory",
                 meta.display()
             ))
         })
@@ -242,7 +242,7 @@ fn properties(
     }
     let logs = logs.to_str().filter(|path| !path.contains(',')).ok_or_else(|| {
         Error::Usage(format!(
-            "{} cannot be a broker's folder: no commas, UTF-8 only",
+            "invalid broker directory {}: the path must be UTF-8 and contain no commas",
             logs.display()
         ))
     })?;

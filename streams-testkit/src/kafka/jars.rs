@@ -30,7 +30,7 @@ fn wanted_version(usual: &str) -> Result<String> {
         Ok(version)
     } else {
         Err(Error::Usage(format!(
-            "{VERSION_VARIABLE}={version} is no version of Kafka"
+            "{VERSION_VARIABLE}={version} is not a Kafka version"
         )))
     }
 }
@@ -117,9 +117,8 @@ pub(super) fn cache_root() -> Result<PathBuf> {
     let base = set("XDG_CACHE_HOME")
         .map(PathBuf::from)
         .or_else(|| set("HOME").map(|home| Path::new(&home).join(".cache")));
-    let base = base.ok_or_else(|| {
-        Error::Usage("neither XDG_CACHE_HOME nor HOME is set: no place for the broker's jars".to_owned())
-    })?;
+    let base =
+        base.ok_or_else(|| Error::Usage("cannot cache the broker's jars: set XDG_CACHE_HOME or HOME".to_owned()))?;
     Ok(base.join("kafka-streams-rust"))
 }
 
@@ -147,10 +146,10 @@ fn fetch(version: &str, root: &Path, libs: &Path) -> Result<()> {
     let work = tempfile::Builder::new()
         .prefix("fetch-")
         .tempdir_in(root)
-        .map_err(Error::io("make a folder in", root))?;
+        .map_err(Error::io("create a directory in", root))?;
     let pom = work.path().join("pom.xml");
     std::fs::write(&pom, POM.replace(KAFKA_VERSION, version)).map_err(Error::io("write", &pom))?;
-    tracing::info!(version, "fetching the broker's jars by Maven, once");
+    tracing::info!(version, "fetching the broker's jars with Maven (first run only)");
     let output = Command::new(&maven)
         .args(["-q", "-B", "-f"])
         .arg(&pom)

@@ -402,6 +402,6 @@ fn wait_for_external(bootstrap: &str, timeout: Duration) -> Result<()> {
     ready.ok_or_else(|| Error::Timeout {
         waiting_for: format!("the broker at {bootstrap} ({BOOTSTRAP_VARIABLE})"),
         waited: timeout,
-        seen: last.map_or_else(|| "it did not answer".to_owned(), |error| error.to_string()),
+        seen: last.map_or_else(|| "it did not respond".to_owned(), |error| error.to_string()),
     })
 }

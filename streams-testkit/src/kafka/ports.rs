@@ -35,7 +35,7 @@ pub(super) fn free(further: usize) -> Result<Ports> {
         }
     }
     Err(Error::Usage(format!(
-        "no {count} free neighbouring ports between {FIRST} and {LAST}"
+        "cannot find {count} consecutive free ports between {FIRST} and {LAST}"
     )))
 }
 

@@ -52,7 +52,7 @@ fn free_node(options: &KafkaOptions) -> Result<Node> {
     if let Some(port) = options.port {
         if !ports::is_free(port) {
             return Err(Error::Usage(format!(
-                "port {port} is taken: a broker may run there already; stop what listens there, or choose another port"
+                "port {port} is in use, possibly by another broker; stop that process or choose another port"
             )));
         }
         ports.client = port;
@@ -209,7 +209,7 @@ impl Broker {
         Err(Error::Timeout {
             waiting_for: format!("the broker to stop (its log is {})", self.log_file().display()),
             waited: timeout,
-            seen: "it went on running, and was killed".to_owned(),
+            seen: "it kept running and was killed".to_owned(),
         })
     }
 
@@ -224,7 +224,7 @@ impl Broker {
         match &mut self.process {
             Some(process) => process.signal(signal),
             None => Err(Error::Usage(
-                "the test broker is stopped: restart() it first".to_owned(),
+                "the test broker is stopped; call restart() first".to_owned(),
             )),
         }
     }
@@ -348,7 +348,7 @@ impl Broker {
         loop {
             let Some(process) = &mut self.process else {
                 return Err(Failed::Other(Error::Usage(
-                    "the test broker is stopped: restart() it first".to_owned(),
+                    "the test broker is stopped; call restart() first".to_owned(),
                 )));
             };
             if let Some(exit) = process.exit().map_err(Failed::Other)? {
@@ -360,7 +360,7 @@ impl Broker {
                 return Ok(());
             }
             if deadline.expired() {
-                let reason = format!("no answer at {} after {:?}", self.bootstrap, deadline.elapsed());
+                let reason = format!("no response from {} after {:?}", self.bootstrap, deadline.elapsed());
                 return Err(Failed::Other(self.start_error(reason, log_start)));
             }
             pause(POLL_INTERVAL);
@@ -381,7 +381,7 @@ impl Broker {
     }
 
     fn why_it_ended(&self, exit: Exit, log_start: u64) -> Failed {
-        let error = self.start_error(format!("the process ended with {exit}"), log_start);
+        let error = self.start_error(format!("the process exited with {exit}"), log_start);
         let taken =
             matches!(&error, Error::BrokerStart { .. }) && self.log_since(log_start).contains("Address already in use");
         if taken {
@@ -421,7 +421,7 @@ fn folder_of(options: &KafkaOptions) -> Result<(PathBuf, Option<TempDir>)> {
             let temporary = tempfile::Builder::new()
                 .prefix("test-kafka-")
                 .tempdir()
-                .map_err(Error::io("make a folder in", std::env::temp_dir()))?;
+                .map_err(Error::io("create a directory in", std::env::temp_dir()))?;
             Ok((temporary.path().to_owned(), Some(temporary)))
         }
     }

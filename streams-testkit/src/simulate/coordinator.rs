@@ -198,7 +198,7 @@ impl Coordinator {
         if let Err(code) = self.check_epoch(request, owned.as_ref()) {
             return HeartbeatResponse {
                 error_code: code,
-                error_message: Some("the coordinator does not take this epoch".to_owned()),
+                error_message: Some("the coordinator rejects this member epoch".to_owned()),
                 member_id: id.clone(),
                 ..HeartbeatResponse::default()
             };

@@ -191,7 +191,7 @@ impl ThreadIo for SimulatedIo<'_, '_> {
         thread.vain_rounds = if wait_ms == 0 { thread.vain_rounds + 1 } else { 0 };
         if thread.vain_rounds == SPIN_ROUNDS {
             world.fail(format!(
-                "{} neither works nor sleeps: {:?}",
+                "{} is neither working nor sleeping: {:?}",
                 thread.key,
                 thread.core.status()
             ));

@@ -57,7 +57,7 @@ impl World<'_> {
         if of_producer && thread.producer.spent {
             let (key, name) = (thread.key, effect.name());
             self.fail(format!(
-                "{key}: {name} with a producer that may be at a commit still: librdkafka ends the process"
+                "{key}: {name} on a producer that may still be committing; librdkafka would abort the process"
             ));
         }
         let clock_ms = self.clock_ms(thread.key.instance);
@@ -237,7 +237,7 @@ impl World<'_> {
         let (key, number) = (thread.key, self.number());
         self.note(|| {
             format!(
-                "{key} asks #{number} {name} {}",
+                "{key} requests #{number} {name} {}",
                 if fate == Fate::Served {
                     String::new()
                 } else {

@@ -97,7 +97,7 @@ impl World<'_> {
             if self.rng.below(3) > 0 && !self.coordinator_away {
                 thread.producer.purge();
                 let ended = self.broker.end_transaction(&session, false);
-                self.note(|| format!("{key} aborts what is open: {ended:?}"));
+                self.note(|| format!("{key} aborts its open transaction: {ended:?}"));
             } else {
                 self.scatter(&mut thread);
             }

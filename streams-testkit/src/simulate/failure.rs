@@ -32,19 +32,20 @@ impl fmt::Display for SimulationFailure {
                 .iter()
                 .map(|(what, count)| format!("{what} ({count})"))
                 .collect();
-            writeln!(f, "its faults: {}", faults.join(", "))?;
+            writeln!(f, "injected faults: {}", faults.join(", "))?;
         }
         if lines == 0 {
             return Ok(());
         }
         writeln!(
             f,
-            "if you have processors: they are made anew after an abort, a crash or a move, and what they keep in fields, not in stores, is lost then"
+            "note: processors are recreated after an abort, a crash or a task migration, so state kept in their fields \
+             instead of in stores is lost"
         )?;
         let shown = lines.min(SHOWN_LINES);
         writeln!(
             f,
-            "the last {shown} of {lines} lines of its trace (i1t0.3 is instance 1, thread 0, life 3):"
+            "the last {shown} of {lines} lines of its trace (i1t0.3 is instance 1, thread 0, incarnation 3):"
         )?;
         self.trace
             .iter()
@@ -52,7 +53,7 @@ impl fmt::Display for SimulationFailure {
             .try_for_each(|line| writeln!(f, "{line}"))?;
         writeln!(
             f,
-            "again: seeds {seed}..{}; more lines: Simulation::trace({seed})",
+            "to reproduce: seeds {seed}..{}; for more lines: Simulation::trace({seed})",
             seed.saturating_add(1)
         )
     }
@@ -66,9 +67,10 @@ pub(super) fn lateness(with_faults: u64, without: u64) -> String {
         return String::new();
     }
     format!(
-        "\nrecords were dropped as late: {without} in the run without faults, at least {with_faults} in this one. Which ones depends on how \
-         partitions interleave, above all behind a repartition topic, where one task may be far ahead of another after a backlog. A longer grace \
-         takes them; see \"Late records\" in the guide's chapter on reprocessing"
+        "\nrecords were dropped as late: {without} in the run without faults, at least {with_faults} in this one. \
+         Which records are late depends on how partitions interleave, especially downstream of a repartition topic, \
+         where one task may be far ahead of another after a backlog. Increase the grace period to keep them; see \
+         \"Late records\" in the guide's chapter on reprocessing"
     )
 }
 
@@ -85,8 +87,9 @@ impl Simulation {
         let mut again = self.run_one(scenario, expected, seed, true);
         let is_same = |calm: Written| calm.difference(expected, |topic| self.comparison(topic)).is_none();
         if again.result.as_ref() != Err(&what) || !self.expected(scenario).is_ok_and(is_same) {
-            what += "\nthe same run gives another result the second time: the topology keeps state outside its stores (in what a closure \
-                     has captured, in a static), or reads a clock or random numbers. No abort takes that back: keep it in a store";
+            what += "\nrepeating the same run gives a different result: the topology keeps state outside its stores (in a \
+                 closure's captures or in a static), or reads a clock or random numbers. An abort cannot roll that \
+                 back; keep the state in a store";
             again.trace.clear();
         }
         SimulationFailure {
@@ -131,7 +134,7 @@ mod tests {
         let (topology, record) = (builder.build().unwrap(), InputRecord::new("in", "key", "value", 1_000));
         for (inputs, seeds) in [(Vec::new(), 0..3), (vec![record], 3..3)] {
             let failure = simulate(&topology, inputs, seeds).unwrap_err();
-            assert!(failure.what.contains("nothing is tried"), "{failure}");
+            assert!(failure.what.contains("nothing to simulate"), "{failure}");
         }
     }
 

@@ -176,7 +176,7 @@ impl World<'_> {
         if calamity == Calamity::Hangs {
             return self.strike_hanging();
         }
-        self.note(|| format!("calamity: {calamity:?}"));
+        self.note(|| format!("fatal fault: {calamity:?}"));
         for instance in 0..self.instances.len() {
             self.crash(instance);
             self.hold_start(instance, i64::MAX / 4);
@@ -206,7 +206,7 @@ impl World<'_> {
         let done = copied || !harm.offsets.is_empty() || !harm.logs.is_empty();
         self.harm = Some(harm);
         if !done {
-            self.note(|| "there is nothing to harm".to_owned());
+            self.note(|| "the fault has no target".to_owned());
             return self.undo_harm();
         }
         self.profile.until_ms = self.now_ms;
@@ -228,7 +228,7 @@ impl World<'_> {
         });
         if let Some((topic_partition, _)) = moved {
             let what = format!(
-                "{:?}: the offset of {topic_partition} was committed all the same",
+                "{:?}: the offset of {topic_partition} was committed despite the fault",
                 harm.calamity
             );
             return self.fail(what);
@@ -247,12 +247,12 @@ impl World<'_> {
             })
         };
         if let Some(task) = harm.tasks.iter().find(|task| runs(task)) {
-            let what = format!("{:?}: task {task} runs all the same", harm.calamity);
+            let what = format!("{:?}: task {task} is running despite the fault", harm.calamity);
             return self.fail(what);
         }
         if harm.calamity == Calamity::IdentityCopied && harm.fences > DUELS {
             return self.fail(format!(
-                "two processes of one identity fence each other for ever. {}",
+                "two processes with the same id fence each other indefinitely. {}",
                 self.show()
             ));
         }
@@ -270,7 +270,11 @@ impl World<'_> {
                 // Both had nothing to do.
                 return self.undo_harm();
             }
-            let what = format!("{:?} was not explained. {}", harm.calamity, self.show());
+            let what = format!(
+                "{:?} was not reported by a matching error. {}",
+                harm.calamity,
+                self.show()
+            );
             self.fail(what);
         }
     }
@@ -278,7 +282,7 @@ impl World<'_> {
     /// Undoes the damage and restarts all instances.
     fn undo_harm(&mut self) {
         let Some(harm) = self.harm.take() else { return };
-        self.note(|| "the harm is undone".to_owned());
+        self.note(|| "the fault is repaired".to_owned());
         self.hold_user_faults(false);
         for instance in 0..self.instances.len() {
             self.crash(instance);
@@ -354,7 +358,7 @@ impl World<'_> {
         });
         if !told {
             let what = format!(
-                "nobody tells of the hanging transaction in {topic_partition}. {}",
+                "the hanging transaction in {topic_partition} was not reported. {}",
                 self.show()
             );
             return self.fail(what);

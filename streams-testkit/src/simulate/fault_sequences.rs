@@ -143,7 +143,7 @@ impl World<'_> {
             let to = next.unwrap_or_else(|| log.last_stable_offset());
             if to > log.log_start() {
                 log.delete_before(to);
-                self.note(|| format!("{topic_partition} begins at {to} now, its windows are open"));
+                self.note(|| format!("{topic_partition} now starts at {to}, while its windows are open"));
                 self.profile.count("logs of open windows expired");
             }
         }

@@ -131,7 +131,7 @@ impl World<'_> {
                 machine.threads.push(None);
             }
             if let Err(error) = self.start_thread(instance, number, 0) {
-                return self.fail(format!("a thread of instance {instance} could not be made: {error}"));
+                return self.fail(format!("failed to create a thread of instance {instance}: {error}"));
             }
         }
     }

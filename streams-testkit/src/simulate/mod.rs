@@ -354,10 +354,16 @@ impl Simulation {
         let scenario = self.scenario().map_err(|error| failed(first, error.to_string()))?;
         let expected = self.expected(&scenario).map_err(|what| failed(first, what))?;
         if seeds.is_empty() {
-            return Err(failed(first, format!("nothing is tried: {seeds:?} has no seed")));
+            return Err(failed(
+                first,
+                format!("nothing to simulate: the seed range {seeds:?} is empty"),
+            ));
         }
         if self.phases.iter().all(Vec::is_empty) && expected.records() == 0 {
-            return Err(failed(first, "nothing is tried: there is no input record".to_owned()));
+            return Err(failed(
+                first,
+                "nothing to simulate: there are no input records".to_owned(),
+            ));
         }
         let mut report = SimulationReport::default();
         for seed in seeds {

@@ -93,7 +93,7 @@ impl World<'_> {
             if most > before {
                 let to = most - i64::try_from(self.rng.below(3)).unwrap_or(0).min(most - before - 1);
                 log.delete_before(to);
-                self.note(|| format!("{topic_partition} begins at {to} now"));
+                self.note(|| format!("{topic_partition} now starts at {to}"));
                 trimmed = true;
             }
         }

@@ -56,7 +56,7 @@ impl Simulation {
             None => {
                 let written = self.as_expected(Written::of(&world), scenario)?;
                 if let Some(what) = self.broken_law(&world) {
-                    return Err(format!("the run without faults breaks a law: {what}"));
+                    return Err(format!("the run without faults violates an invariant: {what}"));
                 }
                 self.as_exact(&written).map_or(Ok(written), Err)
             }
@@ -82,7 +82,7 @@ impl Simulation {
             Ok(exact) => written.difference(&exact, |topic| self.comparison(topic)),
             Err(what) => Some(what),
         };
-        difference.map(|what| format!("the run without faults differs from that of exactly once: {what}"))
+        difference.map(|what| format!("the run without faults differs from the exactly-once run: {what}"))
     }
 
     /// Checks that the fault-free run matches the model.
@@ -92,7 +92,9 @@ impl Simulation {
             _ => Compare::AnyOrder,
         };
         match written.differs_from_model(&self.expected, scenario, compare) {
-            Some(what) => Err(format!("the run without faults does not give what is expected: {what}")),
+            Some(what) => Err(format!(
+                "the run without faults does not produce the expected output: {what}"
+            )),
             None => Ok(written),
         }
     }

@@ -69,7 +69,7 @@ impl World<'_> {
         }
         self.check_offsets();
         if !lives || matches!(call.fate, Fate::Late(_)) {
-            self.note(|| format!("#{number} is carried out late: {served:?}"));
+            self.note(|| format!("#{number} is executed late: {served:?}"));
             if lives {
                 // Its failure may not have been received yet.
                 self.calls.insert(number, call);
@@ -381,7 +381,7 @@ impl World<'_> {
         {
             self.given_up += 1;
         }
-        self.note(|| format!("{} hears #{number}: {outcome:?}", thread.key));
+        self.note(|| format!("{} receives #{number}: {outcome:?}", thread.key));
         thread.core.on_outcome(outcome, clock_ms)
     }
 }

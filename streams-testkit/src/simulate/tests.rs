@@ -252,7 +252,7 @@ fn a_failure_tells_its_seed_and_what_happened() {
         "{text}"
     );
     assert!(text.contains("CommitTransaction"), "{text}");
-    assert!(text.contains("its faults: crash (2)"), "{text}");
+    assert!(text.contains("injected faults: crash (2)"), "{text}");
 }
 
 const COUNTS: &[&str] = &["count", "copy", "outbox"];

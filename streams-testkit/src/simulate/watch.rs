@@ -168,7 +168,7 @@ impl World<'_> {
 
     /// Ends all faults.
     fn heal(&mut self) {
-        self.note(|| "nothing goes wrong from now on".to_owned());
+        self.note(|| "fault injection stops".to_owned());
         self.healed = true;
         self.profile.until_ms = self.now_ms;
         self.broker.delay_markers(false);
@@ -203,7 +203,7 @@ impl World<'_> {
         ];
         for instance in &self.instances {
             lines.push(format!(
-                "instance {} life {} up {} stopping {} paused until {}",
+                "instance {} incarnation {} up {} stopping {} paused until {}",
                 instance.number,
                 instance.life,
                 instance.up,

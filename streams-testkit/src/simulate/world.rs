@@ -224,7 +224,7 @@ impl<'s> World<'s> {
         let mut events = 0;
         while !self.done && self.failure.is_none() {
             let Some(((at_ms, _), event)) = self.queue.pop_first() else {
-                self.fail("nothing is left to happen".to_owned());
+                self.fail("no events are left to simulate".to_owned());
                 return;
             };
             self.now_ms = at_ms;
@@ -367,7 +367,7 @@ impl<'s> World<'s> {
         match self.append_input(&topic_partition, log_record) {
             Some(offset) => self.note(|| format!("input {topic_partition}@{offset}")),
             None => self.fail(format!(
-                "the topology does not read {}: is the name of this input mistyped?",
+                "the topology does not read {}; check the input's name",
                 record.topic
             )),
         }

@@ -120,7 +120,7 @@ fn a_consumer_group_shares_whole_tasks_and_says_where_there_is_none() {
     let app = cases::counting("consumer-group", 4).with("group.protocol", "consumer");
     if std::env::var("KAFKA_VERSION").is_ok_and(|version| version.as_str() < "4") {
         let error = wait_error(&app.start());
-        return assert!(error.contains("Kafka 4.0 or newer"), "{error}");
+        return assert!(error.contains("Kafka 4.0 or later"), "{error}");
     }
     let first = app.start_running();
     feed(&app, 4, 1);
@@ -195,7 +195,7 @@ fn topics_that_do_not_fit_are_named_as_in_a_streams_group() {
     let joined = crate::topics::join("classic-join", 2, 3).with("group.protocol", "classic");
     let error = wait_error(&joined.start());
     assert!(
-        error.contains(joined.name("L")) && error.contains("equal counts"),
+        error.contains(joined.name("L")) && error.contains("same number of partitions"),
         "{error}"
     );
 
@@ -214,7 +214,7 @@ fn topics_that_do_not_fit_are_named_as_in_a_streams_group() {
     let missing = app.name_topic("in");
     app.topic("out", 1, &[]);
     let error = wait_error(&app.with("group.protocol", "classic").start());
-    assert!(error.contains(&missing) && error.contains("Make them"), "{error}");
+    assert!(error.contains(&missing) && error.contains("Create them"), "{error}");
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn each_record_is_told_with_its_fate_and_the_one_that_holds_a_topic_can_be_ended
     assert!(ask(&format!("txn abort --topic {input} --partition 0 --apply"), 0).contains(&id));
     let is_aborted = || Ok(states(&input)[2] == pair("c", "aborted"));
     wait_until("the marker", LIMIT, is_aborted).unwrap();
-    assert!(ask(&format!("txn list --topic {input}"), 0).contains("no open transaction holds it"));
+    assert!(ask(&format!("txn list --topic {input}"), 0).contains("no open transactions"));
     assert!(holder.commit().is_err(), "its producer is shut out");
     ask(&format!("txn abort --id {} --apply", unique("nobody")), 2);
 }
@@ -155,7 +155,7 @@ fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_throug
         stream.filter(|_, value| value != "lost").to(names.of("out"));
     });
     let of_app = |line: &str| format!("{line} --application-id {}", app.id);
-    assert!(ask(&of_app("lag"), 2).contains("there is no group"));
+    assert!(ask(&of_app("lag"), 2).contains("does not exist or has no committed offsets"));
     let streams = app.start_running();
     app.produce("in", &[("a", Some("1"), 1_000), ("b", Some("2"), 2_000)]);
     app.wait_lag_0(&streams, "in");
@@ -167,7 +167,7 @@ fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_throug
         "{tasks}"
     );
     ask(&of_app("tasks"), 0);
-    assert!(ask(&of_app("lag --max 0"), 0).contains("is 0 behind"));
+    assert!(ask(&of_app("lag --max 0"), 0).contains("has a total lag of 0"));
     let audit = of_app(&format!(
         "audit --in {} --out {} --id value",
         app.name("in"),

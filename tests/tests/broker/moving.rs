@@ -165,10 +165,7 @@ fn the_commands_of_the_guide_move_an_application_from_java_to_rust_and_back() {
     assert!(!succeeded && told.contains("has members"), "{told}");
     java.terminate(LIMIT).unwrap();
     let (succeeded, told) = moving.run(look);
-    assert!(
-        succeeded && told.contains("has the topology of the new version already"),
-        "{told}"
-    );
+    assert!(succeeded && told.contains("already has the new topology"), "{told}");
 
     let ours = moving.rust();
     wait_running(&ours);
@@ -219,7 +216,7 @@ fn a_java_application_gets_another_topology_and_goes_on_at_its_offsets_and_rows(
     let (succeeded, told) = moving.run(look);
     assert!(succeeded && told.contains("Nothing was changed"), "{told}");
     let (succeeded, told) = moving.run(&format!("{} --apply", look.trim_end()));
-    assert!(succeeded && told.contains("start the new version"), "{told}");
+    assert!(succeeded && told.contains("the next member that joins"), "{told}");
     let mut java = moving.java("rsum", "streams");
     moving.feed(10);
     java.terminate(LIMIT).unwrap();

@@ -101,7 +101,7 @@ fn threads_rate_and_handlers_change_while_it_runs() {
     assert_eq!(operator.status().stream_threads, 3);
     assert_eq!(operator.change("ann", &Change::StreamThreads(1)).unwrap().old, "3");
     let none = operator.change("ann", &Change::StreamThreads(0)).unwrap_err();
-    assert!(none.to_string().contains("pause it"), "{none}");
+    assert!(none.to_string().contains("pause or close the instance"), "{none}");
     wait_running(&streams);
 
     // A record that can't be read would end the thread.

@@ -256,7 +256,7 @@ fn nothing_goes_on_while_records_would_be_left_behind_and_an_attempt_that_failed
     wait_running(&running);
     old.assert_reshard(&grown, "--partitions 4", 2, "has members");
     stop(&running);
-    old.assert_reshard(&old, "--apply --replace", 2, "give --as a new one");
+    old.assert_reshard(&old, "--apply --replace", 2, "pass a new id with --as");
     old.assert_reshard(&grown, "--partitions 4", 0, "from 2 to 4 partitions");
 
     // A producer that has not moved yet writes while rows are copied.
@@ -279,11 +279,11 @@ fn nothing_goes_on_while_records_would_be_left_behind_and_an_attempt_that_failed
     assert!(matches!(failed, Err(ReshardError::Disturbed(_))), "{failed:?}");
 
     let apply = format!("--apply --input {input}={other}");
-    old.assert_reshard(&new, &apply, 2, "--replace deletes them");
+    old.assert_reshard(&new, &apply, 2, "pass --replace to delete them");
     old.assert_reshard(&new, &format!("{apply} --replace"), 0, "Done.");
     one_of_each(&other);
     new.catch_up();
-    old.assert_reshard(&new, &format!("{apply} --replace"), 2, "it is done already");
+    old.assert_reshard(&new, &format!("{apply} --replace"), 2, "the reshard is complete");
     let changelog = broker().collect(&format!("{}-counts-changelog", new.id)).unwrap();
     let counts: BTreeMap<_, _> = changelog
         .iter()
@@ -303,7 +303,7 @@ fn rows_of_producers_that_partition_in_another_way_are_refused() {
         &counting(&input),
         "--partitions 4",
         1,
-        "does not lie where murmur2 puts its key",
+        "is not in its murmur2 partition",
     );
 }
 

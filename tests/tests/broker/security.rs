@@ -370,7 +370,7 @@ fn what_does_not_get_in_is_told_with_what_to_change() {
                 listener: "BOTH",
             }
             .with("security.protocol", "SASL_SSL"),
-            "not take logins by SCRAM-SHA-256 but by PLAIN",
+            "not support SASL mechanism SCRAM-SHA-256, only PLAIN",
         ),
     ] {
         let told = secured.ask(&way, None).expect_err(what);
@@ -379,7 +379,7 @@ fn what_does_not_get_in_is_told_with_what_to_change() {
     let expired = OAuthBearerTokenCallback::new(|| Ok(OAuthBearerToken::new("not.a.token", i64::MAX, "ann")));
     let told = secured.ask(&by_token(), Some(expired)).expect_err("a wrong token");
     assert!(
-        told.contains("refuse the token of `ann`") && !told.contains("not.a.token"),
+        told.contains("rejected the token of `ann`") && !told.contains("not.a.token"),
         "{told}"
     );
     for way in [

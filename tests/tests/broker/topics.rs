@@ -37,7 +37,7 @@ fn joined_topics_with_different_counts_are_named_with_their_counts() {
     let app = join("copartition", 2, 3);
     let error = wait_error(&app.start());
     let (left, right) = (format!("{}=2", app.name("L")), format!("{}=3", app.name("R")));
-    for words in [&*left, &*right, "equal counts"] {
+    for words in [&*left, &*right, "same number of partitions"] {
         assert!(error.contains(words), "{words}: {error}");
     }
 }
@@ -67,7 +67,7 @@ fn a_source_topic_that_nobody_makes_is_named() {
     let missing = app.name_topic("in");
     app.topic("out", 1, &[]);
     let error = wait_error(&app.start());
-    assert!(error.contains(&missing) && error.contains("Make them"), "{error}");
+    assert!(error.contains(&missing) && error.contains("Create them"), "{error}");
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn an_input_that_is_deleted_while_the_application_runs_is_named() {
     );
     // The consumer or the group notices first.
     assert!(
-        error.contains("create it again") || error.contains("Make them"),
+        error.contains("create it again") || error.contains("Create them"),
         "{error}"
     );
     assert_eq!(app.rows("out"), expected(&[("a", "xy", 2)]));

@@ -172,7 +172,7 @@ fn shutdown_application_stops_every_instance() {
         .collect();
     assert!(errors.iter().any(|error| error.contains("told to fail")), "{errors:?}");
     assert!(
-        errors.iter().any(|error| error.contains("whole application")),
+        errors.iter().any(|error| error.contains("application shutdown")),
         "{errors:?}"
     );
 }

@@ -193,7 +193,12 @@ fn old_input_is_processed_again_beside_the_application_that_runs() {
     builder.stream::<String, String>("in").to("out");
     let config = StreamsConfig::new("x", broker().bootstrap());
     let same = Reprocess::new(&builder.build().unwrap(), &config, "x", between());
-    assert!(same.preview().unwrap_err().to_string().contains("an id of its own"));
+    assert!(
+        same.preview()
+            .unwrap_err()
+            .to_string()
+            .contains("a different application id")
+    );
 
     let again = running.reprocess(between()).output_suffix("-again");
     let preview = again.preview().unwrap();
@@ -218,9 +223,7 @@ fn old_input_is_processed_again_beside_the_application_that_runs() {
     // Without another output people are told.
     let shared = running.reprocess(between()).preview().unwrap();
     assert!(
-        shared
-            .to_string()
-            .contains("is written by the application that runs, too"),
+        shared.to_string().contains("the live application also writes to"),
         "{shared}"
     );
     running.app.produce_to("in", 0, &[("a", Some("x"), 31_000)]);
@@ -292,7 +295,7 @@ fn a_run_under_the_id_of_an_earlier_one_reads_what_it_asks_for_or_is_refused() {
     let is_deleted = || Ok(wait(admin().delete_groups(&[&app.id], &AdminOptions::new())).unwrap()[0].is_ok());
     wait_until("the group to be empty and deleted", LIMIT, is_deleted).unwrap();
     let refused = run(1_005, 1_008).unwrap_err();
-    assert!(refused.contains("has rows of an earlier run"), "{refused}");
+    assert!(refused.contains("holds state from an earlier run"), "{refused}");
     app.kafka().topics().delete(&app.changelog("counts")).unwrap();
     run(1_005, 1_008).unwrap();
     assert_eq!(
@@ -328,7 +331,7 @@ fn a_preview_reads_tables_whole_warns_of_retention_and_refuses_chosen_topics() {
     let again = Reprocess::new(&builder.build().unwrap(), &config, &unique("again"), until)
         .output(app.name("out"), app.name("brief"));
     let refused = again.run().unwrap_err().to_string();
-    assert!(refused.contains("chooses a topic for each record"), "{refused}");
+    assert!(refused.contains("chooses its topic per record"), "{refused}");
 
     let preview = again.allow_dynamic_sinks().preview().unwrap();
     let at = |topic, partition| TopicPartition::new(app.name(topic), partition);

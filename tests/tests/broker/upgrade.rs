@@ -216,11 +216,11 @@ fn what_is_between_tasks_is_processed_by_the_new_version_also_when_the_upgrade_d
     let upgrade = versioned.upgrade(2);
     let preview = upgrade.preview().unwrap().to_string();
     assert!(
-        preview.contains(&format!("handed on 2 records of {repartition}")),
+        preview.contains(&format!("forwarded 2 unprocessed records from {repartition}")),
         "{preview}"
     );
     // It dies when they are copied, and then before and after the group is deleted.
-    for dies_after in ["handed on", "handed on", "deleted"] {
+    for dies_after in ["forwarded", "forwarded", "deleted"] {
         let died = catch_unwind(AssertUnwindSafe(|| {
             upgrade.apply(|event| assert!(!event.to_string().starts_with(dies_after), "dies after: {event}"))
         }));

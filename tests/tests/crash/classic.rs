@@ -112,7 +112,7 @@ fn a_member_that_was_away_while_the_group_changed_its_protocol_goes_over_to_the_
     group.wait_shared(&[4], || group.feed(KEYS));
     let group = group.with("group.protocol", "auto");
     let mut away = group.start("B");
-    away.wait_for_line(LIMIT, |line| line.contains("the classic group protocol is used"))
+    away.wait_for_line(LIMIT, |line| line.contains("using the classic group protocol"))
         .unwrap();
     group.feed(KEYS);
     wait_running(&mut away, LIMIT);

@@ -133,7 +133,12 @@ fn without_transactions_a_thread_goes_on_when_a_commit_of_offsets_never_returns(
                 let mut running = app.child("during-offsets=pause", "info").start().unwrap();
                 app.wait_committed(&mut running);
                 assert_eq!(running.terminate(LIMIT).unwrap(), Exit::Code(0), "{guarantee}");
-                assert!(running.lines().iter().any(|line| line.contains("has not returned")));
+                assert!(
+                    running
+                        .lines()
+                        .iter()
+                        .any(|line| line.contains("did not return in time"))
+                );
                 assert_eq!(copies(&app), [1; RECORDS as usize], "{guarantee}");
             });
         }

@@ -15,7 +15,7 @@ use crate::scrape::{address, fed, serve};
 const LIMIT: Duration = Duration::from_secs(120);
 
 /// Of what this application has none: standby tasks.
-const EMPTY: [&str; 1] = ["Standbys behind"];
+const EMPTY: [&str; 1] = ["Standby lag"];
 
 /// What fires in an application that is well but for damaged input, which the sample has on purpose.
 const FIRES: [&str; 3] = [

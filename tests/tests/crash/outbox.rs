@@ -292,7 +292,7 @@ fn an_event_that_kafka_refuses_holds_back_its_aggregate_alone_until_somebody_dec
     runbook.iter().for_each(|block| shell.run(block));
     kafka.create_topic(&missing, 1, &[]).unwrap();
     let preview = ask("redrive --event wrong");
-    assert!(preview.out.contains("--apply does it"), "{preview:?}");
+    assert!(preview.out.contains("Run again with --apply"), "{preview:?}");
     assert_eq!(shop.status(), stands, "a preview changes nothing");
     let redriven = ask("redrive --event wrong --apply");
     assert!(redriven.out.starts_with("1 stuck events"), "{redriven:?}");

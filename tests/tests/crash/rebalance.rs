@@ -238,7 +238,7 @@ fn rule_1_2_a_paused_process_whose_task_moved_commits_nothing_when_it_wakes() {
     let before = written_by("A");
     first.resume().unwrap();
     first
-        .wait_for_line(LIMIT, |line| line.contains("every task is lost"))
+        .wait_for_line(LIMIT, |line| line.contains("lost all tasks"))
         .unwrap();
     let seen = written_by("B");
     wait_until("what B writes after that", LIMIT, || Ok(written_by("B") >= seen + 10)).unwrap();

@@ -21,7 +21,7 @@ fn counts_are_exact_after_an_abort_in_the_middle_of_saving_and_of_bringing_a_sna
     app.produce(0..500);
     app.wait_committed(&mut running);
     running
-        .wait_for_line(LIMIT, |line| line.contains("a snapshot is saved"))
+        .wait_for_line(LIMIT, |line| line.contains("saved a snapshot"))
         .unwrap();
     running.kill().unwrap();
     // New machines: one that dies while it fetches, and one that gets through.

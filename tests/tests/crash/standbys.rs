@@ -104,7 +104,7 @@ fn take_over(group: &Group, dies: &mut RunningApp, survivor: &RunningApp) -> Tak
     };
     let assigned = lines
         .iter()
-        .find(|line| line.contains("the group assigned tasks") && line.contains("tasks=2"));
+        .find(|line| line.contains("received a task assignment") && line.contains("tasks=2"));
     let assigned = time_ms(assigned.unwrap());
     let restored = lines.iter().filter(|line| line.contains("store is restored"));
     Takeover {

@@ -86,7 +86,7 @@ fn panels_say_what_is_normal_and_their_expressions_are_valid() {
         .filter(|panel| panel["type"] == "row")
         .map(|panel| panel["title"].as_str().unwrap().to_owned())
         .collect();
-    assert_eq!(rows.first().map(String::as_str), Some("Is it alive and caught up?"));
+    assert_eq!(rows.first().map(String::as_str), Some("Health and lag"));
     let panels = panels();
     let titles: BTreeSet<&str> = panels.iter().map(|panel| &*panel.title).collect();
     assert_eq!(titles.len(), panels.len(), "two panels have one title");

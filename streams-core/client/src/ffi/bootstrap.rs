@@ -53,7 +53,7 @@ impl super::client::Client {
             )
         };
         if known == 0 {
-            tracing::debug!("a client knows no broker; it begins again with bootstrap.servers");
+            tracing::debug!("the client has no known brokers; falling back to bootstrap.servers");
             // SAFETY: the handle is alive and the string is copied.
             unsafe { b::rd_kafka_brokers_add(self.as_ptr(), servers.as_ptr()) };
         }

@@ -253,7 +253,10 @@ impl Client {
     pub(crate) fn look_for_brokers(&self) {
         const LIMIT_MS: i32 = 2_000;
         if let Err(error) = self.list_topics(LIMIT_MS) {
-            tracing::debug!(code = error.code, "the next admin request may go to the same broker");
+            tracing::debug!(
+                code = error.code,
+                "failed to refresh the broker list; the next admin request may go to the same broker"
+            );
         }
     }
 }
@@ -282,7 +285,7 @@ impl Drop for Client {
             }
             // The closure, and with it the handles, is dropped without being run: leaked rather than waited for.
             Err(error) => {
-                tracing::error!(%error, "no thread could be started to close a Kafka client; it is left open")
+                tracing::error!(%error, "failed to start a thread to close a Kafka client; leaving the client open")
             }
         }
     }
@@ -334,12 +337,7 @@ impl Conf {
 
     fn set(&self, name: &str, value: &str) -> Result<(), NativeError> {
         // The value is left out of the error: it may be a password.
-        let nul = |_| {
-            NativeError::new(
-                code::INVALID_ARG,
-                format!("property {name}: it contains a NUL character"),
-            )
-        };
+        let nul = |_| NativeError::new(code::INVALID_ARG, format!("property {name} contains a NUL character"));
         let (c_name, c_value) = (c_string(name)?, CString::new(value).map_err(nul)?);
         let mut errstr = ErrStr::new();
         // SAFETY: all pointers are alive during the call, which copies what it keeps.

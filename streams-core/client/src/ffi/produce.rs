@@ -16,7 +16,7 @@ use crate::output::{HeaderIter, OutRecord};
 // The opaque pointer of a record carries 64 bits (epoch and slot) through librdkafka and back in its delivery report.
 const _: () = assert!(
     usize::BITS == 64,
-    "64-bit pointers are needed: the opaque of a record carries epoch and slot"
+    "64-bit pointers are required: a record's opaque pointer carries its epoch and slot"
 );
 
 /// A topic handle for producing, cached because looking a topic up by name costs a lock and a search per record.

@@ -62,11 +62,7 @@ unsafe extern "C" fn on_token(rk: *mut b::rd_kafka_t, _config: *const c_char, op
     // SAFETY: the handle is alive during the call.
     let given = get(tokens).and_then(|token| unsafe { set(rk, &token) }.map_err(|error| error.message));
     if let Err(reason) = given {
-        tracing::warn!(
-            client,
-            reason,
-            "no token for the login by OAUTHBEARER; it is asked for again in ten seconds"
-        );
+        tracing::warn!(client, reason, "failed to get an OAUTHBEARER token; retrying in 10 s");
         let reason = CString::new(reason.replace('\0', " ")).unwrap_or_default();
         // SAFETY: the handle is alive and the string is copied.
         unsafe { sys::rd_kafka_oauthbearer_set_token_failure(rk, reason.as_ptr()) };
@@ -77,14 +73,14 @@ unsafe extern "C" fn on_token(rk: *mut b::rd_kafka_t, _config: *const c_char, op
 fn get(tokens: &OAuthBearerTokenCallback) -> Result<OAuthBearerToken, String> {
     match catch_unwind(AssertUnwindSafe(|| tokens.token())) {
         Ok(token) => token.map_err(|error| error.to_string()),
-        Err(_) => Err("the function that gets tokens panicked".to_owned()),
+        Err(_) => Err("the token callback panicked".to_owned()),
     }
 }
 
 /// # Safety
 /// `rk` must be alive.
 unsafe fn set(rk: *mut b::rd_kafka_t, token: &OAuthBearerToken) -> Result<(), NativeError> {
-    let nul = |_| NativeError::new(code::INVALID_ARG, "the token has a NUL character".to_owned());
+    let nul = |_| NativeError::new(code::INVALID_ARG, "the token contains a NUL character".to_owned());
     // Avoid `c_string`, whose error would reveal the token.
     let value = CString::new(token.value.as_str()).map_err(nul)?;
     let principal = c_string(&token.principal_name)?;

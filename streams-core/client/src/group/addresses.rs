@@ -48,7 +48,9 @@ fn first_among<T>(
             done => return done,
         }
     }
-    let cause = causes.pop().unwrap_or_else(|| format!("{server} has no address"));
+    let cause = causes
+        .pop()
+        .unwrap_or_else(|| format!("{server} did not resolve to any address"));
     Err(SessionError::Retry(cause))
 }
 

@@ -117,7 +117,7 @@ pub fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i3
         }
     };
     repeat(target, || match &metadata_of(target, &[], false)?.brokers[..] {
-        [] => Err(Failed::Retry("the answer names no broker".to_owned())),
+        [] => Err(Failed::Retry("the metadata response lists no brokers".to_owned())),
         brokers => brokers.iter().map(ask).collect(),
     })
 }
@@ -177,10 +177,7 @@ pub fn list_transactions(
                 Session::to(&address(&broker.host, broker.port), target)?.ask(&request, transactions::VERSION)?;
             match response.error_code {
                 0 => Ok(response.transactions),
-                code => Err(Failed::Retry(format!(
-                    "broker {} answered with error {code}",
-                    broker.id
-                ))),
+                code => Err(Failed::Retry(format!("broker {} returned error {code}", broker.id))),
             }
         })?;
         all.extend(listed.into_iter().map(|transaction| (broker.clone(), transaction)));
@@ -218,7 +215,7 @@ pub fn producers_of(target: &GroupTarget, partition: &TopicPartition) -> Result<
     on_leader(target, partition, |leader| {
         let topics = leader.ask(&request, transactions::VERSION)?;
         let told = topics.into_iter().flat_map(|topic| topic.partitions).next();
-        let told = told.ok_or_else(|| Failed::Retry(format!("the answer leaves {partition} out")))?;
+        let told = told.ok_or_else(|| Failed::Retry(format!("the response does not include {partition}")))?;
         match told.error_code {
             0 => Ok(told.producers),
             code => Err(refused(target, partition, code)),
@@ -318,7 +315,7 @@ fn on_leader<T>(
                 .find(|found| found.partition == partition.partition)
         });
         let leader = found.and_then(|found| metadata.brokers.iter().find(|broker| broker.id == found.leader));
-        let leader = leader.ok_or_else(|| Failed::Retry(format!("{partition} has no leader now")))?;
+        let leader = leader.ok_or_else(|| Failed::Retry(format!("{partition} currently has no leader")))?;
         ask(&mut Session::to(&address(&leader.host, leader.port), target)?)
     })
 }
@@ -328,13 +325,13 @@ fn refused(target: &GroupTarget, partition: &TopicPartition, code: i16) -> Faile
     match code {
         TOPIC_AUTHORIZATION_FAILED => Failed::Fatal(MembershipError::TopicAuthorization {
             group,
-            broker_message: format!("{partition} is refused"),
+            broker_message: format!("access to {partition} was denied"),
         }),
         CLUSTER_AUTHORIZATION_FAILED => Failed::Fatal(MembershipError::ClusterAuthorization),
         UNKNOWN_TOPIC => Failed::Fatal(MembershipError::Unexpected {
             group,
             code,
-            broker_message: format!("there is no {partition}"),
+            broker_message: format!("{partition} does not exist"),
         }),
         // The leader has moved, is loading or is being elected. Retry until the timeout.
         code => Failed::Retry(format!("{partition}: error {code}")),

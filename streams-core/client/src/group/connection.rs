@@ -22,12 +22,12 @@ pub(super) enum ConnectionError {
     Connect { server: String, source: io::Error },
     #[error("connection to {server} failed: {source}")]
     Io { server: String, source: io::Error },
-    #[error("{server} sent an answer of {bytes} bytes")]
+    #[error("{server} sent a response with an invalid size of {bytes} bytes")]
     TooLarge { server: String, bytes: i64 },
     #[error("{server}: {source}")]
     Wire { server: String, source: WireError },
     /// No token was available for authentication.
-    #[error("no token for the login to {server}: {reason}")]
+    #[error("failed to get a token to authenticate with {server}: {reason}")]
     NoToken { server: String, reason: String },
     /// One side rejected the other. Retrying does not help.
     #[error("{server}: {reason}")]

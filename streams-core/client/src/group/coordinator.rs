@@ -53,7 +53,7 @@ pub(super) fn version_of<R: Request>(
     version.ok_or_else(|| {
         SessionError::Fatal(MembershipError::BrokersTooOld {
             group: target.group_id.clone(),
-            reason: format!("they do not offer request {} in version {lowest}", R::API_KEY),
+            reason: format!("they do not support API key {} at version {lowest}", R::API_KEY),
         })
     })
 }
@@ -108,7 +108,7 @@ fn connect_to(
             Ok((connection, offers))
         }
         code => Err(SessionError::Retry(format!(
-            "{} answered ApiVersions with error {code}",
+            "{} returned error {code} for ApiVersions",
             server.name
         ))),
     }
@@ -120,7 +120,7 @@ fn usable(found: Vec<Coordinator>, target: &GroupTarget) -> Result<Coordinator, 
     let coordinator = found.into_iter().find(ours);
     let Some(coordinator) = coordinator else {
         return Err(SessionError::Retry(
-            "the answer to FindCoordinator does not have our group".to_owned(),
+            "the FindCoordinator response does not include the group".to_owned(),
         ));
     };
     let broker_message = coordinator.error_message.clone().unwrap_or_default();
@@ -135,7 +135,7 @@ fn usable(found: Vec<Coordinator>, target: &GroupTarget) -> Result<Coordinator, 
         }
         // A new cluster returns error 15 while its offsets topic is being created.
         code => Err(SessionError::Retry(format!(
-            "there is no coordinator now (error {code}) {broker_message}"
+            "no coordinator is available (error {code}) {broker_message}"
         ))),
     }
 }

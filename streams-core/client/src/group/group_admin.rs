@@ -236,7 +236,7 @@ pub(super) fn refused_topic(target: &GroupTarget, topic: &str, code: i16) -> Fai
     if code == TOPIC_AUTHORIZATION_FAILED {
         return Failed::Fatal(MembershipError::TopicAuthorization {
             group: target.group_id.clone(),
-            broker_message: format!("topic {topic} is refused"),
+            broker_message: format!("access to topic {topic} was denied"),
         });
     }
     let said = format!("{} ({code}) for topic {topic}", name(code.into()));
@@ -248,5 +248,5 @@ pub(super) fn refused_topic(target: &GroupTarget, topic: &str, code: i16) -> Fai
 }
 
 fn no_answer(request: &str) -> SessionError {
-    SessionError::Retry(format!("the answer to {request} does not have our group"))
+    SessionError::Retry(format!("the {request} response does not include the group"))
 }

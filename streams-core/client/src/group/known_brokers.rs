@@ -49,13 +49,16 @@ pub(super) fn with_any_broker<T>(
         );
         candidates.sort_by_key(|server| *server != known.working);
     }
-    let mut cause = "bootstrap.servers names no server".to_owned();
+    let mut cause = "bootstrap.servers is empty".to_owned();
     for server in candidates {
         let is_bootstrap = bootstrap.contains(&server);
         let opened = open(&server, is_bootstrap, known.as_ref(), target);
         match opened {
             // The address of a former broker may now belong to anything.
-            Err(error) if !is_bootstrap => tracing::debug!(server, %error, "a known broker is unusable"),
+            Err(error) if !is_bootstrap => tracing::debug!(
+                server, %error,
+                "failed to connect to a previously known broker"
+            ),
             opened => match opened.and_then(|(connection, offers)| work(connection, offers)) {
                 Err(SessionError::Retry(failure)) => cause = failure,
                 done => return done,

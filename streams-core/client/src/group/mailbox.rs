@@ -146,7 +146,9 @@ impl Mailbox {
     ) -> Result<Vec<CommittedTopic>, OffsetCommitFailure> {
         let mut state = self.lock();
         if state.ended || state.closed {
-            return Err(OffsetCommitFailure::NotSent("the membership has ended".to_owned()));
+            return Err(OffsetCommitFailure::NotSent(
+                "the member is no longer in the group".to_owned(),
+            ));
         }
         state.commits += 1;
         let number = state.commits;
@@ -159,10 +161,10 @@ impl Mailbox {
         match (state.committed.take(), state.commit.take()) {
             (Some((of, result)), _) if of == number => result,
             (_, Some(_)) => Err(OffsetCommitFailure::NotSent(
-                "the connection to the group was busy for too long".to_owned(),
+                "the coordinator connection was busy for too long".to_owned(),
             )),
             _ => Err(OffsetCommitFailure::Unknown(
-                "the group did not answer in time".to_owned(),
+                "the coordinator did not respond in time".to_owned(),
             )),
         }
     }

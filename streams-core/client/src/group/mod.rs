@@ -105,7 +105,7 @@ impl GroupTarget {
     /// [`MembershipError::Setting`] for a setting that this connection does not support.
     fn check(&self) -> Result<(), MembershipError> {
         if coordinator::servers(&self.bootstrap).is_empty() {
-            let reason = "it names no server; give host:port, several separated by commas".to_owned();
+            let reason = "no server specified; expected a comma-separated list of host:port".to_owned();
             return Err(MembershipError::Setting {
                 key: "bootstrap.servers",
                 value: self.bootstrap.clone(),
@@ -236,7 +236,7 @@ impl MembershipConfig {
         let nobody = || MembershipError::Setting {
             key: "group.protocol",
             value: format!("{:?}", self.protocol).to_lowercase(),
-            reason: "there is nobody to look after the topics".to_owned(),
+            reason: "this protocol needs an internal topic manager, but none was provided".to_owned(),
         };
         if self.protocol == GroupProtocol::Classic {
             return classic.map(Box::new).map(Beginning::Classic).ok_or_else(nobody);
@@ -347,7 +347,7 @@ pub enum OffsetCommitFailure {
     #[error("the offset commit was not sent: {0}")]
     NotSent(String),
     /// It was sent, but its outcome is unknown. It may still take effect.
-    #[error("it is not known whether the offset commit was carried out: {0}")]
+    #[error("the outcome of the offset commit is unknown: {0}")]
     Unknown(String),
 }
 

@@ -16,7 +16,8 @@ pub(super) fn explain(server: &Endpoint, target: &GroupTarget) -> Option<String>
     if !security.encrypts() && speaks_tls(server, Deadline::after_ms(target.request_timeout_ms)) {
         let protocol = if security.logs_in() { "SASL_SSL" } else { "SSL" };
         return Some(format!(
-            "the listener speaks TLS and this client plain text: set security.protocol={protocol}, or use another port"
+            "the listener uses TLS but this client uses plaintext; set security.protocol={protocol}, or use another \
+             port"
         ));
     }
     let plaintext = Security::plaintext();
@@ -27,7 +28,8 @@ pub(super) fn explain(server: &Endpoint, target: &GroupTarget) -> Option<String>
             "PLAINTEXT"
         };
         return Some(format!(
-            "the listener speaks plain text and this client TLS: set security.protocol={protocol}, or use another port"
+            "the listener uses plaintext but this client uses TLS; set security.protocol={protocol}, or use another \
+             port"
         ));
     }
     if security.logs_in() {
@@ -41,7 +43,7 @@ pub(super) fn explain(server: &Endpoint, target: &GroupTarget) -> Option<String>
     // A listener without SASL responds with "illegal state" and no mechanisms.
     (!handshake.mechanisms.is_empty()).then(|| {
         format!(
-            "the listener wants a login: set security.protocol={} and sasl.mechanism to one of {}",
+            "the listener requires SASL authentication; set security.protocol={} and sasl.mechanism to one of {}",
             if security.encrypts() {
                 "SASL_SSL"
             } else {

@@ -81,7 +81,7 @@ impl SessionProtocol {
                 let (key, version) = (HeartbeatRequest::API_KEY, heartbeat::HIGHEST_VERSION);
                 Err(unsupported(
                     target,
-                    format!("they do not offer request {key} in version {version}"),
+                    format!("they do not support API key {key} at version {version}"),
                 ))
             }
             Self::Streams if offers.streams_version() == Some(0) => Err(unsupported(
@@ -194,7 +194,12 @@ impl Session {
         })?;
         let groups = self.ask(request, version)?;
         let group = groups.into_iter().find(|group| group.group_id == request.group_id);
-        group.ok_or_else(|| SessionError::Retry(format!("{} described another group", self.connection.server())))
+        group.ok_or_else(|| {
+            SessionError::Retry(format!(
+                "{} returned the description of a different group",
+                self.connection.server()
+            ))
+        })
     }
 
     /// Returns the milliseconds until [`renew`](Self::renew) is due, or `None` if it never is.
@@ -218,7 +223,7 @@ impl Session {
             .highest(OffsetCommitRequest::API_KEY, offset_commit::VERSION);
         let Some(version) = highest.filter(|version| *version >= self.speaks.commits_from()) else {
             return Err(OffsetCommitFailure::NotSent(format!(
-                "{} does not offer OffsetCommit in a version that fits",
+                "{} does not support a compatible version of OffsetCommit",
                 self.connection.server()
             )));
         };
@@ -232,9 +237,10 @@ pub(super) fn no_consumer_groups() -> MembershipError {
     MembershipError::Setting {
         key: "group.protocol",
         value: "consumer".to_owned(),
-        reason: "the brokers have no consumer groups of KIP-848, or have them switched off (feature group.version): use Kafka \
-                 4.0 or newer, or group.protocol=auto"
-            .to_owned(),
+        reason:
+            "the brokers do not support KIP-848 consumer groups, or have them disabled (feature group.version); use \
+             Kafka 4.0 or later, or set group.protocol=auto"
+                .to_owned(),
     }
 }
 

@@ -87,7 +87,7 @@ impl Streams {
         if !std::mem::replace(&mut self.is_told, true) {
             info!(
                 group,
-                "the protocol of streams groups (KIP-1071) is used, because the brokers offer it"
+                "using the streams group protocol (KIP-1071), which the brokers support"
             );
         }
     }
@@ -101,9 +101,9 @@ impl Streams {
         if keeper.group_standbys(LOOK_MS).is_none_or(|replicas| replicas == 0) {
             warn!(
                 group,
-                "num.standby.replicas asks for standby tasks and this group has none. In a streams group the group's config on the \
-                 broker says how many there are: kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type groups \
-                 --entity-name {group} --add-config streams.num.standby.replicas=1"
+                "num.standby.replicas is set, but this group has no standby tasks. A streams group takes the number \
+                 from its group config on the broker: kafka-configs.sh --bootstrap-server HOST:PORT --alter \
+                 --entity-type groups --entity-name {group} --add-config streams.num.standby.replicas=1"
             );
         }
     }
@@ -181,7 +181,7 @@ impl Protocol for Streams {
             MembershipEvent::Fatal {
                 error: MembershipError::StreamsGroupsUnsupported { reason, .. },
             } if self.yields => {
-                self.unfit = Some(format!("the brokers have no streams groups: {reason}"));
+                self.unfit = Some(format!("the brokers do not support streams groups: {reason}"));
                 return None;
             }
             MembershipEvent::Fatal {
@@ -190,7 +190,7 @@ impl Protocol for Streams {
                 // The brokers were upgraded while the application was running, and the other members still use the old
                 // protocol.
                 self.unfit = Some(format!(
-                    "{broker_message} It becomes a streams group when all members are stopped together"
+                    "{broker_message} To switch to a streams group, stop all members at the same time"
                 ));
                 return None;
             }

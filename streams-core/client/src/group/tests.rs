@@ -209,7 +209,7 @@ fn brokers_without_streams_groups_are_named_with_the_remedy() {
         _ => Some(coordinator(port, 0)),
     });
     let text = fatal(old.address());
-    assert!(text.contains("request 88") && text.contains("4.2 or newer"), "{text}");
+    assert!(text.contains("API key 88") && text.contains("4.2 or newer"), "{text}");
 }
 
 #[test]
@@ -253,7 +253,7 @@ fn an_old_broker_is_asked_for_its_versions_in_the_old_form() {
         out.i16(2);
         Some(out.into_bytes())
     });
-    assert!(fatal(old.address()).contains("request 10"));
+    assert!(fatal(old.address()).contains("API key 10"));
 }
 
 #[test]

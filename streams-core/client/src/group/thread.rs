@@ -80,7 +80,7 @@ pub(super) fn spawn(
         });
     let refused = |error: std::io::Error| MembershipError::Protocol {
         group,
-        reason: format!("no thread: {error}"),
+        reason: format!("failed to start the membership thread: {error}"),
     };
     spawned.map(drop).map_err(refused)
 }
@@ -100,7 +100,7 @@ impl Heartbeats {
             Beginning::Classic(mut classic) => {
                 info!(
                     group = self.group,
-                    "the classic group protocol is used, as group.protocol says"
+                    "using the classic group protocol, as set by group.protocol"
                 );
                 self.run(&mut *classic);
             }
@@ -121,7 +121,7 @@ impl Heartbeats {
             };
             // Members that use a third protocol may block the join temporarily.
             if refusals < 2 {
-                info!(group, reason, "the classic group protocol is used");
+                info!(group, reason, "using the classic group protocol");
             }
             classic.take_over(assignment);
             self.run(&mut classic);
@@ -129,7 +129,7 @@ impl Heartbeats {
             refusals += 1;
             debug!(
                 group,
-                refusals, "the group has members of another protocol: is it a streams group now?"
+                refusals, "the group has members that use another protocol; checking whether it is now a streams group"
             );
             streams.take_over(assignment, self.mailbox.clock().now_ms());
         }
@@ -174,7 +174,7 @@ impl Heartbeats {
         }
         debug!(
             group = self.group,
-            "the stream thread is gone, so its membership ends without a leave"
+            "the stream thread has exited; stopping heartbeats without leaving the group"
         );
     }
 
@@ -182,7 +182,7 @@ impl Heartbeats {
         match error {
             SessionError::Fatal(error) => protocol.on_fatal(error),
             SessionError::Retry(cause) => {
-                debug!(group = self.group, cause, "no answer from the coordinator");
+                debug!(group = self.group, cause, "no response from the coordinator");
                 protocol.line().hang_up();
                 protocol.on_failure(&cause, self.mailbox.clock().now_ms());
             }
@@ -215,7 +215,7 @@ impl Heartbeats {
                 Err(TrySendError::Full(_)) => {
                     error!(
                         group = self.group,
-                        "the stream thread reads no events, so its membership ends"
+                        "the stream thread is not reading group events; ending its membership"
                     );
                     return false;
                 }
@@ -236,16 +236,21 @@ fn log(group: &str, event: &MembershipEvent) {
             ..
         } => {
             let (active, standby, epoch) = (active.len(), standby.len(), member.epoch);
-            info!(group, assignment, epoch, active, standby, ready, "tasks are assigned");
+            info!(
+                group,
+                assignment, epoch, active, standby, ready, "the coordinator assigned tasks"
+            );
         }
-        MembershipEvent::Rebalancing { .. } => info!(group, "the group rebalances; tasks go on meanwhile"),
-        MembershipEvent::Epoch { member } => debug!(group, epoch = member.epoch, "the member epoch moved"),
+        MembershipEvent::Rebalancing { .. } => info!(group, "the group is rebalancing; tasks keep running"),
+        MembershipEvent::Epoch { member } => debug!(group, epoch = member.epoch, "the member epoch changed"),
         MembershipEvent::Status { ready, status } => info!(group, ready, ?status, "the group's status changed"),
-        MembershipEvent::Endpoints { endpoints } => debug!(group, endpoints = endpoints.len(), "query endpoints moved"),
-        MembershipEvent::Lost { reason, .. } => warn!(group, %reason, "all tasks are lost"),
+        MembershipEvent::Endpoints { endpoints } => {
+            debug!(group, endpoints = endpoints.len(), "the query endpoints changed")
+        }
+        MembershipEvent::Lost { reason, .. } => warn!(group, %reason, "the member lost all its tasks"),
         // The stream thread logs this error.
-        MembershipEvent::Refused { error } => debug!(group, %error, "not done yet"),
-        MembershipEvent::Fatal { error } => error!(group, %error, "membership has ended"),
-        MembershipEvent::Left => info!(group, "the member has left the group"),
+        MembershipEvent::Refused { error } => debug!(group, %error, "a group request failed; retrying"),
+        MembershipEvent::Fatal { error } => error!(group, %error, "group membership ended with a fatal error"),
+        MembershipEvent::Left => info!(group, "left the group"),
     }
 }

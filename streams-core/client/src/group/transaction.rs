@@ -52,7 +52,9 @@ impl TransactionWatch {
                 self.session = Some(session);
                 Ok(told.state == "PrepareCommit")
             }
-            told => Err(Failed::Retry(format!("the coordinator answers {told:?}"))),
+            told => Err(Failed::Retry(format!(
+                "unexpected response from the transaction coordinator: {told:?}"
+            ))),
         }
     }
 
@@ -65,7 +67,9 @@ impl TransactionWatch {
             .first()
         {
             Some(found) if found.error_code == 0 => Ok(Session::to(&address(&found.host, found.port), &self.target)?),
-            found => Err(Failed::Retry(format!("there is no coordinator now: {found:?}"))),
+            found => Err(Failed::Retry(format!(
+                "no transaction coordinator is available: {found:?}"
+            ))),
         }
     }
 }

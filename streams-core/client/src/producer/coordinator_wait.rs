@@ -76,7 +76,7 @@ impl CoordinatorWait {
         };
         call.close_at = Some(Deadline::after_ms(NEXT_WAIT_MS));
         if let Some(socket) = call.socket.take() {
-            tracing::info!("the producer is waiting for the group's coordinator; reconnecting to make it search again");
+            tracing::info!("the producer is waiting for the group coordinator; reconnecting to trigger a new lookup");
             // This fails only if the connection is already closed, which has the same effect.
             let _ = socket.shutdown(Shutdown::Both);
         }

@@ -187,7 +187,10 @@ impl TransactionalProducer {
         let aborted = match left_ms {
             0 => Err(NativeError {
                 retriable: true,
-                ..NativeError::new(code::TIMED_OUT, "records of the transaction may be out of their time")
+                ..NativeError::new(
+                    code::TIMED_OUT,
+                    "records of the transaction may have exceeded their delivery timeout",
+                )
             }),
             _ => self.client.abort_transaction(native_ms(timeout_ms.min(left_ms))),
         };
@@ -212,7 +215,7 @@ impl TransactionalProducer {
                 "begin_transaction",
                 NativeError::new(
                     code::STATE,
-                    "the client did not know of the transaction that records were sent in",
+                    "records were sent in a transaction that the client did not know about",
                 ),
             )),
         }
@@ -226,7 +229,7 @@ impl TransactionalProducer {
         ) && error.class != TxnErrorClass::Fatal
         {
             error.class = TxnErrorClass::Fatal;
-            error.message += "; what became of the transaction is not known, a new producer settles it";
+            error.message += "; the transaction's outcome is unknown until a new producer resolves it";
         }
         if error.class != TxnErrorClass::Abortable {
             self.standing.give_up();
@@ -239,8 +242,7 @@ impl TransactionalProducer {
         if !self.standing.given_up.load(Ordering::Relaxed) {
             return Ok(());
         }
-        let text =
-            "a call before this one has made this producer useless; make a new one with the same transactional.id";
+        let text = "the producer is unusable after an earlier failure; create a new one with the same transactional.id";
         let error = NativeError {
             fatal: true,
             ..NativeError::new(code::STATE, text)
@@ -305,7 +307,7 @@ mod tests {
         for refused in calls {
             let error = refused.unwrap_err();
             assert_eq!(error.reaction(), RecoveryAction::ReplaceProducer, "{error}");
-            assert!(error.message.contains("make a new one"), "{error}");
+            assert!(error.message.contains("create a new one"), "{error}");
         }
     }
 

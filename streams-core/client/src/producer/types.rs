@@ -33,7 +33,7 @@ pub struct OffsetCommit {
 /// A record that librdkafka did not accept.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "record {index} of the outbox, for {}, cannot be sent: {message} ({name})",
+    "cannot send record {index} of the output buffer to {}: {message} ({name})",
     crate::error::destination(topic, *partition)
 )]
 pub struct SendError {

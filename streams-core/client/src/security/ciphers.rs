@@ -16,7 +16,7 @@ pub(crate) fn openssl_cipher_list(suites: &str) -> Option<String> {
     if list.is_empty() && !suites.is_empty() {
         tracing::warn!(
             suites,
-            "ssl.cipher.suites has no effect: the suites of TLS 1.3 cannot be restricted"
+            "ssl.cipher.suites has no effect: TLS 1.3 cipher suites cannot be restricted"
         );
     }
     (!list.is_empty()).then_some(list)

@@ -63,19 +63,19 @@ pub(crate) fn log_in<X: Exchange>(
         UNSUPPORTED_SASL_MECHANISM => {
             let offered = answer.mechanisms.join(", ");
             return Err(LoginFailure::Refused(format!(
-                "the listener does not take logins by {mechanism} but by {offered}: set sasl.mechanism to one of these, or enable \
-                 {mechanism} on the brokers (sasl.enabled.mechanisms)"
+                "the listener does not support SASL mechanism {mechanism}, only {offered}; set sasl.mechanism to one \
+                 of these, or enable {mechanism} on the brokers (sasl.enabled.mechanisms)"
             )));
         }
         ILLEGAL_SASL_STATE => {
             return Err(LoginFailure::Refused(format!(
-                "the listener takes no logins: set security.protocol={}, or use another port",
+                "the listener does not use SASL; set security.protocol={}, or use another port",
                 if security.encrypts() { "SSL" } else { "PLAINTEXT" }
             )));
         }
         code => {
             return Err(LoginFailure::Refused(format!(
-                "the login by {mechanism} cannot begin (error {code})"
+                "the SASL handshake for {mechanism} failed (error {code})"
             )));
         }
     }
@@ -88,9 +88,8 @@ pub(crate) fn log_in<X: Exchange>(
             let nonce = nonce().map_err(LoginFailure::Refused)?;
             let mut scram = Scram::new(*hash, user, password, nonce);
             let refused = |why: &str| wrong_password(mechanism, user, why);
-            let distrust = |why: String| {
-                LoginFailure::Refused(format!("the broker's part of the {mechanism} login is wrong: {why}"))
-            };
+            let distrust =
+                |why: String| LoginFailure::Refused(format!("the broker sent an invalid {mechanism} response: {why}"));
             let first = step(exchange, scram.first(), &refused)?;
             let last = scram.last(&first.auth_bytes).map_err(distrust)?;
             let done = step(exchange, last, &refused)?;
@@ -115,8 +114,8 @@ fn by_token<X: Exchange>(exchange: &mut X, token: &OAuthBearerToken) -> Result<i
     message.push_str("\x01\x01");
     let refused = |why: &str| {
         format!(
-            "the brokers refuse the token of `{}` ({why}): look at its issuer, audience and time, and at what the brokers expect \
-             (sasl.oauthbearer.… of the listener)",
+            "the brokers rejected the token of `{}` ({why}); check its issuer, audience and expiry against the \
+             listener's sasl.oauthbearer.* settings",
             token.principal_name
         )
     };
@@ -147,14 +146,14 @@ fn step<X: Exchange>(
 
 fn wrong_password(mechanism: &str, user: &str, why: &str) -> String {
     format!(
-        "the brokers refuse the login of `{user}` by {mechanism} ({why}): check sasl.username and sasl.password (Java: \
-         sasl.jaas.config), and that the brokers know this user for {mechanism}"
+        "{mechanism} authentication failed for user `{user}` ({why}); check sasl.username and sasl.password (Java: \
+         sasl.jaas.config), and that the user has {mechanism} credentials on the brokers"
     )
 }
 
 /// Returns 24 random bytes, encoded as a string.
 fn nonce() -> Result<String, String> {
     let mut bytes = [0; 24];
-    openssl::rand::rand_bytes(&mut bytes).map_err(|error| format!("no random bytes: {error}"))?;
+    openssl::rand::rand_bytes(&mut bytes).map_err(|error| format!("failed to generate a random nonce: {error}"))?;
     Ok(URL_SAFE_NO_PAD.encode(bytes))
 }

@@ -54,7 +54,7 @@ impl<'c> Scram<'c> {
         let without_proof = format!("c=biws,r={nonce}");
         let message = format!("{},{text},{without_proof}", self.first_bare);
         let proof = self.prove(&salt, iterations, message.as_bytes());
-        let proof = proof.map_err(|error| format!("OpenSSL cannot compute the proof: {error}"))?;
+        let proof = proof.map_err(|error| format!("OpenSSL failed to compute the client proof: {error}"))?;
         Ok(format!("{without_proof},p={}", STANDARD.encode(proof)).into_bytes())
     }
 
@@ -65,7 +65,7 @@ impl<'c> Scram<'c> {
     pub(super) fn check(&self, server_last: &[u8]) -> Result<(), String> {
         match (server_signature(server_last)?, &self.server_signature) {
             (Some(theirs), Some(ours)) if theirs.len() == ours.len() && openssl::memcmp::eq(&theirs, ours) => Ok(()),
-            _ => Err("it cannot prove that it knows this user: somebody may stand between".to_owned()),
+            _ => Err("the server signature does not match; the connection may have been intercepted".to_owned()),
         }
     }
 

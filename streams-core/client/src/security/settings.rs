@@ -69,7 +69,7 @@ pub(super) fn read(
         _ => {
             return Err(SecuritySettingError::new(
                 "security.protocol",
-                format!("`{given}` is none of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL"),
+                format!("unknown value `{given}`; expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"),
             ));
         }
     };
@@ -87,7 +87,7 @@ fn tls(properties: &Properties<'_>) -> Result<Tls, SecuritySettingError> {
         algorithm if algorithm.eq_ignore_ascii_case("https") => true,
         algorithm if algorithm.eq_ignore_ascii_case("none") => false,
         other => {
-            let reason = format!("`{other}` is neither `https` nor `none`");
+            let reason = format!("unknown value `{other}`; expected `https` or `none`");
             return Err(SecuritySettingError::new(ALGORITHM, reason));
         }
     };
@@ -117,12 +117,12 @@ fn credentials(
         _ => {
             return Err(SecuritySettingError::new(
                 MECHANISM,
-                format!("`{given}` is none of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER"),
+                format!("unsupported mechanism `{given}`; expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"),
             ));
         }
     };
     let of = |key: &'static str| {
-        let missing = || SecuritySettingError::new(key, format!("it is missing, and {given} needs it"));
+        let missing = || SecuritySettingError::new(key, format!("missing, but required for {given}"));
         properties.get(key).map(str::to_owned).ok_or_else(missing)
     };
     let (user, password) = (of("sasl.username")?, of("sasl.password")?);

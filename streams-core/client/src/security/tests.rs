@@ -103,7 +103,7 @@ fn what_cannot_be_used_is_named_with_what_to_do_and_without_secrets() {
         (
             vec![("security.protocol", "TLS")],
             "security.protocol",
-            "none of PLAINTEXT, SSL",
+            "expected PLAINTEXT, SSL",
         ),
         (vec![sasl], "sasl.mechanism", "GSSAPI"),
         (
@@ -124,15 +124,19 @@ fn what_cannot_be_used_is_named_with_what_to_do_and_without_secrets() {
         (
             vec![ssl, ("ssl.ca.location", "/no/such/file")],
             "ssl.ca.location",
-            "does not read",
+            "cannot read",
         ),
-        (vec![ssl, ("ssl.ca.pem", SECRET)], "ssl.ca.pem", "no certificate"),
+        (vec![ssl, ("ssl.ca.pem", SECRET)], "ssl.ca.pem", "no PEM certificate"),
         (
             vec![ssl, ("ssl.key.pem", SECRET)],
             "ssl.certificate.location",
-            "no certificate to it",
+            "without a certificate",
         ),
-        (vec![ssl, ("ssl.engine.id", "x")], "ssl.engine.id", "remove it"),
+        (
+            vec![ssl, ("ssl.engine.id", "x")],
+            "ssl.engine.id",
+            "remove this setting",
+        ),
         (
             vec![ssl, ("ssl.cipher.suites", "no-such")],
             "ssl.cipher.suites",
@@ -200,7 +204,7 @@ fn a_mechanism_that_the_listener_lacks_and_a_listener_without_logins_are_told_ap
     assert!(text.contains("by PLAIN but by SCRAM-SHA-256, OAUTHBEARER"), "{text}");
     let text = refusal(&by_password("PLAIN"), &mut answer(34, &[]));
     assert!(
-        text.contains("takes no logins") && text.contains("security.protocol=PLAINTEXT"),
+        text.contains("does not use SASL") && text.contains("security.protocol=PLAINTEXT"),
         "{text}"
     );
 }
@@ -227,7 +231,7 @@ fn a_broker_without_the_users_verifier_is_refused() {
         }
     }
     match log_in(&by_password("SCRAM-SHA-256"), &mut Impostor(0)) {
-        Err(LoginFailure::Refused(text)) => assert!(text.contains("somebody may stand between"), "{text}"),
+        Err(LoginFailure::Refused(text)) => assert!(text.contains("may have been intercepted"), "{text}"),
         other => panic!("{other:?}"),
     }
 }

@@ -28,7 +28,7 @@ type Read<T> = Result<T, SecuritySettingError>;
 
 /// Returns a function that builds an error from the setting's name and OpenSSL's message, which contains no secrets.
 fn refused(key: &'static str) -> impl FnOnce(ErrorStack) -> SecuritySettingError {
-    move |error| SecuritySettingError::new(key, format!("OpenSSL does not take it: {}", first(&error)))
+    move |error| SecuritySettingError::new(key, format!("rejected by OpenSSL: {}", first(&error)))
 }
 
 fn first(stack: &ErrorStack) -> String {
@@ -39,12 +39,13 @@ fn first(stack: &ErrorStack) -> String {
 }
 
 fn file(key: &'static str, path: &str) -> Read<Vec<u8>> {
-    std::fs::read(path).map_err(|error| SecuritySettingError::new(key, format!("`{path}` does not read: {error}")))
+    std::fs::read(path).map_err(|error| SecuritySettingError::new(key, format!("cannot read `{path}`: {error}")))
 }
 
 pub(super) fn context(properties: &Properties<'_>) -> Read<SslContext> {
     if let Some(key) = NOT_HERE.into_iter().find(|key| properties.get(key).is_some()) {
-        let reason = "engines and providers are not loaded by the group's connection: remove it";
+        let reason =
+            "OpenSSL engines and providers are not supported by the group coordinator connection; remove this setting";
         return Err(SecuritySettingError::new(key, reason));
     }
     let mut context = SslContext::builder(SslMethod::tls_client()).map_err(refused("security.protocol"))?;
@@ -126,7 +127,7 @@ fn certificates(key: &'static str, pem: &[u8]) -> Read<Vec<X509>> {
     if certificates.is_empty() {
         return Err(SecuritySettingError::new(
             key,
-            "it holds no certificate in PEM form (-----BEGIN CERTIFICATE-----)",
+            "no PEM certificate found (-----BEGIN CERTIFICATE-----)",
         ));
     }
     Ok(certificates)
@@ -139,13 +140,13 @@ fn identity(properties: &Properties<'_>, context: &mut SslContextBuilder) -> Rea
         let password = properties.get("ssl.keystore.password").unwrap_or_default();
         let store = Pkcs12::from_der(&file(STORE, path)?).map_err(refused(STORE))?;
         let parsed = store.parse2(password).map_err(|error| {
-            let reason = format!("`{path}` does not open with this password: {}", first(&error));
+            let reason = format!("cannot open `{path}` with this password: {}", first(&error));
             SecuritySettingError::new("ssl.keystore.password", reason)
         })?;
         let (Some(certificate), Some(key)) = (parsed.cert, parsed.pkey) else {
             return Err(SecuritySettingError::new(
                 STORE,
-                format!("`{path}` has no private key with a certificate"),
+                format!("`{path}` does not contain a private key with a certificate"),
             ));
         };
         // PKCS#12 keeps the chain in reverse.
@@ -169,11 +170,11 @@ fn identity(properties: &Properties<'_>, context: &mut SslContextBuilder) -> Rea
         }
         (Some(_), None) => Err(SecuritySettingError::new(
             "ssl.key.location",
-            "there is a certificate and no private key to it: set ssl.key.location or ssl.key.pem",
+            "a certificate is set without a private key; set ssl.key.location or ssl.key.pem",
         )),
         (None, Some(_)) => Err(SecuritySettingError::new(
             "ssl.certificate.location",
-            "there is a private key and no certificate to it: set ssl.certificate.location or ssl.certificate.pem",
+            "a private key is set without a certificate; set ssl.certificate.location or ssl.certificate.pem",
         )),
     }
 }
@@ -190,8 +191,8 @@ fn private_key(key: &'static str, pem: &[u8], password: Option<&str>) -> Read<PK
     });
     read.map_err(|error| {
         let reason = match password {
-            Some(_) => "the private key does not read with ssl.key.password",
-            None => "the private key does not read; when it is encrypted, set ssl.key.password",
+            Some(_) => "cannot read the private key with ssl.key.password",
+            None => "cannot read the private key; if it is encrypted, set ssl.key.password",
         };
         SecuritySettingError::new(key, format!("{reason}: {}", first(&error)))
     })
@@ -210,7 +211,7 @@ fn present(
     context.set_private_key(key).map_err(|error| {
         SecuritySettingError::new(
             of_key,
-            format!("the key does not belong to the certificate: {}", first(&error)),
+            format!("the private key does not match the certificate: {}", first(&error)),
         )
     })
 }
@@ -231,8 +232,7 @@ pub(super) fn shake_hands(tls: &Tls, host: &str, timed: Timed) -> Result<SslStre
         }
         Ok(ssl)
     };
-    let mut ssl =
-        prepare().map_err(|error| StreamFailure::Refused(format!("TLS cannot be set up: {}", first(&error))))?;
+    let mut ssl = prepare().map_err(|error| StreamFailure::Refused(format!("cannot set up TLS: {}", first(&error))))?;
     // Record the certificate here, because it is no longer available after it fails the handshake.
     let seen: Arc<Mutex<String>> = Arc::default();
     let mode = tls.context.verify_mode();
@@ -246,9 +246,7 @@ pub(super) fn shake_hands(tls: &Tls, host: &str, timed: Timed) -> Result<SslStre
         });
     }
     ssl.connect(timed).map_err(|error| match error {
-        HandshakeError::SetupFailure(error) => {
-            StreamFailure::Refused(format!("TLS cannot be set up: {}", first(&error)))
-        }
+        HandshakeError::SetupFailure(error) => StreamFailure::Refused(format!("cannot set up TLS: {}", first(&error))),
         HandshakeError::Failure(stopped) | HandshakeError::WouldBlock(stopped) => {
             let names = seen.lock().unwrap_or_else(PoisonError::into_inner);
             explain(stopped, host, &names)
@@ -271,7 +269,7 @@ fn explain(stopped: MidHandshakeSslStream<Timed>, host: &str, names: &str) -> St
                     StreamFailure::Io(io::ErrorKind::UnexpectedEof.into())
                 }
                 "wrong version number" | "packet length too long" | "record layer failure" => {
-                    StreamFailure::Io(io::Error::new(io::ErrorKind::InvalidData, "the answer is not TLS"))
+                    StreamFailure::Io(io::Error::new(io::ErrorKind::InvalidData, "the response is not TLS"))
                 }
                 _ => StreamFailure::Refused(refusal_text(&reason)),
             }
@@ -285,13 +283,14 @@ const OTHER_NAME: [i32; 2] = [62, 64];
 fn untrusted(verdict: X509VerifyResult, host: &str, names: &str) -> String {
     if OTHER_NAME.contains(&verdict.as_raw()) {
         return format!(
-            "the broker's certificate is not for `{host}` but for {names}: connect by a name that it has (bootstrap.servers, and \
-             advertised.listeners of the brokers), or give it that name; ssl.endpoint.identification.algorithm=none skips the check"
+            "the broker's certificate is not valid for `{host}` (it covers {names}); use a covered name in \
+             bootstrap.servers and the brokers' advertised.listeners, or add this name to the certificate; \
+             ssl.endpoint.identification.algorithm=none disables the check"
         );
     }
     format!(
-        "the broker's certificate is not trusted ({}): set ssl.ca.location (Java: ssl.truststore.location with \
-         ssl.truststore.type=PEM) to a PEM file with the certificate of the authority that signed it",
+        "the broker's certificate is not trusted ({}); set ssl.ca.location (Java: ssl.truststore.location with \
+         ssl.truststore.type=PEM) to a PEM file with the certificate of the CA that signed it",
         verdict.error_string()
     )
 }
@@ -310,7 +309,7 @@ fn names_of(certificate: &X509Ref) -> String {
         })
         .collect();
     if names.is_empty() {
-        "no name at all".to_owned()
+        "no host names".to_owned()
     } else {
         names.join(", ")
     }
@@ -327,15 +326,15 @@ fn refusal_text(reason: &str) -> String {
         "handshake failure",
     ];
     let advice = if alert && about_us.iter().any(|word| reason.contains(word)) {
-        ": the broker asks for a certificate that it trusts; set ssl.certificate.location and ssl.key.location (Java: \
-         ssl.keystore.location) to one whose authority is in the broker's trust store"
+        ": the broker requires a trusted client certificate; set ssl.certificate.location and ssl.key.location (Java: \
+         ssl.keystore.location) to one whose CA is in the broker's truststore"
     } else if reason.contains("protocol") || reason.contains("cipher") {
-        ": the broker and this client have no TLS version or cipher in common; see ssl.cipher.suites here and \
-         ssl.enabled.protocols of the broker"
+        ": the broker and this client have no TLS version or cipher in common; check the client's ssl.cipher.suites \
+         and the broker's ssl.enabled.protocols"
     } else {
         ""
     };
-    format!("the TLS handshake was refused ({reason}){advice}")
+    format!("the TLS handshake failed ({reason}){advice}")
 }
 
 /// Translates a read error on a TLS stream. With TLS 1.3, a broker's rejection of the client certificate only shows up

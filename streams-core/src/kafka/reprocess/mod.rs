@@ -201,13 +201,13 @@ impl Reprocess {
         let refused = |message: String| Err(Box::new(Error::Config { message }));
         if self.config.application_id == self.running {
             return refused(format!(
-                "{} runs already: old input is processed again by an application with an id of its own",
+                "cannot reprocess as {}, which is the live application; choose a different application id",
                 self.running
             ));
         }
         if self.config.processing_guarantee == ProcessingGuarantee::AtMostOnce {
             return refused(
-                "what may lose records is no base for processing them again: use exactly_once_v2".to_owned(),
+                "cannot reprocess with at_most_once, which may lose records; use exactly_once_v2".to_owned(),
             );
         }
         if let Some(sink) = self
@@ -217,8 +217,8 @@ impl Reprocess {
             .filter(|_| !self.allows_dynamic_sinks)
         {
             return refused(format!(
-                "sink `{sink}` chooses a topic for each record, and would write to those of the application that runs: build a \
-                 topology that chooses others, and say so by Reprocess::allow_dynamic_sinks"
+                "sink `{sink}` chooses its topic per record and would write to the live application's topics; build a \
+                 topology that chooses other topics, then call Reprocess::allow_dynamic_sinks"
             ));
         }
         let (mut outputs, written) = (self.renamed(), self.topology.outputs());
@@ -230,8 +230,8 @@ impl Reprocess {
         let own = |topic: &&Arc<str>| !plan.reads_repartition(topic);
         if let Some(topic) = EndingInputs::of(&plan).drained.iter().find(own) {
             return refused(format!(
-                "the application reads `{topic}`, which it writes itself: processed again it would feed the one that runs; use \
-                 `repartition` between the two, whose topic each application has for itself"
+                "the application both writes and reads `{topic}`, so reprocessing would feed records to the live \
+                 application; use `repartition` instead, which gives each application a separate topic"
             ));
         }
         Ok(topology)

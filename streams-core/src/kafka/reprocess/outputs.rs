@@ -14,7 +14,7 @@ const QUESTION_MS: u64 = 30_000;
 /// brokers delete by event time and these records are old.
 pub(super) fn make(admin: &AdminClient, renamed: &BTreeMap<String, String>) -> ProcessResult {
     let failed = |error: ClientError| Error::Topics {
-        message: format!("making the topics for the results: {error}"),
+        message: format!("failed to create the output topics: {error}"),
     };
     let olds: Vec<&str> = renamed.keys().map(String::as_str).collect();
     let mut configs: BTreeMap<String, _> = configs_of(admin, olds.iter().copied())?.into_iter().collect();
@@ -42,7 +42,7 @@ pub(super) fn make(admin: &AdminClient, renamed: &BTreeMap<String, String>) -> P
     }
     for (topic, made) in admin.create_topics(&specs, QUESTION_MS).map_err(failed)? {
         match made {
-            Ok(()) => tracing::info!(topic, "made a topic for the results"),
+            Ok(()) => tracing::info!(topic, "created an output topic"),
             Err(error) if error.kind == ClientErrorKind::TopicExists => {}
             Err(error) => return Err(Box::new(failed(error))),
         }

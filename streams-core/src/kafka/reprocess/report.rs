@@ -71,25 +71,28 @@ impl fmt::Display for ReprocessWarning {
         match self {
             Self::InputGone { partition, oldest } => write!(
                 f,
-                "{partition} begins at offset {oldest} now: what was before it is deleted, and the results lack it"
+                "{partition} now starts at offset {oldest}; earlier records were deleted and will be missing from the \
+                 results"
             ),
             Self::InputCompacted { topic } => write!(
                 f,
-                "{topic} is compacted and read from its beginning: it has the newest row of each key, not the one of that time"
+                "{topic} is compacted and is read from the beginning; it holds the latest value of each key, not the \
+                 value at the time being reprocessed"
             ),
             Self::OutputShared { topic } => write!(
                 f,
-                "{topic} is written by the application that runs, too: name another output, or its readers get both"
+                "the live application also writes to {topic}; choose another output topic, or its consumers will \
+                 receive both results"
             ),
-            Self::OutputMissing { topic } => write!(f, "the output {topic} does not exist: create it before"),
+            Self::OutputMissing { topic } => write!(f, "output topic {topic} does not exist; create it first"),
             Self::OutputDeleted { topic, retention_ms } => write!(
                 f,
-                "{topic} keeps records for {retention_ms} ms of event time (retention.ms), and results of that time are older: the \
-                 brokers will delete them"
+                "{topic} has retention.ms={retention_ms}, measured in event time; the results are older than that, so \
+                 the brokers will delete them"
             ),
             Self::OneProcess => f.write_str(
-                "windows lie behind a repartition topic: the run takes one thread and keeps the order of event time; start no second \
-                 process, or records of the slower one are dropped as late",
+                "the topology has windows downstream of a repartition topic, so the run uses one thread and event-time \
+                 order; do not start a second process, or the slower one's records will be dropped as late",
             ),
         }
     }
@@ -97,7 +100,7 @@ impl fmt::Display for ReprocessWarning {
 
 impl fmt::Display for ReprocessPreview {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "As {}:", self.application_id)?;
+        writeln!(f, "Reprocessing as {}:", self.application_id)?;
         for (partition, InputPart { begin, end, .. }) in &self.inputs {
             let offsets = end - begin;
             writeln!(f, "  reads {partition} from {begin} to {end}: {offsets} offsets")?;

@@ -84,7 +84,7 @@ pub(in crate::kafka) fn configs_of<'t>(
 ) -> ProcessResult<Vec<(String, Option<Configs>)>> {
     let topics: Vec<&str> = topics.collect();
     let failed = |error: ClientError| Error::Topics {
-        message: format!("looking at the settings of topics: {error}"),
+        message: format!("failed to describe the topic configs: {error}"),
     };
     let mut found = Vec::new();
     for (topic, configs) in admin.describe_configs_of(&topics, QUESTION_MS).map_err(failed)? {

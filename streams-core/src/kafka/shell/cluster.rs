@@ -132,7 +132,7 @@ impl Cluster {
     /// Returns the partition counts of those topics that exist and are described within `timeout_ms`.
     pub(super) fn partitions_of(&self, topics: &[&str], timeout_ms: u64) -> BTreeMap<String, i32> {
         let described = self.admin.describe_topics(topics, timeout_ms).unwrap_or_else(|error| {
-            tracing::debug!(%error, "how many partitions there are is not known yet");
+            tracing::debug!(%error, "failed to fetch the partition counts");
             Vec::new()
         });
         let known = described
@@ -146,7 +146,7 @@ impl Cluster {
     pub(super) fn lacking(&self, operation: TopicOperation, topics: &[&str]) -> String {
         let forbidden = self.admin.forbidden(operation, topics, QUESTION_MS);
         let forbidden = forbidden.unwrap_or_else(|error| {
-            tracing::debug!(%error, "which topics are concerned is not known");
+            tracing::debug!(%error, "failed to determine which topics lack the permission");
             Vec::new()
         });
         let name = format!("{operation:?}");
@@ -277,7 +277,7 @@ fn answer<T>(asked: std::thread::Result<Result<T, ClientError>>) -> Result<T, Cl
 pub(crate) fn admin(config: crate::kafka::properties::ClientProperties) -> ProcessResult<AdminClient> {
     AdminClient::new(config).map_err(|error| {
         Box::new(crate::Error::Kafka {
-            what: "making an admin client".to_owned(),
+            what: "creating an admin client".to_owned(),
             code: error.name.clone(),
             message: error.to_string(),
         })

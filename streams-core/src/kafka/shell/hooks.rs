@@ -72,7 +72,7 @@ mod armed {
     fn parse(text: &str) -> Option<Armed> {
         let (point, rest) = text.split_once('=')?;
         if !super::POINTS.contains(&point) {
-            tracing::error!(point, points = ?super::POINTS, "there is no such test hook");
+            tracing::error!(point, points = ?super::POINTS, "unknown test hook");
             return None;
         }
         let (action, count) = rest.split_once('@').unwrap_or((rest, "1"));

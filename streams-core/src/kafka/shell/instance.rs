@@ -71,7 +71,7 @@ impl Inner {
                 // threads unsupervised.
                 if let Err(panic) = catch_user(|| listener(next, old)) {
                     let message = panic.to_string();
-                    tracing::error!(message, "the state listener panicked; the instance goes on");
+                    tracing::error!(message, "the state listener panicked; the instance keeps running");
                 }
             }
         }
@@ -129,7 +129,8 @@ impl Inner {
             lock(&self.running).threads.insert(number, handle);
         }
         let supervisor = supervisor.spawn(move || Supervisor::new(launcher, metrics).run(&reports));
-        let supervisor = supervisor.map_err(|error| Error::bug(format!("no supervisor thread: {error}")))?;
+        let supervisor =
+            supervisor.map_err(|error| Error::bug(format!("failed to start the supervisor thread: {error}")))?;
         lock(&self.running).supervisor = Some(supervisor);
         lock(&self.running).started = true;
         if *self.state.borrow() == State::PendingShutdown {

@@ -114,7 +114,7 @@ impl StreamThread {
         if !self.clients.membership.leave(for_all, LEAVE_WAIT) {
             tracing::warn!(
                 shutdown_application = for_all,
-                "the group did not answer the leave in time; it finds out by the session timeout"
+                "the request to leave the group timed out; the coordinator removes the member after the session timeout"
             );
         }
         let (number, report) = (self.number, self.report.clone());
@@ -147,7 +147,10 @@ impl StreamThread {
         }
         if let Some(producer) = &self.clients.producer {
             if let Err(error) = producer.abort(ABORT_MS) {
-                tracing::debug!(%error, "the last abort failed; the broker ends the transaction at its timeout");
+                tracing::debug!(
+                    %error,
+                    "failed to abort the transaction on shutdown; the broker aborts it after the transaction timeout"
+                );
             }
         }
     }

@@ -60,7 +60,7 @@ impl Uncaught {
                 let message = crate::processor::panic_message(&*panic);
                 tracing::error!(
                     message,
-                    "the uncaught-exception handler itself failed: the client stops"
+                    "the uncaught exception handler panicked; shutting down the client"
                 );
                 StreamThreadExceptionResponse::ShutdownClient
             })
@@ -70,13 +70,13 @@ impl Uncaught {
         match &reaction {
             ThreadFailureAction::Replace { after_ms, error } => {
                 self.replacements.fetch_add(1, Ordering::Relaxed);
-                tracing::error!(%error, after_ms, "the stream thread ends; another takes its place");
+                tracing::error!(%error, after_ms, "the stream thread failed; replacing it");
             }
             ThreadFailureAction::ShutdownClient(error) => {
-                tracing::error!(%error, ?answer, "the stream thread ends; the client stops");
+                tracing::error!(%error, ?answer, "the stream thread failed; shutting down the client");
             }
             ThreadFailureAction::ShutdownApplication(error) => {
-                tracing::error!(%error, "the stream thread ends; the whole application is asked to stop");
+                tracing::error!(%error, "the stream thread failed; requesting a shutdown of all instances");
             }
         }
         reaction

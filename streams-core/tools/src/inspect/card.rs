@@ -62,7 +62,7 @@ impl ApplicationSummary {
             match &node.kind {
                 NodeKind::Source {
                     pattern: Some(pattern), ..
-                } => drop(inputs.insert(format!("topics like {}", pattern.as_str()))),
+                } => drop(inputs.insert(format!("topics matching {}", pattern.as_str()))),
                 NodeKind::Source { topics, .. } => {
                     let external = topics.iter().filter(|topic| !topic.internal);
                     inputs.extend(external.map(|topic| topic.name.to_string()));
@@ -109,7 +109,8 @@ impl ApplicationSummary {
             outputs: outputs.into_iter().collect(),
             stores: stores.collect(),
             retries: retries.collect(),
-            dead_letters: letters.or_else(|| keeps_on.then(|| "nowhere: they are logged and passed over".to_owned())),
+            dead_letters: letters
+                .or_else(|| keeps_on.then(|| "none: failed records are logged and skipped".to_owned())),
             owner: None,
         })
     }

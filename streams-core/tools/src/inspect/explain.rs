@@ -73,7 +73,7 @@ impl Explainer {
         let changelog = found.and_then(|store| store.changelog.clone()).ok_or_else(|| {
             let names: Vec<&str> = stores.iter().map(|store| &*store.name).collect();
             let message = format!(
-                "there is no store `{store}` with a changelog; the stores are {}",
+                "no store named `{store}` has a changelog; the stores are {}",
                 names.join(", ")
             );
             Box::new(Error::Topics { message })

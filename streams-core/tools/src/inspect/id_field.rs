@@ -48,7 +48,9 @@ impl FromStr for IdField {
                 Ok(IdField::Json(path.split('.').map(str::to_owned).collect()))
             }
             _ => Err(
-                "give key, value, header:NAME, or the path of a field in the JSON value, such as order.id".to_owned(),
+                "expected key, value, header:NAME, or the path of a field in the JSON value, such as \
+                 order.id"
+                    .to_owned(),
             ),
         }
     }

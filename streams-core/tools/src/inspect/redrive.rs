@@ -31,7 +31,9 @@ impl fmt::Display for RedriveRisk {
         match self {
             Self::Duplicate(step) => write!(f, "will be discarded as duplicates: they failed after passing `{step}`"),
             Self::PossibleDuplicate(step) => {
-                write!(f, "will be discarded as duplicates if they failed after passing `{step}`, which is unknown")
+                write!(f,
+                    "will be discarded as duplicates if they failed after passing `{step}`, which cannot be \
+                     determined")
             }
             Self::Late(step) => write!(f, "are late for `{step}`, and will be dropped if they reach it"),
             Self::Unknown => f.write_str(

@@ -62,7 +62,7 @@ pub enum ResetError {
     #[error(transparent)]
     State(#[from] streams_state::StateError),
     /// The reset stopped partway.
-    #[error("the reset is not finished, and no instance may start before it is: run it again. It stopped at: {0}")]
+    #[error("the reset did not finish; run it again before starting any instance. Cause: {0}")]
     Unfinished(Box<ResetError>),
 }
 
@@ -172,7 +172,7 @@ impl Reset {
         // A streams group keeps its topology and the offsets of its internal topics.
         let live = || UpgradeError::Live {
             group: plan.application_id.clone(),
-            members: vec!["one that joined just now".to_owned()],
+            members: vec!["a member that just joined".to_owned()],
         };
         if delete_group(&clients.target).map_err(UpgradeError::from)? == EmptyGroupOutcome::HasMembers {
             return Err(live().into());

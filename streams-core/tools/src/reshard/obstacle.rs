@@ -7,38 +7,39 @@ use crate::TopicPartition;
 #[non_exhaustive]
 pub enum ReshardBlocker {
     /// The old application has no offsets.
-    #[error("the group `{0}` has no committed offsets: give the application.id of the application that ran")]
+    #[error("group `{0}` has no committed offsets; pass the application.id of the existing application")]
     NeverRan(String),
     /// The new id is the old one.
-    #[error("the application has to go on under another id than it has: give --as a new one")]
+    #[error("the new application id must differ from the current one; pass a new id with --as")]
     SameId,
     /// The new id has offsets.
     #[error(
-        "the group `{0}` has committed offsets: it is done already, or that id is in use. To do it again, choose another id"
+        "group `{0}` already has committed offsets: the reshard is complete, or the id is in use. To reshard again, \
+         choose another id"
     )]
     InUse(String),
     /// The new id has offsets of some partitions only.
     #[error(
-        "the group `{0}` has offsets of only some of its inputs: an attempt was stopped at its very end, or the application was started too \
-         early. Do not start it; choose another id"
+        "group `{0}` has offsets for only some of its inputs: an earlier attempt was interrupted in its last step, or \
+         the application was started too early. Do not start it; choose another id"
     )]
     Incomplete(String),
     /// An offset was committed without its task's clocks.
     #[error(
-        "the offset of {0} was set by hand and has no stream time, so closed windows would open again: let the old application process a \
-         record there"
+        "the offset of {0} was set manually and has no stream time, so closed windows would reopen; let the old \
+         application process one record from that partition"
     )]
     NoClocks(TopicPartition),
     /// This many dead-letter records could still be redriven.
     #[error(
-        "{0} dead letters name topics and partitions of the old application, and must not be sent back afterwards: redrive them first, \
-         or give them up with --leave-dead-letters"
+        "{0} dead-letter records refer to the old application's topics and partitions, and must not be redriven after \
+         the reshard; redrive them first, or abandon them with --leave-dead-letters"
     )]
     DeadLetters(u64),
     /// A replacement input starts earlier in event time than the old input ends.
     #[error(
-        "{topic} has records that are {behind_ms} ms older than the stream time that they would meet: where the grace is shorter they would \
-         be late, and in tables they would overwrite newer rows. If that does no harm, allow it with --overlap-ms"
+        "{topic} has records {behind_ms} ms older than the current stream time; they would be late for any shorter \
+         grace period, and would overwrite newer rows in tables. To accept this, pass --overlap-ms"
     )]
     Overlap {
         /// The new input.
@@ -47,20 +48,19 @@ pub enum ReshardBlocker {
         behind_ms: i64,
     },
     /// Topics of the new id already exist.
-    #[error("{} exist already. If an attempt that was stopped has left them, --replace deletes them", .0.join(", "))]
+    #[error(
+        "topics already exist: {}. If they are left over from an interrupted attempt, pass --replace to delete them", .0.join(", "))]
     TopicsExist(Vec<String>),
     /// No partition count has changed.
     #[error(
-        "no number of partitions has changed: add partitions to the inputs first, or ask what that would come to with --partitions"
+        "no partition count has changed; add partitions to the inputs first, or preview the result with --partitions"
     )]
     NothingChanged,
     /// An internal topic of the old application is missing.
-    #[error("{0} does not exist: reshard with the topology that ran, and change that in a step of its own")]
+    #[error("{0} does not exist; reshard with the deployed topology, and change the topology in a separate step")]
     MissingTopic(String),
     /// One input was removed and another added, without a declared replacement.
-    #[error(
-        "the application read {old}, and would now read {new}: if that takes its place, say so with --input {old}={new}"
-    )]
+    #[error("the application read {old} and would now read {new}; if this is a replacement, pass --input {old}={new}")]
     UnnamedInput {
         /// The removed input.
         old: String,
@@ -69,7 +69,8 @@ pub enum ReshardBlocker {
     },
     /// A declared replacement does not match the topology's inputs.
     #[error(
-        "--input {old}={new}: {old} has to be a topic that the topology no longer reads, and {new} one that it does"
+        "invalid --input {old}={new}: {old} must be a topic that the topology no longer reads, and {new} one that it \
+         reads"
     )]
     WrongInput {
         /// The topic declared as replaced.
@@ -78,22 +79,22 @@ pub enum ReshardBlocker {
         new: String,
     },
     /// The inputs of a stateful sub-topology have different partition counts.
-    #[error("{} feed the same stores: give them the same number of partitions", .0.join(", "))]
+    #[error("{} feed the same stores and must have the same number of partitions", .0.join(", "))]
     UnequalInputs(Vec<String>),
     /// A store does not declare which task its rows belong to.
     #[error(
-        "store {0} is a processor's, and its keys may be anything: say how they follow from the keys of the records, with \
-         `partitioned_by_key` or `partitioned_by`"
+        "cannot determine how the keys of processor store {0} are partitioned; declare how they relate to the record \
+         keys with `partitioned_by_key` or `partitioned_by`"
     )]
     UnknownKeys(String),
     /// A store is restored from an input.
     #[error(
-        "store {0} is restored from its source topic, whose old records stay in their partitions: fill a topic with the new number of \
-         partitions, and reprocess"
+        "store {0} is restored from its source topic, whose existing records stay in their partitions; copy them to a \
+         topic with the new number of partitions, and reprocess"
     )]
     SourceTopic(String),
     /// A topic that the new application does not read has records left.
-    #[error("{topic} has {records} records that are not processed: let the old application run until its lag is 0")]
+    #[error("{topic} has {records} unprocessed records; run the old application until its lag is 0")]
     Unread {
         /// The topic.
         topic: String,
@@ -102,8 +103,9 @@ pub enum ReshardBlocker {
     },
     /// An unprocessed record would be in a different partition than its key's rows.
     #[error(
-        "the record at offset {offset} of {at} is not processed, and its key belongs to partition {belongs}: let the old application run \
-         until its lag is 0, before partitions are added. If it is too late for that, or producers do not partition by murmur2, reprocess"
+        "the record at offset {offset} of {at} is unprocessed and its key belongs to partition {belongs}; run the old \
+         application until its lag is 0 before adding partitions. If they were already added, or the producers do not \
+         use murmur2, reprocess the input instead"
     )]
     MisplacedInput {
         /// The record's partition.
@@ -115,9 +117,9 @@ pub enum ReshardBlocker {
     },
     /// A row is not in its key's murmur2 partition.
     #[error(
-        "the row at offset {offset} of {at} does not lie where murmur2 puts its key, so nobody can tell where it has to go: its records \
-         were partitioned in another way (librdkafka's producers take CRC32 unless told), or were processed after partitions were added. \
-         Reprocess instead"
+        "cannot reshard {at}: the key at offset {offset} is not in its murmur2 partition. The input used another \
+         partitioner (librdkafka defaults to CRC32) or was processed after partitions were added. Reprocess the input \
+         instead"
     )]
     MisplacedRow {
         /// The row's partition.
@@ -127,8 +129,9 @@ pub enum ReshardBlocker {
     },
     /// A task would receive both emitted and unemitted windows for the same time.
     #[error(
-        "the window at offset {offset} of {at} ends at {end_ms} and waits for its final result, which tasks that it would be merged with \
-         have emitted for that time: take a multiple of the old number of partitions, or let the old application run until it is closed"
+        "the window at offset {offset} of {at} ends at {end_ms} and has not emitted its final result, but would be \
+         merged with tasks that have already emitted results for that time; use a multiple of the old partition count, \
+         or run the old application until the window closes"
     )]
     OpenWindow {
         /// The window's partition.

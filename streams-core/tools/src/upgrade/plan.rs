@@ -375,32 +375,29 @@ impl fmt::Display for Plan {
                         writeln!(f, "copied    {kind} {topic} to {to}, from which the store is restored")?;
                     }
                     Fate::Renamed(to) => writeln!(f, "renamed   {kind} {topic}, now {to}")?,
-                    Fate::Dropped => writeln!(f, "dropped   {kind} {topic}: of no use to the new version")?,
-                    Fate::Unsure(_) => writeln!(f, "unsure    {kind} {topic}")?,
+                    Fate::Dropped => writeln!(f, "dropped   {kind} {topic}: not used by the new version")?,
+                    Fate::Unsure(_) => writeln!(f, "ambiguous {kind} {topic}")?,
                 }
             }
         }
         for begin in &self.begun {
             writeln!(
                 f,
-                "made      repartition topic {} ({} partitions)",
+                "created   repartition topic {} ({} partitions)",
                 begin.topic, begin.partitions
             )?;
         }
         for Pending { topic, records, to } in &self.pending {
             match to {
-                Some(to) => writeln!(f, "handed on {records} records of {topic}, not processed yet, to {to}")?,
-                None => writeln!(
-                    f,
-                    "GIVEN UP  {records} records of {topic}, not processed yet, as it was said"
-                )?,
+                Some(to) => writeln!(f, "forwarded {records} unprocessed records from {topic} to {to}")?,
+                None => writeln!(f, "DISCARDED {records} unprocessed records in {topic}, as requested")?,
             }
         }
         for finding in &self.findings {
             writeln!(f, "note      {}: {}", finding.what, finding.advice)?;
         }
         for obstacle in &self.obstacles {
-            writeln!(f, "OBSTACLE  {obstacle}")?;
+            writeln!(f, "BLOCKER   {obstacle}")?;
         }
         Ok(())
     }

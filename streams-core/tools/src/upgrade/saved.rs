@@ -44,16 +44,18 @@ pub struct SavedGroup {
 #[non_exhaustive]
 pub enum SavedError {
     /// The file has another format or is truncated.
-    #[error("it does not hold saved offsets: {0}")]
+    #[error("not a valid offsets file: {0}")]
     Unreadable(#[from] serde_json::Error),
     /// It was written by another version of this library.
-    #[error("its format has version {found}, this program reads version {VERSION}: use the program that wrote it")]
+    #[error(
+        "the file has format version {found}, but this binary reads version {VERSION}; use the binary that wrote it"
+    )]
     Version {
         /// The version in the file.
         found: u32,
     },
     /// The file belongs to another application.
-    #[error("it holds the offsets of the application `{found}`")]
+    #[error("the file holds the offsets of another application, `{found}`")]
     OtherApplication {
         /// That application's id.
         found: String,

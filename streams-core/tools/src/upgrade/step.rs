@@ -76,11 +76,16 @@ pub enum Outcome {
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::NoGroup => "There is no group of this application: the new version makes one.",
-            Self::TakesAnyTopology => "The group keeps no topology: it takes that of the new version. Start it.",
-            Self::SameTopology => "The group has the topology of the new version already: start it.",
-            Self::Restored => "The offsets are committed, and the group takes the topology of whoever joins next: start the new version.",
-            Self::TakenOver => "The group has another topology than the one that was saved, and all saved offsets: it is upgraded.",
+            Self::NoGroup => "The application has no group yet; the new version will create it.",
+            Self::TakesAnyTopology => "The group stores no topology, so it accepts the new one. Start the new version.",
+            Self::SameTopology => "The group already has the new topology. Start the new version.",
+            Self::Restored => {
+                "The offsets are committed, and the group will adopt the topology of the next member that joins. Start \
+                 the new version."
+            }
+            Self::TakenOver => {
+                "The upgrade is already complete: the group has a new topology and all the saved offsets."
+            }
         })
     }
 }

@@ -1,4 +1,4 @@
-// Asks for status.json again and again, and shows it.
+// Polls status.json and renders it.
 
 import { badge, byId, bytes, count, duration, h, patch, plural, rate, short, stateBadge, sum, utc } from "./show.js";
 import { drops, errors, restores, stores, tasks, threads } from "./tables.js";
@@ -46,14 +46,14 @@ function askForToken(refused) {
   byId("token").focus();
 }
 
-/** The last answer stays, since it may tell why the process died; but it must not look current. */
+/** Keeps the last response, which may show why the process died, but marks it as stale. */
 function showOffline(error) {
   document.body.classList.toggle("stale", error !== null);
   byId("offline").hidden = error === null;
   if (error === null) return;
-  document.title = `NO ANSWER · ${byId("name").textContent}`;
-  const age = status ? ` What you see is from ${utc(status.at_ms)} UTC.` : "";
-  byId("offline").textContent = `The instance does not answer (${error.message}).${age}`;
+  document.title = `NO RESPONSE · ${byId("name").textContent}`;
+  const age = status ? ` The data shown is from ${utc(status.at_ms)} UTC.` : "";
+  byId("offline").textContent = `The instance is not responding (${error.message}).${age}`;
 }
 
 function render() {
@@ -85,7 +85,7 @@ function probe(name) {
 }
 
 function findings() {
-  // Who is not live is not ready either: only the most basic probe that fails is explained.
+  // An instance that is not live is not ready either, so explain only the most basic failing probe.
   const failed = ["live", "started", "ready"].find((name) => status.failed_checks[name].length > 0);
   const severity = failed === "live" ? "critical" : "warning";
   const checks = (status.failed_checks[failed] ?? []).map((reason) => ({ severity, text: `/${failed} fails · ${reason}` }));
@@ -102,10 +102,10 @@ function summary() {
   const aborts = status.threads.flatMap((thread) => Object.values(thread.aborts)).reduce((a, b) => a + b, 0);
   const slowest = total("commits") ? Math.max(...status.threads.map((thread) => thread.last_commit_ms)) : null;
   return [
-    tile("Records a second", rate(now.rate), "all tasks, last 5 s", sparkline("rate")),
+    tile("Records per second", rate(now.rate), "all tasks, last 5 s", sparkline("rate")),
     tile("Lag", short(now.lag), heldBack ? `${short(heldBack)} behind open transactions` : "offsets to process", sparkline("lag")),
     tile("Tasks running", `${running} of ${status.tasks.length}`, `${plural(status.threads.length, "thread")}, ${plural(status.standbys.length, "standby")}`),
-    tile("Last commit took", duration(slowest), slowest !== null || aborts > 0 ? `${plural(total("commits"), "commit")}, ${plural(aborts, "abort")}` : null),
+    tile("Last commit duration", duration(slowest), slowest !== null || aborts > 0 ? `${plural(total("commits"), "commit")}, ${plural(aborts, "abort")}` : null),
     tile("Failed records", count(total("record_errors")), status.threads.length > 0 && plural(total("dead_letters"), "dead letter")),
     tile("Dropped records", count(sum(status.dropped, "records") ?? 0), status.dropped.map((row) => row.reason).join(", ")),
     tile("Memory", bytes(status.memory_bytes), `of ${bytes(status.memory_limit_bytes)}`),

@@ -5,7 +5,7 @@ const UNKNOWN = "–";
 
 export const byId = (id) => document.getElementById(id);
 
-/** An element. Children that are null or false are left out. */
+/** Creates an element. Children that are null or false are skipped. */
 export function h(tag, { style = {}, ...attributes }, ...children) {
   const element = SVG.includes(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
@@ -14,7 +14,7 @@ export function h(tag, { style = {}, ...attributes }, ...children) {
   return element;
 }
 
-/** Gives an element these children and touches only what differs, so that focus, selection and scrolling survive a refresh. */
+/** Updates only the children that differ, so that focus, selection and scrolling survive a refresh. */
 export function patch(parent, children) {
   while (parent.childNodes.length > children.length) parent.lastChild.remove();
   children.forEach((child, index) => {
@@ -44,7 +44,7 @@ const TONES = { running: "good", standby: "quiet", paused: "warning", error: "cr
 export const badge = (text, tone) => h("span", { class: `badge ${tone}` }, text);
 export const stateBadge = (state) => badge(state.toLowerCase().replace("_", " "), TONES[state.toLowerCase()] ?? "info");
 
-/** The sum of a field over the items that know it; null if none does. */
+/** Returns the sum of a field over the items that have it, or null if none does. */
 export function sum(items, field) {
   const values = items.map((item) => item?.[field]).filter((value) => value != null);
   return values.length > 0 ? values.reduce((a, b) => a + b) : null;
@@ -55,7 +55,7 @@ export const count = known(new Intl.NumberFormat("en").format);
 export const short = known(new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 }).format);
 export const rate = known((value) => short(value < 10 ? Math.round(value * 10) / 10 : Math.round(value)));
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
-// A record may carry any timestamp, also one beyond the calendar.
+// A record may carry any timestamp, including one outside the range of Date.
 export const utc = known((ms) => new Date(ms).toJSON()?.replace("T", " ").slice(0, -5) ?? `${ms} ms`);
 
 export const bytes = known((value) => {

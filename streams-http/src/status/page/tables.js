@@ -15,13 +15,13 @@ export function restores(status) {
     ["Restored", (row) => count(row.restored), "number"],
     ["Offsets left", (row) => count(row.remaining), "number"],
     ["Offsets/s", (row) => rate(row.per_second), "number"],
-    ["Time left", (row) => (row.waits_for_transaction ? "waits for an open transaction" : duration(row.left_ms)), "number"],
+    ["Time left", (row) => (row.waits_for_transaction ? "waiting for an open transaction" : duration(row.left_ms)), "number"],
   ]);
 }
 
 export function drops(status) {
   const tasks = (row) => status.tasks.filter((task) => task.dropped_by[row.reason]).map((task) => task.id);
-  return table(status.dropped, "No record was dropped.", [
+  return table(status.dropped, "No records were dropped.", [
     ["Reason", (row) => row.reason, "name"],
     ["Records", (row) => count(row.records), "number"],
     ["Last (UTC)", (row) => utc(row.last_ms)],
@@ -36,11 +36,11 @@ export function errors(status) {
   const thread = (number) => (number === 0 ? "global thread" : `thread ${number}`);
   return table(rows, "Nothing has failed since this instance started.", [
     ["Time (UTC)", (row) => utc(row.at_ms)],
-    ["Kind", (row) => (row.stage ? badge(row.stage, "warning") : badge("thread ended", "critical"))],
+    ["Kind", (row) => (row.stage ? badge(row.stage, "warning") : badge("thread failed", "critical"))],
     ["Where", (row) => (row.task ? h("span", { title: row.node ?? "" }, `task ${row.task}`) : thread(row.thread))],
     ["Record", ({ record }) => record && `${record.topic}-${record.partition} @ ${record.offset}`],
     ["Message", (row) => row.message, "message"],
-    ["Dead letter in", (row) => row.dead_letter_topic],
+    ["Dead-letter topic", (row) => row.dead_letter_topic],
   ]);
 }
 
@@ -91,7 +91,7 @@ export function stores(status) {
     ["Kind", ([store]) => store.scope],
     ["Partitions", (parts) => parts.length, "number"],
     ["Rows (estimate)", (parts) => count(sum(parts, "rows")), "number"],
-    ["Table files", (parts) => bytes(sum(parts, "disk_bytes")), "number"],
+    ["SST files", (parts) => bytes(sum(parts, "disk_bytes")), "number"],
     ["Memtables", (parts) => bytes(sum(parts, "memtable_bytes")), "number"],
   ]);
 }

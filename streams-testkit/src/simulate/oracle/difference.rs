@@ -13,13 +13,13 @@ pub(super) fn first_difference(
 ) -> Option<String> {
     for (key, value) in expected {
         match found.get(key) {
-            None => return Some(format!("{key} is missing, it should have: {value}")),
-            Some(found) if found != value => return Some(format!("{key} has: {found}\n  and should have: {value}")),
+            None => return Some(format!("{key} is missing; expected: {value}")),
+            Some(found) if found != value => return Some(format!("{key} has: {found}\n  expected: {value}")),
             Some(_) => {}
         }
     }
     let more = found.iter().find(|(key, _)| !expected.contains_key(*key));
-    more.map(|(key, value)| format!("{key} has: {value}\n  and should not be there"))
+    more.map(|(key, value)| format!("{key} has: {value}\n  but should be absent"))
 }
 
 /// Returns the first difference between the records of keys, with their counts and the surrounding records.
@@ -38,7 +38,7 @@ pub(super) fn first_in_lists(
         .take_while(|(one, other)| one == other)
         .count();
     Some(format!(
-        "{key} differs from its record {} on\n  it has {}\n  and should have {}",
+        "{key} differs starting at its record {}\n  found {}\n  expected {}",
         at + 1,
         around(found, at),
         around(expected, at)
@@ -75,7 +75,7 @@ mod tests {
         assert_eq!(
             first_in_lists(&doubled, &expected).as_deref(),
             Some(
-                "a differs from its record 51 on\n  it has 101: …, 49, 50, 50, 51, 52, 53, …\n  and should have 100: …, 49, 50, 51, 52, 53, 54, …"
+                "a differs starting at its record 51\n  found 101: …, 49, 50, 50, 51, 52, 53, …\n  expected 100: …, 49, 50, 51, 52, 53, 54, …"
             )
         );
     }
@@ -84,10 +84,10 @@ mod tests {
     fn records_and_keys_that_are_missing_or_too_many_are_differences() {
         let (none, two, three) = (BTreeMap::new(), of_a(1..=2), of_a(1..=3));
         for (found, expected, words) in [
-            (&two, &three, "record 3 on\n  it has 2: 1, 2\n"),
-            (&three, &two, "record 3 on\n  it has 3: 1, 2, 3\n"),
-            (&none, &two, "it has none"),
-            (&two, &none, "should have none"),
+            (&two, &three, "record 3\n  found 2: 1, 2\n"),
+            (&three, &two, "record 3\n  found 3: 1, 2, 3\n"),
+            (&none, &two, "found none"),
+            (&two, &none, "expected none"),
         ] {
             let text = first_in_lists(found, expected).unwrap_or_default();
             assert!(text.contains(words), "{text}");

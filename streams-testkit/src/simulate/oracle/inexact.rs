@@ -44,7 +44,7 @@ impl Written {
     ) -> Option<String> {
         if !gave_up {
             let difference = self.difference(expected, compare);
-            return difference.map(|what| format!("although nothing was given up: {what}"));
+            return difference.map(|what| format!("although no work was discarded: {what}"));
         }
         let at_least = guarantee == ProcessingGuarantee::AtLeastOnce;
         for (topic, records) in &expected.outputs {
@@ -91,13 +91,13 @@ fn lost(found: &[(i32, LogRecord)], expected: &[(i32, LogRecord)], compare: Comp
     let of = |record: &String| found.get(record).copied().unwrap_or(0);
     let lost = expected.iter().find(|(record, times)| of(record) < **times);
     let unknown = found.keys().find(|record| !expected.contains_key(*record));
-    lost.map(|(record, times)| format!("{record} is there {} times of {times}: it was lost", of(record)))
-        .or_else(|| unknown.map(|record| format!("{record} comes from nowhere")))
+    lost.map(|(record, times)| format!("{record} appears {} times instead of {times}: it was lost", of(record)))
+        .or_else(|| unknown.map(|record| format!("{record} is not in the expected output")))
 }
 
 fn doubled(found: &[(i32, LogRecord)], expected: &[(i32, LogRecord)], compare: Compare) -> Option<String> {
     let (found, expected) = (times(found, compare), times(expected, compare));
     let of = |record: &String| expected.get(record).copied().unwrap_or(0);
     let doubled = found.iter().find(|(record, times)| of(record) < **times);
-    doubled.map(|(record, times)| format!("{record} is there {times} times instead of {}", of(record)))
+    doubled.map(|(record, times)| format!("{record} appears {times} times instead of {}", of(record)))
 }

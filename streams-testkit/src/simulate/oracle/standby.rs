@@ -73,7 +73,7 @@ fn compare(state: &mut TaskState, at: &StorePosition, log: &Log, world: &World<'
     let wrong = keys.into_keys().find(|key| differs(key));
     Ok(wrong.map(|key| {
         format!(
-            "row {key} has {:?}, and the changelog says {:?} there",
+            "row {key} has {:?}, but the changelog has {:?} at that offset",
             found.get(key),
             expected.get(key)
         )

@@ -244,7 +244,7 @@ fn rule_2_5_an_instance_with_local_evidence_stops_the_other_instances() {
     let error = wait_error(&app.start());
     assert!(error.contains("state directory"), "{error}");
     let error = wait_error(&other);
-    assert!(error.contains("asked the whole application to stop"), "{error}");
+    assert!(error.contains("requested an application shutdown"), "{error}");
     assert_eq!(app.records("out").len(), 1);
 }
 

@@ -121,7 +121,7 @@ fn behind_tls_a_token_and_a_prefix_the_page_shows_a_restore_a_failure_and_that_n
     browser.open(&format!("https://{}/shop/status", server.address()))?;
     browser.wait_for("#login", "bearer token")?;
     browser.type_into("#token", "wrong\n")?;
-    browser.wait_for("#refused", "refused")?;
+    browser.wait_for("#refused", "rejected")?;
     browser.screenshot(900, "light", &picture("login.png"))?;
     assert!(!browser.shows("body", &app.id)?);
     browser.type_into("#token", "secret\n")?;
@@ -136,13 +136,13 @@ fn behind_tls_a_token_and_a_prefix_the_page_shows_a_restore_a_failure_and_that_n
 
     feed(&app, [FATAL]);
     browser.wait_for("#findings .critical", "<img src=x> is no amount")?;
-    browser.wait_for("#errors", "thread ended")?;
+    browser.wait_for("#errors", "thread failed")?;
     assert_eq!(browser.evaluate("document.images.length")?, 0);
     assert!(!browser.shows("body", "undefined|NaN|object Object")?);
     browser.screenshot(1200, "light", &picture("failed.png"))?;
 
     drop(server);
-    browser.wait_for(".stale #offline", "does not answer.*What you see is from")?;
+    browser.wait_for(".stale #offline", "is not responding.*The data shown is from")?;
     assert_eq!(browser.complaints()?, [Value::Null; 0]);
     Ok(())
 }

@@ -74,15 +74,11 @@ impl InternalTopicManager for InternalTopics {
         match self.prepare(Deadline::after_ms(timeout_ms)) {
             Ok(layout) => TopicsReport::Ready(layout),
             Err(Obstacle::Status(code, detail)) => {
-                tracing::warn!(
-                    ?code,
-                    detail,
-                    "the topics of the application are not as they have to be"
-                );
+                tracing::warn!(?code, detail, "the application's topics are missing or misconfigured");
                 TopicsReport::NotReady(vec![Status { code, detail }])
             }
             Err(Obstacle::Silence(cause)) => {
-                tracing::warn!(cause, "the topics of the application can't be looked at now");
+                tracing::warn!(cause, "failed to describe the application's topics");
                 TopicsReport::Unknown(cause)
             }
         }
@@ -140,7 +136,7 @@ impl InternalTopics {
         };
         for (name, made) in results {
             match made {
-                Ok(()) => tracing::info!(topic = name, "an internal topic was made"),
+                Ok(()) => tracing::info!(topic = name, "created an internal topic"),
                 Err(error) => match error.kind {
                     ClientErrorKind::TopicExists => {}
                     ClientErrorKind::Denied(_) => denied.push(name),
@@ -155,7 +151,7 @@ impl InternalTopics {
             return Err(Obstacle::Status(StatusCode::MissingInternalTopics, detail));
         }
         if !refused.is_empty() {
-            let detail = format!("Internal topics can't be made: {}.", refused.join("; "));
+            let detail = format!("Failed to create internal topics: {}.", refused.join("; "));
             return Err(Obstacle::Status(StatusCode::MissingInternalTopics, detail));
         }
         let names: Vec<&str> = specs.iter().map(|spec| &*spec.name).collect();
@@ -167,7 +163,7 @@ impl InternalTopics {
             }
             if deadline.has_passed() {
                 return Err(Obstacle::Silence(
-                    "internal topics were made and are not seen yet".to_owned(),
+                    "internal topics were created but are not in the metadata yet".to_owned(),
                 ));
             }
             std::thread::park_timeout(std::time::Duration::from_millis(PAUSE_MS));
@@ -232,7 +228,11 @@ pub(super) fn check_settings(limits: &LimitCache, plan: &TopologyPlan) -> Proces
                 return Ok(Err(error));
             }
             Err(error) => {
-                tracing::warn!(%error, "the settings of an internal topic cannot be checked; its retention and compaction may lose records");
+                tracing::warn!(
+                    %error,
+                    "failed to check the configs of an internal topic; wrong retention or compaction settings could \
+                     lose records"
+                );
                 continue;
             }
         };
@@ -267,7 +267,10 @@ fn describe(admin: &AdminClient, names: &[&str], deadline: Deadline) -> Result<K
             Ok(described) => drop(known.insert(name, described)),
             Err(error) => match error.kind {
                 ClientErrorKind::UnknownTopic => {}
-                ClientErrorKind::Denied(_) => tracing::warn!(topic = name, %error, "a topic may not be looked at"),
+                ClientErrorKind::Denied(_) => tracing::warn!(
+                    topic = name, %error,
+                    "not authorized to describe a topic"
+                ),
                 _ => return Err(error),
             },
         }

@@ -87,12 +87,14 @@ impl TopicCreation {
 /// Returns the remedy for a permanent error, or `None` while waiting may help.
 fn remedy(error: &ClientError, waited_ms: i64, task_timeout_ms: i64) -> Option<&'static str> {
     match error.code {
-        code::TOPIC_EXCEPTION => {
-            Some("rename the store, the repartition or application.id, or delete the topic whose name collides")
-        }
+        code::TOPIC_EXCEPTION => Some(
+            "rename the store or the repartition topic, change application.id, or delete the topic whose name \
+                 collides",
+        ),
         code::INVALID_CONFIG => Some("correct the `topic.` setting, or the logging configuration of the store"),
         code::POLICY_VIOLATION | code::INVALID_PARTITIONS | code::INVALID_REQUEST | code::INVALID_ARG => Some(
-            "adapt replication.factor, the `topic.` settings or the number of partitions, or create the topic manually",
+            "adjust replication.factor, the `topic.` settings or the number of partitions, or create the topic \
+             manually",
         ),
         code::INVALID_REPLICATION_FACTOR => {
             // A KRaft controller counts registered brokers, which include those that are down. ZooKeeper-based clusters

@@ -80,11 +80,15 @@ impl LimitCache {
                 }
                 Err(error) if matches!(error.kind, ClientErrorKind::Denied(_)) => {
                     if !std::mem::replace(&mut cached.entry(topic.clone()).or_default().denied, true) {
-                        tracing::warn!(%error, "the limits of a topic are unknown; each record that exceeds them costs an aborted transaction");
+                        tracing::warn!(
+                            %error,
+                            "not authorized to read a topic's limits; each record that exceeds them will abort a \
+                             transaction"
+                        );
                     }
                 }
                 // It does not exist yet, for example.
-                Err(error) => tracing::debug!(%error, "the limits of a topic are requested again later"),
+                Err(error) => tracing::debug!(%error, "failed to fetch a topic's limits; will retry"),
             }
         }
         Ok(described)
@@ -93,7 +97,7 @@ impl LimitCache {
     /// Requests the limits of topics. Without a response the cached ones stay.
     pub(crate) fn refresh(&self, topics: &[&str], timeout_ms: u64) {
         if let Err(error) = self.describe(topics, timeout_ms) {
-            tracing::debug!(%error, "the limits of topics are requested again later");
+            tracing::debug!(%error, "failed to fetch topic limits; will retry");
         }
     }
 

@@ -55,8 +55,12 @@ struct Runner {
 
 impl CallRunner for Runner {
     fn start(&self, make: Box<dyn FnOnce() -> Call + '_>, timeout: Duration) -> Call {
-        let no_runtime =
-            |why: &dyn std::fmt::Display| PauseInput::new(NO_RUNTIME_PAUSE, format!("no runtime for calls: {why}"));
+        let no_runtime = |why: &dyn std::fmt::Display| {
+            PauseInput::new(
+                NO_RUNTIME_PAUSE,
+                format!("failed to start the async runtime for external calls: {why}"),
+            )
+        };
         let handle = match self.runtime.handle() {
             Ok(handle) => handle,
             Err(error) => return Box::pin(std::future::ready(Err(no_runtime(&error).into()))),

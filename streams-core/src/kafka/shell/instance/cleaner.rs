@@ -34,7 +34,7 @@ impl Cleaner {
         self.next_ms = now_ms.saturating_add(self.delay_ms);
         let directory = lock(&inner.running).directory.clone();
         if let Some(Err(error)) = directory.map(|directory| directory.clean_up(now_ms, self.delay_ms)) {
-            tracing::warn!(%error, "state of tasks that are elsewhere could not be removed");
+            tracing::warn!(%error, "failed to delete the local state of tasks that are no longer assigned");
         }
     }
 }

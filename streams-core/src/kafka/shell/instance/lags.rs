@@ -55,7 +55,7 @@ impl KafkaStreams {
         }
         Err(Box::new(Error::Config {
             message: format!(
-                "the listener is set before the start; this instance is {}",
+                "the listener must be set before the instance starts; its state is {}",
                 self.state()
             ),
         }))
@@ -118,7 +118,7 @@ impl KafkaStreams {
             return Ok(BTreeMap::new());
         }
         let process_id = self.process_id().ok_or_else(|| Error::Config {
-            message: "the lags of stores are known after the start".to_owned(),
+            message: "store lags are not available until the instance has started".to_owned(),
         })?;
         let config = &self.inner.config;
         let ids = ClientIds::new(config, &process_id);
@@ -126,7 +126,7 @@ impl KafkaStreams {
         let listed = cluster.offsets(partitions, OffsetSpec::Latest, Isolation::ReadUncommitted);
         listed.map_err(|error| {
             Box::new(Error::Kafka {
-                what: "listing the ends of changelogs".to_owned(),
+                what: "listing the end offsets of the changelogs".to_owned(),
                 code: error.name.clone(),
                 message: error.to_string(),
             })

@@ -78,10 +78,14 @@ impl Launcher {
             if matches!(left, Err(MembershipError::StreamsGroupsUnsupported { .. })) {
                 tracing::debug!(
                     thread = number,
-                    "there is no streams group that the member before could leave"
+                    "the brokers do not support streams groups; there is no previous member to remove"
                 );
             } else if let Err(error) = left {
-                tracing::warn!(thread = number, %error, "the member of the process before this one could not leave; its tasks wait for the session time-out");
+                tracing::warn!(
+                    thread = number, %error,
+                    "failed to remove the previous process's member from the group; its tasks are reassigned after the \
+                     session timeout"
+                );
             }
         }
         Ok(member_id)
@@ -113,7 +117,7 @@ impl Launcher {
             config,
             queues.main_consumer(config.main_consumer_properties(ids, number)),
         ))
-        .map_err(|error| kafka("making a consumer", error))?;
+        .map_err(|error| kafka("creating a consumer", error))?;
         // Look up the partition leaders while the thread joins its group, so that the first fetch need not wait for
         // them.
         let sources = inner.plan.subtopologies.iter().flat_map(|sub| sub.source_topics.keys());
@@ -267,7 +271,7 @@ impl Launcher {
         };
         let thread = std::thread::Builder::new().name(name.clone()).spawn(body);
         let thread = thread.map_err(|error| Error::Bug {
-            what: format!("no stream thread: {error}"),
+            what: format!("failed to start a stream thread: {error}"),
         })?;
         Ok(ThreadHandle {
             name,

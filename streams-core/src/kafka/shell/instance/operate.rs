@@ -30,10 +30,15 @@ impl Inner {
         let (application_id, what) = (&*self.config.application_id, change.to_string());
         if let Change::LogLevel(new) = change {
             // Log first, because the new level may filter out the line below.
-            tracing::warn!(application_id, who, new, "an operator changes what is logged");
+            tracing::warn!(
+                application_id,
+                who,
+                new,
+                "changing the log level at an operator's request"
+            );
         }
         let (old, new) = self.carry_out(change).inspect_err(|error| {
-            tracing::warn!(application_id, who, what, %error, "an operator's change was refused");
+            tracing::warn!(application_id, who, what, %error, "rejected an operator's change");
         })?;
         // Log a warning, so that the usual log level still records who changed what.
         tracing::warn!(
@@ -62,7 +67,7 @@ impl Inner {
                 if self.plan.subtopology(*subtopology).is_none() {
                     let known: Vec<String> = self.plan.subtopologies.iter().map(|sub| sub.id.to_string()).collect();
                     return refused(format!(
-                        "there is no sub-topology {subtopology}, only {}",
+                        "unknown sub-topology {subtopology}; the sub-topologies are {}",
                         known.join(", ")
                     ));
                 }
@@ -76,9 +81,10 @@ impl Inner {
                 });
                 texts(&old, paused)
             }
-            Change::RecordsPerSecond(Some(0)) => {
-                refused("0 records a second would be a pause, which is a change of its own".to_owned())
-            }
+            Change::RecordsPerSecond(Some(0)) => refused(
+                "the rate limit must be at least 1 record per second; to stop processing, pause the instance"
+                    .to_owned(),
+            ),
             Change::RecordsPerSecond(rate) => {
                 let old = self
                     .controlled
@@ -87,7 +93,7 @@ impl Inner {
                 Ok((text(old), text(*rate)))
             }
             Change::StreamThreads(0) => refused(
-                "an instance without stream threads would look healthy and do nothing: pause it, or close it"
+                "the number of stream threads must be at least 1; to stop processing, pause or close the instance"
                     .to_owned(),
             ),
             Change::StreamThreads(wanted) => {
@@ -100,7 +106,7 @@ impl Inner {
                 let mut setter = lock(&self.controlled.log_level);
                 let Some(set) = &setter.0 else {
                     return refused(
-                        "this application does not say how its log is changed: KafkaStreams::set_log_level_setter"
+                        "cannot change the log level: the application has not called KafkaStreams::set_log_level_setter"
                             .to_owned(),
                     );
                 };
@@ -109,7 +115,7 @@ impl Inner {
                         setter.1 = Some(level.clone());
                         Ok((old, level.clone()))
                     }
-                    Err(error) => refused(format!("what is logged can't be `{level}`: {error}")),
+                    Err(error) => refused(format!("invalid log level `{level}`: {error}")),
                 }
             }
         }
@@ -119,7 +125,7 @@ impl Inner {
         if wanted > MOST_STREAM_THREADS {
             return Err(Box::new(Error::Config {
                 message: format!(
-                    "{wanted} stream threads are more than {MOST_STREAM_THREADS}, the most that an operator may ask for"
+                    "cannot run {wanted} stream threads: the maximum for a change at runtime is {MOST_STREAM_THREADS}"
                 ),
             }));
         }
@@ -133,7 +139,7 @@ impl Inner {
             if changed.is_none() {
                 return Err(Box::new(Error::Config {
                     message: format!(
-                        "stream threads come and go only while the instance runs; it is {}",
+                        "stream threads can be added or removed only while the instance is running; its state is {}",
                         *self.state.borrow()
                     ),
                 }));
@@ -145,7 +151,10 @@ impl Inner {
     fn set_handler(&self, key: &str, value: &str) -> ProcessResult<(String, String)> {
         if !HANDLERS.contains(&key) {
             return Err(Box::new(Error::Config {
-                message: format!("`{key}` names no handler: use one of {}", HANDLERS.join(", ")),
+                message: format!(
+                    "unknown handler setting `{key}`; expected one of {}",
+                    HANDLERS.join(", ")
+                ),
             }));
         }
         let config = self
@@ -220,7 +229,7 @@ impl Operations for ControlHandle {
 
     fn change(&self, who: &str, change: &Change) -> ProcessResult<Changed> {
         let gone = || Error::Config {
-            message: "the instance is gone".to_owned(),
+            message: "the instance has been dropped".to_owned(),
         };
         self.0.upgrade().ok_or_else(gone)?.change(who, change)
     }
@@ -242,7 +251,7 @@ impl KafkaStreams {
 
     fn set_paused(&self, paused: bool) {
         if let Err(error) = self.change(&Change::Paused(paused)) {
-            tracing::error!(%error, "a pause can't be refused");
+            tracing::error!(%error, "failed to pause or resume the instance");
         }
     }
 

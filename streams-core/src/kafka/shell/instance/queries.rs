@@ -50,7 +50,7 @@ impl QueryEnvironment for Around {
         let advice = match state {
             State::Running | State::Rebalancing => return Ok(()),
             State::Created => "start it first",
-            _ => "ask another one",
+            _ => "query another instance",
         };
         Err(QueryError::NotRunning {
             state: state.to_string(),
@@ -77,7 +77,10 @@ impl QueryEnvironment for Around {
             });
         match topics {
             Ok(topics) => inner.queries.know_topics(&inner.plan, &topics),
-            Err(error) => tracing::debug!(error, "partition counts are asked for with the next query"),
+            Err(error) => tracing::debug!(
+                error,
+                "failed to fetch the partition counts; will retry on the next query"
+            ),
         }
     }
 
@@ -111,7 +114,7 @@ impl QueryEnvironment for Around {
                     return Err(QueryError::Moving {
                         store: request.store.clone(),
                         partition: Some(task.partition),
-                        reason: "no stream thread of this instance runs it now".to_owned(),
+                        reason: "its task is not running on this instance".to_owned(),
                     });
                 }
             }

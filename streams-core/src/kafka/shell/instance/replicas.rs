@@ -32,13 +32,16 @@ impl ReplicaWatch {
             while gone.recv_timeout(wait) == Err(RecvTimeoutError::Timeout) {
                 wait = LOOK_EVERY;
                 if let Err(error) = look(&admin, &topics, &metrics) {
-                    tracing::debug!(%error, "whether the topics have their replicas is asked again in a minute");
+                    tracing::debug!(%error, "failed to check for under-replicated topics; retrying in one minute");
                 }
             }
             drop((admin, ending));
         };
         if let Err(error) = std::thread::Builder::new().name(name).spawn(look) {
-            tracing::warn!(%error, "nobody looks whether the topics have their replicas");
+            tracing::warn!(
+                %error,
+                "failed to start the replica monitor thread; under-replicated topics will not be reported"
+            );
         }
         ReplicaWatch { alive, ended }
     }

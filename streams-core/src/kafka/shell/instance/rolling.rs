@@ -108,7 +108,7 @@ impl Rollout {
             Admission::Refused(message) => return Err(refused(message)),
             Admission::Replaces(changes) => {
                 check_topics(inner, cluster, topics)?;
-                tracing::info!(changes, "the topology has changed safely; this version takes over");
+                tracing::info!(changes, "the topology change is compatible; this version takes over");
             }
             Admission::Active | Admission::First | Admission::Superseded => {}
         }
@@ -265,14 +265,14 @@ impl HistoryWatch {
                 if end.is_none() || end != seen {
                     match rollout.follow(&inner, &mut parked) {
                         Ok(()) => seen = end,
-                        Err(error) => tracing::warn!(%error, "failed to follow the topology history; retrying"),
+                        Err(error) => tracing::warn!(%error, "failed to read the topology history; retrying"),
                     }
                 }
             }
             drop((rollout, ending));
         };
         let started = thread.spawn(watch);
-        started.map_err(|error| Error::bug(format!("failed to start the thread that follows deploys: {error}")))?;
+        started.map_err(|error| Error::bug(format!("failed to start the thread that watches for deploys: {error}")))?;
         Ok(HistoryWatch { alive, ended })
     }
 
@@ -331,6 +331,6 @@ fn refused(message: String) -> Box<Error> {
 }
 
 fn failed(error: UpgradeError) -> Box<Error> {
-    let message = format!("failed to use the topology history: {error}");
+    let message = format!("failed to access the topology history: {error}");
     Box::new(Error::Topics { message })
 }

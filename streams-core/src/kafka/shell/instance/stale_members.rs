@@ -21,17 +21,14 @@ pub(super) fn let_go(config: &StreamsConfig, ids: &ClientIds, directory: &StateD
             tracing::warn!(
                 thread,
                 why,
-                "a stream thread that this process no longer has could not be taken out of its group; its tasks wait for \
-                 the session timeout"
+                "failed to remove a stale stream thread from the group; its tasks are reassigned after the session \
+                 timeout"
             );
             continue;
         }
-        tracing::info!(
-            thread,
-            "a stream thread that this process no longer has is fenced and has left its group"
-        );
+        tracing::info!(thread, "fenced a stale stream thread and removed it from the group");
         if let Err(error) = directory.forget_member(thread) {
-            tracing::warn!(thread, %error, "the member of a thread that is no more could not be forgotten");
+            tracing::warn!(thread, %error, "failed to delete the stored member id of a stale stream thread");
         }
     }
 }
@@ -40,7 +37,7 @@ pub(super) fn let_one_go(config: &StreamsConfig, ids: &ClientIds, thread: usize,
     if config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2 {
         let producer = TransactionalProducer::new(with_tokens(config, config.producer_properties(ids, thread)));
         let settled = producer.and_then(|producer| producer.init_transactions(FENCE_MS));
-        settled.map_err(|error| format!("its transactions could not be settled: {error}"))?;
+        settled.map_err(|error| format!("failed to resolve its open transaction: {error}"))?;
     }
     let target = group_target(config, ids, thread).map_err(|error| error.to_string())?;
     let protocol = config.group_protocol;

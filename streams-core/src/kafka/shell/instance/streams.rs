@@ -211,7 +211,10 @@ impl KafkaStreams {
     ) -> ProcessResult {
         if self.state() != State::Created {
             return Err(Box::new(Error::Config {
-                message: format!("the handler is set before the start; this instance is {}", self.state()),
+                message: format!(
+                    "the handler must be set before the instance starts; its state is {}",
+                    self.state()
+                ),
             }));
         }
         self.inner.uncaught.set(Box::new(handler));
@@ -226,7 +229,7 @@ impl KafkaStreams {
     pub fn start(&self) -> ProcessResult {
         if !self.inner.become_state(State::Rebalancing) {
             return Err(Box::new(Error::Config {
-                message: format!("an instance starts once; this one is {}", self.state()),
+                message: format!("an instance can be started only once; its state is {}", self.state()),
             }));
         }
         self.inner.start().inspect_err(|_| self.inner.undo_start())

@@ -79,7 +79,7 @@ impl Supervisor {
         match event {
             ThreadEvent::State { thread, state } => self.inner.thread_state(thread, state),
             ThreadEvent::ShutdownApplication { detail } => self.inner.fail(Error::Membership {
-                message: format!("a member asked the whole application to stop: {detail}"),
+                message: format!("a group member requested an application shutdown: {detail}"),
             }),
             ThreadEvent::Ended { thread, reaction } => self.ended(thread, reaction),
             ThreadEvent::Add { answer } => {
@@ -99,7 +99,10 @@ impl Supervisor {
             Some(ThreadFailureAction::Replace { error, .. } | ThreadFailureAction::ShutdownClient(error))
                 if leaving =>
             {
-                tracing::warn!(thread, %error, "a stream thread failed while it was removed; the others go on with its tasks");
+                tracing::warn!(
+                    thread, %error,
+                    "a stream thread failed while being removed; the remaining threads take over its tasks"
+                );
                 self.failed += 1;
             }
             Some(ThreadFailureAction::Replace { after_ms, .. }) if thread > 0 && self.inner.is_open() => {
@@ -145,7 +148,7 @@ impl Supervisor {
             self.replacements.remove(&thread);
             match self.launcher.start(thread) {
                 Ok(handle) => {
-                    tracing::info!(thread, "another stream thread takes the place of the one that failed");
+                    tracing::info!(thread, "replaced the failed stream thread");
                     lock(&self.inner.running).threads.insert(thread, handle);
                     if !self.inner.is_open() {
                         // The instance was closed concurrently, before this thread existed to receive the stop signal.

@@ -48,7 +48,7 @@ impl Inner {
             Err(RecvTimeoutError::Timeout) => Err(Box::new(Error::Timeout {
                 what: name,
                 waited_ms: i64::try_from(timeout.as_millis()).unwrap_or(i64::MAX),
-                setting: "the timeout of remove_stream_thread",
+                setting: "the timeout argument of remove_stream_thread",
             })),
         }
     }
@@ -64,9 +64,10 @@ impl Inner {
     fn refuse_in_listener(&self) -> ProcessResult {
         if self.is_in_listener() {
             return Err(Box::new(Error::Config {
-                message: "a state listener can't add or remove stream threads, because the instance waits for its \
-                          return: do it on another thread"
-                    .to_owned(),
+                message:
+                    "cannot add or remove stream threads from a state listener, because the instance waits for the \
+                     listener to return; call this from another thread"
+                        .to_owned(),
             }));
         }
         Ok(())
@@ -90,7 +91,10 @@ impl Supervisor {
     /// Adds a thread with the lowest free number, as in Java.
     pub(crate) fn add(&mut self) -> ProcessResult<Option<String>> {
         if !self.inner.is_open() {
-            tracing::warn!(state = %*self.inner.state.borrow(), "no stream thread is added");
+            tracing::warn!(
+                state = %*self.inner.state.borrow(),
+                "cannot add a stream thread: the instance is not running"
+            );
             return Ok(None);
         }
         let number = {
@@ -104,7 +108,7 @@ impl Supervisor {
             .start(number)
             .inspect_err(|_| self.inner.shares.set_threads(live))?;
         let name = handle.name.clone();
-        tracing::info!(thread = number, live = live + 1, "a stream thread is added");
+        tracing::info!(thread = number, live = live + 1, "added a stream thread");
         lock(&self.inner.running).threads.insert(number, handle);
         self.inner.become_state(State::Rebalancing);
         if !self.inner.is_open() {
@@ -124,12 +128,12 @@ impl Supervisor {
             None
         };
         let Some((number, name, ended)) = chosen else {
-            tracing::warn!(state = %*self.inner.state.borrow(), "no stream thread is removed");
+            tracing::warn!(state = %*self.inner.state.borrow(), "no stream thread can be removed");
             let _ = answer.send(Removal::NoThread);
             return;
         };
         self.inner.shares.set_threads(self.inner.live_threads());
-        tracing::info!(thread = number, name, "a stream thread is removed");
+        tracing::info!(thread = number, name, "removing a stream thread");
         let _ = answer.send(Removal::Told(name));
         if ended {
             // The thread had failed. Cancel its replacement.

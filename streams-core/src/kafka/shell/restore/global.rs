@@ -85,9 +85,9 @@ pub(crate) fn start(
                 (&ready, &mut publish),
             )
         });
-        let result = result.unwrap_or_else(|panic| Err(Error::bug(format!("the global thread: {panic}"))));
+        let result = result.unwrap_or_else(|panic| Err(Error::bug(format!("the global thread panicked: {panic}"))));
         if let Err(error) = result {
-            tracing::error!(%error, "the global thread stops");
+            tracing::error!(%error, "the global thread failed and is stopping");
             // Report the error to the caller of `start` if it is still waiting.
             if let Err(unheard) = ready.send(Progress::Failed(error)) {
                 if let Progress::Failed(error) = unheard.0 {
@@ -98,7 +98,7 @@ pub(crate) fn start(
     };
     let thread = std::thread::Builder::new().name(name).spawn(worker);
     let thread = thread.map_err(|error| Error::Bug {
-        what: format!("no global thread: {error}"),
+        what: format!("failed to start the global thread: {error}"),
     })?;
     let running = GlobalThread {
         stop,
@@ -108,11 +108,11 @@ pub(crate) fn start(
     loop {
         match readiness.recv_timeout(bound) {
             Ok(Progress::Ready) => return Ok(running),
-            Ok(Progress::Applied(remaining)) => tracing::info!(remaining, "global stores are being filled"),
+            Ok(Progress::Applied(remaining)) => tracing::info!(remaining, "restoring the global stores"),
             Ok(Progress::Failed(error)) => return Err(error),
             Err(_) => {
                 return Err(Box::new(Error::Timeout {
-                    what: "filling the global stores".to_owned(),
+                    what: "restoring the global stores".to_owned(),
                     waited_ms: timeout_ms,
                     setting: "task.timeout.ms",
                 }));
@@ -139,7 +139,10 @@ fn logs(
     for global in &plan.global {
         let count = topics.partitions(&global.topic);
         let count = count.ok_or_else(|| Error::Topics {
-            message: format!("the topic {} of a global table does not exist: create it", global.topic),
+            message: format!(
+                "source topic {} of a global table does not exist; create it",
+                global.topic
+            ),
         })?;
         partitions.extend((0..count).map(|partition| TopicPartition::new(&*global.topic, partition)));
     }
@@ -150,7 +153,11 @@ fn logs(
         Ok(facts) => facts,
         // Permission to read a table's topic does not imply permission to read its configs.
         Err(error) if matches!(error.kind, ClientErrorKind::Denied(_)) => {
-            tracing::warn!(%error, "the global stores are not compared with their topics: rows that were deleted while this instance was away for longer than delete.retention.ms may stay");
+            tracing::warn!(
+                %error,
+                "not authorized to check the global stores against their topics; deleted rows may remain if this \
+                 instance was offline for longer than delete.retention.ms"
+            );
             Vec::new()
         }
         Err(error) => return Err(client(error)),

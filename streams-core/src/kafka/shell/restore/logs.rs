@@ -18,7 +18,7 @@ pub(crate) fn look_at(consumer: &BatchConsumer, questions: &[LogCheck]) -> LogsN
     let topics: BTreeMap<_, _> = match consumer.metadata(&names, ANSWER_MS) {
         Ok(topics) => topics.into_iter().collect(),
         Err(error) => {
-            tracing::debug!(%error, "whether the logs are still the same is asked again");
+            tracing::debug!(%error, "failed to fetch the changelog metadata; will retry");
             return LogsNow::new();
         }
     };
@@ -45,7 +45,7 @@ fn ends(consumer: &BatchConsumer, questions: &[LogCheck]) -> BTreeMap<TopicParti
     let wanted: Vec<_> = wanted.map(|asked| asked.topic_partition.clone()).collect();
     let listed = consumer.list_offsets(&wanted, OffsetSpec::Latest, Isolation::ReadUncommitted, ANSWER_MS);
     let listed = listed.unwrap_or_else(|error| {
-        tracing::debug!(%error, "where the logs end is asked again");
+        tracing::debug!(%error, "failed to list the changelog end offsets; will retry");
         Vec::new()
     });
     listed.into_iter().map(|(at, listed)| (at, listed.offset)).collect()

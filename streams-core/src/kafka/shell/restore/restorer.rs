@@ -188,7 +188,7 @@ impl Restorer {
             let failure = failed(
                 FailureClass::Stop,
                 "RESTORE_THREAD",
-                "the restore thread could not be started",
+                "failed to start the restore thread",
             );
             // A closed channel means that the stream thread has exited, so the job is no longer needed.
             let _ = self.results_in.send(Restored {

@@ -106,7 +106,8 @@ impl SnapshotsEnd {
         drop(self.snapshots);
         if self.gone.recv_timeout(END_WAIT) == Err(std::sync::mpsc::RecvTimeoutError::Timeout) {
             tracing::warn!(
-                "the snapshot store does not answer; its call goes on in the background, and holds the state directory"
+                "the snapshot store is not responding; the call continues in the background and keeps the state \
+                 directory locked"
             );
         }
     }
@@ -186,7 +187,10 @@ impl Snapshots {
         match thread.spawn(work) {
             Ok(_) => drop(loading.insert(task, Loading::UnderWay(heard))),
             Err(error) => {
-                tracing::warn!(task_id = %task, %error, "no thread could fetch a snapshot: the changelogs are read");
+                tracing::warn!(
+                    task_id = %task, %error,
+                    "failed to start the snapshot download thread; restoring from the changelogs"
+                );
                 return false;
             }
         }
@@ -222,17 +226,20 @@ impl Snapshots {
                         .iter()
                         .map(|mark| (&mark.store, mark.metadata.position))
                         .collect();
-                    tracing::info!(task_id = %task, bytes, fetched_bytes, took_ms, ?positions, "the task begins with a snapshot");
+                    tracing::info!(
+                        task_id = %task, bytes, fetched_bytes, took_ms, ?positions,
+                        "restoring the task from a snapshot"
+                    );
                 }
                 accepted
             }
             Ok(None) => {
-                tracing::info!(task_id = %task, "there is no snapshot that fits: the changelogs are read");
+                tracing::info!(task_id = %task, "found no usable snapshot; restoring from the changelogs");
                 incoming.discard()
             }
             // The downloaded files are kept for the next attempt.
             Err(error) if !is_wanted() => {
-                tracing::debug!(task_id = %task, %error, "the snapshot is not wanted any more");
+                tracing::debug!(task_id = %task, %error, "cancelled the snapshot download");
                 Ok(())
             }
             Err(error) => {
@@ -241,12 +248,18 @@ impl Snapshots {
                     self.given_up_ns.store(Clock::now_ns(), Relaxed);
                 }
                 self.totals.load_failures.fetch_add(1, Relaxed);
-                tracing::warn!(task_id = %task, %error, silent, "no snapshot could be brought: the changelogs are read");
+                tracing::warn!(
+                    task_id = %task, %error, silent,
+                    "failed to download a snapshot; restoring from the changelogs"
+                );
                 incoming.discard()
             }
         };
         if let Err(error) = kept {
-            tracing::warn!(task_id = %task, %error, "what was brought is not used: the changelogs are read");
+            tracing::warn!(
+                task_id = %task, %error,
+                "failed to use the downloaded snapshot; restoring from the changelogs"
+            );
         }
     }
 }

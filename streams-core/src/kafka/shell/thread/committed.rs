@@ -69,7 +69,9 @@ impl CommittedReader {
     fn ask(&self, partitions: &[TopicPartition]) -> Option<Vec<Committed>> {
         match committed_offsets(&self.target, Some(partitions)) {
             Ok(found) if found.undecided.is_empty() => {
-                tracing::info!("the client gets no committed offsets; they were read on a connection of their own");
+                tracing::info!(
+                    "the consumer failed to fetch the committed offsets; fetched them over a separate connection"
+                );
                 let of = |at: &TopicPartition| {
                     let mut offsets = found.offsets.iter();
                     let offset =
@@ -79,11 +81,14 @@ impl CommittedReader {
                 Some(partitions.iter().map(|at| (at.clone(), of(at))).collect())
             }
             Ok(found) => {
-                tracing::debug!(undecided = ?found.undecided, "offsets wait for an open transaction");
+                tracing::debug!(
+                    undecided = ?found.undecided,
+                    "the committed offsets are pending in an open transaction"
+                );
                 None
             }
             Err(error) => {
-                tracing::debug!(%error, "committed offsets can't be read");
+                tracing::debug!(%error, "failed to fetch the committed offsets");
                 None
             }
         }

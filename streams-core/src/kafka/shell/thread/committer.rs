@@ -129,7 +129,7 @@ impl Line {
             }
         };
         let thread = std::thread::Builder::new().name(format!("{name}-commit")).spawn(work);
-        let thread = thread.map_err(|error| Error::bug(format!("the commit thread can't be started: {error}")))?;
+        let thread = thread.map_err(|error| Error::bug(format!("failed to start the commit thread: {error}")))?;
         Ok(Line {
             calls: Some(calls),
             finished,
@@ -228,7 +228,7 @@ impl Committer {
             tracing::warn!(
                 call,
                 waited_ms = LAST_WAIT_MS,
-                "a call of a commit is left behind; it ends by itself"
+                "stopped waiting for a commit call; it continues in the background"
             );
             self.busy = None;
             self.line.thread = None;
@@ -253,5 +253,5 @@ impl Drop for Committer {
 }
 
 fn ended() -> Box<Error> {
-    Error::bug("the commit thread has ended")
+    Error::bug("the commit thread has exited")
 }

@@ -68,7 +68,7 @@ impl Clients {
     /// Executes one effect and reports its outcome to the core.
     pub(super) fn perform(&mut self, effect: Effect, core: &mut StreamThreadCore, clock: Clock) -> ProcessResult {
         if let Effect::Restore(job) = effect {
-            tracing::trace!(effect = "restore", task_id = %job.task, "handed over");
+            tracing::trace!(effect = "restore", task_id = %job.task, "submitted an effect");
             self.restorer.submit(job);
             return Ok(());
         }
@@ -78,7 +78,7 @@ impl Clients {
         let applies = matches!(effect, Effect::Apply { .. });
         let outcome = self.outcome_of(effect, core, now_ms)?;
         if let Some((effect, watch)) = traced {
-            tracing::trace!(effect, took_us = watch.elapsed_us(), "carried out");
+            tracing::trace!(effect, took_us = watch.elapsed_us(), "executed an effect");
         }
         if let Some(outcome) = outcome {
             // A failed call has often waited, so measure the retry backoff and the transaction's age from when it
@@ -205,7 +205,7 @@ impl Clients {
                 self.purger.purge(self.cluster.admin(), before);
                 Outcome::Done
             }
-            Effect::Restore(_) => return Err(Error::bug("a restore is no effect with an outcome")),
+            Effect::Restore(_) => return Err(Error::bug("a restore effect has no outcome")),
         };
         Ok(Some(outcome))
     }
@@ -278,7 +278,7 @@ impl Clients {
                 None => FailureClass::Fatal,
             },
             code: "_TIMED_OUT".to_owned(),
-            message: format!("{call} has not returned; it is left behind"),
+            message: format!("{call} did not return in time and was abandoned"),
         }))
     }
 
@@ -349,7 +349,7 @@ impl Clients {
 }
 
 fn no_producer() -> Box<Error> {
-    Error::bug("there is no producer")
+    Error::bug("the stream thread has no producer")
 }
 
 fn commit_of(offset: CommittedOffset) -> OffsetCommit {
@@ -369,7 +369,7 @@ fn hooked(point: &str, outcome: Outcome) -> Outcome {
     Outcome::Failed(CallFailure {
         class: FailureClass::Fatal,
         code: "TEST_HOOK".to_owned(),
-        message: format!("told to fail at {point}"),
+        message: format!("injected failure at {point}"),
     })
 }
 

@@ -32,11 +32,17 @@ impl StreamThread {
             } => {
                 status.iter().try_for_each(|status| self.look_at(status))?;
                 let (tasks, standbys) = (active.len(), standby.len());
-                tracing::info!(epoch = member.epoch, tasks, standbys, ready, "the group assigned tasks");
+                tracing::info!(
+                    epoch = member.epoch,
+                    tasks,
+                    standbys,
+                    ready,
+                    "received a task assignment"
+                );
             }
             MembershipEvent::Epoch { member } if member.epoch != self.core.group().member_epoch => self.counts.doubt(),
             MembershipEvent::Lost { reason, .. } => {
-                tracing::warn!(%reason, "every task is lost; uncommitted work is dropped");
+                tracing::warn!(%reason, "lost all tasks; discarding uncommitted work");
                 self.clients.auditor.membership_lost();
                 self.unanswered_since_ms = None;
                 self.tell(State::Rebalancing);
@@ -44,9 +50,9 @@ impl StreamThread {
             MembershipEvent::Status { status, .. } => status.iter().try_for_each(|status| self.look_at(status))?,
             MembershipEvent::Refused { error } => match error {
                 MembershipError::Unreachable { .. } => {
-                    tracing::warn!(%error, "the group can't be asked now; it is tried again");
+                    tracing::warn!(%error, "cannot reach the group coordinator; retrying");
                 }
-                error => tracing::warn!(%error, "the group refused something; it is tried again"),
+                error => tracing::warn!(%error, "the group coordinator rejected a request; retrying"),
             },
             MembershipEvent::Fatal { error } => {
                 let message = self.with_topics(error);
@@ -66,7 +72,7 @@ impl StreamThread {
         match gate.missing_source_topics(now_ms) {
             Some(detail) => Err(Box::new(Error::Topics {
                 message: format!(
-                    "{detail} Make them, or correct their names in the topology, or allow DESCRIBE on them to this client"
+                    "{detail} Create them, correct their names in the topology, or grant this client DESCRIBE on them"
                 ),
             })),
             None => self
@@ -104,9 +110,10 @@ impl StreamThread {
             }
             StatusCode::IncorrectlyPartitionedTopics => Err(Box::new(Error::Topics {
                 message: format!(
-                    "topics of the application have unfit partition counts: {}. Give topics that are joined equal counts; an \
-                     internal topic ({}-…) with another count than its inputs have is from before they grew: stop all \
-                     instances and move the state with `streams reshard`, or give it up and reset the application",
+                    "the application's topics have incompatible partition counts: {}. Joined topics must have the same \
+                     number of partitions. If an internal topic ({}-…) differs from its inputs, partitions were added \
+                     to the inputs: stop all instances, then move the state with `streams reshard` or discard it by \
+                     resetting the application",
                     status.detail.trim_end_matches('.'),
                     self.clients.group_id
                 ),
@@ -117,7 +124,7 @@ impl StreamThread {
                 let resource = format!("--resource-pattern-type prefixed --topic {prefix}");
                 Err(Box::new(Error::Topics {
                     message: format!(
-                        "internal topics of the application may not be made: {}{}",
+                        "not authorized to create the application's internal topics: {}{}",
                         status.detail,
                         grant_text("Create on topics with the prefix", &["Create"], &resource)
                     ),
@@ -127,7 +134,7 @@ impl StreamThread {
                 let detail = &status.detail;
                 tracing::warn!(
                     %detail,
-                    "nothing can be read yet: create the topics within 10 s and it goes on by itself, or it stops with an error"
+                    "source topics are missing; the application stops with an error unless they are created within 10 s"
                 );
                 Ok(())
             }
@@ -148,7 +155,8 @@ impl StreamThread {
         for topic in outputs.filter(|topic| topics.partitions(topic).is_none()) {
             tracing::warn!(
                 topic = &**topic,
-                "an output topic does not exist: create it, or correct its name in the topology; else records for it end the thread, unless the brokers make topics at their first use"
+                "an output topic does not exist; create it or correct its name in the topology. Unless the brokers \
+                 auto-create topics, the first record for it will fail the stream thread"
             );
         }
     }
@@ -161,7 +169,7 @@ impl StreamThread {
         let waited_ms = now_ms - *self.unanswered_since_ms.get_or_insert(now_ms);
         let error = match answer {
             Ok(topics) if waited_ms < BEHIND_MS && !tasks.iter().all(|task| topics.explain(&self.plan, *task)) => {
-                tracing::info!("a broker does not know all inputs of the tasks yet; the assignment waits");
+                tracing::info!("the broker's metadata does not include all task inputs yet; delaying the assignment");
                 return Ok(false);
             }
             Ok(mut topics) => {
@@ -184,7 +192,7 @@ impl StreamThread {
         };
         let failure = cluster::failure_of(&error);
         if failure.class == FailureClass::Retriable && waited_ms < self.task_timeout_ms {
-            tracing::warn!(%error, "topics can't be described now; the assignment waits");
+            tracing::warn!(%error, "failed to describe the topics; delaying the assignment");
             return Ok(false);
         }
         Err(Box::new(Error::Kafka {

@@ -53,7 +53,7 @@ impl ThreadIo for StreamThread {
 
     fn check_group(&mut self, gate: &TaskGate) -> ProcessResult {
         if self.membership_has_ended {
-            let message = "the membership thread has ended: restart the instance".to_owned();
+            let message = "the group membership thread has exited; restart the instance".to_owned();
             return Err(Box::new(Error::Membership { message }));
         }
         let of_consumer = self.clients.consumer.logins().lasting_failure();

@@ -33,8 +33,14 @@ impl JoinedTables {
             let joined = self.checks.external_topics().into_iter();
             for (topic, _) in joined.filter(|(topic, is_table)| *is_table && is_split(topic)) {
                 let inspector = Inspector::new(&self.config).map(|inspector| inspector.within_ms(REQUEST_MS));
-                if let Err(error) = inspector.map_err(Box::new).and_then(|inspector| Ok(inspector.sample_keys(&self.checks, topic, true)?)) {
-                    tracing::warn!(topic, %error, "failed to sample a joined table; only its new rows are checked for their partition");
+                if let Err(error) = inspector
+                    .map_err(Box::new)
+                    .and_then(|inspector| Ok(inspector.sample_keys(&self.checks, topic, true)?))
+                {
+                    tracing::warn!(
+                        topic, %error,
+                        "failed to sample a joined table; only new rows will be checked for correct partitioning"
+                    );
                 }
             }
         });

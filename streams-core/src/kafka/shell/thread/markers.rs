@@ -67,7 +67,10 @@ impl MarkersWatch {
         let answer = self.answers.try_recv().ok()?;
         self.is_asked = false;
         Some(answer.unwrap_or_else(|reason| {
-            tracing::debug!(reason, "when the markers of commits are written is guessed for a while");
+            tracing::debug!(
+                reason,
+                "failed to query the transaction state; temporarily estimating when commit markers are written"
+            );
             self.rest = Deadline::after_ms(REST_MS);
             false
         }))

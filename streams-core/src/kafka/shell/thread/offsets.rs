@@ -72,7 +72,10 @@ pub(super) fn result_of(answer: Result<Vec<CommittedTopic>, OffsetCommitFailure>
         Some((class, code, at)) => Err(CallFailure {
             class,
             code: name_of(code),
-            message: format!("the group refused the offset of {at} (error {code}{})", advice(code)),
+            message: format!(
+                "the group coordinator rejected the offset commit for {at} (error {code}{})",
+                advice(code)
+            ),
         }),
     }
 }
@@ -138,10 +141,11 @@ fn name_of(code: i16) -> String {
 fn advice(code: i16) -> &'static str {
     match code {
         12 => {
-            ": the operators' clocks do not fit into the offset's metadata; raise offset.metadata.max.bytes of the brokers"
+            ": the operators' stream times do not fit in the offset metadata; increase offset.metadata.max.bytes on \
+             the brokers"
         }
-        29 => ": allow READ on the topic",
-        30 => ": allow READ on the group",
+        29 => ": grant READ on the topic",
+        30 => ": grant READ on the group",
         _ => "",
     }
 }

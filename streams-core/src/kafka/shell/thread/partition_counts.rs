@@ -100,7 +100,7 @@ impl PartitionSource for OtherTopics {
             Some((count, asked_ms)) if now_ms - asked_ms < self.max_age_ms => return Ok(Some(count)),
             Some((count, _)) => self.ask(topic, LOOK_MS).ok().flatten().or(Some(count)),
             None => self.ask(topic, DEFAULT_SEND_WAIT_MS).map_err(|error| Error::Kafka {
-                what: format!("finding the partitions of topic {topic}"),
+                what: format!("fetching the partition count of topic {topic}"),
                 code: error.name.clone(),
                 message: error.to_string(),
             })?,

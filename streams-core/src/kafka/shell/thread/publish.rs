@@ -40,7 +40,7 @@ impl StreamThread {
             tracing::info!(
                 cache_bytes = share.cache_bytes,
                 uncommitted_bytes = share.uncommitted_bytes,
-                "the number of stream threads changed, and so did this thread's part of the memory"
+                "resized this thread's memory quota because the number of stream threads changed"
             );
             self.core.set_memory(share.cache_bytes, share.uncommitted_bytes);
             self.share = share;

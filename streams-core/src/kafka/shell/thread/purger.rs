@@ -45,7 +45,10 @@ impl Purger {
         };
         self.running = Some(running);
         if let Err(error) = std::thread::Builder::new().name("kafka-purge".to_owned()).spawn(work) {
-            tracing::warn!(%error, "failed to start the purge thread; the records stay until the next purge");
+            tracing::warn!(
+                %error,
+                "failed to start the purge thread; processed repartition records remain until the next purge"
+            );
         }
     }
 }
@@ -64,6 +67,6 @@ fn delete(admin: &AdminClient, before: &[(TopicPartition, i64)]) {
         Err(error) => vec![error],
     };
     for error in errors {
-        tracing::warn!(%error, "processed repartition records could not be deleted; tried again later");
+        tracing::warn!(%error, "failed to delete processed repartition records; will retry");
     }
 }

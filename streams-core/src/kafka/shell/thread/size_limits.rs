@@ -94,7 +94,7 @@ impl Sizes {
             tracing::info!(
                 batch_bytes = self.batch_bytes,
                 configured,
-                "batches are smaller than batch.size, so that the topic with the smallest max.message.bytes takes them"
+                "limiting batches to less than batch.size to fit the smallest max.message.bytes of the topics"
             );
             config.push(("batch.size".to_owned(), self.batch_bytes.to_string()));
         }
@@ -180,7 +180,7 @@ impl Sizes {
     pub(super) fn explain(&self, cluster: &Cluster, topic: &str, code: &str) -> String {
         if [INVALID_TIMESTAMP, INVALID_RECORD].contains(&code) {
             let permission = match cluster.limits().is_denied(topic) {
-                true => "; with DescribeConfigs on the topic, such records are found before they are sent",
+                true => "; grant DescribeConfigs on the topic to detect such records before they are sent",
                 false => "",
             };
             return format!("; {}{permission}", cause_of(code));
@@ -189,16 +189,17 @@ impl Sizes {
             return String::new();
         }
         let takes = match cluster.limits().cached(topic).settings.max_bytes {
-            Some(bytes) => format!("the topic takes batches of {bytes} bytes (its max.message.bytes)"),
-            None => "what the topic takes is not known (grant DescribeConfigs on it)".to_owned(),
+            Some(bytes) => format!("the topic accepts batches of up to {bytes} bytes (max.message.bytes)"),
+            None => "the topic's size limit is unknown (grant DescribeConfigs on it)".to_owned(),
         };
         let compressed = if self.compressed {
-            "; compressed ones are not compared before they are sent"
+            "; the size of compressed batches is not checked before sending"
         } else {
             ""
         };
         format!(
-            "; {takes}, this producer makes them of {} and, of one record, larger{compressed}",
+            "; {takes}, and this producer sends batches of up to {} bytes, or more for a single large \
+             record{compressed}",
             self.batch_bytes
         )
     }

@@ -7,8 +7,8 @@ use crate::inspect::Permission;
 
 pub(super) fn brokers(facts: &Facts) -> Vec<Finding> {
     let silent = facts.silent_brokers.iter().map(|(broker, cause)| {
-        let reason = format!("the cluster names it, and it does not answer: {cause}");
-        let remedy = "start it, or make its advertised.listeners reachable from here";
+        let reason = format!("the broker is in the cluster metadata but does not respond: {cause}");
+        let remedy = "start the broker, or make its advertised.listeners reachable from this host";
         finding(
             "broker",
             Severity::Error,
@@ -25,13 +25,15 @@ pub(super) fn versions(facts: &Facts) -> Vec<Finding> {
     const LINK: &str = "groups.md";
     let too_old = |broker: &BrokerFacts| {
         let (reason, remedy) = match facts.group_protocol {
-            _ if !broker.is_supported => ("it is older than Kafka 2.8", "upgrade it"),
+            _ if !broker.is_supported => ("the broker is older than Kafka 2.8", "upgrade the broker"),
             Some(GroupProtocol::Streams) if !broker.has_streams_groups => (
-                "it has no streams groups, which group.protocol demands: the application does not start",
+                "the broker does not support streams groups, which group.protocol requires; the application will not \
+                 start",
                 "set group.protocol=auto, or upgrade to Kafka 4.2 with the feature streams.version=1",
             ),
             Some(GroupProtocol::Consumer) if !broker.has_consumer_groups => (
-                "it has no consumer groups of KIP-848, which group.protocol demands: the application does not start",
+                "the broker does not support KIP-848 consumer groups, which group.protocol requires; the application \
+                 will not start",
                 "set group.protocol=auto, or upgrade to Kafka 4.0 with the feature group.version=1",
             ),
             _ => return None,
@@ -46,10 +48,10 @@ pub(super) fn versions(facts: &Facts) -> Vec<Finding> {
                 .find(|other| other.requests != first.requests)
                 .map(|other| {
                     let reason = format!(
-                        "it offers other requests than {}: they run different releases",
+                        "its API versions differ from those of {}, so the brokers run different releases",
                         first.name
                     );
-                    let remedy = "finish the upgrade of the brokers before you change group.protocol";
+                    let remedy = "finish upgrading the brokers before changing group.protocol";
                     finding("mixed-versions", Severity::Note, &other.name, reason, remedy, LINK)
                 }),
         );
@@ -59,7 +61,9 @@ pub(super) fn versions(facts: &Facts) -> Vec<Finding> {
 
 pub(super) fn partition_counts(facts: &Facts) -> Vec<Finding> {
     let found = facts.partition_mismatch.iter().map(|reason| {
-        let remedy = "give joined topics equal counts or repartition() one side; where an input has grown, `streams reshard` moves the state, and `streams reset` gives it up";
+        let remedy =
+            "give joined topics the same number of partitions, or repartition() one side; if partitions were added to \
+             an input, move the state with `streams reshard` or discard it with `streams reset`";
         finding("partition-counts", Severity::Error, &facts.application_id, reason, remedy, "reshard.md")
     });
     found.collect()
@@ -72,7 +76,10 @@ pub(super) fn permissions(facts: &Facts) -> Vec<Finding> {
         let operations: Vec<&str> = permission.operations.iter().copied().collect();
         // Brokers report the operations allowed on a topic without considering cluster permissions.
         let (severity, unless) = match operations.as_slice() {
-            ["Create"] => (Severity::Warning, ", and needs it unless it has Create on the cluster"),
+            ["Create"] => (
+                Severity::Warning,
+                ", which it needs unless it has Create on the cluster",
+            ),
             _ => (Severity::Error, ""),
         };
         let (operations, resource) = (operations.join(" and "), permission.resource.option());

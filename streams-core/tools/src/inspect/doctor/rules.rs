@@ -50,8 +50,8 @@ fn guarantee(facts: &Facts) -> Vec<Finding> {
         "guarantee",
         Severity::Warning,
         "processing.guarantee",
-        "after a crash records are processed again or lost: what counts or sums is wrong then",
-        "set exactly_once_v2, or see to it that a repetition changes no result",
+        "after a crash, records may be processed twice or lost, which makes counts and sums wrong",
+        "set exactly_once_v2, or make the processing idempotent",
         "guarantees.md#at-least-once",
     );
     if facts.is_exactly_once { Vec::new() } else { vec![found] }
@@ -65,11 +65,19 @@ fn readers(facts: &Facts) -> Vec<Finding> {
         .filter(|reader| reader.committed > reader.last_stable_offset);
     let found = uncommitted.map(|reader| {
         let reason = format!(
-            "it reads {} up to offset {}, and only what lies before {} is committed: it gets results of transactions that are aborted",
+            "the group has read {} up to offset {}, past the last stable offset {}, so it also receives records of \
+             aborted transactions",
             reader.partition, reader.committed, reader.last_stable_offset
         );
         let remedy = "set isolation.level=read_committed in its consumers";
-        finding("uncommitted-reader", Severity::Error, &reader.group, reason, remedy, "guarantees.md#exactly-once")
+        finding(
+            "uncommitted-reader",
+            Severity::Error,
+            &reader.group,
+            reason,
+            remedy,
+            "guarantees.md#exactly-once",
+        )
     });
     found.collect()
 }
@@ -104,10 +112,11 @@ fn shared_identity(facts: &Facts) -> Vec<Finding> {
     let shared = hosts.into_iter().filter(|(_, hosts)| hosts.len() > 1);
     let found = shared.map(|(process, hosts)| {
         let reason = format!(
-            "instances on {} have the same identity, and so the same transactional ids: they throw each other out",
+            "the instances on {} have the same process id and therefore the same transactional ids, so they fence each \
+             other",
             hosts.join(" and ")
         );
-        let remedy = "stop one of them, and give it a state.dir of its own, empty, or another process.id";
+        let remedy = "stop one of them, and give it a separate, empty state.dir or a different process.id";
         finding(
             "shared-identity",
             Severity::Error,
@@ -137,12 +146,13 @@ fn tiny_transactions(facts: &Facts) -> Vec<Finding> {
     let found = facts.topics.iter().filter(is_tiny).map(|topic| {
         let sample = &topic.sample;
         let reason = format!(
-            "its last {} records came in {} transactions within {} ms: each costs the brokers several writes",
+            "the last {} records were written in {} transactions within {} ms; each transaction costs the brokers \
+             several writes",
             sample.records, sample.transactions, sample.span_ms
         );
         let remedy = match topic.role {
-            Role::Input => "let its producer send more records in a transaction",
-            Role::Output | Role::Own => "raise commit.interval.ms",
+            Role::Input => "configure the producer to send more records per transaction",
+            Role::Output | Role::Own => "increase commit.interval.ms",
         };
         finding(
             "tiny-transactions",
@@ -163,11 +173,18 @@ fn random_ids(facts: &Facts) -> Vec<Finding> {
     let found = random.map(|topic| {
         let (random, ids) = (topic.sample.random_ids, topic.sample.ids);
         let reason = format!(
-            "{random} of {ids} event ids are random: a producer that makes them when it sends gives an event that it sends again another \
-             id, and nobody can see that it is the same"
+            "{random} of {ids} event ids are random; if the producer generates them when sending, a resent event gets \
+             a new id and cannot be deduplicated"
         );
-        let remedy = "make the id where the event happens, or of its content";
-        finding("random-ids", Severity::Warning, &topic.name, reason, remedy, "stateless.md")
+        let remedy = "generate the id where the event occurs, or derive it from the event's content";
+        finding(
+            "random-ids",
+            Severity::Warning,
+            &topic.name,
+            reason,
+            remedy,
+            "stateless.md",
+        )
     });
     found.collect()
 }
@@ -184,13 +201,20 @@ fn slow_transactions(facts: &Facts) -> Vec<Finding> {
     let slow = own.filter_map(|one| Some((one, one.age_ms.filter(|age_ms| *age_ms > limit_ms)?)));
     let found = slow.map(|(one, age_ms)| {
         let reason = format!(
-            "it is open for {age_ms} ms, and is to be committed every {} ms: something in it takes its time, mostly a call to another \
-             system. That call is made again when the transaction is aborted",
+            "the transaction has been open for {age_ms} ms, but the commit interval is {} ms; the usual cause is a \
+             slow call to another system, which is repeated if the transaction aborts",
             facts.commit_interval_ms
         );
-        let remedy = "make such calls outside, before or behind the topology, or give them a short time limit";
+        let remedy = "move such calls upstream or downstream of the topology, or give them a short timeout";
         let subject = &one.transactional_id;
-        finding("slow-transaction", Severity::Warning, subject, reason, remedy, "runbooks.md#transaction-timeout")
+        finding(
+            "slow-transaction",
+            Severity::Warning,
+            subject,
+            reason,
+            remedy,
+            "runbooks.md#transaction-timeout",
+        )
     });
     found.collect()
 }
@@ -213,21 +237,23 @@ fn timeouts(facts: &Facts) -> Vec<Finding> {
         ));
     };
     if let Some(most_ms) = facts.transaction_max_timeout_ms.filter(|most_ms| ours_ms > *most_ms) {
-        let reason = format!("it is {ours_ms}, and the brokers allow {most_ms}: the application does not start");
+        let reason =
+            format!("the value {ours_ms} exceeds the brokers' maximum of {most_ms}; the application will not start");
         add(
             Severity::Error,
             reason,
-            format!("set it to {most_ms} at most, or raise transaction.max.timeout.ms of the brokers"),
+            format!("set it to {most_ms} or less, or increase transaction.max.timeout.ms on the brokers"),
         );
     }
     if commit_ms > 0 && ours_ms < commit_ms.saturating_mul(3) {
         let reason = format!(
-            "it is {ours_ms}, and a commit comes every {commit_ms} ms: one slow record, and the brokers abort the transaction"
+            "the value {ours_ms} is close to the commit interval of {commit_ms} ms; one slow record can make the \
+             brokers abort the transaction"
         );
         add(
             Severity::Warning,
             reason,
-            "lower commit.interval.ms, or raise it".to_owned(),
+            "lower commit.interval.ms, or increase transaction.timeout.ms".to_owned(),
         );
     }
     found
@@ -256,14 +282,22 @@ fn retention(facts: &Facts) -> Vec<Finding> {
     let found = written.filter(deletes).map(|topic| {
         let kept = topic.configs.get("retention.ms").map_or("", String::as_str);
         let reason = format!(
-            "it keeps records for {kept} ms, and the input has events that are {age_ms} ms old: their results are deleted soon after they \
-             are written"
+            "the topic retains records for {kept} ms, but the input has events that are {age_ms} ms old; their results \
+             will be deleted soon after they are written"
         );
         let remedy = format!(
-            "kafka-configs.sh --alter --entity-type topics --entity-name {} --add-config retention.ms=-1, or longer than events are old",
+            "kafka-configs.sh --alter --entity-type topics --entity-name {} --add-config retention.ms=-1 (or any value \
+             above the age of the events)",
             topic.name
         );
-        finding("retention", Severity::Error, &topic.name, reason, remedy, "production.md")
+        finding(
+            "retention",
+            Severity::Error,
+            &topic.name,
+            reason,
+            remedy,
+            "production.md",
+        )
     });
     found.collect()
 }
@@ -275,9 +309,12 @@ fn split_keys(facts: &Facts) -> Vec<Finding> {
     let found = split.map(|topic| {
         let keys = topic.sample.split_keys.join(", ");
         let reason = format!(
-            "the same key lies in several partitions ({keys}): different tasks have it, each with a part of its events, in no order"
+            "the same key appears in several partitions ({keys}), so its events are split across tasks and are not \
+             ordered"
         );
-        let remedy = "write it with one partitioner (murmur2, Java's default). After `streams reshard` the old records do no harm unless they are processed again";
+        let remedy =
+            "use one partitioner for all producers (murmur2, Java's default). Records from before a `streams reshard` \
+             are harmless unless they are reprocessed";
         finding("split-keys", Severity::Error, &topic.name, reason, remedy, "stateless.md")
     });
     found.collect()
@@ -298,19 +335,19 @@ fn held_back(facts: &Facts) -> Vec<Finding> {
                     "streams txn abort --topic {} --partition {} --apply",
                     holder.topic, holder.partition
                 );
-                let who = format!("producer {}, which no coordinator knows any more", holder.producer_id);
+                let who = format!("producer {} (unknown to every coordinator)", holder.producer_id);
                 (Severity::Error, who, abort)
             }
             Some(id) if age_ms > OLD_MS => {
                 let remedy =
-                    format!("restart the application that it belongs to, or streams txn abort --id {id} --apply");
+                    format!("restart the application that owns it, or run: streams txn abort --id {id} --apply");
                 (Severity::Warning, id.clone(), remedy)
             }
             Some(_) => continue,
         };
         let reason = format!(
-            "the open transaction of {who} holds it from offset {} on: readers of committed records \
-             get nothing behind it",
+            "an open transaction of {who} blocks the partition at offset {}; read_committed consumers cannot read past \
+             it",
             holder.start_offset
         );
         let link = "runbooks.md#stuck-last-stable-offset";
@@ -335,18 +372,20 @@ fn replicas(facts: &Facts) -> Vec<Finding> {
             found.push(finding("replicas", severity, &topic.name, reason, remedy, LINK));
         };
         if topic.in_sync < topic.replicas {
-            let reason = format!("{} of {} replicas have everything", topic.in_sync, topic.replicas);
-            add(Severity::Warning, reason, "start the brokers that are missing");
+            let reason = format!("only {} of {} replicas are in sync", topic.in_sync, topic.replicas);
+            add(Severity::Warning, reason, "start the brokers that are down");
         }
         if facts.brokers > 1 && topic.replicas == 1 {
-            let reason = "it lies on one broker alone: what was acknowledged is lost with its disk".to_owned();
+            let reason =
+                "the topic has only one replica; acknowledged records are lost if that broker's disk fails".to_owned();
             add(
                 Severity::Warning,
                 reason,
-                "give it three replicas (kafka-reassign-partitions.sh); new ones by replication.factor",
+                "increase its replicas to three with kafka-reassign-partitions.sh, and set replication.factor for new \
+                 topics",
             );
         } else if topic.replicas > 2 && least == Some(1) {
-            let reason = "min.insync.replicas is 1: what one broker alone has acknowledged can be lost".to_owned();
+            let reason = "min.insync.replicas is 1; records acknowledged by only one broker can be lost".to_owned();
             add(Severity::Warning, reason, "set min.insync.replicas=2");
         }
     }
@@ -365,9 +404,10 @@ fn clock(facts: &Facts) -> Vec<Finding> {
         .filter_map(|topic| Some((topic, ahead(topic)?)));
     let found = inputs.map(|(topic, ahead_ms)| {
         let reason = format!(
-            "it has an event that is {ahead_ms} ms in the future: windows close before their events have come, and these are dropped"
+            "the topic has an event {ahead_ms} ms in the future; windows will close early and their events will be \
+             dropped as late"
         );
-        let remedy = "mend the clock of its producer, or take the time from elsewhere with a timestamp extractor";
+        let remedy = "fix the producer's clock, or use a timestamp extractor that reads another field";
         finding("clock", Severity::Error, &topic.name, reason, remedy, "windows.md")
     });
     found.collect()
@@ -381,7 +421,7 @@ fn missing(facts: &Facts) -> Vec<Finding> {
         .filter(|topic| topic.partitions == 0 && topic.role != Role::Own);
     let found = missing.map(|topic| {
         let remedy = format!("kafka-topics.sh --create --topic {} --partitions N", topic.name);
-        let reason = "there is no such topic: the application waits for it, and stops";
+        let reason = "the topic does not exist; the application waits for it and then stops";
         finding(
             "missing-topic",
             Severity::Error,

@@ -10,20 +10,20 @@ use crate::membership::MembershipError;
 pub enum InspectError {
     /// The group does not exist or has not read anything.
     #[error(
-        "there is no group `{0}`, or it has read nothing yet: look whether this is the application.id, and whether these are its brokers"
+        "group `{0}` does not exist or has no committed offsets; check the application.id and the bootstrap servers"
     )]
     NoGroup(String),
     /// There is no such topic.
-    #[error("the topic {0} does not exist")]
+    #[error("topic {0} does not exist")]
     NoTopic(String),
     /// No coordinator has a transaction of this id.
-    #[error("no coordinator knows the transactional id {0}: `streams txn list --all` shows those that there are")]
+    #[error("unknown transactional id {0}; run `streams txn list --all` to list the known ids")]
     NoTransaction(String),
     /// No open transaction blocks the partition.
-    #[error("no transaction is open in {0}: there is nothing to abort")]
+    #[error("{0} has no open transaction to abort")]
     NothingOpen(String),
     /// The producer could not be fenced.
-    #[error("ending the transaction of {transactional_id}: {source}")]
+    #[error("failed to abort the transaction of {transactional_id}: {source}")]
     Fencing {
         /// The transactional id.
         transactional_id: String,
@@ -31,7 +31,7 @@ pub enum InspectError {
         source: TxnError,
     },
     /// The application's topology can't be used.
-    #[error("the topology: {0}")]
+    #[error("invalid topology: {0}")]
     Topology(String),
     /// The group coordinator or another broker rejected a request.
     #[error(transparent)]

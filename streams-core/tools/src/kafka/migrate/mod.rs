@@ -127,12 +127,12 @@ impl Migrate {
 /// Returns a store's changelog name (without the application id) and its serdes, or the reason that its rows cannot be
 /// rewritten.
 fn rewritable(store: &StoreDefinition, lock: &TopologyLock) -> Result<(String, StoreSerdes), &'static str> {
-    const WAITING: &str = "it holds records that wait, which leave by themselves when their time is over";
+    const WAITING: &str = "it is a buffer, whose records are removed when they expire";
     let own = lock.changelogs().into_iter().find(|log| *log.store == *store.spec.name);
-    let own = own.ok_or("it has no changelog of its own")?;
+    let own = own.ok_or("it has no dedicated changelog")?;
     match store.spec.kind {
         // Compaction keeps a key's last record, which would no longer be its newest version.
-        StoreKind::Versioned { .. } => Err("it keeps a history, whose order in the changelog must not change"),
+        StoreKind::Versioned { .. } => Err("it is a versioned store, whose changelog order must not change"),
         StoreKind::Window {
             retain_duplicates: true,
             ..

@@ -49,17 +49,17 @@ impl fmt::Display for MigrateReport {
         let rows = if self.applied {
             "rows rewritten"
         } else {
-            "rows of an older form"
+            "rows in an older format"
         };
         for MigratedStore { store, old_rows } in &self.stores {
             writeln!(f, "{store}: {rows}: {old_rows}")?;
         }
         for LeftStore { store, reason } in &self.left {
-            writeln!(f, "{store}: left as it is: {reason}")?;
+            writeln!(f, "{store}: skipped: {reason}")?;
         }
         f.write_str(match (self.is_complete(), self.stores.is_empty()) {
-            (true, true) => "No store of this topology reads an older form.",
-            (true, false) => "No row of an older form is left.",
+            (true, true) => "No store in this topology reads an older format.",
+            (true, false) => "No rows in an older format remain.",
             (false, _) => "The upcasters are still needed.",
         })
     }
@@ -71,7 +71,8 @@ impl fmt::Display for MigrateReport {
 pub enum MigrateError {
     /// A row cannot be deserialized, or cannot be serialized in the new format.
     #[error(
-        "the row in {changelog} at offset {offset} can't be converted: {source}. Mend the upcaster, and run this again"
+        "cannot convert the row at offset {offset} of {changelog}: {source}. Fix the upcaster and run this command \
+         again"
     )]
     Row {
         /// The row's changelog partition.
@@ -83,14 +84,15 @@ pub enum MigrateError {
     },
     /// Another producer wrote to the changelog.
     #[error(
-        "somebody else has written to {0} meanwhile, and none of that was overwritten. Stop all instances, and run this again"
+        "another producer wrote to {0} during the migration; its records were not overwritten. Stop all instances and \
+         run this command again"
     )]
     Disturbed(TopicPartition),
     /// A changelog does not exist.
-    #[error("there is no topic {0}: check the application id; if the store is new, start the application once")]
+    #[error("topic {0} does not exist; check the application id, or start the application once if the store is new")]
     MissingTopic(String),
     /// The rows could not be written.
-    #[error("writing the rows: {0}. Run this again")]
+    #[error("failed to write the rows: {0}. Run this command again")]
     Sending(String),
     /// The group has members, or a broker request failed.
     #[error(transparent)]

@@ -57,7 +57,7 @@ impl fmt::Display for RedriveOutcome {
         for (risk, records) in &self.held_back {
             write!(
                 f,
-                "\n{records} records are held back and not processed. If sent, they {risk}. {}",
+                "\n{records} records were held back and remain unprocessed. If sent, they {risk}. {}",
                 remedy(risk)
             )?;
         }

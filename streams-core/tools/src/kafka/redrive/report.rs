@@ -50,9 +50,9 @@ impl RedriveReport {
 
 impl fmt::Display for RedriveReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let verb = if self.is_done { "went back" } else { "would go back" };
+        let verb = if self.is_done { "redriven" } else { "would be redriven" };
         if self.sent.is_empty() {
-            write!(f, "{}: no record {verb}", self.topic)?;
+            write!(f, "{}: no records {verb}", self.topic)?;
         }
         for (at, (topic, records)) in self.sent.iter().enumerate() {
             let line = if at == 0 { "" } else { "\n" };
@@ -61,21 +61,21 @@ impl fmt::Display for RedriveReport {
         let others = [
             (
                 self.sent_before,
-                "went back before, or with another letter of the same record",
+                "were already redriven, earlier or through another dead-letter record for the same input record",
             ),
-            (self.left_out, "were left out by the filter"),
+            (self.left_out, "were excluded by the filter"),
             (
                 self.without_record,
-                "are about failures without a record, or were shortened, and can't go back",
+                "cannot be redriven because they have no input record or were truncated",
             ),
         ];
         for (letters, what) in others.into_iter().filter(|(letters, _)| *letters > 0) {
-            write!(f, "\n{letters} letters {what}")?;
+            write!(f, "\n{letters} dead-letter records {what}")?;
         }
         for (topic, letters) in &self.without_topic {
             write!(
                 f,
-                "\n{letters} letters are of topic {}, which does not exist",
+                "\n{letters} dead-letter records belong to topic {}, which does not exist",
                 Printable(topic)
             )?;
         }
@@ -88,10 +88,10 @@ impl fmt::Display for RedriveReport {
 #[non_exhaustive]
 pub enum RedriveError {
     /// No dead-letter topic is configured.
-    #[error("no dead-letter topic is known: set errors.dead.letter.queue.topic.name")]
+    #[error("no dead-letter topic is configured; set errors.dead.letter.queue.topic.name")]
     NoTopic,
     /// There is no such topic.
-    #[error("the dead-letter topic {0} does not exist")]
+    #[error("dead-letter topic {0} does not exist")]
     MissingTopic(String),
     /// A broker request failed, or a topic cannot be read.
     #[error(transparent)]
@@ -100,6 +100,6 @@ pub enum RedriveError {
     #[error("{0}")]
     HeldBack(Box<super::RedriveOutcome>),
     /// A transaction failed.
-    #[error("sending records back: {0}. This transaction is as if it had not been; run this again")]
+    #[error("failed to redrive records: {0}. The failed transaction had no effect; run this command again")]
     Sending(String),
 }

@@ -42,10 +42,11 @@ pub struct ReshardedStore {
 #[non_exhaustive]
 pub enum ReshardError {
     /// Blockers must be resolved first.
-    #[error("it can't be resharded:{}", .0.iter().map(|obstacle| format!("\n- {obstacle}")).collect::<String>())]
+    #[error(
+        "cannot reshard the application:{}", .0.iter().map(|obstacle| format!("\n- {obstacle}")).collect::<String>())]
     Obstacles(Vec<ReshardBlocker>),
     /// This application ran, or this topic was written, while rows were copied.
-    #[error("{0} was in use meanwhile: see to it that nobody starts an instance, and run this again with --replace")]
+    #[error("{0} was in use during the reshard; keep all instances stopped and run this command again with --replace")]
     Disturbed(String),
     /// The topology does not fit the topics.
     #[error(transparent)]
@@ -68,12 +69,12 @@ impl ReshardReport {
     pub(super) fn of(application_id: &str, plan: &Plan) -> Self {
         let unlogged = plan.unlogged.iter();
         let mut warnings: Vec<String> = unlogged
-            .map(|store| format!("store {store} has no changelog, and begins empty"))
+            .map(|store| format!("store {store} has no changelog and will start empty"))
             .collect();
         if plan.clocks_apart_ms > 0 {
             warnings.push(format!(
-                "tasks are merged whose stream times are {} ms apart, and go on with the latest: records that are further behind it than \
-                 their grace are late",
+                "merged tasks have stream times {} ms apart and will continue from the latest; records more than the \
+                 grace period behind it will be late",
                 plan.clocks_apart_ms
             ));
         }
@@ -83,7 +84,8 @@ impl ReshardReport {
             .any(|moving| moving.counts.old == 1 && moving.counts.differ())
         {
             warnings.push(
-                "a single partition does not show how records are partitioned: it has to be by murmur2 of their keys"
+                "the partitioner cannot be verified with a single partition; records must be partitioned by the \
+                 murmur2 hash of their keys"
                     .to_owned(),
             );
         }
@@ -116,14 +118,17 @@ impl fmt::Display for ReshardReport {
             .try_for_each(|warning| writeln!(f, "Warning: {warning}."))?;
         self.obstacles
             .iter()
-            .try_for_each(|obstacle| writeln!(f, "In the way: {obstacle}."))?;
+            .try_for_each(|obstacle| writeln!(f, "Blocker: {obstacle}."))?;
         match self.applied {
             true => write!(
                 f,
                 "Done. Start the application with application.id={}. The old id is retired.",
                 self.application_id
             ),
-            false if self.obstacles.is_empty() => f.write_str("Nothing is in the way, and nothing was changed: once the inputs have their partitions, --apply does it. Kafka only adds partitions: for fewer, name another topic by --input."),
+            false if self.obstacles.is_empty() => f.write_str(
+                "No blockers found, and nothing was changed. Add the partitions to the inputs, then run again with \
+                 --apply. Kafka cannot remove partitions; to use fewer, specify another topic with --input.",
+            ),
             false => f.write_str("Nothing was changed."),
         }
     }

@@ -59,7 +59,7 @@ impl<'a> Copier<'a> {
         if reports.acked != self.records {
             let first = reports.cause().map(ToString::to_string).unwrap_or_default();
             return Err(self.failed(format!(
-                "{} of {} records arrived. {first}",
+                "only {} of {} records were acknowledged. {first}",
                 reports.acked, self.records
             )));
         }

@@ -13,8 +13,8 @@ use crate::upgrade::{Disagreement, Plan, SavedError};
 pub enum UpgradeError {
     /// The group is in use.
     #[error(
-        "the group `{group}` has members: {}. Stop all instances of the application, and run this again. One that was killed \
-         counts until its session has timed out", .members.join(", ")
+        "group `{group}` still has members: {}. Stop all instances and run this command again. A killed instance \
+         remains a member until its session times out", .members.join(", ")
     )]
     Live {
         /// The group.
@@ -24,8 +24,8 @@ pub enum UpgradeError {
     },
     /// A transaction of a departed member is still open.
     #[error(
-        "transactions that commit offsets of {} are still open after {waited_ms} ms: the brokers end them at their transaction \
-         time-out. Run this again then", .partitions.join(", ")
+        "transactions that commit offsets of {} are still open after {waited_ms} ms. Wait until the brokers abort them \
+         at the transaction timeout, then run this command again", .partitions.join(", ")
     )]
     Undecided {
         /// The partitions.
@@ -34,17 +34,18 @@ pub enum UpgradeError {
         waited_ms: u64,
     },
     /// Blockers must be resolved first.
-    #[error("the upgrade can't be made:\n{}", .plan.obstacles.iter().map(|obstacle| format!("- {obstacle}")).collect::<Vec<_>>().join("\n"))]
+    #[error(
+        "cannot upgrade:\n{}", .plan.obstacles.iter().map(|obstacle| format!("- {obstacle}")).collect::<Vec<_>>().join("\n"))]
     Obstacles {
         /// The plan, including its blockers.
         plan: Box<Plan>,
     },
     /// An instance ran without its offsets between the deletion of the group and now.
     #[error(
-        "the group has other offsets than {}, where they were saved before the group was deleted: {source}. An instance ran \
-         without them, and has processed records again, or left some out. To go back to the saved ones, delete the group \
-         (bin/kafka-groups.sh, bin/kafka-streams-groups.sh) and run this again; to go on with those of the group, move the file \
-         away", .path.display()
+        "the group's offsets differ from those saved in {} before the group was deleted: {source}. An instance ran \
+         without the saved offsets and has reprocessed or skipped records. To restore the saved offsets, delete the \
+         group (bin/kafka-groups.sh, bin/kafka-streams-groups.sh) and run this command again; to keep the group's \
+         offsets, move the file elsewhere", .path.display()
     )]
     Disagreement {
         /// The file.
@@ -53,7 +54,7 @@ pub enum UpgradeError {
         source: Disagreement,
     },
     /// The file can't be read or written.
-    #[error("{}: {source}. Nothing was deleted without it", .path.display())]
+    #[error("cannot use the offsets file {}: {source}. Nothing is deleted without this file", .path.display())]
     File {
         /// The file.
         path: PathBuf,
@@ -75,7 +76,7 @@ pub enum UpgradeError {
     #[error(transparent)]
     Topics(#[from] ClientError),
     /// A changelog can't be copied.
-    #[error("copying {from} to {to}: {reason}. The old topic is as it was; run this again")]
+    #[error("failed to copy {from} to {to}: {reason}. The old topic is unchanged; run this command again")]
     Copy {
         /// The topic that is read.
         from: String,
@@ -86,7 +87,8 @@ pub enum UpgradeError {
     },
     /// The brokers do not reflect a topic's creation or deletion.
     #[error(
-        "topic {topic}: {reason}. See to it that no client uses it and that all brokers follow the controller, and run this again"
+        "topic {topic}: {reason}. Make sure that no client uses it and that all brokers are in sync with the \
+         controller, then run this command again"
     )]
     Unsettled {
         /// The topic.
@@ -95,7 +97,7 @@ pub enum UpgradeError {
         reason: String,
     },
     /// A topic can't be read to its end.
-    #[error("reading {topic} to its end: {reason}")]
+    #[error("failed to read {topic} to its end offset: {reason}")]
     Read {
         /// The topic.
         topic: String,
@@ -106,7 +108,7 @@ pub enum UpgradeError {
     #[error("{0}")]
     Config(String),
     /// The group keeps changing between checks.
-    #[error("the group `{group}` changes while it is looked at: see to it that nobody starts the application now")]
+    #[error("group `{group}` keeps changing; make sure that no instance is started while this command runs")]
     Restless {
         /// The group.
         group: String,

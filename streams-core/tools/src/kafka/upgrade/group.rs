@@ -134,7 +134,7 @@ impl Clients {
     pub(super) fn live(&self) -> UpgradeError {
         UpgradeError::Live {
             group: self.config.application_id.clone(),
-            members: vec!["one that joined just now".to_owned()],
+            members: vec!["a member that just joined".to_owned()],
         }
     }
 }

@@ -244,7 +244,8 @@ impl Clients {
         };
         while !open.is_empty() {
             if deadline.has_passed() {
-                let reason = format!("nothing came for {STALLED_MS} ms: a transaction of another producer may be open");
+                let reason =
+                    format!("received no records for {STALLED_MS} ms; another producer may have an open transaction");
                 return Err(stopped(open.keys().next(), reason));
             }
             consumer.fetch(FETCH_RECORDS, FETCH_MS, &mut fetched)?;
@@ -288,7 +289,7 @@ fn all_arrived(from: &str, to: &str, written: u64, found: u64) -> Result<u64, Up
     if found == written {
         return Ok(written);
     }
-    let reason = format!("{written} records were written and {found} are there: somebody else writes there too");
+    let reason = format!("wrote {written} records but found {found}; another producer is writing to the topic");
     Err(UpgradeError::copying(from, to, reason))
 }
 

@@ -49,7 +49,7 @@ pub(in crate::kafka) trait Topics {
         }
         Err(UpgradeError::Unsettled {
             topic: spec.name.clone(),
-            reason: "somebody makes it again whenever it is deleted".to_owned(),
+            reason: "another client recreates it each time it is deleted".to_owned(),
         })
     }
 }

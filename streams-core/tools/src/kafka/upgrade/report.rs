@@ -65,16 +65,18 @@ impl fmt::Display for Event {
             Self::Saved { file, partitions } => {
                 write!(f, "saved the offsets of {partitions} partitions to {}", file.display())
             }
-            Self::Copied { carry, records } => write!(f, "copied {records} records of {} to {}", carry.from, carry.to),
+            Self::Copied { carry, records } => {
+                write!(f, "copied {records} records from {} to {}", carry.from, carry.to)
+            }
             Self::HandedOn { carry, records } => {
                 write!(
                     f,
-                    "handed on {records} records of {}, not processed yet, to {}",
+                    "forwarded {records} unprocessed records from {} to {}",
                     carry.from, carry.to
                 )
             }
             Self::Deleted => f.write_str("deleted the group"),
-            Self::Committed { partitions } => write!(f, "committed the offsets of {partitions} partitions again"),
+            Self::Committed { partitions } => write!(f, "restored the committed offsets of {partitions} partitions"),
             Self::Finished { file } => write!(f, "kept the saved offsets as {}", file.display()),
         }
     }
@@ -87,15 +89,17 @@ impl fmt::Display for Preview {
         match &self.next {
             Step::Save => write!(
                 f,
-                "The offsets of {offsets} partitions would be saved to {file}, the group deleted, and the offsets committed again."
+                "Would save the offsets of {offsets} partitions to {file}, delete the group, and commit the offsets \
+                 again."
             ),
             Step::Delete => write!(
                 f,
-                "The offsets of {offsets} partitions are in {file}; the group would be deleted, and they would be committed again."
+                "The offsets of {offsets} partitions are saved in {file}. Would delete the group and commit them again."
             ),
             Step::Commit(missing) => write!(
                 f,
-                "The group is deleted; the offsets of {} partitions in {file} would be committed again. Start no instance before.",
+                "The group has been deleted. Would commit the offsets of {} partitions from {file}. Do not start any \
+                 instance until then.",
                 missing.len()
             ),
             Step::Done(outcome) => write!(f, "{outcome}"),

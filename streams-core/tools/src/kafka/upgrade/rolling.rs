@@ -127,7 +127,7 @@ impl RollingDeploy {
             .partition(|finding| finding.verdict != LockVerdict::Compatible);
         let mut problems: Vec<String> = unsafe_changes.iter().map(ToString::to_string).collect();
         if active.order() != self.version.order() {
-            problems.push(format!("{}, before {}", self.version.order(), active.order()));
+            problems.push(format!("{}, previously {}", self.version.order(), active.order()));
         }
         if problems.is_empty() {
             problems.extend(self.lock.rolling_hazards(&old));
@@ -195,8 +195,8 @@ impl RollingDeploy {
         if !gone.is_empty() {
             let gone = Vec::from_iter(gone).join(",");
             problems.push(format!(
-                "the store `{gone}` is gone and `{}` is new, which may be a rename; if the old rows are not needed, \
-                 deploy with `allow.lost.stores={gone}`",
+                "the store `{gone}` was removed and `{}` was added, which may be a rename; if the old rows are not \
+                 needed, deploy with `allow.lost.stores={gone}`",
                 Vec::from_iter(added.iter().map(|topic| store(topic))).join(",")
             ));
         }
@@ -219,7 +219,8 @@ impl RollingDeploy {
             let topic = format!("{}-{}", self.clients.config.application_id, removed.topic);
             if has_members || !self.clients.unread(&[&topic], offsets)?.is_empty() {
                 problems.push(format!(
-                    "the repartition topic `{}` is gone, but only the deployed version can process its remaining records",
+                    "the repartition topic `{}` was removed, but only the deployed version can process its remaining \
+                     records",
                     removed.topic
                 ));
             }

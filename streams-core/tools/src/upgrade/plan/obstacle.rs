@@ -67,8 +67,8 @@ impl fmt::Display for UpgradeBlocker {
             Self::Unusable(finding) => write!(f, "{}: {}", finding.what, finding.advice),
             Self::Unsure { name, like } => write!(
                 f,
-                "`{name}` and `{like}` have generated names and are alike: which of them has the rows that are there can't be \
-                 told. Give what was there before its old name, in the new version"
+                "`{name}` and `{like}` have generated names and the same structure, so it is unclear which one owns \
+                 the existing rows. In the new version, give the existing operator its old name explicitly"
             ),
             Self::Unread { topic, records, known } => {
                 let reader = if *known {
@@ -78,21 +78,21 @@ impl fmt::Display for UpgradeBlocker {
                 };
                 write!(
                     f,
-                    "{records} records in {topic}, which {reader}, are not processed yet and would be lost: only the steps of the \
-                     old version can process them. Keep the name of the operation in the new version; or stop what writes to the \
-                     application's inputs, start the old version until nothing is left here, stop it, and go on; or, if nobody \
-                     needs what would come of them, say so with --give-up {topic} (`Upgrade::give_up`)"
+                    "{records} unprocessed records in {topic}, which {reader}, would be lost, because only the old \
+                     topology can process them. Keep the operator's name in the new version. Or stop the producers of \
+                     the application's inputs, run the old version until this topic is drained, stop it, and upgrade \
+                     again. To discard the records, pass --give-up {topic} (`Upgrade::give_up`)"
                 )?;
                 if !known {
-                    f.write_str(". If the new version reads the topic, say so")?;
+                    f.write_str(". If the new version does read the topic, pass its lockfile with --to")?;
                 }
                 Ok(())
             }
             Self::Taken { from, to } => write!(
                 f,
-                "{from} would be copied to {to}, which holds records of another store, or of an earlier version. If this upgrade \
-                 was finished before, they are the new version's and nothing is to do. Otherwise give the store its \
-                 old name; or, if nobody needs those records, delete the topic {to} first"
+                "cannot copy {from} to {to}, which holds records of another store or of an earlier version. If this \
+                 upgrade already finished, they belong to the new version and no action is needed. Otherwise give the \
+                 store its old name, or delete topic {to} first if its records are not needed"
             ),
             Self::GeneratedNames { changelogs } => write!(
                 f,
@@ -117,9 +117,9 @@ impl fmt::Display for UpgradeBlocker {
             ),
             Self::Partitions { topic, there, wanted } => write!(
                 f,
-                "{topic} has {there} partitions and the new version needs {wanted}, because the topics that lead to it have so \
-                 many: keys would be looked for in other partitions than those where their rows are. Give the inputs back their \
-                 partitions (a new topic, if they grew); or begin anew under another application.id"
+                "{topic} has {there} partitions, but the new version needs {wanted} to match its upstream topics, so \
+                 keys would be looked up in the wrong partitions. Restore the inputs' original partition count (with a \
+                 new topic, if partitions were added), or start over with another application.id"
             ),
         }
     }

@@ -130,11 +130,14 @@ fn records_that_nobody_would_process_stand_in_the_way() {
     given_up.given_up.insert("app-by-name-repartition".into());
     let given_up = plan(Some(OLD), Some(&other), &given_up);
     assert_eq!(given_up.obstacles, []);
-    assert!(given_up.to_string().contains("GIVEN UP  3 records"), "{given_up}");
+    assert!(
+        given_up.to_string().contains("DISCARDED 3 unprocessed records"),
+        "{given_up}"
+    );
     // A Java application: its next version is not known here.
     let java = plan(None, None, &facts(TOPICS, UNREAD));
     assert_eq!(java.obstacles, [unread(false)]);
-    assert!(java.to_string().contains("If the new version reads the topic, say so"));
+    assert!(java.to_string().contains("If the new version does read the topic"));
 }
 
 #[test]

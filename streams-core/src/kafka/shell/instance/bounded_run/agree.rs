@@ -89,9 +89,11 @@ impl Agreement {
             }
             match self.decide(&ranges, until)? {
                 Ok(ends) => return Ok(ends),
-                Err(error) if deadline.has_passed() => return Err(failed("keeping the ends of the inputs", &error)),
+                Err(error) if deadline.has_passed() => {
+                    return Err(failed("saving the end offsets of the bounded run", &error));
+                }
                 // Most likely another instance is about to decide.
-                Err(error) => tracing::debug!(%error, "the ends of the inputs are looked for again"),
+                Err(error) => tracing::debug!(%error, "failed to save the end offsets of the bounded run; retrying"),
             }
             std::thread::sleep(Duration::from_millis(pause_ms));
             pause_ms += PAUSE_MS;
@@ -119,13 +121,13 @@ impl Agreement {
             return Ok(None);
         }
         if !is_same {
-            return Err(self.other_run(until, "with other inputs"));
+            return Err(self.other_run(until, "with different inputs"));
         }
         for (partition, (_, request)) in &kept {
             let wanted = until.request(partition);
             // End offsets that were set manually carry no request to compare.
             if !request.is_empty() && *request != wanted {
-                return Err(self.other_run(until, &format!("to read {partition} {request}, not {wanted},")));
+                return Err(self.other_run(until, &format!("reading {partition} {request} instead of {wanted}")));
             }
         }
         Ok(Some(
@@ -135,12 +137,12 @@ impl Agreement {
 
     fn other_run(&self, until: &RunUntil, how: &str) -> Box<Error> {
         let advice = match until.begin {
-            Some(_) => "give this one another application.id, or remove all that the other has left",
-            None => "give this one another name, or delete the group",
+            Some(_) => "use another application.id, or delete everything that the earlier run left",
+            None => "give this run another name, or delete the group",
         };
         let group = &self.group.group_id;
         Box::new(Error::Config {
-            message: format!("a run that was begun {how} is kept by the group {group}: ask for the same, {advice}"),
+            message: format!("group {group} holds an earlier bounded run {how}; request the same range, {advice}"),
         })
     }
 
@@ -151,9 +153,9 @@ impl Agreement {
         ranges: &BTreeMap<TopicPartition, InputRange>,
         until: &RunUntil,
     ) -> ProcessResult<Result<Ends, TxnError>> {
-        let clients = Clients::new(&self.config, "until").map_err(|error| failed("making a producer", &error))?;
+        let clients = Clients::new(&self.config, "until").map_err(|error| failed("creating a producer", &error))?;
         let producer = TransactionalProducer::new(clients.transactional_properties(&self.group.group_id));
-        let producer = producer.map_err(|error| failed("making a producer", &error))?;
+        let producer = producer.map_err(|error| failed("creating a producer", &error))?;
         if let Err(error) = producer.init_transactions(QUESTION_MS) {
             return Ok(Err(error));
         }
@@ -191,15 +193,15 @@ impl Agreement {
         let group = &self.application.group_id;
         Err(Box::new(Error::Config {
             message: format!(
-                "the application {group} has committed offsets already, and its state contains what lies before them: to read \
-                 again from an earlier place, give the run an application.id of its own"
+                "application {group} already has committed offsets, and its state includes the records before them; to \
+                 start from an earlier position, use a separate application.id"
             ),
         }))
     }
 
     /// Fails if the application's changelogs have records although its group no longer exists.
     fn check_no_rows(&self) -> ProcessResult {
-        let client = |error: ClientError| failed("looking for what an earlier run has left", &error);
+        let client = |error: ClientError| failed("checking for state from an earlier run", &error);
         for topic in &self.changelogs {
             let count = match self
                 .admin
@@ -219,8 +221,8 @@ impl Agreement {
             if ends.map_err(client)?.into_iter().any(|(_, end)| end.offset > 0) {
                 return Err(Box::new(Error::Config {
                     message: format!(
-                        "{topic} has rows of an earlier run, over which the input would be counted again: delete that run's \
-                         topics and local state, or give this one another application.id"
+                        "{topic} holds state from an earlier run, so the input would be counted twice; delete that \
+                         run's topics and local state, or use another application.id"
                     ),
                 }));
             }
@@ -273,9 +275,9 @@ fn offsets_of(group: &GroupTarget) -> ProcessResult<BTreeMap<TopicPartition, (i6
         }
         if deadline.has_passed() {
             return Err(Box::new(Error::Timeout {
-                what: format!("a transaction that commits offsets of the group {}", group.group_id),
+                what: format!("waiting for an open offset transaction of group {}", group.group_id),
                 waited_ms: i64::try_from(AGREE_MS).unwrap_or(i64::MAX),
-                setting: "transaction.timeout.ms of whoever left it open",
+                setting: "the producer's transaction.timeout.ms",
             }));
         }
         std::thread::sleep(Duration::from_millis(PAUSE_MS));
@@ -306,7 +308,7 @@ pub(crate) fn ranges(
     inputs: &EndingInputs,
     until: &RunUntil,
 ) -> ProcessResult<BTreeMap<TopicPartition, InputRange>> {
-    let client = |error: ClientError| failed("looking for the ends of the inputs", &error);
+    let client = |error: ClientError| failed("listing the end offsets of the inputs", &error);
     let names: Vec<&str> = inputs.given.iter().map(|topic| &**topic).collect();
     let mut partitions = Vec::new();
     for (name, described) in admin.describe_topics(&names, QUESTION_MS).map_err(client)? {
@@ -331,7 +333,9 @@ pub(crate) fn ranges(
             Place::Offsets(given) => {
                 if let Some((unknown, _)) = given.iter().find(|(partition, _)| !usual.contains_key(partition)) {
                     return Err(Box::new(Error::Topics {
-                        message: format!("{unknown} is no input of this application whose end can be given"),
+                        message: format!(
+                            "cannot set an offset for {unknown}: it is not an external input of this application"
+                        ),
                     }));
                 }
                 Ok(usual.clone().into_iter().chain(given.clone()).collect())

@@ -199,29 +199,34 @@ impl KafkaStreams {
         let inner = &self.inner;
         if inner.config.processing_guarantee == ProcessingGuarantee::AtMostOnce {
             return Err(Box::new(Error::Config {
-                message: "an application can't tell that it is done with processing.guarantee=at_most_once, where offsets are \
-                          committed before their records are processed: use exactly_once_v2 or at_least_once"
-                    .to_owned(),
+                message:
+                    "a bounded run cannot detect its end with processing.guarantee=at_most_once, which commits offsets \
+                     before processing their records; use exactly_once_v2 or at_least_once"
+                        .to_owned(),
             }));
         }
         if self.state() != State::Created {
             return Err(Box::new(Error::Config {
-                message: format!("an instance starts once; this one is {}", self.state()),
+                message: format!("an instance can be started only once; its state is {}", self.state()),
             }));
         }
         let inputs = EndingInputs::of(&inner.plan);
         let ends =
             Arc::new(Agreement::new(&inner.config, &inner.plan, &until)?.reach(&inner.topology, &inputs, &until)?);
-        tracing::info!(partitions = ends.len(), "the application ends by itself");
+        tracing::info!(
+            partitions = ends.len(),
+            "starting a bounded run; the instance will close at the end offsets"
+        );
         let is_ordered = inner.config.processing_order == ProcessingOrder::EventTime;
         if !is_ordered && inner.config.num_stream_threads > 1 && !feeding_windows(&inner.plan).is_empty() {
             tracing::warn!(
-                "windows lie behind a repartition topic, and the order of event time is kept within a thread alone: one thread may \
-                 run days ahead, and the records of the others are then dropped as late; set processing.order=event_time, or num.stream.threads=1"
+                "the topology has windows downstream of a repartition topic and runs on several threads; one thread \
+                 may get days ahead in event time, and the other threads' records are then dropped as late; set \
+                 processing.order=event_time or num.stream.threads=1"
             );
         }
         for (partition, end) in &*ends {
-            tracing::debug!(%partition, end, "this input ends here");
+            tracing::debug!(%partition, end, "end offset of the bounded run");
         }
         let _ = inner.ends.set(Arc::clone(&ends));
         self.start()?;

@@ -61,7 +61,7 @@ pub(super) fn start(
     // Wait for offsets that a transaction is about to commit.
     properties.push(("isolation.level".to_owned(), "read_committed".to_owned()));
     let consumer = BatchConsumer::new(with_tokens(&inner.config, properties)).map_err(|error| Error::Kafka {
-        what: "making the consumer that looks for the end".to_owned(),
+        what: "creating the consumer that monitors the bounded run".to_owned(),
         code: error.name.clone(),
         message: error.to_string(),
     })?;
@@ -79,9 +79,11 @@ pub(super) fn start(
         watch.run();
         drop(ending);
     });
-    thread
-        .map(drop)
-        .map_err(|error| Error::bug(format!("no thread that looks for the end: {error}")))
+    thread.map(drop).map_err(|error| {
+        Error::bug(format!(
+            "failed to start the thread that monitors the bounded run: {error}"
+        ))
+    })
 }
 
 impl Watch {
@@ -92,7 +94,7 @@ impl Watch {
         while self.inner.is_open() {
             std::thread::park_timeout(PAUSE);
             if self.keeps_failing(&mut failing, limit_ms) {
-                return self.give_up("threads kept failing (see the log) and nothing was committed", limit_ms);
+                return self.give_up("threads kept failing without committing; see the log", limit_ms);
             }
             if *self.inner.state.borrow() != State::Running || self.inner.is_paused() {
                 // Restores and rebalances do not count as a stall.
@@ -111,13 +113,16 @@ impl Watch {
                     Ok(left) if left != left_before => (left_before, deadline) = (left, Deadline::after_ms(limit_ms)),
                     Ok(_) => {}
                     Err(error) if error.kind.is_transient() => {
-                        tracing::debug!(%error, "whether the application is done is asked again");
+                        tracing::debug!(%error, "failed to check whether the bounded run is complete; retrying");
                     }
-                    Err(error) => tracing::warn!(%error, "whether the application is done is not known yet"),
+                    Err(error) => tracing::warn!(
+                        %error,
+                        "failed to check whether the bounded run is complete; retrying"
+                    ),
                 }
             }
             if deadline.has_passed() {
-                return self.give_up("nothing was committed any more", limit_ms);
+                return self.give_up("no further offsets were committed", limit_ms);
             }
         }
     }
@@ -143,7 +148,7 @@ impl Watch {
 
     fn give_up(&self, why: &str, limit_ms: u64) {
         self.inner.fail(Error::Timeout {
-            what: format!("the way to the end of the inputs, on which {why},"),
+            what: format!("the bounded run ({why})"),
             waited_ms: i64::try_from(limit_ms).unwrap_or(i64::MAX),
             setting: "RunUntil::stall_limit",
         });
@@ -184,7 +189,7 @@ impl Watch {
         tracing::info!(
             records = counters.processed_records,
             dropped = counters.dropped_records,
-            "the inputs are read to their ends, and that is committed: closing"
+            "all inputs are processed and committed up to their end offsets; closing"
         );
         *lock(&self.inner.finished) = Some(counters);
         self.inner.become_state(State::PendingShutdown);

@@ -159,7 +159,10 @@ impl Worker {
                     let known = offsets.into_iter().filter_map(|(at, known)| Some((at, known?.offset)));
                     self.restores.limits_known(&known.collect::<Vec<_>>());
                 }
-                Err(error) => tracing::debug!(%error, "what standbys may apply of source topics is asked for again"),
+                Err(error) => tracing::debug!(
+                    %error,
+                    "failed to fetch the committed source topic offsets for standby tasks; will retry"
+                ),
             }
         }
         let (pause, resume) = self.restores.pauses(now_ms);
@@ -201,7 +204,7 @@ impl Worker {
         }
         if is_any_remade {
             // librdkafka keeps the old topic's leader epochs, and would treat the new topic's as stale.
-            let message = "a changelog was deleted and made again, and so is the consumer that read it";
+            let message = "a changelog was deleted and recreated; recreating the restore consumer";
             self.drop_consumer(&failed(FailureClass::Retriable, "CHANGELOG_CHANGED", message));
         }
     }
@@ -252,7 +255,7 @@ impl Worker {
     fn unassign(&mut self, partitions: &[PartitionId]) {
         let Some(consumer) = &mut self.consumer else { return };
         if let Err(error) = consumer.incremental_unassign(partitions) {
-            tracing::debug!(%error, "the restore consumer is made anew");
+            tracing::debug!(%error, "recreating the restore consumer");
             self.lose_consumer(&error);
         }
     }

@@ -53,7 +53,7 @@ impl Snapshots {
             }
         };
         if let Err(error) = std::thread::Builder::new().name(name).spawn(work) {
-            tracing::error!(%error, "no thread could be started that saves snapshots");
+            tracing::error!(%error, "failed to start the snapshot upload thread; no snapshots will be saved");
         }
     }
 
@@ -92,17 +92,26 @@ impl Snapshots {
         match kept {
             Ok(Some((result, stores))) => {
                 if let Some(result) = result {
-                    tracing::info!(task_id = %task, bytes = result.bytes, new_bytes = result.new_bytes, new_files = result.new_files, "a snapshot is saved");
+                    tracing::info!(
+                        task_id = %task, bytes = result.bytes, new_bytes = result.new_bytes, new_files = result.new_files,
+                        "saved a snapshot"
+                    );
                 }
                 saved.insert(task, Saved { at_ms, stores });
             }
             Ok(None) => {}
             Err(error) if self.stop.load(Relaxed) => {
-                tracing::debug!(task_id = %task, %error, "the snapshot is not saved: the instance closes");
+                tracing::debug!(
+                    task_id = %task, %error,
+                    "cancelled the snapshot upload because the instance is closing"
+                );
             }
             Err(error) => {
                 self.totals.save_failures.fetch_add(1, Relaxed);
-                tracing::warn!(task_id = %task, %error, "the snapshot could not be saved; it is tried again after an interval");
+                tracing::warn!(
+                    task_id = %task, %error,
+                    "failed to save a snapshot; will retry after the snapshot interval"
+                );
             }
         }
     }

@@ -245,7 +245,8 @@ impl Auditor {
                 topic_partition = %at,
                 offset,
                 end,
-                "the group has no committed offset; starting by auto.offset.reset={policy}. If this application has run before, records are processed again or skipped"
+                "the group has no committed offset; using auto.offset.reset={policy}. If this application has run \
+                 before, records will be reprocessed or skipped"
             );
         }
     }

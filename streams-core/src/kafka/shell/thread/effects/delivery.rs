@@ -64,7 +64,7 @@ impl Clients {
         let producer = self.producer()?;
         // librdkafka discards the records in flight, so this returns quickly.
         if let Err(error) = producer.flush(SLICE_MS) {
-            tracing::debug!(%error, "records of a failed transaction are still on their way");
+            tracing::debug!(%error, "records of a failed transaction are still in flight");
         }
         let reports = producer.reports(self.producer_epoch);
         if let Some(replay) = self.replay(core, &reports)? {
@@ -97,7 +97,7 @@ impl Clients {
                 Some(failure) => class_failed(TxnErrorClass::Fatal, &failure.name, &failure.message),
                 // Their outcome is unknown, so they are sent again.
                 None if unreported > 0 => {
-                    let message = format!("{unreported} records were sent and nothing was heard of them");
+                    let message = format!("received no delivery report for {unreported} records");
                     class_failed(TxnErrorClass::Fatal, "_NO_REPORT", &message)
                 }
                 None => hooked("after-flush-before-offsets", offsets::flushed(&reports)),
@@ -125,7 +125,7 @@ impl Clients {
                 core.renew_producer();
             }
             let restamped = self.sizes.is_restamped(&self.cluster, reports)?;
-            let message = "an internal topic seems to replace the timestamps of its records";
+            let message = "an internal topic appears to overwrite record timestamps";
             return Ok((restamped && can_replay).then(|| class_failed(TxnErrorClass::Fatal, "_RESTAMPED", message)));
         };
         if offsets::replacing(reports).is_some() {
