@@ -1,4 +1,4 @@
-//! Gathers each user's clicks into visits, which end after half an hour without a click.
+//! Groups each user's clicks into visits, which end after half an hour without a click.
 
 pub mod sample;
 
@@ -9,20 +9,20 @@ use streams_dsl::prelude::*;
 /// A click; the key is the user. Clicks are ordered by their time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, DefaultSerde)]
 pub struct Click {
-    /// When, milliseconds since the Unix epoch.
+    /// The event time, in milliseconds since the Unix epoch.
     pub at_ms: i64,
-    /// Where.
+    /// The page that was clicked.
     pub page: String,
 }
 
 /// A session of one user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, DefaultSerde)]
 pub struct Visit {
-    /// How it began.
+    /// The first click.
     pub first: Click,
-    /// How it ended.
+    /// The last click.
     pub last: Click,
-    /// How many clicks it had.
+    /// The number of clicks.
     pub clicks: usize,
 }
 
@@ -35,7 +35,7 @@ impl Visit {
         }
     }
 
-    /// The same in any order: a late click may come before a visit, or join two.
+    /// Merges visits. The result does not depend on the order, because a late click may precede a visit or join two.
     fn merge(self, other: Self) -> Self {
         Visit {
             first: self.first.min(other.first),
@@ -45,10 +45,10 @@ impl Visit {
     }
 }
 
-/// From `NAME.clicks` to `NAME.visits`.
+/// Builds the topology from `NAME.clicks` to `NAME.visits`.
 ///
 /// # Errors
-/// When `name` can't be part of a topic's name.
+/// Fails if `name` is not valid in a topic name.
 pub fn topology(name: &str) -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     let clicked = Consumed::<String, Click>::named("clicks").timestamps_by(|_, click, _| click.at_ms);

@@ -1,4 +1,4 @@
-//! Made-up input, and what has to come of it by a computation without streams.
+//! Generated input, and the expected output computed without streams.
 
 use std::collections::BTreeMap;
 
@@ -6,13 +6,13 @@ use serde_json::{Value, json};
 
 use crate::{Click, Visit};
 
-/// The end of the topic's name, key and value.
+/// A record's topic name suffix, key and value.
 pub type Sent = (&'static str, String, Value);
 
 const USERS: i64 = 11;
 
-/// So many clicks from `start_ms` (since the Unix epoch) on, in the order of their arrival, up to nine minutes late. Two hours after them every
-/// user clicks once more, which ends the visits before in every partition.
+/// Generates the given number of clicks from `start_ms` (since the Unix epoch), in arrival order and up to nine minutes
+/// late. Two hours later every user clicks once more, which closes the earlier visits in every partition.
 #[must_use]
 pub fn records(clicks: i64, start_ms: i64) -> Vec<Sent> {
     let click = |user: i64, page: i64, after_ms: i64| {
@@ -24,10 +24,11 @@ pub fn records(clicks: i64, start_ms: i64) -> Vec<Sent> {
     browsing.chain(returning).collect()
 }
 
-/// The visits of [`records`], sorted: each user's clicks in the order of time, cut at the pauses. The last visit of each is not over.
+/// Returns the expected visits of [`records`], sorted: each user's clicks in time order, split at the gaps. Each user's
+/// last visit is still open.
 ///
 /// # Errors
-/// A value that is no click.
+/// Fails if a value is not a click.
 pub fn batch(sent: &[Sent]) -> serde_json::Result<Vec<(String, Visit)>> {
     let mut by_user: BTreeMap<&String, Vec<Click>> = BTreeMap::new();
     for (_, user, click) in sent {

@@ -1,4 +1,4 @@
-//! How late flights leave in which weather: each departure is joined with the observation that held at its scheduled time.
+//! Flight delays by weather: each departure is joined with the observation that was current at its scheduled time.
 
 pub mod sample;
 
@@ -11,33 +11,33 @@ use streams_dsl::prelude::*;
 /// A departure; the key is the airport.
 #[derive(Clone, Debug, Serialize, Deserialize, DefaultSerde)]
 pub struct Departure {
-    /// When it was to leave, milliseconds since the Unix epoch.
+    /// The scheduled departure time, in milliseconds since the Unix epoch.
     pub scheduled_ms: i64,
-    /// How much later it left; `None` = it was cancelled.
+    /// The delay, or `None` if the flight was cancelled.
     pub delay_minutes: Option<i64>,
 }
 
 /// An hourly observation; the key is the airport.
 #[derive(Clone, Debug, Serialize, Deserialize, DefaultSerde)]
 pub struct Weather {
-    /// When, milliseconds since the Unix epoch.
+    /// The event time, in milliseconds since the Unix epoch.
     pub at_ms: i64,
     /// Rain and melted snow.
     pub precipitation_inches: f64,
-    /// How far one sees.
+    /// The visibility.
     pub visibility_miles: f64,
 }
 
 /// Kinds of weather.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Sky {
-    /// Neither of the next two.
+    /// Neither wet nor foggy.
     Clear,
     /// Rain or snow.
     Wet,
-    /// Less than a mile of sight, wet or not.
+    /// Visibility below one mile, wet or not.
     Fog,
-    /// Nothing was observed in the hour before.
+    /// There was no observation in the preceding hour.
     Unknown,
 }
 
@@ -52,14 +52,14 @@ impl Sky {
     }
 }
 
-/// Sums over departures.
+/// Totals over departures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delays {
-    /// All of them.
+    /// The number of flights, including cancelled ones.
     pub flights: u64,
-    /// Those that did not leave.
+    /// The number of cancelled flights.
     pub cancelled: u64,
-    /// The delays of the others; leaving early counts against them.
+    /// The total delay of the flights that departed. Early departures count as negative.
     pub minutes: i64,
 }
 
@@ -80,17 +80,18 @@ impl Report {
 #[derive(Clone, Serialize, Deserialize, DefaultSerde)]
 struct InWeather(Sky, Option<i64>);
 
-/// From `NAME.departures` and `NAME.weather` to `NAME.reports`.
+/// Builds the topology from `NAME.departures` and `NAME.weather` to `NAME.reports`.
 ///
 /// # Errors
-/// When `name` can't be part of a topic's name.
+/// Fails if `name` is not valid in a topic name.
 pub fn topology(name: &str) -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     let scheduled =
         Consumed::<String, Departure>::named("departures").timestamps_by(|_, flight, _| flight.scheduled_ms);
     let observed = Consumed::<String, Weather>::named("observations").timestamps_by(|_, weather, _| weather.at_ms);
     let weather = builder.stream_with(&format!("{name}.weather"), observed);
-    // The history is for flights that leave late, the grace for those that leave before their hour is observed.
+    // The history retention covers flights that leave late. The grace period covers flights that leave before their
+    // hour's observation.
     let as_of = AsOf::stored_in("weather", 2 * DAY).at_most(HOUR).grace(HOUR);
     builder
         .stream_with(&format!("{name}.departures"), scheduled)

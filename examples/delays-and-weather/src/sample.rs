@@ -1,4 +1,4 @@
-//! January 2013 at New York's airports, and what has to come of it by a computation without streams.
+//! January 2013 at New York's airports, and the expected output computed without streams.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -11,18 +11,20 @@ use streams_dsl::BoxError;
 
 use crate::{Departure, Report, Sky, Weather};
 
-/// The end of the topic's name, key and value.
+/// A record's topic name suffix, key and value.
 pub type Sent = (&'static str, String, Value);
 
 const AIRPORTS: [&str; 3] = ["EWR", "JFK", "LGA"];
 const MINUTE_MS: i64 = 60_000;
 
-/// These days of January in the order in which they became known: a flight when it left. `examples` is the folder of all examples.
+/// Returns the records of these January days in arrival order; a flight arrives when it departs. `examples` is the
+/// directory that contains all examples.
 ///
-/// At the end each airport gets one made-up departure. It moves the time on, so that the real ones stop waiting, and waits for ever itself.
+/// Each airport ends with one synthetic departure. It advances stream time to release the real ones, and itself stays
+/// buffered indefinitely.
 ///
 /// # Errors
-/// When the files can't be read.
+/// Fails if the files cannot be read.
 pub fn records(examples: &Path, days: RangeInclusive<u8>) -> Result<Vec<Sent>, BoxError> {
     let columns = ["origin", "day", "time_hour", "minute", "dep_delay"];
     let flights = read_csv(&examples.join("usage-billing/data/flights.csv"), &columns, |row| {
@@ -67,10 +69,10 @@ pub fn records(examples: &Path, days: RangeInclusive<u8>) -> Result<Vec<Sent>, B
     Ok(known.into_iter().map(|(_, sent)| sent).chain(ends).collect())
 }
 
-/// The reports of [`records`], with all the weather known beforehand.
+/// Returns the expected reports of [`records`], computed with all observations known in advance.
 ///
 /// # Errors
-/// A value that is not of its topic.
+/// Fails if a value does not have its topic's type.
 pub fn batch(sent: &[Sent]) -> serde_json::Result<BTreeMap<String, Report>> {
     let real = sent.iter().rev().skip(AIRPORTS.len());
     let (observations, flights): (Vec<_>, Vec<_>) = real.partition(|(topic, ..)| *topic == "weather");

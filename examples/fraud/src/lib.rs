@@ -9,38 +9,38 @@ use streams_dsl::prelude::*;
 /// A payment; the key is the account.
 #[derive(Clone, Debug, Serialize, Deserialize, DefaultSerde)]
 pub struct Payment {
-    /// Given by the terminal, which may send a payment twice.
+    /// The id assigned by the terminal, which may send a payment twice.
     pub id: String,
     /// The amount.
     pub cents: u64,
-    /// Where it was made.
+    /// The country of the payment.
     pub country: String,
-    /// When, milliseconds since the Unix epoch.
+    /// The event time, in milliseconds since the Unix epoch.
     pub at_ms: i64,
 }
 
 /// A login; the key is the account.
 #[derive(Clone, Debug, Serialize, Deserialize, DefaultSerde)]
 pub struct Login {
-    /// Where it came from.
+    /// The country of the login.
     pub country: String,
-    /// When, milliseconds since the Unix epoch.
+    /// The event time, in milliseconds since the Unix epoch.
     pub at_ms: i64,
 }
 
-/// A payment is to be held. Nothing in it depends on which login was met first, on an offset or on a clock.
+/// A decision to hold a payment. It does not depend on which login matched first, on an offset or on a clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, DefaultSerde)]
 pub struct Decision {
-    /// Rule, account and payment: the idempotency key for whoever acts on it.
+    /// The rule, account and payment id. Consumers use it as an idempotency key.
     pub id: String,
     /// The amount.
     pub cents: u64,
 }
 
-/// From `NAME.payments` and `NAME.logins` to `NAME.decisions`.
+/// Builds the topology from `NAME.payments` and `NAME.logins` to `NAME.decisions`.
 ///
 /// # Errors
-/// When `name` can't be part of a topic's name.
+/// Fails if `name` is not valid in a topic name.
 pub fn topology(name: &str) -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     let paid = Consumed::<String, Payment>::named("payments").timestamps_by(|_, payment, _| payment.at_ms);
@@ -58,7 +58,7 @@ pub fn topology(name: &str) -> Result<Topology, TopologyError> {
             StreamJoined::named("recent").store_named("recent"),
         )
         .flat_map_values(|_account, decision| decision.clone())
-        // The join answers for each pair: two logins, or a payment that was sent twice, make the same decision again.
+        // The join emits each pair, so two logins, or a payment that was sent twice, repeat the same decision.
         .drop_duplicates_by(HOUR, |_account, decision| decision.id.clone(), "decided")
         .to(&format!("{name}.decisions"));
     builder.build()

@@ -1,4 +1,4 @@
-//! Made-up input, and what has to come of it by a computation without streams.
+//! Generated input, and the expected output computed without streams.
 
 use std::collections::BTreeSet;
 
@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 
 use crate::Decision;
 
-/// The end of the topic's name, key and value.
+/// A record's topic name suffix, key and value.
 pub type Sent = (&'static str, String, Value);
 
-/// So many payments and as many logins from `start_ms` (since the Unix epoch) on, in the order of their arrival: up to three minutes late, and
-/// every fifth payment twice.
+/// Generates the given number of payments and of logins from `start_ms` (since the Unix epoch), in arrival order.
+/// Records are up to three minutes late, and every fifth payment is duplicated.
 #[must_use]
 pub fn records(payments: i64, start_ms: i64) -> Vec<Sent> {
     let mut sent = Vec::new();
@@ -30,10 +30,10 @@ pub fn records(payments: i64, start_ms: i64) -> Vec<Sent> {
     sent
 }
 
-/// The decisions, sorted: each payment compared with each login.
+/// Returns the expected decisions, sorted, by comparing each payment with each login.
 ///
 /// # Errors
-/// A value that is not of its topic.
+/// Fails if a value does not have its topic's type.
 pub fn batch(sent: &[Sent]) -> serde_json::Result<Vec<Decision>> {
     let (mut payments, mut logins) = (Vec::<(_, crate::Payment)>::new(), Vec::<(_, crate::Login)>::new());
     for (topic, account, value) in sent {

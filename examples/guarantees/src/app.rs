@@ -1,4 +1,4 @@
-//! The application as a process of its own: it works until it is told to stop, or kills itself before.
+//! The application as a separate process, which runs until it is stopped or kills itself.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -11,13 +11,13 @@ use streams_dsl::StreamsConfig;
 
 use crate::{Names, OnOrder, topology};
 
-/// The work on one order.
+/// The processing time of one order.
 const WORK: Duration = Duration::from_micros(300);
 
 /// Runs until SIGTERM, or until it kills itself in the middle of order number `kill_at` of this process.
 ///
 /// # Errors
-/// When the application fails or does not close in time.
+/// Fails if the application fails or does not close in time.
 pub fn run(bootstrap: &str, guarantee: &str, names: &Names, state_dir: &Path, kill_at: Option<u64>) -> Result<()> {
     let config = config(bootstrap, guarantee, names, state_dir)?;
     let app = App::new(names.prefix(), topology(names, on_order(kill_at))).without_rolling_deploys();
@@ -25,10 +25,10 @@ pub fn run(bootstrap: &str, guarantee: &str, names: &Names, state_dir: &Path, ki
     Ok(())
 }
 
-/// The same for all three, but for the guarantee.
+/// Returns the configuration, which is the same for all three runs except for the guarantee.
 ///
 /// # Errors
-/// When a setting is wrong.
+/// Fails if a setting is invalid.
 pub fn config(bootstrap: &str, guarantee: &str, names: &Names, state_dir: &Path) -> Result<StreamsConfig> {
     let config = StreamsConfig::from_properties([
         ("application.id", names.prefix().to_owned()),
@@ -36,9 +36,9 @@ pub fn config(bootstrap: &str, guarantee: &str, names: &Names, state_dir: &Path)
         ("processing.guarantee", guarantee.to_owned()),
         ("state.dir", state_dir.display().to_string()),
         ("auto.offset.reset", "earliest".to_owned()),
-        // 100 ms under exactly-once and 30 s otherwise, if nothing is said: comparable here.
+        // The default is 100 ms under exactly-once and 30 s otherwise. Use one value to make the runs comparable.
         ("commit.interval.ms", "200".to_owned()),
-        // As much as one claim of at-most-once takes of a partition.
+        // The most records of a partition that one at-most-once claim covers.
         ("buffered.records.per.partition", "200".to_owned()),
         ("producer.linger.ms", "5".to_owned()),
     ])?;
@@ -50,7 +50,7 @@ fn on_order(kill_at: Option<u64>) -> OnOrder {
     Arc::new(move || {
         work();
         if Some(seen.fetch_add(1, Ordering::Relaxed) + 1) == kill_at {
-            // Nothing of this process goes on after this.
+            // No code in this process runs after this.
             let _ = rustix::process::kill_process(rustix::process::getpid(), rustix::process::Signal::KILL);
         }
     })

@@ -1,4 +1,4 @@
-//! Runs the application under each guarantee, with the same kills, and compares.
+//! Runs the application under each guarantee, with the same kills, and compares the results.
 
 use std::path::Path;
 use std::time::Duration;
@@ -9,20 +9,20 @@ use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, wait_until};
 use crate::tally::{Tally, head};
 use crate::{GUARANTEES, Names};
 
-/// Orders put in.
+/// The number of input orders.
 const ORDERS: usize = 6_000;
-/// Customers that they are of.
+/// The number of distinct customers.
 const CUSTOMERS: usize = 100;
-/// The order, counted in each process anew, that kills the first, second and third process.
+/// The order at which the first, second and third process is killed, counted from that process's start.
 const KILLS: [u64; 3] = [1_250, 900, 1_550];
 const PARTITIONS: i32 = 2;
 /// How long one process may take.
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// Shows the table.
+/// Runs the comparison and prints the table.
 ///
 /// # Errors
-/// When something fails, or a guarantee was broken.
+/// Fails if a run fails or a guarantee was violated.
 pub fn run(kafka: &Kafka, prefix: &str) -> Result<()> {
     println!(
         "Kafka at {}; {ORDERS} orders of {CUSTOMERS} customers, {} SIGKILLs each\n",
@@ -56,7 +56,7 @@ at_most_once commits the offsets of a batch before processing it. Each kill lost
 counts of the entire batch, which were still in the cache."
 }
 
-/// One guarantee: the processes one after the other, then what they left.
+/// Runs the processes for one guarantee in sequence, then checks their output.
 fn under_kills(kafka: &Kafka, prefix: &str, guarantee: &str) -> Result<Tally> {
     let names = Names::new(&format!("{prefix}{guarantee}"));
     for topic in [names.orders(), names.shipped(), names.counts()] {
@@ -103,7 +103,7 @@ fn output(running: &RunningApp) -> String {
     format!("its output:\n{}", running.lines().join("\n"))
 }
 
-/// What a reader of committed records finds.
+/// Counts the output that a `read_committed` consumer sees.
 fn tally(kafka: &Kafka, names: &Names) -> Result<Tally> {
     let shipped = kafka.collect(&names.shipped())?;
     let numbers = shipped.iter().map(|record| record.value_text().parse::<usize>());

@@ -8,14 +8,14 @@ use std::sync::Arc;
 
 use streams_dsl::{ProcessingGuarantee, StreamsBuilder, Topology, TopologyError};
 
-/// The guarantees, by the names of `processing.guarantee`.
+/// The values of `processing.guarantee`.
 pub const GUARANTEES: [(ProcessingGuarantee, &str); 3] = [
     (ProcessingGuarantee::ExactlyOnceV2, "exactly_once_v2"),
     (ProcessingGuarantee::AtLeastOnce, "at_least_once"),
     (ProcessingGuarantee::AtMostOnce, "at_most_once"),
 ];
 
-/// Told of each order, on a stream thread, before anything is done with it.
+/// A callback that runs on a stream thread before each order is processed.
 pub type OnOrder = Arc<dyn Fn() + Send + Sync>;
 
 /// The topics and the group of one run.
@@ -25,7 +25,7 @@ pub struct Names {
 }
 
 impl Names {
-    /// Names that begin with this.
+    /// Creates names with the given prefix.
     #[must_use]
     pub fn new(prefix: &str) -> Self {
         Names {
@@ -33,25 +33,25 @@ impl Names {
         }
     }
 
-    /// What they begin with.
+    /// Returns the prefix.
     #[must_use]
     pub fn prefix(&self) -> &str {
         &self.prefix
     }
 
-    /// Orders by customer; the value is the order's number.
+    /// Returns the input topic: orders by customer, with the order number as the value.
     #[must_use]
     pub fn orders(&self) -> String {
         format!("{}.orders", self.prefix)
     }
 
-    /// Every order again.
+    /// Returns the output topic that repeats every order.
     #[must_use]
     pub fn shipped(&self) -> String {
         format!("{}.shipped", self.prefix)
     }
 
-    /// How many orders each customer has, eight bytes, big endian.
+    /// Returns the output topic with each customer's order count, as a big-endian `i64`.
     #[must_use]
     pub fn counts(&self) -> String {
         format!("{}.counts", self.prefix)
@@ -61,7 +61,7 @@ impl Names {
 /// Ships every order and counts the orders of each customer.
 ///
 /// # Errors
-/// None, unless the pipeline is changed to one that can't be built.
+/// Fails only if the code is changed to an invalid topology.
 pub fn topology(names: &Names, on_order: OnOrder) -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     let orders = builder

@@ -1,4 +1,4 @@
-//! `guarantees`: what each guarantee lost or doubled, as a table.
+//! `guarantees`: prints a table of the records that each guarantee lost or duplicated.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -9,18 +9,18 @@ use clap::Parser;
 use guarantees::{Names, app, demo};
 use streams_testkit::{Kafka, KafkaOptions};
 
-/// Runs one application under the three guarantees with the same kills, and shows what each lost or doubled. The broker is
-/// the one that KAFKA_BOOTSTRAP names, else one is started.
+/// Runs one application under the three guarantees with the same kills, and reports the records that each lost or
+/// duplicated. Uses the broker in KAFKA_BOOTSTRAP, or else starts one.
 #[derive(Parser, Debug)]
 #[command(version)]
 struct Args {
-    /// Before the names of topics and groups, so that several runs can share a broker
+    /// A prefix for topic and group names, so that several runs can share a broker
     #[arg(long, default_value = "", hide_default_value = true)]
     prefix: String,
-    /// Be the application, under this guarantee
+    /// Run as the application, with this guarantee
     #[arg(long, hide = true, value_name = "GUARANTEE", requires = "state_dir")]
     as_application: Option<String>,
-    /// Where local state lies
+    /// The state directory
     #[arg(long, hide = true)]
     state_dir: Option<PathBuf>,
     /// Kill this process in the middle of this order
@@ -48,7 +48,7 @@ fn run(args: &Args) -> Result<()> {
     demo::run(&kafka, &prefix(&kafka, &args.prefix))
 }
 
-/// On a broker that outlives it, each run has topics of its own.
+/// An external broker keeps its data, so each run uses separate topics.
 #[allow(clippy::disallowed_methods, reason = "a name that no other run has")]
 fn prefix(kafka: &Kafka, given: &str) -> String {
     if !kafka.is_external() || !given.is_empty() {

@@ -1,19 +1,19 @@
-//! What is in the outputs, compared with what was put in.
+//! Compares the outputs with the input.
 
 use std::fmt;
 
 use streams_dsl::ProcessingGuarantee;
 
-/// What became of the orders.
+/// The outcome of the orders.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
-    /// Orders put in.
+    /// The number of input orders.
     pub orders: usize,
     /// Orders that are not in the output.
     pub lost: usize,
     /// Orders that are in the output more than once.
     pub doubled: usize,
-    /// The last counts of all customers, added up.
+    /// The sum of all customers' final counts.
     pub counted: i64,
 }
 
@@ -38,7 +38,7 @@ impl Tally {
         }
     }
 
-    /// What the guarantee does not allow; empty if it was kept.
+    /// Returns the violations of the guarantee, if any.
     #[must_use]
     pub fn broken(&self, guarantee: ProcessingGuarantee) -> Vec<String> {
         let orders = i64::try_from(self.orders).unwrap_or(i64::MAX);
@@ -81,7 +81,7 @@ impl fmt::Display for Tally {
     }
 }
 
-/// The head of the table.
+/// Returns the table's header.
 #[must_use]
 pub fn head() -> String {
     format!(

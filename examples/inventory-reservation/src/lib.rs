@@ -1,7 +1,7 @@
-//! Stock as state: reservations that count once for each id, and never take more than there is.
+//! Stock as state: each reservation id is applied once, and never reserves more than is available.
 //!
-//! Commands are keyed by article, so one task decides about an article, one command at a time, without locks. The stock, what is known
-//! of an id, the event and the command's offset are one transaction.
+//! Commands are keyed by article, so one task handles all commands for an article in sequence, without locks. The
+//! stock, the id's status, the event and the command's offset are committed in one transaction.
 
 use std::time::Duration;
 
@@ -9,69 +9,69 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::DefaultSerde;
 use streams_dsl::prelude::*;
 
-/// The store of units that can be reserved, by article.
+/// The store of available units, by article.
 pub const STOCK: &str = "stock";
-/// The store of where each delivery and reservation stands.
+/// The store of each delivery's and reservation's status.
 const IDS: &str = "ids";
-/// How long an id is remembered after its end, in event time. A command that is repeated later than this counts again.
+/// How long a completed id is remembered, in event time. A command that is repeated after this is applied again.
 const REMEMBERED: Duration = Duration::from_secs(30 * 86_400);
 
-/// What is asked of an article, which is the record's key.
+/// A command for an article, which is the record's key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 pub struct Command {
     /// The id of the delivery or the reservation, chosen by the sender.
     pub id: String,
-    /// What to do.
+    /// The requested action.
     pub action: Action,
 }
 
-/// What a [`Command`] asks for.
+/// The action that a [`Command`] requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Action {
-    /// So many units have arrived.
+    /// Add this many units.
     Restock(u32),
-    /// Hold so many units: all or none.
+    /// Reserve this many units: all or none.
     Reserve(u32),
-    /// Give the held units back.
+    /// Release the reserved units.
     Release,
-    /// The held units leave.
+    /// Ship the reserved units.
     Ship,
 }
 
-/// Where an id stands.
+/// The status of a delivery or reservation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
-    /// So many units were added.
+    /// This many units were added.
     Restocked(u32),
-    /// So many units are held.
+    /// This many units are reserved.
     Held(u32),
-    /// There were too few. That is final: another try needs another id.
+    /// Too few units were available. This is final: a retry needs a new id.
     Refused,
-    /// Nothing is held any more.
+    /// The reservation was released.
     Released,
-    /// The units have left.
+    /// The units were shipped.
     Shipped,
 }
 
-/// The answer to a command.
+/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 pub struct Event {
     /// The command's id.
     pub id: String,
-    /// Where it stands now; `None` when units were to be shipped that nobody had reserved.
+    /// The id's current status, or `None` for an attempt to ship units that were never reserved.
     pub status: Option<Status>,
-    /// False for a command that is repeated, or does not fit the status.
+    /// `false` if the command is a duplicate or is not valid in the current status.
     pub applied: bool,
     /// The units that can be reserved now.
     pub available: i64,
 }
 
-/// Answers each command with an event.
+/// Builds a topology that emits an event for each command.
 ///
 /// # Errors
-/// When the topics do not make a topology.
+/// Fails if the topic names are invalid.
 pub fn topology(commands: &str, events: &str) -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     builder.add_state_store(Stores::key_value::<String, i64>(STOCK));
@@ -83,14 +83,14 @@ pub fn topology(commands: &str, events: &str) -> Result<Topology, TopologyError>
     builder.build()
 }
 
-/// The id's new status and the units available then; `None` when nothing changes.
+/// Returns the id's new status and the available units, or `None` if nothing changes.
 fn decide(action: Action, status: Option<Status>, available: i64) -> Option<(Status, i64)> {
     Some(match (action, status) {
         (Action::Restock(units), None) => (Status::Restocked(units), available + i64::from(units)),
         (Action::Reserve(units), None) if i64::from(units) > available => (Status::Refused, available),
         (Action::Reserve(units), None) => (Status::Held(units), available - i64::from(units)),
         (Action::Release, Some(Status::Held(units))) => (Status::Released, available + i64::from(units)),
-        // It has overtaken its reservation, which would otherwise be held for ever.
+        // The release arrived before its reservation, which would otherwise be held indefinitely.
         (Action::Release, None) => (Status::Released, available),
         (Action::Ship, Some(Status::Held(_))) => (Status::Shipped, available),
         _ => return None,
@@ -108,7 +108,7 @@ impl Processor<String, Command, String, Event> for Warehouse {
         let stock = cx.key_value_store::<String, i64>(STOCK)?;
         let ids = cx.ttl_store::<String, Status>(IDS)?;
         let (article, Command { id, action }) = (record.key, record.value);
-        // One order reserves several articles under one id. The length keeps the two parts apart whatever they contain.
+        // One order reserves several articles under one id. The length prefix makes the key unambiguous.
         let key = format!("{}:{article}:{id}", article.len());
         let mut event = Event {
             id: id.clone(),
@@ -118,7 +118,7 @@ impl Processor<String, Command, String, Event> for Warehouse {
         };
         if let Some((status, available)) = decide(*action, event.status, event.available) {
             stock.put(cx, article, Some(available), record)?;
-            // By stream time, or the id of a very late command would be forgotten at once.
+            // Use stream time, or the id of a very late command would expire immediately.
             let now = record.with_timestamp(cx.stream_time_ms());
             match status {
                 Status::Held(_) => ids.put_until(cx, &key, Some(&status), i64::MAX, now)?,

@@ -8,35 +8,35 @@ pub const ORDERS: &str = "orders";
 /// The output topic: priced orders by customer.
 pub const PRICED: &str = "orders.priced";
 
-/// An order as it comes.
+/// An incoming order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 pub struct Order {
-    /// What.
+    /// The ordered item.
     pub item: String,
-    /// How many; cancelled orders have 0.
+    /// The quantity; 0 for a cancelled order.
     pub quantity: u32,
-    /// The price of one, cents.
+    /// The unit price, in cents.
     pub unit_cents: u64,
 }
 
 /// An order with its price.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 pub struct PricedOrder {
-    /// What was ordered.
+    /// The original order.
     pub order: Order,
-    /// The price of all, cents.
+    /// The total price, in cents.
     pub total_cents: u64,
-    /// Whether it is shipped for nothing.
+    /// Whether shipping is free.
     pub free_shipping: bool,
 }
 
-/// From this price on, cents, shipping is free.
+/// The minimum total for free shipping, in cents.
 const FREE_SHIPPING_CENTS: u64 = 5_000;
 
-/// The topology; `on_priced` is told of each priced order.
+/// Builds the topology. `on_priced` is called for each priced order.
 ///
 /// # Errors
-/// None, unless the topology is changed to one that can't be built.
+/// Fails only if the code is changed to an invalid topology.
 pub fn topology(on_priced: impl Fn(&str, &PricedOrder) + Send + Sync + 'static) -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     builder

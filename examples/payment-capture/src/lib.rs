@@ -1,7 +1,7 @@
-//! Captures payments at a provider, each once, although answers get lost and processes die.
+//! Captures each payment once at a provider, despite lost responses and crashes.
 //!
-//! The payment's id is the idempotency key. A timeout is never taken for a no: the same key is tried until the provider has said how
-//! it ended.
+//! The payment's id is the idempotency key. A timeout is never treated as a decline: the call is retried with the same
+//! key until the provider reports the outcome.
 
 mod stub;
 
@@ -11,30 +11,30 @@ use streams_dsl::prelude::*;
 use streams_outbox::{BlockingDatabase, CallError, CallSettings, Calls, Database, OutboxError, Provider};
 pub use stub::StubProvider;
 
-/// A request to take money; the record's key is the payment's id.
+/// A request to capture a payment; the record's key is the payment's id.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 pub struct Capture {
-    /// How much.
+    /// The amount.
     pub cents: i64,
 }
 
-/// How a request ended. One that is repeated gets the same answer.
+/// The outcome of a request. A repeated request has the same outcome.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// The money is taken, by the provider's charge of this id.
+    /// The payment was captured, with this charge id from the provider.
     Captured(String),
-    /// The provider said no, for this reason.
+    /// The provider declined the payment, for this reason.
     Declined(String),
-    /// The payment's id was used for another amount before; nothing was sent.
+    /// The payment's id was already used for a different amount; nothing was sent.
     Conflict,
 }
 
-/// Calls `capture` with the id of each payment and writes its outcome. A payment whose end is unknown waits in a retry topic while
-/// others go on.
+/// Builds a topology that calls `capture` with each payment's id and writes the outcome. A payment whose outcome is
+/// unknown waits in a retry topic while others continue.
 ///
 /// # Errors
-/// When the topics do not make a topology.
+/// Fails if the topic names are invalid.
 pub fn topology(
     captures: &str,
     results: &str,
@@ -54,15 +54,16 @@ pub fn topology(
     builder.build()
 }
 
-/// Captures through `provider`, with each attempt noted in `database` before it is made.
+/// Returns a function that captures through `provider`, recording each attempt in `database` first.
 ///
 /// # Errors
-/// The table of attempts can't be made.
+/// Fails if the table of attempts cannot be created.
 pub fn through<P: Provider<Request = Capture, Answer = String>>(
     provider: P,
     database: Database,
 ) -> Result<impl Fn(&str, &Capture) -> Result<String, CallError> + Send + Sync, OutboxError> {
-    // One short try: the stream thread waits for it, inside a transaction. Longer waits happen in the retry topics.
+    // Make one short attempt, because the stream thread waits for it inside a transaction. Longer waits happen in the
+    // retry topics.
     let settings = CallSettings {
         deadline: SECOND,
         tries: 1,

@@ -1,4 +1,4 @@
-//! A stand-in for a payment provider.
+//! A stub payment provider.
 
 use anyhow::Result;
 use async_trait::async_trait;
@@ -8,18 +8,18 @@ use crate::Capture;
 
 const CARD_LIMIT_CENTS: i64 = 100_000;
 
-/// Declines more than 1,000.00, and never answers the call that charges an amount ending in .99.
+/// Declines amounts above 1,000.00, and never responds to the call that charges an amount ending in .99.
 ///
-/// Its books are the table `stub_charges`, written over a connection of their own: like a real provider's, they outlive the caller and
-/// are part of none of its transactions.
+/// It records charges in the table `stub_charges` over a separate connection. Like a real provider's records, they
+/// outlive the caller and are not part of its transactions.
 #[derive(Debug)]
 pub struct StubProvider(Database);
 
 impl StubProvider {
-    /// Makes its table if that is missing.
+    /// Creates the stub, and its table if that is missing.
     ///
     /// # Errors
-    /// PostgreSQL refuses.
+    /// Fails if PostgreSQL returns an error.
     pub fn open(database: &Database) -> Result<Self> {
         let table = "select pg_advisory_xact_lock(hashtext('stub schema'));
             create table if not exists stub_charges (
@@ -29,7 +29,7 @@ impl StubProvider {
         Ok(StubProvider(database.clone()))
     }
 
-    /// The charge's id, and whether it was made now.
+    /// Returns the charge's id, and whether this call created it.
     async fn charge(&self, idempotency_key: &str, cents: i64) -> Result<(String, bool)> {
         let charge = "insert into stub_charges (idempotency_key, cents) values ($1, $2) on conflict (idempotency_key) \
                       do update set calls = stub_charges.calls + 1 returning 'ch-' || number, calls = 1";

@@ -1,4 +1,4 @@
-//! Reading the input files: plain, gzip or zip.
+//! Reads the input files: uncompressed, gzip or zip.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -10,10 +10,10 @@ use serde::Deserialize;
 use crate::model::{MILES, MISSING, RawDeparture};
 use crate::time::format_utc;
 
-/// The folder with the January sample that comes with the example: `flights.csv`, `planes.csv`, `airlines.csv`.
+/// Returns the directory of the bundled January sample: `flights.csv`, `planes.csv`, `airlines.csv`.
 ///
-/// Cargo tells a program at run time in which package it runs; a program that is started by itself looks upwards from the
-/// working folder. Paths noted while compiling would be those of another checkout, if two share their compiled files.
+/// Under Cargo, the package directory is known at run time; otherwise the search goes upwards from the working
+/// directory. A path recorded at compile time could belong to another checkout that shares the target directory.
 pub fn sample_dir() -> PathBuf {
     let told = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let starts = [told, std::env::current_dir().ok()];
@@ -21,7 +21,7 @@ pub fn sample_dir() -> PathBuf {
     found.unwrap_or_else(|| PathBuf::from(SAMPLE))
 }
 
-/// The sample's folder, seen from the root of the project.
+/// The sample's directory, relative to the project root.
 const SAMPLE: &str = "examples/usage-billing/data";
 
 fn sample_above(start: &Path) -> Option<PathBuf> {
@@ -34,34 +34,35 @@ fn sample_above(start: &Path) -> Option<PathBuf> {
 /// A row of `planes.csv`; the columns that are used.
 #[derive(Clone, Debug, Deserialize)]
 pub struct PlaneRow {
-    /// Key.
+    /// The airline's code, which is the key.
     pub tailnum: String,
-    /// Seats.
+    /// The aircraft's number of seats.
     pub seats: String,
-    /// Model.
+    /// The aircraft's model.
     pub model: String,
 }
 
 /// A row of `airlines.csv`.
 #[derive(Clone, Debug, Deserialize)]
 pub struct AirlineRow {
-    /// Key.
+    /// The airline's code, which is the key.
     pub carrier: String,
-    /// Name.
+    /// The airline's name.
     pub name: String,
 }
 
-/// The files of a folder.
+/// A directory of input files.
 #[derive(Clone, Debug)]
 pub struct DataDir(PathBuf);
 
 impl DataDir {
-    /// A folder with `flights.csv`, `planes.csv` and `airlines.csv`, each also as `….csv.gz` or `….csv.zip`.
+    /// Uses a directory with `flights.csv`, `planes.csv` and `airlines.csv`. Each may also be `….csv.gz` or
+    /// `….csv.zip`.
     pub fn new(folder: impl Into<PathBuf>) -> Self {
         DataDir(folder.into())
     }
 
-    /// The departures, in the file's order.
+    /// Returns the departures, in file order.
     ///
     /// # Errors
     /// Fails if the file is missing or empty, or a row is invalid. The error states the file and the line.
@@ -86,7 +87,7 @@ impl DataDir {
             .map(Ok))
     }
 
-    /// The aircraft.
+    /// Returns the aircraft.
     ///
     /// # Errors
     /// As [`flights`](Self::flights).
@@ -101,7 +102,7 @@ impl DataDir {
         Ok(planes?.into_iter().map(Ok))
     }
 
-    /// The airlines.
+    /// Returns the airlines.
     ///
     /// # Errors
     /// As [`flights`](Self::flights).

@@ -6,21 +6,21 @@ use anyhow::{Context as _, Result};
 use streams_app::http::{PrometheusRecorder, RunningServer, Security, StateServer};
 use streams_dsl::KafkaStreams;
 
-/// Where it is unless told otherwise: this machine alone, on the port that Kafka's exporters use.
+/// The default address: localhost, on the port that Kafka's exporters use.
 pub const ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9_404);
 
-/// Serves an instance until the answer is dropped. Call it before the start: what is counted without a recorder is counted
-/// nowhere, and probes want an answer while global stores are filled.
+/// Serves an instance until the returned value is dropped. Call it before starting the instance: metrics are lost until
+/// a recorder is installed, and probes need a response while global stores are restored.
 ///
 /// # Errors
-/// When the address can't be had, or another recorder is installed.
+/// Fails if the address cannot be bound, or another recorder is installed.
 pub fn serve(streams: &KafkaStreams, address: SocketAddr) -> Result<RunningServer> {
     let token = std::env::var("BILLING_TOKEN").ok().filter(|token| !token.is_empty());
     let has_page = token.is_some() || address.ip().is_loopback();
     let server = match token {
         Some(token) => StateServer::of(streams).security(Security::default().bearer_token(&token)),
         None if has_page => StateServer::of(streams),
-        // Invoices are not for everybody on the network.
+        // Do not expose invoices to the whole network.
         None => StateServer::new().health_source("streams", streams.health()),
     };
     let server = server.metrics(PrometheusRecorder::default().install()?).listen(address);

@@ -1,4 +1,5 @@
-//! The feeder: aircraft and airlines whole first, then departures in the order of their arrival, with damage in between.
+//! Produces the input: all aircraft and airlines first, then the departures in arrival order, mixed with corrupt
+//! records.
 
 use anyhow::{Context as _, Result, bail};
 use streams_testkit::Seeded;
@@ -10,25 +11,25 @@ use crate::model::{Airline, Plane, RawDeparture};
 #[cfg(feature = "kafka")]
 use crate::topics::Names;
 
-/// Beside so many real records one can't be decoded.
+/// One corrupt record is added per this many real ones.
 pub const POISON_EVERY: usize = 5_000;
-/// Where the damaged records stand and what is wrong with them.
+/// The positions and contents of the corrupt records.
 const SEED: u64 = 2_013;
-/// Tables come first in event time too.
+/// Table records also precede the departures in event time.
 const BEFORE_MS: i64 = 86_400_000;
 
-/// A record to be fed.
+/// An input record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FeedRecord {
-    /// Its key.
+    /// The key.
     pub key: String,
-    /// Its value; `None` is null.
+    /// The value; `None` is null.
     pub value: Option<Vec<u8>>,
     /// Event time, milliseconds since the Unix epoch.
     pub timestamp_ms: i64,
 }
 
-/// Everything that is fed, in order.
+/// All input records, in order.
 #[derive(Clone, Debug, Default)]
 pub struct Feed {
     /// For `planes`.
@@ -37,15 +38,15 @@ pub struct Feed {
     pub airlines: Vec<FeedRecord>,
     /// For `departures.raw`.
     pub departures: Vec<FeedRecord>,
-    /// Those of them that can't be decoded: key and value.
+    /// The keys and values of the departures that cannot be decoded.
     pub poisoned: Vec<(String, Option<Vec<u8>>)>,
 }
 
 impl Feed {
-    /// Reads the files of a folder; `take` chooses departures by their row number, counted from 0.
+    /// Reads the input files. `take` selects departures by their zero-based row number.
     ///
     /// # Errors
-    /// When a file can't be read or holds what is no departure.
+    /// Fails if a file cannot be read or has an invalid departure.
     pub fn read(data: &DataDir, take: impl Fn(usize) -> bool) -> Result<Self> {
         let mut arrivals = Vec::new();
         let mut first_ms = i64::MAX;
@@ -91,7 +92,7 @@ impl Feed {
                 pending = Some(poison(number / POISON_EVERY, seeded.below(5), &record));
             }
             self.departures.push(record);
-            // A block that is not full gets none: one for every 5,000, not one for a part of them.
+            // Only complete blocks of 5,000 get a corrupt record.
             if place + 1 == POISON_EVERY {
                 if let Some(poison) = pending.take() {
                     let behind = POISON_EVERY - 1 - at;
@@ -103,17 +104,17 @@ impl Feed {
         }
     }
 
-    /// Writes the tables, or finds that they are there.
+    /// Writes the tables, unless they were already written.
     ///
     /// # Errors
-    /// When the broker refuses, or a topic holds something else.
+    /// Fails if the broker rejects a request, or a topic holds other data.
     #[cfg(feature = "kafka")]
     pub fn write_tables(&self, kafka: &Kafka, names: &Names) -> Result<()> {
         write_once(kafka, &names.planes(), &self.planes)?;
         write_once(kafka, &names.airlines(), &self.airlines)
     }
 
-    /// Writes the departures, or finds that they are there.
+    /// Writes the departures, unless they were already written.
     ///
     /// # Errors
     /// As [`write_tables`](Self::write_tables).
@@ -130,7 +131,7 @@ pub(crate) fn key_of(raw: &RawDeparture) -> String {
     )
 }
 
-/// A record that can't be decoded, with the event time of the one beside it.
+/// Returns a record that cannot be decoded, with the event time of its neighbour.
 fn poison(number: usize, kind: u64, beside: &FeedRecord) -> FeedRecord {
     let text = beside
         .value
@@ -187,7 +188,7 @@ fn airlines(data: &DataDir, timestamp_ms: i64) -> Result<Vec<FeedRecord>> {
 /// Writes records to a topic.
 ///
 /// # Errors
-/// When the broker refuses.
+/// Fails if the broker rejects a request.
 #[cfg(feature = "kafka")]
 pub fn write(kafka: &Kafka, topic: &str, records: &[FeedRecord]) -> Result<()> {
     let records = records.iter().map(|record| {
@@ -201,7 +202,7 @@ pub fn write(kafka: &Kafka, topic: &str, records: &[FeedRecord]) -> Result<()> {
     Ok(())
 }
 
-/// Feeding twice would bill twice: a topic that holds as many records as it should is left alone.
+/// Skips a topic that already has the expected number of records, because writing them again would bill twice.
 #[cfg(feature = "kafka")]
 fn write_once(kafka: &Kafka, topic: &str, records: &[FeedRecord]) -> Result<()> {
     let there: i64 = kafka.topics().end_offsets(topic)?.values().sum();

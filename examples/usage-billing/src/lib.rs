@@ -1,4 +1,4 @@
-//! Bills airlines for the departures of an airport, exactly once: see the README beside this crate.
+//! Bills airlines for an airport's departures, exactly once. See this crate's README.
 
 pub mod data;
 #[cfg(feature = "kafka")]

@@ -1,4 +1,4 @@
-//! What is on the topics: one type for each, as JSON.
+//! The record types, one per topic, serialized as JSON.
 
 use serde::{Deserialize, Serialize};
 use streams_dsl::{DefaultSerde, Json};
@@ -7,21 +7,21 @@ use crate::time;
 
 const MINUTE_MS: i64 = 60_000;
 
-/// What a departure costs whatever flew, cents.
+/// The base charge per departure, in cents.
 pub const BASE_CENTS: i64 = 2_500;
-/// For each seat, cents.
+/// The charge per seat, in cents.
 pub const SEAT_CENTS: i64 = 12;
-/// For each mile, cents.
+/// The charge per mile, in cents.
 pub const MILE_CENTS: i64 = 3;
-/// The seats of an aircraft that no record knows.
+/// The number of seats assumed for an unknown aircraft.
 pub const ESTIMATED_SEATS: i64 = 100;
 
-/// The text of a missing value.
+/// The placeholder for a missing value.
 pub(crate) const MISSING: &str = "NA";
 /// The plausible distances. The limit keeps all sums far from overflowing.
 pub(crate) const MILES: std::ops::RangeInclusive<i32> = 0..=25_000;
 
-/// A row of `flights.csv` as it is: texts, `NA` where something is missing.
+/// An unparsed row of `flights.csv`, with `NA` for missing values.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "the columns' own names")]
 pub struct RawDeparture {
@@ -47,18 +47,18 @@ pub struct RawDeparture {
 }
 
 impl RawDeparture {
-    /// Scheduled departure, milliseconds since the Unix epoch: `time_hour` (UTC) and `minute`.
+    /// Returns the scheduled departure in milliseconds since the Unix epoch, from `time_hour` (UTC) and `minute`.
     ///
     /// # Errors
-    /// A text that says which column can't be read.
+    /// Returns a message that identifies the invalid column.
     pub fn scheduled_ms(&self) -> Result<i64, String> {
         let hour = time::parse_utc(&self.time_hour)
             .ok_or_else(|| format!("time_hour `{}` is not a UTC time", self.time_hour))?;
         Ok(hour + number("minute", &self.minute)? * MINUTE_MS)
     }
 
-    /// When the record of this departure arrives, milliseconds since the Unix epoch: when it left, or was to leave if it
-    /// was cancelled.
+    /// Returns the time at which this record arrives, in milliseconds since the Unix epoch: the actual departure time,
+    /// or the scheduled one if the flight was cancelled.
     ///
     /// # Errors
     /// As [`scheduled_ms`](Self::scheduled_ms).
@@ -82,8 +82,8 @@ fn number(column: &str, text: &str) -> Result<i64, String> {
         .ok_or_else(|| format!("{column} `{text}` is not a number in the valid range"))
 }
 
-/// A raw departure whose numbers and times can be read. What can't be read is not decoded, so it goes to the
-/// deserialization handler like any other damage.
+/// A raw departure with valid numbers and times. An invalid one fails to deserialize, so it goes to the deserialization
+/// handler like any other corrupt record.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(try_from = "RawDeparture", into = "RawDeparture")]
 pub struct Departure {
@@ -115,12 +115,12 @@ impl From<Departure> for RawDeparture {
 }
 
 impl Departure {
-    /// Whether it never left.
+    /// Returns whether the flight was cancelled.
     pub fn is_cancelled(&self) -> bool {
         self.raw.dep_time == MISSING || self.raw.dep_time.is_empty()
     }
 
-    /// What counts for billing.
+    /// Returns the fields that billing uses.
     pub fn usage(&self) -> Usage {
         let raw = &self.raw;
         Usage {
@@ -135,22 +135,22 @@ impl Departure {
     }
 }
 
-/// A departure in the form that is billed (`usage.normalized`), or that would have been (`departures.cancelled`).
+/// A normalized departure, either billed (`usage.normalized`) or cancelled (`departures.cancelled`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Usage {
     /// The airline's code.
     pub carrier: String,
     /// Its flight number.
     pub flight: String,
-    /// The aircraft, where it is known.
+    /// The aircraft's tail number, if known.
     pub tail: Option<String>,
-    /// From.
+    /// The origin airport.
     pub origin: String,
-    /// To.
+    /// The destination airport.
     pub dest: String,
     /// Scheduled departure, UTC.
     pub scheduled: String,
-    /// Distance.
+    /// The distance.
     pub miles: i64,
 }
 
@@ -159,12 +159,12 @@ impl DefaultSerde for Usage {
 }
 
 impl Usage {
-    /// The join key: the tail number, `NA` where there is none (no aircraft has that one).
+    /// Returns the join key: the tail number, or `NA`, which matches no aircraft.
     pub fn tail_number(&self) -> String {
         self.tail.clone().unwrap_or_else(|| "NA".to_owned())
     }
 
-    /// The bill of this departure; an unknown aircraft has [`ESTIMATED_SEATS`].
+    /// Returns the charge for this departure. An unknown aircraft is assumed to have [`ESTIMATED_SEATS`].
     pub fn bill(&self, plane: Option<&Plane>) -> BillingEvent {
         let seats = plane.map_or(ESTIMATED_SEATS, |plane| plane.seats);
         BillingEvent {
@@ -180,9 +180,9 @@ impl Usage {
 /// An aircraft (`planes`, by tail number).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Plane {
-    /// Its seats.
+    /// The aircraft's number of seats.
     pub seats: i64,
-    /// Its model, to be looked at.
+    /// The aircraft's model, for information only.
     pub model: String,
 }
 
@@ -193,7 +193,7 @@ impl DefaultSerde for Plane {
 /// An airline (`airlines`, by code).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Airline {
-    /// Its name.
+    /// The airline's name.
     pub name: String,
 }
 
@@ -204,12 +204,12 @@ impl DefaultSerde for Airline {
 /// One departure with its charge (`billing.events`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BillingEvent {
-    /// What was used.
+    /// The billed usage.
     #[serde(flatten)]
     pub usage: Usage,
-    /// The airline's name, where its code is known.
+    /// The airline's name, if its code is known.
     pub airline: Option<String>,
-    /// Seats of the aircraft.
+    /// The aircraft's number of seats.
     pub seats: i64,
     /// Whether the seats are an estimate.
     pub estimated: bool,
@@ -224,17 +224,17 @@ impl DefaultSerde for BillingEvent {
 /// Totals of a day (`billing.daily`) or of a month (`billing.invoice-candidates`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Totals {
-    /// The airline's name, where its code is known.
+    /// The airline's name, if its code is known.
     pub airline: Option<String>,
-    /// How many departures.
+    /// The number of departures.
     pub departures: i64,
-    /// Their seats.
+    /// The total number of seats.
     pub seats: i64,
-    /// Their miles.
+    /// The total distance.
     pub miles: i64,
-    /// How many of them with estimated seats.
+    /// The number of departures with estimated seats.
     pub estimated: i64,
-    /// Their charge.
+    /// The total charge.
     pub amount_cents: i64,
 }
 
@@ -243,7 +243,7 @@ impl DefaultSerde for Totals {
 }
 
 impl Totals {
-    /// One departure more.
+    /// Adds one departure.
     #[must_use]
     pub fn with(self, event: &BillingEvent) -> Totals {
         Totals {

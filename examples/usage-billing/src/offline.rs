@@ -14,10 +14,10 @@ use crate::report::{KeyValue, Results, verdict};
 use crate::topics::Names;
 use crate::topology::{self, OnDeparture};
 
-/// Feeds everything through the driver and gives what the topics hold then.
+/// Runs all input through the test driver and returns the contents of the output topics.
 ///
 /// # Errors
-/// When the topology fails.
+/// Fails if the topology fails.
 pub fn run(feed: &Feed, names: &Names, on_departure: OnDeparture) -> Result<Results> {
     let config = StreamsConfig::new("", "").processing_order(ProcessingOrder::EventTime);
     let topology = topology::build(names, on_departure)?.with_time_settings(&config);
@@ -44,7 +44,7 @@ pub fn run(feed: &Feed, names: &Names, on_departure: OnDeparture) -> Result<Resu
     results(&driver, names)
 }
 
-/// Bills `data` in memory, prints the invoices and checks them against a plain recomputation.
+/// Bills `data` in memory, prints the invoices and checks them against an independent recomputation.
 ///
 /// # Errors
 /// Fails if the files cannot be read or a result is wrong.

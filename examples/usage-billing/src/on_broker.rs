@@ -16,13 +16,13 @@ use usage_billing::{demo, endpoint};
 #[derive(clap::Args, Debug)]
 #[group(id = "broker", conflicts_with = "crash")]
 pub(crate) struct Args {
-    /// Keep running when everything is billed, with a status page and /metrics on 127.0.0.1:9404
+    /// Keep running after billing, with a status page and /metrics on 127.0.0.1:9404
     #[arg(long)]
     serve: bool,
-    /// The port of both (0: a free one)
+    /// The port of the status page and /metrics (0 picks a free port)
     #[arg(long, value_name = "PORT", default_value_t = endpoint::ADDRESS.port(), requires = "serve")]
     metrics_port: u16,
-    /// Their address; beyond 127.0.0.1 the page and the stores are served only with a token in BILLING_TOKEN
+    /// The address to listen on; except on 127.0.0.1, the page and the stores need a token in BILLING_TOKEN
     #[arg(long, value_name = "IP", default_value_t = endpoint::ADDRESS.ip(), requires = "serve")]
     metrics_host: IpAddr,
     /// Kill this process with SIGKILL, once, after N departures; run the same command again to resume
@@ -37,7 +37,7 @@ pub(crate) struct Args {
     /// The directory for local state [default: ./usage-billing-state, or a temporary one with a temporary broker]
     #[arg(long, value_name = "DIR")]
     state_dir: Option<PathBuf>,
-    /// Stream threads. More processes share the work too: the same command with --fed and another --state-dir
+    /// The number of stream threads. To add a process, run the same command with --fed and another --state-dir
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..))]
     threads: u16,
     /// Do not write the input, because the topics already contain it

@@ -1,4 +1,4 @@
-//! The same bills by plain code from the same files, without topics, joins or windows: what the pipeline is compared with.
+//! Computes the expected bills directly from the files, without topics, joins or windows.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -11,7 +11,7 @@ use crate::model::Totals;
 use crate::topics::PARTITIONS;
 use crate::topology::GRACE_HOURS;
 
-/// What the topics must hold at the end.
+/// The expected final contents of the topics.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Expected {
     /// By `carrier|origin|YYYY-MM-DD`.
@@ -20,16 +20,16 @@ pub struct Expected {
     pub corrections: BTreeMap<String, Totals>,
     /// By `carrier|YYYY-MM`.
     pub invoices: BTreeMap<String, Totals>,
-    /// Departures that left.
+    /// The number of billed departures.
     pub billed: usize,
-    /// Departures that did not.
+    /// The number of cancelled departures.
     pub cancelled: usize,
 }
 
-/// Computes all totals of a folder; `take` chooses rows by their number, counted from 0.
+/// Computes all totals from the input files. `take` selects rows by their zero-based number.
 ///
 /// # Errors
-/// When the files can't be read.
+/// Fails if the files cannot be read.
 pub fn compute(data: &DataDir, take: impl Fn(usize) -> bool) -> Result<Expected> {
     let mut seats = HashMap::new();
     for row in data.planes()? {

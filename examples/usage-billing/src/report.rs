@@ -1,4 +1,4 @@
-//! What came out, compared with what must come out, and shown.
+//! Compares the results with the expected ones and prints them.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -12,10 +12,10 @@ use crate::model::Totals;
 use crate::plain::Expected;
 use crate::topics::Names;
 
-/// Differences shown one by one.
+/// The maximum number of differences to list.
 const SHOWN: usize = 10;
 
-/// What the topics hold.
+/// The contents of the output topics.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Results {
     /// `billing.daily`, the last value of each key.
@@ -34,14 +34,14 @@ pub struct Results {
     pub dead_letters: Vec<(String, Option<Vec<u8>>)>,
 }
 
-/// A record as a reader sees it: key and value.
+/// A record's serialized key and value.
 pub type KeyValue = (Option<Vec<u8>>, Option<Vec<u8>>);
 
 impl Results {
-    /// Reads what is committed.
+    /// Reads the committed records.
     ///
     /// # Errors
-    /// When a topic can't be read or holds what is no total.
+    /// Fails if a topic cannot be read or has an invalid total.
     #[cfg(feature = "kafka")]
     pub fn read(kafka: &Kafka, names: &Names) -> Result<Self> {
         let pairs = |topic: &str| -> Result<Vec<KeyValue>> {
@@ -54,7 +54,7 @@ impl Results {
         Self::from_topics(names, pairs)
     }
 
-    /// Reads topics by a function that gives the records of one in the order of each key.
+    /// Reads the topics through a function that returns a topic's records, ordered within each key.
     ///
     /// # Errors
     /// Fails if `read` fails, or a total cannot be deserialized.
@@ -80,7 +80,7 @@ impl Results {
         })
     }
 
-    /// Everything that is not as it must be; nothing = every cent is right.
+    /// Returns the differences from the expected results. Empty means that every amount is exact.
     pub fn differences(&self, expected: &Expected, feed: &Feed) -> Vec<String> {
         let mut found = Vec::new();
         compare("billing.daily", &self.daily, &expected.daily, &mut found);

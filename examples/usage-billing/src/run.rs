@@ -1,4 +1,4 @@
-//! Billing on a broker, in this process: start, follow, stop.
+//! Runs billing against a broker in this process: starts, monitors and stops the instance.
 
 use std::cell::{Cell, OnceCell};
 use std::net::SocketAddr;
@@ -19,32 +19,32 @@ use crate::statistics::Statistics;
 use crate::topics::Names;
 use crate::topology::{self, OnDeparture};
 
-/// How often the statistics are looked at.
+/// How often the statistics are sampled.
 const LOOK: Duration = Duration::from_millis(100);
-/// How often progress is printed, in looks.
+/// The number of samples between progress lines.
 const PRINT_LOOKS: u64 = 10;
 
-/// How to bill.
+/// The options of a billing run.
 #[derive(Clone, Debug)]
 pub struct RunOptions {
     /// The broker.
     pub bootstrap: String,
     /// The topics.
     pub names: Names,
-    /// Where local state lies. Each process of an application has a directory of its own.
+    /// The state directory. Each process of an application needs a separate one.
     pub state_dir: PathBuf,
     /// Stream threads of this process (`num.stream.threads`).
     pub threads: u16,
-    /// Kill this process, once, when it has taken so many departures.
+    /// Kill this process, once, after it has read this many departures.
     pub kill_after: Option<u64>,
-    /// Go on when everything is billed, with status page and metrics served here (port 0: a free one).
+    /// Keep running after billing, and serve the status page and metrics at this address (port 0 picks a free port).
     pub serve: Option<SocketAddr>,
 }
 
-/// Bills until everything that was fed is committed, or, with `serve`, until SIGTERM or ctrl-c.
+/// Bills until all input is committed or, with `serve`, until SIGTERM or Ctrl-C.
 ///
 /// # Errors
-/// When the application fails, is told to stop before all is billed, or nothing moves any more although something is left.
+/// Fails if the application fails, is stopped before all input is billed, or stalls.
 #[allow(clippy::disallowed_methods, reason = "a program that tells how long it took")]
 pub fn run(options: &RunOptions) -> Result<Statistics> {
     let started = Instant::now();
@@ -75,10 +75,10 @@ pub fn run(options: &RunOptions) -> Result<Statistics> {
     Ok(statistics)
 }
 
-/// The application's settings.
+/// Returns the application's settings.
 ///
 /// # Errors
-/// When the environment has a setting that can't be.
+/// Fails if the environment has an invalid setting.
 pub fn config(options: &RunOptions) -> Result<StreamsConfig> {
     let properties = [
         ("application.id", options.names.application_id()),
@@ -94,11 +94,11 @@ pub fn config(options: &RunOptions) -> Result<StreamsConfig> {
         ),
         ("errors.dead.letter.queue.topic.name", options.names.dead_letters()),
     ];
-    // What the environment says (STREAMS_COMMIT_INTERVAL_MS=50) comes on top.
+    // Environment variables, such as STREAMS_COMMIT_INTERVAL_MS=50, override these settings.
     Ok(StreamsConfig::from_properties(properties)?.with(&Properties::new().env(std::env::vars_os())?)?)
 }
 
-/// Counts departures, and kills the process in the middle of a transaction if it is told to.
+/// Counts departures and, if configured to, kills the process in the middle of a transaction.
 fn on_departure(options: &RunOptions, taken: Arc<AtomicU64>) -> OnDeparture {
     let marker = options.state_dir.join("killed");
     match options.kill_after.filter(|_| !marker.exists()) {
@@ -111,7 +111,7 @@ fn on_departure(options: &RunOptions, taken: Arc<AtomicU64>) -> OnDeparture {
     }
 }
 
-/// SIGKILL, with a file left behind so that the same command goes on next time.
+/// Sends SIGKILL to this process, after writing a marker file so that the same command resumes next time.
 fn kill(marker: &Path, limit: u64) {
     println!("KILLED after {limit} departures");
     let marked = std::fs::write(marker, b"");

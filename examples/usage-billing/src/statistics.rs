@@ -1,4 +1,4 @@
-//! Numbers of a run, as one line that the demonstration reads back.
+//! A run's statistics, printed as one line that the demo parses.
 
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -6,12 +6,12 @@ use std::time::Instant;
 
 use streams_dsl::KafkaStreams;
 
-/// Numbers of a run.
+/// A run's statistics.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Statistics {
-    /// Departures taken from the input.
+    /// The number of departures read from the input.
     pub taken: u64,
-    /// Seconds from the first departure until now, in the end until everything was committed.
+    /// Seconds from the first departure until now, or until the final commit.
     pub seconds: f64,
     /// Seconds from the start to the first departure.
     pub first_after: f64,
@@ -19,13 +19,13 @@ pub struct Statistics {
     pub commits: u64,
     /// Changelog records applied before processing began.
     pub restored: u64,
-    /// How long commits took, milliseconds, one sample every 100 ms at most, sorted.
+    /// Commit durations in milliseconds, sorted, with at most one sample per 100 ms.
     pub commit_ms: Vec<i64>,
     first: Option<f64>,
 }
 
 impl Statistics {
-    /// Looks at the application.
+    /// Samples the application's statistics.
     pub(crate) fn look(&mut self, streams: &KafkaStreams, taken: &AtomicU64, started: Instant) {
         let taken = taken.load(Ordering::Relaxed);
         if taken > self.taken {
@@ -51,7 +51,7 @@ impl Statistics {
         }
     }
 
-    /// The commit time that `percent` of the samples do not exceed, milliseconds; 0 without samples.
+    /// Returns the given percentile of the commit durations in milliseconds, or 0 without samples.
     pub fn commit_percentile(&self, percent: usize) -> i64 {
         let last = self.commit_ms.len().saturating_sub(1);
         self.commit_ms.get(last * percent / 100).copied().unwrap_or(0)
@@ -74,7 +74,7 @@ impl fmt::Display for Statistics {
     }
 }
 
-/// A number of a line that [`Statistics`] printed.
+/// Parses one number from a line that [`Statistics`] printed.
 pub(crate) fn field(line: &str, name: &str) -> Option<f64> {
     let word = line
         .split(' ')

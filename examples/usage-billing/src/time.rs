@@ -1,8 +1,8 @@
-//! UTC calendar dates from and to milliseconds since the Unix epoch. The input has no other time zone.
+//! Converts between UTC dates and milliseconds since the Unix epoch. The input uses no other time zone.
 
 const DAY_MS: i64 = 86_400_000;
 
-/// Milliseconds since the Unix epoch of `YYYY-MM-DDTHH:MM:SSZ`; `None` for any other form.
+/// Parses `YYYY-MM-DDTHH:MM:SSZ` into milliseconds since the Unix epoch. Returns `None` for any other format.
 pub fn parse_utc(text: &str) -> Option<i64> {
     let number = |range: std::ops::Range<usize>| {
         let digits = text.get(range)?;
@@ -20,19 +20,19 @@ pub fn parse_utc(text: &str) -> Option<i64> {
     valid.then(|| days_from_date(year, month, day) * DAY_MS + ((hour * 60 + minute) * 60 + second) * 1_000)
 }
 
-/// `YYYY-MM-DD` of a time.
+/// Formats a time as `YYYY-MM-DD`.
 pub fn date(time_ms: i64) -> String {
     let (year, month, day) = date_from_days(time_ms.div_euclid(DAY_MS));
     format!("{year:04}-{month:02}-{day:02}")
 }
 
-/// `YYYY-MM` of a time.
+/// Formats a time as `YYYY-MM`.
 pub fn month(time_ms: i64) -> String {
     let (year, month, _) = date_from_days(time_ms.div_euclid(DAY_MS));
     format!("{year:04}-{month:02}")
 }
 
-/// `YYYY-MM-DDTHH:MM:SSZ` of a time.
+/// Formats a time as `YYYY-MM-DDTHH:MM:SSZ`.
 pub fn format_utc(time_ms: i64) -> String {
     let seconds = time_ms.rem_euclid(DAY_MS) / 1_000;
     format!(
@@ -44,7 +44,7 @@ pub fn format_utc(time_ms: i64) -> String {
     )
 }
 
-/// Days since 1970-01-01. A year begins in March here, so that the leap day is its last.
+/// Returns the days since 1970-01-01. The calculation starts each year in March, so that the leap day is its last day.
 fn days_from_date(year: i64, month: i64, day: i64) -> i64 {
     let (year, month) = if month > 2 {
         (year, month - 3)
@@ -57,7 +57,7 @@ fn days_from_date(year: i64, month: i64, day: i64) -> i64 {
 }
 
 fn date_from_days(days: i64) -> (i64, i64, i64) {
-    // Years of 365 days: never too early after 1970, and too late by one year in a few centuries at most.
+    // Estimate with 365-day years: never too low after 1970, and at most one year too high for several centuries.
     let guess = 1970 + days.div_euclid(365) + 1;
     let year = (0..)
         .map(|back| guess - back)

@@ -1,6 +1,6 @@
 //! The topics: names, partitions, configs.
 
-/// Kept for ever: event times are of 2013, and a broker deletes what is older than its retention.
+/// Unlimited retention, because the event times are from 2013 and brokers delete records by timestamp.
 pub const RETENTION: (&str, &str) = ("retention.ms", "-1");
 
 /// Partitions of every topic but the global one.
@@ -31,15 +31,15 @@ macro_rules! topics {
 topics! {
     /// Aircraft by tail number.
     planes = "planes", "compact", PARTITIONS;
-    /// Airlines by code; read whole by every instance.
+    /// Airlines by code; every instance reads all of them.
     airlines = "airlines", "compact", 1;
     /// Departures as they arrive.
     raw = "departures.raw", "delete", PARTITIONS;
-    /// Departures in the form that is billed.
+    /// Normalized departures to bill.
     normalized = "usage.normalized", "delete", PARTITIONS;
-    /// Departures that never left.
+    /// Cancelled departures.
     cancelled = "departures.cancelled", "delete", PARTITIONS;
-    /// Records that can't be decoded.
+    /// Records that cannot be decoded.
     dead_letters = "billing.dlq", "delete", PARTITIONS;
     /// Departures with their charge.
     events = "billing.events", "delete", PARTITIONS;
@@ -52,7 +52,7 @@ topics! {
 }
 
 impl Names {
-    /// Names that begin with `prefix`, which may be empty.
+    /// Creates names that start with `prefix`, which may be empty.
     pub fn with_prefix(prefix: &str) -> Self {
         Names {
             prefix: prefix.to_owned(),
@@ -64,7 +64,7 @@ impl Names {
         format!("{}usage-billing", self.prefix)
     }
 
-    /// What the application's group commits offsets of: its inputs and its repartition topics.
+    /// Returns the topics for which the application commits offsets: its inputs and its repartition topics.
     pub fn inputs(&self) -> Vec<String> {
         let repartitions =
             ["by-tail", "by-origin", "by-month"].map(|name| format!("{}-{name}-repartition", self.application_id()));
@@ -73,10 +73,10 @@ impl Names {
         inputs
     }
 
-    /// Makes the topics that are not there yet.
+    /// Creates any missing topics.
     ///
     /// # Errors
-    /// When the broker refuses.
+    /// Fails if the broker rejects a request.
     #[cfg(feature = "kafka")]
     pub fn create(&self, kafka: &streams_testkit::Kafka) -> anyhow::Result<()> {
         let there = kafka.topics().list()?;

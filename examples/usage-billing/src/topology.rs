@@ -17,10 +17,10 @@ pub const GRACE_HOURS: u32 = 3;
 /// How long the daily totals stay in their store.
 const RETENTION_DAYS: u32 = 367;
 
-/// Told of each departure that enters the pipeline, on a stream thread, while its transaction is open.
+/// A callback for each departure that enters the pipeline. It runs on a stream thread, inside the open transaction.
 pub type OnDeparture = Arc<dyn Fn() + Send + Sync>;
 
-/// Counts departures as they enter the pipeline, those that are processed again after an abort too.
+/// Counts departures as they enter the pipeline, including those that are reprocessed after an abort.
 pub fn counting(counter: Arc<AtomicU64>) -> OnDeparture {
     Arc::new(move || {
         counter.fetch_add(1, Ordering::Relaxed);
@@ -30,7 +30,7 @@ pub fn counting(counter: Arc<AtomicU64>) -> OnDeparture {
 /// Builds the topology.
 ///
 /// # Errors
-/// None, unless the pipeline is changed to one that can't be built.
+/// Fails only if the code is changed to an invalid topology.
 pub fn build(names: &Names, on_departure: OnDeparture) -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     let usage = normalize(&builder, names, on_departure);
@@ -39,7 +39,7 @@ pub fn build(names: &Names, on_departure: OnDeparture) -> Result<Topology, Topol
     builder.build()
 }
 
-/// Stage 1: what can be billed, and what never left.
+/// Stage 1: separates billable departures from cancelled ones.
 fn normalize(builder: &StreamsBuilder, names: &Names, on_departure: OnDeparture) -> KStream<String, Usage> {
     let departures = builder
         .stream::<String, Departure>(&names.raw())
@@ -56,7 +56,7 @@ fn normalize(builder: &StreamsBuilder, names: &Names, on_departure: OnDeparture)
     usage
 }
 
-/// Stage 2: seats from the aircraft, the name from the airline, the charge.
+/// Stage 2: adds the aircraft's seats, the airline's name and the charge.
 fn charge(builder: &StreamsBuilder, names: &Names, usage: &KStream<String, Usage>) -> KStream<String, BillingEvent> {
     let planes = builder.table_with::<String, Plane>(&names.planes(), Consumed::default(), kept("planes"));
     let airlines = builder.global_table::<String, Airline>(&names.airlines());
@@ -75,7 +75,7 @@ fn charge(builder: &StreamsBuilder, names: &Names, usage: &KStream<String, Usage
     events
 }
 
-/// Stage 3: totals of days and months.
+/// Stage 3: computes daily and monthly totals.
 fn total(names: &Names, events: &KStream<String, BillingEvent>) {
     let by_day = events.group_by_with(
         |_, event| format!("{}|{}", event.usage.carrier, event.usage.origin),
@@ -108,7 +108,7 @@ fn month_of(event: &BillingEvent) -> &str {
     event.usage.scheduled.get(..7).unwrap_or_default()
 }
 
-/// A named store whose changelog is kept for ever.
+/// Returns a named store whose changelog has unlimited retention.
 fn kept<K: 'static, V: streams_dsl::DefaultSerde>(store: &str) -> Materialized<K, V> {
     Materialized::named(store).logging([RETENTION])
 }

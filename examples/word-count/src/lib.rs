@@ -10,10 +10,10 @@ pub const LINES: &str = "lines";
 /// The output topic: counts (i64, big-endian as Java's `Long` serde) by word.
 pub const COUNTS: &str = "counts-by-word";
 
-/// The topology.
+/// Builds the topology.
 ///
 /// # Errors
-/// None, unless the topology is changed to one that can't be built.
+/// Fails only if the code is changed to an invalid topology.
 pub fn topology() -> Result<Topology, TopologyError> {
     let builder = StreamsBuilder::new();
     builder
@@ -40,10 +40,10 @@ pub struct Counter {
 }
 
 impl Counter {
-    /// Nothing counted yet.
+    /// Creates a counter with no counts.
     ///
     /// # Errors
-    /// When the topology can't be run.
+    /// Fails if the topology cannot be run.
     pub fn new() -> Result<Self, Box<Error>> {
         let topology = topology().map_err(Error::from)?;
         Ok(Counter {
@@ -54,10 +54,10 @@ impl Counter {
         })
     }
 
-    /// Counts the words of a line, and gives the new counts of those words. The time of a line is its number.
+    /// Counts the words of a line and returns their new counts. A line's timestamp is its line number.
     ///
     /// # Errors
-    /// When the topology fails.
+    /// Fails if the topology fails.
     pub fn count(&mut self, line: &str) -> Result<BTreeMap<String, i64>, Box<Error>> {
         self.piped += 1;
         self.lines

@@ -1,6 +1,6 @@
 //! Counting delivery reports by epoch.
 //!
-//! An epoch is what one transaction sends. Reports of an aborted epoch never count: its records will not be visible,
+//! An epoch covers the records of one transaction. Reports of an aborted epoch never count: its records will not be visible,
 //! and offsets acknowledged in it must not become a store's position.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

@@ -1,7 +1,8 @@
 //! Simulates topologies under faults: `simulate [--seeds N] [--seed S] [--topology NAME] [--classic] [--trace]`.
 //!
-//! `--seeds N` runs the seeds from S (0) on, each with one of the topologies in turn; `--seed S` alone runs one seed. With `--classic`
-//! the members make a classic group instead of a streams group. A NAME that ends with `*` selects the topologies that start with it.
+//! `--seeds N` runs N seeds starting at S (default 0), rotating through the topologies; `--seed S` without it runs one
+//! seed. With `--classic` the members form a classic group instead of a streams group. A NAME that ends with `*`
+//! selects the topologies that start with it.
 #![allow(clippy::expect_used, missing_docs)]
 
 mod topologies;
@@ -80,7 +81,7 @@ fn entry(name: Option<&str>, seed: u64) -> Result<&'static Entry, String> {
         .ok_or_else(|| format!("unknown topology `{name}`; expected one of {}", names.join(", ")))
 }
 
-/// One seed's topology, what it came to, and how long it took.
+/// One seed's topology, result and duration.
 type Ran = (&'static str, SimulationReport, Duration);
 
 fn run_seed(arguments: &Arguments, seed: u64) -> Result<Ran, String> {
@@ -105,7 +106,7 @@ fn run_seed(arguments: &Arguments, seed: u64) -> Result<Ran, String> {
     Ok((entry.name, report, started.elapsed()))
 }
 
-/// Runs the seeds on all processors. Of several that fail the first is told, so that a run can be repeated.
+/// Runs the seeds on all CPUs. If several fail, reports the first, so that the result is reproducible.
 fn run_all(arguments: &Arguments) -> Result<Vec<Ran>, String> {
     let end = arguments.first + arguments.seeds;
     let next = AtomicU64::new(arguments.first);
@@ -165,7 +166,7 @@ fn run(arguments: &Arguments) -> Result<(), String> {
     Ok(())
 }
 
-/// What the seeds of one topology were.
+/// The totals over one topology's seeds.
 #[derive(Default)]
 struct Part {
     seeds: u64,

@@ -33,17 +33,17 @@ use streams_state::Direction;
 use streams_testkit::Seeded;
 use streams_testkit::simulate::{Compare, InputRecord, Simulation, UserFaults};
 
-/// A topology by name; its inputs are drawn.
+/// A named topology with randomly generated inputs.
 pub(crate) struct Entry {
     /// The name, for `--topology`.
     pub(crate) name: &'static str,
-    /// How many of the seeds it gets: fewer where one takes long.
+    /// Its relative share of the seeds, which is lower for slow topologies.
     pub(crate) share: u64,
-    /// Makes it.
+    /// Builds the simulation.
     pub(crate) make: fn(&mut Seeded) -> Simulation,
 }
 
-/// All of them.
+/// Returns all topologies.
 pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
     let lists: [&'static [Entry]; 12] = [
         &SIMPLE,
@@ -62,7 +62,7 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
     lists.into_iter().flatten()
 }
 
-/// The topology of a seed: each in turn, as often as its share says.
+/// Returns a seed's topology, rotating through them in proportion to their shares.
 pub(crate) fn of_seed(seed: u64) -> &'static Entry {
     let shares = all().map(|entry| entry.share).sum::<u64>();
     let mut left = seed % shares;
@@ -143,7 +143,7 @@ fn built(build: impl FnOnce(&StreamsBuilder)) -> Topology {
     builder.build().expect("the topology is right")
 }
 
-/// Records of few keys; the value is unique, the time rises with hiccups.
+/// Generates records with few keys, unique values and mostly increasing timestamps.
 fn records(rng: &mut Seeded, topic: &str, count: u64, from_ms: i64, late_ms: u64) -> Vec<InputRecord> {
     let mut time_ms = from_ms;
     (0..count)
@@ -188,7 +188,7 @@ fn counting() -> Topology {
     })
 }
 
-/// Two sub-topologies: by another key through a repartition topic, then a count with a store.
+/// Two sub-topologies: rekeys through a repartition topic, then counts with a store.
 fn count(rng: &mut Seeded) -> Simulation {
     let count = some(rng);
     let inputs = records(rng, "in", count, 0, 0);
@@ -202,7 +202,7 @@ fn cached_count(rng: &mut Seeded) -> Simulation {
     Simulation::new(counting(), vec![inputs]).compare(Compare::Latest)
 }
 
-/// Windows with grace: late records are dropped by the operator's stream time, which has to survive everything.
+/// Windows with a grace period. Late records are dropped by the operator's stream time, which must survive every fault.
 fn windows(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.stream::<String, String>("in")
@@ -237,7 +237,7 @@ fn table_join(rng: &mut Seeded) -> Simulation {
     Simulation::new(topology, phases).compare(Compare::Exact)
 }
 
-/// Keeps what comes and sends it on by the wall clock: transactions without input.
+/// Buffers records and forwards them on a wall-clock punctuation, which causes transactions without input.
 struct Outbox;
 
 impl Processor<String, String, String, String> for Outbox {
@@ -307,7 +307,7 @@ fn global_join(rng: &mut Seeded) -> Simulation {
     Simulation::new(topology, phases).compare(Compare::Exact)
 }
 
-/// Two sub-topologies without stores: repartition topics that are purged behind the readers.
+/// Two stateless sub-topologies, whose repartition topics are purged as they are consumed.
 fn chain(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.stream::<String, String>("in")
@@ -321,7 +321,7 @@ fn chain(rng: &mut Seeded) -> Simulation {
     Simulation::new(topology, vec![inputs]).compare(Compare::AnyOrder)
 }
 
-/// A count whose rows are in memory: each start restores them whole.
+/// A count in an in-memory store, which needs a full restore at each start.
 fn memory_count(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.stream::<String, String>("in")
@@ -335,7 +335,8 @@ fn memory_count(rng: &mut Seeded) -> Simulation {
     Simulation::new(topology, vec![inputs]).compare(Compare::Values)
 }
 
-/// A table whose source topic is its changelog, grouped by another key: the old row must be the one that was processed.
+/// A table whose source topic is its changelog, grouped by another key. The subtracted row must be the one that was
+/// processed.
 fn reused_table(rng: &mut Seeded) -> Simulation {
     let builder = StreamsBuilder::new();
     builder
@@ -354,7 +355,7 @@ fn reused_table(rng: &mut Seeded) -> Simulation {
     });
     let count = some(rng) * 2;
     let mut inputs = records(rng, "table", count, 0, 0);
-    // No group is ever empty: with a cache one that has come and gone meanwhile is never told of.
+    // Keep every group non-empty: with a cache, a group that is created and emptied between flushes is never emitted.
     let members = ["one", "four", "seven"].map(|value| InputRecord::new("table", format!("of-{value}"), value, 0));
     inputs.splice(0..0, members);
     Simulation::new(topology.expect("the topology is right"), vec![inputs])
@@ -381,7 +382,7 @@ impl Processor<String, String, String, String> for Failing {
     }
 }
 
-/// User code that fails in the middle of a record, and a panic behind it.
+/// User code that fails in the middle of a record, and a panic downstream of it.
 fn failing(rng: &mut Seeded) -> Simulation {
     let faults = UserFaults::default();
     let (in_processor, in_map) = (faults.clone(), faults.clone());
@@ -402,8 +403,8 @@ fn failing(rng: &mut Seeded) -> Simulation {
         .user_faults(&faults)
 }
 
-/// Sums with the handlers `continue`: values that can't be read, and values that make the aggregate panic while its entry
-/// is changed, must leave every sum as it is.
+/// Sums with the `continue` handlers. Values that cannot be deserialized, and values that make the aggregator panic
+/// midway, must leave every sum unchanged.
 fn broken_records(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.stream::<String, i64>("in")

@@ -31,7 +31,7 @@ pub(super) enum Fate {
     Refused(FailureClass),
     /// The request is executed, but still fails with this class.
     DoneButFailed(FailureClass),
-    /// It fails so, and is carried out later.
+    /// The request fails with this class, but is executed later.
     Late(FailureClass),
 }
 

@@ -24,7 +24,7 @@ pub(super) struct FaultProfile {
     pub(super) send_bytes: usize,
     pub(super) buffered_records: usize,
     pub(super) fetch_records: usize,
-    /// Rows of a restore from zero that make a file, bytes of memory.
+    /// The bytes of rows that a full restore buffers for each SST file.
     pub(super) file_bytes: usize,
     /// `commit.pipelined`.
     pub(super) pipelined: bool,

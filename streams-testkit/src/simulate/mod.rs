@@ -163,7 +163,7 @@ impl SimulationReport {
 /// let inputs = (0..20).map(|at| InputRecord::new("words", ["tea", "milk"][at % 2], "sold", 1_000 + at as i64)).collect();
 /// match simulate(&builder.build()?, inputs, 0..10) {
 ///     Ok(report) => assert_eq!(report.seeds, 10),
-///     Err(failure) => panic!("{failure}"), // the seed, what is wrong, and the trace up to there
+///     Err(failure) => panic!("{failure}"), // the seed, the violation and the trace
 /// }
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
@@ -268,7 +268,7 @@ impl Simulation {
         self
     }
 
-    /// Records that can't be read or processed are dropped, as with the handlers `continue`, instead of ending the thread.
+    /// Records that cannot be read or processed are dropped, as with the `continue` handlers, instead of ending the thread.
     #[must_use]
     pub fn continue_on_errors(mut self) -> Self {
         self.handlers.deserialization = Arc::new(LogAndContinue);

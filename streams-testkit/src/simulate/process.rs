@@ -142,7 +142,7 @@ pub(super) struct Thread {
     pub(super) called_at_ms: i64,
     /// Whether the thread is blocked waiting for a response.
     pub(super) blocked: bool,
-    /// The call of a commit that has ended while the thread went on.
+    /// A commit call that completed while the thread kept processing.
     pub(super) answered: Option<u64>,
     pub(super) restorer: Restorer,
     /// The thread is in user code until this time.

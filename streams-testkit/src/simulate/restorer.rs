@@ -41,7 +41,7 @@ impl Restorer {
         Some(restored)
     }
 
-    /// Ends the restores that `waited_for` does not confirm any more.
+    /// Cancels the restores for which `waited_for` returns `false`.
     pub(super) fn keep(&mut self, waited_for: impl Fn(TaskId, u64) -> bool) {
         self.wanted.retain(|(task, lease)| waited_for(*task, *lease));
     }

@@ -30,11 +30,10 @@ impl fmt::Display for RedriveRisk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Duplicate(step) => write!(f, "will be discarded as duplicates: they failed after passing `{step}`"),
-            Self::PossibleDuplicate(step) => {
-                write!(f,
-                    "will be discarded as duplicates if they failed after passing `{step}`, which cannot be \
-                     determined")
-            }
+            Self::PossibleDuplicate(step) => write!(
+                f,
+                "will be discarded as duplicates if they failed after passing `{step}`, which cannot be determined"
+            ),
             Self::Late(step) => write!(f, "are late for `{step}`, and will be dropped if they reach it"),
             Self::Unknown => f.write_str(
                 "may be dropped as late or as duplicates: the application's committed offsets are unreadable or have no cutoffs",

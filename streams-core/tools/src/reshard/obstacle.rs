@@ -49,7 +49,9 @@ pub enum ReshardBlocker {
     },
     /// Topics of the new id already exist.
     #[error(
-        "topics already exist: {}. If they are left over from an interrupted attempt, pass --replace to delete them", .0.join(", "))]
+        "topics already exist: {}. If they are left over from an interrupted attempt, pass --replace to delete them",
+        .0.join(", ")
+    )]
     TopicsExist(Vec<String>),
     /// No partition count has changed.
     #[error(

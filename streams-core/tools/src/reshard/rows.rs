@@ -24,7 +24,7 @@ pub struct Move {
     pub to: String,
     /// Their partitions.
     pub counts: Counts,
-    /// Those of the topic on which subscriptions are answered.
+    /// The partition counts of a foreign-key join's response topic.
     pub(super) answers: Option<Counts>,
     /// Up to which close time each old task has emitted final results; -1 = none.
     pub(super) emitted_ms: Vec<i64>,
@@ -152,7 +152,7 @@ impl Rows<'_> {
     }
 }
 
-/// `None` if the key did not lie where murmur2 puts it: then its records to come will not either.
+/// Returns `None` if the key was not in its murmur2 partition, because its future records will not be either.
 fn new_partition(key: &[u8], old: i32, counts: Counts) -> Option<i32> {
     (partition_for_key(key, counts.old) == old).then(|| partition_for_key(key, counts.new))
 }

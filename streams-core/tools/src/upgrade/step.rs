@@ -174,7 +174,7 @@ pub fn next_step(saved: Option<&SavedGroup>, now: &GroupNow, wanted: Option<&[St
 struct Comparison {
     missing: Vec<GroupOffset>,
     behind: Vec<(String, i32, i64, Option<i64>)>,
-    /// Whether the group has anything that is newer than what was saved, or was not saved.
+    /// Whether the group has an offset that is newer than the saved one, or that was not saved.
     moved: bool,
 }
 

@@ -1,4 +1,4 @@
-//! What Java does not have (`docs/beyond-java.md`), with what it must give by plain recomputation.
+//! Operators that Java lacks (`docs/beyond-java.md`), checked against an independent recomputation.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Logs, Simulation};
 
 use super::{Entry, built, records, some, timed, windowed};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 7] = [
     Entry {
         name: "duplicates",
@@ -55,7 +55,7 @@ fn text(bytes: Option<&Vec<u8>>) -> String {
     String::from_utf8_lossy(bytes.map_or(&[], Vec::as_slice)).into_owned()
 }
 
-/// By key, and by an id of the value; some records are later than the grace.
+/// Deduplicates by key, and by an id in the value. Some records arrive after the grace period.
 fn duplicates(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let stream = b.stream::<String, String>("in");
@@ -75,7 +75,7 @@ fn duplicates(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// The records that are no duplicates, by an id within their partition.
+/// Returns the records that are not duplicates by id within their partition.
 fn kept(
     given: &[InputRecord],
     (topic, within_ms, grace_ms): (&str, i64, i64),
@@ -103,12 +103,12 @@ fn kept(
 }
 
 const DAY_MS: i64 = 86_400_000;
-/// Berlin is ahead of UTC by this in all of 1970.
+/// Berlin's offset from UTC throughout 1970.
 const AHEAD_MS: i64 = 3_600_000;
-/// The days of 1970 before which its months end.
+/// The day of 1970 after the end of each month.
 const MONTHS: [i64; 12] = [31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334, 365];
 
-/// Days of Berlin that are closed with their month; what comes too late for its day goes to a topic of its own.
+/// Berlin calendar days that close with their month. Records that are late for their day go to a separate topic.
 fn late_days(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let days = CalendarWindows::of(Calendar::days("Europe/Berlin")).close_with(Calendar::months("Europe/Berlin"));
@@ -192,7 +192,7 @@ fn count_windows(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// The latest value of another stream at the record's own time, if it is not too old then.
+/// Joins the latest value of another stream as of the record's time, unless that value is too old.
 fn as_of(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let (stream, other) = (b.stream::<String, String>("in"), b.stream::<String, String>("table"));
@@ -213,7 +213,7 @@ fn as_of(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// Words in order, with all that come more than once.
+/// Returns the words in order, including duplicates.
 fn merged(one: &str, other: &str) -> String {
     let mut words: Vec<&str> = one.split(' ').chain(other.split(' ')).collect();
     words.retain(|word| !word.is_empty());
@@ -221,7 +221,7 @@ fn merged(one: &str, other: &str) -> String {
     words.join(" ")
 }
 
-/// Keys that are aggregated in parts, which depend on offsets; the whole does not.
+/// Keys that are aggregated in parts. The parts depend on offsets, but the total does not.
 fn spread(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let grouped = b.stream::<String, String>("in").group_by_key().spread_over(3);
@@ -251,7 +251,7 @@ fn spread(rng: &mut Seeded) -> Simulation {
         .expect(expected.collect())
 }
 
-/// What can't be read, and what a step panics on, as a stream beside the results.
+/// Records that cannot be deserialized or that cause a panic, emitted as a separate stream.
 fn bad_records(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let amounts = b.stream::<String, i64>("in");
@@ -288,7 +288,7 @@ fn bad_records(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// At least once, what comes again comes with the same id.
+/// Under at-least-once, a repeated record has the same id.
 fn event_ids(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.stream::<String, String>("in")

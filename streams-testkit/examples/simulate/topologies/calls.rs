@@ -1,4 +1,4 @@
-//! Calls to other systems, which answer out of order, fail, stay silent and pause the input.
+//! Calls to other systems, which respond out of order, fail, time out and pause the input.
 
 use std::collections::BTreeMap;
 use std::task::Poll;
@@ -10,7 +10,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation, UserFaults};
 
 use super::{Entry, Outbox, built, records, some};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
     Entry {
         name: "calls",
@@ -29,7 +29,7 @@ pub(super) const ALL: [Entry; 3] = [
     },
 ];
 
-/// Answers after so many polls, that is turns of its task.
+/// Completes after this many polls, that is, turns of its task.
 fn after<T: Unpin>(mut polls: usize, answer: T) -> impl Future<Output = T> {
     let mut answer = Some(answer);
     std::future::poll_fn(move |_| {
@@ -38,7 +38,8 @@ fn after<T: Unpin>(mut polls: usize, answer: T) -> impl Future<Output = T> {
     })
 }
 
-/// Upper case, in the end. The last attempt answers at once, since a thread that stalls lets any other time out.
+/// Eventually returns the value in upper case. The last attempt completes immediately, because a stalled thread can
+/// make any other attempt time out.
 fn ask(stream: &KStream<String, String>, name: &str, faults: &UserFaults) -> KStream<String, String> {
     let calls = AsyncCalls::named(name)
         .concurrency(3)
@@ -62,7 +63,7 @@ fn text(bytes: Option<&Vec<u8>>) -> String {
     String::from_utf8_lossy(bytes.expect("no null")).into_owned()
 }
 
-/// Straight behind the source, with state beside and below it, and a lookup behind it.
+/// A call directly after the source, with state in a sibling branch and downstream, followed by a lookup.
 fn calls(rng: &mut Seeded) -> Simulation {
     let faults = UserFaults::default();
     let topology = built(|b| {
@@ -136,7 +137,7 @@ fn behind_state(rng: &mut Seeded) -> Simulation {
         .user_faults(&faults)
 }
 
-/// Nothing is lost, or nothing is doubled; and neither where tasks only move.
+/// Each weaker guarantee either loses nothing or duplicates nothing, and does neither when tasks only migrate.
 fn without_transactions(rng: &mut Seeded) -> Simulation {
     let faults = UserFaults::default();
     let topology = built(|b| {

@@ -1,5 +1,5 @@
-//! Windows that the wall clock closes. Which records are late depends on when they come, so no two runs need to agree; but
-//! each record counts exactly once: in the one result of its window, or among the late ones.
+//! Windows that the wall clock closes. Which records are late depends on their arrival time, so runs may differ. Each
+//! record must still count exactly once: in its window's single result, or as a late record.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use streams_testkit::simulate::{Compare, Logs, START_MS, Simulation};
 
 use super::{Entry, built, records, some, windowed};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
     Entry {
         name: "wall-clock",
@@ -28,7 +28,7 @@ pub(super) const ALL: [Entry; 3] = [
     },
 ];
 
-/// Windows and sessions, closed when their source is silent and whenever the clock says so.
+/// Windows and sessions, closed when their source is idle or whenever the wall clock passes them.
 fn wall_clock(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let grouped = b.stream::<String, String>("in").group_by_key();
@@ -55,7 +55,7 @@ fn wall_clock(rng: &mut Seeded) -> Simulation {
     let inputs = records(rng, "in", count, START_MS - 10_000, 5_000);
     Simulation::new(topology, vec![inputs])
         .compare(Compare::ByLaw)
-        // Until the last window is over by the slowest clock.
+        // Wait until the last window has ended on the slowest clock.
         .settle_ms(60_000)
         .check(|logs| {
             ["idle", "always", "visits"]
@@ -64,8 +64,8 @@ fn wall_clock(rng: &mut Seeded) -> Simulation {
         })
 }
 
-/// A backlog of old records: however long it takes to get through it, its source is not idle, so no record is late that would
-/// not be late without a clock. Only then the clock closes what is open.
+/// A backlog of old records. The source is not idle while the backlog is processed, so the wall clock makes no record
+/// late. It closes the remaining windows only afterwards.
 fn idle_backlog(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let windows = b

@@ -1,4 +1,4 @@
-//! Joins of streams, and joins of tables by foreign keys, with what they must give by plain recomputation.
+//! Stream joins and foreign-key table joins, checked against an independent recomputation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
 use super::{Entry, built, records, some};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 2] = [
     Entry {
         name: "stream-joins",
@@ -22,13 +22,14 @@ pub(super) const ALL: [Entry; 2] = [
     },
 ];
 
-/// How far joined records may be apart, ms.
+/// The join window, in milliseconds.
 const APART_MS: i64 = 2_000;
-/// Closes every window of before.
+/// A timestamp that closes every earlier window.
 const CLOSING_MS: i64 = 10_000_000;
 
-/// The inner, left and outer join of the same two streams. One stream at a time has new records, so that the order in
-/// which a task meets them is given; with a short grace some are late, with a long one every pair is known.
+/// The inner, left and outer join of the same two streams. Only one stream receives records at a time, so the
+/// processing order is deterministic. With a short grace period some records are late; with a long one every pair is
+/// known.
 fn stream_joins(rng: &mut Seeded) -> Simulation {
     let late = rng.below(2) == 0;
     let windows = JoinWindows::of(2 * SECOND).grace(if late { SECOND } else { 10 * MINUTE });
@@ -64,7 +65,7 @@ fn stream_joins(rng: &mut Seeded) -> Simulation {
     simulation.expect(joined(&given))
 }
 
-/// What the three joins of records give, none of which is late.
+/// Returns the expected results of the three joins when no record is late.
 fn joined(given: &[InputRecord]) -> Vec<InputRecord> {
     let of = |topic: &str| {
         given
@@ -109,10 +110,10 @@ fn joined(given: &[InputRecord]) -> Vec<InputRecord> {
     results
 }
 
-/// Orders of customers, inner and left, with deletes on both sides: the last result of each order follows from the last rows.
-/// Customers change while orders do not, and an order that was deleted does not come back: as in Java an answer to a row
-/// that has changed meanwhile is dropped, and an inner join does not always get another. Rows are not cached, because a
-/// cache leaves out steps that the stores remember.
+/// Inner and left joins of orders with customers, with deletes on both sides. Each order's last result follows from the
+/// last rows. Customers change only while orders do not, and a deleted order is never recreated: as in Java, a response
+/// for a row that has since changed is dropped, and an inner join does not always get another. Rows are not cached,
+/// because a cache skips intermediate updates that affect the stores.
 fn foreign_keys(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let rows = |name: &str| Materialized::named(name).caching(false);
@@ -159,7 +160,7 @@ fn foreign_keys(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// A customer, an order of some customer, or a delete of one of them.
+/// Generates a customer, an order of a customer, or a tombstone for either.
 fn change(rng: &mut Seeded, topic: &str, at: u64, deleted: &mut BTreeSet<u64>) -> InputRecord {
     let customer = format!("c{}", rng.below(4));
     let order = (0..)

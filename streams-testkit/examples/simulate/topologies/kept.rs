@@ -1,5 +1,4 @@
-//! Stores out of the ordinary: with headers, of a bounded number of rows, of one's own making, and global ones that a processor
-//! writes.
+//! Special stores: stores with headers, LRU stores, custom stores, and global stores that a processor writes.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -15,7 +14,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
 use super::{Entry, built, records, some};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
     Entry {
         name: "headers",
@@ -34,13 +33,14 @@ pub(super) const ALL: [Entry; 3] = [
     },
 ];
 
-/// `dsl.store.format=headers`: tables and aggregates, updates and deletes keep the headers of the record that made them.
+/// `dsl.store.format=headers`: updates and deletes in tables and aggregates keep the headers of the record that caused
+/// them.
 fn headers(rng: &mut Seeded) -> Simulation {
     let builder = StreamsBuilder::new();
     let plain = |name: &str| Materialized::named(name).caching(false);
     let table = builder.table_with::<String, String>("table", Consumed::default(), plain("rows"));
     table.to_stream().to("rows");
-    // A 0 forgets what was.
+    // A 0 resets the aggregate.
     let add = |_: &String, value: &String, all: Option<String>| {
         (!value.ends_with('0')).then(|| format!("{}{}", all.unwrap_or_default(), value.len()))
     };
@@ -67,7 +67,7 @@ fn headers(rng: &mut Seeded) -> Simulation {
 /// How many keys of a partition are remembered.
 const REMEMBERED: usize = 2;
 
-/// Forwards what comes from one of the keys that were seen last.
+/// Forwards a record if its key is among the most recently seen.
 struct Recent;
 
 impl Processor<String, String, String, String> for Recent {
@@ -87,7 +87,7 @@ impl Processor<String, String, String, String> for Recent {
     }
 }
 
-/// A store of one's own: how often each key came.
+/// A custom store that counts the records of each key.
 struct Tally(StoreBuilder);
 
 impl Tally {
@@ -122,7 +122,7 @@ impl Processor<String, String, String, String> for Count {
     }
 }
 
-/// A store of the rows used last, whose order must survive a restart, and one that the application made.
+/// An LRU store, whose order must survive a restart, and a custom store.
 fn own_stores(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.add_state_store(Stores::lru::<String, String>("seen", REMEMBERED));
@@ -133,7 +133,7 @@ fn own_stores(rng: &mut Seeded) -> Simulation {
     });
     let count = some(rng);
     let mut inputs = records(rng, "in", count, 0, 0);
-    // After a restart the order is that of event times, so no two are equal.
+    // After a restart the order follows event time, so all timestamps must differ.
     for (number, record) in (0..).zip(&mut inputs) {
         record.timestamp_ms += number;
     }
@@ -145,7 +145,7 @@ fn own_stores(rng: &mut Seeded) -> Simulation {
 
 fn seen_before(given: &[InputRecord]) -> Vec<InputRecord> {
     let text = |bytes: &Option<Vec<u8>>| String::from_utf8_lossy(bytes.as_deref().unwrap_or_default()).into_owned();
-    // The keys of each partition with their last values, the last one last.
+    // Each partition's keys with their latest values, most recent last.
     let mut seen: BTreeMap<i32, Vec<(String, String)>> = BTreeMap::new();
     let mut times: BTreeMap<String, u64> = BTreeMap::new();
     let mut results = Vec::new();
@@ -169,7 +169,7 @@ fn seen_before(given: &[InputRecord]) -> Vec<InputRecord> {
     results
 }
 
-/// Keeps all that ever came for a key: a record that is read twice, or never, changes the row for good.
+/// Accumulates all values of a key, so a duplicated or missed record changes the row permanently.
 struct Gather;
 
 impl Processor<String, String, (), ()> for Gather {
@@ -201,7 +201,7 @@ impl Processor<String, String, String, String> for Look {
     }
 }
 
-/// A global store that a processor writes, in every instance: what it holds is looked at twice.
+/// A global store that a processor writes on every instance. Its contents are checked twice.
 fn global_processor(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let store = Stores::key_value::<String, String>("gathered");

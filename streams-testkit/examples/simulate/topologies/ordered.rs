@@ -179,7 +179,7 @@ fn sequence(rng: &mut Seeded, feed: Feed) -> Simulation {
     }
 }
 
-/// Final results behind a repartition topic, aggregated again behind another.
+/// Final results downstream of a repartition topic, aggregated again after another one.
 fn windows(rng: &mut Seeded) -> Simulation {
     const SIZE_MS: i64 = 2_000;
     const GRACE_MS: i64 = 1_000;
@@ -294,7 +294,7 @@ impl Processor<String, String, String, String> for Ticks {
     }
 }
 
-/// A repartitioned stream meets tables and a stream that are read directly.
+/// A repartitioned stream is joined with tables and a stream that are read directly.
 fn joins(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let stream = b

@@ -7,7 +7,7 @@ use streams_testkit::simulate::{Compare, Simulation};
 
 use super::{Entry, built, records, some};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
     Entry {
         name: "at-least-once",
@@ -26,8 +26,7 @@ pub(super) const ALL: [Entry; 3] = [
     },
 ];
 
-/// A set of texts with one more in it, which changes nothing when it is there already: what such state holds is exact at
-/// least once too.
+/// Adds a string to a set. This is idempotent, so such state is exact under at-least-once too.
 fn with(set: &str, value: &str) -> String {
     let mut values: Vec<&str> = set.split(' ').filter(|known| !known.is_empty()).collect();
     if let Err(at) = values.binary_search(&value) {
@@ -40,8 +39,8 @@ fn number_of(value: &str) -> String {
     value.rsplit(':').next().unwrap_or_default().to_owned()
 }
 
-/// A copy, one through a repartition topic, and state that repeated records do not change. Nothing may be lost of any, and the
-/// sets end exact.
+/// A pass-through, a pass-through via a repartition topic, and idempotent state. No record may be lost, and the final
+/// sets must be exact.
 fn at_least_once(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let stream = b.stream::<String, String>("in");
@@ -68,7 +67,7 @@ fn at_least_once(rng: &mut Seeded) -> Simulation {
         .compare_topic("sets", Compare::Latest)
 }
 
-/// The sets alone, with and without the record cache, by another key: their changelog ends exact too.
+/// Only the sets, rekeyed, with and without the record cache. Their final changelog must be exact too.
 fn at_least_once_cached(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.stream::<String, String>("in")
@@ -83,7 +82,7 @@ fn at_least_once_cached(rng: &mut Seeded) -> Simulation {
     Simulation::new(topology, vec![inputs]).guarantee(ProcessingGuarantee::AtLeastOnce)
 }
 
-/// Counts how often it has seen each value, and forwards it with that.
+/// Counts how often it has seen each value, and forwards the value with that count.
 struct Seen;
 
 impl Processor<String, String, String, String> for Seen {
@@ -101,8 +100,8 @@ impl Processor<String, String, String, String> for Seen {
     }
 }
 
-/// A copy, one through a repartition topic, and a store that knows what it has seen: nothing is there twice, and nothing was
-/// seen twice.
+/// A pass-through, a pass-through via a repartition topic, and a store of the values seen. No record may be emitted or
+/// processed twice.
 fn at_most_once(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         b.add_state_store(Stores::key_value::<String, i64>("seen"));

@@ -1,4 +1,4 @@
-//! Joins of tables and their groups, and topologies that are optimized, with what they must give by plain recomputation.
+//! Table joins, table groupings and optimized topologies, checked against an independent recomputation.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
 use super::{Entry, built, records, some};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 2] = [
     Entry {
         name: "table-joins",
@@ -30,7 +30,8 @@ fn or_none(value: Option<&String>) -> &str {
     value.map_or("-", |value| value)
 }
 
-/// Two tables joined in three ways, and the members of each group of one: what leaves a group must be what once came into it.
+/// Two tables joined in three ways, and the members of each group of one table. A value subtracted from a group must be
+/// one that was added to it.
 fn table_joins(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let (left, right) = (b.table::<String, String>("left"), b.table::<String, String>("right"));
@@ -140,7 +141,7 @@ fn joined(given: &[InputRecord]) -> Vec<InputRecord> {
     results
 }
 
-/// How far joined records may be apart, ms.
+/// The join window, in milliseconds.
 const APART_MS: i64 = 1_000;
 
 fn number_of(value: &str) -> usize {
@@ -151,8 +152,8 @@ fn number_of(value: &str) -> usize {
         .unwrap_or(0)
 }
 
-/// Everything that `topology.optimization` does: one repartition for all that is below a new key, a stream joined with itself on
-/// one store, and a table whose source topic is its changelog.
+/// Covers every `topology.optimization`: one shared repartition topic after a key change, a self-join on one store, and
+/// a table whose source topic is its changelog.
 fn optimized(rng: &mut Seeded) -> Simulation {
     let builder = StreamsBuilder::new();
     let keyed = builder
@@ -187,7 +188,7 @@ fn optimized(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// Each record with each other of its group that is near, and with itself.
+/// Each record matches itself and every record of its group within the window.
 fn pairs_of(given: &[InputRecord]) -> Vec<InputRecord> {
     let text = |record: &InputRecord| String::from_utf8_lossy(record.value.as_deref().unwrap_or_default()).into_owned();
     let mut pairs = Vec::new();

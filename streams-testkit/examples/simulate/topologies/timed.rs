@@ -1,4 +1,4 @@
-//! Stores whose rows have a time: versions, and rows that die.
+//! Stores with timestamped rows: versioned stores and stores with a TTL.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
 use super::{Entry, built, records, some};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 1] = [Entry {
     name: "timed-rows",
     share: 2,
@@ -39,7 +39,8 @@ impl Processor<String, String, String, String> for First {
     }
 }
 
-/// A stream that joins the versions of a table, at once and after a grace, and one whose keys are remembered for a while.
+/// A stream joined with a versioned table, both immediately and after a grace period, and a stream whose keys are
+/// remembered with a TTL.
 fn timed_rows(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let versions = Materialized::named("versions").versioned(HOUR);
@@ -74,7 +75,8 @@ fn timed_rows(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// Each record with the version of its own time that is known when it comes, unless that is older than `at_most_ms` then.
+/// Pairs each record with the version that is valid at its timestamp and known when it arrives, unless that version is
+/// older than `at_most_ms`.
 pub(super) fn joined(phases: &[Vec<InputRecord>], at_most_ms: i64) -> Vec<InputRecord> {
     let mut versions: BTreeMap<Vec<u8>, BTreeMap<i64, Vec<u8>>> = BTreeMap::new();
     let mut results = Vec::new();

@@ -1,4 +1,4 @@
-//! Windows, sessions, results on close, suppressed and cached ones, with what they must give by plain recomputation.
+//! Windows and sessions with final, suppressed and cached results, checked against an independent recomputation.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
 use super::{Entry, built, records, some};
 
-/// All of this file.
+/// The topologies in this file.
 pub(super) const ALL: [Entry; 3] = [
     Entry {
         name: "sessions",
@@ -42,7 +42,7 @@ fn with_gaps() -> SessionWindows {
     SessionWindows::of(std::time::Duration::from_millis(600)).grace(SECOND)
 }
 
-/// The counts of windows under readable keys: the key, and from when to when.
+/// Returns the window counts under readable keys: the key, the window start and the window end.
 pub(super) fn send(counts: &KTable<Windowed<String>, i64>, topic: &str) {
     counts
         .to_stream()
@@ -56,7 +56,7 @@ pub(super) fn send(counts: &KTable<Windowed<String>, i64>, topic: &str) {
         .to(topic);
 }
 
-/// Records, and far behind them one of each of some keys, which closes all windows of before in every partition.
+/// Generates records, followed by much later ones that close all earlier windows in every partition.
 fn closed(mut given: Vec<InputRecord>) -> Vec<InputRecord> {
     given.extend((0..10).map(|number| InputRecord::new("in", format!("c{number}"), "closes", 10_000_000)));
     given
@@ -86,7 +86,7 @@ fn sessions(rng: &mut Seeded) -> Simulation {
     }
 }
 
-/// The sessions on close of records in order; the last ones stay open.
+/// Returns the expected final sessions of in-order records. The last sessions stay open.
 fn sessions_of(given: &[InputRecord]) -> Vec<InputRecord> {
     let mut open: BTreeMap<Vec<u8>, (i64, i64, u64)> = BTreeMap::new();
     let mut results = Vec::new();
@@ -109,7 +109,7 @@ fn sessions_of(given: &[InputRecord]) -> Vec<InputRecord> {
     results
 }
 
-/// Final results of windows in two ways, which must be equal, and counts held back for a time.
+/// Final window results computed in two ways, which must be equal, and counts that are suppressed for a time.
 fn final_results(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let grouped = b.stream::<String, String>("in").group_by_key();
@@ -130,7 +130,7 @@ fn final_results(rng: &mut Seeded) -> Simulation {
         .expect(expected)
 }
 
-/// The windows that are closed, each by its partition's time; a late record does not count.
+/// The windows that their partition's stream time has closed. Late records do not count.
 pub(super) fn windows_of(given: &[InputRecord]) -> Vec<InputRecord> {
     let mut times_ms = BTreeMap::new();
     let mut counts: BTreeMap<(Vec<u8>, i64), (u64, i64)> = BTreeMap::new();
@@ -152,8 +152,8 @@ pub(super) fn windows_of(given: &[InputRecord]) -> Vec<InputRecord> {
     each.collect()
 }
 
-/// With the record cache and without: windows, sessions, and two streams in one aggregate. What a cache leaves out are steps
-/// between, so the last values alone are compared.
+/// Windows, sessions and a cogroup, with and without the record cache. A cache skips intermediate updates, so only the
+/// final values are compared.
 fn cached_windows(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let stream = b.stream::<String, String>("in");
@@ -171,7 +171,7 @@ fn cached_windows(rng: &mut Seeded) -> Simulation {
     });
     let (first, second) = (some(rng), some(rng) / 2);
     let mut given = records(rng, "in", first, 0, 5_000);
-    // The others come in between, in any order.
+    // The other stream's records are interleaved in any order.
     for record in records(rng, "others", second, 0, 5_000) {
         let at = usize::try_from(rng.below(given.len() as u64 + 1)).unwrap_or(0);
         given.insert(at.min(given.len()), record);

@@ -281,7 +281,7 @@ impl KafkaStreams {
     ///
     /// ```no_run
     /// # fn run(streams: &streams_core::kafka::KafkaStreams, reload: impl Fn(&str) -> Result<String, streams_core::BoxError> + Send + Sync + 'static) {
-    /// streams.set_log_level_setter(move |directives| reload(directives)); // answers what it was before
+    /// streams.set_log_level_setter(move |directives| reload(directives)); // returns the previous level
     /// # }
     /// ```
     pub fn set_log_level_setter(&self, set: impl Fn(&str) -> Result<String, BoxError> + Send + Sync + 'static) {

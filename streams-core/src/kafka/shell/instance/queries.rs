@@ -138,7 +138,7 @@ impl KafkaStreams {
     /// }
     /// # fn run(streams: &KafkaStreams) {
     /// match bill(streams, &"tenant-1".to_owned()) {
-    ///     Ok(bill) => println!("{bill:?}"), // `None`: there is no bill, for certain
+    ///     Ok(bill) => println!("{bill:?}"), // `None`: the key definitely has no bill
     ///     Err(error) => match error.decision() {
     ///         QueryDecision::Retry => println!("in a moment: {error}"),
     ///         QueryDecision::Ask(host) => println!("ask {host}"),

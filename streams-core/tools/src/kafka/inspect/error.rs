@@ -30,7 +30,7 @@ pub enum InspectError {
         /// The underlying error.
         source: TxnError,
     },
-    /// The application's topology can't be used.
+    /// The application's topology cannot be used.
     #[error("invalid topology: {0}")]
     Topology(String),
     /// The group coordinator or another broker rejected a request.
@@ -39,7 +39,7 @@ pub enum InspectError {
     /// A request about topics failed.
     #[error(transparent)]
     Topics(#[from] ClientError),
-    /// The settings are wrong, or a topic can't be read.
+    /// The settings are wrong, or a topic cannot be read.
     #[error(transparent)]
     Reading(#[from] UpgradeError),
 }

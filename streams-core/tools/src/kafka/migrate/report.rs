@@ -97,7 +97,7 @@ pub enum MigrateError {
     /// The group has members, or a broker request failed.
     #[error(transparent)]
     Brokers(#[from] UpgradeError),
-    /// The topology can't be planned.
+    /// The topology cannot be planned.
     #[error(transparent)]
     Topology(#[from] TopologyError),
 }

@@ -34,7 +34,7 @@ pub use self::ReshardBlocker as Obstacle;
 /// use streams_core::kafka::reshard::{Reshard, ReshardError};
 /// # fn run(topology: streams_core::topology::Topology) -> Result<(), ReshardError> {
 /// let reshard = Reshard::new(topology, StreamsConfig::new("billing", "localhost:9092"), "billing-24");
-/// println!("{}", reshard.preview(Some(24))?); // before partitions are added, which can't be taken back
+/// println!("{}", reshard.preview(Some(24))?); // before partitions are added, which cannot be undone
 /// // kafka-topics.sh --alter --topic usage --partitions 24
 /// println!("{}", reshard.run(|store| eprintln!("{store}"))?);
 /// # Ok(()) }

@@ -54,7 +54,7 @@ pub enum ReshardError {
     /// A task's clocks do not fit in the offset metadata.
     #[error(transparent)]
     Clocks(#[from] CodecError),
-    /// A group has members, or records can't be read or written.
+    /// A group has members, or records cannot be read or written.
     #[error(transparent)]
     Cluster(#[from] UpgradeError),
     /// The dead-letter topic cannot be read.

@@ -35,7 +35,9 @@ pub enum UpgradeError {
     },
     /// Blockers must be resolved first.
     #[error(
-        "cannot upgrade:\n{}", .plan.obstacles.iter().map(|obstacle| format!("- {obstacle}")).collect::<Vec<_>>().join("\n"))]
+        "cannot upgrade:\n{}",
+        .plan.obstacles.iter().map(|obstacle| format!("- {obstacle}")).collect::<Vec<_>>().join("\n")
+    )]
     Obstacles {
         /// The plan, including its blockers.
         plan: Box<Plan>,
@@ -53,7 +55,7 @@ pub enum UpgradeError {
         /// The partitions.
         source: Disagreement,
     },
-    /// The file can't be read or written.
+    /// The file cannot be read or written.
     #[error("cannot use the offsets file {}: {source}. Nothing is deleted without this file", .path.display())]
     File {
         /// The file.
@@ -75,7 +77,7 @@ pub enum UpgradeError {
     /// A request about topics failed.
     #[error(transparent)]
     Topics(#[from] ClientError),
-    /// A changelog can't be copied.
+    /// A changelog cannot be copied.
     #[error("failed to copy {from} to {to}: {reason}. The old topic is unchanged; run this command again")]
     Copy {
         /// The topic that is read.
@@ -96,7 +98,7 @@ pub enum UpgradeError {
         /// The state that the brokers report.
         reason: String,
     },
-    /// A topic can't be read to its end.
+    /// A topic cannot be read to its end.
     #[error("failed to read {topic} to its end offset: {reason}")]
     Read {
         /// The topic.

@@ -8,7 +8,7 @@ use crate::upgrade::GroupOffset;
 
 impl Plan {
     /// Blocks the upgrade while a topic has processed records above its committed offset, unless the new version orders
-    /// that same topic or its records are given up. Any other reader would process them again.
+    /// that same topic or its records are discarded. Any other reader would process them again.
     pub(crate) fn require_drained(&mut self, offsets: &[GroupOffset], stays_ordered: bool) {
         let is_ahead = |offset: &&GroupOffset| {
             CommitMetadata::decode(&offset.metadata).is_ok_and(|metadata| metadata.is_processed_ahead())

@@ -44,7 +44,7 @@ pub(crate) enum Place {
 /// ```
 /// use streams_core::TopicPartition;
 /// use streams_core::kafka::RunUntil;
-/// let now = RunUntil::now();                                       // what is there at the start
+/// let now = RunUntil::now();                                       // the records that exist at the start
 /// let new_year = RunUntil::time_ms(1_767_225_600_000);             // records of the old year
 /// let exactly = RunUntil::offsets([(TopicPartition::new("usage", 0), 4_711)]).named("audit");
 /// assert_ne!(now, new_year);

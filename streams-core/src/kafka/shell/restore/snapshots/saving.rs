@@ -93,7 +93,8 @@ impl Snapshots {
             Ok(Some((result, stores))) => {
                 if let Some(result) = result {
                     tracing::info!(
-                        task_id = %task, bytes = result.bytes, new_bytes = result.new_bytes, new_files = result.new_files,
+                        task_id = %task, bytes = result.bytes, new_bytes = result.new_bytes,
+                        new_files = result.new_files,
                         "saved a snapshot"
                     );
                 }
