@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::TopicPartition;
-use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
+use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::shell::{KafkaStreams, RunReport, RunUntil, admin, ranges};
@@ -36,8 +36,8 @@ pub(in crate::kafka) use warnings::{configs_of, is_compacted};
 /// ```
 ///
 /// After a crash, a rerun resumes with the same end offsets. Several processes can share the work, unless
-/// [windows are downstream of a repartition topic](ReprocessWarning::OneProcess). Anything the run leaves behind is
-/// named after its own `application.id`.
+/// [windows are downstream of a repartition topic](ReprocessWarning::OneProcess) in arrival order. Anything the run
+/// leaves behind is named after its own `application.id`.
 ///
 /// Not in Java, where the application must be stopped and reset.
 #[derive(Clone)]
@@ -49,7 +49,7 @@ pub struct Reprocess {
     outputs: BTreeMap<String, String>,
     suffix: Option<String>,
     allows_dynamic_sinks: bool,
-    /// Whether there are windows downstream of a repartition topic.
+    /// Whether there are windows downstream of a repartition topic, in arrival order.
     needs_one_thread: bool,
 }
 
@@ -71,7 +71,8 @@ impl Reprocess {
         config.client_id = None;
         // A topology that cannot be planned is rejected later, with the reason.
         let plan = topology.plan(application_id, &InternalTopicDefaults::default());
-        let needs_one_thread = plan.is_ok_and(|plan| !feeding_windows(&plan).is_empty());
+        let is_ordered = config.processing_order == ProcessingOrder::EventTime;
+        let needs_one_thread = !is_ordered && plan.is_ok_and(|plan| !feeding_windows(&plan).is_empty());
         if needs_one_thread {
             config.num_stream_threads = 1;
         }

@@ -62,7 +62,8 @@ pub enum ReprocessWarning {
         /// Its `retention.ms`.
         retention_ms: i64,
     },
-    /// Windows follow a repartition topic. The run uses one thread to keep event-time order; do not add a process.
+    /// Windows follow a repartition topic under `processing.order=arrival`. The run uses one thread so that no task
+    /// runs ahead; do not add a process.
     OneProcess,
 }
 
@@ -91,8 +92,8 @@ impl fmt::Display for ReprocessWarning {
                  the brokers will delete them"
             ),
             Self::OneProcess => f.write_str(
-                "the topology has windows downstream of a repartition topic, so the run uses one thread and event-time \
-                 order; do not start a second process, or the slower one's records will be dropped as late",
+                "the topology has windows downstream of a repartition topic, so in arrival order the run uses one \
+                 thread; do not start a second process, or the slower one's records will be dropped as late",
             ),
         }
     }

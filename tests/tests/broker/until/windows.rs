@@ -62,6 +62,22 @@ fn a_month_of_several_partitions_is_billed_whole() {
 }
 
 #[test]
+fn in_event_time_order_a_month_is_reprocessed_on_several_threads() {
+    let app = month("ordered-month");
+    let builder = StreamsBuilder::new();
+    hourly(&builder, app.name("in"), app.name("out"));
+    let live = StreamsConfig::new(&app.id, broker().bootstrap()).state_dir(app.state.path());
+    let live = live.num_stream_threads(2).processing_order(ProcessingOrder::EventTime);
+    let again =
+        Reprocess::new(&builder.build().unwrap(), &live, &unique("again"), RunUntil::now()).output_suffix("-again");
+    let preview = again.preview().unwrap();
+    assert_eq!(preview.warnings, []);
+    assert_eq!(again.streams().unwrap().config().num_stream_threads, 2);
+    let done = again.run().unwrap();
+    assert_eq!((billed(&preview.outputs[0]), done.dropped), (RECORDS, Vec::new()));
+}
+
+#[test]
 fn what_was_late_in_its_own_partition_is_dropped_and_reported() {
     let app = month("late-in-month").with("windowstore.changelog.additional.retention.ms", "9000000000000");
     app.produce_to("in", 0, &[("tenant", Some("project-1"), 5)]);
