@@ -54,6 +54,9 @@ pub(crate) struct Target {
     /// Timeout for each broker request, in seconds
     #[arg(long, global = true, value_name = "SECONDS", default_value_t = 15)]
     timeout: u64,
+    /// The application uses rolling deploys if its group protocol allows them; `App` passes this itself
+    #[arg(long, global = true, hide = true)]
+    pub(crate) rolling_deploys: bool,
 }
 
 /// The application id used by commands that inspect topics without an application.
@@ -91,6 +94,7 @@ impl Target {
             application_id: self.application_id.clone(),
             config: self.config.clone(),
             timeout: self.timeout,
+            rolling_deploys: self.rolling_deploys,
         };
         offline.config(application)
     }

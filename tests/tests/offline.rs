@@ -7,6 +7,8 @@
     missing_docs
 )]
 
+#[path = "offline/acls.rs"]
+mod acls;
 #[path = "offline/cases.rs"]
 mod cases;
 #[path = "offline/compatibility.rs"]

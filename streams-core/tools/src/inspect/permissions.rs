@@ -61,7 +61,6 @@ impl Permission {
     /// Returns all problems that [`Topology::validate`] finds.
     pub fn all_of(topology: &Topology, config: &StreamsConfig) -> Result<Vec<Self>, TopologyError> {
         let plan = topology.plan(&config.application_id, &InternalTopicDefaults::default())?;
-        let own = format!("{}-", plan.application_id);
         let internal: BTreeSet<&str> = plan.internal_topics().iter().map(|topic| &*topic.name).collect();
         let mut topics: BTreeMap<String, BTreeSet<&'static str>> = BTreeMap::new();
         let mut may = |topic: &str, operation| {
@@ -91,14 +90,21 @@ impl Permission {
             })
             .collect();
         if !internal.is_empty() {
-            let operations = ["Create", "Delete", "DescribeConfigs", "Read", "Write"];
-            all.push(Self::new(Resource::Topic, &own, true, &operations));
+            all.push(Self::on_internal_topics(&config.application_id));
         }
         all.push(Self::on_group(&config.application_id));
         if config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2 {
             all.push(Self::on_transactions(&config.application_id));
         }
         Ok(all)
+    }
+
+    /// Returns the permission on an application's internal topics, which include the history of rolling deploys.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn on_internal_topics(application_id: &str) -> Self {
+        let operations = ["Create", "Delete", "DescribeConfigs", "Read", "Write"];
+        Self::new(Resource::Topic, &format!("{application_id}-"), true, &operations)
     }
 
     pub(crate) fn on_topic(topic: &str, operations: &[&'static str]) -> Self {
