@@ -319,7 +319,7 @@ fn holds_a_broker() {
     let kafka = start(KafkaOptions::own_broker());
     println!("broker folder {}", kafka.data_dir().unwrap().display());
     println!("broker process {}", kafka.pid().unwrap());
-    // Killed from outside; the bound is for the case that nobody does.
+    // The test kills this process; the limit applies if it fails to.
     let _ = wait_until("the kill", LIMIT, || Ok(false));
     drop(kafka);
 }

@@ -3,7 +3,7 @@
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 
-/// What a rule is about. Numbers: `org.apache.kafka.common.resource.ResourceType`.
+/// The resource type of an ACL, numbered as in `org.apache.kafka.common.resource.ResourceType`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Resource {
     /// Topics.
@@ -16,7 +16,7 @@ pub enum Resource {
     TransactionalId = 5,
 }
 
-/// What is done with it. Numbers: `org.apache.kafka.common.acl.AclOperation`.
+/// The operation of an ACL, numbered as in `org.apache.kafka.common.acl.AclOperation`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operation {
     /// Everything.
@@ -47,7 +47,7 @@ const PREFIXED: u8 = 4;
 pub struct Rule {
     /// The name of the resource, or its prefix.
     pub name: String,
-    /// What is done with it.
+    /// The operation.
     pub operation: Operation,
     resource: Resource,
     pattern: u8,
@@ -59,7 +59,7 @@ impl Rule {
     /// The entries that a call of `kafka-acls.sh --add` makes.
     ///
     /// # Panics
-    /// When it names no resource or principal, or an operation that is not known here.
+    /// If it has no resource or principal, or has an unknown operation.
     #[must_use]
     pub fn of_command(command: &str) -> Vec<Rule> {
         use Operation::{Create, Delete, Describe, DescribeConfigs, Read, Write};
@@ -112,11 +112,11 @@ impl Rule {
     }
 }
 
-/// Lets everybody do everything with the resources whose names begin with `prefix`, but for one operation. The broker has to
-/// have an authorizer, and to allow what it has no rule about.
+/// Allows all principals every operation except one on the resources whose names start with `prefix`. The broker must
+/// have an authorizer that allows access to resources without ACLs.
 ///
 /// # Panics
-/// When the broker does not take the rules.
+/// If the broker rejects the ACLs.
 pub fn deny(bootstrap: &str, resource: Resource, prefix: &str, operation: Operation) {
     // There is one cluster.
     let pattern = if resource == Resource::Cluster {

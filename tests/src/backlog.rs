@@ -214,7 +214,7 @@ impl BacklogCases {
     /// before each attempt.
     ///
     /// # Errors
-    /// When that takes too long; the error names the wrong cases.
+    /// On a timeout; the message lists the failing cases.
     pub fn wait_until_right(&self, mut check: impl FnMut()) -> Result<(), BoxError> {
         let inspector = Inspector::new(&StreamsConfig::new(&self.id, broker().bootstrap()))?;
         let mut inputs = Vec::new();

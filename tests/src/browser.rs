@@ -129,7 +129,7 @@ impl Browser {
     }
 
     fn element(&self, selector: &str) -> Result<String> {
-        /// What the standard calls an element's id.
+        /// The WebDriver standard's key for an element id.
         const ID: &str = "element-6066-11e4-a52e-4f735466cecf";
         let found = self.post("/element", json!({ "using": "css selector", "value": selector }))?;
         Ok(format!("/element/{}", text(&found, ID)?))
@@ -144,7 +144,7 @@ impl Browser {
         stream.set_read_timeout(Some(LIMIT))?;
         let head = format!("{method} /session{}{path} HTTP/1.1\r\nHost: localhost", self.session);
         stream.write_all(format!("{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len()).as_bytes())?;
-        // ChromeDriver keeps the connection open: the answer ends with its JSON.
+        // ChromeDriver keeps the connection open, so the response ends where its JSON ends.
         let mut reader = BufReader::new(stream);
         let lines = reader.by_ref().lines().map_while(Result::ok);
         let head: String = lines.take_while(|line| !line.is_empty()).collect();

@@ -1,4 +1,4 @@
-//! Authorities, certificates and keys for encrypted listeners, made when a test asks.
+//! Generates certificate authorities, certificates and keys for TLS listeners.
 
 use openssl::asn1::Asn1Time;
 use openssl::bn::BigNum;
@@ -33,7 +33,7 @@ impl Identity {
     /// The key in PEM, encrypted by this password.
     ///
     /// # Panics
-    /// When OpenSSL can't.
+    /// If OpenSSL fails.
     #[must_use]
     pub fn encrypted_key(&self, password: &str) -> String {
         let pem = self
@@ -47,7 +47,7 @@ impl Authority {
     /// A new one of this name.
     ///
     /// # Panics
-    /// When OpenSSL can't.
+    /// If OpenSSL fails.
     #[must_use]
     pub fn new(name: &str) -> Self {
         let key = ok(new_key());
@@ -55,10 +55,10 @@ impl Authority {
         Self { certificate, key }
     }
 
-    /// PEM: its own certificate, which whoever trusts it is given.
+    /// The CA's certificate in PEM format, for clients that trust it.
     ///
     /// # Panics
-    /// When OpenSSL can't.
+    /// If OpenSSL fails.
     #[must_use]
     pub fn pem(&self) -> String {
         text(ok(self.certificate.to_pem()))
@@ -67,7 +67,7 @@ impl Authority {
     /// A certificate for `name`, valid for these DNS names and addresses.
     ///
     /// # Panics
-    /// When OpenSSL can't.
+    /// If OpenSSL fails.
     #[must_use]
     pub fn issue(&self, name: &str, hosts: &[&str]) -> Identity {
         let key = ok(new_key());

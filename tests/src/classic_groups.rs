@@ -21,14 +21,14 @@ pub struct ClassicMember {
     pub active: BTreeSet<TaskId>,
     /// Its standby tasks.
     pub standby: BTreeSet<TaskId>,
-    /// What Kafka's tools show.
+    /// The partitions that Kafka's tools display.
     pub partitions: Vec<TopicPartitions>,
 }
 
 /// The members of a group by their ids; `None` while it is not stable.
 ///
 /// # Panics
-/// When the broker does not answer, or a member says something that does not read.
+/// If the broker does not respond, or a member's metadata cannot be decoded.
 #[must_use]
 pub fn members(kafka: &Kafka, group: &str) -> Option<BTreeMap<String, ClassicMember>> {
     let client: BaseConsumer = ClientConfig::new()

@@ -1,4 +1,4 @@
-//! The program `streams` in a shell of a test: a script that runs the test binary itself, which has it.
+//! Provides the `streams` command in a test's shell, as a script that runs the test binary.
 
 use std::process::ExitCode;
 
@@ -7,7 +7,7 @@ use streams_testkit::is_child_of_test;
 /// The text of a script that is `streams`. `child` is the name of a test of this binary that returns [`run`].
 ///
 /// # Panics
-/// When the test binary can't be found.
+/// If the test binary cannot be found.
 #[must_use]
 pub fn script(child: &str) -> String {
     let tests = std::env::current_exe().unwrap_or_else(|error| panic!("{error}"));

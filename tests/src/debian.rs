@@ -1,9 +1,9 @@
-//! Programs of Debian's packages, fetched by apt and unpacked into a folder. No step needs root, and no service is started.
+//! Fetches Debian packages with apt and unpacks them into a directory. This needs no root and starts no service.
 
 use std::path::Path;
 use std::process::Command;
 
-/// Unpacks a package below `root`, whole or not at all; with `libraries` also those that it needs and this system lacks.
+/// Unpacks a package under `root` atomically. With `libraries`, also unpacks the dependencies that this system lacks.
 pub(crate) fn unpack(package: &str, libraries: bool, root: &Path) -> Result<(), String> {
     let parent = root.parent().unwrap_or(root);
     let text = |error: std::io::Error| error.to_string();
@@ -49,8 +49,9 @@ pub(crate) fn unpack(package: &str, libraries: bool, root: &Path) -> Result<(), 
     }
 }
 
-/// The package of a line like `Inst libpq5 (15.18 …)`, if it is a library or the package that `package` stands for
-/// (`postgresql` for `postgresql-15`). LLVM and Perl are only for what no test uses; what is `[installed]` in another version will do.
+/// Returns the package in a line like `Inst libpq5 (15.18 …)` if it is a library or the package that `package` resolves
+/// to (`postgresql-15` for `postgresql`). LLVM and Perl are skipped because no test needs them, as are packages
+/// `[installed]` in another version.
 fn needed(line: &str, package: &str) -> Option<String> {
     let (name, version) = line.strip_prefix("Inst ")?.split_once(' ')?;
     if version.starts_with('[') {

@@ -1,8 +1,8 @@
-//! What the test binaries share: one broker per binary, names that nothing else uses, files of this project.
+//! Shared test support: one broker per binary, unique names, and access to project files.
 //!
-//! A test binary is a list of modules (`tests/broker.rs`, `tests/crash.rs`, `tests/offline.rs`): few binaries, because
-//! linking librdkafka and RocksDB is slow. A test that stops or kills its broker starts one of its own
-//! ([`streams_testkit::KafkaOptions::own_broker`]).
+//! Each test binary is a list of modules (`tests/broker.rs`, `tests/crash.rs`, `tests/offline.rs`). There are few
+//! binaries because linking librdkafka and RocksDB is slow. A test that stops or kills its broker starts a dedicated
+//! one ([`streams_testkit::KafkaOptions::own_broker`]).
 #![allow(clippy::panic)] // a harness fails its test
 
 pub mod acls;
@@ -32,13 +32,14 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use streams_testkit::{Kafka, KafkaOptions};
 
-/// The broker that the tests of this binary share, started by the first that asks. It ends, with its files, when the binary does.
+/// Returns the broker that this binary's tests share, starting it on first use. It is stopped and deleted when the
+/// binary exits.
 ///
 /// # Panics
 /// Fails the test if no broker can be started; the message says what to install.
 pub fn broker() -> &'static Kafka {
     static BROKER: OnceLock<Result<Kafka, String>> = OnceLock::new();
-    // Nobody kills this one, so its controller has no reason to give it up when a busy machine lets it stand still.
+    // No test kills this broker, so its controller need not fence it when a busy host stalls it.
     let options = || KafkaOptions::default().setting("broker.session.timeout.ms", "120000");
     let started = BROKER.get_or_init(|| Kafka::start(options()).map_err(|error| error.to_string()));
     match started {
@@ -61,10 +62,10 @@ pub fn unique(name: &str) -> String {
     format!("{name}-{run:08x}-{count}")
 }
 
-/// Makes a topic of a unique name on the shared broker, and returns that name.
+/// Creates a uniquely named topic on the shared broker and returns its name.
 ///
 /// # Panics
-/// Fails the test if the broker refuses.
+/// Fails the test if the broker rejects the request.
 pub fn topic(name: &str, partitions: i32) -> String {
     topic_with(name, partitions, &[])
 }
@@ -81,7 +82,7 @@ pub fn topic_with(name: &str, partitions: i32, configs: &[(&str, &str)]) -> Stri
     name
 }
 
-/// Where this project keeps what tests fetch once: `${XDG_CACHE_HOME:-~/.cache}/kafka-streams-rust`.
+/// Returns the cache directory for test downloads: `${XDG_CACHE_HOME:-~/.cache}/kafka-streams-rust`.
 ///
 /// # Panics
 /// When neither variable is set.
@@ -98,11 +99,11 @@ pub fn cache_folder() -> PathBuf {
 
 /// A file of this project, by its path from the root, for example `tests/cases/given.json`.
 ///
-/// The checkout is that of the run: `CARGO_MANIFEST_DIR`, which cargo sets for tests, else the working folder, is in it.
-/// A path noted while compiling may be that of another checkout with the same target folder.
+/// The checkout is found at run time, from `CARGO_MANIFEST_DIR` or else the working directory. A path recorded at
+/// compile time could belong to another checkout that shares the target directory.
 ///
 /// # Panics
-/// When neither of them lies in a checkout that has the file.
+/// If neither is inside a checkout that has the file.
 pub fn project_file(path: &str) -> PathBuf {
     let told = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let starts = [told, std::env::current_dir().ok()];

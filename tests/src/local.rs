@@ -1,4 +1,4 @@
-//! An application in the test's own process: topics, state, start and stop, and what came out.
+//! An application in the test's own process: its topics, state, lifecycle and output.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -10,7 +10,7 @@ use tempfile::TempDir;
 
 use crate::{broker, unique};
 
-/// The longest wait for anything; a busy machine is slow.
+/// The timeout for every wait, long enough for a busy host.
 pub const LIMIT: Duration = Duration::from_secs(90);
 
 /// A record as a case writes it: key, value (`None` = null), event time in milliseconds.
@@ -46,7 +46,7 @@ pub struct Local {
     properties: BTreeMap<String, String>,
     topology: Topology,
     configure: Configure,
-    /// The state of the first instance; each further one has a directory of its own.
+    /// The first instance's state directory. Each further instance has a separate one.
     pub state: TempDir,
 }
 
@@ -54,7 +54,7 @@ impl Local {
     /// An application on the shared broker, with topics (short name, partitions).
     ///
     /// # Panics
-    /// When a topic can't be made.
+    /// If a topic cannot be created.
     #[must_use]
     pub fn new(
         case: &str,
@@ -68,10 +68,10 @@ impl Local {
         })
     }
 
-    /// As [`new`](Self::new), for topics that come later or have configs.
+    /// Like [`new`](Self::new), for topics that are created later or have configs.
     ///
     /// # Panics
-    /// When there is no folder for its state.
+    /// If the state directory cannot be created.
     #[must_use]
     pub fn without_topics(case: &str, topology: impl Fn(&StreamsBuilder, &Names) + Send + Sync + 'static) -> Self {
         Self::on(broker(), case, topology)
@@ -104,10 +104,10 @@ impl Local {
         }
     }
 
-    /// Makes a topic of a unique name under a short one.
+    /// Creates a uniquely named topic and registers it under a short name.
     ///
     /// # Panics
-    /// When it can't be made.
+    /// If it cannot be created.
     pub fn topic(&mut self, short: &str, partitions: i32, configs: &[(&str, &str)]) {
         let name = self.name_topic(short);
         ok(self.kafka.create_topic(&name, partitions, configs));
@@ -127,7 +127,7 @@ impl Local {
         self
     }
 
-    /// What is set in code.
+    /// Applies settings in code.
     #[must_use]
     pub fn configured(mut self, configure: impl Fn(StreamsConfig) -> StreamsConfig + Send + Sync + 'static) -> Self {
         self.configure = Box::new(configure);
@@ -155,7 +155,7 @@ impl Local {
     /// An instance that is not started.
     ///
     /// # Panics
-    /// When the topology or the settings are refused.
+    /// If the topology or the settings are rejected.
     #[must_use]
     pub fn instance_at(&self, state: &Path) -> KafkaStreams {
         self.instance_with(state, self.properties.clone())
@@ -211,7 +211,7 @@ impl Local {
     /// Forgets the local state.
     ///
     /// # Panics
-    /// When it can't be removed.
+    /// If it cannot be removed.
     pub fn wipe(&self) {
         ok(std::fs::remove_dir_all(self.state.path().join(&self.id)));
     }
@@ -219,7 +219,7 @@ impl Local {
     /// Writes rows to partition 0 of a topic.
     ///
     /// # Panics
-    /// When the broker refuses.
+    /// If the broker rejects the request.
     pub fn produce(&self, short: &str, rows: &[Row<'_>]) {
         self.produce_to(short, 0, rows);
     }
@@ -227,7 +227,7 @@ impl Local {
     /// Writes rows to a partition of a topic.
     ///
     /// # Panics
-    /// When the broker refuses.
+    /// If the broker rejects the request.
     pub fn produce_to(&self, short: &str, partition: i32, rows: &[Row<'_>]) {
         let records = rows.iter().map(|row| record(row).partition(partition));
         ok(self.kafka.produce(self.name(short), records));
@@ -236,7 +236,7 @@ impl Local {
     /// Waits until the group has committed this offset of partition 0 of a topic.
     ///
     /// # Panics
-    /// When that takes too long, or the instance fails meanwhile.
+    /// On a timeout, or if the instance fails.
     pub fn wait_committed(&self, streams: &KafkaStreams, short: &str, offset: i64) {
         self.wait_committed_of(streams, short, 0, offset);
     }
@@ -247,7 +247,7 @@ impl Local {
     /// As there.
     pub fn wait_committed_of(&self, streams: &KafkaStreams, short: &str, partition: i32, offset: i64) {
         let topic = self.name(short);
-        // A broker that has just come back refuses connections, or leads nothing yet.
+        // A broker that has just restarted may refuse connections or lead no partitions yet.
         let mut refused = None;
         let waited = wait_until(&format!("offset {offset} of {short}-{partition}"), LIMIT, || {
             assert!(
@@ -282,7 +282,7 @@ impl Local {
     /// All committed records of a topic.
     ///
     /// # Panics
-    /// When it can't be read.
+    /// If it cannot be read.
     #[must_use]
     pub fn records(&self, short: &str) -> Vec<Record> {
         ok(self.kafka.collect(self.name(short)))
@@ -291,7 +291,7 @@ impl Local {
     /// All records of a topic, also those of open and aborted transactions.
     ///
     /// # Panics
-    /// When it can't be read.
+    /// If it cannot be read.
     #[must_use]
     pub fn uncommitted(&self, short: &str) -> Vec<Record> {
         let collector = self.kafka.collector().isolation(Isolation::ReadUncommitted);
@@ -301,7 +301,7 @@ impl Local {
     /// The committed rows of a topic whose values are texts: key, value, time.
     ///
     /// # Panics
-    /// When it can't be read.
+    /// If it cannot be read.
     #[must_use]
     pub fn rows(&self, short: &str) -> Vec<(String, String, i64)> {
         let row = |record: &Record| (record.key_text(), record.value_text(), record.timestamp);
@@ -311,7 +311,7 @@ impl Local {
     /// The committed rows of a topic whose values are counts (i64): key, count as text, time.
     ///
     /// # Panics
-    /// When it can't be read, or a value is no count.
+    /// If it cannot be read, or a value is not a count.
     #[must_use]
     pub fn counts(&self, short: &str) -> Vec<(String, String, i64)> {
         let row = |record: &Record| (record.key_text(), count_text(record.value.as_deref()), record.timestamp);
@@ -321,7 +321,7 @@ impl Local {
     /// The live rows of a store of counts, by its changelog.
     ///
     /// # Panics
-    /// When it can't be read, or a value is no count.
+    /// If it cannot be read, or a value is not a count.
     #[must_use]
     pub fn stored_counts(&self, store: &str) -> BTreeMap<String, String> {
         let mut live = BTreeMap::new();
@@ -348,7 +348,7 @@ pub fn record((key, value, time): &Row<'_>) -> NewRecord {
 /// A count (i64, big-endian) as text; `null` for null.
 ///
 /// # Panics
-/// When the value is no count.
+/// If the value is not a count.
 #[must_use]
 pub fn count_text(value: Option<&[u8]>) -> String {
     value.map_or_else(
@@ -390,10 +390,10 @@ pub fn stop(streams: &KafkaStreams) {
     assert_eq!(streams.state(), State::NotRunning, "{:?}", streams.error());
 }
 
-/// Waits for an instance's end in error; answers the error's text.
+/// Waits for an instance to fail and returns the error message.
 ///
 /// # Panics
-/// When it goes on.
+/// If it keeps running.
 #[must_use]
 pub fn wait_error(streams: &KafkaStreams) -> String {
     assert!(

@@ -1,4 +1,4 @@
-//! What stands in `ops/`: the panels of the dashboard, and the metrics that a text speaks of.
+//! Reads `ops/`: the dashboard's panels, and the metrics that a file mentions.
 #![allow(clippy::indexing_slicing, reason = "what a JSON value does not have is null")]
 
 use std::collections::BTreeSet;
@@ -11,7 +11,7 @@ pub struct Panel {
     pub title: String,
     /// The unit of its numbers.
     pub unit: String,
-    /// What it says of itself.
+    /// The panel's description.
     pub description: String,
     /// Its expressions, with Grafana's variables filled in: every application, a window of ten seconds.
     pub expressions: Vec<String>,
@@ -20,7 +20,7 @@ pub struct Panel {
 /// The dashboard as it is.
 ///
 /// # Panics
-/// When it is no JSON.
+/// If it is not valid JSON.
 pub fn dashboard() -> Value {
     let file = crate::project_file("ops/dashboard.json");
     let text = std::fs::read_to_string(file).unwrap_or_else(|error| panic!("{error}"));
@@ -55,7 +55,7 @@ fn filled_in(expression: &str) -> String {
         .replace("$instance", ".+")
 }
 
-/// The names of this library's metrics in a text.
+/// Returns the names of this library's metrics that occur in `text`.
 pub fn metric_names(text: &str) -> BTreeSet<String> {
     let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     words

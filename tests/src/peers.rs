@@ -1,4 +1,4 @@
-//! The Java half of tests: Kafka's own jars through Maven, once, into the user's cache folder.
+//! The Java side of tests: fetches Kafka's jars with Maven, once, into the user's cache directory.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::{Path, PathBuf};
@@ -10,8 +10,8 @@ use crate::project_file;
 pub const CURRENT: &str = "4.4.0";
 const CURRENT_TEST: &str = "4.3.1";
 
-/// The folder with the jars of a version of Kafka and its test classes, fetched if it is not there; `Err` = what this
-/// machine lacks.
+/// Returns the directory with a Kafka version's jars and test classes, fetching them if needed. The error states the
+/// missing tool.
 ///
 /// # Panics
 /// Fails the test if Maven does.
@@ -35,8 +35,8 @@ pub fn jars(version: &str) -> Result<PathBuf, &'static str> {
     Ok(libs)
 }
 
-/// The folder with `tests/peers/StreamsPeer.java` compiled, beside those jars: a JVM that compiles it at each start takes
-/// seconds more.
+/// Returns the directory with the compiled `tests/peers/StreamsPeer.java`, next to those jars. Compiling it at each JVM
+/// start would take seconds longer.
 ///
 /// # Panics
 /// Fails the test if it does not compile.
@@ -83,7 +83,7 @@ fn compile(source: &Path, libs: &Path) -> Result<PathBuf, String> {
     Ok(classes)
 }
 
-/// One rename at the end: the folder exists complete or not at all. Somebody else may have been faster.
+/// A final rename makes the directory appear atomically. Another process may have created it first.
 fn move_to(made: &Path, place: &Path) -> Result<(), String> {
     match std::fs::rename(made, place) {
         Err(_) if place.is_dir() => Ok(()),

@@ -1,5 +1,5 @@
-//! A real PostgreSQL: on the PATH, in `POSTGRES_HOME`, where distributions install it, or unpacked from Debian's package into the
-//! user's cache folder. It listens on a socket in a temporary folder, so no port is taken.
+//! A real PostgreSQL, found on the PATH, in `POSTGRES_HOME` or in a distribution's location, or unpacked from Debian's
+//! package into the user's cache directory. It listens on a socket in a temporary directory, so it needs no port.
 
 use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::{Path, PathBuf};
@@ -11,10 +11,11 @@ use streams_testkit::{ChildApp, RunningApp};
 
 const START_LIMIT: Duration = Duration::from_secs(60);
 
-/// PostgreSQL refuses to run as root: then it runs as `nobody`, who may read what root may (the cache folder is root's).
+/// PostgreSQL does not run as root. Under root it runs as `nobody`, with root's read access, because the cache
+/// directory is root's.
 const NOBODY: u32 = 65_534;
 
-/// A running server, with no data but what tests write. It ends with the value.
+/// A running server that holds only test data. It stops when dropped.
 #[derive(Debug)]
 pub struct Postgres {
     _process: RunningApp,
@@ -25,7 +26,7 @@ pub struct Postgres {
 /// The server that the tests of this binary share while they need one.
 ///
 /// # Panics
-/// When none can be started; the message says what to install.
+/// If none can be started; the message states what to install.
 pub fn postgres() -> Arc<Postgres> {
     static SERVER: Mutex<Weak<Postgres>> = Mutex::new(Weak::new());
     let mut server = SERVER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -37,7 +38,7 @@ pub fn postgres() -> Arc<Postgres> {
 }
 
 impl Postgres {
-    /// Starts one of its own, for a test that kills it.
+    /// Starts a dedicated server, for a test that kills it.
     ///
     /// # Panics
     /// When there is none, or it does not start.
@@ -93,7 +94,7 @@ impl Postgres {
     /// A new database of a unique name, as a connection string.
     ///
     /// # Panics
-    /// When it can't be made.
+    /// If it cannot be created.
     pub fn database(&self, name: &str) -> String {
         let name = crate::unique(name).replace('-', "_");
         self.sql("postgres", &format!("create database {name}"));
@@ -113,7 +114,7 @@ impl Postgres {
 }
 
 impl Drop for Postgres {
-    /// Killed outright, it would leave its shared memory behind.
+    /// SIGKILL would leak its shared memory.
     fn drop(&mut self) {
         let stopped = as_server(&self.programs, "pg_ctl")
             .args(["stop", "-m", "immediate", "-D"])
@@ -186,7 +187,7 @@ fn is_root() -> bool {
     own.is_ok_and(|metadata| metadata.uid() == 0)
 }
 
-/// A program of the server, as a user that it accepts.
+/// Returns a command that runs a server binary as a user that it accepts.
 fn as_server(programs: &Path, name: &str) -> Command {
     let program = programs.join(name);
     let mut command = match is_root() {
@@ -216,7 +217,7 @@ fn cache() -> PathBuf {
     crate::cache_folder().join("postgresql")
 }
 
-/// The folder with `postgres`, `initdb` and `pg_ctl`.
+/// Returns the directory with `postgres`, `initdb` and `pg_ctl`.
 fn programs() -> PathBuf {
     let has_all = |folder: &PathBuf| {
         ["postgres", "initdb", "pg_ctl"]

@@ -1,6 +1,6 @@
-//! A real Prometheus for the alerts and the dashboard in `ops/`: on the PATH, in `PROMETHEUS_HOME`, or unpacked from
-//! Debian's package into the user's cache folder. Unpacked, not installed: that needs no root, and the installed package
-//! would start a service on this machine.
+//! A real Prometheus for the alerts and dashboard in `ops/`, found on the PATH or in `PROMETHEUS_HOME`, or unpacked
+//! from Debian's package into the user's cache directory. Unpacking needs no root and, unlike installing, starts no
+//! service.
 #![allow(clippy::indexing_slicing, reason = "what a JSON value does not have is null")]
 
 use std::io::{Read as _, Write as _};
@@ -15,10 +15,10 @@ use streams_testkit::{ChildApp, RunningApp};
 const START_LIMIT: Duration = Duration::from_secs(60);
 const ANSWER_LIMIT: Duration = Duration::from_secs(30);
 
-/// Runs `promtool` in the folder `ops`.
+/// Runs `promtool` in the `ops` directory.
 ///
 /// # Panics
-/// When there is none; the message says what to install.
+/// If it is not available; the message states what to install.
 pub fn promtool(args: &[&str]) -> Output {
     let output = Command::new(programs().join("promtool"))
         .current_dir(crate::project_file("ops"))
@@ -67,10 +67,10 @@ impl Prometheus {
         }
     }
 
-    /// Every alert, as `/api/v1/rules` tells it.
+    /// Returns every alert from `/api/v1/rules`.
     ///
     /// # Panics
-    /// When the answer is none.
+    /// If the response is invalid.
     pub fn alerts(&self) -> Vec<Value> {
         let data = self
             .ask("/api/v1/rules?type=alert")
@@ -80,10 +80,10 @@ impl Prometheus {
         rules.flatten().cloned().collect()
     }
 
-    /// What an expression gives now: one element for each series.
+    /// Evaluates an expression, returning one element per series.
     ///
     /// # Errors
-    /// Prometheus' own words about an expression that it refuses.
+    /// Returns Prometheus's message if it rejects the expression.
     pub fn query(&self, expression: &str) -> Result<Vec<Value>, String> {
         let data = self.ask(&format!("/api/v1/query?query={}", encoded(expression)))?;
         Ok(data["result"].as_array().cloned().unwrap_or_default())
@@ -102,12 +102,12 @@ impl Prometheus {
 /// Head and body of a page over plain HTTP.
 ///
 /// # Panics
-/// When there is no answer.
+/// If there is no response.
 pub fn get(address: &str, target: &str) -> (String, String) {
     let answered = || -> std::io::Result<String> {
         let mut stream = TcpStream::connect(address)?;
         stream.set_read_timeout(Some(ANSWER_LIMIT))?;
-        // Version 1.0: the body comes in one piece, and its end is the end of the connection.
+        // With HTTP/1.0 the body is not chunked and ends when the connection closes.
         write!(stream, "GET {target} HTTP/1.0\r\nHost: localhost\r\n\r\n")?;
         let mut answer = String::new();
         stream.read_to_string(&mut answer)?;
@@ -126,7 +126,7 @@ fn encoded(text: &str) -> String {
     text.bytes().map(byte).collect()
 }
 
-/// The folder with `prometheus` and `promtool`.
+/// Returns the directory with `prometheus` and `promtool`.
 fn programs() -> PathBuf {
     let has_both = |folder: &PathBuf| {
         ["prometheus", "promtool"]

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::certificates::Identity;
 
-/// What is done with a request in place of answering it.
+/// A fault to inject instead of the normal response.
 #[derive(Clone, Copy, Debug)]
 pub enum Fault {
     /// The connection is closed.
@@ -22,7 +22,7 @@ pub enum Fault {
     Answer(u16, &'static str),
 }
 
-/// What a registry has, and has seen.
+/// A registry's schemas and the requests that it has received.
 #[derive(Default)]
 pub struct Contents {
     /// For every request.
@@ -71,7 +71,7 @@ impl TestRegistry {
         TestRegistry { url, contents }
     }
 
-    /// To look at and to change.
+    /// Returns the contents, for reading or changing.
     pub fn contents(&self) -> MutexGuard<'_, Contents> {
         self.contents.lock().unwrap()
     }
@@ -122,7 +122,7 @@ fn serve(stream: impl Read + Write, contents: &Mutex<Contents>) -> io::Result<()
 
 impl Contents {
     fn answer(&mut self, request: &str, mut schema: Value) -> Result<Value, (u16, String)> {
-        // Answers leave the usual type out.
+        // Responses omit the default type.
         if schema["schemaType"] == "AVRO" {
             schema.as_object_mut().unwrap().remove("schemaType");
         }

@@ -1,4 +1,4 @@
-//! The commands and log lines that the guide tells an operator.
+//! The commands and log lines in the guide's pages for operators.
 
 use crate::project_file;
 
@@ -8,11 +8,11 @@ pub const PAGES: [&str; 4] = ["production.md", "runbooks.md", "changes.md", "rep
 /// A block of commands.
 #[derive(Clone, Debug)]
 pub struct Block {
-    /// Where it stands.
+    /// The block's location.
     pub place: String,
     /// The heading above it.
     pub section: String,
-    /// What it has to print; `None` = it is not run, and the page says why.
+    /// The expected output, or `None` if the block is not run, for a reason that the page states.
     pub shows: Option<String>,
     /// The commands.
     pub commands: String,
@@ -30,7 +30,7 @@ pub fn page(name: &str) -> String {
 /// The blocks of a page, each below a comment `<!-- shows: TEXT -->` or `<!-- not run: REASON -->`.
 ///
 /// # Panics
-/// When a block has none: then nobody knows whether it works.
+/// If a block has none, because it would then go untested.
 pub fn blocks(name: &str) -> Vec<Block> {
     let text = page(name);
     let lines: Vec<&str> = text.lines().collect();
@@ -66,7 +66,7 @@ pub fn blocks(name: &str) -> Vec<Block> {
     found
 }
 
-/// The log lines that a page quotes behind `Log:`, with `…` for what differs each time.
+/// Returns the log lines that a page quotes after `Log:`, with `…` for variable parts.
 pub fn log_lines(name: &str) -> Vec<String> {
     let text = page(name);
     let quoting = text.lines().filter_map(|line| line.trim().strip_prefix("Log: "));

@@ -1,4 +1,4 @@
-//! A server that speaks S3 and checks signatures, over a folder: `rclone serve s3`, from rclone 1.65 on.
+//! An S3 server that checks signatures and is backed by a directory: `rclone serve s3`, from rclone 1.65 or later.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -49,7 +49,7 @@ impl S3 {
         })
     }
 
-    /// Where the objects of the bucket lie.
+    /// The directory with the bucket's objects.
     #[must_use]
     pub fn objects(&self) -> PathBuf {
         self.folder.path().join(BUCKET)

@@ -21,7 +21,7 @@ pub enum Hash {
 /// Lets a user log in by this password.
 ///
 /// # Panics
-/// When the broker does not take it.
+/// If the broker rejects the request.
 pub fn add(bootstrap: &str, user: &str, password: &str, hash: Hash) {
     let digest = match hash {
         Hash::Sha256 => MessageDigest::sha256(),

@@ -1,4 +1,4 @@
-//! What of the comparison needs no broker.
+//! The parts of the comparison that need no broker.
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;

@@ -21,7 +21,7 @@ fn each_id_counts_once_and_stock_is_never_negative() -> Result<(), BoxError> {
         (0, "r-4", Reserve(2), Some(Held(2)), true, 0),
         (0, "r-4", Ship, Some(Shipped), true, 0),
         (0, "r-4", Release, Some(Shipped), false, 0),
-        // What is held is never forgotten; what has ended is.
+        // Held reservations never expire; completed ones do.
         (90, "r-1", Release, Some(Released), true, 3),
         (90, "r-1", Release, Some(Released), false, 3),
         (90, "r-2", Reserve(3), Some(Held(3)), true, 0),

@@ -1,4 +1,4 @@
-//! The topology on the test driver, with the provider's answers scripted.
+//! The topology on the test driver, with scripted provider responses.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 

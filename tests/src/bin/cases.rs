@@ -9,7 +9,7 @@ fn main() -> ExitCode {
         eprintln!("usage: cases FILE (in the format of tests/cases/given.json)");
         return ExitCode::from(2);
     };
-    // Functions of cases fail by panics; each is told by its case.
+    // Case functions fail by panicking, and each case reports its own panic.
     std::panic::set_hook(Box::new(|_| {}));
     let text = std::fs::read_to_string(&file).map_err(|error| error.to_string());
     let outcomes = match text.and_then(|text| run_all(&text)) {

@@ -1,4 +1,5 @@
-//! `differential [--topologies N] [--seed S] [--case FILE] [--show]`: seeded topologies through Java's test driver and ours.
+//! `differential [--topologies N] [--seed S] [--case FILE] [--show]`: runs seeded topologies through Java's test driver
+//! and this library's.
 //!
 //! `--case` runs the case in a file on both sides instead; `--show` prints the case of the seed and runs nothing. The
 //! exit code is 1 if something differs that is not known.
@@ -9,7 +10,7 @@ use anyhow::{Context as _, bail};
 use streams_tests::differential::{Java, compare_one, generate, run};
 
 fn main() -> ExitCode {
-    // Functions of cases fail by panics; each is told by its case.
+    // Case functions fail by panicking, and each case reports its own panic.
     std::panic::set_hook(Box::new(|_| {}));
     match differential() {
         Ok(code) => code,

@@ -1,4 +1,4 @@
-//! Compares what came out with what a case expects.
+//! Compares the actual output with a case's expectation.
 
 use serde_json::Value;
 
@@ -23,7 +23,7 @@ fn is_met(expected: &Value, actual: &Value) -> bool {
             .get(name)
             .is_none_or(|expected| Some(expected) == actual.get(name))
     };
-    // A failure that is not expected is a difference, an expected one has to come.
+    // An unexpected failure is a difference, and so is an expected failure that does not occur.
     let failures = expected.get("step_error") == actual.get("step_error");
     equal("outputs") && equal("dropped_records") && equal("reads") && failures
 }

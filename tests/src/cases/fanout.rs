@@ -1,4 +1,4 @@
-//! Calls that give several records or streams for one: `flatMap`, `flatMapValues`, `split`; and the processors of values.
+//! Calls that produce several records or streams from one (`flatMap`, `flatMapValues`, `split`), and value processors.
 
 use serde_json::Value;
 use streams_dsl::{BoxError, FixedKeyContext, FixedKeyProcessor, FixedKeyRecord, KStream, ValueTransformer};

@@ -91,7 +91,7 @@ pub(crate) fn aggregator(name: &str) -> Step<Combine> {
     })
 }
 
-/// A reducer of the value so far and the new one.
+/// Returns a reducer of the current aggregate and the new value.
 pub(crate) fn reducer(name: &str) -> Step<Combine> {
     Ok(match name {
         "cat" => Box::new(|old, new| Some(format!("{},{}", shown(old), shown(new)))),

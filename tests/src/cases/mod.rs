@@ -18,9 +18,9 @@ use serde_json::Value;
 /// How a case ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// What came out is right.
+    /// The output is correct.
     Passed,
-    /// What came out differs; told in a few lines.
+    /// The output differs, as summarized in a few lines.
     Failed(String),
     /// The case uses an operation that does not exist yet.
     Skipped(String),
@@ -49,7 +49,7 @@ impl fmt::Display for Outcome {
 pub(crate) enum Stop {
     /// An operation does not exist yet.
     Missing(String),
-    /// The case's text is not in the format, or the topology can't be built.
+    /// The case is malformed, or its topology cannot be built.
     Broken(String),
 }
 
@@ -58,7 +58,7 @@ pub(crate) type Step<T> = Result<T, Stop>;
 /// Runs every `ttd` case of a file's text, in its order. The text is an object with `cases`, or a list of cases.
 ///
 /// # Errors
-/// When the text is no such file.
+/// If the text is not a valid case file.
 pub fn run_all(text: &str) -> Result<Vec<Outcome>, String> {
     let file: Value = serde_json::from_str(text).map_err(|error| format!("not JSON: {error}"))?;
     let cases = file
@@ -84,17 +84,17 @@ fn outcome(case: &Value) -> Outcome {
     Outcome { id, verdict }
 }
 
-/// What a case gave.
+/// The result of a case.
 pub(crate) enum Ran {
     /// Outputs, reads, dropped records and, if any, the failure of a step.
     Done(Value),
-    /// The topology was refused.
+    /// The topology was rejected.
     Refused(String),
     /// An operation does not exist.
     Missing(String),
 }
 
-/// Runs one case, without a look at what it expects.
+/// Runs one case without checking its expectations.
 pub(crate) fn ran(case: &Value) -> Ran {
     match run::run(case) {
         Ok(actual) => Ran::Done(actual),

@@ -14,7 +14,7 @@ use super::functions::{Text, aggregator, eval, joiner, reducer, test};
 use super::process::CaseProcessor;
 use super::{Step, broken, cogroup, fanout, missing, tables, windows};
 
-/// What a call gives.
+/// The result of a call.
 #[derive(Clone)]
 pub(super) enum Handle {
     Stream(KStream<Text, Text>),
@@ -47,7 +47,7 @@ pub(super) fn millis(value: &Value, name: &str) -> Duration {
     Duration::from_millis(u64::try_from(millis).unwrap_or(0))
 }
 
-/// Calls the DSL as the case says.
+/// Makes the DSL calls that the case specifies.
 pub(crate) fn build(calls: &[Value], builder: &StreamsBuilder) -> Step<()> {
     let mut named: BTreeMap<String, Handle> = BTreeMap::new();
     for call in calls {
@@ -132,7 +132,7 @@ fn text_of(count: &Option<i64>) -> Text {
     count.map(|count| count.to_string())
 }
 
-/// Where event times come from; `number` reads a value as one.
+/// Selects the source of event times; `number` parses a value as a timestamp.
 fn consumed<V: DefaultSerde>(
     call: &Value,
     number: impl Fn(&V) -> Option<i64> + Send + Sync + 'static,
@@ -157,7 +157,7 @@ fn stream(call: &Value, builder: &StreamsBuilder) -> Step<Handle> {
     Ok(Handle::Stream(builder.stream_of(topics, consumed)))
 }
 
-/// As the call says; without a name with serdes alone, as the Java runner does it.
+/// Follows the call's options. Without a name, only the serdes are set, as in the Java runner.
 pub(super) fn materialized<V: DefaultSerde>(call: &Value) -> Step<Materialized<Text, V>> {
     let mut materialized = match field(call, "store") {
         Some(name) => Materialized::named(name),
@@ -207,7 +207,7 @@ fn stream_call(operation: &str, call: &Value, stream: &KStream<Text, Text>, with
             Handle::Stream(stream.process(move || CaseProcessor(function.clone())))
         }
         "toTable" => Handle::Table(stream.to_table(materialized(call)?)),
-        // Java prints a key that is no window as it is.
+        // Java prints a non-windowed key unchanged.
         "unwindow" => Handle::Stream(stream.map(|key, value| (key.clone(), value.clone()))),
         "to" => {
             stream.to(required(call, "topic")?);
@@ -281,7 +281,7 @@ fn join_windows(call: &Value) -> Step<JoinWindows> {
     let by = |ms: i64| Duration::from_millis(ms.unsigned_abs());
     let (before_ms, after_ms) = (bound("before_ms"), bound("after_ms"));
     let windows = JoinWindows::of(Duration::ZERO).grace(millis(window, "grace_ms"));
-    // A negative bound demands that the partner is later or earlier.
+    // A negative bound requires the matching record to be later or earlier.
     let windows = match before_ms {
         0.. => windows.before(by(before_ms)),
         _ => windows.later_by_at_least(by(before_ms)),

@@ -1,4 +1,4 @@
-//! Runs one case: builds, pipes the steps in, gathers what comes out in the form of the case's `expect` block.
+//! Runs one case: builds it, pipes in the steps, and collects the output in the form of the case's `expect` block.
 #![allow(clippy::indexing_slicing, reason = "JSON values grow by index")]
 
 use std::collections::BTreeSet;
@@ -39,7 +39,7 @@ pub(crate) fn run(case: &Value) -> Step<Value> {
 /// The error message for an unknown key.
 const UNKNOWN: &str = "unknown setting";
 
-/// The case's settings, as an application would be given them; what is no setting has no effect, as in Java.
+/// Returns the case's settings as an application would receive them. Unknown settings are ignored, as in Java.
 fn configuration(case: &Value) -> Step<(TopologyConfig, DriverOptions)> {
     let mut config = StreamsConfig::new("app", "none:1");
     for (key, value) in case.get("config").and_then(Value::as_object).into_iter().flatten() {
@@ -132,11 +132,11 @@ fn read(driver: &mut TopologyTestDriver, store: &str, key: &str) -> Step<Option<
     }
 }
 
-/// What came out so far.
+/// The output collected so far.
 #[derive(Default)]
 struct Gathered {
     topics: BTreeSet<String>,
-    /// Whether headers are told as a list of pairs, so that their order and repeated names are seen.
+    /// Whether headers are reported as a list of pairs, which shows their order and repeated names.
     header_list: bool,
     outputs: Vec<Value>,
     reads: Vec<Value>,
@@ -144,7 +144,7 @@ struct Gathered {
 }
 
 impl Gathered {
-    /// Takes what the topics got since the last step.
+    /// Collects the records written since the last step.
     fn take(&mut self, number: usize, driver: &mut TopologyTestDriver) {
         for topic in &self.topics {
             while let Some(record) = driver.read_record(topic) {

@@ -132,7 +132,7 @@ fn unwindowed(key: &Windowed<Text>) -> String {
     )
 }
 
-/// What is suppressed of a table of windows.
+/// Returns the suppression settings for a windowed table.
 pub(super) fn suppressed(call: &Value) -> Step<Suppressed<Windowed<Text>>> {
     match call.get("untilWindowCloses") {
         Some(_) => Ok(bounded(call, Suppressed::until_window_closes())),
@@ -140,7 +140,7 @@ pub(super) fn suppressed(call: &Value) -> Step<Suppressed<Windowed<Text>>> {
     }
 }
 
-/// What is suppressed for some time.
+/// Returns the settings of a time-limited suppression.
 pub(super) fn time_limit<K>(call: &Value) -> Step<Suppressed<K>> {
     if call.get("untilTimeLimit_ms").is_none() {
         return broken("suppress without a limit");

@@ -1,4 +1,4 @@
-//! What a case gave here and in Java, in one form, and where they differ.
+//! Normalizes a case's results from this library and from Java, and compares them.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -8,18 +8,18 @@ use serde_json::Value;
 use super::known::Compared;
 use crate::cases::{Ran, ran};
 
-/// What a case gave.
+/// The result of a case.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
-    /// The topology was refused, with what was said.
+    /// The topology was rejected, with this message.
     Refused(String),
-    /// The case can't be told in this runner.
+    /// This runner cannot express the case.
     Missing(String),
     /// It ran.
     Ran(Run),
 }
 
-/// What a case that ran gave.
+/// The result of a case that ran.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Run {
     /// By topic: the records in their order, with the number of their step.
@@ -30,7 +30,7 @@ pub(crate) struct Run {
     failed: Option<(i64, String)>,
 }
 
-/// What our driver gives.
+/// Returns the result from this library's driver.
 pub(crate) fn ours(case: &Value) -> Outcome {
     let run = std::panic::catch_unwind(|| ran(case));
     match run {
@@ -46,7 +46,7 @@ pub(crate) fn ours(case: &Value) -> Outcome {
     }
 }
 
-/// Our error of user code or an operator without a cause of its own has this name in Java.
+/// Java's name for an error in user code or an operator that has no separate cause.
 fn javas_name(root: String) -> String {
     match root.as_str() {
         "Processing" => "StreamsException".to_owned(),
@@ -54,7 +54,7 @@ fn javas_name(root: String) -> String {
     }
 }
 
-/// What Java's driver gave, by its answer.
+/// Converts the response of Java's driver.
 pub(crate) fn javas(answer: &Value) -> Outcome {
     if let Some(error) = answer.get("runner_error") {
         return Outcome::Missing(error.to_string());
@@ -92,7 +92,7 @@ impl Outcome {
         }
     }
 
-    /// Whether the topology was refused with this in what was said.
+    /// Returns whether the topology was rejected with a message that contains this text.
     pub(crate) fn refuses_with(&self, text: &str) -> bool {
         matches!(self, Outcome::Refused(reason) if reason.contains(text))
     }
@@ -107,7 +107,8 @@ impl Run {
         let list = |name: &str| actual.get(name).and_then(Value::as_array).cloned().unwrap_or_default();
         let mut outputs: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         for record in list("outputs") {
-            // What a step wrote before it failed is not committed: here it is not seen, in Java's driver it is.
+            // Output that a step wrote before failing is not committed. It is invisible here but visible in Java's
+            // driver.
             if failed
                 .as_ref()
                 .is_some_and(|(step, _)| *step == number(&record, "after"))
@@ -141,7 +142,8 @@ fn text(value: &Value, name: &str) -> String {
     value.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
 }
 
-/// Where the two differ, in a few lines; `None` = nowhere. Two refusals are equal whatever they say.
+/// Summarizes the differences, or returns `None` if there are none. Two rejections are equal regardless of their
+/// messages.
 pub(crate) fn difference(ours: &Outcome, java: &Outcome) -> Option<String> {
     let (mine, theirs) = match (ours, java) {
         (Outcome::Refused(_), Outcome::Refused(_)) => return None,
@@ -178,7 +180,7 @@ pub(crate) fn difference(ours: &Outcome, java: &Outcome) -> Option<String> {
             let _ = writeln!(lines, "  read\n    ours {here}\n    java {there}");
         }
     }
-    // What a step dropped before it failed is counted or not, as for its outputs.
+    // Records that a step dropped before failing are treated like its outputs.
     if mine.failed.is_none() && theirs.failed.is_none() && mine.dropped != theirs.dropped {
         let _ = writeln!(
             lines,

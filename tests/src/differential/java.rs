@@ -1,4 +1,4 @@
-//! Java's test driver in one JVM: a case a line goes in, its result comes out.
+//! Runs Java's test driver in one JVM, which reads one case per line and writes its result.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{Child, ChildStdin, Command, Stdio};
@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{peers, project_file};
 
-/// Beyond any case: starting and compiling take about three seconds, a case milliseconds.
+/// Far more than any case needs: startup and compilation take about three seconds, and a case takes milliseconds.
 const ANSWER_LIMIT: Duration = Duration::from_secs(120);
 
 /// The running JVM. It ends when this is dropped.
@@ -23,7 +23,7 @@ impl Java {
     /// Starts it.
     ///
     /// # Errors
-    /// What this machine lacks, or why the JVM does not start.
+    /// Returns the missing tool, or the reason that the JVM did not start.
     pub fn start() -> Result<Java, String> {
         let libs = peers::jars(peers::CURRENT).map_err(|missing| format!("there is no {missing}"))?;
         let mut child = Command::new("java")
@@ -52,10 +52,10 @@ impl Java {
         Ok(Java { child, orders, answers })
     }
 
-    /// What Java's driver gives for a case.
+    /// Runs a case in Java's driver.
     ///
     /// # Errors
-    /// When the JVM ended, or does not answer.
+    /// If the JVM has exited or does not respond.
     pub fn run(&mut self, case: &Value) -> Result<Value, String> {
         let orders = self.orders.as_mut().ok_or("no input of the JVM")?;
         writeln!(orders, "{case}").map_err(|error| format!("the JVM has ended: {error}"))?;

@@ -1,8 +1,8 @@
 //! The known differences: where we differ from Java on purpose.
 //!
-//! A difference counts as known only if it is gone when its cause is: each entry says which cases can have it, and how to
-//! take the cause away. Entries with [`Side::Java`] change only Java's half (say, a longer retention), so that our own
-//! output of the case as it was has to equal it; the others change both halves, which then have to agree.
+//! A difference counts as known only if it disappears with its cause. Each entry specifies which cases can have it and
+//! how to remove the cause. Entries with [`Side::Java`] change only Java's run (for example, a longer retention), which
+//! must then equal this library's output for the original case. The others change both runs, which must then agree.
 #![allow(clippy::indexing_slicing, reason = "JSON values grow by index")]
 
 mod calls;
@@ -18,7 +18,7 @@ use calls::{
 /// Whose case is changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Side {
-    /// Java's alone.
+    /// Only Java's run.
     Java,
     /// Both.
     Both,
@@ -42,7 +42,7 @@ pub(crate) struct Known {
     /// Why we differ.
     pub(crate) reason: &'static str,
     pub(crate) side: Side,
-    /// It is one only if Java refuses the topology with this text.
+    /// The entry applies only if Java rejects the topology with this message.
     pub(crate) refusal: Option<&'static str>,
     /// How records are compared without it.
     pub(crate) compared: Compared,
@@ -52,10 +52,10 @@ pub(crate) struct Known {
     pub(crate) remove: fn(&mut Value),
 }
 
-/// The choices among inputs of one event time with which a case of [`ANY_ORDER`] is run, until one gives what Java gives.
+/// The tie-breaking orders that an [`ANY_ORDER`] case tries until one matches Java's result.
 pub(crate) const ORDERS: u64 = 64;
 
-/// What a case says whose inputs of one event time may be taken in any order.
+/// Marks a case whose inputs with equal event times may be processed in any order.
 pub(crate) const ANY_ORDER: &str = "any_order";
 
 /// All of them.
@@ -168,7 +168,7 @@ pub(crate) const KNOWN: &[Known] = &[
                     call.remove("type");
                 }
             });
-            // There are no versions to be looked at.
+            // There are no versions to read.
             let steps = case.get_mut("steps").and_then(Value::as_array_mut);
             if let Some(steps) = steps {
                 steps.retain(|step| step.get("as_of").is_none());

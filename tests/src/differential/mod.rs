@@ -1,8 +1,9 @@
-//! The differential test: seeded topologies and inputs through Java's test driver and ours, and what comes out compared.
+//! The differential test: runs seeded topologies and inputs through Java's test driver and this library's, and compares
+//! the output.
 //!
-//! Compared are, by topic, the records in their order with keys, values, event times, headers and the step they belong to;
-//! looks into stores; dropped records; failures. Every difference is unexplained unless it is in the list of known ones
-//! (`known.rs`) and is gone when its cause is taken away. An unexplained one is shrunk to a small case.
+//! It compares each topic's records in order (keys, values, event times, headers and step), store reads, dropped
+//! records and failures. A difference is unexplained unless it is listed in `known.rs` and disappears when its cause is
+//! removed. An unexplained difference is shrunk to a small case.
 
 mod compare;
 pub mod generate;
@@ -31,7 +32,7 @@ pub struct Finding {
     pub difference: String,
 }
 
-/// Runs the cases of the seeds from `seed` on. `tell` is told of each finding and of progress.
+/// Runs the cases for the seeds starting at `seed`. Findings and progress are passed to `tell`.
 ///
 /// # Errors
 /// When the JVM fails.
@@ -81,7 +82,7 @@ fn finding(java: &mut Java, seed: u64, case: &Value) -> Result<Finding, String> 
     Ok(Finding { seed, case, difference })
 }
 
-/// Which of the two ran, and whether a type was wrong: a smaller case that one of them can't run is another difference.
+/// Which drivers ran, and whether a type was wrong. A smaller case that one driver cannot run is a different finding.
 fn kind((mine, theirs): &(Outcome, Outcome)) -> [(bool, bool); 2] {
     [mine, theirs].map(|outcome| match outcome {
         Outcome::Ran(run) => (true, run.failed_by("ClassCastException")),
@@ -147,7 +148,7 @@ fn agree_without(java: &mut Java, case: &Value, causes: &[&Known]) -> Result<boo
 /// How often each of these was met.
 pub(crate) type Counts = BTreeMap<String, u64>;
 
-/// Where a case differs, and what each side gave; `None` = nowhere.
+/// Returns a case's difference with both results, or `None` if they agree.
 ///
 /// # Errors
 /// When the JVM fails.

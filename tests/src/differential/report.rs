@@ -8,7 +8,7 @@ use super::compare::Outcome;
 use super::known::KNOWN;
 use super::{Counts, Finding};
 
-/// What a run found.
+/// The findings of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
     /// The first seed.

@@ -1,4 +1,4 @@
-//! Makes a case that differs smaller, as long as it still differs.
+//! Shrinks a differing case for as long as it still differs.
 
 use serde_json::Value;
 
@@ -101,7 +101,7 @@ fn simpler_calls(case: &Value) -> Vec<Value> {
     let mut candidates = Vec::new();
     for (at, call) in list(case, "topology").iter().enumerate() {
         for name in OPTIONAL {
-            // What has versions needs its history too.
+            // A versioned store also needs its history retention.
             if call.get(name).is_some() && !(name == "type" && call.get("history_ms").is_some()) {
                 candidates.push(without(case, &["topology", &at.to_string()], name));
             }
@@ -120,7 +120,7 @@ fn simpler_steps(case: &Value) -> Vec<Value> {
         .collect()
 }
 
-/// The case without a field, by the path of what has it.
+/// Returns the case without the field `name` of the object at `path`.
 fn without(case: &Value, path: &[&str], name: &str) -> Value {
     let mut case = case.clone();
     let pointer: String = path.iter().map(|part| format!("/{part}")).collect();
@@ -160,7 +160,8 @@ fn gives(call: &Value, name: &str) -> bool {
     text(call, "let") == Some(name) || text(call, "otherwise") == Some(name)
 }
 
-/// Takes a call out of a case; what used its result uses its input. A source is cut off with all that need it.
+/// Removes a call from a case and connects its consumers to its input. A source is removed with everything that depends
+/// on it.
 pub(crate) fn take_out(case: &mut Value, at: usize) {
     let Some(call) = list(case, "topology").get(at).cloned() else {
         return;
@@ -184,7 +185,7 @@ pub(crate) fn take_out(case: &mut Value, at: usize) {
     drop_orphans(case);
 }
 
-/// Steps of topics and stores that are gone go too.
+/// Removes the steps that refer to removed topics and stores.
 fn drop_orphans(case: &mut Value) {
     let calls = list(case, "topology").to_vec();
     let has = |name: &str, value: &str| calls.iter().any(|call| text(call, name) == Some(value));

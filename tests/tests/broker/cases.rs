@@ -1,4 +1,4 @@
-//! The given cases (`tests/cases/given.json`) that need a broker and no kill; each test names the case it is.
+//! The cases in `tests/cases/given.json` that need a broker but no kill. Each test is named after its case.
 
 #[path = "cases/errors.rs"]
 mod errors;
@@ -35,7 +35,7 @@ pub(crate) fn counting(case: &str, partitions: i32) -> Local {
 /// Most cases' input.
 pub(crate) const THREE: [(&str, Option<&str>, i64); 3] =
     [("a", Some("x"), 1), ("a", Some("x"), 2), ("b", Some("x"), 3)];
-/// What comes of it.
+/// The expected output.
 const THREE_COUNTED: [(&str, &str, i64); 3] = [("a", "1", 1), ("a", "2", 2), ("b", "1", 3)];
 
 pub(crate) fn admin() -> AdminClient<DefaultClientContext> {
@@ -44,7 +44,7 @@ pub(crate) fn admin() -> AdminClient<DefaultClientContext> {
     config.create().unwrap()
 }
 
-/// Waits for an answer of an admin client.
+/// Waits for the result of an admin client call.
 pub(crate) fn wait<T>(asked: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.unwrap().block_on(asked)

@@ -1,4 +1,4 @@
-//! Changelogs that are trimmed, or deleted and made again, while they are restored.
+//! Changelogs that are trimmed, or deleted and recreated, during a restore.
 
 use streams_core::TopicPartition;
 use streams_core::kafka::admin::AdminClient;
@@ -26,7 +26,8 @@ fn with_changelog(case: &str) -> Local {
     app
 }
 
-/// An instance whose restore stands in front of the last row of its changelog, and the producer whose transaction holds it there.
+/// Returns an instance whose restore is blocked before the last row of its changelog, and the producer whose
+/// transaction blocks it.
 fn held(app: &Local) -> (KafkaStreams, TransactionalProducer) {
     let changelog = app.changelog("c");
     let id = unique("holds-the-changelog");

@@ -39,7 +39,7 @@ fn assert_counted(app: &Local, partitions: i32, rounds: i64) {
     }
 }
 
-/// Tasks of each member, once the group is stable and has given out so many.
+/// Returns each member's tasks once the group is stable with the given number of tasks.
 fn wait_shared(app: &Local, tasks: &[usize]) {
     let mut seen = Vec::new();
     let shared = wait_until("the tasks to be shared out", LIMIT, || {
@@ -63,7 +63,7 @@ fn members_come_and_go_and_every_record_counts_once() {
     wait_shared(&app, &[2, 2]);
     wait_running(&second);
     feed(&app, 4, 10);
-    // It leaves, so nobody waits for its session (45 s).
+    // It leaves the group, so the rebalance does not wait for its session timeout (45 s).
     stop(&second);
     feed(&app, 4, 11);
     wait_shared(&app, &[4]);
@@ -95,7 +95,8 @@ fn every_guarantee_goes_on_at_its_offsets_after_a_restart() {
     }
 }
 
-/// `auto` on a broker with streams groups makes one, on others a classic one; either goes on where the other ended.
+/// `auto` creates a streams group if the broker supports it, and otherwise a classic group. Each resumes from the
+/// other's offsets.
 #[test]
 fn auto_takes_the_protocol_that_the_brokers_have_and_an_empty_group_changes_it() {
     let app = cases::counting("classic-auto", 1);
@@ -161,7 +162,7 @@ fn with_internal_topics(protocol: &str) -> Local {
         .with("topic.max.message.bytes", "500000")
 }
 
-/// The internal topics of an application: partitions and what was set, by their names without the application's.
+/// Returns the partitions and configs of an application's internal topics, by name without the application id.
 fn internal_topics(app: &Local) -> BTreeMap<String, (i32, BTreeMap<String, String>)> {
     let names = ["by-value-repartition", "counts-changelog", "windows-changelog"];
     let described = names.map(|name| {
@@ -230,7 +231,7 @@ fn a_topic_that_grows_gets_more_tasks() {
     stop(&streams);
 }
 
-/// A consumer of somebody else in the application's group.
+/// Returns an unrelated consumer in the application's group.
 fn stranger(app: &Local) -> BaseConsumer {
     let consumer: BaseConsumer = ClientConfig::new()
         .set("bootstrap.servers", app.kafka().bootstrap())

@@ -15,7 +15,7 @@ use streams_testkit::{NewRecord, Transaction, wait_until};
 use streams_tests::local::{LIMIT, Local, stop};
 use streams_tests::{broker, topic, unique};
 
-/// Runs a command, shows what it prints, and checks its exit code.
+/// Runs a command, prints its output, and checks its exit code.
 fn ask(line: &str, exit_code: u8) -> String {
     let printed = printed(line);
     println!("$ streams {line}\n{}{}", printed.out, printed.err);
@@ -92,7 +92,8 @@ fn each_record_is_told_with_its_fate_and_the_one_that_holds_a_topic_can_be_ended
     ask(&format!("txn abort --id {} --apply", unique("nobody")), 2);
 }
 
-/// What `txn abort --topic` does with a transaction that no coordinator knows. Such a one can't be made on purpose: this one is known.
+/// Tests how `txn abort --topic` aborts a hanging transaction. One cannot be created on purpose, so the coordinator
+/// knows this one.
 #[test]
 fn a_marker_past_the_coordinator_frees_the_partition() {
     let input = topic("hanging", 1);
@@ -270,7 +271,7 @@ fn the_threads_of_groups_of_other_protocols_are_seen_too() {
     stop(&streams);
 }
 
-/// No broker is asked. Windows, sessions and versions lie on disk in other ways than in changelogs.
+/// No broker is contacted. Windows, sessions and versions have a different layout on disk than in changelogs.
 #[test]
 fn every_kind_of_store_is_read_from_the_disk_while_somebody_has_it_open() {
     let root = tempfile::tempdir().unwrap();

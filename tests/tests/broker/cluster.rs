@@ -22,7 +22,8 @@ fn members_of_a_classic_group_follow_their_coordinator() {
     follow("classic");
 }
 
-/// Each new coordinator has to be heard from, because tasks move while its predecessor is dead: first to a second instance, then back.
+/// Each new coordinator must be reached, because tasks move while its predecessor is down: first to a second instance,
+/// then back.
 fn follow(protocol: &str) {
     // Shown when the test fails. The second test finds it installed.
     let _ = tracing_subscriber::fmt().with_ansi(false).with_test_writer().try_init();
@@ -73,7 +74,7 @@ fn wait_round(app: &Local, streams: &KafkaStreams, round: i64) {
     }
 }
 
-/// Answers the node, when another one has taken its place.
+/// Kills the coordinator and returns its node id once another has replaced it.
 fn kill_coordinator(cluster: &mut KafkaCluster, group: &str) -> i32 {
     let killed = cluster.coordinator_of(group).unwrap();
     // Brokers name any one of them as the controller, so some of these clients will wait for the dead one.

@@ -1,5 +1,5 @@
-//! Bytes of a log that are damaged on the broker's disk. librdkafka tells of them and goes on behind them: an application that
-//! does too has lost records, and nobody knows.
+//! Log bytes that are corrupted on the broker's disk. librdkafka reports them and skips past them, so an application
+//! that did the same would lose records silently.
 
 use std::fs::OpenOptions;
 use std::os::unix::fs::FileExt as _;
@@ -39,7 +39,7 @@ fn segment(folder: &Path, topic: &str) -> Option<PathBuf> {
 fn damage(app: &Local, topic: &str, offset: i64) {
     let path = segment(app.kafka().data_dir().unwrap(), topic).unwrap();
     let bytes = std::fs::read(&path).unwrap();
-    // A batch begins with its first offset and the length of what follows.
+    // A batch starts with its base offset and its length.
     let begins = |at: usize| i64::from_be_bytes(bytes[at..at + 8].try_into().unwrap());
     let ends = |at: usize| at + 12 + u32::from_be_bytes(bytes[at + 8..at + 12].try_into().unwrap()) as usize;
     let mut at = 0;
@@ -93,7 +93,7 @@ fn a_record_that_is_damaged_in_the_log_stops_the_application_and_none_behind_it_
 fn a_row_that_is_damaged_in_a_changelog_ends_its_restore_and_is_not_left_out() {
     let app = counting();
     let streams = app.start_running();
-    // Of today: a log is rolled between a record of long ago and the marker behind it.
+    // Use current timestamps, because a log rolls between an old record and the marker after it.
     let today = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     let today_ms = i64::try_from(today.unwrap().as_millis()).unwrap();
     for (offset, value) in (1..).zip(["whole", "spoiled", "behind"]) {

@@ -1,4 +1,4 @@
-//! Seeded topologies through Java's test driver and ours. It needs a JVM and no broker.
+//! Runs seeded topologies through Java's test driver and this library's. It needs a JVM but no broker.
 
 use streams_tests::differential::{Java, run};
 

@@ -1,4 +1,4 @@
-//! The shell over librdkafka: what the runtime relies on, asked of a real broker.
+//! The librdkafka wrapper: checks the behaviour that the runtime relies on against a real broker.
 
 #[path = "edge/admin.rs"]
 mod admin;
@@ -20,7 +20,7 @@ use streams_core::outbox::Outbox;
 use streams_testkit::Kafka;
 use streams_tests::{broker, unique};
 
-/// A bound for every call: far more than it needs on a busy machine.
+/// The timeout of every call, far more than it needs on a busy host.
 const LIMIT_MS: u64 = 60_000;
 
 fn config(settings: &[(&str, &str)]) -> Vec<(String, String)> {
@@ -85,7 +85,7 @@ fn partition(topic: &str, partition: i32) -> TopicPartition {
     TopicPartition::new(topic, partition)
 }
 
-/// Fetches until `done` says so; panics when nothing more comes within the limit.
+/// Fetches until `done` returns `true`. Panics if no records arrive within the limit.
 fn fetch_until(consumer: &mut BatchConsumer, mut done: impl FnMut(&[Fetched]) -> bool) -> Vec<Fetched> {
     let mut all = Vec::new();
     while !done(&all) {

@@ -50,7 +50,7 @@ fn a_bounded_run_ends_only_after_the_last_final_result() {
     });
 }
 
-/// Concatenates all values behind a repartition topic, and waits for quiet partitions forever.
+/// Concatenates all values downstream of a repartition topic, and waits for quiet partitions indefinitely.
 fn concatenating(case: &str, protocol: &str) -> Local {
     let app = Local::new(case, &[("in", 2), ("out", 1)], |builder, names| {
         let all = builder
@@ -112,7 +112,7 @@ fn switch_on_and_off(protocol: &str) {
     assert!(refusal(&app, elsewhere.path()).contains("processing.order"));
     stop(&streams);
 
-    // "b" is processed, and lies above "d" in the repartition topic.
+    // "b" is processed, and has a higher offset than "d" in the repartition topic.
     let Err(UpgradeError::Obstacles { plan }) = upgrade(&app, ProcessingOrder::Arrival) else {
         panic!("the switch was not refused")
     };

@@ -1,4 +1,5 @@
-//! Global tables over restarts: what was deleted meanwhile is gone, and another topic of the same name is refused.
+//! Global tables across restarts: rows deleted during the downtime are removed, and a different topic with the same
+//! name is rejected.
 
 use std::time::Duration;
 
@@ -50,7 +51,8 @@ impl Application {
         KafkaStreams::new(builder.build().unwrap(), config.unwrap()).unwrap()
     }
 
-    /// Starts it, asks for the price of each key, and closes it; answers what came of the keys that have one.
+    /// Starts the application, looks up each key's price, and closes it. Returns the results for the keys that have a
+    /// price.
     fn prices_of(&self, keys: &[&str], found: usize) -> Vec<(String, String)> {
         let before = broker().collect(&self.output).unwrap().len();
         let streams = self.streams();
@@ -75,7 +77,7 @@ fn pairs(pairs: &[(&str, &str)]) -> Vec<(String, String)> {
         .collect()
 }
 
-/// With a `delete.retention.ms` of a millisecond every store that is behind is too old; with a day none is.
+/// With a `delete.retention.ms` of one millisecond every lagging store is too old; with one day none is.
 #[test]
 fn rule_2_4b_a_row_of_a_global_table_deleted_while_the_instance_was_away_is_gone() {
     for (name, retention) in [("global-old", "1"), ("global-young", "86400000")] {
@@ -92,7 +94,7 @@ fn rule_2_4b_a_row_of_a_global_table_deleted_while_the_instance_was_away_is_gone
         broker().produce(&app.prices, changes).unwrap();
         let found = app.prices_of(&["a", "b", "c"], 2);
         assert_eq!(found, pairs(&[("b", "old"), ("c", "new")]), "{name}");
-        // Nothing changed since: it goes on with what it has.
+        // Nothing has changed, so it keeps its state.
         assert_eq!(app.prices_of(&["c"], 1), pairs(&[("c", "new")]), "{name}");
     }
 }
@@ -121,7 +123,7 @@ fn rule_2_4c_a_global_topic_made_anew_is_refused_and_named() {
 #[test]
 fn rule_2_4c_a_global_topic_made_anew_while_the_instance_runs_stops_it_and_is_named() {
     let mut app = Application::new("global-remade-running", &[]);
-    // Empty, so that the consumer's offset lies in the new topic too and it has nothing to complain of.
+    // Empty, so that the consumer's offset is also valid in the new topic and causes no error.
     app.prices = topic("global-remade-running-empty", 1);
     let streams = app.streams();
     streams.start().unwrap();

@@ -7,13 +7,13 @@ use streams_testkit::{ChildApp, NewRecord, wait_until};
 use streams_tests::local::{LIMIT, Local, stop};
 use streams_tests::{broker, peers, topic, unique};
 
-/// What the tool prints for a group.
+/// Returns the tool's output for a group.
 fn describe(libs: &std::path::Path, group: &str, options: &[&str]) -> Vec<Vec<String>> {
     let tool = "org.apache.kafka.tools.streams.StreamsGroupCommand";
     describe_with(tool, libs, group, options)
 }
 
-/// What one of Kafka's tools for groups prints.
+/// Returns the output of one of Kafka's group tools.
 pub(crate) fn describe_with(tool: &str, libs: &std::path::Path, group: &str, options: &[&str]) -> Vec<Vec<String>> {
     let output = Command::new("java")
         .args(["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
@@ -37,7 +37,7 @@ pub(crate) fn describe_with(tool: &str, libs: &std::path::Path, group: &str, opt
     text.lines().map(words).filter(|line| !line.is_empty()).collect()
 }
 
-/// The table with what differs between any two groups made alike: names, ids and epochs.
+/// Normalizes the values that differ between any two groups: names, ids and epochs.
 fn comparable(rows: Vec<Vec<String>>, names: &[(&str, &str)]) -> Vec<Vec<String>> {
     let header = rows.first().cloned().unwrap_or_default();
     let free = [

@@ -1,4 +1,4 @@
-//! What a member tells its group about itself: rack, tags, endpoint, static identity.
+//! The metadata that a member sends to its group: rack, tags, endpoint and static identity.
 
 use streams_core::kafka::group::{GroupTarget, describe_group};
 use streams_tests::local::{Local, Row, expected, stop};
@@ -42,7 +42,7 @@ fn the_group_knows_rack_tags_and_endpoint_of_a_member() {
     stop(&streams);
 }
 
-/// Under every guarantee: each commits in its own way, and at least and at most once come back with another member id.
+/// Test every guarantee: each commits differently, and at-least-once and at-most-once rejoin with a new member id.
 #[test]
 fn a_static_member_that_was_closed_finds_its_tasks_and_every_count_once() {
     for guarantee in ["exactly_once_v2", "at_least_once", "at_most_once"] {

@@ -1,4 +1,4 @@
-//! However an instance comes to its end, it gets there, and lets go of its state directory.
+//! An instance always finishes shutting down and releases its state directory.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Sender, channel};
@@ -18,7 +18,7 @@ fn copying(case: &str) -> Local {
 /// Records that wait for an application whose user code is slow.
 const WAITING: usize = 100;
 
-/// Copies, and counts the records that it begins. Each takes so long, until the sender is dropped.
+/// Copies records and counts those that it starts. Each takes the given time until the sender is dropped.
 fn slow(case: &str, each: Duration) -> (Local, Arc<AtomicUsize>, Sender<()>) {
     let (slow, released) = channel::<()>();
     let (begun, released) = (Arc::new(AtomicUsize::new(0)), Arc::new(Mutex::new(released)));

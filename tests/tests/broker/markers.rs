@@ -1,4 +1,4 @@
-//! The question about the markers of a commit: brokers understand it, and an application does without its answer.
+//! The request for a commit's marker status: brokers support it, and an application works without a response.
 
 use std::sync::mpsc::{Receiver, channel};
 
@@ -44,7 +44,7 @@ impl Copying {
         self.processed.recv_timeout(LIMIT).unwrap();
     }
 
-    /// Two records, the second processed while the commit of the first is on its way.
+    /// Two records; the second is processed while the first one's commit is in flight.
     fn commit_twice_in_a_row(&mut self) {
         let ((arrive, arrived), (release, released)) = (channel(), channel::<()>());
         self.proxy.before_answer(END_TXN, move || {
@@ -79,7 +79,7 @@ fn the_coordinator_tells_of_the_transaction_that_the_next_one_waits_for() {
         matches!(&told[..], [one] if one.error_code == 0 && one.producer_id >= 0),
         "{told:?}"
     );
-    // It would not while it misses that answer.
+    // It would not while it waits for that response.
     copying.proxy.before_request(DESCRIBE_TRANSACTIONS, || {});
     wait_until("the coordinator to be asked again", LIMIT, || {
         copying.commit_twice_in_a_row();

@@ -25,7 +25,7 @@ use streams_tests::{broker, topic, unique};
 
 const LIMIT: Duration = Duration::from_secs(30);
 
-/// A stream thread that owns whatever it is told to own.
+/// A stream thread that accepts every assignment.
 struct Thread {
     events: Receiver<MembershipEvent>,
     commands: CommandSender,
@@ -35,7 +35,7 @@ struct Thread {
     ready: bool,
     status: Vec<Status>,
     error: Option<MembershipError>,
-    /// What happened, for failures and for order.
+    /// The events so far, for failure messages and order checks.
     trace: Vec<String>,
 }
 
@@ -330,7 +330,7 @@ fn a_lost_answer_loses_no_assignment() {
     one.until("the last epoch", |thread| thread.epoch() == epoch_of(&app, "m1"));
     proxy.swallow_next_assignment();
     two.leave();
-    // The coordinator has assigned all tasks in the answer that was lost, and says them in no later heartbeat.
+    // The coordinator assigned all tasks in the lost response, and does not repeat them in later heartbeats.
     one.until_tasks(4);
     assert_eq!(
         (proxy.swallowed(), proxy.assignments_since()),

@@ -10,7 +10,7 @@ use streams_tests::local::{LIMIT, count_text, stop, wait_error, wait_running};
 use streams_tests::{broker, commands, peers, project_file, topic, unique};
 use tempfile::TempDir;
 
-/// The test function that is the program `streams`.
+/// The test function that acts as the `streams` binary.
 const STREAMS: &str = "moving::streams";
 
 /// The shell blocks of the chapter.
@@ -22,7 +22,7 @@ fn commands() -> Vec<String> {
         .collect()
 }
 
-/// A folder in which the chapter's programs are found.
+/// Returns a directory with the commands that the chapter uses.
 fn workplace(libs: &Path, lock: &TopologyLock) -> tempfile::TempDir {
     let folder = tempfile::tempdir().unwrap();
     let streams = commands::script(STREAMS);
@@ -44,7 +44,7 @@ fn workplace(libs: &Path, lock: &TopologyLock) -> tempfile::TempDir {
     folder
 }
 
-/// Runs a block of the chapter for an application; answers whether it succeeded, and what it printed.
+/// Runs a block of the chapter for an application. Returns whether it succeeded, and its output.
 fn run(block: &str, app: &str, folder: &Path) -> (bool, String) {
     let block = block
         .replace("localhost:9092", broker().bootstrap())
@@ -71,7 +71,8 @@ struct Moving {
 }
 
 impl Moving {
-    /// `mode` is the version whose lockfile lies in the folder. `None` = this machine has no Java, which is printed.
+    /// `mode` is the version whose lockfile is in the directory. Prints a note and returns `None` if Java is not
+    /// installed.
     fn new(name: &str, mode: &str) -> Option<Self> {
         let libs = match peers::jars(peers::CURRENT) {
             Ok(libs) => libs,
@@ -134,7 +135,7 @@ impl Moving {
         java
     }
 
-    /// Ours, in its place.
+    /// Returns the Rust application that replaces it.
     fn rust(&self) -> KafkaStreams {
         let topology = benches::peer::topology("sum", &self.input, &self.output, "").unwrap();
         let config = StreamsConfig::new(&self.app, broker().bootstrap())
@@ -181,7 +182,8 @@ fn the_commands_of_the_guide_move_an_application_from_java_to_rust_and_back() {
     java.terminate(LIMIT).unwrap();
 }
 
-/// What an application on the classic protocol, Java's default, has committed is gone on with; but not beside it.
+/// The application resumes from the offsets of one that used the classic protocol, Java's default, but cannot run
+/// concurrently with it.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_classic_java_application_is_taken_over_when_its_members_are_gone_and_not_before() {
@@ -200,7 +202,7 @@ fn a_classic_java_application_is_taken_over_when_its_members_are_gone_and_not_be
     stop(&ours);
 }
 
-/// Both versions are Java's; a streams group would refuse the second.
+/// Both versions are Java's; a streams group would reject the second.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_java_application_gets_another_topology_and_goes_on_at_its_offsets_and_rows() {

@@ -1,4 +1,4 @@
-//! What operators change while an application runs: pauses, threads, throttle, handlers.
+//! Changes that operators make at runtime: pauses, threads, throttling and handlers.
 
 use streams_core::operations::{Change, Operations as _};
 use streams_dsl::{Applications, KafkaStreams, StreamsBuilder, StreamsConfig};
@@ -7,7 +7,7 @@ use streams_testkit::wait_until;
 use streams_tests::broker;
 use streams_tests::local::{LIMIT, Local, stop, wait_running};
 
-/// Two sub-topologies: a copy, and a count behind a repartition.
+/// Two sub-topologies: a pass-through, and a count after a repartition.
 fn app(case: &str) -> Local {
     let app = Local::new(case, &[("in", 2), ("copy", 2), ("out", 2)], |builder, names| {
         let stream = builder.stream::<String, i64>(names.of("in"));
@@ -38,7 +38,7 @@ fn wait(what: &str, streams: &KafkaStreams, mut is: impl FnMut() -> bool) {
     came.unwrap_or_else(|error| panic!("{error}: {:?}", streams.threads()));
 }
 
-/// Records that wait in the queues, whether or not their tasks stand still; and whether a transaction is open.
+/// Returns the number of queued records, including those of paused tasks, and whether a transaction is open.
 fn waiting(streams: &KafkaStreams) -> (usize, bool) {
     let statuses: Vec<_> = streams
         .threads()
@@ -75,7 +75,7 @@ fn a_paused_application_keeps_its_tasks_processes_nothing_and_leaves_no_transact
         app.records("out").len() == 100
     });
 
-    // One half alone: the other goes on, and its results wait between them.
+    // Pause one sub-topology. The other continues, and its results wait in the repartition topic.
     let pause = |paused| Change::SubtopologyPaused { subtopology: 1, paused };
     let changed = streams.change(&pause(true)).unwrap();
     assert_eq!((&*changed.old, &*changed.new), ("false", "true"));
@@ -104,7 +104,7 @@ fn threads_rate_and_handlers_change_while_it_runs() {
     assert!(none.to_string().contains("pause or close the instance"), "{none}");
     wait_running(&streams);
 
-    // A record that can't be read would end the thread.
+    // A record that cannot be deserialized would end the thread.
     let key = "deserialization.exception.handler".to_owned();
     let value = "LogAndContinueExceptionHandler".to_owned();
     let changed = operator
@@ -198,7 +198,7 @@ fn who_changed_what_is_logged_also_where_only_warnings_are() {
     let builder = StreamsBuilder::new();
     builder.stream::<String, i64>("in").to("out");
     let streams = KafkaStreams::new(builder.build().unwrap(), StreamsConfig::new("audited", "localhost:1")).unwrap();
-    // With one subscriber alone, a line that another test's thread reaches first would be switched off for this one.
+    // With only one subscriber, a callsite that another test's thread reaches first would be disabled for this one.
     let _second = tracing::Dispatch::new(tracing::subscriber::NoSubscriber::new());
     let file = tempfile::NamedTempFile::new().unwrap();
     let log = tracing_subscriber::fmt()

@@ -1,4 +1,4 @@
-//! A broker that is away for longer than a transaction may take: the application waits for it and goes on.
+//! A broker outage that is longer than the transaction timeout: the application waits and then resumes.
 
 use std::panic::{catch_unwind, resume_unwind};
 use std::sync::mpsc::channel;
@@ -14,22 +14,23 @@ use crate::membership::proxy::Proxy;
 
 /// Brokers that a test may try.
 const BROKERS: usize = 8;
-/// Longer than the transactions' timeout, and than the controller lets a broker be silent (3 s): when it goes on, it leads
-/// nothing and coordinates nothing until the controller has it back.
+/// Longer than the transaction timeout and the controller's broker timeout (3 s). When the broker resumes, it leads and
+/// coordinates nothing until the controller has unfenced it.
 const AWAY: Duration = Duration::from_secs(7);
 
-/// More than are processed before the broker stands still.
+/// More than are processed before the broker is frozen.
 const RECORDS: i64 = 200_000;
 
 /// The request that ends a transaction.
 const END_TXN: i16 = 26;
 
-/// Runs a test on a broker of its own. One that has broken a transaction itself proves nothing, and another is taken.
+/// Runs a test on a dedicated broker. If the broker itself breaks a transaction, the run proves nothing and is repeated
+/// on another.
 fn on_own_broker(test: fn(&'static Kafka)) {
     for _ in 0..BROKERS {
         let kafka: &'static Kafka = Box::leak(Box::new(Kafka::start(KafkaOptions::own_broker()).unwrap()));
         let Err(panic) = catch_unwind(|| test(kafka)) else {
-            // It lives as long as the binary, and would take processor time from the tests that follow.
+            // The broker lives as long as the binary, and would take CPU time from the tests that follow.
             freeze(kafka.pid().unwrap()).unwrap();
             return;
         };
@@ -41,7 +42,7 @@ fn on_own_broker(test: fn(&'static Kafka)) {
     panic!("{BROKERS} brokers forgot the markers of transactions, one after the other");
 }
 
-/// Gives up early on a broker that has broken a transaction: nothing is committed there any more.
+/// Fails early on a broker that has broken a transaction, because nothing can commit there.
 fn wait_committed(app: &Local, streams: &KafkaStreams, offset: i64) {
     let (kafka, input) = (app.kafka(), app.name("in"));
     let came = wait_until("the commit", LIMIT, || {
@@ -53,7 +54,7 @@ fn wait_committed(app: &Local, streams: &KafkaStreams, offset: i64) {
     came.unwrap();
 }
 
-/// Counts on a broker of its own, with transactions, and so commits, of 3 s at most.
+/// Counts on a dedicated broker, with a transaction timeout of 3 s.
 fn counting(kafka: &'static Kafka, case: &str) -> Local {
     let mut app = Local::on(kafka, case, |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
@@ -81,7 +82,7 @@ fn commits(streams: &KafkaStreams) -> u64 {
     statuses.map(|status| status.totals.commits).sum()
 }
 
-/// Also a system under load does that to its broker: one was seen to answer NOT_COORDINATOR for 30 s.
+/// Heavy load has the same effect on a broker, which can then return NOT_COORDINATOR for 30 s.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_broker_that_stands_still_for_longer_than_a_transaction_may_ends_no_application() {
@@ -96,7 +97,7 @@ fn a_broker_that_stands_still_for_longer_than_a_transaction_may_ends_no_applicat
             let before = commits(&streams);
             let (at, next) = (round * 10, round * 10 + 1);
             app.produce("in", &[("a", Some("x"), at)]);
-            // It stands still in the middle of the work.
+            // Freeze it while processing is under way.
             wait_until("work", LIMIT, || {
                 Ok(commits(&streams) > before || streams.state().is_final())
             })
@@ -106,8 +107,8 @@ fn a_broker_that_stands_still_for_longer_than_a_transaction_may_ends_no_applicat
             let is_told = || Ok(end(30_000).is_ok_and(|listed| listed[0].1.offset > 0));
             wait_until("the end of the input", LIMIT, is_told).unwrap();
             freeze(kafka.pid().unwrap()).unwrap();
-            // The client knows who leads the partition and asks it. No answer is not the end of an empty log: a store without local
-            // state would be taken for restored.
+            // The client queries the partition's known leader. A missing response must not count as an empty log, or a
+            // store without local state would be considered restored.
             let unanswered = end(1_000);
             assert!(unanswered.is_err(), "{unanswered:?}");
             std::thread::sleep(AWAY);
@@ -122,8 +123,8 @@ fn a_broker_that_stands_still_for_longer_than_a_transaction_may_ends_no_applicat
     });
 }
 
-/// The broker stands still from the moment in which it is to end a transaction. librdkafka ended the whole process when a commit
-/// without an answer was asked for again in the wrong moment.
+/// The broker freezes just as it is about to end a transaction. Retrying an unanswered commit at the wrong moment makes
+/// librdkafka abort the process.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn rule_1_7_a_broker_that_stands_still_in_the_middle_of_a_commit_ends_no_process() {
@@ -132,7 +133,7 @@ fn rule_1_7_a_broker_that_stands_still_in_the_middle_of_a_commit_ends_no_process
         let app = counting(kafka, "in-a-commit").with("bootstrap.servers", &proxy.address());
         let streams = app.start_running();
         let mut rows = Vec::new();
-        // Around the time that a commit has, and beyond what the controller bears.
+        // Durations around the commit timeout, and beyond the controller's broker timeout.
         for (round, away_ms) in (1..).zip([2_000, 3_000, 3_300, 7_000]) {
             let (stopped, stops) = channel();
             proxy.before_request(END_TXN, move || {
@@ -152,7 +153,7 @@ fn rule_1_7_a_broker_that_stands_still_in_the_middle_of_a_commit_ends_no_process
     });
 }
 
-/// The broker commits at once, and says so late: just before the client gives up, just after it, and long after it.
+/// The broker commits immediately but responds late: just before the client times out, just after, and long after.
 #[test]
 fn rule_1_7_an_answer_to_a_commit_that_comes_late_ends_no_process() {
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
@@ -214,7 +215,7 @@ fn a_close_under_load_ends_within_its_time_though_no_broker_answers() {
         let state = streams.state();
         thaw(kafka.pid().unwrap()).unwrap();
         assert!(ended, "{state}: {:?}", streams.error());
-        // What was not committed is processed again, and nothing was lost.
+        // Uncommitted records are reprocessed, and none is lost.
         let streams = app.start_running();
         app.wait_committed(&streams, "in", RECORDS);
         stop(&streams);

@@ -1,4 +1,4 @@
-//! What the HTTP port says about an instance through its life: probes, and the data of the status page.
+//! The probes and status page data over an instance's lifecycle.
 
 #[path = "page/browser.rs"]
 mod browser;
@@ -44,7 +44,7 @@ fn feed(app: &Local, values: impl IntoIterator<Item = i64>) {
         .unwrap();
 }
 
-/// Keeps restores from ending until the answer is dropped.
+/// Blocks restores until the returned value is dropped.
 fn hold_restores(streams: &KafkaStreams) -> Sender<()> {
     struct Held(Mutex<Receiver<()>>);
     impl StateRestoreListener for Held {

@@ -1,4 +1,5 @@
-//! Permissions that a broker refuses: the application stops and says which one is missing, on what, and what to type.
+//! Denied permissions: the application stops and reports the missing permission, the resource and the command that
+//! grants it.
 
 #[path = "permissions/exact.rs"]
 mod exact;
@@ -16,7 +17,8 @@ use streams_tests::acls::{Operation, Resource, deny, reserve_for_anonymous};
 use streams_tests::local::{LIMIT, Local, stop, wait_error, wait_running};
 use streams_tests::unique;
 
-/// A broker on which anonymous clients may do whatever is not denied, and those that log in only what is granted.
+/// A broker that allows anonymous clients everything that is not denied, and authenticated clients only what is
+/// granted.
 fn strict_broker() -> &'static Kafka {
     static BROKER: OnceLock<Kafka> = OnceLock::new();
     BROKER.get_or_init(|| {
@@ -38,12 +40,12 @@ fn strict_broker() -> &'static Kafka {
     })
 }
 
-/// Makes a topic behind the rules: the broker learns of both in one order, so it knows the rules when it shows the topic.
+/// Creates a topic after the ACLs. The broker applies both in order, so it knows the ACLs once it lists the topic.
 fn settle(kafka: &Kafka) {
     kafka.create_topic(&unique("behind"), 1, &[]).unwrap();
 }
 
-/// A count that may do everything but this. `of` names the resource by the application's id.
+/// A counting application that lacks only this permission. `of` derives the resource name from the application id.
 fn without(resource: Resource, of: impl Fn(&str) -> String, operation: Operation) -> Local {
     // Rules go by prefixes: with a second suffix no id is the beginning of another.
     let mut app = Local::on(strict_broker(), &unique("denied"), |builder, names| {
@@ -175,7 +177,7 @@ fn a_group_that_may_not_be_deleted_stops_an_upgrade_before_anything_is_lost() {
 #[test]
 fn internal_topics_that_may_not_be_made_stop_the_application_and_are_named() {
     let app = without(Resource::Topic, |id| format!("{id}-c-changelog"), Operation::Create);
-    // What the cluster allows counts for every topic, so it says the same.
+    // A cluster permission applies to every topic, so it must match.
     deny(
         app.kafka().bootstrap(),
         Resource::Cluster,

@@ -1,4 +1,4 @@
-//! Stores of running instances, asked from a thread of the application.
+//! Queries the stores of running instances from an application thread.
 
 #[path = "queries/placement.rs"]
 mod placement;
@@ -38,7 +38,7 @@ fn count(streams: &KafkaStreams, number: i64) -> Result<Option<i64>, QueryError>
     Ok(counts.get(&key(number))?.result.map(|row| row.value))
 }
 
-/// Waits until each key is counted so often by one of the instances, and elsewhere nobody has it.
+/// Waits until exactly one instance has each key, with the expected count.
 fn wait_counted(instances: &[&KafkaStreams], expected: i64) {
     let mut seen = String::new();
     let counted = wait_until("all keys to be counted", LIMIT, || {
@@ -55,7 +55,7 @@ fn wait_counted(instances: &[&KafkaStreams], expected: i64) {
 
 #[test]
 fn each_key_is_in_one_instance_and_the_others_know_where() {
-    // Each says its port by its directory.
+    // Each instance derives its port from its directory.
     let app = counting("queries").configured(|config| {
         let port = config.state_dir.file_name().unwrap().to_str().unwrap().to_owned();
         config.application_server(format!("localhost:{port}"))
@@ -79,7 +79,7 @@ fn each_key_is_in_one_instance_and_the_others_know_where() {
 
     second.start().unwrap();
     feed(&app);
-    // On a busy machine the first may have counted everything before the second gets its tasks.
+    // On a busy host the first instance may count everything before the second gets its tasks.
     let has_some = || Ok((0..KEYS).any(|number| count(&second, number).is_ok()));
     wait_until("tasks of the second", LIMIT, has_some).unwrap();
     wait_counted(&[&first, &second], 2);
@@ -106,7 +106,7 @@ fn each_key_is_in_one_instance_and_the_others_know_where() {
     assert_eq!(first.streams_metadata_for_store("minutes").len(), 2);
     assert!(!second.store::<String, i64>("counts").unwrap().all().unwrap().is_whole());
 
-    // Whoever held a view goes on with it when the tasks come back.
+    // An existing view works again when the tasks return.
     let counts = first.store::<String, i64>("counts").unwrap();
     stop(&second);
     wait_counted(&[&first], 2);

@@ -1,5 +1,6 @@
-//! What a coordinator can answer to the calls of a transaction, as librdkafka takes it: each code once, to a request that was not
-//! carried out and to one that was. And what a leader can answer to its records. The application goes on, and its output is exact.
+//! Injects each error code that a coordinator can return for a transactional call, once before and once after the
+//! request is executed, and the codes that a leader can return for records. The application must continue with exact
+//! output.
 
 use streams_testkit::{Isolation, Kafka, KafkaOptions, Record, wait_until};
 use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
@@ -9,7 +10,7 @@ use crate::membership::proxy::Proxy;
 const ADD_OFFSETS_TO_TXN: i16 = 25;
 const END_TXN: i16 = 26;
 
-/// Codes with which an application has to live, by their names.
+/// The error codes that an application must survive, by name.
 const CODES: [(&str, i16); 16] = [
     ("UNKNOWN_SERVER_ERROR", -1),
     ("COORDINATOR_LOAD_IN_PROGRESS", 14),
@@ -29,17 +30,17 @@ const CODES: [(&str, i16); 16] = [
     ("a code that is not known yet", 999),
 ];
 
-/// Puts the code into an answer that is a throttle time and a code.
+/// Sets the code in a response that consists of a throttle time and a code.
 fn with_code(code: i16) -> impl FnOnce(&mut Vec<u8>) + Send {
     move |answer| answer[8..10].copy_from_slice(&code.to_be_bytes())
 }
 
-/// Where the topics begin in an answer to Produce, versions 9 to 12: behind correlation id and tags.
+/// The position of the topics in a Produce response of versions 9 to 12, after the correlation id and tags.
 const TOPICS_OF_PRODUCE: usize = 4 + 1;
 /// The same for TxnOffsetCommit, version 3, which has a throttle time before them.
 const TOPICS_OF_COMMIT: usize = 4 + 1 + 4;
 
-/// Puts the code into an answer that names one partition.
+/// Sets the code in a response with one partition.
 fn with_code_of_partition(topics_at: usize, code: i16) -> impl FnOnce(&mut Vec<u8>) + Send {
     move |answer| {
         // Number of topics; name; number of partitions, partition.
@@ -87,7 +88,7 @@ fn play(key: i16, case: &str) {
                 "{name}, carried out: {carried_out}"
             );
         }
-        // It may be at making its tasks anew.
+        // It may be recreating its tasks.
         assert!(!streams.state().is_final(), "{name}: {:?}", streams.error());
         stop(&streams);
     }
@@ -144,14 +145,14 @@ fn whatever_a_group_answers_to_offsets_of_a_transaction_the_output_is_exact() {
     assert_eq!(app.counts("out").len(), codes.len(), "nothing of it is committed");
 }
 
-/// The refused record is in the log all the same: without an abort it would count twice.
+/// The rejected record is in the log anyway, so without an abort it would count twice.
 #[test]
 fn a_record_that_its_leader_refuses_is_aborted_and_made_again_once() {
     const PRODUCE: i16 = 0;
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting(&proxy, "refused-by-leader");
     let streams = app.start_running();
-    // Aborts and new producers so far.
+    // The number of aborts and producer replacements.
     let reactions = || {
         let totals = streams.threads().into_iter().next()?.status?.totals;
         Some((totals.aborts, totals.producers))
@@ -177,8 +178,8 @@ fn a_record_that_its_leader_refuses_is_aborted_and_made_again_once() {
     assert_eq!(app.kafka().collect(&app.changelog("c")).unwrap().len(), counts.len());
 }
 
-/// The coordinator forgets transactional ids that were not used for long (a week, by default), and brokers what they know of a
-/// producer (a day).
+/// The coordinator expires unused transactional ids (after a week, by default), and brokers expire producer state
+/// (after a day).
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn an_application_that_was_idle_until_its_transactional_id_expired_goes_on() {

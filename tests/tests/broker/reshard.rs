@@ -1,4 +1,4 @@
-//! Another number of partitions: an application that is resharded in the middle of its input gives what one gives that never was.
+//! An application that is resharded midway through its input produces the same results as one that is not.
 
 #[path = "reshard/own.rs"]
 mod own;
@@ -25,7 +25,7 @@ use crate::cases::{admin, wait};
 use own::{ByBoth, OwnStores};
 
 const KEYS: i64 = 30;
-/// So far behind all others that it closes every window.
+/// Late enough to close every window.
 const LAST_ROUND: i64 = 100;
 
 /// A full hour, not long ago: brokers delete windows and compact versions by event time.

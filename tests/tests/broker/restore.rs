@@ -1,4 +1,4 @@
-//! Restores from zero of large stores, and what an instance says of itself while it starts.
+//! Full restores of large stores, and the status that an instance reports while it starts.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -174,8 +174,8 @@ fn running_is_told_once_and_not_before_the_tasks_run() {
     assert_eq!(told[..2], [(State::Rebalancing, 0), (State::Running, 2)], "{told:?}");
 }
 
-/// A restore that waits for somebody's open transaction, whose task goes to another instance meanwhile, ends: the state
-/// directory of the task is free for whoever needs it, and nobody reads what nobody wants.
+/// A restore that is blocked by an open transaction is cancelled when its task moves to another instance. It releases
+/// the task's state directory and stops reading.
 #[test]
 fn a_restore_of_a_task_that_was_given_away_ends_before_its_target() {
     let (id, input, output) = (

@@ -1,4 +1,4 @@
-//! Applications on encrypted listeners and on ones with logins; what a refusal says.
+//! Applications on TLS and SASL listeners, and the messages for failed connections.
 #![allow(clippy::disallowed_methods, reason = "tokens and sessions end by a real clock")]
 
 #[path = "security/logins.rs"]
@@ -30,7 +30,7 @@ const OAUTH: &str = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLog
 /// Shorter than a test, so that logins are renewed in it.
 const SESSION_MS: &str = "3000";
 
-/// A broker with every kind of listener, and what clients need for them.
+/// A broker with every kind of listener, and the client settings for them.
 struct Secured {
     kafka: &'static Kafka,
     authority: Authority,
@@ -120,7 +120,7 @@ impl Secured {
         }
     }
 
-    /// What a client of this way is told when it describes a group: `Ok` when it got through.
+    /// Describes a group with these client settings. Returns `Ok` if the request reached the broker.
     fn ask(&self, way: &Way<'_>, tokens: Option<OAuthBearerTokenCallback>) -> Result<(), String> {
         let pairs = way.settings.iter().map(|(key, value)| (*key, value.as_str()));
         let required = [("application.id", "asked"), ("bootstrap.servers", "127.0.0.1:1")];
@@ -130,7 +130,7 @@ impl Secured {
         let mut target = GroupTarget::new(self.address(way), "asked");
         target.security = Security::from_properties(&properties, tokens.as_ref()).map_err(|e| e.to_string())?;
         match describe_group(&target) {
-            // There is no such group, and a broker said so.
+            // A broker reported that the group does not exist.
             Err(MembershipError::NotAStreamsGroup { .. }) | Ok(_) => Ok(()),
             Err(error) => {
                 assert!(matches!(error, MembershipError::Security { .. }), "{error}");
@@ -177,7 +177,7 @@ fn by_token() -> Way<'static> {
     }
 }
 
-/// A token as Kafka's unsecured validator takes it: a JWS without signature.
+/// Returns a token that Kafka's unsecured validator accepts: a JWS without a signature.
 fn unsecured_token(subject: &str, life_s: u64) -> OAuthBearerToken {
     let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
     let claims = format!("{{\"sub\":\"{subject}\",\"iat\":{now_s},\"exp\":{}}}", now_s + life_s);
@@ -393,7 +393,7 @@ fn what_does_not_get_in_is_told_with_what_to_change() {
     }
 }
 
-/// A wrong password is not waited out: the application ends and says what to check.
+/// A wrong password is not retried: the application stops and reports what to check.
 #[test]
 fn an_application_with_a_wrong_password_ends_with_what_to_check() {
     let local = application(&login("LOGINS", "SCRAM-SHA-256", "wrong"));

@@ -10,7 +10,7 @@ fn a_transaction_timeout_above_the_brokers_maximum_stops_the_application_and_nam
     let app = Local::new("long-transactions", &[("in", 1), ("out", 1)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     })
-    // The brokers take 15 minutes at most.
+    // The brokers allow at most 15 minutes.
     .with("producer.transaction.timeout.ms", "900001");
     let error = wait_error(&app.start());
     assert!(

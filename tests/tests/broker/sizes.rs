@@ -24,7 +24,7 @@ fn copy(builder: &StreamsBuilder, names: &Names) {
     builder.stream::<String, String>(names.of("in")).to(names.of("out"));
 }
 
-/// Writes a record with the key `k` and a value of so many bytes for each of `lengths`.
+/// Writes a record with the key `k` and a value of each length in `lengths`.
 fn produce(app: &Local, lengths: impl IntoIterator<Item = usize>) {
     let records = lengths
         .into_iter()
@@ -72,7 +72,7 @@ fn rule_4_4_a_broker_takes_what_is_as_large_as_its_limit_and_the_next_byte_is_re
     assert_eq!(lengths, [5_000, 5_000]);
 }
 
-/// librdkafka makes batches of up to a million bytes for every topic, and does not split one that is refused.
+/// librdkafka builds batches of up to a million bytes for every topic, and does not split a rejected one.
 #[test]
 fn rule_4_4_small_records_go_to_a_topic_of_small_batches_in_batches_that_it_takes() {
     let app = copying("small-batches", 4_000, copy);
@@ -94,7 +94,7 @@ fn rule_4_4_a_limit_that_shrinks_while_the_application_runs_is_learned_by_the_re
     wait(admin().alter_configs([&smaller], &AdminOptions::new())).unwrap();
     let is_told = || Ok(app.kafka().topics().configs(app.name("out"))?["max.message.bytes"] == "1000");
     wait_until("the broker to have the new limit", LIMIT, is_told).unwrap();
-    // It tells of a change before its logs follow it, and of the next one behind that.
+    // The broker reports a change before its logs apply it, and reports the next change only after that.
     app.kafka()
         .create_topic(&streams_tests::unique("behind"), 1, &[])
         .unwrap();
@@ -106,7 +106,7 @@ fn rule_4_4_a_limit_that_shrinks_while_the_application_runs_is_learned_by_the_re
     assert_eq!(lengths, [2_000, 500, 600]);
 }
 
-/// A topic that is chosen for each record is known only when a record comes.
+/// A dynamic topic is not known until a record arrives.
 #[test]
 fn rule_4_4_the_limit_of_a_chosen_topic_is_learned_by_the_refusal() {
     let app = copying("chosen", 1_000, |builder, names| {

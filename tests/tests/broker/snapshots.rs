@@ -1,5 +1,5 @@
-//! A new machine begins with a snapshot and reads the changelog's end, or all of it when the snapshot is of another topic or its place
-//! is away.
+//! A new host restores from a snapshot and the changelog's tail. It reads the entire changelog if the snapshot is of
+//! another topic or the snapshot store is unavailable.
 
 #[path = "snapshots/s3.rs"]
 mod s3;
@@ -34,7 +34,7 @@ impl Application {
         }
     }
 
-    /// Another machine: it has no state.
+    /// Starts an instance without local state, as on a new host.
     fn start(&self, snapshots: Option<impl SnapshotStore + 'static>) -> (KafkaStreams, TempDir) {
         self.start_without("", snapshots)
     }
@@ -109,7 +109,7 @@ impl Application {
     }
 }
 
-/// The position of the newest snapshot below a folder, by its name; -1 = there is none.
+/// Returns the position of the newest snapshot in a directory, from its name, or -1 if there is none.
 fn newest(folder: &Path) -> i64 {
     let mut newest = -1;
     for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
@@ -138,8 +138,8 @@ fn wait_running(streams: &KafkaStreams) {
     assert!(runs, "{:?}", streams.error());
 }
 
-/// A machine counts and saves, and is gone; one without snapshots goes on; a third one begins with what the first one saved, and reads
-/// what the second one did.
+/// One host counts, saves a snapshot and stops. A second continues without snapshots. A third starts from the first
+/// one's snapshot and reads the second one's changes.
 fn moves_by_snapshot(name: &str, snapshots: impl Fn() -> ObjectSnapshots, root: &Path) {
     let app = Application::new(name);
     let changelog = format!("{}-counts-changelog", app.id);
@@ -189,7 +189,7 @@ fn the_example_shows_what_a_snapshot_saves() {
     assert!(restored.without >= 500, "{restored:?}");
 }
 
-/// A place that does not answer, and does not care whether anybody still waits.
+/// A snapshot store that never responds and ignores cancellation.
 struct Away(mpsc::Sender<()>, Mutex<mpsc::Receiver<()>>);
 
 impl Away {
@@ -238,7 +238,7 @@ fn a_snapshot_of_a_changelog_that_was_made_again_gives_way_to_the_changelog() {
     app.wait_committed();
     app.wait_saved(root.path());
     assert!(first.close(LIMIT));
-    // The changelog is lost with all that was counted; another of its name takes its place.
+    // The changelog and its counts are lost, and a new topic with the same name replaces it.
     let changelog = format!("{}-counts-changelog", app.id);
     broker().topics().delete(&changelog).unwrap();
     wait_until("the changelog to be gone", LIMIT, || {

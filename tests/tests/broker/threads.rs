@@ -131,7 +131,7 @@ fn rule_6_3_a_thread_whose_user_code_does_not_return_is_not_ready() {
     stop(&streams);
 }
 
-/// What a closure on a stream thread learned: the thread that it removed and its own.
+/// The result of a closure on a stream thread: the thread that it removed, and its own.
 type Removed = Arc<Mutex<Option<(Option<String>, String)>>>;
 
 #[test]

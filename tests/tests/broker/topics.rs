@@ -1,4 +1,4 @@
-//! Topics that do not fit: what the application says.
+//! The errors for missing or incompatible topics.
 
 #[path = "topics/internal.rs"]
 mod internal;
@@ -24,7 +24,7 @@ pub(crate) fn join(case: &str, left: i32, right: i32) -> Local {
     })
 }
 
-/// The numbers that are words of their own, sorted: names have digits too.
+/// Returns the standalone numbers in a message, sorted. Digits within names are ignored.
 fn numbers(text: &str) -> Vec<u32> {
     let words = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_'));
     let mut numbers: Vec<u32> = words.filter_map(|word| word.parse().ok()).collect();
@@ -156,7 +156,7 @@ pub(crate) fn grow(topic: &str, partitions: usize) {
     .unwrap();
 }
 
-/// The changelog stays as it was made: its keys are where the old count put them.
+/// The changelog keeps its original partition count, so its keys are placed by the old count.
 #[test]
 fn an_input_of_a_store_that_grows_while_the_application_runs_is_named_with_both_counts() {
     let app = Local::new("growing", &[("in", 2), ("out", 1)], |builder, names| {
@@ -212,7 +212,7 @@ fn to_the_last() -> Produced<String, String> {
     Produced::default().partitioned_by(|_, _, _, count| Partitions::One(count - 1))
 }
 
-/// Whoever reads it finds a key where other producers put it.
+/// Consumers find each key in the partition where other producers would put it.
 #[test]
 fn an_output_that_grows_while_the_application_runs_is_partitioned_by_its_new_count() {
     let topics = [("in", 1), ("named", 1), ("chosen", 1)];

@@ -1,4 +1,4 @@
-//! Traces, as a collector behind OpenTelemetry's SDK gets them.
+//! Traces as a collector receives them through the OpenTelemetry SDK.
 
 use std::sync::{Arc, Mutex};
 
@@ -42,7 +42,7 @@ impl Collector {
         self.0.lock().unwrap().clone()
     }
 
-    /// The span that a header names with its ancestors, oldest first.
+    /// Returns the span that a header identifies and its ancestors, oldest first.
     fn chain(&self, last: TraceContext) -> Vec<SpanData> {
         let spans = self.spans();
         let find = |id: SpanId| spans.iter().find(|span| span.span_context.span_id() == id).cloned();
@@ -241,7 +241,7 @@ fn retries_and_the_dead_letter_continue_the_trace_with_failed_spans_that_name_th
     assert!(!format!("{:?}", collector.spans()).contains("secret"));
 }
 
-/// Begins a span of its own, and forwards a record without headers.
+/// Starts a custom span and forwards a record without headers.
 struct Anew(SdkTracerProvider);
 
 impl Processor<String, String, String, String> for Anew {

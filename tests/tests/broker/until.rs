@@ -1,4 +1,4 @@
-//! Applications that read up to an end, commit exactly that, and stop: alone, several at once, and again.
+//! Bounded runs that read up to an end offset, commit exactly that range and stop: single, concurrent and repeated.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -29,7 +29,7 @@ fn with_topics(case: &str, topology: impl Fn(&StreamsBuilder, &Names) + Send + S
     app
 }
 
-/// Counts by another key than the records have, so that half of the work lies behind a repartition topic.
+/// Counts by a different key, so that half of the work is downstream of a repartition topic.
 fn counting(case: &str) -> Local {
     with_topics(case, |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
@@ -85,7 +85,7 @@ fn it_ends_at_the_given_offsets_and_the_next_run_goes_on_from_there() {
     streams.run_until(RunUntil::now()).unwrap();
     assert_eq!(committed(&app), BTreeMap::from([(0, 100), (1, 100)]));
     assert_eq!(last_counts(&app), all_are(40));
-    // Nothing new: it ends at once.
+    // There is no new input, so it ends immediately.
     app.instance_at(app.state.path()).run_until(RunUntil::now()).unwrap();
     assert_eq!(last_counts(&app), all_are(40));
 }
@@ -100,7 +100,7 @@ fn several_instances_share_the_work_and_end_together_at_the_same_offsets() {
         let runs = instances
             .each_ref()
             .map(|streams| scope.spawn(|| streams.run_until(RunUntil::now().named("once")).unwrap().ends));
-        // What comes meanwhile is for the next run.
+        // Records that arrive during the run are left for the next one.
         feed(&app, 5);
         runs.into_iter().map(|run| run.join().unwrap()).collect()
     });
@@ -113,7 +113,7 @@ fn several_instances_share_the_work_and_end_together_at_the_same_offsets() {
         .map(|count| count.parse::<i64>().unwrap())
         .sum();
     assert_eq!(counted, read);
-    // One that comes late to a run with a name has nothing to do.
+    // An instance that joins a named run after it has finished has nothing to do.
     let late = app
         .instance_at(app.state.path())
         .run_until(RunUntil::now().named("once"))
@@ -220,7 +220,7 @@ fn old_input_is_processed_again_beside_the_application_that_runs() {
     // Again: it is done, and counts nothing twice.
     assert_eq!(again.run().unwrap().records, 0);
 
-    // Without another output people are told.
+    // Without a separate output there is a warning.
     let shared = running.reprocess(between()).preview().unwrap();
     assert!(
         shared.to_string().contains("the live application also writes to"),

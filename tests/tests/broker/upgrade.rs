@@ -14,7 +14,7 @@ use streams_testkit::NewRecord;
 use streams_tests::local::{LIMIT, Local, stop, wait_error};
 use streams_tests::{broker, topic, unique};
 
-/// The versions of the application: what a store and a repartition topic are called. Every one counts records by key.
+/// The application's versions differ in the names of a store and a repartition topic. Each counts records by key.
 const VERSIONS: [(&str, &str); 4] = [
     ("counts", "by-key"),
     ("totals", "by-key"),
@@ -102,7 +102,7 @@ impl Versioned {
         });
         counted.unwrap_or_else(|error| panic!("{error}: {seen:?}, not {expected:?}"));
         stop(&streams);
-        // No cache: each record has made a result of its own.
+        // There is no cache, so each record produced a separate result.
         assert_eq!(self.app.counts("out").len() as i64, 4 * self.produced);
     }
 }
@@ -153,7 +153,7 @@ fn an_upgrade_that_dies_after_any_step_is_finished_by_the_next() {
     dying_after_any_step(Versioned::new("stopped"));
 }
 
-/// Such a group takes any topology, and the new version would count from nothing.
+/// Such a group accepts any topology, and the new version would count from zero.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn renamed_stores_of_a_classic_group_are_carried_over_too() {

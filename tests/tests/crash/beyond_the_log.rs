@@ -1,5 +1,5 @@
-//! What lies outside of the log, on a real PostgreSQL: work that dies around its commit, a sink that reads everything twice, and a
-//! provider that charges and does not answer.
+//! Effects outside Kafka, on a real PostgreSQL: work that crashes around its commit, a sink that reads everything
+//! twice, and a provider that charges but does not respond.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -283,7 +283,7 @@ fn a_sink_that_reads_everything_twice_writes_it_once() {
 
 const PAYS: &str = "beyond_the_log::pay_and_die";
 
-/// A provider whose ledger outlives the process that asks: it dies when the charge is made.
+/// A provider whose ledger outlives the calling process, which dies when the charge is made.
 struct Ledger {
     database: Database,
     dies: bool,
@@ -354,7 +354,7 @@ fn who_dies_when_the_provider_has_charged_pays_once() {
     });
 }
 
-/// Charges, and then gives no answer while `silent`. It knows its keys.
+/// Charges, but does not respond while `silent` is set. It supports idempotency keys.
 #[derive(Clone, Default)]
 struct Card {
     charges: Arc<Mutex<BTreeMap<String, u64>>>,
@@ -427,7 +427,7 @@ fn a_provider_that_charges_without_an_answer_charges_once_and_is_left_alone() {
         calls.ready().await;
         assert_eq!(calls.call(&client, "order-1", &700).await.unwrap(), "charged 700");
         assert_eq!(*breaker.borrow(), BreakerState::Closed);
-        // Another process, later: the answer is known, and nobody is called.
+        // A later process finds the stored result and makes no call.
         let after = card.calls.load(Ordering::Relaxed);
         let later = Calls::new("card", card.clone(), settings);
         assert_eq!(later.call(&client, "order-1", &700).await.unwrap(), "charged 700");

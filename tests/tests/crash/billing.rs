@@ -1,6 +1,6 @@
 //! The billing example under SIGKILLs at random moments: not one cent is lost or doubled.
 //!
-//! `STREAMS_CRASH_ROUNDS` says how many kills (5 unless set), `STREAMS_TEST_SEED` repeats their moments.
+//! `STREAMS_CRASH_ROUNDS` sets the number of kills (default 5), and `STREAMS_TEST_SEED` reproduces their timing.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -19,13 +19,13 @@ use usage_billing::topics::Names;
 
 pub(crate) const APP: &str = "billing::app";
 const READY_LIMIT: Duration = Duration::from_secs(60);
-/// For the process that is left alone until everything is billed.
+/// The timeout of the final process, which runs until everything is billed.
 const END_LIMIT: Duration = Duration::from_secs(240);
 /// From the moment that its tasks run to its kill.
 const LIFE: std::ops::RangeInclusive<Duration> = Duration::ZERO..=Duration::from_millis(500);
 /// From its start to its kill, where kills may hit the start-up.
 const START: std::ops::RangeInclusive<Duration> = Duration::ZERO..=Duration::from_millis(1_500);
-/// One kill of so many may hit the start-up.
+/// One in this many kills may occur during startup.
 const EARLY: u64 = 4;
 
 #[test]
@@ -112,7 +112,7 @@ fn names_prefix(names: &Names) -> String {
     names.application_id().trim_end_matches("usage-billing").to_owned()
 }
 
-/// Without a kill nothing may be restored, and every topic keeps its records for ever.
+/// Without a kill nothing may be restored, and every topic has unlimited retention.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn topics_of_the_billing_keep_their_records_for_ever_and_a_clean_restart_restores_nothing() {
@@ -189,7 +189,7 @@ fn the_most_verbose_log_has_nothing_of_the_data_until_it_is_asked_for() {
         assert!(log.iter().any(|line| line.contains(part)), "{part}");
     }
     assert_eq!(revealing(&log), [""; 0]);
-    // This run restores too. What fails is shown, and nothing else.
+    // This run restores too. Only failures are logged.
     feed::write(kafka, &names.raw(), &[poison]).unwrap();
     let shown = revealing(&whole_log(&prefix, true));
     assert!(
@@ -198,7 +198,7 @@ fn the_most_verbose_log_has_nothing_of_the_data_until_it_is_asked_for() {
     );
 }
 
-/// Of a process that begins without state and bills what there is.
+/// Measured on a process that starts without state and bills the existing input.
 fn whole_log(prefix: &str, with_content: bool) -> Vec<String> {
     let state = tempfile::tempdir().unwrap();
     let app = ChildApp::this_test(APP)
@@ -240,7 +240,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_ascii_alphanumeric())
 }
 
-/// Bills as told by the environment: prefix, state directory, and whether to go on when everything is billed.
+/// Bills with settings from the environment: the prefix, the state directory, and whether to keep running afterwards.
 #[test]
 #[ignore = "run by every_total_is_right_after_kills_at_random_moments"]
 fn app() {

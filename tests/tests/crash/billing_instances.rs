@@ -1,8 +1,8 @@
 //! The billing example as two processes with two threads each: one of them dies again and again, at random moments and
 //! once inside each step of a commit, a restore and a hand-over, and not one cent is lost or doubled.
 //!
-//! `STREAMS_CRASH_BILLING_KILLS` says how many SIGKILLs (4 unless set), `STREAMS_CRASH_BILLING_DATA` names a folder with other data than
-//! the January sample, `STREAMS_TEST_SEED` repeats the moments.
+//! `STREAMS_CRASH_BILLING_KILLS` sets the number of SIGKILLs (default 4), `STREAMS_CRASH_BILLING_DATA` a data directory
+//! to use instead of the January sample, and `STREAMS_TEST_SEED` reproduces the timing.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -22,7 +22,7 @@ use crate::kills::kill_at_work;
 const APP: &str = "billing_instances::app";
 const DATA: &str = "STREAMS_CRASH_BILLING_DATA";
 const LIMIT: Duration = Duration::from_secs(120);
-/// For everything to be billed when nobody is killed any more: a year takes longer than a month.
+/// The timeout for billing everything after the last kill, long enough for a year of data.
 const END_LIMIT: Duration = Duration::from_secs(900);
 /// From the first record that a slice of the input has given to the kill: the slice has three repartition topics before it.
 const LIFE: std::ops::RangeInclusive<Duration> = Duration::ZERO..=Duration::from_millis(200);
@@ -82,7 +82,7 @@ impl Billing {
         }
     }
 
-    /// Lets the instances finish what is fed, and stops them.
+    /// Lets the instances finish the input, then stops them.
     fn finish(&self, running: Vec<RunningApp>, how: &str) {
         self.drain(&running, how);
         for mut running in running {
@@ -91,7 +91,7 @@ impl Billing {
         }
     }
 
-    /// Compares what came out with a plain recomputation from the rows that `take` chooses.
+    /// Compares the output with an independent recomputation from the rows that `take` selects.
     fn assert_right(&self, data: &DataDir, take: fn(usize) -> bool, feed: &Feed, how: &str) {
         let expected = plain::compute(data, take).unwrap();
         let differences = Results::read(self.kafka, &self.names)
@@ -117,7 +117,7 @@ fn two_processes_bill_every_cent_once_under_sigkills() {
     let feed = Feed::read(&data, |_| true).unwrap();
     let billing = Billing::new("two", &feed);
     let mut seeded = Seeded::from_env().unwrap();
-    // Every kill hits work, of a victim that has work left when it comes back.
+    // Every kill interrupts work, and the victim has work left when it restarts.
     let mut slices = feed.departures.chunks(feed.departures.len().div_ceil(kills + 1));
     let mut running: Vec<RunningApp> = INSTANCES.iter().map(|name| billing.start(name, "")).collect();
     running.iter_mut().for_each(wait_running);
@@ -204,7 +204,7 @@ mod hooked {
     #[ignore = "run by cargo xtask nightly slow"]
     fn two_processes_bill_every_cent_once_when_one_dies_inside_each_step() {
         let given = std::env::var_os(DATA);
-        // Data that is given is taken whole; of the sample a quarter is enough.
+        // Custom data is used in full; a quarter of the sample is enough.
         let take: fn(usize) -> bool = if given.is_some() { |_| true } else { |row| row % 4 == 0 };
         let data = DataDir::new(given.map_or_else(sample_dir, PathBuf::from));
         let feed = Feed::read(&data, take).unwrap();
@@ -237,7 +237,7 @@ mod hooked {
         }
         dies(&mut billing.start("A", "during-restore=abort"), "during-restore");
         next();
-        // It takes the tasks of the other, which leaves, and dies when it has to give them back.
+        // It takes over the tasks of the other instance, which leaves, and dies when they are revoked.
         let mut victim = billing.start("A", "during-revoke=abort");
         wait_running(&mut victim);
         assert_eq!(
@@ -256,7 +256,7 @@ mod hooked {
         billing.assert_right(&data, take, &feed, "a death at each step");
     }
 
-    /// The folder with the tasks' state of the victim.
+    /// Returns the victim's task state directory.
     fn state_of(billing: &Billing) -> PathBuf {
         billing
             .directory("A")

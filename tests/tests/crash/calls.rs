@@ -17,7 +17,7 @@ use streams_tests::{broker, topic, unique};
 const APP: &str = "calls::calling_app";
 const KEYS: i64 = 7;
 
-/// Sums what its calls answer, and looks something up for each sum. The call for the value `HANGS` never ends.
+/// Sums the results of its calls and makes a lookup for each sum. The call for the value `HANGS` never completes.
 #[test]
 #[ignore = "run by kills_with_calls_in_flight_neither_lose_nor_repeat_nor_reorder"]
 fn calling_app() {
@@ -28,7 +28,7 @@ fn calling_app() {
     let hangs: i64 = told("HANGS").parse().unwrap();
     let ask = move |_, value: String, attempt: Attempt| {
         let number: i64 = value.parse().unwrap();
-        // Made outside of the future, as clients do: this panics without a runtime.
+        // Created outside the future, as clients do. This panics without a runtime.
         let latency = tokio::time::sleep(Duration::from_millis(number.unsigned_abs() % 5));
         async move {
             latency.await;
@@ -96,7 +96,7 @@ fn kills_with_calls_in_flight_neither_lose_nor_repeat_nor_reorder() {
     };
     let committed = || Ok(kafka.topics().committed_offsets(&app, &input)?.get(&0).copied());
 
-    // Everything in front of the call is committed, and nothing of what is answered behind it.
+    // Everything before the call is committed, and none of the completed calls after it.
     let mut running = start(100);
     running
         .wait_for_line(LIMIT, |line| line.ends_with("answered 101."))
@@ -131,7 +131,7 @@ fn kills_with_calls_in_flight_neither_lose_nor_repeat_nor_reorder() {
     );
 }
 
-/// Charges each key once; while it is down the answer is lost.
+/// Charges each key once. While it is down, the response is lost.
 #[derive(Clone, Default)]
 struct Bank {
     is_down: Arc<AtomicBool>,
@@ -203,7 +203,7 @@ fn an_open_breaker_pauses_the_input_and_it_goes_on_by_itself() {
         Ok(pauses >= 10 && *breaker.borrow() != BreakerState::Closed)
     })
     .unwrap();
-    // The same thread commits meanwhile.
+    // The same thread keeps committing.
     produce("other", &[("eve", "meanwhile")]);
     app.wait_committed(&streams, "other", 1);
     assert_eq!(

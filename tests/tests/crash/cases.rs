@@ -1,4 +1,4 @@
-//! The given cases (`tests/cases/given.json`) in which a process dies or stands still; each test names the case it is.
+//! The cases in `tests/cases/given.json` in which a process dies or stalls. Each test is named after its case.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -29,11 +29,11 @@ fn case_eos_wall_punctuator_only() {
     wait_until("five punctuations", LIMIT, || Ok(times().len() >= 5)).unwrap();
     running.kill().unwrap();
     let times = times();
-    // One that comes late moves no later one: over all of them it is one every 200 ms, give or take the first.
+    // A late punctuation does not shift later ones: overall there is one every 200 ms, give or take the first.
     assert!(times.windows(2).all(|pair| pair[0] < pair[1]), "{times:?}");
     let (intervals, took_ms) = (times.len() as i64 - 1, times[times.len() - 1] - times[0]);
     assert!(took_ms >= (intervals - 1) * 200, "{times:?}");
-    // What was open when it died is ended by the next start of the same identity, or by the broker.
+    // The transaction that was open at the crash is aborted by the next start with the same identity, or by the broker.
     let mut again = group.start("A");
     wait_running(&mut again, LIMIT);
     stop(&mut again);
@@ -42,8 +42,9 @@ fn case_eos_wall_punctuator_only() {
     wait_until("the last markers", LIMIT, is_decided).unwrap();
 }
 
-/// The case's 600 windows, with fewer keys. Windows have no folder and no file of their own here, so neither files on
-/// disk nor open ones can grow with them. (They begin with minute 1: librdkafka writes a time of 0 as now.)
+/// The case's 600 windows, with fewer keys. Windows have no separate directories or files here, so the number of files
+/// on disk and open files cannot grow with them. (They start at minute 1, because librdkafka replaces a timestamp of 0
+/// with the current time.)
 #[test]
 fn case_mem_window_segments() {
     const EACH: usize = 40;
@@ -96,7 +97,7 @@ fn stored_windows(group: &Group) -> BTreeSet<i64> {
     starts
 }
 
-/// Files below a folder, and their bytes.
+/// Returns the number and total size of the files under a directory.
 fn on_disk(folder: &Path) -> (usize, u64) {
     let mut found = (0, 0);
     for entry in std::fs::read_dir(folder).unwrap() {
@@ -139,8 +140,8 @@ mod hooked {
         group.assert_exact();
     }
 
-    /// Rows of an open transaction are in no memtable that could be flushed: the store has them after the commit. The
-    /// case's point is what a dirty store would make of the next count.
+    /// Rows of an open transaction are in no memtable that could be flushed; they reach the store after the commit. The
+    /// case checks the effect that a dirty store would have on the next count.
     #[test]
     fn case_eos_kill_memtable_flushed() {
         let group = Group::new(Work::Count, 1);
@@ -180,7 +181,7 @@ mod hooked {
         let go_on = group.directory("go-on");
         let child = group.child("A").env("STREAMS_TEST_HOOKS", format!("{POINT}=pause"));
         let mut running = child.env("STREAMS_TEST_HOOKS_GO_ON", &go_on).start().unwrap();
-        // The transaction stands open, with the offsets in it, until the broker ends it.
+        // The transaction stays open, including its offsets, until the broker aborts it.
         let uncommitted = group.kafka.collector().isolation(Isolation::ReadUncommitted);
         uncommitted.wait_for_count(&group.output, KEYS, LIMIT).unwrap();
         let topics = group.kafka.topics();

@@ -1,4 +1,5 @@
-//! Everything goes wrong at once, as a seed decides, while Kafka's own drivers generate; then they verify.
+//! Injects many concurrent faults, chosen by a seed, while Kafka's own test drivers generate input and then verify the
+//! output.
 //!
 //! A round has its own brokers, three processes with three applications of two threads each. One runs in event-time order. Two have Kafka's drivers: the relational
 //! test, and by turns the exactly-once and the smoke test, which share names of topics. Instances are killed, paused, restarted and
@@ -34,18 +35,18 @@ use world::{Met, brokers, network_of};
 
 use crate::system::setting;
 
-/// Kafka's tests that a round runs beside each other.
+/// The Kafka tests that a round runs concurrently.
 const RELATIONAL: &str = "relational";
 const SMOKE_KEYS: u64 = 20;
-/// The rounds of a long run, seconds: what was written is read and compared after each.
+/// The duration of each round of a long run, in seconds. The output is verified after each.
 const ROUND: u64 = 300;
-/// In a run of so many seconds every kind of fault has had its turn, however busy the machine is.
+/// A run of this many seconds includes every kind of fault, however busy the host is.
 const ALL_KINDS_SECONDS: u64 = 2 * ROUND;
-/// Records that were processed before the first instance is killed: its successor has a state to go on from.
+/// The number of records processed before the first kill, so that the successor has state to resume from.
 const WORK: i64 = 200;
-/// What the last faults may take to end, before the drivers stop generating.
+/// The time allowed for the last faults to end before the drivers stop generating.
 const CALM: Duration = Duration::from_secs(3);
-/// Catching up and verifying, on a busy machine.
+/// The timeout for catching up and verifying on a busy host.
 const VERIFY_LIMIT: Duration = Duration::from_secs(420);
 
 /// One round: all that it needs to be repeated.
@@ -70,7 +71,7 @@ impl Round {
         format!("cargo xtask chaos --seconds {seconds} --seed {seed} --brokers {brokers} --test {test}")
     }
 
-    /// The application ids, by which the groups are asked for.
+    /// Returns the application ids, which are also the group ids.
     fn groups(&self) -> [&'static str; 2] {
         [if self.test == "eos" { "EosTest" } else { self.test }, RELATIONAL]
     }
@@ -90,7 +91,7 @@ impl Round {
                 (peers::CURRENT, options)
             }
             _ => {
-                // Sent one by one, each when the one before is acknowledged; that time comes on top of the pauses between them.
+                // Each record is sent after the previous one is acknowledged, which adds to the pauses between them.
                 let articles = seconds / 2;
                 (
                     peers::CURRENT,
@@ -106,7 +107,7 @@ impl Round {
     }
 }
 
-/// Prints what repeats the round, and where its logs lie, when it fails.
+/// On a failure, prints how to reproduce the round and where its logs are.
 struct Explained<'a> {
     round: Round,
     schedule: &'a Schedule,
@@ -126,7 +127,7 @@ impl Drop for Explained<'_> {
     }
 }
 
-/// Runs a round, and answers what has happened in it.
+/// Runs a round and returns a summary of its events.
 fn run(round: Round) -> (String, Met) {
     let jars_of = |test| peers::jars(round.driver_of(test).0).unwrap_or_else(|missing| panic!("there is no {missing}"));
     let jars = [round.test, RELATIONAL].map(jars_of);
@@ -187,7 +188,7 @@ fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path)
     let end = timeline.elapsed() + Duration::from_secs(round.seconds).saturating_sub(CALM);
     timeline.tell(format!("{INSTANCES} instances run, the drivers generate"));
     wait_until("work", VERIFY_LIMIT, || {
-        // On a busy machine a partition may be changing its leader.
+        // On a busy host a partition may be changing its leader.
         let ends = brokers.topics().end_offsets("echo").unwrap_or_default();
         Ok(ends.values().sum::<i64>() >= WORK)
     })
@@ -214,7 +215,7 @@ fn suffer(round: Round, schedule: &Schedule, jars: &[PathBuf; 2], folder: &Path)
     (report, met)
 }
 
-/// The process of a driver, whose clients are ours to start. `work` gets its logs.
+/// Starts a driver's process; this test starts its clients. Its logs go to `work`.
 fn driver(test: &str, libs: &Path, work: &Path, bootstrap: &str, options: &[(&str, u64)]) -> ChildApp {
     let classes = peers::smoke_driver(libs);
     let options = options.iter();
@@ -284,7 +285,7 @@ fn ending(timeline: &Timeline, lane: impl FnOnce() -> Met) -> Met {
     lane()
 }
 
-/// Waits for the verdicts of both drivers. The exactly-once test wants the application to be gone before it verifies.
+/// Waits for both drivers' verdicts. The exactly-once test verifies only after the application has stopped.
 fn verify(
     instances: &mut Instances<'_>,
     mut main: RunningApp,
@@ -313,7 +314,7 @@ fn passes(driver: &mut RunningApp, test: &str, instances: &mut Instances<'_>, ti
     );
 }
 
-/// Waits for a line of a driver, and looks after the instances meanwhile.
+/// Waits for a line from a driver while supervising the instances.
 fn wait_for(driver: &mut RunningApp, instances: &mut Instances<'_>, matches: impl Fn(&str) -> bool) -> String {
     let mut found = None;
     let waited = wait_until("the driver", VERIFY_LIMIT, || {
@@ -324,7 +325,7 @@ fn wait_for(driver: &mut RunningApp, instances: &mut Instances<'_>, matches: imp
     found.unwrap_or_else(|| panic!("{waited:?}:\n{}", driver.lines().join("\n")))
 }
 
-/// What the drivers do not compare: every record, in its order.
+/// Checks what the drivers do not: every record, in order.
 fn compare(round: Round, kafka: &Kafka) {
     crate::smoke::assert_echo_is_data(kafka);
     crate::relational::assert_outputs_follow_from_inputs(kafka);
@@ -333,7 +334,7 @@ fn compare(round: Round, kafka: &Kafka) {
     }
 }
 
-/// What `cargo xtask chaos` starts, with its options in the environment.
+/// The entry point of `cargo xtask chaos`, which passes its options in the environment.
 #[test]
 #[ignore = "run by cargo xtask chaos"]
 fn for_as_long_as_it_is_told() {
@@ -353,7 +354,7 @@ fn for_as_long_as_it_is_told() {
         };
         // One and three brokers with each test in turn.
         let brokers = only_brokers.unwrap_or(if number / 2 % 2 == u64::from(is_odd) { 1 } else { 3 });
-        // A rest too short for a round of its own is given to this one.
+        // A remainder that is too short for a separate round is added to this one.
         let seconds = if left < ROUND + 60 { left } else { ROUND };
         let round = Round {
             seed: first.wrapping_add(number),
@@ -383,11 +384,11 @@ fn for_as_long_as_it_is_told() {
     );
 }
 
-/// The shortest round that says something.
+/// The shortest meaningful round.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn a_minute_in_which_everything_goes_wrong_makes_no_difference() {
-    // Always the same, so that a failure is the change's; `cargo xtask chaos` looks for new ones.
+    // A fixed seed, so that a failure is caused by the change under test. `cargo xtask chaos` tries new seeds.
     let chosen = std::env::var(SEED_VARIABLE).is_ok();
     let seed = if chosen { Seeded::from_env().unwrap().seed() } else { 21 };
     let round = Round {

@@ -9,7 +9,7 @@ use crate::application::LIMIT;
 use crate::instances::{Group, Work, stop, wait_running};
 
 const KEYS: usize = 40;
-/// Much shorter than the session timeout (45 s): what comes back within it was not waited for.
+/// Much shorter than the session timeout (45 s), so a recovery within it did not wait for the session.
 const AT_ONCE: Duration = Duration::from_secs(25);
 
 fn classic(work: Work, partitions: i32) -> Group {
@@ -44,7 +44,7 @@ fn tasks_of_a_killed_instance_go_to_the_others_when_its_session_ends() {
     group.wait_shared(&[4], || group.feed(KEYS));
     let mut first = group.start("A");
     group.wait_shared(&[2, 2], || group.feed(KEYS));
-    // A process that stands still for longer than its session has lost its tasks when it wakes, and says so.
+    // A process that is paused for longer than its session timeout has lost its tasks when it resumes, and logs that.
     second.pause().unwrap();
     group.wait_shared(&[4], || group.feed(KEYS));
     second.resume().unwrap();
@@ -98,8 +98,8 @@ fn a_standby_takes_over_what_a_killed_instance_had() {
     group.assert_exact();
 }
 
-/// Under `auto`, after an upgrade of the brokers: a member of the classic group stands still until its session has ended, and who
-/// comes then makes a streams group of it.
+/// Under `auto`, after a broker upgrade: a member of the classic group is paused until its session expires, and the
+/// next member to join converts it to a streams group.
 #[test]
 fn a_member_that_was_away_while_the_group_changed_its_protocol_goes_over_to_the_others() {
     if std::env::var("KAFKA_VERSION").is_ok_and(|version| version.as_str() < "4.2") {
@@ -134,7 +134,7 @@ fn a_member_that_was_away_while_the_group_changed_its_protocol_goes_over_to_the_
     group.assert_exact();
 }
 
-/// Both of the other guarantees come back by the same identity, which the coordinator fences.
+/// The other two guarantees both rejoin with the same identity, which the coordinator fences.
 #[test]
 fn a_killed_instance_without_transactions_loses_or_repeats_what_it_may_and_does_not_wait() {
     for guarantee in ["at_least_once", "at_most_once"] {

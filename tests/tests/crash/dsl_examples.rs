@@ -12,7 +12,7 @@ use streams_tests::{broker, project_file, unique};
 use crate::application::LIMIT;
 
 const APP: &str = "dsl_examples::example";
-/// Each life is killed at the first output that a reader of this kind sees: right behind a commit, or before one.
+/// Each process is killed at the first output that this kind of consumer sees: just after a commit, or before one.
 const KILLS: [Isolation; 4] = [
     Isolation::ReadCommitted,
     Isolation::ReadUncommitted,
@@ -51,12 +51,12 @@ fn delays_and_weather_counts_each_flight_of_january_once() {
     assert_eq!(reports, delays_and_weather::sample::batch(&sent).unwrap());
 }
 
-/// Brokers refuse records of the future.
+/// Brokers reject records with future timestamps.
 fn start_ms(hours_ago: i64) -> i64 {
     i64::try_from(UNIX_EPOCH.elapsed().unwrap().as_millis()).unwrap() - hours_ago * 3_600_000
 }
 
-/// Gives each life a part of the input, and answers the committed output.
+/// Gives each process a part of the input, and returns the committed output.
 fn under_kills<V: DeserializeOwned>(
     example: &str,
     inputs: &[&str],

@@ -1,8 +1,8 @@
 //! Kafka's own exactly-once system test (`EosTestDriver` of its 4.2.0 test jar) against our client, with SIGKILLs.
 //!
-//! The driver generates, kills, and compares every output record by record with a replay of the input, in order.
-//! `STREAMS_CRASH_EOS_SECONDS` says for how long it generates at least (12 s unless set) and `STREAMS_CRASH_EOS_KILLS` how often
-//! it kills (4). Its jars come through Maven, once.
+//! The driver generates input, kills clients, and compares every output, record by record and in order, with a replay
+//! of the input. `STREAMS_CRASH_EOS_SECONDS` sets the minimum duration (default 12 s) and `STREAMS_CRASH_EOS_KILLS` the
+//! number of kills (4). Maven fetches its jars once.
 
 use streams_testkit::is_child_of_test;
 

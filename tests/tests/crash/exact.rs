@@ -1,4 +1,4 @@
-//! What must be in the topics, computed from what was produced.
+//! The expected contents of the topics, computed from the input.
 
 use std::collections::BTreeMap;
 
@@ -48,8 +48,8 @@ pub(crate) fn copies(app: &Application) -> Vec<usize> {
     copies
 }
 
-/// The last count of each key in the output, beside the number of its records in the input. The changelog says the same as
-/// the output, but for at-most-once: there a kill between the two deliveries leaves one of them alone for good.
+/// Returns each key's last count in the output and its number of input records. The changelog matches the output,
+/// except under at-most-once, where a kill between the two deliveries loses one of them permanently.
 pub(crate) fn counts(app: &Application) -> BTreeMap<String, (i64, i64)> {
     let last = |topic: &str| {
         let values = by_key(&broker().collect(topic).unwrap()).into_iter();

@@ -56,7 +56,8 @@ fn example_process() {
     run_until_killed(&streams);
 }
 
-/// Feeds the input in portions, and kills the process in each as soon as `progress` moves. Answers the process that has done the rest.
+/// Produces the input in portions, and kills the process in each as soon as `progress` advances. Returns the process
+/// that finished the rest.
 fn under_kills(
     service: &Service,
     books: Option<&Books>,
@@ -76,7 +77,7 @@ fn under_kills(
     running
 }
 
-/// The output so far, committed or not, in tens: the markers of an abort are hardly progress.
+/// The output so far, committed or not, in tens, so that abort markers hardly count as progress.
 fn written(service: &Service) -> i64 {
     broker()
         .topics()
@@ -176,7 +177,8 @@ fn ledger_books_and_publishes_each_transfer_once_although_it_comes_twice() {
 fn payment_capture_charges_once_whether_the_answer_or_the_process_is_lost() {
     let (service, books) = (Service::new("payments", &["in", "out"], 1), Books::new());
     StubProvider::open(&books.database).unwrap();
-    // The first kill comes while the first charge goes unanswered; the last one's timeout is left to the retry topic.
+    // The first kill occurs while the first charge has no response. The last charge's timeout is handled by the retry
+    // topic.
     let count = kills() * 10;
     let cents = |number| number * 100 + if number == 1 || number == count { 99 } else { 0 };
     let payments: Vec<_> = (1..=count)

@@ -60,7 +60,7 @@ fn counts_at_most_once_are_never_too_high_under_kills() {
     }
 }
 
-/// An orderly stop is no crash: what is claimed is processed before the process goes.
+/// A graceful stop is not a crash: claimed records are processed before the process exits.
 #[test]
 fn without_a_kill_both_are_exact() {
     for guarantee in ["at_least_once", "at_most_once"] {

@@ -1,5 +1,5 @@
-//! The crash harness proves itself: a copy loop on the plain client comes out exact under SIGKILLs with transactions, and
-//! the same loop without transactions does not, which the comparison must notice.
+//! Validates the crash harness: a copy loop on the bare client is exact under SIGKILLs with transactions, and the
+//! comparison must detect that it is not exact without them.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -13,7 +13,7 @@ use streams_testkit::{ChildApp, Kafka, KillLoop, NewRecord, Record, Topics, is_c
 use streams_tests::{broker, topic, unique};
 
 const APP: &str = "harness::copy_app";
-/// Records of one commit: large, because the plain client's commit takes some 200 ms.
+/// The records per commit. This is large because the bare client's commit takes about 200 ms.
 const BATCH: usize = 100;
 const LIMIT: Duration = Duration::from_secs(240);
 const REQUEST: Duration = Duration::from_secs(30);
@@ -28,7 +28,7 @@ fn a_transactional_copy_is_exact_after_ten_kills() {
 
 #[test]
 fn a_copy_that_commits_its_offsets_behind_its_output_is_caught_repeating() {
-    // Killed at once when output is written; the process waits there before it commits its offsets.
+    // The process is killed as soon as it has written output; it waits there before committing its offsets.
     let (input, mut output) = copy_under_kills(false, 500, 3, Duration::ZERO..=Duration::ZERO);
     assert!(output.len() > input.len(), "nothing was repeated");
     output.dedup();
@@ -118,7 +118,7 @@ impl Copy {
             .set("isolation.level", "read_committed")
             .create()
             .unwrap();
-        // Only now: init_transactions has settled what the last process left open.
+        // Do this only after init_transactions has resolved the previous process's open transaction.
         let committed = Topics::new(bootstrap).committed_offsets(group, input);
         let from = match committed.unwrap().get(&0) {
             Some(offset) => Offset::Offset(*offset),
@@ -177,7 +177,8 @@ impl Copy {
         } else {
             self.producer.flush(REQUEST).unwrap();
             println!("written to {next}");
-            // The window that a kill must hit: output written, offsets not. Ends by itself after the last kill.
+            // The window that a kill must hit: output is written but offsets are not. The wait ends after the last
+            // kill.
             let _ = wait_until("the kill", Duration::from_secs(1), || Ok(false));
             self.consumer
                 .commit(&offsets, rdkafka::consumer::CommitMode::Sync)

@@ -1,4 +1,5 @@
-//! The process is aborted at each point inside a commit, a restore and a hand-over; the restart makes everything exact.
+//! The process is aborted at each point within a commit, a restore and a hand-over. After the restart, all results are
+//! exact.
 
 use streams_testkit::{Exit, RunningApp};
 use streams_tests::broker;
@@ -11,7 +12,8 @@ pub(crate) const ABORTED: Exit = Exit::Signal(6);
 const KEYS: u32 = 50;
 const RECORDS: u32 = 300;
 
-/// A point, how often it is passed before the process dies there, and whether the process has to be asked to stop first.
+/// A hook point, the number of times it is passed before the process dies there, and whether the process must be asked
+/// to stop first.
 pub(crate) struct Point {
     name: &'static str,
     times: u32,
@@ -67,7 +69,7 @@ fn counts_and_changelog_are_exact_after_an_abort_at_each_point() {
         );
         assert!(restored <= most, "{}: {restored} of at most {most}", point.name);
         if point.name == "after-commit-before-apply" {
-            // It died behind its first commit, which need not have had records of every partition.
+            // It died after its first commit, which may not have included records of every partition.
             let committed = transactions.records_between(&began, &ends);
             assert!(committed > 0);
             assert_eq!(
@@ -76,7 +78,7 @@ fn counts_and_changelog_are_exact_after_an_abort_at_each_point() {
             );
         }
     }
-    // The stores are gone: a full restore, killed in its middle, and another one.
+    // The stores are deleted: a full restore is killed midway and followed by another.
     app.lose_stores();
     die_at(&app, &working("during-restore", 1));
     let restored = come_back(&app);
@@ -121,7 +123,7 @@ fn at_most_once_repeats_nothing_by_an_abort_at_each_point_and_loses_something() 
     assert!(copies.contains(&0), "no abort hit a claim");
 }
 
-/// As when its machine stands still. Nothing has crashed, so nothing may be lost or repeated.
+/// As if its host were paused. Nothing has crashed, so nothing may be lost or repeated.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn without_transactions_a_thread_goes_on_when_a_commit_of_offsets_never_returns() {
@@ -182,7 +184,7 @@ pub(crate) fn die_at(app: &Application, point: &Point) {
     );
 }
 
-/// Restarts it without hooks and lets it finish; answers how many records were restored.
+/// Restarts it without hooks and lets it finish. Returns the number of restored records.
 pub(crate) fn come_back(app: &Application) -> u64 {
     let mut running: RunningApp = app.start();
     let restored = wait_running(&mut running);

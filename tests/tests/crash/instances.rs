@@ -1,4 +1,4 @@
-//! Several instances of one application, each a process with a directory of its own.
+//! Several instances of one application, each a process with a separate directory.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,7 +25,7 @@ const APP: &str = "instances::instance";
 /// How often the punctuating application writes.
 const EVERY: Duration = Duration::from_millis(200);
 
-/// A broker that gives a silent member up after 6 s instead of 45, for tests in which it has to.
+/// A broker with a session timeout of 6 s instead of 45 s, for tests that wait for it.
 pub(crate) fn impatient_broker() -> &'static Kafka {
     static BROKER: OnceLock<Result<Kafka, String>> = OnceLock::new();
     let started = BROKER.get_or_init(|| {
@@ -43,7 +43,7 @@ pub(crate) fn impatient_broker() -> &'static Kafka {
     }
 }
 
-/// What an application does with its input.
+/// An application's processing logic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Work {
     /// Counts per key, every update written.
@@ -58,7 +58,7 @@ pub(crate) enum Work {
     OnClose,
     /// A table with its versions, and lookups in it.
     Versions,
-    /// Counts per key, and says when it first processes a record of each of the first keys.
+    /// Counts per key, and prints a line when it first processes each of the first keys.
     Warm,
 }
 
@@ -90,7 +90,7 @@ impl Work {
     }
 }
 
-/// An application and what it has on the broker and on disk.
+/// An application with its topics and state directories.
 pub(crate) struct Group {
     pub(crate) kafka: &'static Kafka,
     work: Work,
@@ -220,7 +220,7 @@ impl Group {
         }
     }
 
-    /// What the coordinator says about the group.
+    /// Returns the coordinator's description of the group.
     pub(crate) fn described(&self) -> DescribedGroup {
         describe_group(&self.target()).unwrap()
     }
@@ -242,7 +242,7 @@ impl Group {
         members.collect()
     }
 
-    /// Waits until the group is stable with so many tasks for each of its members; `meanwhile` is done between looks.
+    /// Waits until the group is stable with the given task count for each member, calling `meanwhile` between checks.
     pub(crate) fn wait_shared(&self, tasks: &[usize], meanwhile: impl Fn()) {
         let mut seen = Vec::new();
         let shared = wait_until("the tasks to be shared out", LIMIT, || {
@@ -253,7 +253,7 @@ impl Group {
                 seen.sort_unstable();
                 return Ok(seen == tasks);
             }
-            // At first there is no such group.
+            // The group does not exist at first.
             let Ok(group) = describe_group(&self.target()) else {
                 return Ok(false);
             };
@@ -293,7 +293,7 @@ impl Group {
     }
 }
 
-/// Waits until an instance runs all its tasks; answers how many changelog records were applied on the way.
+/// Waits until an instance runs all its tasks. Returns the number of changelog records that it restored.
 pub(crate) fn wait_running(running: &mut RunningApp, limit: Duration) -> u64 {
     let line = running
         .wait_for_line(limit, |line| line.contains("RUNNING restored="))
@@ -301,7 +301,7 @@ pub(crate) fn wait_running(running: &mut RunningApp, limit: Duration) -> u64 {
     number(&line, "restored")
 }
 
-/// Stops an instance in an orderly way; answers how often its producers were fenced.
+/// Stops an instance gracefully. Returns how often its producers were fenced.
 pub(crate) fn stop(running: &mut RunningApp) -> u64 {
     let exit = running.terminate(LIMIT).unwrap();
     let lines = running.lines();
@@ -367,7 +367,7 @@ pub(crate) fn topology(work: Work, name: &str, input: &str, output: &str) -> Top
     builder.build().unwrap()
 }
 
-/// Writes its name again and again, whatever comes in.
+/// Emits its name periodically, regardless of the input.
 struct Punctuate {
     name: String,
 }

@@ -17,7 +17,7 @@ fn setting(name: &str, default: u32) -> u32 {
     })
 }
 
-/// One life of the process, between start and SIGKILL.
+/// One incarnation of the process, from start to SIGKILL.
 pub(crate) struct Life {
     restored: u64,
     running_ms: u128,
@@ -39,8 +39,8 @@ pub(crate) fn pause(time: Duration) {
     std::thread::sleep(time);
 }
 
-/// Kills a process while `feed` runs, `delay` after a record has come to `output`; `feed` may ask whether it is dead. A kill behind
-/// the feeding would meet it idle: a producer takes longer to end than an application to commit.
+/// Kills a process while `feed` runs, `delay` after a record arrives in `output`. `feed` can check whether it is dead.
+/// A kill after the feed would find it idle, because a producer takes longer to close than an application to commit.
 pub(crate) fn kill_at_work(
     running: &mut RunningApp,
     output: &str,
@@ -100,8 +100,8 @@ fn some_keys(keys: u32, records: u64, seeded: &mut Seeded) -> Vec<u32> {
         .collect()
 }
 
-/// Kills it `STREAMS_CRASH_ROUNDS` times, then lets it finish and stops it in an orderly way. Answers its lives, the last
-/// one's restore included, without ends.
+/// Kills it `STREAMS_CRASH_ROUNDS` times, then lets it finish and stops it gracefully. Returns its incarnations,
+/// including the last one's restore, without end times.
 pub(crate) fn under_kills(app: &Application, keys: u32) -> Vec<Life> {
     let mut seeded = Seeded::from_env().unwrap();
     let mut lives: Vec<Life> = (0..setting("STREAMS_CRASH_ROUNDS", 5))
@@ -234,8 +234,8 @@ fn clean_restart_restores_nothing(app: &Application) {
     assert_eq!(effects("restore"), 0, "{lines:?}");
 }
 
-/// Commits of 100 records, one after the other. The times are printed; `STREAMS_TIMED=1`, on a quiet machine, checks the
-/// median against 15 ms.
+/// Consecutive commits of 100 records. The times are printed; on an idle host, `STREAMS_TIMED=1` checks the median
+/// against 15 ms.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn commits_of_a_hundred_records() {

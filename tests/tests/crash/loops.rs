@@ -9,7 +9,7 @@ use streams_tests::broker;
 
 use crate::shop::{LIMIT, Service, input};
 
-/// Copies; the keys `commit` and `fail` do what they say. Answers the count of failures too.
+/// Copies records; the key `commit` requests a commit and `fail` causes a failure. Also returns the failure counter.
 fn copy(service: &Service) -> (TransactionalLoop, Arc<AtomicU32>) {
     let mut copy = TransactionalLoop::consume::<String, String>(&[&service.topic("in")]);
     let out = copy.output::<String, String>(&service.topic("out"));

@@ -1,8 +1,8 @@
 //! The crash matrix. One service books a payment in a database (inbox, outbox), charges it at a provider and sends a receipt. It fails at
 //! every point between these, by SIGKILL and by its own code. Afterwards topics, database and provider agree.
 //!
-//! Each cell is three payments in one transaction: one whose receipt the brokers have already, the one that fails, and one that asks
-//! for the commit. The id of the second names point and manner, so nothing depends on timing.
+//! Each cell is three payments in one transaction: one whose receipt the brokers already have, one that fails, and one
+//! that requests the commit. The second one's id specifies where and how it fails, so nothing depends on timing.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -64,7 +64,7 @@ fn they_agree_after_each_manner_of_failure_at_each_point() {
 
 fn run(cells: impl Iterator<Item = (Point, &'static str)>) {
     let (service, books) = (Service::new("matrix", &["in", "receipts", "booked"], 1), Books::new());
-    // No constraint: only the inbox stands between a replay and a second row.
+    // There is no constraint, so only the inbox prevents a replay from adding a second row.
     books.rows("create table bookings (id text, cents bigint)");
     let child = service.child(CHILD, Some(&books));
     let mut running = child.start().unwrap();
@@ -89,7 +89,7 @@ fn run(cells: impl Iterator<Item = (Point, &'static str)>) {
             assert_eq!(running.kill().unwrap(), Exit::Signal(9));
             running = child.start().unwrap();
         }
-        // A relay that fails takes nothing of the loop with it.
+        // A failing relay does not affect the loop.
         if manner == "kill" || point != Point::BeforeOutboxRowIsMarked {
             aborted.push(first);
         }
@@ -150,7 +150,7 @@ fn assert_agreement(service: &Service, books: &Books, payments: &BTreeMap<String
     }
 }
 
-/// The faults that have happened, as files: each happens once, whichever process meets it.
+/// Records injected faults as files, so that each occurs once across all processes.
 #[derive(Clone, Debug)]
 struct Faults(PathBuf);
 
@@ -211,7 +211,8 @@ fn payments(service: &Service, database: &Database, faults: Faults) -> Transacti
     );
     let payments = payments.process(move |payment, transaction| {
         let (id, cents) = (payment.key, *payment.value);
-        // The inbox keeps which record was booked. That tells a replay, which still owes its receipt, from a duplicate.
+        // The inbox stores which record was booked. This distinguishes a replay, whose receipt is still due, from a
+        // duplicate.
         let place = transaction.event_id().to_string().into_bytes();
         let booked_at = inbox.answer_once(id, async |database| {
             database

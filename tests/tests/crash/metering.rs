@@ -100,7 +100,7 @@ fn statements_equal_those_of_a_live_run_on_two_instances_under_sigkills() {
             .unwrap()
     });
     let query = |target: &str| {
-        // Only the instance that has the key answers.
+        // Only the instance that has the key returns it.
         let answers = addresses.iter().map(|address| get(address, target).1);
         let mut rows = answers.filter_map(|body| {
             serde_json::from_str::<Value>(&body)

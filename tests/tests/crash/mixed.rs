@@ -1,6 +1,6 @@
-//! Java's members and ours serve one group together, while records come and members die.
+//! Java and Rust members share one group while records arrive and members are killed.
 //!
-//! `STREAMS_CRASH_MIXED_KILLS` says how many are killed (2), in turn on each side.
+//! `STREAMS_CRASH_MIXED_KILLS` sets the number of kills (default 2), which alternate between the two sides.
 
 use streams_testkit::wait_until;
 
@@ -10,15 +10,15 @@ use crate::system::setting;
 
 /// Records between two looks.
 const RECORDS: usize = 20;
-/// Within the grace of all windows: a task that moves to Java loses the stream time of its operators, so what is too late would
-/// be taken there, for a moment.
+/// Within the grace period of all windows. A task that moves to Java loses its operators' stream time, so Java would
+/// briefly accept late records.
 const LATE_MS: u64 = 4_000;
 
 #[test]
 #[ignore = "run by cargo xtask nightly java-mixed"]
 fn java_and_rust_serve_one_group_together_and_take_over_from_each_other() {
     let Some(mut peers) = Peers::new("mixed") else { return };
-    // Java's process runs the same applications under another name besides, where nobody helps.
+    // As a reference, Java's process also runs the same applications by itself under another name.
     let start = |peers: &Peers, side| match side {
         Side::Java => peers.start(side, &["mixed", "alone"]),
         Side::Rust => peers.start(side, &["mixed"]),

@@ -1,8 +1,8 @@
-//! Java's application and ours take turns on one group, its changelogs and its offsets: what comes out is what Java alone
-//! makes of the same input.
+//! The Java and Rust applications take turns on one group, with its changelogs and offsets. The output must equal that
+//! of Java by itself.
 //!
-//! Each topology of `benches::peer` is an application; the applications of one side run in one process. `STREAMS_CRASH_MOVES`
-//! says how many moves there are (2; an even number, so that Java is the last).
+//! Each topology of `benches::peer` is an application, and one side's applications run in one process.
+//! `STREAMS_CRASH_MOVES` sets the number of moves (default 2; even, so that Java runs last).
 
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ fn applications_move_from_java_to_rust_and_back_with_state_and_offsets() {
     let moves = setting("STREAMS_CRASH_MOVES", 2);
     for turn in 0..=moves {
         peers.feed(RECORDS, TOO_LATE_MS);
-        // Each side finds the state that it left behind two moves ago. The last runs what never moves beside it.
+        // Each side finds the state that it left two moves ago. The last one also runs the reference applications.
         let (side, names): (_, &[&str]) = match (turn % 2, turn == moves) {
             (0, false) => (Side::Java, &["moved"]),
             (0, true) => (Side::Java, &["moved", "alone"]),
@@ -50,5 +50,5 @@ fn client() {
     }
 }
 
-/// The longest wait for anything of these applications: a JVM that compiles its program, on a busy machine.
+/// The timeout for every wait, long enough for a JVM that compiles its source on a busy host.
 pub(crate) const LIMIT: Duration = Duration::from_secs(180);

@@ -1,4 +1,4 @@
-//! A real Prometheus scrapes a billing process and answers every panel and every alert of `ops/`.
+//! A real Prometheus scrapes a billing process and evaluates every panel and alert in `ops/`.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -14,10 +14,10 @@ use crate::scrape::{address, fed, serve};
 
 const LIMIT: Duration = Duration::from_secs(120);
 
-/// Of what this application has none: standby tasks.
+/// Panels that are empty because this application has no standby tasks.
 const EMPTY: [&str; 1] = ["Standby lag"];
 
-/// What fires in an application that is well but for damaged input, which the sample has on purpose.
+/// The alerts that fire in a healthy application because of the sample's deliberately corrupt input.
 const FIRES: [&str; 3] = [
     "KafkaStreamsDeadLetters",
     "KafkaStreamsRecordErrors",
@@ -59,7 +59,7 @@ fn every_panel_shows_something_and_only_the_damaged_records_fire_alerts() {
     missing.extend(FIRES.map(|alert| (alert.to_owned(), fires(alert))));
     let mut departures = fed.departures.chunks(50).cycle();
     let all = wait_until("an answer for every panel and rule", LIMIT, || {
-        // Something goes on all the time, so that rates are rates; and one record after the other is damaged.
+        // Keep producing, including corrupt records, so that the rates are not zero.
         feed::write(broker(), &names.raw(), departures.next().unwrap_or_default()).unwrap();
         broker().produce(&names.raw(), [NewRecord::new("damaged", "no departure")])?;
         missing.retain(|(title, expression)| match prometheus.query(expression) {

@@ -1,5 +1,5 @@
-//! The outbox on a real PostgreSQL and a real Kafka: relays die between any two of their steps, at random moments, and in a commit
-//! whose answer is lost. Every event of a committed transaction is on the topic once, in the order of its aggregate.
+//! The outbox on a real PostgreSQL and Kafka. Relays die between any two steps, at random times, and in a commit whose
+//! response is lost. Every event of a committed transaction must be on the topic once, in its aggregate's order.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
@@ -40,7 +40,7 @@ struct Shop {
 
 impl Shop {
     fn new(kafka: &Kafka) -> Self {
-        // What a relay has met stands beside a failure. Another test may have said so before.
+        // Log the relays' errors, to explain a failure. Another test may already have installed the subscriber.
         let _ = tracing_subscriber::fmt()
             .with_test_writer()
             .with_max_level(tracing::Level::INFO)
@@ -120,7 +120,8 @@ impl Shop {
         wait_until("all events to be sent", LIMIT, sent).unwrap_or_else(|error| panic!("{error}: {:?}", self.status()));
     }
 
-    /// Each event once, in the order of its aggregate, with its id, and nothing of what was rolled back.
+    /// Checks that each event appears once, in its aggregate's order and with its id, and that no rolled-back event
+    /// appears.
     fn assert_exact(&self, kafka: &Kafka, count: u32) {
         let records = kafka.collect(&self.topic).unwrap();
         let mut orders: BTreeMap<String, Vec<u32>> = BTreeMap::new();
@@ -138,7 +139,7 @@ impl Shop {
     }
 }
 
-/// What a step is called where a process is told to die behind it.
+/// Returns the name of a step after which a process can be made to die.
 fn name(effect: &Effect) -> &'static str {
     match effect {
         Effect::OpenProducer(_) => "open",
@@ -223,7 +224,7 @@ fn a_commit_whose_answer_is_lost_is_settled_by_its_receipt() {
     let (bootstrap, proxy) = (kafka.listener(NET).unwrap(), kafka.proxy(NET).unwrap());
     let shop = Shop::new(&kafka);
     shop.write(0..10);
-    // Long enough for a busy machine to send the request whose answer is to be lost.
+    // Long enough for a busy host to send the request whose response will be dropped.
     let mut relay = RelayWorker::new(&shop.relay(&bootstrap).call_timeout(Duration::from_secs(8))).unwrap();
     while !matches!(relay.step().unwrap(), Effect::Send(..)) {}
     proxy.set(Link::Unanswered);

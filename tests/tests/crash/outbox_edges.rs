@@ -65,7 +65,7 @@ fn an_inbox_works_through_a_trait_object_and_in_a_spawned_task() {
     assert_eq!(both.unwrap(), [[1], [1]]);
 }
 
-/// Sends a mail for every call, and loses the answer.
+/// Sends a mail for every call, and loses the response.
 #[derive(Clone, Default)]
 struct Mailer {
     sent: Arc<Mutex<Vec<String>>>,
@@ -97,7 +97,7 @@ impl Provider for Mailer {
 #[test]
 fn a_provider_without_keys_is_not_called_again_blindly_and_is_reconciled_behind_any_backlog() {
     let (books, mailer) = (Books::new(), Mailer::default());
-    // As many calls that never happened as one reconciliation looks at.
+    // As many unexecuted calls as one reconciliation checks.
     books.rows("insert into streams_attempt select 'mail', n::text, '' from generate_series(1, 1000) as n");
     let blind = Calls::new("mail", mailer.clone(), CallSettings::default());
     let unknown = books
@@ -130,7 +130,7 @@ fn a_provider_without_keys_is_not_called_again_blindly_and_is_reconciled_behind_
     assert_eq!(*mailer.sent.lock().unwrap(), ["welcome"]);
 }
 
-/// Answers how many calls run beside it. Each lasts for a round trip to the database, in which the others get their turn.
+/// Returns the number of concurrent calls. Each lasts for a database round trip, during which the others can run.
 struct Crowd(Arc<()>, streams_outbox::Database);
 
 #[async_trait::async_trait]
@@ -170,7 +170,7 @@ fn concurrent_calls_keep_to_the_limit_and_cannot_share_a_key() {
     );
 }
 
-/// Answers its first call with an infinite rate, and later ones with zero.
+/// Returns an infinite rate for its first call, and zero for later ones.
 #[derive(Default)]
 struct Rates(Mutex<bool>);
 

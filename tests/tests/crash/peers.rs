@@ -1,4 +1,4 @@
-//! The same applications on both sides, Java's and ours: their processes, their input, and what came out of them.
+//! The same applications in Java and Rust: their processes, input and output.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,12 +12,12 @@ use tempfile::TempDir;
 use crate::instances::impatient_broker;
 use crate::moves::{CLIENT, LIMIT};
 
-/// What two applications on one input must have in common.
+/// How the outputs of two applications on the same input are compared.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Same {
     /// The records of each key, in order.
     Sequences,
-    /// The records of each key, in any order: when a result without a partner is told follows the wall clock.
+    /// Each key's records in any order, because the wall clock determines when an unmatched result is emitted.
     Records,
     /// The last record of each key: on the way through a repartition topic the records of several tasks mix.
     Last,
@@ -36,13 +36,13 @@ const MODES: [(&str, Same); 9] = [
     ("fk", Same::Last),
 ];
 
-/// What `STREAMS_CRASH_MODES` is unless set: each kind of changelog is in one of them. `all` is for the night.
+/// The default of `STREAMS_CRASH_MODES`, which covers each kind of changelog. The nightly run uses `all`.
 const OF_EVERY_CHANGE: &str = "suppress,session,fk";
 
-/// The keys that end all windows; what becomes of themselves is not compared.
+/// The keys that close all windows. Their own results are not compared.
 const FLUSH: &str = "flush";
-/// The keys of records that may be too late. Where nothing is late, a result without a partner may have been told before one
-/// with a partner, or not: that follows the wall clock too.
+/// The keys of records that may be late. Even without late records, an unmatched result may or may not precede a
+/// matched one, depending on the wall clock.
 const LATE: &str = "late";
 /// The grace of all windows.
 const GRACE_MS: i64 = 5_000;
@@ -71,7 +71,7 @@ pub(crate) struct Peers {
     /// Event time of the newest record, ms since the Unix epoch.
     now_ms: i64,
     flushes: Cell<u32>,
-    /// The names whose output topics are made.
+    /// The names whose output topics have been created.
     named: RefCell<BTreeSet<String>>,
 }
 
@@ -86,7 +86,7 @@ impl Running {
     pub(crate) fn stop(mut self) {
         let exit = self.app.terminate(LIMIT).unwrap();
         let expected = match self.side {
-            // What a JVM says when its hooks have run.
+            // A JVM's exit status after its shutdown hooks have run.
             Side::Java => [Exit::Signal(15), Exit::Code(143)],
             Side::Rust => [Exit::Code(0); 2],
         };
@@ -116,7 +116,8 @@ impl Running {
 }
 
 impl Peers {
-    /// Input topics, and a table of customers in one of them; `None` = this machine has no Java, which is printed.
+    /// Creates the input topics, including a table of customers. Prints a note and returns `None` if Java is not
+    /// installed.
     pub(crate) fn new(name: &str) -> Option<Self> {
         let libs = match peers::jars(peers::CURRENT) {
             Ok(libs) => libs,
@@ -168,7 +169,7 @@ impl Peers {
             }
         }
         let joined = |of: &dyn Fn(&str) -> String| names.iter().map(|name| of(name)).collect::<Vec<_>>().join(",");
-        // With a comma behind each, one mode alone is named like many.
+        // A trailing comma gives a single mode the same naming as several.
         let modes: String = self.modes.iter().map(|(mode, _)| format!("{mode},")).collect();
         let arguments = [
             "run",
@@ -210,8 +211,8 @@ impl Peers {
         format!("{}-{name}.out", self.id)
     }
 
-    /// Writes orders of many customers. Some come late, by `late_ms` at most; the first of each call do not: Java forgets the
-    /// stream time of an operator when it stops, and takes whatever comes first for on time.
+    /// Writes orders of many customers. Some are late by up to `late_ms`, but not the first of each call: Java forgets
+    /// an operator's stream time when it stops, and treats the first record as on time.
     pub(crate) fn feed(&mut self, count: usize, late_ms: u64) {
         let mut records = Vec::new();
         for at in 0..count {
@@ -240,7 +241,7 @@ impl Peers {
         self.kafka.produce(&self.input, (0..PARTITIONS).map(record)).unwrap();
     }
 
-    /// Waits until the applications `name` have committed all input, and all of what they sent themselves.
+    /// Waits until the applications `name` have committed all input, including their repartition topics.
     pub(crate) fn wait_done(&self, name: &str, running: &mut [&mut Running]) {
         for (mode, _) in &self.modes {
             let app = format!("{}-{mode}", self.app(name));
@@ -257,11 +258,11 @@ impl Peers {
         }
     }
 
-    /// Whether each of the applications `name` has tasks in so many processes; none is moving.
+    /// Returns whether each of the applications `name` has tasks in the given number of processes, with none moving.
     pub(crate) fn is_shared(&self, name: &str, processes: usize) -> bool {
         self.modes.iter().all(|(mode, _)| {
             let app = format!("{}-{mode}", self.app(name));
-            // At first there is no such group.
+            // The group does not exist at first.
             let Ok(group) = describe_group(&GroupTarget::new(self.kafka.bootstrap(), app)) else {
                 return false;
             };
@@ -273,7 +274,7 @@ impl Peers {
         })
     }
 
-    /// Its source topics and those that it makes for itself, once they are there.
+    /// Returns its source topics and internal topics, once they exist.
     fn inputs_of(&self, mode: &str, app: &str, running: &mut [&mut Running]) -> Vec<String> {
         let mut topics = vec![self.input.clone()];
         topics.extend(["join", "fk"].contains(&mode).then(|| self.customers.clone()));
@@ -294,10 +295,10 @@ impl Peers {
         topics
     }
 
-    /// Ends all windows and compares what two sets of applications have written.
+    /// Closes all windows and compares the output of two sets of applications.
     pub(crate) fn assert_same(&self, name: &str, reference: &str, running: &mut [&mut Running]) {
         let mut differences = Vec::new();
-        // Results without a partner wait for a second of the wall clock and a record after it, in Java.
+        // In Java, unmatched results wait for one second of wall-clock time and then another record.
         for _ in 0..10 {
             self.flush();
             self.wait_done(name, running);

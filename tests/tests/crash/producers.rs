@@ -1,4 +1,5 @@
-//! The producer recipes of `order-copy`, behind a proxy that drops the acknowledgement: a duplicate without them, none with.
+//! Tests the producer recipes of `order-copy` through a proxy that drops the acknowledgement. They prevent the
+//! duplicate that occurs without them.
 
 use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError};
 
@@ -11,7 +12,7 @@ use crate::shop::LIMIT;
 pub(crate) const NET: &str = "NET";
 const ORDERS: [(&str, &str); 3] = [("a", "1"), ("b", "2"), ("c", "3")];
 
-/// A broker with a proxy in front of its listener [`NET`], for one test at a time.
+/// A broker with a proxy on its listener [`NET`], used by one test at a time.
 pub(crate) fn proxied_broker() -> MutexGuard<'static, Kafka> {
     static BROKER: LazyLock<Mutex<Kafka>> = LazyLock::new(|| {
         let options = KafkaOptions::own_broker().listener(Listener::new(NET, "PLAINTEXT").proxied());
@@ -38,7 +39,8 @@ fn keys(kafka: &Kafka, topic: &str, isolation: Isolation) -> String {
     records.unwrap().iter().map(Record::key_text).collect()
 }
 
-/// Makes `call` without answers. When the second order can be read, `meanwhile` runs; then the network comes back.
+/// Runs `call` while responses are dropped. Once the second order is readable, runs `meanwhile` and restores the
+/// network.
 fn unacknowledged<T: Send>(kafka: &Kafka, topic: &str, call: impl FnOnce() -> T + Send, meanwhile: impl FnOnce()) -> T {
     let proxy = kafka.proxy(NET).unwrap();
     proxy.set(Link::Unanswered);
@@ -47,7 +49,7 @@ fn unacknowledged<T: Send>(kafka: &Kafka, topic: &str, call: impl FnOnce() -> T 
         kafka.collector().wait_for_count(topic, 2, LIMIT).unwrap();
         assert!(!call.is_finished(), "it has had an answer");
         meanwhile();
-        // The answer may not have reached the proxy yet.
+        // The response may not have reached the proxy yet.
         proxy.set(Link::Cut);
         proxy.set(Link::Open);
         call.join().unwrap()

@@ -1,4 +1,4 @@
-//! Three instances serve their stores while one after the other dies, stops and comes back, and readers ask all the time.
+//! Three instances serve their stores under continuous queries while each in turn is killed, stopped and restarted.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -16,8 +16,8 @@ use crate::standbys::standby_broker;
 const KEYS: usize = 60;
 const NAMES: [&str; 3] = ["A", "B", "C"];
 
-/// Three ports that were free a moment ago, below those that kernels give to outgoing connections: a client that connects
-/// again and again to one of those, while nobody listens, may be given it itself.
+/// Returns three free ports below the ephemeral range. A client that repeatedly connects to an unused ephemeral port
+/// may be assigned that port itself.
 fn ports() -> [u16; 3] {
     let begin = 12_000 + u16::try_from(std::process::id() % 1_000).unwrap() * 4;
     let free = |port: &u16| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok();
@@ -25,17 +25,17 @@ fn ports() -> [u16; 3] {
     ports.try_into().unwrap()
 }
 
-/// What a reader saw.
+/// A reader's observations.
 #[derive(Default)]
 struct Seen {
     answers: usize,
     errors: usize,
-    /// Answers that took more than a second: each is a key whose partition moved, or whose owner was killed.
+    /// Responses that took more than a second, each for a key whose partition moved or whose owner was killed.
     slow: Vec<Duration>,
 }
 
-/// Asks for every key in turn by the client: there is always an answer, it is never older than the one before, and never
-/// more than what was fed.
+/// Queries every key in turn through the client. There must always be a result, never older than the previous one and
+/// never above the input.
 #[allow(clippy::disallowed_methods, reason = "how long an answer took is printed")]
 fn read_by_client(ports: [u16; 3], fed: &AtomicI64, done: &AtomicBool) -> Seen {
     let hosts = ports.map(|port| HostInfo::new("localhost", port));
@@ -72,7 +72,7 @@ fn read_by_client(ports: [u16; 3], fed: &AtomicI64, done: &AtomicBool) -> Seen {
     seen
 }
 
-/// Asks one instance after the other without a client's patience: an answer has the row, or it is an error.
+/// Queries each instance in turn without retries. A response must have the row or be an error.
 fn read_plainly(ports: [u16; 3], staleness: &str, done: &AtomicBool) -> Seen {
     let mut seen = Seen::default();
     for number in (0..KEYS).cycle() {

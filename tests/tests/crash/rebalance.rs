@@ -1,4 +1,4 @@
-//! Instances come, go, die, pause and change their size or place; every record counts once.
+//! Instances join, leave, die, pause, resize and move; every record counts once.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -10,7 +10,7 @@ use crate::application::LIMIT;
 use crate::instances::{Group, Work, impatient_broker, stop, wait_running};
 
 const KEYS: usize = 40;
-/// Shorter than the session timeout (45 s): what comes back within it was not waited for.
+/// Shorter than the session timeout (45 s), so a recovery within it did not wait for the session.
 const AT_ONCE: Duration = Duration::from_secs(30);
 
 /// Offsets never go back.
@@ -67,7 +67,7 @@ fn case_eos_two_instances_ids() {
         group.feed(8);
     }
     group.wait_committed(LIMIT, &[&first, &second]);
-    // Transactional ids are made of process id and thread: four members of two processes have four of them.
+    // Transactional ids consist of the process id and thread, so four members of two processes have four.
     let (members, processes) = group.identities();
     assert_eq!((members.len(), processes.len()), (4, 2));
     assert_eq!(stop(&mut first) + stop(&mut second), 0, "fenced");

@@ -1,8 +1,8 @@
 //! Kafka's own relational smoke test (`RelationalSmokeTest` of its 4.3.1 test jar) against our client, with SIGKILLs:
 //! table joins, a grouped table, a foreign-key join.
 //!
-//! Its verdict compares the outputs with each other; here they are computed anew from the input besides, to the last
-//! byte. `STREAMS_CRASH_RELATIONAL_SECONDS` (8) and `STREAMS_CRASH_RELATIONAL_KILLS` (1) make it longer.
+//! Its verdict compares the outputs with each other; this test also recomputes them from the input, byte for byte.
+//! `STREAMS_CRASH_RELATIONAL_SECONDS` (8) and `STREAMS_CRASH_RELATIONAL_KILLS` (1) extend the run.
 
 use std::collections::BTreeMap;
 

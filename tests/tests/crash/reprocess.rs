@@ -1,4 +1,4 @@
-//! The chapter "Reprocess a month" on the billing example: its commands do what it says, also after a SIGKILL in the middle.
+//! Runs the commands of the chapter "Reprocess a month" on the billing example, including a SIGKILL midway.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -167,7 +167,7 @@ fn billing() -> ExitCode {
         return ExitCode::SUCCESS;
     }
     let set = |name| std::env::var(name).unwrap();
-    // What runs in one process here is two on one machine: each has a folder of its own.
+    // The two applications share a host, so each needs a separate directory.
     let options = options(
         &set("BILLING_PREFIX"),
         &Path::new(&set("BILLING_STATE")).join("commands"),

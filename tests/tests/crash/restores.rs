@@ -1,5 +1,5 @@
-//! The given cases (`tests/cases/given.json`) in which a killed process has lost its disk: what a changelog of sessions,
-//! versions or windows that are emitted on close gives back. Each test names the case it is.
+//! The cases in `tests/cases/given.json` in which a killed process loses its disk and restores sessions, versions or
+//! emit-on-close windows from a changelog. Each test is named after its case.
 //!
 //! Times are the cases' and, where one is 0, one more for all of them: librdkafka writes a time of 0 as now.
 
@@ -61,7 +61,7 @@ pub(crate) fn reads_of(input: &str) -> String {
     format!("{input}.reads")
 }
 
-/// Answers a time, as text, with the version of the key that was valid then: `value@from`, or `null`.
+/// For a timestamp given as text, emits the key's version at that time: `value@from`, or `null`.
 struct AsOf;
 
 impl Processor<String, String, String, String> for AsOf {
@@ -77,8 +77,8 @@ impl Processor<String, String, String, String> for AsOf {
     }
 }
 
-/// Kills `A` when all of its input is committed, takes its disk away, and starts it again; answers the instance, which
-/// runs, and how many changelog records it has restored.
+/// Kills `A` once all its input is committed, deletes its state, and restarts it. Returns the running instance and the
+/// number of restored changelog records.
 fn lose_the_disk(group: &Group) -> (streams_testkit::RunningApp, u64) {
     let mut first = group.start("A");
     group.wait_committed(LIMIT, &[&first]);
@@ -151,7 +151,7 @@ fn case_rst_emit_final_restart() {
     produce(&group, &input, &[("c", Some("x"), 13), ("d", Some("x"), 22)]);
     group.wait_committed(LIMIT, &[&again]);
     stop(&mut again);
-    // Nothing twice, and nothing of what closed while nobody ran is left out.
+    // Nothing is duplicated, and no window that closed during the downtime is missing.
     assert_eq!(
         counted(&group),
         expected(&[("a@0/10", "1", 1), ("b@10/20", "1", 12), ("c@10/20", "1", 13)])

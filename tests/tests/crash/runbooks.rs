@@ -1,5 +1,5 @@
-//! The commands of the guide for operators do what the pages say: with Kafka's own tools, on a billing application that runs,
-//! stands still, and goes on.
+//! Runs the guide's operator commands, with Kafka's own tools, against a billing application that runs, stops and
+//! resumes.
 
 use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt as _;
@@ -33,7 +33,7 @@ const TOOLS: [(&str, &str); 9] = [
     ("transactions", "org.apache.kafka.tools.TransactionsCommand"),
 ];
 
-/// The test function that is the program `streams`.
+/// The test function that acts as the `streams` binary.
 const STREAMS: &str = "runbooks::streams";
 
 /// The runbook that needs a database; the tests of the outbox run it.
@@ -63,7 +63,7 @@ impl Shell {
         shell
     }
 
-    /// Puts a program into `bin`, where it is found without its folder too.
+    /// Installs a command in `bin`, which is also on the PATH.
     pub(crate) fn script(&self, name: &str, text: &str) {
         let script = self.folder.path().join("bin").join(name);
         std::fs::write(&script, text).unwrap();
@@ -77,7 +77,7 @@ impl Shell {
         path
     }
 
-    /// Runs a block as it is pasted, and looks for what it is to show.
+    /// Runs a block verbatim and checks its expected output.
     pub(crate) fn run(&self, block: &Block) {
         let Some(shows) = &block.shows else { return };
         let output = Command::new("timeout")
@@ -98,7 +98,7 @@ impl Shell {
     }
 }
 
-/// A broker with access rules, which are among what is asked for.
+/// A broker with ACLs, which one runbook lists.
 fn kafka() -> Kafka {
     let authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     let options = KafkaOptions::own_broker()
@@ -132,7 +132,7 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
     let billing = app.clone().env("BILLING", serve(&prefix, state.path()));
     let (mut process, metrics) = running(&billing);
 
-    // For the runbooks: an access rule, a record that can't be read, and a transaction that nobody ends.
+    // The runbooks need an ACL, a record that cannot be deserialized, and an open transaction.
     acls::deny(kafka.bootstrap(), Resource::Topic, "somebody-elses", Operation::Read);
     kafka
         .produce(&names.raw(), [NewRecord::new("bad", "no departure")])
@@ -156,7 +156,7 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
     ];
     let mut told: Vec<Block> = ["runbooks.md", "production.md"].into_iter().flat_map(blocks).collect();
     told.retain(|block| block.section != OUTBOX);
-    // The broker ends the transaction after a minute by itself.
+    // The broker aborts the transaction after a minute.
     told.sort_by_key(|block| block.section != "Stuck last stable offset");
     let mut done = BTreeSet::new();
     for block in &told {
@@ -179,7 +179,7 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
     section("Topology change")
         .into_iter()
         .for_each(|block| shell.run(block));
-    // It goes on with the offsets that were set again.
+    // It resumes from the restored offsets.
     let (mut process, _) = running(&billing);
     let canary_state = tempfile::tempdir().unwrap();
     let canary = app

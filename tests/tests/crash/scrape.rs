@@ -25,8 +25,8 @@ const READY_LIMIT: Duration = Duration::from_secs(60);
 const BILLED_LIMIT: Duration = Duration::from_secs(120);
 const STOP_LIMIT: Duration = Duration::from_secs(60);
 
-/// What a billing that starts without state never does: punctuate, restore, keep copies, iterate, keep a store in memory, hold back
-/// results.
+/// Features that a billing run without initial state never uses: punctuations, restores, standbys, iterators, in-memory
+/// stores and suppression.
 const NOT_HERE: [Metric; 18] = [
     PUNCTUATE_LATENCY,
     TASK_PUNCTUATE_LATENCY,
@@ -65,7 +65,7 @@ fn a_serving_process_shows_every_metric_and_stops_gracefully() {
     let mut page = String::new();
     let billed = wait_until("every departure in the metrics", BILLED_LIMIT, || {
         page = scrape(&address);
-        // Properties of the storage are asked for every 10 s.
+        // Storage properties are sampled every 10 s.
         Ok(
             of(&page, "kafka_streams_topic_records_consumed_total", &raw) >= departures as f64
                 && sum(&page, "kafka_streams_thread_commit_latency_count") > 0.0
@@ -75,7 +75,7 @@ fn a_serving_process_shows_every_metric_and_stops_gracefully() {
                 && ["processor_node_join_misses_total", "state_fetch_total"]
                     .iter()
                     .all(|name| page.contains(&format!("kafka_streams_{name}{{")))
-                // librdkafka tells of itself every 5 s, and replicas are looked at after 5 s.
+                // librdkafka reports statistics every 5 s, and replicas are first checked after 5 s.
                 && ["task_records_lag", "under_min_isr_partitions"]
                     .iter()
                     .all(|name| page.contains(&format!("kafka_streams_{name}{{"))),
@@ -150,7 +150,7 @@ fn restore_shows(app: &ChildApp, prefix: &str, names: &Names) {
     assert_eq!(running.terminate(STOP_LIMIT).unwrap(), Exit::Code(0));
 }
 
-/// Topics of their own with a part of the sample: every 10th departure is enough to count something of everything.
+/// Separate topics with every tenth departure of the sample, which is enough to exercise every metric.
 pub(crate) fn fed(kafka: &Kafka, name: &str) -> (String, Names, Feed) {
     let prefix = format!("{}.", unique(name));
     let names = Names::with_prefix(&prefix);
@@ -161,7 +161,7 @@ pub(crate) fn fed(kafka: &Kafka, name: &str) -> (String, Names, Feed) {
     (prefix, names, feed)
 }
 
-/// What a billing process is told that goes on when all is billed, and shows its metrics.
+/// The settings of a billing process that keeps running after billing and serves its metrics.
 pub(crate) fn serve(prefix: &str, folder: &Path) -> String {
     [prefix, folder.join("state").to_str().unwrap(), "serve"].join("\n")
 }
@@ -176,7 +176,7 @@ pub(crate) fn address(running: &mut RunningApp) -> String {
     address.to_owned()
 }
 
-/// Every metric of the table has its line of meaning and at least one value, and there is no other.
+/// Every metric in the table has a help line and at least one value, and there are no other metrics.
 fn assert_complete(page: &str) {
     let shown: BTreeSet<&str> = page
         .lines()

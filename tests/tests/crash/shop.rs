@@ -1,4 +1,5 @@
-//! What the tests beyond the log share: a service with topics, a database and a state folder, run as a process that can be killed.
+//! Shared by the tests of external effects: a service with topics, a database and a state directory, run as a process
+//! that can be killed.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -15,7 +16,7 @@ use tokio_postgres::types::FromSqlOwned;
 
 pub(crate) const LIMIT: Duration = Duration::from_secs(90);
 
-/// A database of its own, with the tables of `streams-outbox`.
+/// A dedicated database with the tables of `streams-outbox`.
 pub(crate) struct Books {
     pub(crate) blocking: BlockingDatabase,
     pub(crate) database: Database,
@@ -115,7 +116,7 @@ impl Service {
         StreamsConfig::new(&self.id, &self.bootstrap).state_dir(self.folder.join("state"))
     }
 
-    /// A transaction stays open until the code asks for its commit, so a test knows what a fault hits.
+    /// A transaction stays open until the code requests a commit, so a test knows which work a fault affects.
     pub(crate) fn config_without_timed_commits(&self) -> StreamsConfig {
         let config = self.config().commit_adaptive(false).commit_interval_ms(400_000);
         config.property("transaction.timeout.ms", "900000").unwrap()
@@ -152,7 +153,7 @@ impl Service {
     }
 }
 
-/// Gives a record whose key begins with `first` a header so large that an output with it is sent without waiting for the commit.
+/// Adds a header to each record whose key starts with `first`, large enough that its output is sent before the commit.
 pub(crate) fn input(key: &str, value: &[u8]) -> NewRecord {
     let padding_bytes = if key.starts_with("first") {
         RuntimeSettings::default().send_bytes
@@ -162,7 +163,7 @@ pub(crate) fn input(key: &str, value: &[u8]) -> NewRecord {
     NewRecord::new(key, value).header("padding", vec![0; padding_bytes])
 }
 
-/// Fails with what the process has printed.
+/// On an error, panics with the process's output.
 pub(crate) fn or_log<T>(result: streams_testkit::Result<T>, running: &RunningApp) -> T {
     result.unwrap_or_else(|error| panic!("{error}; the process printed:\n{}", running.lines().join("\n")))
 }

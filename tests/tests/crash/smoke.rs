@@ -1,9 +1,9 @@
 //! Kafka's own smoke test (`SmokeTestDriver` of its 4.3.1 test jar) against our client, with SIGKILLs.
 //!
-//! Its verdict alone proves nothing about exactly once: it compares `echo` as sets, and has passed a client with
-//! duplicates. The driver around it counts `echo`; here it is compared record by record besides, and counts may not
-//! repeat. `STREAMS_CRASH_SMOKE_SECONDS` (6) and `STREAMS_CRASH_SMOKE_KILLS` (1) make it longer; with
-//! `STREAMS_CRASH_SMOKE_SECOND=java` the second of the two instances is Java's.
+//! Its verdict does not prove exactly-once, because it compares `echo` as sets and so accepts duplicates. The driver
+//! around it counts `echo`; this test also compares it record by record, and counts may not repeat.
+//! `STREAMS_CRASH_SMOKE_SECONDS` (6) and `STREAMS_CRASH_SMOKE_KILLS` (1) extend the run. With
+//! `STREAMS_CRASH_SMOKE_SECOND=java` the second instance is Java's.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ const JAVAS_CLIENT: &str = "4.3.1";
 #[test]
 #[ignore = "run by cargo xtask nightly kafka-smoke"]
 fn kafkas_own_smoke_test_passes_with_two_instances_and_kills() {
-    // Java's client has the same topology to the byte, so one streams group takes both.
+    // Java's client has a byte-identical topology, so one streams group accepts both.
     let (second, version) = match std::env::var("STREAMS_CRASH_SMOKE_SECOND").as_deref() {
         Ok("java") => (Second::Java, JAVAS_CLIENT),
         Ok(other) => panic!("STREAMS_CRASH_SMOKE_SECOND={other}: there is `java`"),
@@ -66,7 +66,8 @@ pub(crate) fn assert_echo_is_data(kafka: &Kafka) {
     }
 }
 
-/// With a cache there is no count for each record, but none may be told twice. So many keys have so many records each.
+/// With a cache not every count is emitted, but none may be emitted twice. The input has a fixed number of keys and of
+/// records per key.
 pub(crate) fn assert_counts_go_up(kafka: &Kafka, (keys, records): (u64, u64)) {
     let mut last: BTreeMap<Option<Vec<u8>>, i64> = BTreeMap::new();
     for record in kafka.collect("cnt").unwrap() {

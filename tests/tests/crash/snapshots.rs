@@ -1,4 +1,5 @@
-//! The process is aborted while it saves a snapshot, and on a new machine while it brings one: nothing half is ever used.
+//! The process is aborted while it saves a snapshot, and on a new host while it downloads one. A partial snapshot is
+//! never used.
 
 use tempfile::TempDir;
 
@@ -15,7 +16,7 @@ fn counts_are_exact_after_an_abort_in_the_middle_of_saving_and_of_bringing_a_sna
         die_at(&app, &working("during-snapshot-save", times));
         come_back(&app);
     }
-    // One that is whole.
+    // Save a complete snapshot.
     let mut running = app.start();
     wait_running(&mut running);
     app.produce(0..500);

@@ -16,7 +16,7 @@ const LIMIT: Duration = Duration::from_secs(180);
 const PARTITIONS: i32 = 48;
 /// `memory.max.bytes`, in MiB.
 const MEMORY_MB: i64 = 512;
-/// What a process takes beside `memory.max.bytes`: the library's own promise.
+/// The memory that the library allows a process beyond `memory.max.bytes`.
 const BESIDE: f64 = 1.1;
 const VALUE_BYTES: usize = 400;
 /// Keys of the load: with three stores several times the memory.
@@ -51,7 +51,7 @@ impl Load {
         running
     }
 
-    /// Writes records until told to stop, at most so many ahead of what is processed: a backlog is what keeps all queues full.
+    /// Writes records until stopped, keeping a bounded backlog so that all queues stay full.
     fn produce(&self, stop: &AtomicBool, processed: &AtomicU64) {
         const CHUNK: u64 = 20_000;
         const AHEAD: u64 = 1_000_000;
@@ -77,7 +77,7 @@ impl Load {
         }
     }
 
-    /// Records that are committed; 0 while the broker does not tell.
+    /// Returns the number of committed records, or 0 if the broker does not respond.
     fn processed(&self) -> u64 {
         let offsets = broker().topics().committed_offsets(&self.id, &self.input);
         offsets.map_or(0, |offsets| offsets.values().sum::<i64>().unsigned_abs())
@@ -91,7 +91,7 @@ fn next(seed: &mut u64) -> u64 {
     *seed >> 32
 }
 
-/// What the system says about a process.
+/// The operating system's measurements of a process.
 #[derive(Clone, Copy, Debug, Default)]
 struct Sample {
     second: u64,
@@ -125,7 +125,7 @@ fn now() -> Instant {
     Instant::now()
 }
 
-/// Runs the load for so long and looks at the process again and again.
+/// Runs the load for the given time and samples the process periodically.
 fn run(load: &Load, length: Duration, every: Duration) -> Vec<Sample> {
     let mut app = load.start();
     let (stop, processed, started) = (AtomicBool::new(false), AtomicU64::new(0), now());
@@ -169,7 +169,7 @@ fn number_from_env(name: &str, usual: u64) -> u64 {
     std::env::var(name).map_or(usual, |text| text.parse().unwrap_or_else(|_| panic!("{name}={text}")))
 }
 
-/// `STREAMS_SOAK_MINUTES` says how long, `STREAMS_SOAK_RESULT` where the curve is written.
+/// `STREAMS_SOAK_MINUTES` sets the duration, and `STREAMS_SOAK_RESULT` the file for the samples.
 #[test]
 #[ignore = "run by cargo xtask nightly soak"]
 fn memory_handles_and_threads_are_flat_once_it_is_warm() {
@@ -186,8 +186,8 @@ fn memory_handles_and_threads_are_flat_once_it_is_warm() {
     assert!(samples.iter().all(|sample| sample.peak_mb <= MEMORY_MB as f64 * BESIDE));
 }
 
-/// What grows: the last third is compared with the second, the first is the warm-up. A process that stands still is flat
-/// too, and proves nothing.
+/// Checks for growth by comparing the last third with the second; the first is warm-up. A stalled process is flat too,
+/// and proves nothing.
 fn flat(samples: &[Sample]) -> Vec<String> {
     let third = samples.len() / 3;
     let (middle, last) = (&samples[third..2 * third], &samples[2 * third..]);
@@ -195,7 +195,7 @@ fn flat(samples: &[Sample]) -> Vec<String> {
     let kinds: [(&str, fn(&Sample) -> f64, f64); 3] = [
         ("resident memory (MB)", |sample| sample.resident_mb, 1.05),
         ("threads", |sample| sample.threads as f64, 1.02),
-        // Files of RocksDB come and go.
+        // The number of RocksDB files fluctuates.
         ("handles", |sample| sample.handles as f64, 1.10),
     ];
     let grown = kinds.into_iter().filter_map(|(name, value, most)| {

@@ -1,4 +1,4 @@
-//! Standby tasks on a real broker: what an instance takes over when the other one is killed, and how fast.
+//! Standby tasks on a real broker: which state an instance takes over when the other is killed, and how fast.
 
 use std::sync::OnceLock;
 
@@ -13,7 +13,7 @@ const KEYS: usize = 60_000;
 /// Keys under load.
 const HOT: usize = 40;
 
-/// A broker that gives every task a standby and a silent member 6 s.
+/// A broker that gives every task a standby, with a session timeout of 6 s.
 pub(crate) fn standby_broker() -> &'static Kafka {
     static BROKER: OnceLock<Result<Kafka, String>> = OnceLock::new();
     let started = BROKER.get_or_init(|| {
@@ -30,7 +30,7 @@ pub(crate) fn standby_broker() -> &'static Kafka {
     }
 }
 
-/// Counts; says when a task has processed its first record.
+/// Counts, and prints a line when a task has processed its first record.
 pub(crate) fn topology(builder: &StreamsBuilder, input: &str, output: &str) {
     let stream = builder
         .stream::<String, String>(input)
@@ -38,7 +38,7 @@ pub(crate) fn topology(builder: &StreamsBuilder, input: &str, output: &str) {
     stream.group_by_key().count("counts").to_stream().to(output);
 }
 
-/// Lets every record pass, and tells of the first one of its task.
+/// Forwards every record, and reports its task's first one.
 #[derive(Default)]
 struct FirstRecord {
     seen: bool,
@@ -57,7 +57,7 @@ impl FixedKeyProcessor<String, String, String> for FirstRecord {
     }
 }
 
-/// The time in front of a line of the log, milliseconds of its day.
+/// Returns a log line's timestamp, in milliseconds since midnight.
 fn time_ms(line: &str) -> i64 {
     let stamp = line.split_whitespace().next().unwrap();
     let (_, time) = stamp.split_once('T').unwrap();
@@ -83,12 +83,12 @@ struct Takeover {
     /// From the assignment until the tasks ran, and until one processed a record, ms.
     runs_ms: i64,
     processes_ms: i64,
-    /// How far the copy was behind, and what was restored of that.
+    /// The standby's lag, and the number of records restored.
     lag: u64,
     restored: u64,
 }
 
-/// Kills one instance under load; answers what the other one, whose log had so many lines, did.
+/// Kills one instance under load. Returns what the other one logged after the given number of lines.
 fn take_over(group: &Group, dies: &mut RunningApp, survivor: &RunningApp) -> Takeover {
     let before = survivor.lines().len();
     for _ in 0..20 {
@@ -129,7 +129,8 @@ fn who_asks_for_standby_tasks_in_a_group_that_has_none_is_told_how_to_have_them(
     assert_eq!(count(&has_them.lines(), HINT), 0);
 }
 
-/// The case of the issue: a large store, load, SIGKILL; then the killed one comes back and the task goes there and back.
+/// A large store under load is killed with SIGKILL. The killed instance then restarts, and the task moves to it and
+/// back.
 #[test]
 fn a_standby_takes_over_with_the_tail_alone_and_goes_to_and_fro_without_being_opened_again() {
     let keys = std::env::var("STREAMS_STANDBY_KEYS").map_or(KEYS, |keys| keys.parse().unwrap());
@@ -152,7 +153,7 @@ fn a_standby_takes_over_with_the_tail_alone_and_goes_to_and_fro_without_being_op
         assert!(takeover.restored <= takeover.lag, "more than the tail was restored");
         assert!(takeover.restored < (keys / 10) as u64, "the store was restored");
         seen.push(takeover.processes_ms);
-        // The killed one comes back and gets its share.
+        // The killed instance restarts and gets its share.
         first = group.start("A");
         wait_running(&mut first, LIMIT);
         group.wait_shared(&[1, 1], || group.feed(HOT));

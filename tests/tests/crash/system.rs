@@ -10,7 +10,7 @@ use streams_tests::{peers, project_file};
 /// Beyond the time of generating: starting the JVM, compiling the driver, catching up, verifying.
 const AROUND: Duration = Duration::from_secs(240);
 
-/// The application id, but for the exactly-once test, which has one of its own.
+/// The application id, except in the exactly-once test, which has a fixed one.
 const GROUP: &str = "system-test";
 
 /// The second instance of an application.
@@ -18,7 +18,7 @@ const GROUP: &str = "system-test";
 pub(crate) enum Second {
     /// Our client too.
     Rust,
-    /// The client of Kafka's own test, in one group with ours.
+    /// The client of Kafka's own test, in the same group as the Rust client.
     Java,
 }
 
@@ -39,8 +39,9 @@ pub(crate) struct SystemTest {
 }
 
 impl SystemTest {
-    /// Runs it to a PASS, or fails the test. Its topics, and its application id partly, are fixed: the broker is one of its own, and is given
-    /// back for a closer look. `None` = this machine lacks what the driver needs, which is printed.
+    /// Runs the driver and fails the test unless it passes. Its topics and part of its application id are fixed, so it
+    /// uses a dedicated broker, which is returned for further checks. Prints a note and returns `None` if a required
+    /// tool is missing.
     pub(crate) fn assert_passes(&self) -> Option<Kafka> {
         let libs = match peers::jars(self.version) {
             Ok(libs) => libs,

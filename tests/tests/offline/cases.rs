@@ -8,7 +8,7 @@ use streams_tests::cases::{Verdict, counts, run_all};
 use streams_tests::project_file;
 
 const GIVEN: &str = include_str!("../../cases/given.json");
-/// Faults of ours that the differential test found.
+/// Bugs in this library that the differential test found.
 const DIFFERENTIAL: &str = include_str!("../../cases/differential.json");
 
 #[test]
@@ -38,7 +38,7 @@ fn given_cases_of_existing_operations_pass() {
     assert_eq!(passed + skipped, 47);
 }
 
-/// The cases that are no input for the test driver are tests of the binaries `broker` and `crash`, under their names.
+/// Cases that the test driver cannot run must have a test with their name in the `broker` or `crash` binary.
 #[test]
 fn every_given_case_that_needs_a_broker_is_a_test() {
     let given: Value = serde_json::from_str(GIVEN).unwrap();

@@ -1,5 +1,5 @@
-//! The alerts and the dashboard of `ops/`, as far as they need no application: they are valid, speak of metrics that exist, and
-//! every alert leads to a runbook. What they show of a running application is a test in `crash/ops.rs`.
+//! Checks the alerts and dashboard in `ops/` without an application: they are valid, use existing metrics, and every
+//! alert links to a runbook. `crash/ops.rs` tests them against a running application.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +41,7 @@ fn each_alert_fires_on_its_series_and_not_on_the_healthy_ones() {
     );
 }
 
-/// The anchor of a heading, as GitHub and mdBook make it.
+/// Returns a heading's anchor, as GitHub and mdBook generate it.
 fn anchor(heading: &str) -> String {
     let text = heading.trim_start_matches('#').trim().to_lowercase();
     let kept = text.chars().filter(|c| c.is_alphanumeric() || "-_ ".contains(*c));
@@ -70,7 +70,7 @@ fn each_alert_says_how_bad_it_is_what_it_means_and_where_its_runbook_stands() {
             .any(|line| line.starts_with("## ") && anchor(line) == heading);
         assert!(found, "{name}: {page} has no heading for #{heading}");
     }
-    // Each says for how long, also when that is not at all.
+    // Each alert has a `for` duration, even if it is zero.
     let rules = text("ops/rules.yml");
     let lines = rules.lines().filter(|line| line.trim().starts_with("for: "));
     assert_eq!(lines.count(), alerts.len());
@@ -109,7 +109,7 @@ fn panels_say_what_is_normal_and_their_expressions_are_valid() {
             }
         }
     }
-    // What a panel's text names as a runbook is one.
+    // Every runbook that a panel mentions exists.
     let runbooks = text("docs/guide/src/runbooks.md");
     let heads: BTreeSet<&str> = runbooks.lines().filter_map(|line| line.strip_prefix("## ")).collect();
     for panel in &panels {

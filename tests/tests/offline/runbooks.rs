@@ -1,11 +1,11 @@
-//! What the runbooks quote is what the program says. Their commands are run by `crash/runbooks.rs`.
+//! Checks that the log lines in the runbooks exist in the code. `crash/runbooks.rs` runs their commands.
 
 use std::path::Path;
 
 use streams_tests::project_file;
 use streams_tests::runbooks::{PAGES, blocks, log_lines};
 
-/// All texts of the libraries, without line breaks, `…` in place of what is filled in.
+/// Returns all strings of the libraries, without line breaks and with `…` for format arguments.
 fn texts(folder: &Path, all: &mut String) {
     let entries = std::fs::read_dir(folder).unwrap();
     for path in entries.map(|entry| entry.unwrap().path()) {
@@ -15,7 +15,7 @@ fn texts(folder: &Path, all: &mut String) {
             let text = std::fs::read_to_string(&path).unwrap();
             let mut joined = String::new();
             for line in text.lines() {
-                // A string goes on in the next line behind a backslash.
+                // A backslash continues a string on the next line.
                 joined.push_str(line.trim().trim_end_matches('\\'));
                 if !line.ends_with('\\') {
                     joined.push('\n');

@@ -1,11 +1,11 @@
-//! Grouped streams: plain and windowed aggregations, cogroups, and what suppresses their results.
+//! Grouped streams: non-windowed and windowed aggregations, cogroups, and suppression.
 
 use serde_json::{Value, json};
 
 use super::topology::{Draft, Kind, Values};
 
 impl Draft {
-    /// A grouped stream, and what its values are.
+    /// Returns a grouped stream and the kind of its values.
     fn grouped(&mut self, name: &str, values: Values) -> String {
         if self.chance(60) {
             self.step(json!({ "op": "groupByKey", "of": name }))
@@ -103,7 +103,7 @@ impl Draft {
 
     fn window_store(&mut self, call: &mut Value, kept: i64) {
         if kept > 0 {
-            // Read by nobody but the list of known differences: a longer retention can be asked for.
+            // Only the list of known differences reads this, to request a longer retention.
             call["windowed"] = json!(true);
         }
         if self.chance(50) {
@@ -119,7 +119,8 @@ impl Draft {
         self.caching(call);
     }
 
-    /// `count`, `reduce` or `aggregate`, and what their values are. Windows hand null values on, which numbers are not.
+    /// Adds `count`, `reduce` or `aggregate` and returns the kind of its values. Windows forward null values, which are
+    /// not numbers.
     fn aggregation(&mut self, of: &str, values: Values, windowed: bool) -> (Value, Values) {
         let numbers = values == Values::Numbers && !(windowed && self.chance(70));
         match self.dice.below(3) {

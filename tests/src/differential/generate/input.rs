@@ -1,4 +1,5 @@
-//! What is put in: records in and out of order, late, of equal times, after leaps; nulls; headers; the wall clock; reads.
+//! Generates input: in-order, out-of-order and late records, equal timestamps, time jumps, nulls, headers, wall-clock
+//! advances and store reads.
 
 use serde_json::{Value, json};
 use streams_testkit::Seeded;

@@ -42,7 +42,7 @@ impl Draft {
         self.add(call, Kind::Stream, Values::Text);
     }
 
-    /// How long the table of this name keeps versions in a store of its own.
+    /// Returns how long this table keeps versions in its own store.
     fn stores_history(&self, table: &str) -> Option<i64> {
         let named = |call: &&Value| call.get("let").and_then(Value::as_str) == Some(table);
         self.calls.iter().find(named)?.get("history_ms")?.as_i64()

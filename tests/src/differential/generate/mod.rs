@@ -1,4 +1,4 @@
-//! Cases from a seed: a topology, then what is put in.
+//! Generates a case from a seed: a topology, then its input.
 #![allow(clippy::indexing_slicing, reason = "JSON values grow by index")]
 
 mod groups;
@@ -53,7 +53,7 @@ fn config(dice: &mut Seeded) -> Map<String, Value> {
     config
 }
 
-/// True in so many of a hundred.
+/// Returns `true` with a probability of `percent` %.
 pub(super) fn chance(dice: &mut Seeded, percent: u64) -> bool {
     dice.below(100) < percent
 }

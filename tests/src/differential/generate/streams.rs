@@ -127,7 +127,7 @@ impl Draft {
         }
     }
 
-    /// A function of values, and what it makes of them.
+    /// Returns a value mapper and the kind of values that it produces.
     pub(super) fn mapper(&mut self, values: Values) -> (&'static str, Values) {
         if self.throws && self.chance(40) {
             let function = match values {
@@ -172,7 +172,7 @@ impl Draft {
         }
     }
 
-    /// A function that gives keys.
+    /// Returns a key selector.
     pub(super) fn selector(&mut self, values: Values) -> &'static str {
         match values {
             Values::Fields => self.one_of(&["part:0", "part:0", "value", "key"], "part:0"),

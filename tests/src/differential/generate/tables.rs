@@ -58,7 +58,7 @@ impl Draft {
         }
     }
 
-    /// A store for what is made of a table, now and then; the result has versions if that store or the table has.
+    /// Sometimes adds a store for a derived table. The result is versioned if that store or the source table is.
     fn derived_store(&mut self, call: &mut Value, parent: Kind) -> Kind {
         if self.chance(8) {
             self.versioned(call);

@@ -1,11 +1,11 @@
-//! The topology of a case: sources, then calls on what is there, then sinks for what nothing has used.
+//! Generates a case's topology: sources, then calls on existing streams and tables, then sinks for unused results.
 
 use serde_json::{Value, json};
 use streams_testkit::Seeded;
 
 use super::{chance, one_of};
 
-/// What the values of a stream or table look like.
+/// The kind of values in a stream or table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Values {
     /// Decimal numbers.
@@ -16,7 +16,7 @@ pub(super) enum Values {
     Text,
 }
 
-/// What a call gave.
+/// The result of a call.
 #[derive(Clone, Debug)]
 pub(super) struct Handle {
     pub(super) name: String,
@@ -30,7 +30,7 @@ pub(super) struct Handle {
 pub(super) enum Kind {
     Stream,
     Table,
-    /// A table with versions, or one that is made of it.
+    /// A versioned table, or one derived from it.
     Versioned,
     Global,
 }

@@ -9,7 +9,7 @@ pub(super) fn remove_setting(case: &mut Value, pointer: &str) {
     }
 }
 
-/// A join of tables by their keys with a store of its own.
+/// Returns whether the call is a table join by key with its own store.
 pub(super) fn is_stored_join(call: &Value) -> bool {
     matches!(text(call, "op"), Some("join" | "leftJoin" | "outerJoin"))
         && call.get("store").is_some()
@@ -20,7 +20,7 @@ pub(super) fn is_self_join(call: &Value) -> bool {
     is_stream_join(call) && text(call, "of") == text(call, "with")
 }
 
-/// Merges, cogroups and joins: what comes by several ways of one record may come by several topics.
+/// Merges, cogroups and joins: results that derive from one record by several paths may arrive through several topics.
 pub(super) fn brings_ways_together(call: &Value) -> bool {
     call.get("with").is_some()
 }
@@ -38,7 +38,7 @@ pub(super) fn asks_for_old_values(call: &Value) -> bool {
 /// Whether some call that uses a call's result, or the result of one that does, is such.
 pub(super) fn leads_to(case: &Value, from: &Value, is: fn(&Value) -> bool) -> bool {
     let mut reached: Vec<&str> = text(from, "let").into_iter().collect();
-    // Calls stand behind those whose results they use.
+    // Each call follows the calls whose results it uses.
     for call in calls(case) {
         let uses = |name: &str| text(call, name).is_some_and(|used| reached.contains(&used));
         if uses("of") || uses("with") {
@@ -70,7 +70,7 @@ pub(super) fn each_call(case: &mut Value, change: impl Fn(&mut Value)) {
     calls.into_iter().flatten().for_each(change);
 }
 
-/// Takes calls out; what used their result uses what they used.
+/// Removes calls, and connects their consumers to their inputs.
 pub(super) fn remove_calls(case: &mut Value, is: impl Fn(&Value) -> bool) {
     while let Some(at) = calls(case).iter().position(&is) {
         super::super::shrink::take_out(case, at);

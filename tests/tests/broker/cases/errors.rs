@@ -1,4 +1,4 @@
-//! Records that can't be used, and rows that leave the cache.
+//! Invalid records, and rows that are evicted from the cache.
 
 use streams_dsl::{Consumed, Timestamps};
 use streams_tests::local::{Local, expected, record, stop, wait_error};
@@ -79,7 +79,7 @@ fn case_ts_minus_one_is_skipped_or_dated_where_that_is_asked_for() {
     );
 }
 
-/// `in` → upper case → `out`, which takes batches of 100,000 bytes; the second of three records has 500,000.
+/// `in` → upper case → `out`, which accepts batches of 100,000 bytes. The second of three records has 500,000.
 fn with_a_large_record(case: &str) -> Local {
     let mut app = Local::without_topics(case, |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
@@ -103,7 +103,7 @@ fn with_a_large_record(case: &str) -> Local {
 fn case_eos_record_too_large_stops_and_names_topic_and_sizes() {
     let app = with_a_large_record("large-fail");
     let error = wait_error(&app.start());
-    // 61 for the batch, and 11 beside key and value.
+    // 61 bytes of batch overhead and 11 of record overhead.
     for words in [
         app.name("out"),
         "500073 bytes",

@@ -1,4 +1,4 @@
-//! Somebody else has our transactional id; the group has given us up.
+//! Another producer uses the transactional id, or the group has evicted the member.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -17,7 +17,7 @@ fn case_eos_fatal_in_begin() {
     let streams = app.start_running();
     app.wait_committed(&streams, "in", 3);
     let id = format!("{}-{}-1", app.id, streams.process_id().unwrap());
-    // Another producer of the same name: ours is fenced, and finds out at its next transaction.
+    // Another producer with the same id fences the application's, which notices at its next transaction.
     let other = Transaction::begin(app.kafka().bootstrap(), &id).unwrap();
     other.abort().unwrap();
     app.produce("in", &[("a", Some("x"), 4)]);

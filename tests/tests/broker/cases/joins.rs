@@ -1,10 +1,10 @@
-//! Joins of streams in several partitions at once.
+//! Stream joins across several partitions.
 
 use streams_dsl::{JoinWindows, MILLISECOND};
 use streams_tests::local::{Local, expected, stop};
 
-/// Each task has a stream time of its own: a slow partition's rows wait for it, and not for the fast one's. (The case has
-/// 0 for 1; librdkafka writes a time of 0 as now.)
+/// Each task has its own stream time, so a slow partition's rows do not depend on the fast one's. (The case uses 0
+/// instead of 1, but librdkafka replaces a timestamp of 0 with the current time.)
 #[test]
 fn case_reb_outer_join_partitions() {
     let topics = [("L", 2), ("R", 2), ("out", 1)];

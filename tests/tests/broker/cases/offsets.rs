@@ -1,4 +1,4 @@
-//! What is committed when nothing, or nothing readable, comes out.
+//! Commits when there is no output, or no readable output.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use streams_tests::local::{Local, expected, record, stop};
 use super::{THREE, THREE_COUNTED, counting};
 
 const LIMIT: Duration = Duration::from_secs(60);
-/// So long nothing may be written by an application that has nothing to do.
+/// How long an idle application is checked for writes.
 const IDLE: Duration = Duration::from_secs(3);
 
 fn commits(streams: &KafkaStreams) -> u64 {
@@ -26,10 +26,10 @@ fn case_eos_filter_all_offsets() {
     app.produce("in", &THREE);
     let streams = app.start_running();
     app.wait_committed(&streams, "in", 3);
-    // The status of a thread is told a moment behind its commit.
+    // A thread publishes its status shortly after its commit.
     wait_until("the status after the commit", LIMIT, || Ok(commits(&streams) > 0)).unwrap();
     let before = commits(&streams);
-    // Other tests' groups write to the topic of offsets meanwhile: a transaction of ours would be what makes it grow.
+    // Other tests' groups also write to the offsets topic, so look for a transaction of this application.
     assert!(
         !streams.wait_for(IDLE, |_| commits(&streams) > before),
         "a commit without work"

@@ -1,4 +1,4 @@
-//! What a start finds in local state and changelog.
+//! Startup with various combinations of local state and changelog.
 
 use std::path::Path;
 use std::time::Duration;
@@ -26,7 +26,7 @@ fn case_rst_changelog_ends_with_markers() {
     app.wipe();
     let streams = app.start_running();
     assert!(restored(&streams) > 0);
-    // The store has what was committed, and goes on from there.
+    // The store has the committed state and continues from it.
     app.produce("in", &[("a", Some("x"), 4), ("b", Some("x"), 5)]);
     app.wait_committed(&streams, "in", 5);
     stop(&streams);
@@ -156,7 +156,7 @@ fn case_rst_offset_out_of_range() {
     before
         .add_partition_offset(&changelog, 0, Offset::Offset(second_round))
         .unwrap();
-    // Refused until the broker has heard of the policy.
+    // This is rejected until the broker has received the new policy.
     wait_until("the records to be deleted", LIMIT, || {
         let deleted = wait(admin().delete_records(&before, &AdminOptions::new()));
         Ok(deleted.is_ok_and(|deleted| deleted.elements()[0].error().is_ok()))

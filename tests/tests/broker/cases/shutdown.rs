@@ -31,15 +31,15 @@ fn produce(app: &Local, rounds: usize, value: &'static str) {
         .unwrap();
 }
 
-/// Records restored and offsets to go of the one restore, while it is there.
+/// The restored records and remaining offsets of the running restore, if any.
 fn progress(streams: &KafkaStreams) -> Option<(u64, u64)> {
     let threads = streams.threads();
     let restores = threads.iter().flat_map(|thread| thread.restores.values());
     restores.map(|progress| (progress.restored, progress.remaining)).next()
 }
 
-/// The restore is held in its middle by an open transaction of somebody else, which lies between the two halves of the
-/// changelog: a restore reads committed rows only.
+/// Another producer's open transaction between the two halves of the changelog blocks the restore midway, because a
+/// restore reads only committed rows.
 #[test]
 fn case_shut_during_restore() {
     let app = summing();
@@ -67,7 +67,7 @@ fn case_shut_during_restore() {
     foreign.abort().unwrap();
 
     let streams = app.start_running();
-    // From where the first one was, not from 0: the second half alone.
+    // It resumes where the first restore stopped, so it reads only the second half.
     assert_eq!(
         restored(&streams),
         (KEYS * ROUNDS) as u64,

@@ -1,4 +1,4 @@
-//! The guide's chapter "The command line" shows what the commands print.
+//! Checks the command output in the guide's chapter "The command line".
 
 use std::sync::LazyLock;
 use std::time::UNIX_EPOCH;
@@ -42,8 +42,8 @@ fn topology() -> Topology {
     builder.build().unwrap()
 }
 
-/// When the last whole hour began. With a fixed date the events would one day be older than their changelog keeps them, and the doctor
-/// would say so.
+/// The start of the last complete hour. With a fixed date the events would eventually outlive the changelog's
+/// retention, which the doctor would report.
 static HOUR_BEGAN_MS: LazyLock<i64> = LazyLock::new(|| {
     let hours = UNIX_EPOCH.elapsed().unwrap().as_secs() / 3_600;
     i64::try_from(hours - 1).unwrap() * 3_600_000
@@ -97,7 +97,7 @@ fn the_chapter_shows_what_the_commands_print() {
     for topic in ["usage", "billed", "invoices"] {
         kafka.create_topic(topic, 2, &[("retention.ms", "-1")]).unwrap();
     }
-    // Not where temporary files lie: that is a finding.
+    // Avoid the temporary directory, which the doctor would report.
     std::fs::create_dir_all(streams_tests::cache_folder()).unwrap();
     let folder = tempfile::tempdir_in(streams_tests::cache_folder()).unwrap();
     let state = folder.path().join("var/lib/billing");
@@ -109,7 +109,7 @@ fn the_chapter_shows_what_the_commands_print() {
     let config = StreamsConfig::new("billing", kafka.bootstrap())
         .state_dir(&state)
         .process_id("node-1")
-        // Every update comes out, also within one commit.
+        // Emit every update, even within one commit.
         .statestore_cache_max_bytes(0);
     let streams = KafkaStreams::new(topology(), config.clone()).unwrap();
     streams.start().unwrap();

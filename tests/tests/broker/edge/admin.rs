@@ -20,7 +20,7 @@ fn spec(name: &str, partitions: i32) -> TopicSpec {
     }
 }
 
-/// What a group is told to have, by the brokers' default.
+/// The value that the brokers assign to a group by default.
 #[test]
 fn the_settings_of_a_group_are_known() {
     if std::env::var("KAFKA_VERSION").is_ok_and(|version| version.as_str() < "4.2") {
@@ -39,7 +39,7 @@ fn topics_are_made_described_and_deleted() {
     let again = admin.create_topics(&[spec(&name, 3)], LIMIT_MS).unwrap();
     assert_eq!(again[0].1.as_ref().unwrap_err().kind, ClientErrorKind::TopicExists);
 
-    // The controller answers before the broker has heard of the topic.
+    // The controller responds before the broker has learned of the topic.
     streams_testkit::wait_until("the broker knows the topic", std::time::Duration::from_secs(60), || {
         Ok(admin.describe_topics(&[&name], LIMIT_MS).unwrap()[0].1.is_ok())
     })

@@ -1,4 +1,4 @@
-//! Metadata without brokers, as the last broker gives while it is fenced.
+//! Metadata without brokers, which the last broker returns while it is fenced.
 
 use std::time::Duration;
 
@@ -10,10 +10,10 @@ use crate::membership::proxy::Proxy;
 
 const METADATA: i16 = 3;
 const LIMIT: Duration = Duration::from_millis(LIMIT_MS);
-/// librdkafka mostly finds its way back by itself: that depends on a race between two of its threads.
+/// librdkafka usually recovers by itself, depending on a race between two of its threads.
 const CLIENTS: usize = 8;
 
-/// Puts so many brokers of the same address in the place of the only one.
+/// Replaces the only broker with the given number of brokers at the same address.
 fn name_brokers(answer: &mut Vec<u8>, count: u8) {
     // Behind correlation id, tags and throttle time: a list of one, with id, host, port, no rack and no tags.
     let end = 14 + usize::from(answer[14]) + 6;
@@ -22,7 +22,7 @@ fn name_brokers(answer: &mut Vec<u8>, count: u8) {
     answer.splice(9..end, [count + 1].into_iter().chain(brokers));
 }
 
-/// Calls `ask` until an answer has named no broker.
+/// Calls `ask` until a response has listed no brokers.
 fn fence(proxy: &Proxy, ask: impl Fn() -> bool) {
     wait_until("a first answer", LIMIT, || Ok(ask())).unwrap();
     // With more brokers to let go of, the race is lost more often.
@@ -36,7 +36,7 @@ fn fence(proxy: &Proxy, ask: impl Fn() -> bool) {
     answered.unwrap();
 }
 
-/// Runs many clients at once, each behind a proxy of its own, on a topic with a record.
+/// Runs many clients concurrently, each with its own proxy, on a topic with one record.
 fn many(client: fn(&Proxy, &str)) {
     let topic = topic("fenced", 1, &[]);
     kafka().produce(&topic, [NewRecord::keyless("")]).unwrap();

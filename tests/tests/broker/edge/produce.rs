@@ -1,4 +1,4 @@
-//! Sending: transactions, fencing, delivery reports, refusals.
+//! Producing: transactions, fencing, delivery reports and rejected records.
 
 use std::time::{Duration, Instant};
 
@@ -9,14 +9,14 @@ use streams_testkit::Isolation;
 use super::*;
 use crate::membership::proxy::Proxy;
 
-/// Numbers of the broker's and the client's refusals.
+/// The error codes with which the broker and the client reject records.
 const MSG_SIZE_TOO_LARGE: i32 = 10;
 const UNKNOWN_PARTITION: i32 = -190;
 
 #[test]
 fn an_abort_gives_up_queued_records_and_their_reports() {
     let topic = topic("edge-abort", 1, &[]);
-    // Nothing is sent by itself for a quarter of an hour, so the records are certainly still queued at the abort.
+    // Nothing is sent for 15 minutes without a flush, so the records are certain to be queued at the abort.
     let config = config(&[
         ("transactional.id", &topic),
         ("linger.ms", "890000"),
@@ -182,7 +182,7 @@ fn a_partition_that_does_not_exist_is_refused() {
     let topic = topic("edge-partition", 1, &[]);
     let mut producer = TransactionalProducer::new(config(&[])).unwrap();
     let epoch = producer.begin().unwrap();
-    // Before the client knows the topic the refusal is a delivery report, afterwards an error of the send.
+    // Before the client knows the topic, the rejection arrives as a delivery report; afterwards the send itself fails.
     producer.send_all(&numbers(&topic, 7, 0..1, 0)).unwrap();
     producer.flush(LIMIT_MS).unwrap();
     assert_eq!(producer.reports(epoch).failed[0].code, UNKNOWN_PARTITION);
@@ -259,8 +259,8 @@ fn an_open_transaction_is_seen_uncommitted_only() {
     producer.abort(LIMIT_MS).unwrap();
 }
 
-/// Not a claim but a number: how long a commit of 100 records takes (flush, offsets, EndTxn). Back to back, so half of
-/// them wait 20 ms in librdkafka until the markers of the last one are written (CONCURRENT_TRANSACTIONS).
+/// A measurement, not an assertion: the duration of a 100-record commit (flush, offsets, EndTxn). The commits run back
+/// to back, so half of them wait 20 ms in librdkafka for the previous markers (CONCURRENT_TRANSACTIONS).
 #[test]
 fn commits_of_100_records_are_timed() {
     let topic = topic("edge-commit-time", 4, &[]);
@@ -286,9 +286,9 @@ fn commits_of_100_records_are_timed() {
     assert_eq!(kafka().collect(&topic).unwrap().len(), 10_000);
 }
 
-/// The answer to a commit comes late, after its call has run out of time in any of its steps. librdkafka ended the whole process
-/// when such a call was made again in the wrong moment: now nothing more is asked of that producer, whatever is called, and a
-/// new one settles the transaction. The old ones are kept until all answers have come.
+/// The response to a commit arrives after the call has timed out, in any of its steps. Retrying such a call at the
+/// wrong moment makes librdkafka abort the process. The producer therefore makes no further requests, and a new one
+/// resolves the transaction. The old producers are kept until all responses have arrived.
 #[test]
 fn rule_1_7_a_commit_whose_answer_comes_late_ends_no_process_and_is_settled_by_a_new_producer() {
     const END_TXN: i16 = 26;
@@ -320,7 +320,7 @@ fn rule_1_7_a_commit_whose_answer_comes_late_ends_no_process_and_is_settled_by_a
         }
         kept.push(std::mem::replace(&mut current, producer()));
     }
-    // What is left of the last late answer comes before that of a whole transaction more.
+    // The rest of the last late response arrives before one more complete transaction finishes.
     commit_numbers(&mut current, &topic, 0, 1_000..1_001);
     committed.push("1000".to_owned());
     assert!(committed.len() > 1 && unknown.len() > 5, "{committed:?}, {unknown:?}");

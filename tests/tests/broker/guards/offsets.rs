@@ -121,7 +121,7 @@ fn rule_2_5_an_application_without_stores_replays_its_input_only_on_request() {
 #[test]
 fn rule_2_5_an_identity_without_an_input_history_counts_as_an_earlier_run() {
     let app = stateless("lost-released");
-    // A run that commits nothing is no evidence.
+    // A run that commits nothing proves nothing.
     stop(&app.start_running());
     send(&app, 0, &["a"]);
     finish(&app, &app.start(), 1);

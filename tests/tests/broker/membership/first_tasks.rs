@@ -9,7 +9,7 @@ const HEARTBEATS: usize = 20;
 /// Four seconds: a default broker waits three for more members.
 const AFTER_THE_DELAY: usize = 40;
 
-/// How many heartbeats the first four tasks take.
+/// Returns the number of heartbeats until the first four tasks are assigned.
 fn heartbeats(kafka: &Kafka) -> usize {
     let (app, input) = (unique("soon"), unique("soon-in"));
     kafka.create_topic(&input, 4, &[]).unwrap();

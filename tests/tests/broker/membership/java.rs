@@ -1,7 +1,7 @@
-//! What Java's client and a coordinator say to each other: our codec reads it and writes it again, byte for byte.
+//! Decodes and re-encodes the messages between Java's client and a coordinator, byte for byte.
 //!
-//! Kafka Streams 4.4 speaks version 1 of the heartbeat, 4.2 version 0. With `MEMBERSHIP_FRAMES` set, the frames are printed;
-//! that is where `javas-frames.txt` of the codec's tests comes from.
+//! Kafka Streams 4.4 uses version 1 of the heartbeat, and 4.2 version 0. With `MEMBERSHIP_FRAMES` set, the frames are
+//! printed; this generates `javas-frames.txt` for the codec's tests.
 
 use std::fmt::Write as _;
 
@@ -14,7 +14,8 @@ use super::*;
 
 const HEARTBEAT: i16 = 88;
 
-/// Runs Java's application with a repartition topic until it runs, then ends it in an orderly way; answers the heartbeats that passed.
+/// Starts Java's application with a repartition topic, waits until it is running, and stops it gracefully. Returns the
+/// recorded heartbeats.
 fn heartbeats_of(version: &str) -> Option<Vec<proxy::Frame>> {
     let libs = match peers::jars(version) {
         Ok(libs) => libs,
@@ -51,10 +52,10 @@ fn heartbeats_of(version: &str) -> Option<Vec<proxy::Frame>> {
     Some(frames.into_iter().filter(|frame| frame.key == HEARTBEAT).collect())
 }
 
-/// A JVM that compiles its program, on a busy machine.
+/// Long enough for a JVM that compiles its source on a busy host.
 const JAVA_LIMIT: Duration = Duration::from_secs(120);
 
-/// Reads a frame and writes it again; the request or the answer.
+/// Decodes and re-encodes a request or response frame.
 fn again(frame: &proxy::Frame) -> (Option<HeartbeatRequest>, Option<HeartbeatResponse>) {
     let mut bytes = Reader::new(&frame.bytes);
     if frame.is_request {
@@ -99,7 +100,7 @@ fn check(java: &str, version: i16) {
     let topology = join.topology.as_ref().unwrap();
     assert_eq!(topology.subtopologies.len(), 2);
     assert!(join.endpoint.is_some() && join.client_tags.as_ref().is_some_and(|tags| tags.len() == 1));
-    // Java 4.2 does not tell its rack.
+    // Java 4.2 does not send its rack.
     assert_eq!(join.rack_id.is_some(), version == 1);
     assert!(
         requests

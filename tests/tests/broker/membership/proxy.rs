@@ -1,4 +1,4 @@
-//! A relay between clients and a broker that can lose an answer, and let something happen before a frame passes.
+//! A proxy between clients and a broker that can drop a response or run a hook before a frame passes.
 
 use std::collections::HashMap;
 use std::io::{Read as _, Write as _};
@@ -16,8 +16,8 @@ const API_VERSIONS: i16 = 18;
 const HEARTBEAT: i16 = 88;
 const HEARTBEAT_VERSION: i16 = 1;
 
-/// What happens once, on the connection's own thread, before a frame of this kind passes. It may change the frame; what it
-/// answers to a request goes back in place of the broker's answer, and the request does not pass.
+/// A hook that runs once, on the connection's thread, before a frame of this kind passes. It may change the frame. If
+/// it returns a response to a request, that response is sent and the request is not forwarded.
 struct Event {
     is_request: bool,
     key: i16,
@@ -30,9 +30,9 @@ type Act = Box<dyn FnOnce(&mut Vec<u8>) -> Option<Vec<u8>> + Send>;
 struct Watch {
     armed: AtomicBool,
     swallowed: AtomicU32,
-    /// Answers with tasks that were let through since one was swallowed.
+    /// The number of responses with tasks that were forwarded since one was dropped.
     assignments_since: AtomicU32,
-    /// What passed, in order.
+    /// The forwarded frames, in order.
     frames: Mutex<Vec<Frame>>,
     events: Mutex<Vec<Event>>,
     /// The keys and highest versions to offer in place of the broker's; empty for no change.
@@ -43,7 +43,7 @@ struct Watch {
     clients: Mutex<Vec<TcpStream>>,
 }
 
-/// A request or an answer as it passed, its length taken off.
+/// A forwarded request or response, without its length prefix.
 #[derive(Clone)]
 pub(crate) struct Frame {
     pub(crate) is_request: bool,
@@ -52,7 +52,7 @@ pub(crate) struct Frame {
     pub(crate) bytes: Vec<u8>,
 }
 
-/// Relays connections of one broker. The broker names its own address in answers; the relay puts its own there.
+/// Proxies the connections to one broker, replacing the broker's address in responses with its own.
 pub(crate) struct Proxy {
     port: u16,
     watch: Arc<Watch>,
@@ -103,7 +103,7 @@ impl Proxy {
         self.on(true, key, |_| Some(Vec::new()));
     }
 
-    /// The next answer that has tasks is lost, with its connection.
+    /// Drops the next response that has tasks, and closes its connection.
     pub(crate) fn swallow_next_assignment(&self) {
         self.watch.armed.store(true, Ordering::SeqCst);
     }
@@ -116,7 +116,8 @@ impl Proxy {
         });
     }
 
-    /// Before the next answer to a request with this key passes, `act` is called: what it waits for, the answer waits for.
+    /// Calls `act` before forwarding the next response to a request with this key. The response waits until `act`
+    /// returns.
     pub(crate) fn before_answer(&self, key: i16, act: impl FnOnce() + Send + 'static) {
         self.on(false, key, move |_| {
             act();
@@ -124,8 +125,8 @@ impl Proxy {
         });
     }
 
-    /// The next request with this key is answered with an error and never reaches the broker. Of requests whose answers are a
-    /// throttle time and a code, such as EndTxn's.
+    /// Responds to the next request with this key with an error, without forwarding it. The response must consist of a
+    /// throttle time and an error code, as EndTxn's does.
     pub(crate) fn refuse(&self, key: i16, code: i16) {
         self.on(true, key, move |request| {
             let correlation = request[4..8].to_vec();
@@ -133,7 +134,7 @@ impl Proxy {
         });
     }
 
-    /// The next request with this key is carried out, and `change` changes its answer.
+    /// Forwards the next request with this key, and lets `change` modify its response.
     pub(crate) fn misreport(&self, key: i16, change: impl FnOnce(&mut Vec<u8>) + Send + 'static) {
         self.on(false, key, move |answer| {
             change(answer);
@@ -151,7 +152,7 @@ impl Proxy {
         !self.watch.events.lock().unwrap().is_empty()
     }
 
-    /// The frames about groups that have passed so far.
+    /// Returns the group frames that have been forwarded.
     pub(crate) fn frames(&self) -> Vec<Frame> {
         self.watch.frames.lock().unwrap().clone()
     }
@@ -270,7 +271,7 @@ impl Watch {
     }
 }
 
-/// Counts assignments; says whether this one is to be lost.
+/// Counts assignments and returns whether to drop this one.
 fn lost(frame: &[u8], version: i16, correlation: i32, watch: &Watch) -> bool {
     if version != HEARTBEAT_VERSION {
         return false;
@@ -289,7 +290,7 @@ fn lost(frame: &[u8], version: i16, correlation: i32, watch: &Watch) -> bool {
     false
 }
 
-/// Replaces the broker's port where an answer has host and port, as FindCoordinator's has.
+/// Replaces the broker's port in a response that has a host and port, such as FindCoordinator's.
 fn redirect(frame: &mut [u8], broker: &str, port: u16) {
     let (host, broker_port) = broker.rsplit_once(':').unwrap();
     let mut there = host.as_bytes().to_vec();
@@ -300,7 +301,7 @@ fn redirect(frame: &mut [u8], broker: &str, port: u16) {
     }
 }
 
-/// With `MEMBERSHIP_FRAMES` set, prints frames of membership as hex; that is where the codec's recorded frames come from.
+/// With `MEMBERSHIP_FRAMES` set, prints membership frames as hex. This generates the codec's recorded frames.
 fn dump(what: &str, key: i16, frame: &[u8]) {
     if std::env::var_os("MEMBERSHIP_FRAMES").is_some() {
         let hex: String = frame.iter().map(|byte| format!("{byte:02x}")).collect();
@@ -321,7 +322,7 @@ fn write_frame(stream: &mut TcpStream, frame: &[u8]) -> Option<()> {
     stream.write_all(frame).ok()
 }
 
-/// Sends one encoded request, its length included, and returns the frame of the answer.
+/// Sends one encoded request, including its length, and returns the response frame.
 pub(crate) fn raw_call(broker: &str, request: &[u8]) -> Vec<u8> {
     let mut stream = TcpStream::connect(broker).unwrap();
     stream.set_read_timeout(Some(Duration::from_secs(10))).unwrap();

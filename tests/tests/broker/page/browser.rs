@@ -1,4 +1,5 @@
-//! The status page in a real browser. Screenshots are left in `tmp/page` of the target folder; the README's is `billing.png`.
+//! The status page in a real browser. Screenshots are saved in `tmp/page` in the target directory; the README uses
+//! `billing.png`.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use usage_billing::{sample_dir, topology};
 
 use super::*;
 
-/// How many boxes of the picture lie on another.
+/// Counts the overlapping boxes in the diagram.
 const OVERLAPS: &str =
     "[...document.querySelectorAll('.box')].map((box) => box.getBoundingClientRect()).filter((a, _, all) =>
     all.some((b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)).length";
@@ -29,7 +30,7 @@ fn picture(name: &str) -> PathBuf {
 #[test]
 #[ignore = "run by cargo xtask nightly browser"]
 fn the_page_draws_the_billing_example_with_its_rates_and_dead_letters() -> Result<()> {
-    // A broker of its own, for the example's plain names.
+    // Use a dedicated broker, because the example's names have no prefix.
     let kafka = Kafka::start(KafkaOptions::own_broker())?;
     let (names, state) = (Names::with_prefix(""), tempfile::tempdir()?);
     let input = Feed::read(&DataDir::new(sample_dir()), |_| true)?;

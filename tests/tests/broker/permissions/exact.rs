@@ -1,4 +1,4 @@
-//! A principal that has what `describe --acls` prints, and nothing else.
+//! A principal with exactly the permissions that `describe --acls` prints.
 
 use streams_core::TopicPartition;
 use streams_core::kafka::admin::{AdminClient, Isolation, OffsetSpec};
@@ -40,7 +40,7 @@ fn application() -> Local {
     LOGIN.iter().fold(app, |app, (key, value)| app.with(key, value))
 }
 
-/// What a command prints in the application's own binary, logged in as the application.
+/// Returns a command's output in the application's own binary, authenticated as the application.
 fn ask(app: &Local, line: &str) -> String {
     let address = address();
     let named = [
@@ -62,7 +62,7 @@ fn printed_rules(app: &Local) -> Vec<Rule> {
     commands.lines().flat_map(Rule::of_command).collect()
 }
 
-/// What the doctor says is to be granted. It finds nothing wrong with the broker.
+/// Returns the grants that the doctor recommends. It must find no problem with the broker.
 fn prescribed(app: &Local) -> Vec<Rule> {
     let findings: Vec<serde_json::Value> = serde_json::from_str(&ask(app, "doctor --output json")).unwrap();
     assert!(
@@ -82,7 +82,7 @@ fn grant(app: &Local, rules: &[Rule]) {
     settle(app.kafka());
 }
 
-/// It makes its topics, counts, purges its repartition topic, restores, and counts on.
+/// It creates its topics, counts, purges its repartition topic, restores, and continues counting.
 fn does_everything(app: &Local) {
     let admin = AdminClient::new(vec![(
         "bootstrap.servers".to_owned(),
@@ -167,7 +167,7 @@ fn none_of_the_printed_permissions_can_be_left_out_and_the_missing_one_is_named(
     }
 }
 
-/// A purge that is refused stops nothing: this error goes to the log.
+/// A denied purge is only logged and does not stop the application.
 fn refused_purge(app: &Local) -> String {
     stop(&app.start_running());
     let mut login = Vec::from(LOGIN.map(|(key, value)| (key.to_owned(), value.to_owned())));

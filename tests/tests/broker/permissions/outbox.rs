@@ -1,4 +1,4 @@
-//! Events that Kafka refuses without a word about any record.
+//! Events that Kafka rejects without identifying a record.
 
 use std::collections::BTreeMap;
 

@@ -53,7 +53,7 @@ fn an_existing_row_is_never_reported_as_absent() {
     });
     let record = |number| NewRecord::new(key(number), "x");
     app.kafka().produce(app.name("in"), (0..KEYS).map(record)).unwrap();
-    // A producer with a partitioner of its own.
+    // A producer with a custom partitioner.
     let placed = (0..KEYS).map(|number| record(number).partition(i32::try_from(number % 4).unwrap()));
     app.kafka().produce(app.name("foreign"), placed).unwrap();
     let store = |at: usize, name: &str| instances[at].0.store::<String, i64>(name).unwrap();

@@ -1,4 +1,4 @@
-//! Processors with stores of their own.
+//! Processors with their own stores.
 
 use streams_core::stores::LruStore;
 use streams_dsl::{BoxError, Processor, ProcessorContext, Record, ValueAndTimestamp, Window, Windowed};
@@ -22,7 +22,7 @@ impl Processor<String, String, String, i64> for ByBoth {
     }
 }
 
-/// Tells what it finds of its key in each of the other stores that a processor may have, and adds to them.
+/// Emits the key's contents in each of the other store kinds, and adds to them.
 pub(super) struct OwnStores;
 
 impl Processor<String, String, String, String> for OwnStores {
@@ -35,7 +35,7 @@ impl Processor<String, String, String, String> for OwnStores {
         let next = |row: Option<ValueAndTimestamp<i64>>| row.map_or(0, |row| row.value) + 1;
         let ttl = cx.ttl_store::<String, i64>("own-ttl")?;
         let in_a_row = next(ttl.get(cx, key)?);
-        // Not the store's own time to live: a key that leaves a round out begins again.
+        // Not the store's default TTL: a key that skips a round starts over.
         ttl.put_until(cx, key, Some(&in_a_row), time_ms + 15_000, record)?;
         let lru = cx.store::<LruStore<String, i64>>("own-lru")?;
         let all = next(lru.get(cx, key)?);

@@ -1,4 +1,4 @@
-//! Old input in windows behind a repartition topic: no task runs ahead and makes the records of the others late.
+//! Old input in windows downstream of a repartition topic: no task runs ahead and makes the others' records late.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ fn hourly(builder: &StreamsBuilder, input: &str, output: &str) {
         .to(output);
 }
 
-/// With a month in its input, each record in another partition than the one before.
+/// Returns an application with a month of input, with consecutive records in different partitions.
 fn month(case: &str) -> Local {
     let mut app = Local::without_topics(case, |builder, names| hourly(builder, names.of("in"), names.of("out")));
     for topic in ["in", "out"] {

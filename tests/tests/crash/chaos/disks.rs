@@ -8,21 +8,23 @@ use streams_testkit::{ChildApp, RunningApp};
 
 use super::schedule::INSTANCES;
 
-/// The size of a disk. It is memory, as much as the states take.
+/// The size of each disk. It uses only as much memory as the state needs.
 const SIZE_MB: u32 = 512;
 const LIMIT: Duration = Duration::from_secs(20);
-/// What is written at once to fill a disk, bytes: much, then what is left.
+/// The chunk sizes for filling a disk, in bytes: large ones first, then small ones for the remainder.
 const BLOCK: usize = 1 << 20;
 const PAGE: usize = 4_096;
 
-/// File systems in memory that only processes of their namespace see: they vanish with the process that made them, however it ends.
+/// In-memory file systems that are visible only in their namespace. They disappear when the process that created them
+/// exits.
 pub(crate) struct Disks {
     folder: PathBuf,
     keeper: Option<RunningApp>,
 }
 
 impl Disks {
-    /// A folder for each instance, on a disk of its own where this user may mount one; says why not otherwise.
+    /// Creates a directory for each instance, on a separate disk if this user may mount one. Otherwise prints the
+    /// reason.
     pub(crate) fn new(folder: &Path) -> (Self, Option<String>) {
         let folder = folder.to_owned();
         let mounts = (0..INSTANCES).map(|instance| {
@@ -65,7 +67,7 @@ impl Disks {
         }
     }
 
-    /// Takes all the space that is left, also what was freed since the last call.
+    /// Fills all remaining space, including any that was freed since the last call.
     pub(crate) fn fill(&self, instance: usize) {
         let mut file = std::fs::OpenOptions::new()
             .create(true)

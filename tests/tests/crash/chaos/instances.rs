@@ -19,12 +19,12 @@ pub(crate) const APP: &str = "chaos::instance";
 const STOP_LIMIT: Duration = Duration::from_secs(90);
 /// For a start that nothing disturbs.
 const START_LIMIT: Duration = Duration::from_secs(120);
-/// What the log says when a task goes on from its standby.
+/// The log message for a task that resumes from its standby.
 const PROMOTED: &str = "the standby becomes active with its open state";
-/// What a rolling restart waits for each instance, running or not.
+/// How long a rolling restart waits for each instance, whether or not it is running.
 const ROLL_LIMIT: Duration = Duration::from_secs(15);
 
-/// Which disks are full now, or were in this life of their instance.
+/// The disks that are full, or have been since their instance last started.
 #[derive(Default)]
 pub(crate) struct WasFull([AtomicBool; INSTANCES]);
 
@@ -43,7 +43,7 @@ pub(crate) struct Instances<'a> {
     pub(crate) counts: Counts,
 }
 
-/// What was done to them.
+/// The faults applied to them.
 #[derive(Debug, Default)]
 pub(crate) struct Counts {
     pub(crate) starts: u32,
@@ -52,14 +52,14 @@ pub(crate) struct Counts {
     pub(crate) stops: u32,
     /// Ends that a full disk explains.
     pub(crate) ends_by_disk: u32,
-    /// Tasks of the first killed instance that went on with a standby's state.
+    /// The tasks of the first killed instance that resumed from a standby's state.
     pub(crate) standbys: usize,
     /// Standbys that became active with their open state, in all.
     pub(crate) promoted: usize,
 }
 
 impl<'a> Instances<'a> {
-    /// None runs yet. `clients` are the names of the applications that each has.
+    /// Creates the instances without starting them. `clients` lists the applications that each one runs.
     pub(crate) fn new(
         timeline: &'a Timeline,
         disks: &Disks,
@@ -95,7 +95,7 @@ impl<'a> Instances<'a> {
         }
     }
 
-    /// Waits until so many applications of an instance run.
+    /// Waits until the given number of an instance's applications are running.
     pub(crate) fn wait_running(&mut self, instance: usize, applications: usize) {
         let running = self.running[instance].as_mut().unwrap();
         let done = wait_until("the applications to run", START_LIMIT, || {
@@ -135,7 +135,7 @@ impl<'a> Instances<'a> {
         self.counts.promoted += promoted.count();
     }
 
-    /// Starts again what a full disk has ended; anything else that ends by itself is a failure.
+    /// Restarts instances that a full disk has stopped. Any other unexpected exit is a failure.
     pub(crate) fn look_after(&mut self) {
         for instance in 0..INSTANCES {
             let Some(running) = &mut self.running[instance] else {
@@ -191,7 +191,7 @@ impl<'a> Instances<'a> {
             self.meet(step);
             self.timeline.tell(format!("over: {}", step.fault));
         }
-        // Nobody is left behind.
+        // Make sure that every instance is running.
         (0..INSTANCES).for_each(|instance| self.start(instance));
         met
     }
@@ -229,11 +229,12 @@ impl<'a> Instances<'a> {
         self.stop(instance);
         self.start(instance);
         let running = self.running[instance].as_mut().unwrap();
-        // Where a broker is away it takes longer; the next one is not spared for that.
+        // This takes longer while a broker is down; the next instance is restarted regardless.
         let _ = running.wait_for_line(ROLL_LIMIT, |line| running_app(line).is_some());
     }
 
-    /// Kills an instance and waits until its tasks run elsewhere: those that had a warm standby must go on with its open state.
+    /// Kills an instance and waits until its tasks run elsewhere. Those with a warm standby must resume from its open
+    /// state.
     pub(crate) fn show_takeover(&mut self, victim: usize, groups: &[&str], bootstrap: &str) {
         let before: Vec<Takeover> = groups
             .iter()
@@ -257,7 +258,7 @@ impl<'a> Instances<'a> {
                 Ok(gone && takeover.tasks.keys().all(|task| active.contains(task)))
             });
             moved.unwrap_or_else(|error| panic!("{group}: {error}"));
-            // The brokers decide who gets a task: not always the one that has its standby.
+            // The brokers assign each task, not always to the instance that has its standby.
             self.counts.standbys += self.went_on(&takeover, &members, &seen);
         }
         self.start(victim);
@@ -291,8 +292,8 @@ impl<'a> Instances<'a> {
         takeover
     }
 
-    /// How many tasks the group gave to the instance of their standby; each of these must have gone on with its state, there in
-    /// another thread too.
+    /// Returns the number of tasks assigned to the instance of their standby. Each must have resumed from that state,
+    /// even on another thread.
     fn went_on(&self, takeover: &Takeover, members: &[(usize, DescribedMember)], seen: &[usize]) -> usize {
         let mut from_standby = 0;
         for (instance, member) in members {
@@ -346,7 +347,7 @@ fn members_of(group: &str, bootstrap: &str) -> Vec<(usize, DescribedMember)> {
         .collect()
 }
 
-/// Its active tasks and its standbys, as the log names them.
+/// Returns a member's active and standby tasks, named as in the log.
 fn tasks(member: &DescribedMember) -> (BTreeSet<String>, BTreeSet<String>) {
     let of = |lists: &[streams_core::membership::codec::structs::TaskIds]| {
         let tasks = lists.iter().flat_map(|list| {
@@ -373,7 +374,8 @@ fn named(lines: &[String], group: &str, text: &str) -> BTreeSet<String> {
     lines.filter_map(task).collect()
 }
 
-/// Whether records of one of the task's stores were restored from zero. A standby of a changelog without any has nothing to go on from.
+/// Returns whether one of the task's stores had a full restore with records. A standby of an empty changelog has no
+/// state to resume from.
 fn is_rebuilt(lines: &[String], group: &str, task: &str) -> bool {
     let application = format!("application_id=\"{group}\"");
     let stores = |text: &str| -> BTreeSet<&str> {
@@ -400,7 +402,7 @@ fn a_store_is_rebuilt_only_if_it_had_records() {
     assert!(is_rebuilt(&log("restored=1"), "a", "0_1") && !is_rebuilt(&log("restored=0"), "a", "0_1"));
 }
 
-/// The application that a line tells to run.
+/// Returns the application that a log line reports as running.
 fn running_app(line: &str) -> Option<&str> {
     line.contains("STATE RUNNING").then_some(())?;
     Some(line.split_once(" app=")?.1)

@@ -1,4 +1,4 @@
-//! What goes wrong, and when: decided by a seed before anything starts.
+//! The schedule of faults, derived from a seed before the run starts.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -35,7 +35,7 @@ pub(crate) enum Fault {
     FillDisk(usize),
 }
 
-/// Every kind of fault, as [`Fault::kind`] names them.
+/// Every kind of fault, as returned by [`Fault::kind`].
 pub(crate) const KINDS: [&str; 14] = [
     "instance kills",
     "instance pauses",
@@ -124,19 +124,19 @@ const fn ms(from: u64, to: u64) -> RangeInclusive<Duration> {
 
 /// Within the session of a member, which is 6 s.
 const SHORT: RangeInclusive<Duration> = ms(0, 3_000);
-/// Until its tasks have gone to others.
+/// Long enough for its tasks to be reassigned.
 const LONG: RangeInclusive<Duration> = ms(8_000, 12_000);
 
 impl Schedule {
     /// The schedule of a seed, enough for so much time.
     pub(crate) fn of(seed: u64, time: Duration, brokers: i32) -> Self {
-        // A seed of its own for each lane: another length of one does not change the others.
+        // Each lane has a separate seed, so that changing one lane's length does not affect the others.
         let mut seeds = Seeded::new(seed);
         let mut lane = |pause: RangeInclusive<Duration>, kinds: fn(&mut Seeded, i32) -> Vec<(Fault, Duration)>| {
             let mut seeded = Seeded::new(seeds.next_u64());
             let (mut steps, mut planned) = (Vec::new(), Duration::ZERO);
             while planned < time {
-                // Every kind once, in any order, before one comes again.
+                // Every kind occurs once, in random order, before any repeats.
                 let mut round = kinds(&mut seeded, brokers);
                 while !round.is_empty() {
                     let (fault, lasts) = round.swap_remove(at(&mut seeded, round.len()));

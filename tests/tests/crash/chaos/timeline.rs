@@ -1,4 +1,4 @@
-//! What happened, with its time: on standard output and in a file.
+//! A timestamped event log, on standard output and in a file.
 
 use std::fmt::Display;
 use std::fs::File;
@@ -23,7 +23,7 @@ fn now() -> Instant {
 }
 
 impl Timeline {
-    /// Begins now; `folder` gets a file `timeline.log`.
+    /// Starts the timeline, and creates `timeline.log` in `folder`.
     pub(crate) fn begin(folder: &Path) -> Self {
         Timeline {
             started: now(),
@@ -42,11 +42,11 @@ impl Timeline {
         self.started.elapsed()
     }
 
-    /// Tells something with its time.
+    /// Logs an event with its time.
     pub(crate) fn tell(&self, what: impl Display) {
         let line = format!("{:7.1} s  {what}", self.elapsed().as_secs_f64());
         println!("{line}");
-        // What can't be kept was printed.
+        // Ignore a write error, because the line was printed.
         let _ = writeln!(self.file.lock().unwrap_or_else(PoisonError::into_inner), "{line}");
     }
 

@@ -1,4 +1,4 @@
-//! Brokers, their network and their disks, and what happens to them.
+//! Brokers, their network and their disks, and the faults applied to them.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,13 +17,14 @@ pub(crate) const NET: &str = "NET";
 pub(crate) const LOGIN: &str =
     "security.protocol=SASL_PLAINTEXT,sasl.mechanism=PLAIN,sasl.username=chaos,sasl.password=chaos";
 const USER: &str = "chaos";
-/// Until every replica is in sync again after a broker came back.
+/// The timeout for all replicas to be in sync after a broker restarts.
 const SYNC_LIMIT: Duration = Duration::from_secs(60);
 
 /// Each task has a standby, and a silent member 6 s.
 pub(crate) const GROUP_CONFIG: &str = "streams.num.standby.replicas=1,streams.session.timeout.ms=6000,\
     streams.heartbeat.interval.ms=1000,streams.initial.rebalance.delay.ms=0";
-/// Later brokers lose the markers of a transaction while one of its partitions has no leader (KAFKA-20734), which no client can mend.
+/// Later brokers lose a transaction's markers while one of its partitions has no leader (KAFKA-20734), which no client
+/// can repair.
 const KAFKA: &str = "4.2.1";
 
 pub(crate) fn brokers(count: usize) -> KafkaCluster {
@@ -34,8 +35,8 @@ pub(crate) fn brokers(count: usize) -> KafkaCluster {
     let options = KafkaOptions::own_broker()
         .listener(listener.proxied())
         .version(KAFKA)
-        // The smoke driver's records are two days old. A broker that starts again would take its producer for expired, and write
-        // what that sends once more into the input twice.
+        // The smoke driver's records are two days old. A restarted broker would consider its producer expired, and
+        // would duplicate retried records in the input.
         .setting("producer.id.expiration.ms", "2000000000")
         // For the group that no driver configures.
         .setting("group.streams.session.timeout.ms", "6000")
@@ -57,7 +58,7 @@ pub(crate) fn note(met: &mut Met, fault: Fault) {
     *met.entry(fault.kind()).or_default() += 1;
 }
 
-/// The lane of the brokers: one is away at a time, so that the others can take over.
+/// The brokers' lane: only one is down at a time, so that the others can take over.
 pub(crate) fn of_brokers(brokers: &mut KafkaCluster, steps: &[Step], timeline: &Timeline, end: Duration) -> Met {
     let mut met = Met::new();
     for step in steps {
