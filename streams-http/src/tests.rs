@@ -183,8 +183,8 @@ fn questions_that_make_no_sense_say_why() {
     let driver = filled();
     let server = serve(driver.queries(), &Security::default());
     for (path, status, words) in [
-        ("/stores/sum?key=1", 404, "the stores are minutes, sums"),
-        ("/stores/sums?partition=9", 400, "there are 3"),
+        ("/stores/sum?key=1", 404, "available stores: minutes, sums"),
+        ("/stores/sums?partition=9", 400, "the partition count is 3"),
         ("/stores/sums?kye=1", 400, "kye"),
         ("/stores/sums?after=x", 400, "`next`"),
     ] {

@@ -85,7 +85,7 @@ fn rule_2_4c_a_restore_that_has_read_rows_of_a_changelog_that_is_made_again_does
     let (streams, _producer) = held(&app);
     remake(&app.changelog("c"));
     let error = wait_error(&streams);
-    assert!(error.contains("deleted and made again"), "{error}");
+    assert!(error.contains("deleted and recreated"), "{error}");
 }
 
 #[test]

@@ -72,7 +72,7 @@ fn a_record_that_is_damaged_in_the_log_stops_the_application_and_none_behind_it_
     let committed = app.kafka().topics().committed_offsets(&app.id, app.name("in")).unwrap();
     assert!(committed.get(&0).is_none_or(|offset| *offset <= 1), "{committed:?}");
 
-    assert!(error.contains("set the group's offset behind it"), "{error}");
+    assert!(error.contains("move the group's offset past these records"), "{error}");
     let past_the_damage = [GroupOffset {
         topic: app.name("in").to_owned(),
         partition: 0,

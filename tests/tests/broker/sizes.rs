@@ -148,7 +148,7 @@ fn rule_4_4_a_row_that_its_changelog_does_not_take_stops_the_application_and_nam
     for words in [
         &*changelog,
         &bytes,
-        "takes 1000",
+        "at most 1000",
         "max.message.bytes",
         "murmur2",
         "no handler",

@@ -100,7 +100,7 @@ fn an_input_that_is_deleted_while_the_application_runs_is_named() {
     );
     // The consumer or the group notices first.
     assert!(
-        error.contains("create it again") || error.contains("Create them"),
+        error.contains("recreate it") || error.contains("Create them"),
         "{error}"
     );
     assert_eq!(app.rows("out"), expected(&[("a", "xy", 2)]));
@@ -141,7 +141,7 @@ fn a_missing_output_is_named_without_a_partition_and_with_what_to_do_under_every
     });
     for (streams, missing, _app) in &started {
         let error = wait_error(streams);
-        let names_it = error.contains(&format!("for topic {missing} was refused"));
+        let names_it = error.contains(&format!("for topic {missing} was rejected"));
         assert!(names_it && error.matches("create it").count() == 1, "{error}");
     }
 }

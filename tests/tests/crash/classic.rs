@@ -81,7 +81,7 @@ fn a_standby_takes_over_what_a_killed_instance_had() {
     let mut second = group.start("B");
     group.wait_shared(&[1, 1], || group.feed(KEYS));
     second
-        .wait_for_line(LIMIT, |line| line.contains("the standby's store is warm"))
+        .wait_for_line(LIMIT, |line| line.contains("standby store caught up"))
         .unwrap();
     first.kill().unwrap();
     group.wait_shared(&[2], || group.feed(KEYS));
@@ -90,7 +90,7 @@ fn a_standby_takes_over_what_a_killed_instance_had() {
     assert!(
         lines
             .iter()
-            .any(|line| line.contains("the standby becomes active with its open state")),
+            .any(|line| line.contains("promoting the standby task to active")),
         "{}",
         lines.join("\n")
     );

@@ -218,10 +218,7 @@ fn clean_restart_restores_nothing(app: &Application) {
     stop(&mut running);
     let lines = running.lines();
     assert!(lines.iter().any(|line| line.contains("state changed")), "{lines:?}");
-    assert!(
-        !lines.iter().any(|line| line.contains("store is restored")),
-        "{lines:?}"
-    );
+    assert!(!lines.iter().any(|line| line.contains("store restored")), "{lines:?}");
     let effects = |name: &str| {
         lines
             .iter()

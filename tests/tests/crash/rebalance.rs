@@ -209,7 +209,7 @@ fn rule_6_5_a_lost_directory_costs_a_session_timeout_and_a_restore() {
     let restored: u64 = again
         .lines()
         .iter()
-        .filter(|line| line.contains("store is restored task_id="))
+        .filter(|line| line.contains("store restored task_id="))
         .map(|line| crate::application::number(line, "restored"))
         .sum();
     assert!(restored >= KEYS as u64, "{}", again.lines().join("\n"));

@@ -74,7 +74,7 @@ fn count(lines: &[String], text: &str) -> usize {
 
 fn wait_warm(running: &RunningApp, stores: usize) {
     wait_until("the standby to be warm", LIMIT, || {
-        Ok(count(&running.lines(), "the standby's store is warm") >= stores)
+        Ok(count(&running.lines(), "standby store caught up") >= stores)
     })
     .unwrap_or_else(|error| panic!("{error}: {}", running.lines().join("\n")));
 }
@@ -106,11 +106,11 @@ fn take_over(group: &Group, dies: &mut RunningApp, survivor: &RunningApp) -> Tak
         .iter()
         .find(|line| line.contains("received a task assignment") && line.contains("tasks=2"));
     let assigned = time_ms(assigned.unwrap());
-    let restored = lines.iter().filter(|line| line.contains("store is restored"));
+    let restored = lines.iter().filter(|line| line.contains("store restored"));
     Takeover {
-        runs_ms: time_ms(after("the task runs")) - assigned,
+        runs_ms: time_ms(after("task running")) - assigned,
         processes_ms: time_ms(after("first record of a task")) - assigned,
-        lag: number(after("the standby becomes active with its open state"), "lag"),
+        lag: number(after("promoting the standby task to active"), "lag"),
         restored: restored.map(|line| number(line, "restored")).sum(),
     }
 }

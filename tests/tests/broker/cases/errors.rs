@@ -107,7 +107,7 @@ fn case_eos_record_too_large_stops_and_names_topic_and_sizes() {
     for words in [
         app.name("out"),
         "500073 bytes",
-        "takes 100000",
+        "at most 100000",
         "max.message.bytes",
         "murmur2",
     ] {

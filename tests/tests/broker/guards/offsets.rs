@@ -144,7 +144,7 @@ fn rule_2_5_offsets_that_were_set_back_stop_the_start_until_they_are_restored_or
     offsets[0].offset = 1;
     set_by_hand(&app, &offsets);
     let error = wait_error(&app.start());
-    assert!(error.contains("contains the input up to 2"), "{error}");
+    assert!(error.contains("contains input up to offset 2"), "{error}");
     offsets[0].offset = 2;
     set_by_hand(&app, &offsets);
     send(&app, 0, &["a"]);
@@ -185,7 +185,7 @@ fn rule_2_5_the_remedies_for_a_missing_reset_policy_and_for_an_offset_beyond_the
     offsets[0].offset = 100;
     set_by_hand(&app, &offsets);
     let error = wait_error(&app.start());
-    assert!(error.contains("ends below the committed offset 100"), "{error}");
+    assert!(error.contains("ends before the committed offset 100"), "{error}");
     reset_as_printed(&error);
     finish(&app, &app.start(), 4);
     assert_eq!(totals(&app), "a=2");

@@ -63,7 +63,7 @@ fn slow_logins_that_keep_failing_end_readiness_and_then_the_application() {
     assert!(!streams.state().is_final());
     let error = wait_error(&streams);
     assert!(
-        error.contains("logging in") && error.contains("task.timeout.ms"),
+        error.contains("check this client's credentials") && error.contains("task.timeout.ms"),
         "{error}"
     );
 }

@@ -20,7 +20,7 @@ const STOP_LIMIT: Duration = Duration::from_secs(90);
 /// For a start that nothing disturbs.
 const START_LIMIT: Duration = Duration::from_secs(120);
 /// The log message for a task that resumes from its standby.
-const PROMOTED: &str = "the standby becomes active with its open state";
+const PROMOTED: &str = "promoting the standby task to active";
 /// How long a rolling restart waits for each instance, whether or not it is running.
 const ROLL_LIMIT: Duration = Duration::from_secs(15);
 
@@ -280,7 +280,7 @@ impl<'a> Instances<'a> {
                 let Some(running) = &self.running[*instance] else {
                     continue;
                 };
-                let warm = named(&running.lines(), group, "the standby's store is warm");
+                let warm = named(&running.lines(), group, "standby store caught up");
                 for task in tasks(member).1.into_iter().filter(|task| active.contains(task)) {
                     are_warm &= warm.contains(&task);
                     takeover.tasks.insert(task, *instance);
@@ -308,7 +308,7 @@ impl<'a> Instances<'a> {
             };
             for task in takeover.tasks.keys().filter(took) {
                 let told = format!("{} {task} on instance {instance}", takeover.group);
-                let runs = wait_until(&told, START_LIMIT, || Ok(since("the task runs").contains(task)));
+                let runs = wait_until(&told, START_LIMIT, || Ok(since("task running").contains(task)));
                 runs.unwrap();
                 let from_zero = is_rebuilt(&running.lines()[seen[*instance]..], &takeover.group, task);
                 assert!(!from_zero, "{told} had a warm standby and was restored from zero");
@@ -387,7 +387,7 @@ fn is_rebuilt(lines: &[String], group: &str, task: &str) -> bool {
             .filter_map(|line| line.split_once(&text)?.1.split(' ').next())
             .collect()
     };
-    !stores("restored from zero").is_disjoint(&stores("store is restored"))
+    !stores("starting a full restore").is_disjoint(&stores("store restored"))
 }
 
 #[test]
@@ -395,8 +395,8 @@ fn a_store_is_rebuilt_only_if_it_had_records() {
     let line = |text: &str, rest: &str| format!("application_id=\"a\": {text} task_id=0_1 store=\"s\" {rest} to=2");
     let log = |restored| {
         [
-            line("the store is restored from zero", "from=0"),
-            line("store is restored", restored),
+            line("starting a full restore of the store", "from=0"),
+            line("store restored", restored),
         ]
     };
     assert!(is_rebuilt(&log("restored=1"), "a", "0_1") && !is_rebuilt(&log("restored=0"), "a", "0_1"));
