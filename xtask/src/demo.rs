@@ -43,8 +43,8 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
 /// Adds the demo's profile to a call. The profile has a separate directory, so the RocksDB that the tests use is not
 /// touched. If the call needs RocksDB and `rocksdb` is `None`, the environment must set `ROCKSDB_LIB_DIR`.
 pub(crate) fn in_profile(call: Invocation, rocksdb: Option<&Prebuilt>) -> Invocation {
-    // librdkafka ignores the profile. These flags halve its compile time.
-    let flags = format!("-O1 -g0 {}", std::env::var("CFLAGS").unwrap_or_default());
+    // Optimizing librdkafka and the codecs takes far longer than the demo spends in them.
+    let flags = format!("-O0 -g0 {}", std::env::var("CFLAGS").unwrap_or_default());
     let call = call.args(["--profile", PROFILE]).env("CFLAGS", flags.trim_end());
     match rocksdb {
         Some(rocksdb) => rocksdb.linked_by(call),
