@@ -139,6 +139,8 @@ impl App {
         let config = self.config_with(&properties)?;
         let program = self.program.map_err(AppError::invalid)?;
         if let Some(Command::Streams { arguments }) = &args.command {
+            #[cfg(feature = "kafka")]
+            let arguments = &self.service.command_arguments(arguments);
             return command(arguments, &config, program.topology());
         }
         let has_brokers = properties.get("bootstrap.servers").is_some() || default_bootstrap().is_some();

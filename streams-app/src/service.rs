@@ -5,6 +5,7 @@ mod http;
 mod preflight;
 mod stop;
 
+use std::ffi::OsString;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -75,6 +76,17 @@ impl Hooks {
             Some(_) => streams.run_report().map(drop).map_err(AppError::failed),
             None => Ok(()),
         }
+    }
+
+    /// Returns the arguments of a `streams` command, with the flag for an application that uses rolling deploys.
+    pub(crate) fn command_arguments(&self, given: &[OsString]) -> Vec<OsString> {
+        let flag = OsString::from("--rolling-deploys");
+        let is_needed = !self.has_no_rolling_deploys && !given.contains(&flag);
+        is_needed
+            .then_some(flag)
+            .into_iter()
+            .chain(given.iter().cloned())
+            .collect()
     }
 
     /// Passes an instance to the hooks and starts it. From then on, a signal closes it.

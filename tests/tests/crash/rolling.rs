@@ -333,8 +333,8 @@ fn slow_unsafe_changes_are_refused_while_the_old_version_keeps_running() {
         stop(joined);
         stop(plain);
         let old = service.start("a", "r");
-        service.assert_refused("b", "rx", "", "the store `counts` is called `totals` now");
-        service.assert_refused("b", "v", "", "the repartition topic `all-repartition` is gone");
+        service.assert_refused("b", "rx", "", "the store `counts` was renamed to `totals`");
+        service.assert_refused("b", "v", "", "the repartition topic `all-repartition` was removed");
         service.assert_refused("b", "rm", "", ".missing are missing");
         service.assert_refused(
             "b",
