@@ -117,7 +117,7 @@ impl<T: serde::Serialize + serde::de::DeserializeOwned> MessagePack<T> {
             |error| match error {
                 Error::InvalidMarkerRead(_) | Error::InvalidDataRead(_) => convert::<T>("the bytes end too early"),
                 Error::Syntax(message) => convert::<T>(crate::errors::without_data(&message)),
-                _ => convert::<T>("the bytes are no MessagePack of this shape"),
+                _ => convert::<T>("the bytes are not valid MessagePack for this type"),
             },
         )
     }
@@ -150,7 +150,7 @@ impl<T: serde::Serialize + serde::de::DeserializeOwned> Cbor<T> {
         let read = read.map(|round_trip::Unreserved(value)| value);
         read.map_err(|error| match error {
             Error::Io(_) => convert::<T>("the bytes end too early"),
-            Error::Syntax(at) => convert::<T>(format!("no CBOR at byte {at}")),
+            Error::Syntax(at) => convert::<T>(format!("invalid CBOR at byte {at}")),
             Error::Semantic(_, message) => convert::<T>(crate::errors::without_data(&message)),
             Error::RecursionLimitExceeded => {
                 convert::<T>(format!("the value is nested deeper than {MOST_LEVELS} levels"))

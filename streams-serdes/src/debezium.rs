@@ -24,7 +24,7 @@ use streams_core::{Serde, SerdeError};
 
 pub use self::column::Column;
 pub use self::decimals::Base64Decimal;
-use crate::errors::{append, not_null};
+use crate::errors::{append, convert, not_null};
 
 /// A change event for a row of type `T`. Connectors send a tombstone after each deletion, so read the topic as
 /// `Option<Envelope<T>>`.
@@ -146,6 +146,9 @@ impl<'de> Deserialize<'de> for Unread {
 
 /// A serde for keys and values from Kafka Connect's `JsonConverter`, with or without `schemas.enable`.
 ///
+/// Without a schema, nothing marks a decimal, and a `String` field receives its base64 text. Prefer
+/// [`ConnectJsonWithSchema`], which rejects such records.
+///
 /// If an object has exactly the fields `schema` and `payload`, the payload is read, and its decimals become strings
 /// such as `"1234.50"`, which a `BigDecimal` reads. Null is rejected.
 ///
@@ -166,18 +169,24 @@ pub struct ConnectJson;
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WithSchema<T> {
-    schema: Unread,
+struct WithSchema<T, S = Unread> {
+    schema: S,
     payload: T,
 }
 
-fn has_schema(bytes: &[u8]) -> bool {
+/// Returns whether the message is an envelope whose schema is an `S`.
+fn has_schema<S: DeserializeOwned>(bytes: &[u8]) -> bool {
     let text = bytes
         .strip_prefix("\u{feff}".as_bytes())
         .unwrap_or(bytes)
         .trim_ascii_start();
     // serde would also accept a two-element array as the struct.
-    text.starts_with(b"{") && serde_json::from_slice::<WithSchema<Unread>>(text).is_ok()
+    text.starts_with(b"{") && serde_json::from_slice::<WithSchema<Unread, S>>(text).is_ok()
+}
+
+fn read_payload<T: Serialize + DeserializeOwned + 'static>(topic: &str, message: &[u8]) -> Result<T, SerdeError> {
+    decimals::read_payload(message)
+        .unwrap_or_else(|| Ok(Json::<WithSchema<T>>::new().deserialize(topic, Some(message))?.payload))
 }
 
 impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConnectJson {
@@ -187,7 +196,7 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConnectJson {
             Json::new().serialize(topic, value, out)?;
             let written = out.get(start..).unwrap_or_default();
             let may_be_envelope = written.starts_with(br#"{"schema":"#) || written.starts_with(br#"{"payload":"#);
-            if may_be_envelope && has_schema(written) {
+            if may_be_envelope && has_schema::<Unread>(written) {
                 // Without an envelope around it, only the value's own field `payload` would be read back.
                 out.splice(start..start, *br#"{"schema":null,"payload":"#);
                 out.push(b'}');
@@ -199,16 +208,67 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConnectJson {
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         let text = not_null::<T>(bytes)?;
-        if has_schema(text) {
-            if let Some(value) = decimals::read_payload(text) {
-                return value;
-            }
-            return Ok(Json::<WithSchema<T>>::new().deserialize(topic, bytes)?.payload);
+        match has_schema::<Unread>(text) {
+            true => read_payload(topic, text),
+            false => Json::new().deserialize(topic, bytes),
         }
-        Json::new().deserialize(topic, bytes)
     }
 
     fn format(&self) -> String {
         "json".to_owned()
+    }
+}
+
+/// A serde like [`ConnectJson`] that requires `schemas.enable=true`, Kafka Connect's default.
+///
+/// Only the schema shows that `"AeI6"` is the decimal 1234.50 and not a name. This serde therefore rejects a record
+/// without one, so that an encoded decimal never passes for text. It writes an envelope with an empty schema, which
+/// is meant for stores and repartition topics.
+///
+/// ```
+/// use streams_dsl::Serde;
+/// use streams_serdes::debezium::ConnectJsonWithSchema;
+/// let schema = r#"{"type":"bytes","name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}}"#;
+/// let read = |json: &str| Serde::<String>::deserialize(&ConnectJsonWithSchema, "credits", Some(json.as_bytes()));
+/// assert_eq!(read(&format!(r#"{{"schema":{schema},"payload":"AeI6"}}"#))?, "1234.50");
+/// assert!(read(r#""AeI6""#).is_err());
+/// # Ok::<(), streams_dsl::SerdeError>(())
+/// ```
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ConnectJsonWithSchema;
+
+impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConnectJsonWithSchema {
+    fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        append(out, |out| {
+            let start = out.len();
+            out.extend_from_slice(br#"{"schema":{},"payload":"#);
+            Json::new().serialize(topic, value, out)?;
+            out.push(b'}');
+            // The envelope adds a level of nesting.
+            Serde::<T>::deserialize(self, topic, out.get(start..)).map(|_| true)
+        })
+    }
+
+    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
+        #[derive(Deserialize)]
+        struct Object {}
+        let text = not_null::<T>(bytes)?;
+        if has_schema::<Object>(text) {
+            return read_payload(topic, text);
+        }
+        Json::<Unread>::new()
+            .deserialize(topic, bytes)
+            .map_err(|error| match error {
+                SerdeError::Convert { message, .. } => convert::<T>(message),
+                other => other,
+            })?;
+        Err(convert::<T>(
+            "the record has no schema, so decimals cannot be distinguished from text; set `schemas.enable=true` on the \
+             converter, or use `ConnectJson` and declare decimal columns as `Base64Decimal`",
+        ))
+    }
+
+    fn format(&self) -> String {
+        "connect-json".to_owned()
     }
 }

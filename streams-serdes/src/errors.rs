@@ -40,6 +40,6 @@ pub(crate) fn without_data(message: &str) -> String {
     match message.rsplit_once(", expected ") {
         Some((_, expected)) if compares => format!("expected {expected}"),
         _ if message.starts_with("missing field `") => message.to_owned(),
-        _ => "the value has another shape".to_owned(),
+        _ => "the value does not match the type".to_owned(),
     }
 }

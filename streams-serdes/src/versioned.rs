@@ -117,15 +117,16 @@ impl<T: 'static> Versioned<T> {
         let advice = match version {
             UNMARKED => {
                 return convert::<T>(
-                    "the value has no version: if it is from before there were any, begin with `Versioned::unmarked`",
+                    "the value has no version tag; to read data written without tags, start the chain with `Versioned::unmarked`",
                 );
             }
-            _ if version > self.newest => "deploy the program that knows it",
-            _ => "bring its upcaster back, and run `streams migrate` before it goes",
+            _ if version > self.newest => "deploy the release that supports this version",
+            _ => "restore its upcaster, and run `streams migrate` before removing it",
         };
         let (name, oldest, newest) = (short_type_name::<T>(), self.oldest, self.newest);
-        let message =
-            format!("a `{name}` is of version {version}, and this program reads {oldest} to {newest}: {advice}");
+        let message = format!(
+            "cannot read version {version} of `{name}`: this application supports {oldest} to {newest}; {advice}"
+        );
         SerdeError::Unavailable { message }
     }
 }
@@ -151,7 +152,7 @@ impl<T: 'static> Serde<T> for Versioned<T> {
             let present = self.serde.serialize(topic, value, out)?;
             if self.newest == UNMARKED && split(out.get(start..).unwrap_or_default()).0 != UNMARKED {
                 return Err(convert::<T>(
-                    "the bytes of an unmarked value begin with the version mark, and would be read back as another version",
+                    "the untagged value starts with the bytes of a version tag and would be misread; add a version with `then`",
                 ));
             }
             Ok(present)

@@ -29,6 +29,8 @@ pub(super) enum Value<'a> {
     Text(Cow<'a, str>),
     Array(Vec<Datum<'a>>),
     Map(Vec<(Cow<'a, str>, Datum<'a>)>),
+    /// An array or a map whose length was unknown when it was serialized. It is written in blocks that state their size.
+    Streamed(Box<Value<'a>>),
     /// The index of the branch, and its value.
     Union(usize, Box<Datum<'a>>),
     /// The fields in the schema's order.

@@ -1,27 +1,29 @@
 //! Converts a datum to a Rust value.
 
+mod enums;
+
 use std::any::type_name;
 
 use serde::de::value::{MapDeserializer, SeqDeserializer, StrDeserializer};
-use serde::de::{
-    DeserializeOwned, DeserializeSeed, Deserializer, EnumAccess, IntoDeserializer, MapAccess, VariantAccess, Visitor,
-};
+use serde::de::{DeserializeOwned, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
 use streams_core::serde::round_trip::float_value;
 
+use super::Name;
 use super::datum::{Datum, Error, Result, Value, deeper};
-use super::schema::{Field, Kind, Logical, NULL};
-use super::variants::{Branch, Mapping, named_variant};
+use super::mapping::{Mapping, Union};
+use super::schema::{Field, Kind, Logical, Type};
 
-pub(super) fn from_datum<'a, T: DeserializeOwned>(datum: &Datum<'a>, mapping: &Mapping<'a>) -> Result<T> {
-    T::deserialize(Reader::new(datum, mapping))
+pub(super) fn from_datum<T: DeserializeOwned>(datum: &Datum<'_>, mapping: Mapping<'_>) -> Result<T> {
+    let replay = &|mapping: &Mapping<'_>| drop(T::deserialize(Reader::new(datum, mapping)));
+    T::deserialize(Reader::new(datum, &Mapping { replay, ..mapping }))
 }
 
 #[derive(Clone, Copy)]
 struct Reader<'r, 'a> {
     /// The value, never a union.
     datum: &'r Datum<'a>,
-    /// Its place in a union, if it came from one.
-    branch: Option<Branch<'a>>,
+    /// The union that it came from, until an enum has selected a variant for it.
+    union: Option<Union<'a>>,
     mapping: &'r Mapping<'a>,
     /// The number of options and newtypes around it, which a recursive type could stack without end.
     wrappers: usize,
@@ -29,24 +31,14 @@ struct Reader<'r, 'a> {
 
 impl<'r, 'a> Reader<'r, 'a> {
     fn new(datum: &'r Datum<'a>, mapping: &'r Mapping<'a>) -> Self {
-        let (datum, branch) = match &datum.value {
-            Value::Union(index, inner) => {
-                let (union, index, in_option) = (datum.of, *index, false);
-                (
-                    &**inner,
-                    Some(Branch {
-                        union,
-                        index,
-                        in_option,
-                        by_position: false,
-                    }),
-                )
-            }
+        let (of, in_option) = (datum.of, false);
+        let (datum, union) = match &datum.value {
+            Value::Union(_, inner) => (&**inner, Some(Union { of, in_option })),
             _ => (datum, None),
         };
         Reader {
             datum,
-            branch,
+            union,
             mapping,
             wrappers: 0,
         }
@@ -96,67 +88,20 @@ impl<'r, 'a> Reader<'r, 'a> {
         }
     }
 
-    /// Returns the variant for this value, and the variant's content.
-    fn variant(self, name: Name, variants: &[&'static str]) -> Result<Variant<'r, 'a>> {
-        static NOTHING: Datum<'static> = Datum {
-            of: &NULL,
-            value: Value::Null,
-        };
-        let (of, content) = (self.datum.of, self.unwrapped()?);
-        let named = named_variant(of, variants).filter(|_| of.is_named());
-        // `Option<T>` over a union of null and one type reads that type as `T`.
-        let choices = |branch: Branch<'a>| self.mapping.positions(branch.union, branch.in_option).count();
-        let branch = self.branch.filter(|branch| !branch.in_option || choices(*branch) > 1);
-        let positional = branch.and_then(|branch| {
-            let mut positions = self.mapping.positions(branch.union, branch.in_option);
-            variants
-                .get(positions.position(|(index, _)| index == branch.index)?)
-                .copied()
-        });
-        // Unless name and position agree on the variant, its struct is checked against the branch's name.
-        let is_checked = (named.is_none() || positional != named) && matches!(self.datum.value, Value::Record(_));
-        let is_this_enum = of.is_named() && named.is_none() && of.name_distance(name).is_some();
-        let content = Reader {
-            branch: content.branch.filter(|_| is_checked).map(|branch| Branch {
-                by_position: named.is_none(),
-                ..branch
-            }),
-            ..content
-        };
-        let symbol = |name| {
-            Variant(
-                name,
-                Reader {
-                    datum: &NOTHING,
-                    branch: None,
-                    ..self
-                },
-            )
-        };
-        match (&self.datum.value, branch) {
-            (Value::Text(text), None) if named.is_none() || variants.contains(&&**text) => Ok(symbol(text)),
-            (Value::Text(text), Some(_)) if is_this_enum && variants.contains(&&**text) => Ok(symbol(text)),
-            (_, Some(branch)) => Ok(Variant(self.mapping.variant(branch, of, variants)?, content)),
-            (_, None) if named.is_some() => Ok(Variant(named.unwrap_or_default(), content)),
-            (Value::Record(values), None) => match (self.fields().fields, values.as_slice()) {
-                // The layout of `apache_avro::to_value`: the variant's name, then its content.
-                (
-                    [first, ..],
-                    [
-                        Datum {
-                            value: Value::Text(name),
-                            ..
-                        },
-                        rest @ ..,
-                    ],
-                ) if first.name == "type" => Ok(Variant(
-                    name,
-                    Reader::new(rest.first().unwrap_or(&NOTHING), self.mapping),
-                )),
-                _ => Err(format!("the enum has no variant for the record `{}`", of.label().escape_debug()).into()),
-            },
-            _ => Err(format!("expected an enum, found `{}`", of.label().escape_debug()).into()),
+    /// Fails if this branch of a union would be read as a struct that is named after another branch.
+    fn check_struct(self, name: Name) -> Result {
+        let of = self.datum.of;
+        let mut branches = self
+            .union
+            .iter()
+            .flat_map(|union| self.mapping.schema.branches(union.of));
+        let is_meant = |other: &Type| other.is_named() && other.name_distance(name).is_some();
+        if of.is_named() && !is_meant(of) && branches.any(is_meant) {
+            let label = of.label().escape_debug();
+            let remedy = "use an enum whose variants are named after the branches";
+            return Err(format!("the union branch `{label}` would be read as `{name}`; {remedy}").into());
         }
+        Ok(())
     }
 }
 
@@ -183,8 +128,6 @@ macro_rules! wide_integers {
     )*};
 }
 
-type Name = &'static str;
-
 impl<'de> Deserializer<'de> for Reader<'_, '_> {
     type Error = Error;
 
@@ -192,7 +135,7 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
         // For `flatten` and tagged enums, serde buffers the value before it knows the field's type. Stored fields of
         // bytes must not receive a decimal's text.
         if let (Value::Bytes(bytes), true) = (&self.datum.value, self.datum.of.is_decimal())
-            && self.mapping.is_own_schema
+            && self.mapping.is_own_schema()
             && type_name::<V::Value>().contains("::content::Content")
         {
             return visitor.visit_bytes(bytes);
@@ -229,7 +172,7 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
                 MapDeserializer::new(entries).deserialize_any(visitor)
             }
             Value::Record(_) => visitor.visit_map(self.fields()),
-            Value::Union(..) => Err("a union contains a union".into()),
+            Value::Union(..) | Value::Streamed(_) => Err("a union contains a union".into()),
         }
     }
 
@@ -241,7 +184,6 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
         deserialize_char() => deserialize_str; deserialize_string() => deserialize_str;
         deserialize_identifier() => deserialize_str; deserialize_byte_buf() => deserialize_bytes;
         deserialize_unit_struct(Name) => deserialize_unit; deserialize_tuple_struct(Name, usize) => deserialize_seq;
-        deserialize_tuple(usize) => deserialize_seq;
     }
 
     wide_integers! {
@@ -274,13 +216,13 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
     }
 
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
-        let branch = self.branch.map(|branch| Branch {
+        let union = self.union.map(|union| Union {
             in_option: true,
-            ..branch
+            ..union
         });
         match self.is_null() {
             true => visitor.visit_none(),
-            false => visitor.visit_some(Reader { branch, ..self }.unwrapped()?),
+            false => visitor.visit_some(Reader { union, ..self }.unwrapped()?),
         }
     }
 
@@ -294,7 +236,7 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
     fn deserialize_newtype_struct<V: Visitor<'de>>(self, name: Name, visitor: V) -> Result<V::Value> {
         if let Value::Record(values) = &self.datum.value
             && let [only] = values.as_slice()
-            && self.mapping.is_own_schema
+            && self.mapping.is_own_schema()
             && self.datum.of.label() == name
         {
             return visitor.visit_newtype_struct(Reader::new(only, self.mapping));
@@ -311,6 +253,21 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
         }
     }
 
+    fn deserialize_tuple<V: Visitor<'de>>(self, length: usize, visitor: V) -> Result<V::Value> {
+        // A tuple of one item is just that item, unless the item cannot be this array, record or byte string.
+        let wanted = type_name::<V::Value>();
+        let is_sequence = match self.datum.value {
+            Value::Array(_) => !wanted.starts_with('(') || !wanted.contains('<'),
+            Value::Record(_) => !wanted.contains("::"),
+            Value::Bytes(_) => wanted == "[u8; 1]",
+            _ => false,
+        };
+        match length != 1 || is_sequence {
+            true => self.deserialize_seq(visitor),
+            false => SeqDeserializer::new(std::iter::once(self.unwrapped()?)).deserialize_any(visitor),
+        }
+    }
+
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
         match self.datum.value {
             Value::Record(_) => visitor.visit_map(self.fields()),
@@ -319,9 +276,7 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
     }
 
     fn deserialize_struct<V: Visitor<'de>>(self, name: Name, _: &'static [Name], visitor: V) -> Result<V::Value> {
-        if let Some(branch) = self.branch {
-            self.mapping.check_struct(branch, self.datum.of, name)?;
-        }
+        self.check_struct(name)?;
         match &self.datum.value {
             Value::Null | Value::Record(_) => visitor.visit_map(self.fields()),
             // A derived struct would take the items as its fields.
@@ -331,7 +286,10 @@ impl<'de> Deserializer<'de> for Reader<'_, '_> {
     }
 
     fn deserialize_enum<V: Visitor<'de>>(self, name: Name, variants: &'static [Name], visitor: V) -> Result<V::Value> {
-        visitor.visit_enum(self.variant(name, variants)?)
+        match self.union.and_then(|union| self.mapping.probe_of(union, variants)) {
+            Some(probe) => visitor.visit_enum(probe),
+            None => visitor.visit_enum(self.variant(name, variants)?),
+        }
     }
 
     fn deserialize_ignored_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
@@ -371,37 +329,5 @@ impl<'de> MapAccess<'de> for Fields<'_, '_> {
         let (field, value) = next.ok_or("the record has no more fields")?;
         let value = seed.deserialize(Reader::new(value, self.mapping));
         value.map_err(|error| error.in_field(&field.name))
-    }
-}
-
-/// The name of a variant, and its content.
-struct Variant<'r, 'a>(&'r str, Reader<'r, 'a>);
-
-impl<'de, 'r, 'a> EnumAccess<'de> for Variant<'r, 'a> {
-    type Error = Error;
-    type Variant = Reader<'r, 'a>;
-
-    fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<(S::Value, Self::Variant)> {
-        Ok((seed.deserialize(StrDeserializer::<Error>::new(self.0))?, self.1))
-    }
-}
-
-impl<'de> VariantAccess<'de> for Reader<'_, '_> {
-    type Error = Error;
-
-    fn unit_variant(self) -> Result {
-        serde::Deserialize::deserialize(self)
-    }
-
-    fn newtype_variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value> {
-        seed.deserialize(self)
-    }
-
-    fn tuple_variant<V: Visitor<'de>>(self, _length: usize, visitor: V) -> Result<V::Value> {
-        self.deserialize_seq(visitor)
-    }
-
-    fn struct_variant<V: Visitor<'de>>(self, fields: &'static [Name], visitor: V) -> Result<V::Value> {
-        self.deserialize_struct("another variant", fields, visitor)
     }
 }

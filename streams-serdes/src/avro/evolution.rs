@@ -7,9 +7,10 @@ use serde::de::DeserializeOwned;
 use streams_core::{Serde, SerdeError};
 
 use super::datum::{Datum, Value};
+use super::mapping::{Layout, Mapping, Matches};
 use super::schema::{Kind, Schema};
-use super::variants::Mapping;
-use super::{Avro, Definition, de, resolve, wire};
+use super::variants::Rules;
+use super::{Avro, de, resolve, wire};
 use crate::errors::convert;
 use crate::registry::{self, Cache, Reference, Registered, SchemaRegistry, SchemaType};
 use crate::zigzag;
@@ -34,12 +35,11 @@ impl SchemaRegistry {
         avro: Avro<T>,
         references: Vec<Reference>,
     ) -> Registered<T> {
-        let own = Arc::clone(&avro.definition);
         let schema = registry::Schema {
             references,
-            ..registry::Schema::new(SchemaType::Avro, &own.text)
+            ..registry::Schema::new(SchemaType::Avro, &avro.definition.text)
         };
-        self.avro_reader(Some(own))
+        self.avro_reader(Some(avro.clone()))
             .writing(schema, Vec::new(), ConfluentDatum(avro))
     }
 
@@ -54,25 +54,43 @@ impl SchemaRegistry {
         self.avro_reader(None)
     }
 
-    fn avro_reader<T: DeserializeOwned + 'static>(&self, own: Option<Arc<Definition>>) -> Registered<T> {
+    fn avro_reader<T: DeserializeOwned + 'static>(&self, own: Option<Avro<T>>) -> Registered<T> {
         // By topic, because an id is unique only within a context.
-        let (registry, topics) = (self.clone(), Cache::<String, Arc<Cache<u32, Arc<Schema>>>>::default());
+        let (registry, topics) = (self.clone(), Cache::<String, Arc<Cache<u32, Arc<Writer>>>>::default());
         Registered::reading(self, "avro", move |topic, subject, id, bytes| {
             let schemas = topics.get_or(topic, || Ok::<_, SerdeError>(Arc::default()))?;
             let writer = schemas.get_or(&id, || {
-                registry.writer_schema::<T>(id, &subject.of(topic)).map(Arc::new)
+                let schema = registry.writer_schema::<T>(id, &subject.of(topic))?;
+                Ok::<_, SerdeError>(Arc::new(Writer {
+                    is_reordered: own
+                        .as_ref()
+                        .is_some_and(|own| own.definition.schema.moves_branches_of(&schema)),
+                    matches: Matches::default(),
+                    schema,
+                }))
             })?;
-            let datum = match omits_length(&writer, topic) {
-                true => Datum {
-                    of: writer.root(),
-                    value: Value::Bytes(bytes.into()),
-                },
-                false => wire::decode(&writer, bytes).map_err(convert::<T>)?,
+            let layout = match &own {
+                Some(own) => own.layout(topic),
+                None => Layout::Known(if super::is_internal(topic) {
+                    Rules::Legacy
+                } else {
+                    Rules::Own
+                }),
             };
-            let value = match own.as_ref().map(|own| &own.schema) {
-                Some(reader) => resolve::resolve(datum, reader.root(), reader)
-                    .and_then(|datum| de::from_datum(&datum, &Mapping::new(reader, true))),
-                None => de::from_datum(&datum, &Mapping::new(&writer, false)),
+            let datum = decode::<T>(&writer.schema, layout, topic, bytes)?;
+            let value = match &own {
+                Some(own) => {
+                    // Resolution moves a branch by its name, which says nothing about a variant stored by position.
+                    let is_unknown =
+                        writer.is_reordered && own.legacy_layout.is_none() && own.rules(topic) == Rules::Legacy;
+                    let mapping = own.mapping(if is_unknown { Layout::Unknown } else { layout });
+                    resolve::resolve(datum, mapping.schema.root(), mapping.schema)
+                        .and_then(|datum| de::from_datum(&datum, mapping))
+                }
+                None => de::from_datum(
+                    &datum,
+                    Mapping::new(&writer.schema, &writer.matches, Layout::Known(Rules::Writer)),
+                ),
             };
             value.map_err(|error| convert::<T>(format!("from schema {id}: {error}")))
         })
@@ -98,10 +116,36 @@ impl SchemaRegistry {
     }
 }
 
-/// Returns whether the schema is just `bytes`, which Confluent's serializers write without a length. Internal topics and
-/// their stores keep the length, because existing data has it.
-fn omits_length(schema: &Schema, topic: &str) -> bool {
-    matches!(schema.root().kind, Kind::Bytes) && !topic.ends_with("-changelog") && !topic.ends_with("-repartition")
+/// A writer's schema from the registry.
+struct Writer {
+    schema: Schema,
+    /// Used if there is no reader schema.
+    matches: Matches,
+    /// Whether the reader schema has its union branches in other positions.
+    is_reordered: bool,
+}
+
+/// Returns whether the schema is just `bytes`, which Confluent's serializers write without a length.
+fn omits_length(schema: &Schema, layout: Layout) -> bool {
+    matches!(schema.root().kind, Kind::Bytes) && layout != Layout::Known(Rules::Legacy)
+}
+
+fn decode<'a, T>(schema: &'a Schema, layout: Layout, topic: &str, bytes: &'a [u8]) -> Result<Datum<'a>, SerdeError> {
+    if !omits_length(schema, layout) {
+        return wire::decode(schema, bytes).map_err(convert::<T>);
+    }
+    if layout == Layout::Unknown && wire::decode(schema, bytes).is_ok() {
+        return Err(SerdeError::Unavailable {
+            message: format!(
+                "a stored row of `{topic}` with the Avro schema \"bytes\" may or may not start with its length; call \
+                 `Avro::legacy_layout(true)` if the first release of this library wrote the data, and pass `false` otherwise"
+            ),
+        });
+    }
+    Ok(Datum {
+        of: schema.root(),
+        value: Value::Bytes(bytes.into()),
+    })
 }
 
 /// The encoding of a datum that follows the schema id.
@@ -109,7 +153,7 @@ struct ConfluentDatum<T>(Avro<T>);
 
 impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConfluentDatum<T> {
     fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        if !omits_length(&self.0.definition.schema, topic) {
+        if !omits_length(&self.0.definition.schema, self.0.layout(topic)) {
             return self.0.serialize(topic, value, out);
         }
         let mut written = Vec::new();
@@ -121,7 +165,7 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for ConfluentDatum<T> {
     }
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
-        let Some(content) = bytes.filter(|_| omits_length(&self.0.definition.schema, topic)) else {
+        let Some(content) = bytes.filter(|_| omits_length(&self.0.definition.schema, self.0.layout(topic))) else {
             return self.0.deserialize(topic, bytes);
         };
         let mut with_length = Vec::new();

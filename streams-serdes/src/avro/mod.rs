@@ -9,6 +9,8 @@ mod de;
 #[cfg(feature = "registry")]
 mod evolution;
 mod logical;
+mod mapping;
+mod probe;
 #[cfg(feature = "registry")]
 mod resolve;
 pub(crate) mod schema;
@@ -16,6 +18,7 @@ mod ser;
 mod variants;
 mod wire;
 
+use std::cell::RefCell;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
@@ -23,11 +26,16 @@ use apache_avro::rabin::Rabin;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use streams_core::serde::round_trip::{Encoding, with_frame_hint, write_checked};
+use streams_core::serde::store_read;
 use streams_core::{BoxError, Serde, SerdeError};
 
+use self::mapping::{Layout, Mapping, Matches};
 use self::schema::Schema;
-use self::variants::Mapping;
+use self::variants::Rules;
 use crate::errors::{convert, not_null};
+
+/// The name of a Rust type, variant or field.
+type Name = &'static str;
 
 /// The error for an invalid Avro schema.
 #[derive(Debug, thiserror::Error)]
@@ -54,6 +62,8 @@ pub struct AvroSchemaError(String);
 /// Java counterpart: a `DatumWriter` and a `DatumReader` over the binary encoding.
 pub struct Avro<T> {
     definition: Arc<Definition>,
+    matches: Arc<Matches>,
+    legacy_layout: Option<bool>,
     of: PhantomData<fn() -> T>,
 }
 
@@ -80,9 +90,55 @@ impl<T> Avro<T> {
         let definition = Definition::parse(json, referenced).map_err(|error| AvroSchemaError(error.to_string()))?;
         Ok(Avro {
             definition: Arc::new(definition),
+            matches: Arc::default(),
+            legacy_layout: None,
             of: PhantomData,
         })
     }
+
+    /// Chooses one layout for all topics and stores. By default, changelogs and repartition topics have the legacy layout,
+    /// and all other topics have the standard one.
+    ///
+    /// | | standard (`false`) | legacy (`true`) |
+    /// |---|---|---|
+    /// | An enum variant that is named after one union branch, but fits the branch at its position | by name | by position |
+    /// | The schema `"bytes"` after a schema id | no length | a length |
+    ///
+    /// The layouts are otherwise equal. Pass `false` in a new application, and `true` for data that the first release of
+    /// this library wrote. Changing the layout changes the meaning of existing data.
+    #[must_use]
+    pub fn legacy_layout(self, is_legacy: bool) -> Self {
+        Avro {
+            matches: Arc::new(Matches::for_chosen_layout()),
+            legacy_layout: Some(is_legacy),
+            ..self
+        }
+    }
+
+    fn rules(&self, topic: &str) -> Rules {
+        match self.legacy_layout.unwrap_or_else(|| is_internal(topic)) {
+            true => Rules::Legacy,
+            false => Rules::Own,
+        }
+    }
+
+    /// Returns the layout for reading. A store without a changelog topic of its own may have rows in either layout.
+    fn layout(&self, topic: &str) -> Layout {
+        match (self.rules(topic), self.legacy_layout) {
+            (Rules::Own, None) if store_read::is_active() => Layout::Unknown,
+            (rules, _) => Layout::Known(rules),
+        }
+    }
+
+    fn mapping(&self, layout: Layout) -> Mapping<'_> {
+        Mapping::new(&self.definition.schema, &self.matches, layout)
+    }
+}
+
+/// Returns whether a topic is a changelog, a repartition topic or the response topic of a foreign-key join.
+fn is_internal(topic: &str) -> bool {
+    let is_response = || topic.ends_with("-subscription-response-topic") || topic.contains("-SUBSCRIPTION-RESPONSE-");
+    topic.ends_with("-changelog") || topic.ends_with("-repartition") || is_response()
 }
 
 impl Definition {
@@ -111,25 +167,33 @@ impl Definition {
 }
 
 impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
-    fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        let schema = &self.definition.schema;
-        let mapping = Mapping::new(schema, true);
-        let written = write_checked(
-            value,
-            out,
-            Encoding::Binary,
-            |value, out| {
-                let datum = ser::to_datum(value, &mapping);
-                datum.and_then(|datum| wire::encode(&datum, out)).map_err(convert::<T>)
-            },
-            |bytes| read(bytes, &mapping),
-        );
-        written.map(|()| true)
+    fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        loop {
+            let (known_unions, written) = (self.matches.len(), RefCell::default());
+            let mapping = Mapping {
+                written: Some(&written),
+                ..self.mapping(Layout::Known(self.rules(topic)))
+            };
+            let result = write_checked(
+                value,
+                out,
+                Encoding::Binary,
+                |value, out| {
+                    let datum = ser::to_datum(value, &mapping);
+                    datum.and_then(|datum| wire::encode(&datum, out)).map_err(convert::<T>)
+                },
+                |bytes| read(bytes, mapping),
+            );
+            // Reading back may have matched a union for which the wrong branch was written.
+            if result.is_ok() || self.matches.len() == known_unions {
+                return result.map(|()| true);
+            }
+        }
     }
 
-    fn deserialize(&self, _topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
+    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         let bytes = not_null::<T>(bytes)?;
-        read(bytes, &Mapping::new(&self.definition.schema, true)).map_err(|error| with_frame_hint(error, bytes))
+        read(bytes, self.mapping(self.layout(topic))).map_err(|error| with_frame_hint(error, bytes))
     }
 
     fn format(&self) -> String {
@@ -137,15 +201,10 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
     }
 }
 
-fn read<T: DeserializeOwned>(bytes: &[u8], mapping: &Mapping<'_>) -> Result<T, SerdeError> {
-    // A copy, whose lifetime can be as short as that of the bytes.
-    let mapping = Mapping {
-        written: mapping.written.borrow().clone().into(),
-        ..Mapping::new(mapping.schema, mapping.is_own_schema)
-    };
+fn read<T: DeserializeOwned>(bytes: &[u8], mapping: Mapping<'_>) -> Result<T, SerdeError> {
     let datum = wire::decode(mapping.schema, bytes);
     datum
-        .and_then(|datum| de::from_datum(&datum, &mapping))
+        .and_then(|datum| de::from_datum(&datum, mapping))
         .map_err(convert::<T>)
 }
 
@@ -158,6 +217,8 @@ impl<T> Clone for Avro<T> {
     fn clone(&self) -> Self {
         Avro {
             definition: Arc::clone(&self.definition),
+            matches: Arc::clone(&self.matches),
+            legacy_layout: self.legacy_layout,
             of: PhantomData,
         }
     }

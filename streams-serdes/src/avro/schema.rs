@@ -55,6 +55,12 @@ pub(super) struct Field {
     pub(super) default: Option<Json>,
 }
 
+impl Field {
+    pub(super) fn is_called(&self, name: &str) -> bool {
+        self.name == name || self.aliases.iter().any(|alias| alias == name)
+    }
+}
+
 /// A logical type. One that is unknown or invalid counts as `None`, as the specification requires.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Logical {
@@ -66,6 +72,8 @@ pub(super) enum Logical {
     BigDecimal,
     /// Debezium's record of a scale and an unscaled value, for a numeric column without a declared scale.
     VariableScale,
+    /// The record that `apache_avro`'s derive macro wraps around the content of a newtype variant.
+    VariantWrapper,
     Uuid,
     Date,
     Time {
@@ -110,6 +118,19 @@ impl Schema {
         };
         ids.iter().map(|id| self.get(*id))
     }
+
+    /// Returns whether a named type has another position in a union than it has in `other`.
+    #[cfg(feature = "registry")]
+    pub(super) fn moves_branches_of(&self, other: &Schema) -> bool {
+        fn places(schema: &Schema) -> BTreeSet<(&str, usize)> {
+            let branches = schema.types.iter().flat_map(|of| schema.branches(of).enumerate());
+            let named = branches.filter(|(_, of)| of.is_named());
+            named.map(|(index, of)| (of.label(), index)).collect()
+        }
+        let (own, other) = (places(self), places(other));
+        let mut missing = other.difference(&own);
+        missing.any(|(label, _)| own.iter().any(|(known, _)| known == label))
+    }
 }
 
 impl Type {
@@ -128,6 +149,16 @@ impl Type {
 
     pub(super) fn is_null(&self) -> bool {
         matches!(self.kind, Kind::Null)
+    }
+
+    /// Returns the type of the only field, if this record just wraps the content of `variant`.
+    pub(super) fn wrapped(&self, variant: &str) -> Option<TypeId> {
+        match (&self.kind, self.logical) {
+            (Kind::Record(fields), Logical::VariantWrapper) if fields.len() == 1 && self.label() == variant => {
+                fields.first().map(|field| field.of)
+            }
+            _ => None,
+        }
     }
 
     /// Returns the name without its namespace, or the keyword of an unnamed type.
@@ -249,6 +280,9 @@ impl Parser {
             *slot = Type {
                 logical: match &*name {
                     crate::decimal::VARIABLE_SCALE => Logical::VariableScale,
+                    _ if json.get("org.apache.avro.rust.union_of_records") == Some(&Json::Bool(true)) => {
+                        Logical::VariantWrapper
+                    }
                     _ => logical(json, &kind),
                 },
                 kind,

@@ -1,14 +1,17 @@
 //! Converts a Rust value to a datum.
 
 mod compound;
+mod enums;
 
 use serde::{Serialize, Serializer};
 use uuid::Uuid;
 
-use self::compound::Compound;
+use self::compound::{Compound, Tuple};
+use super::Name;
 use super::datum::{Datum, Error, Result, Value};
+use super::mapping::Mapping;
 use super::schema::{Kind, Logical, Type};
-use super::variants::Mapping;
+use super::variants::fields_of;
 
 pub(super) fn to_datum<'a>(value: &impl Serialize, mapping: &Mapping<'a>) -> Result<Datum<'a>> {
     value.serialize(Writer::new(mapping.schema.root(), mapping))
@@ -92,26 +95,12 @@ impl<'w, 'a> Writer<'w, 'a> {
         }
     }
 
-    /// Returns the target that is named after a variant.
+    /// Returns the target that is named after a Rust type or variant.
     fn named(self, variant: &str) -> Option<Target<'a>> {
         let matching = self
             .targets()
             .filter_map(|target| Some((target.of.name_distance(variant)?, target)));
         matching.min_by_key(|(distance, _)| *distance).map(|(_, target)| target)
-    }
-
-    fn positional(self, index: u32, variant: &str) -> Result<Target<'a>> {
-        let branch = self.mapping.positions(self.of, self.in_option).nth(index as usize);
-        Ok(self.branch(branch.ok_or_else(|| format!("the schema has no union branch for the variant `{variant}`"))?))
-    }
-
-    /// Returns the target of a variant. Reading the value back checks the choice.
-    fn variant(self, index: u32, variant: Name) -> Result<Target<'a>> {
-        let target = self
-            .named(variant)
-            .map_or_else(|| self.positional(index, variant), Ok)?;
-        self.mapping.note_written(target.of, variant);
-        Ok(target)
     }
 
     /// Returns the target of a struct: the record of that name, or the only record.
@@ -140,13 +129,11 @@ macro_rules! wide_integers {
     )*};
 }
 
-type Name = &'static str;
-
 impl<'w, 'a> Serializer for Writer<'w, 'a> {
     type Ok = Datum<'a>;
     type Error = Error;
     type SerializeSeq = Compound<'w, 'a>;
-    type SerializeTuple = Compound<'w, 'a>;
+    type SerializeTuple = Tuple<'w, 'a>;
     type SerializeTupleStruct = Compound<'w, 'a>;
     type SerializeTupleVariant = Compound<'w, 'a>;
     type SerializeMap = Compound<'w, 'a>;
@@ -209,12 +196,13 @@ impl<'w, 'a> Serializer for Writer<'w, 'a> {
     }
 
     fn serialize_bytes(self, bytes: &[u8]) -> Result<Datum<'a>> {
-        let target = self.find("the byte string", |of| match of.kind {
+        let binary = self.find("the byte string", |of| match of.kind {
             Kind::Bytes => !(bytes.is_empty() && of.is_decimal()),
             Kind::Fixed(size) => size == bytes.len(),
-            Kind::String => of.logical == Logical::Uuid && bytes.len() == 16,
             _ => false,
-        })?;
+        });
+        let is_uuid_text = |of: &Type| matches!(of.kind, Kind::String) && of.logical == Logical::Uuid;
+        let target = binary.or_else(|_| self.find("the byte string", |of| is_uuid_text(of) && bytes.len() == 16))?;
         Ok(target.datum(match (&target.of.kind, Uuid::from_slice(bytes)) {
             (Kind::String, Ok(uuid)) => Value::Text(uuid.to_string().into()),
             _ => Value::Bytes(bytes.to_vec().into()),
@@ -244,20 +232,7 @@ impl<'w, 'a> Serializer for Writer<'w, 'a> {
     }
 
     fn serialize_unit_variant(self, name: Name, index: u32, variant: Name) -> Result<Datum<'a>> {
-        let has_symbol = |target: &Target<'_>| matches!(&target.of.kind, Kind::Enum { symbols, .. } if symbols.iter().any(|s| s == variant));
-        let is_text = |target: &Target<'_>| matches!(target.of.kind, Kind::String);
-        let mut choices = self.targets().filter(|target| !(self.in_option && target.of.is_null()));
-        let only = choices.next().filter(|_| choices.next().is_none());
-        let symbol = self.named(name).filter(has_symbol).or_else(|| only.filter(has_symbol));
-        if let Some(target) = symbol.or(only.filter(is_text)) {
-            return Ok(target.datum(Value::Text(variant.into())));
-        }
-        let target = self.variant(index, variant)?;
-        match &target.of.kind {
-            Kind::Null => Ok(target.datum(Value::Null)),
-            Kind::Record(fields) if fields.is_empty() => Ok(target.datum(Value::Record(Vec::new()))),
-            _ => Err(format!("the schema has no symbol or empty branch for the variant `{variant}`").into()),
-        }
+        self.unit_variant(name, index, variant)
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: Name, value: &T) -> Result<Datum<'a>> {
@@ -273,62 +248,67 @@ impl<'w, 'a> Serializer for Writer<'w, 'a> {
 
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
         self,
-        _name: Name,
+        name: Name,
         index: u32,
         variant: Name,
         value: &T,
     ) -> Result<Datum<'a>> {
-        let write = |target: Target<'a>| {
-            let datum = value.serialize(Writer::new(target.of, self.mapping))?;
-            self.mapping.note_written(target.of, variant);
-            Ok(target.wrap(datum))
-        };
-        match self.named(variant) {
-            // A variant such as `Int(i64)` may be named after a keyword by coincidence.
-            Some(target)
-                if matches!(
-                    target.of.kind,
-                    Kind::Int | Kind::Long | Kind::Float | Kind::Double | Kind::Bytes
-                ) =>
-            {
-                write(target).or_else(|error: Error| self.positional(index, variant).and_then(write).map_err(|_| error))
+        self.variant(name, index, variant, |target| match target.of.wrapped(variant) {
+            Some(id) => {
+                let content = value.serialize(Writer::new(self.mapping.schema.get(id), self.mapping))?;
+                Ok(target.datum(Value::Record(vec![content])))
             }
-            Some(target) => write(target),
-            None => write(self.positional(index, variant)?),
+            None => Ok(target.wrap(value.serialize(Writer::new(target.of, self.mapping))?)),
+        })
+    }
+
+    fn serialize_seq(self, length: Option<usize>) -> Result<Compound<'w, 'a>> {
+        let array = self.targets().find(|target| matches!(target.of.kind, Kind::Array(_)));
+        let bytes = || self.find("a sequence", |of| matches!(of.kind, Kind::Bytes | Kind::Fixed(_)));
+        Ok(Compound::new(array.map_or_else(bytes, Ok)?, self.mapping).with_length(length))
+    }
+
+    fn serialize_tuple(self, length: usize) -> Result<Tuple<'w, 'a>> {
+        match length {
+            0 if self.targets().any(|target| target.of.is_null()) => self.serialize_unit().map(Tuple::Complete),
+            1 => Ok(Tuple::Single(self)),
+            _ => self.serialize_tuple_struct("", length).map(Tuple::Items),
         }
     }
 
-    fn serialize_seq(self, _length: Option<usize>) -> Result<Compound<'w, 'a>> {
-        let array = self.targets().find(|target| matches!(target.of.kind, Kind::Array(_)));
-        let bytes = || self.find("a sequence", |of| matches!(of.kind, Kind::Bytes | Kind::Fixed(_)));
-        Ok(Compound::new(array.map_or_else(bytes, Ok)?, self.mapping))
-    }
-
-    fn serialize_tuple(self, length: usize) -> Result<Compound<'w, 'a>> {
-        self.serialize_tuple_struct("tuple", length)
-    }
-
     fn serialize_tuple_struct(self, name: Name, length: usize) -> Result<Compound<'w, 'a>> {
-        let record = || Ok(Compound::new(self.record(name)?, self.mapping));
-        self.serialize_seq(Some(length)).or_else(|_| record())
+        let fits = |target: &Target<'_>| length > 0 && fields_of(target.of).len() == length;
+        match self.named(name).filter(fits).or_else(|| self.targets().find(fits)) {
+            Some(record) => Ok(Compound::new(record, self.mapping)),
+            None => self.serialize_seq(Some(length)).or_else(|error| {
+                let with_defaults = self.record(name).map_err(|_| error)?;
+                Ok(Compound::new(with_defaults, self.mapping))
+            }),
+        }
     }
 
-    fn serialize_tuple_variant(self, _: Name, index: u32, variant: Name, _: usize) -> Result<Compound<'w, 'a>> {
-        Ok(Compound::new(self.variant(index, variant)?, self.mapping))
+    fn serialize_tuple_variant(self, name: Name, index: u32, variant: Name, _: usize) -> Result<Compound<'w, 'a>> {
+        self.variant(name, index, variant, |target| Ok(Compound::new(target, self.mapping)))
     }
 
-    fn serialize_map(self, _length: Option<usize>) -> Result<Compound<'w, 'a>> {
+    fn serialize_map(self, length: Option<usize>) -> Result<Compound<'w, 'a>> {
         // A struct with a flattened field is serialized as a map.
         let map = self.targets().find(|target| matches!(target.of.kind, Kind::Map(_)));
-        Ok(Compound::new(map.map_or_else(|| self.record("map"), Ok)?, self.mapping))
+        Ok(Compound::new(map.map_or_else(|| self.record("map"), Ok)?, self.mapping).with_length(length))
     }
 
     fn serialize_struct(self, name: Name, _length: usize) -> Result<Compound<'w, 'a>> {
         Ok(Compound::new(self.record(name)?, self.mapping))
     }
 
-    fn serialize_struct_variant(self, _: Name, index: u32, variant: Name, _: usize) -> Result<Compound<'w, 'a>> {
-        Ok(Compound::new(self.variant(index, variant)?, self.mapping))
+    fn serialize_struct_variant(
+        self,
+        name: Name,
+        index: u32,
+        variant: Name,
+        length: usize,
+    ) -> Result<Compound<'w, 'a>> {
+        self.serialize_tuple_variant(name, index, variant, length)
     }
 
     fn is_human_readable(&self) -> bool {

@@ -7,6 +7,9 @@ use crate::zigzag;
 /// The maximum number of zero-length array items, such as nulls, and record fields in one datum.
 const MOST_EMPTY_ITEMS: usize = 4_096;
 
+/// The size at which a streamed block ends. Stored keys depend on it.
+const BLOCK_BYTES: usize = 1_024;
+
 const SHORT: &str = "the bytes end too early";
 
 pub(super) fn decode<'a>(schema: &'a Schema, bytes: &'a [u8]) -> Result<Datum<'a>> {
@@ -139,8 +142,12 @@ impl<'a> Decoder<'a> {
 }
 
 pub(super) fn encode(datum: &Datum<'_>, out: &mut Vec<u8>) -> Result {
-    match (&datum.value, &datum.of.kind) {
-        (Value::Null, _) => {}
+    let (value, is_streamed) = match &datum.value {
+        Value::Streamed(value) => (&**value, true),
+        value => (value, false),
+    };
+    match (value, &datum.of.kind) {
+        (Value::Null | Value::Streamed(_), _) => {}
         (Value::Boolean(value), _) => out.push(u8::from(*value)),
         (Value::Integer(value), _) => zigzag::write(*value, out),
         (Value::Float(value), _) => out.extend(value.to_le_bytes()),
@@ -155,8 +162,8 @@ pub(super) fn encode(datum: &Datum<'_>, out: &mut Vec<u8>) -> Result {
             encode_length(index.ok_or("the enum has no such symbol")?, out);
         }
         (Value::Text(text), _) => encode_bytes(text.as_bytes(), out),
-        (Value::Array(items), _) => encode_block(items, out, encode)?,
-        (Value::Map(entries), _) => encode_block(entries, out, |(key, value), out| {
+        (Value::Array(items), _) => encode_blocks(items, is_streamed, out, encode)?,
+        (Value::Map(entries), _) => encode_blocks(entries, is_streamed, out, |(key, value), out| {
             encode_bytes(key.as_bytes(), out);
             encode(value, out)
         })?,
@@ -169,8 +176,23 @@ pub(super) fn encode(datum: &Datum<'_>, out: &mut Vec<u8>) -> Result {
     Ok(())
 }
 
-fn encode_block<T>(items: &[T], out: &mut Vec<u8>, item: impl Fn(&T, &mut Vec<u8>) -> Result) -> Result {
-    if !items.is_empty() {
+fn encode_blocks<T>(
+    items: &[T],
+    is_streamed: bool,
+    out: &mut Vec<u8>,
+    item: impl Fn(&T, &mut Vec<u8>) -> Result,
+) -> Result {
+    if is_streamed {
+        let (mut block, mut count) = (Vec::new(), 0);
+        for (index, value) in items.iter().enumerate() {
+            item(value, &mut block)?;
+            count += 1;
+            if block.len() >= BLOCK_BYTES || index + 1 == items.len() {
+                zigzag::write(-std::mem::take::<i64>(&mut count), out);
+                encode_bytes(&std::mem::take(&mut block), out);
+            }
+        }
+    } else if !items.is_empty() {
         encode_length(items.len(), out);
         items.iter().try_for_each(|value| item(value, out))?;
     }

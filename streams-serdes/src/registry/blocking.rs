@@ -110,7 +110,7 @@ impl SchemaRegistry {
                 Some(id) => Ok(id),
                 None if register => client.register(&subject, &schema).await,
                 None => Err(RegistryError::Refused(format!(
-                    "the subject `{subject}` does not have this schema: register it, or switch `auto_register_schemas` on"
+                    "the subject `{subject}` does not have this schema; register it, or enable `auto_register_schemas`"
                 ))),
             }
         })
@@ -161,14 +161,14 @@ impl SchemaRegistry {
             }
             if seen.len() > MOST_REFERENCES {
                 return Err(RegistryError::Refused(format!(
-                    "a schema uses more than {MOST_REFERENCES} others"
+                    "a schema has more than {MOST_REFERENCES} references"
                 )));
             }
             let used = self.ask(self.qualified(&subject), move |client, subject| async move {
                 let used = client.schema_by_version(&subject, version).await?;
                 used.ok_or_else(|| {
                     RegistryError::Refused(format!(
-                        "it lacks version {version} of `{subject}`, which another schema uses"
+                        "version {version} of `{subject}` does not exist, but another schema refers to it"
                     ))
                 })
             })?;
@@ -200,7 +200,7 @@ impl SchemaRegistry {
         let attempt_limit = 3 * ATTEMPT;
         let silent = || {
             Err(RegistryError::Unreachable(
-                "its client hangs, or has panicked".to_owned(),
+                "the registry client did not return, or panicked".to_owned(),
             ))
         };
         let (client, retry_for) = (Arc::clone(&self.client), self.retry_for);
@@ -211,7 +211,7 @@ impl SchemaRegistry {
                 let asked = timeout(attempt_limit, attempt(Arc::clone(&client), question.clone()));
                 match asked.await.unwrap_or_else(|_| silent()) {
                     Err(RegistryError::Unreachable(reason)) if began.elapsed() + pause < retry_for => {
-                        tracing::warn!(reason, "the schema registry does not answer; it is asked again");
+                        tracing::warn!(reason, "the schema registry is unavailable; retrying");
                     }
                     result => return drop(answer.send(result)),
                 }

@@ -59,13 +59,13 @@ pub struct Reference {
 #[non_exhaustive]
 pub enum RegistryError {
     /// A connection failure, a timeout, a server error or a response that is not from a registry. Retrying may help.
-    #[error("the schema registry does not answer: {0}")]
+    #[error("the schema registry is unavailable: {0}")]
     Unreachable(String),
     /// The registry rejected the credentials, the request or the schema.
-    #[error("the schema registry refuses: {0}")]
+    #[error("the schema registry rejected the request: {0}")]
     Refused(String),
     /// The schema violates its subject's compatibility level.
-    #[error("the schema is not compatible with those of the subject `{subject}`: {reasons}. {}", advice(.level.as_deref()))]
+    #[error("the schema is not compatible with the subject `{subject}`: {reasons}. {}", advice(.level.as_deref()))]
     Incompatible {
         /// The subject.
         subject: String,
@@ -75,18 +75,18 @@ pub enum RegistryError {
         reasons: String,
     },
     /// The client could not be created.
-    #[error("no client for the schema registry: {0}")]
+    #[error("cannot create the schema registry client: {0}")]
     Setup(String),
 }
 
 fn advice(level: Option<&str>) -> String {
-    let level = level.unwrap_or("not known");
+    let level = level.unwrap_or("unknown");
     let rule = match level.trim_end_matches("_TRANSITIVE") {
-        "BACKWARD" => "the new schema has to read old records, so give each new field a default and only widen types",
+        "BACKWARD" => "the new schema must read old records, so give each new field a default and only widen types",
         "FORWARD" => {
-            "old schemas have to read new records, so remove only fields that have a default and widen no type"
+            "old schemas must read new records, so remove only fields that have a default and do not widen types"
         }
-        _ => "add and remove only fields that have a default, and change no type",
+        _ => "add and remove only fields that have a default, and do not change types",
     };
     format!("Its compatibility level is {level}: {rule}; or write to a new topic")
 }

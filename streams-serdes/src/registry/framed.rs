@@ -91,7 +91,9 @@ impl SchemaRegistry {
         let reading = Registered::reading(self, "protobuf", |topic, _, _, mut bytes| {
             let mut next = || crate::zigzag::read(&mut bytes).filter(|number| *number >= 0);
             let skipped = next().and_then(|count| (0..count).try_for_each(|_| next().map(drop)));
-            skipped.ok_or_else(|| convert::<T>("no message indexes follow the schema's id"))?;
+            skipped.ok_or_else(|| {
+                convert::<T>("the Protobuf message indexes after the schema id are missing or invalid")
+            })?;
             crate::Protobuf::new().deserialize(topic, Some(bytes))
         });
         // The common case, the first message, is encoded as an empty list.
@@ -150,7 +152,7 @@ impl<T: 'static> Registered<T> {
 
     fn writer(&self, topic: &str) -> Result<&Writing<T>, SerdeError> {
         self.writing.as_deref().ok_or_else(|| SerdeError::Unavailable {
-            message: format!("a serde without a schema of its own can't write to {topic}: name another one there"),
+            message: format!("cannot write to `{topic}`: the serde has no schema and is read-only; specify another serde for this topic"),
         })
     }
 }
@@ -177,7 +179,7 @@ impl<T: 'static> Serde<T> for Registered<T> {
                 "the bytes may begin with a schema GUID, which is not supported; configure the producer to write schema ids",
             )),
             _ => Err(convert::<T>(
-                "the bytes do not begin with a zero and the id of a schema",
+                "the bytes do not start with a zero byte and a schema id; check that the producer uses the Schema Registry",
             )),
         }
     }

@@ -82,7 +82,7 @@ impl HttpRegistry {
                 .is_ok_and(|uri| matches!(uri.scheme_str(), Some("http" | "https")))
         };
         if !urls.iter().all(|url| is_http(url) && !url.contains('@')) {
-            let rule = "each address has to be http[s]://HOST[:PORT][/PATH]; a login is given by `basic_auth`";
+            let rule = "each URL must have the form http[s]://HOST[:PORT][/PATH]; pass credentials to `basic_auth`";
             return Err(RegistryError::Setup(rule.to_owned()));
         }
         Ok(HttpRegistry {
@@ -151,7 +151,7 @@ impl HttpRegistry {
         let url = format!("{}{path}", self.urls.get(turn).map_or("", String::as_str));
         let away = |reason: String| RegistryError::Unreachable(format!("{url}: {reason}"));
         let exchanged = tokio::time::timeout(ATTEMPT, self.exchange(&url, schema)).await;
-        let exchanged = exchanged.map_err(|_| away(format!("nothing within {} ms", ATTEMPT.as_millis())))?;
+        let exchanged = exchanged.map_err(|_| away(format!("no response within {} ms", ATTEMPT.as_millis())))?;
         let (status, body) = exchanged.map_err(|error| away(causes(&*error)))?;
         let answer = answer_of(&url, status, &body)?;
         self.turn.store(turn, Ordering::Relaxed);
@@ -276,11 +276,15 @@ pub(crate) fn answer_of<T: DeserializeOwned>(
 ) -> Result<Result<T, Refusal>, RegistryError> {
     let away = |reason: String| RegistryError::Unreachable(format!("{url}: {reason}"));
     // A proxy without a registry behind it also responds, with a 404 or its own page.
-    let foreign = |_| away(format!("status {status}, and no answer of a schema registry"));
+    let foreign = |_| {
+        away(format!(
+            "status {status} with a body that is not a schema registry's response; check the URL"
+        ))
+    };
     match status {
         200 => serde_json::from_slice(body).map(Ok).map_err(foreign),
         401 | 403 => Err(RegistryError::Refused(format!(
-            "{url}: status {status}; check the login and its permissions"
+            "{url}: status {status}; check the credentials and their permissions"
         ))),
         400 | 404 | 409 | 422 => serde_json::from_slice(body).map(Err).map_err(foreign),
         _ => Err(away(format!("status {status}"))),
@@ -288,7 +292,9 @@ pub(crate) fn answer_of<T: DeserializeOwned>(
 }
 
 fn client(authorities: Option<&Path>) -> Result<Client<HttpsConnector<HttpConnector>, Full<Bytes>>, RegistryError> {
-    let name = authorities.unwrap_or(Path::new("the system's authorities")).display();
+    let name = authorities
+        .unwrap_or(Path::new("the system's CA certificates"))
+        .display();
     let failed = |error| RegistryError::Setup(format!("{name}: {error}"));
     let mut tls = SslConnector::builder(SslMethod::tls_client()).map_err(failed)?;
     if let Some(file) = authorities {

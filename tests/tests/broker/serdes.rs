@@ -93,7 +93,7 @@ fn old_rows_are_read_lazily_and_after_a_migration_the_upcaster_can_go() {
     assert_rows([marked("Ax"), b"b".into(), b"c".into()]);
 
     assert_command("migrate --apply", 0, "sessions: rows rewritten: 2");
-    assert_command("migrate", 0, "No row of an older form is left");
+    assert_command("migrate", 0, "No rows in an older format remain");
     // On the disk that still has the old rows.
     *program.lock().unwrap() = Versioned::since(1, Utf8);
     stop(&live(&[(0, "b", "y"), (1, "c", "z")]));

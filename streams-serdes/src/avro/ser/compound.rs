@@ -2,16 +2,17 @@
 
 use std::borrow::Cow;
 
-use serde::Serialize;
 use serde::ser::{
     SerializeMap, SerializeSeq, SerializeStruct, SerializeStructVariant, SerializeTuple, SerializeTupleStruct,
     SerializeTupleVariant,
 };
+use serde::{Serialize, Serializer as _};
 
 use super::{Target, Writer};
 use crate::avro::datum::{Datum, Error, Result, Value};
+use crate::avro::mapping::Mapping;
 use crate::avro::schema::{Field, INT, Kind, STRING, Type};
-use crate::avro::variants::Mapping;
+use crate::avro::variants::fields_of;
 
 pub(super) struct Compound<'w, 'a> {
     target: Target<'a>,
@@ -22,6 +23,7 @@ pub(super) struct Compound<'w, 'a> {
     bytes: Vec<u8>,
     /// The fields of a record, in the schema's order.
     fields: Vec<Option<Datum<'a>>>,
+    is_streamed: bool,
 }
 
 impl<'w, 'a> Compound<'w, 'a> {
@@ -33,7 +35,14 @@ impl<'w, 'a> Compound<'w, 'a> {
             keys: Vec::new(),
             bytes: Vec::new(),
             fields: fields_of(target.of).iter().map(|_| None).collect(),
+            is_streamed: false,
         }
+    }
+
+    /// Sets the length that the array or map declared.
+    pub(super) fn with_length(self, length: Option<usize>) -> Self {
+        let is_streamed = length.is_none() && matches!(self.target.of.kind, Kind::Array(_) | Kind::Map(_));
+        Compound { is_streamed, ..self }
     }
 
     fn write<T: Serialize + ?Sized>(&self, of: &'a Type, value: &T) -> Result<Datum<'a>> {
@@ -66,11 +75,7 @@ impl<'w, 'a> Compound<'w, 'a> {
 
     fn set<T: Serialize + ?Sized>(&mut self, name: &str, value: &T) -> Result {
         let fields = fields_of(self.target.of).iter().enumerate();
-        let by_alias = || {
-            fields
-                .clone()
-                .find(|(_, field)| field.aliases.iter().any(|alias| alias == name))
-        };
+        let by_alias = || fields.clone().find(|(_, field)| field.is_called(name));
         let found = fields.clone().find(|(_, field)| field.name == name).or_else(by_alias);
         let (index, field) =
             found.ok_or_else(|| format!("the Avro type `{}` lacks a field", self.target.of.label()))?;
@@ -85,7 +90,7 @@ impl<'w, 'a> Compound<'w, 'a> {
     /// Sets a field whose name comes from the Rust type, so that it can appear in an error.
     fn set_declared<T: Serialize + ?Sized>(&mut self, name: &'static str, value: &T) -> Result {
         let mut fields = fields_of(self.target.of).iter();
-        match fields.any(|field| field.name == name || field.aliases.iter().any(|alias| alias == name)) {
+        match fields.any(|field| field.is_called(name)) {
             true => self.set(name, value),
             false => Err(format!("the Avro type `{}` lacks the field `{name}`", self.target.of.label()).into()),
         }
@@ -106,14 +111,46 @@ impl<'w, 'a> Compound<'w, 'a> {
             }
             _ => return Err(format!("the variant does not fit the Avro type `{}`", self.target.of.label()).into()),
         };
-        Ok(self.target.datum(value))
+        Ok(self.target.datum(match self.is_streamed {
+            true => Value::Streamed(value.into()),
+            false => value,
+        }))
     }
 }
 
-fn fields_of(of: &Type) -> &[Field] {
-    match &of.kind {
-        Kind::Record(fields) => fields,
-        _ => &[],
+/// A tuple or a Rust array.
+pub(super) enum Tuple<'w, 'a> {
+    Items(Compound<'w, 'a>),
+    /// One item is expected. It stands for the tuple if it fits the type.
+    Single(Writer<'w, 'a>),
+    Complete(Datum<'a>),
+}
+
+impl<'a> SerializeTuple for Tuple<'_, 'a> {
+    type Ok = Datum<'a>;
+    type Error = Error;
+
+    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result {
+        match self {
+            Tuple::Items(items) => items.push(value),
+            Tuple::Single(writer) => {
+                let datum = value.serialize(*writer).or_else(|error| {
+                    let mut items = writer.serialize_tuple_struct("", 1).map_err(|_| error)?;
+                    items.push(value)?;
+                    items.finish()
+                });
+                datum.map(|datum| *self = Tuple::Complete(datum))
+            }
+            Tuple::Complete(_) => Err("the tuple has more items than it declared".into()),
+        }
+    }
+
+    fn end(self) -> Result<Datum<'a>> {
+        match self {
+            Tuple::Items(items) => items.finish(),
+            Tuple::Single(_) => Err("the tuple has fewer items than it declared".into()),
+            Tuple::Complete(datum) => Ok(datum),
+        }
     }
 }
 
@@ -136,7 +173,6 @@ macro_rules! compounds {
 
 compounds! {
     SerializeSeq::serialize_element() => push;
-    SerializeTuple::serialize_element() => push;
     SerializeTupleStruct::serialize_field() => push;
     SerializeTupleVariant::serialize_field() => push;
     SerializeStruct::serialize_field(name) => set_declared;

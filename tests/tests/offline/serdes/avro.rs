@@ -214,8 +214,15 @@ fn a_branch_without_a_variant_is_not_taken_for_another() {
         ))
         .contains("`Refund`")
     );
-    bad(as_written::<Renamed>(&union(&["Refund", "Charge"]), &[0, 10]));
-    assert!(write_error(&union(&["Refund", "Charge"]), Renamed::Charged(Charge { cents: 5 })).contains("`Refund`"));
+    let by_struct = as_written::<Renamed>(&union(&["Refund", "Charge"]), &[0, 10]);
+    assert_eq!(by_struct.unwrap(), Renamed::Refunded(Refund { cents: 5 }));
+    assert_bytes(
+        &union(&["Refund", "Charge"]),
+        Renamed::Charged(Charge { cents: 5 }),
+        &[2, 10],
+    );
+    let charge = Some(Event::Charge(Charge { cents: 5 }));
+    assert!(write_error(&union(&["null", "Refund"]), charge).contains("`Charge`"));
     assert!(write_error(&union(&["Refund", "Fee"]), Event::Charge(Charge { cents: 5 })).contains("`Charge`"));
     assert_bytes(
         &union(&["Charge", "Refund"]),
@@ -333,6 +340,17 @@ fn layouts_of_the_release_keep_their_meaning() {
     assert_bytes(plan, Plan::Paid(Tier::Free), &[2, 0]);
 
     #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    enum Crossed {
+        Charge(Refund),
+        Other(Charge),
+    }
+    assert_bytes(
+        &union(&["Refund", "Charge"]),
+        Crossed::Other(Charge { cents: 5 }),
+        &[2, 10],
+    );
+
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
     struct Cents(i64);
     assert_bytes(&record("Cents", r#"{"name":"v","type":"long"}"#), Cents(5), &[10]);
 
@@ -348,14 +366,6 @@ fn layouts_of_the_release_keep_their_meaning() {
 
 #[test]
 fn a_value_that_could_be_misread_is_an_error() {
-    #[derive(Debug, Serialize, Deserialize)]
-    enum Crossed {
-        Charge(Refund),
-        Other(Charge),
-    }
-    let crossed = Avro::<Crossed>::schema(&union(&["Refund", "Charge"])).unwrap();
-    assert!(bad(read(&crossed, &[2, 10])).contains("would be read as `Refund`"));
-
     let registry = asking_once(&TestRegistry::start(None).url);
     let decimal = r#"{"name":"f","type":{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}}"#;
     let id = register(&registry, "t-value", &record("R", decimal), &[""; 0]);

@@ -5,7 +5,9 @@ use serde_json::{Value, json};
 use streams_dsl::SerdeError;
 use streams_dsl::prelude::*;
 use streams_serdes::BigDecimal;
-use streams_serdes::debezium::{Base64Decimal, Column, ConnectJson, Envelope, Operation, Unread};
+use streams_serdes::debezium::{
+    Base64Decimal, Column, ConnectJson, ConnectJsonWithSchema, Envelope, Operation, Unread,
+};
 use streams_serdes::registry::{Schema, SchemaType};
 use streams_tests::registry::TestRegistry;
 
@@ -94,7 +96,7 @@ fn an_envelope_in_avro_is_read_by_the_connectors_schema() {
         (change.source.db.as_deref(), change.source.table.as_deref()),
         (Some("x"), Some("y"))
     );
-    assert!(unavailable(serde.serialize("t", &change, &mut Vec::new())).contains("can't write"));
+    assert!(unavailable(serde.serialize("t", &change, &mut Vec::new())).contains("cannot write"));
 }
 
 /// Reads a captured event of Debezium 3.2.2 on PostgreSQL 15, as JSON with a schema (`on`), without one (`off`), or as
@@ -153,6 +155,20 @@ fn decimals_arrive_with_their_scale() {
         );
     }
     bad(captured::<Row<BigDecimal>>(0, "off"));
+}
+
+#[test]
+fn the_serde_that_requires_a_schema_never_passes_a_decimal_as_text() {
+    let event: Value = serde_json::from_str(include_str!("data/debezium.jsonl").lines().next().unwrap()).unwrap();
+    let (on, off) = (event["on"].as_str().unwrap(), event["off"].as_str().unwrap());
+    let read = |json: &[u8]| read::<Envelope<Value>>(&ConnectJsonWithSchema, json);
+    let change = read(on.as_bytes()).unwrap();
+    assert_eq!(change.after.as_ref().unwrap()["credit"], "1234.50");
+    assert_eq!(read(&written(&ConnectJsonWithSchema, &change)).unwrap(), change);
+    for json in [off, &format!(r#"{{"schema":null,"payload":{off}}}"#)] {
+        assert!(bad(read(json.as_bytes())).contains("schemas.enable=true"));
+    }
+    assert!(!bad(read(b"{")).contains("schemas.enable"));
 }
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -2,6 +2,7 @@
 
 mod apicurio;
 mod avro;
+mod avro_release;
 mod debezium;
 mod formats;
 mod json;

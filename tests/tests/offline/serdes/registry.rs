@@ -108,7 +108,7 @@ fn old_records_are_resolved_with_defaults_aliases_promotions_and_references() {
 
     old.references[0].version = 2;
     assert_eq!(registry.id("t-value", &old).unwrap(), 3);
-    assert!(unavailable(read(&reader(new), b"\0\0\0\0\x03\0")).contains("lacks version 2 of `price`"));
+    assert!(unavailable(read(&reader(new), b"\0\0\0\0\x03\0")).contains("version 2 of `price` does not exist"));
 }
 
 /// Reads a datum of one schema by another.
@@ -210,7 +210,7 @@ fn only_the_registrys_own_word_makes_a_record_bad() {
     registry.id("other", &Schema::new(SchemaType::Json, "{}")).unwrap();
     assert_eq!(bad(read(&serde, &[0, 0, 0, 0, 2, 14])), "schema 2 is Json, not Avro");
     for bytes in [&[][..], &[0, 0, 0, 1], &[1, 0, 0, 0, 1, 14], &[0, 0x80, 0, 0, 1, 14]] {
-        assert!(bad(read(&serde, bytes)).contains("do not begin"));
+        assert!(bad(read(&serde, bytes)).contains("do not start"));
     }
 }
 
@@ -305,7 +305,7 @@ fn the_client_checks_the_certificate_and_logs_in() {
     let trusting = || client().ssl_ca_location(&file).unwrap();
     assert!(unavailable(id(client())).contains("certificate"));
     server.contents().login = Some("Basic YW5uOnB3");
-    assert!(unavailable(id(trusting())).contains("check the login"));
+    assert!(unavailable(id(trusting())).contains("check the credentials"));
     assert_eq!(id(trusting().basic_auth("ann", "pw")).unwrap(), 1);
     server.contents().login = Some("Bearer abc");
     assert_eq!(id(trusting().bearer_token("abc")).unwrap(), 1);

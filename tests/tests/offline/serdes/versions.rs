@@ -36,7 +36,7 @@ fn each_version_goes_through_the_upcasters_behind_it_and_the_newest_is_written()
 fn a_version_outside_the_chain_is_no_bad_record_but_garbage_is() {
     let serde = Versioned::<i64>::since(2, Cbor::new());
     assert!(unavailable(read(&serde, b"\xc1\xffv\x03")).contains("deploy"));
-    assert!(unavailable(read(&serde, b"\xc1\xffv\x012")).contains("bring its upcaster back"));
+    assert!(unavailable(read(&serde, b"\xc1\xffv\x012")).contains("restore its upcaster"));
     for bytes in [&b""[..], b"\x02", b"\xc1\xffv", b"\xc1\xffv\0\x02"] {
         assert!(bad(read(&serde, bytes)).contains("has no version"));
     }
