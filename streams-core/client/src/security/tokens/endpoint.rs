@@ -174,3 +174,44 @@ impl Settings {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::io::{BufRead as _, BufReader, Write as _};
+    use std::net::TcpListener;
+
+    use super::*;
+
+    /// Returns an endpoint that issues the tokens `0`, `1`, … with these lifetimes in seconds. A lifetime of 0 is a failure.
+    fn endpoint(lifetimes_s: &'static [i64]) -> Arc<TokenEndpoint> {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("http://{}/token", listener.local_addr().unwrap());
+        std::thread::spawn(move || {
+            for (number, lifetime_s) in lifetimes_s.iter().enumerate() {
+                let (mut stream, _) = listener.accept().unwrap();
+                let mut request = BufReader::new(stream.try_clone().unwrap()).lines();
+                request.find(|line| line.as_ref().unwrap().is_empty());
+                let body = format!(r#"{{"access_token":"{number}","expires_in":{lifetime_s}}}"#);
+                let status = if *lifetime_s > 0 { "200 OK" } else { "503 Unavailable" };
+                write!(
+                    stream,
+                    "HTTP/1.1 {status}\r\nContent-Length: {}\r\n\r\n{body}",
+                    body.len()
+                )
+                .unwrap();
+                // Closing before the request has been read would reset the connection.
+                request.take_while(Result::is_ok).for_each(drop);
+            }
+        });
+        TokenEndpoint::shared(&url, &Properties(&[]))
+    }
+
+    #[test]
+    fn a_token_is_reused_for_a_minute_or_half_its_lifetime_and_while_the_endpoint_fails() {
+        let endpoint = endpoint(&[3_600, 40, 3_600, 0]);
+        let start_ms = crate::clock::Clock::new().now_ms();
+        let times_ms = [0, 59_999, 60_000, 79_999, 80_000, 140_000];
+        let tokens = times_ms.map(|after_ms| endpoint.token(start_ms + after_ms).unwrap().value);
+        assert_eq!(tokens, ["0", "0", "1", "1", "2", "2"]);
+    }
+}
