@@ -6,5 +6,5 @@ mod table;
 mod text;
 
 pub use row::{Row, without_thousands_separators};
-pub use table::{check_quotes, read_csv};
-pub use text::{decode, read};
+pub use table::{check_quotes, csv_rows, line_of, read_csv};
+pub use text::{canonical, decode, read};

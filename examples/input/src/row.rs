@@ -6,13 +6,15 @@ use std::ops::RangeInclusive;
 use anyhow::{Context, Error, Result, anyhow};
 use csv::StringRecord;
 
+use crate::canonical;
+
 /// The spellings of a missing value in R, pandas, SQL exports and spreadsheets.
 const MISSING: [&str; 9] = ["", "NA", "N/A", "#N/A", "NaN", "null", "None", r"\N", "-"];
 
 /// A row of a CSV file. Each method fails with the column, its value and the cause.
 pub struct Row<'a> {
     pub(crate) cells: &'a StringRecord,
-    pub(crate) columns: &'a BTreeMap<&'a str, usize>,
+    pub(crate) columns: &'a BTreeMap<String, usize>,
     pub(crate) delimiter: u8,
 }
 
@@ -42,9 +44,9 @@ impl Row<'_> {
         anyhow!("`{column}` is {value:?}, which {cause}")
     }
 
-    /// Returns text with each run of white space as one space.
+    /// Returns text in its [`canonical`] spelling.
     pub fn text(&self, column: &str) -> Result<String> {
-        let text = self.required(column)?.split_whitespace().collect::<Vec<_>>().join(" ");
+        let text = canonical(self.required(column)?);
         match text.contains(char::is_control) {
             true => Err(self.invalid(column, "contains control characters")),
             false => Ok(text),

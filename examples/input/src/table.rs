@@ -1,6 +1,7 @@
 //! Finds the header and the delimiter of a CSV file, and reads its rows.
 
 use std::collections::BTreeMap;
+use std::io::{Cursor, Read};
 use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
@@ -11,24 +12,44 @@ use crate::{Row, decode, read};
 /// The number of lines that are searched for the header. Exports often have a title, or `sep=;`, above it.
 const HEADER_LINES: usize = 50;
 
-/// Converts each row of a CSV file whose header has the `required` columns, in any order and case.
+/// Collects [`csv_rows`].
 ///
 /// # Errors
-/// Fails if the file cannot be read, lacks a column, has no rows, or if `convert` fails.
+/// Fails with the first error of the file or a row.
 pub fn read_csv<T>(path: &Path, required: &[&str], convert: impl FnMut(&Row<'_>) -> Result<T>) -> Result<Vec<T>> {
-    let rows = read(path).and_then(|bytes| decode(&bytes));
-    rows.and_then(|text| parse(&text, required, convert))
-        .with_context(|| format!("cannot read {}", path.display()))
+    csv_rows(path, required, convert)?.collect()
 }
 
-fn parse<T>(text: &str, required: &[&str], mut convert: impl FnMut(&Row<'_>) -> Result<T>) -> Result<Vec<T>> {
+/// Returns the converted rows of a CSV file whose header has the `required` columns, in any order and case.
+///
+/// # Errors
+/// Fails if the file cannot be read, lacks a column or has no rows. A row fails if it is malformed or `convert` fails.
+pub fn csv_rows<T, F>(path: &Path, required: &[&str], convert: F) -> Result<impl Iterator<Item = Result<T>> + use<T, F>>
+where
+    F: FnMut(&Row<'_>) -> Result<T>,
+{
+    let context = format!("cannot read {}", path.display());
+    let text = read(path).and_then(|bytes| decode(&bytes));
+    let rows = text.and_then(|text| parse(text, required, convert));
+    let rows = rows.with_context(|| context.clone())?;
+    Ok(rows.map(move |row| row.with_context(|| context.clone())))
+}
+
+fn parse<T, F>(
+    mut text: String,
+    required: &[&str],
+    mut convert: F,
+) -> Result<impl Iterator<Item = Result<T>> + use<T, F>>
+where
+    F: FnMut(&Row<'_>) -> Result<T>,
+{
     let Header {
         line: header_line,
         start,
         delimiter,
         names,
-    } = find_header(text, required)?;
-    let columns: BTreeMap<&str, usize> = names.iter().map(String::as_str).zip(0..).collect();
+    } = find_header(&text, required)?;
+    let columns: BTreeMap<String, usize> = names.iter().cloned().zip(0..).collect();
     if let Some(name) = required
         .iter()
         .find(|name| names.iter().filter(|other| other == name).count() > 1)
@@ -40,39 +61,42 @@ fn parse<T>(text: &str, required: &[&str], mut convert: impl FnMut(&Row<'_>) -> 
         .iter()
         .rposition(|name| !name.is_empty())
         .map_or(0, |last| last + 1);
-    let body = text.get(start..).unwrap_or_default();
-    let (mut reader, mut cells, mut rows) = (reader(body, delimiter), StringRecord::new(), Vec::new());
-    while reader.read_record(&mut cells)? {
-        // The header is repeated where files were concatenated.
-        let is_header =
-            || cells.len() >= width && cells.iter().zip(&names).all(|(cell, name)| normalized(cell) == *name);
-        if cells.iter().all(|cell| cell.trim().is_empty()) || is_header() {
-            continue;
+    text.drain(..start);
+    let (mut reader, mut cells) = (reader(Cursor::new(text), delimiter), StringRecord::new());
+    let mut next = move || {
+        while reader.read_record(&mut cells)? {
+            // The header is repeated where files were concatenated.
+            let is_header =
+                || cells.len() >= width && cells.iter().zip(&names).all(|(cell, name)| normalized(cell) == *name);
+            if cells.iter().all(|cell| cell.trim().is_empty()) || is_header() {
+                continue;
+            }
+            let row = Row {
+                cells: &cells,
+                columns: &columns,
+                delimiter,
+            };
+            let line = || format!("line {}", header_line - 1 + line_of(&cells, reader.get_ref().get_ref()));
+            let converted = check_shape(&cells, width, delimiter).and_then(|()| convert(&row));
+            return converted.map(Some).with_context(line);
         }
-        let line = || {
-            // The position is that of the empty lines before the record.
-            let (line, byte) = cells
-                .position()
-                .map_or((1, 0), |at| (at.line() as usize, at.byte() as usize));
-            let empty_lines = body.bytes().skip(byte).take_while(|byte| *byte == b'\n').count();
-            format!("line {}", header_line + line - 1 + empty_lines)
-        };
-        let row = Row {
-            cells: &cells,
-            columns: &columns,
-            delimiter,
-        };
-        rows.push(
-            check_shape(&cells, width, delimiter)
-                .and_then(|()| convert(&row))
-                .with_context(line)?,
-        );
-    }
+        Ok(None)
+    };
+    let mut rows = std::iter::from_fn(move || next().transpose()).peekable();
     ensure!(
-        !rows.is_empty(),
+        rows.peek().is_some(),
         "there are no rows after the header in line {header_line}"
     );
     Ok(rows)
+}
+
+/// Returns the line of `text` in which a record starts, counted from 1.
+#[must_use]
+pub fn line_of(cells: &StringRecord, text: &str) -> usize {
+    // The position is that of the empty lines before the record.
+    let position = cells.position();
+    let (line, byte) = position.map_or((1, 0), |at| (at.line() as usize, at.byte() as usize));
+    line + text.bytes().skip(byte).take_while(|byte| *byte == b'\n').count()
 }
 
 /// Fails if a cell of a table with `width` columns has swallowed other rows.
@@ -109,7 +133,10 @@ fn find_header(text: &str, required: &[&str]) -> Result<Header> {
     let (mut start, mut closest) = (0, (required.to_vec(), 1));
     for (content, line) in text.split_inclusive('\n').zip(1..=HEADER_LINES) {
         for delimiter in *b",;\t|" {
-            let cells = reader(content, delimiter).into_records().next().transpose()?;
+            let cells = reader(content.as_bytes(), delimiter)
+                .into_records()
+                .next()
+                .transpose()?;
             let names: Vec<String> = cells.iter().flatten().map(normalized).collect();
             let missing: Vec<&str> = required
                 .iter()
@@ -137,12 +164,12 @@ fn find_header(text: &str, required: &[&str]) -> Result<Header> {
     )
 }
 
-fn reader(text: &str, delimiter: u8) -> csv::Reader<&[u8]> {
+fn reader<R: Read>(text: R, delimiter: u8) -> csv::Reader<R> {
     ReaderBuilder::new()
         .delimiter(delimiter)
         .has_headers(false)
         .flexible(true)
-        .from_reader(text.as_bytes())
+        .from_reader(text)
 }
 
 /// Converts `Dep Time` to `dep_time`.

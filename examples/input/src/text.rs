@@ -5,6 +5,7 @@ use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 
 use anyhow::{Result, anyhow, bail, ensure};
+use unicode_normalization::UnicodeNormalization as _;
 
 /// The maximum unpacked size of a file. The examples keep all records in memory.
 const MOST_BYTES: u64 = 128 << 20;
@@ -85,4 +86,13 @@ pub fn decode(bytes: &[u8]) -> Result<String> {
         }
     }
     Ok(text)
+}
+
+/// Returns one spelling for names that look the same: composed (NFC), trimmed, without invisible characters, and with
+/// each run of white space as one space.
+#[must_use]
+pub fn canonical(name: &str) -> String {
+    let is_visible = |c: &char| !matches!(c, '\u{ad}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2060}');
+    let composed: String = name.chars().filter(is_visible).nfc().collect();
+    composed.split_whitespace().collect::<Vec<_>>().join(" ")
 }

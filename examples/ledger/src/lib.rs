@@ -5,9 +5,10 @@
 
 use anyhow::Result;
 use serde::{Deserialize, Serialize};
+use streams_core::config::ClientIds;
 use streams_dsl::DefaultSerde;
 use streams_dsl::prelude::*;
-use streams_outbox::{BlockingDatabase, Database, OutboxEvent};
+use streams_outbox::{BlockingDatabase, Database, OutboxEvent, RelayConfig};
 use tokio_postgres::Client;
 
 /// Money that moves. The record's key is the id that the sender gave the event: unlike an offset, it is the same when the sender
@@ -26,7 +27,7 @@ impl Transfer {
     /// The change of each account, in the order of their names: transactions that lock in one order can't deadlock.
     ///
     /// # Errors
-    /// Why it can't be booked.
+    /// Returns the reason if the transfer is invalid.
     pub fn postings(&self) -> Result<[(&str, i64); 2], &'static str> {
         if self.cents <= 0 {
             return Err("the amount is not positive");
@@ -51,10 +52,10 @@ pub struct Entry {
     pub balance_cents: i64,
 }
 
-/// Makes the tables that are missing.
+/// Creates the missing tables.
 ///
 /// # Errors
-/// PostgreSQL refuses.
+/// Fails if PostgreSQL rejects a statement.
 pub fn migrate(database: &Database) -> Result<()> {
     BlockingDatabase::new(database.clone()).run(async |client| {
         database.migrate().await?;
@@ -65,7 +66,7 @@ pub fn migrate(database: &Database) -> Result<()> {
 /// Books the topic `transfers`. The entries reach their topic through a [`Relay`](streams_outbox::Relay).
 ///
 /// # Errors
-/// When the topics do not make a loop.
+/// Fails if the topic names are invalid.
 pub fn bookings(
     database: Database,
     transfers: &str,
@@ -90,7 +91,20 @@ pub fn bookings(
     })
 }
 
-/// What PostgreSQL refuses because of the data (a balance that overflows, a NUL in a name, an id too long) it refuses every time.
+/// Returns the configuration of the relay, with the application's brokers and security settings.
+#[must_use]
+pub fn relay_config(database: Database, config: &StreamsConfig) -> RelayConfig {
+    let mut relay = RelayConfig::new("ledger", database, &config.bootstrap_servers);
+    for (name, value) in config.admin_properties(&ClientIds::new(config, "relay")) {
+        relay = relay.property(name, value);
+    }
+    match config.oauthbearer_token_callback() {
+        Some(tokens) => relay.tokens(tokens.clone()),
+        None => relay,
+    }
+}
+
+/// Returns a reason if PostgreSQL rejected the data, which a retry cannot fix: an overflow, a NUL or an overlong id.
 fn unbookable(error: anyhow::Error) -> Result<Option<&'static str>> {
     let state = error
         .chain()
@@ -101,7 +115,7 @@ fn unbookable(error: anyhow::Error) -> Result<Option<&'static str>> {
     }
 }
 
-/// Books a transfer unless it is booked already. `Some` says why it is refused.
+/// Books a transfer unless it is booked already. Returns the reason if it is rejected.
 async fn book(
     client: &mut Client,
     id: &str,
@@ -113,7 +127,7 @@ async fn book(
     let Transfer { from, to, cents } = transfer;
     let insert = "insert into transfers values ($1, $2, $3, $4) on conflict do nothing";
     if transaction.execute(insert, &[&id, from, to, cents]).await? == 0 {
-        // To take another transfer for a duplicate would lose it without a word.
+        // Treating a different transfer as a duplicate would silently lose it.
         let same = "select from transfers where (source_event_id, from_account, to_account, cents) = ($1, $2, $3, $4)";
         let same = transaction.query_opt(same, &[&id, from, to, cents]).await?;
         return Ok(same.is_none().then_some("the id belongs to another transfer"));

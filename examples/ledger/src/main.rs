@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use streams_app::Companion;
 use streams_app::prelude::*;
-use streams_outbox::{Database, Relay, RelayConfig};
+use streams_outbox::{Database, Relay};
 
 /// Books the topic `transfers`. Entries go to `ledger.entries`, and rejections to `transfers.rejected`.
 #[derive(clap::Parser)]
@@ -40,7 +40,7 @@ struct Publisher(Relay);
 
 impl Publisher {
     fn start(database: &str, config: &StreamsConfig) -> Result<Self, BoxError> {
-        let config = RelayConfig::new("ledger", Database::new(database)?, &config.bootstrap_servers);
+        let config = ledger::relay_config(Database::new(database)?, config);
         Ok(Publisher(Relay::start(&config)?))
     }
 }

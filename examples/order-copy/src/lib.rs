@@ -1,5 +1,7 @@
 //! Copies orders from one topic to another, each exactly once, with a [`TransactionalLoop`].
 
+pub mod connection;
+pub mod lines;
 pub mod producers;
 
 use serde::{Deserialize, Serialize};
@@ -9,16 +11,16 @@ use streams_dsl::prelude::*;
 /// An order; the record's key is its id.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, DefaultSerde)]
 pub struct Order {
-    /// Who ordered.
+    /// The customer who ordered.
     pub customer: String,
     /// The total; an order is valid if it is positive.
     pub cents: i64,
 }
 
-/// Copies valid orders, each with its place in the header `copy-of`, and says of the others why not.
+/// Copies valid orders, with their original position in the header `copy-of`, and writes a reason for each invalid one.
 ///
 /// # Errors
-/// When the two outputs are one topic.
+/// Fails if the two outputs are the same topic.
 pub fn copy(orders: &str, copies: &str, rejected: &str) -> Result<TransactionalLoop, TopologyError> {
     let mut orders = TransactionalLoop::consume::<String, Order>(&[orders]);
     let copies = orders.output::<String, Order>(copies);

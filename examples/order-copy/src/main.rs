@@ -1,6 +1,8 @@
 //! The copy service, and the import that feeds it.
 
-use anyhow::{Result, bail};
+use anyhow::Result;
+use order_copy::connection::Connection;
+use order_copy::lines::Lines;
 use order_copy::producers::Import;
 use streams_app::prelude::*;
 
@@ -26,22 +28,20 @@ fn main() -> ExitCode {
 }
 
 fn import(app: &App, name: &str) -> Result<()> {
-    const LINES_PER_TRANSACTION: usize = 1_000;
     streams_app::init_logging("warn")?;
-    let bootstrap = &app.config()?.bootstrap_servers;
-    let input = std::io::read_to_string(std::io::stdin())?;
-    let Some(records) = input
-        .lines()
-        .map(|line| line.split_once(' '))
-        .collect::<Option<Vec<_>>>()
-    else {
-        bail!("each line must be a key, a space and a value");
-    };
-    let mut import = Import::resume(bootstrap, name, "orders")?;
-    let rest = records.get(import.position()..).unwrap_or_default();
-    for batch in rest.chunks(LINES_PER_TRANSACTION) {
-        import = import.stage(batch)?.commit()?;
+    let mut lines = Lines::new(std::io::stdin().lock());
+    let mut batch = lines.batch()?;
+    let mut import = Import::resume_with(&Connection::of(&app.config()?), name, "orders")?;
+    let (imported_before, mut total) = (import.position(), 0);
+    while !batch.is_empty() {
+        let new = batch.iter().skip(imported_before.saturating_sub(total));
+        let new: Vec<(&str, &str)> = new.map(|(key, value)| (&**key, &**value)).collect();
+        if !new.is_empty() {
+            import = import.stage(&new)?.commit()?;
+        }
+        total += batch.len();
+        batch = lines.batch()?;
     }
-    println!("{} of {} lines were new", rest.len(), records.len());
+    println!("{} of {total} lines were new", total.saturating_sub(imported_before));
     Ok(())
 }

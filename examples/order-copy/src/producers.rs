@@ -1,25 +1,33 @@
-//! Two recipes for getting records into Kafka once, with the crate `rdkafka` alone. They are meant to be copied.
+//! Two recipes for writing records to Kafka once with the `rdkafka` crate. They are meant to be copied.
 //!
-//! A producer that gets no acknowledgement can't tell whether the record or the answer was lost, and sends again. [`idempotent`]
-//! makes that harmless while the process lives; [`Import`] makes it harmless after a restart too.
+//! A producer that receives no acknowledgement cannot know whether the record or the response was lost, so it retries.
+//! [`idempotent`] makes that harmless within one process, and [`Import`] also across restarts.
 
+use std::error::Error;
 use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
-use rdkafka::consumer::{BaseConsumer, Consumer as _};
+use rdkafka::client::OAuthToken;
+use rdkafka::consumer::{BaseConsumer, Consumer as _, ConsumerContext};
 use rdkafka::error::KafkaError;
 use rdkafka::producer::{BaseProducer, BaseRecord, DeliveryResult, Producer as _, ProducerContext};
 use rdkafka::{ClientConfig, ClientContext, Offset, TopicPartitionList};
+use streams_core::config::OAuthBearerTokenCallback;
+
+use crate::connection::{self, Connection};
 
 /// How long one call may wait for the brokers.
 const CALL_LIMIT: Duration = Duration::from_secs(60);
+const TOKEN_POLL: Duration = Duration::from_millis(100);
 
 /// Settings of a producer that numbers its records, so that a broker recognizes a retry.
 #[must_use]
 pub fn idempotent(bootstrap: &str) -> ClientConfig {
-    let mut config = ClientConfig::new();
-    config.set("bootstrap.servers", bootstrap);
+    with_idempotence(Connection::plaintext(bootstrap).config)
+}
+
+fn with_idempotence(mut config: ClientConfig) -> ClientConfig {
     // On by default in Java, off in librdkafka. It implies acks=all, and keeps the order across retries.
     config.set("enable.idempotence", "true");
     // librdkafka's default hashes keys differently from Java and from this library, which breaks joins.
@@ -27,32 +35,44 @@ pub fn idempotent(bootstrap: &str) -> ClientConfig {
     config
 }
 
-/// Keeps the first failed delivery: `flush` succeeds when all records are settled, whether they arrived or not.
+/// The callbacks of a client.
 #[derive(Default)]
-struct FirstFailure(OnceLock<KafkaError>);
+struct Callbacks {
+    /// `flush` succeeds even if deliveries have failed.
+    first_failure: OnceLock<KafkaError>,
+    tokens: Option<OAuthBearerTokenCallback>,
+}
 
-impl ClientContext for FirstFailure {}
+impl ClientContext for Callbacks {
+    const ENABLE_REFRESH_OAUTH_TOKEN: bool = true;
 
-impl ProducerContext for FirstFailure {
+    fn generate_oauth_token(&self, _config: Option<&str>) -> Result<OAuthToken, Box<dyn Error>> {
+        connection::token(self.tokens.as_ref())
+    }
+}
+
+impl ConsumerContext for Callbacks {}
+
+impl ProducerContext for Callbacks {
     type DeliveryOpaque = ();
 
     fn delivery(&self, result: &DeliveryResult<'_>, (): ()) {
         if let Err((error, _)) = result {
-            self.0.get_or_init(|| error.clone());
+            self.first_failure.get_or_init(|| error.clone());
         }
     }
 }
 
 /// A producer that waits for its acknowledgements.
-pub struct Sender(BaseProducer<FirstFailure>);
+pub struct Sender(BaseProducer<Callbacks>);
 
 impl Sender {
     /// Connects in the background.
     ///
     /// # Errors
-    /// A setting that librdkafka refuses.
+    /// Fails if librdkafka rejects a setting.
     pub fn new(config: &ClientConfig) -> Result<Self> {
-        Ok(Sender(config.create_with_context(FirstFailure::default())?))
+        Ok(Sender(config.create_with_context(Callbacks::default())?))
     }
 
     /// Sends keys with their values, and returns when the brokers have them all. The client does the retries.
@@ -66,23 +86,23 @@ impl Sender {
                 .map_err(|(error, _)| error)?;
         }
         self.0.flush(CALL_LIMIT)?;
-        let failure = self.0.context().0.get().cloned();
+        let failure = self.0.context().first_failure.get().cloned();
         failure
             .map_or(Ok(()), Err)
-            .with_context(|| format!("sending to {topic}"))
+            .with_context(|| format!("cannot send to {topic}"))
     }
 }
 
 /// Writes a source that can be read again, such as a file, to a topic exactly once.
 ///
-/// A transaction alone is not enough: when the answer to its commit is lost, the next process doesn't know whether to repeat it. So
+/// A transaction alone is not enough: when the response to its commit is lost, the next process doesn't know whether to repeat it. So
 /// each transaction also holds the position in the source, as the offset of a group that nobody joins. Brokers forget that offset after
 /// `offsets.retention.minutes` (7 days) without a commit.
 ///
-/// Every step takes the import by value, because there is one way on after any error: [`resume`](Self::resume).
+/// Every step takes the import by value, because after any error the only way to continue is [`resume`](Self::resume).
 pub struct Import {
     sender: Sender,
-    group: BaseConsumer,
+    group: BaseConsumer<Callbacks>,
     topic: String,
     position: usize,
 }
@@ -92,26 +112,44 @@ pub struct Import {
 pub struct Staged(Import);
 
 impl Import {
-    /// Takes over from whoever imported under this name before. The name is the transactional id and the group.
+    /// Continues the import of this name, and fences its previous producer. The name is the transactional id and the group.
     ///
     /// # Errors
-    /// The brokers refuse, or do not answer.
+    /// Fails if the brokers reject a request or do not respond.
     pub fn resume(bootstrap: &str, name: &str, topic: &str) -> Result<Self> {
-        let sender = Sender::new(idempotent(bootstrap).set("transactional.id", name))?;
-        // This comes first: it fences the predecessor and ends its transaction, so the position can't change after it is read.
-        sender.0.init_transactions(CALL_LIMIT)?;
-        let group: BaseConsumer = ClientConfig::new()
-            .set("bootstrap.servers", bootstrap)
+        Self::resume_with(&Connection::plaintext(bootstrap), name, topic)
+    }
+
+    /// Like [`resume`](Self::resume), for a cluster that may require TLS or authentication.
+    ///
+    /// # Errors
+    /// As [`resume`](Self::resume).
+    pub fn resume_with(connection: &Connection, name: &str, topic: &str) -> Result<Self> {
+        let callbacks = || Callbacks {
+            tokens: connection.tokens.clone(),
+            ..Callbacks::default()
+        };
+        let mut config = with_idempotence(connection.config.clone());
+        let sender = Sender(config.set("transactional.id", name).create_with_context(callbacks())?);
+        let group: BaseConsumer<_> = (connection.config.clone())
             .set("group.id", name)
             .set("enable.auto.commit", "false")
             .set("isolation.level", "read_committed")
-            .create()?;
+            .create_with_context(callbacks())?;
+        if connection.tokens.is_some() {
+            // A client requests its token when it is polled.
+            sender.0.poll(TOKEN_POLL);
+            group.poll(TOKEN_POLL).transpose()?;
+        }
+        // This comes first: it ends the previous producer's transaction, so the position cannot change after it is read.
+        let initialized = sender.0.init_transactions(CALL_LIMIT);
+        initialized.context("cannot start the import; check the brokers and the security settings")?;
         let mut asked = TopicPartitionList::new();
         asked.add_partition(topic, 0);
         let answer = group.committed_offsets(asked, CALL_LIMIT)?;
         let found = answer
             .find_partition(topic, 0)
-            .context("the answer lacks the position")?;
+            .context("the broker's response lacks the committed position")?;
         found.error()?;
         let position = match found.offset() {
             Offset::Offset(position) => usize::try_from(position)?,
@@ -125,17 +163,19 @@ impl Import {
         })
     }
 
-    /// How many records of the source are committed: go on behind them.
+    /// Returns the number of the source's records that are committed.
     #[must_use]
     pub fn position(&self) -> usize {
         self.position
     }
 
-    /// Begins a transaction with the next records of the source and the position behind them.
+    /// Begins a transaction with the next records of the source and the position after them.
     ///
     /// # Errors
-    /// The brokers refuse, or do not answer; nothing of it will be read.
+    /// Fails if the brokers reject a request or do not respond. The records are then never committed.
     pub fn stage(mut self, records: &[(&str, &str)]) -> Result<Staged> {
+        // Renews the token if the source has been silent for long.
+        self.sender.0.poll(Duration::ZERO);
         self.sender.0.begin_transaction()?;
         self.sender.send(&self.topic, records)?;
         self.position += records.len();

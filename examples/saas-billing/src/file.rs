@@ -1,9 +1,9 @@
 //! Reads usage from JSON Lines or CSV, and subscribes its customers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, bail, ensure};
-use examples_input::{check_quotes, decode, without_thousands_separators};
+use examples_input::{canonical, check_quotes, decode, line_of, without_thousands_separators};
 use serde_json::{Map, Value, json};
 use streams_dsl::Headers;
 use streams_metering::{CloudEvent, Message, Schedule, Time, Unit, UsageEvent};
@@ -24,30 +24,39 @@ const COLUMNS: [(&str, &[&str]); 7] = [
     ("cost", &["cost", "billedcost"]),
 ];
 
-/// Returns the events of a file, after a pay-as-you-go subscription for each customer and before a command that closes
-/// the last month. An event's offset in `usage` is its position in the file. Events after `now` will be rejected.
+/// The records for a file of usage.
+pub struct UsageFile {
+    /// The events, after a pay-as-you-go subscription for each customer and before a command that closes the last month.
+    pub inputs: Vec<Input>,
+    /// The file and line of each event.
+    pub origins: Vec<String>,
+}
+
+/// Parses the file called `name`. Events after `now` will be rejected.
 ///
 /// # Errors
-/// Fails if the file is not text or is too large, has no events, or is CSV without the required columns.
-pub fn inputs(bytes: &[u8], now: Time) -> Result<Vec<Input>> {
+/// Fails if the file is not text or is too large, has no events, is CSV without the required columns, or spells a
+/// customer in two ways.
+pub fn parse(name: &str, bytes: &[u8], now: Time) -> Result<UsageFile> {
     let text = decode(bytes)?;
-    let text = text.trim_start();
     ensure!(
-        !text.starts_with('['),
+        !text.trim_start().starts_with('['),
         "the file is a JSON array; write one event per line"
     );
-    let events = match text.starts_with('{') {
-        true => text
-            .lines()
-            .filter(|line| !line.trim().is_empty())
-            .map(str::to_owned)
+    let events: Vec<(usize, String)> = match text.trim_start().starts_with('{') {
+        true => (1..)
+            .zip(text.lines())
+            .filter(|(_, line)| !line.trim().is_empty())
+            .map(|(number, line)| (number, line.to_owned()))
             .collect(),
-        false => from_csv(text)?,
+        false => from_csv(name, &text)?,
     };
     ensure!(!events.is_empty(), "the file has no events");
 
     let (mut customers, mut times, mut usage) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
-    for json in events {
+    let origins = events.iter().map(|(line, _)| format!("{name}, line {line}")).collect();
+    let mut spellings = BTreeMap::new();
+    for (line, json) in events {
         let (customer, time) = match CloudEvent(json.clone().into_bytes()).to_message(Headers::empty(), now) {
             Ok(Message::Usage(event)) => (Some(event.customer), event.time),
             Ok(Message::Correction { replacement, time, .. }) => {
@@ -61,6 +70,18 @@ pub fn inputs(bytes: &[u8], now: Time) -> Result<Vec<Input>> {
             }
             Err(_) => (None, Time(-1)),
         };
+        if let Some(customer) = &customer {
+            let (first, first_line) = spellings
+                .entry(canonical(customer))
+                .or_insert_with(|| (customer.clone(), line));
+            ensure!(
+                first == customer,
+                "line {line}: the customer \"{}\" looks like \"{}\" in line {first_line}, but would be billed separately; \
+                 use one spelling",
+                customer.escape_default(),
+                first.escape_default()
+            );
+        }
         if (Time(0)..=now).contains(&time) {
             customers.extend(customer.filter(|customer| !customer.is_empty()));
             times.insert(time);
@@ -68,7 +89,7 @@ pub fn inputs(bytes: &[u8], now: Time) -> Result<Vec<Input>> {
         usage.push(input("usage", json, now));
     }
     let (Some(first), Some(last), Some(any)) = (times.first(), times.last(), customers.first()) else {
-        return Ok(usage);
+        return Ok(UsageFile { inputs: usage, origins });
     };
     let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month)?;
     let (start, end) = (months.period_of(*first).start, months.period_of(*last).end);
@@ -81,7 +102,8 @@ pub fn inputs(bytes: &[u8], now: Time) -> Result<Vec<Input>> {
     let closed = Time(end.0 + 86_400_000);
     let close = json!({"customer": any, "action": "grant", "id": "close", "amount": 0, "starts": closed});
     let close = input("accounts", close.to_string(), closed);
-    Ok(subscriptions.chain(usage).chain([close]).collect())
+    let inputs = subscriptions.chain(usage).chain([close]).collect();
+    Ok(UsageFile { inputs, origins })
 }
 
 fn input(topic: &'static str, json: String, written: Time) -> Input {
@@ -93,12 +115,22 @@ fn input(topic: &'static str, json: String, written: Time) -> Input {
     }
 }
 
-fn plain(name: &str) -> String {
-    name.to_lowercase().replace([' ', '_', '"', '\n'], "")
+/// Returns the end of a path, short enough for an event id.
+fn file_id(path: &str) -> String {
+    let escaped = path.escape_default().to_string();
+    escaped
+        .get(escaped.len().saturating_sub(100)..)
+        .unwrap_or_default()
+        .to_owned()
 }
 
-/// Converts rows to `CloudEvents`. Without the respective column, the id is the row's number and the customer is `default`.
-fn from_csv(text: &str) -> Result<Vec<String>> {
+fn plain(name: &str) -> String {
+    canonical(name).to_lowercase().replace([' ', '_', '-', '"'], "")
+}
+
+/// Converts rows to `CloudEvents`, each with its line. Without the respective column, the id is the file and line, and the
+/// customer is `default`.
+fn from_csv(file: &str, text: &str) -> Result<Vec<(usize, String)>> {
     // Exports often have a title, or a line such as `sep=;`, above the header.
     let is_title = |line: &&str| {
         !line
@@ -135,19 +167,24 @@ fn from_csv(text: &str) -> Result<Vec<String>> {
         if row.iter().all(str::is_empty) {
             continue;
         }
-        let (line, expected) = (
-            row.position().map_or(0, csv::Position::line) + titles.len() as u64,
-            names.len(),
-        );
+        let (line, expected) = (titles.len() + line_of(&row, text), names.len());
         check_quotes(&row, expected, delimiter).with_context(|| format!("line {line}"))?;
         ensure!(
             row.len() == expected,
             "line {line} has {} fields instead of {expected}; check its delimiters and quotes",
             row.len()
         );
+        // A cell with a control character is left as it is, so that its event is rejected.
+        let clean = |cell: &str| {
+            if cell.contains(char::is_control) {
+                cell.to_owned()
+            } else {
+                canonical(cell)
+            }
+        };
         let cells = columns
             .iter()
-            .map(|(name, at)| ((*name).to_owned(), json!(row.get(*at))));
+            .map(|(name, at)| ((*name).to_owned(), json!(row.get(*at).map(clean))));
         let mut data: Map<String, Value> = cells.collect();
         for (name, cell) in data.iter_mut().filter(|(name, _)| name.ends_with("tokens")) {
             *cell = json!(cell.as_str().map(|cell| without_thousands_separators(cell, delimiter)));
@@ -157,7 +194,9 @@ fn from_csv(text: &str) -> Result<Vec<String>> {
                 "line {line}: {name} is {cell}, which is ambiguous; write it without a thousands separator"
             );
         }
-        let id = data.remove("id").unwrap_or_else(|| json!(events.len().to_string()));
+        let id = data
+            .remove("id")
+            .unwrap_or_else(|| json!(format!("{}:{line}", file_id(file))));
         let customer = data.remove("customer").unwrap_or_else(|| json!("default"));
         let time = data.remove("time").unwrap_or_default();
         // A time without an offset is in UTC.
@@ -167,7 +206,7 @@ fn from_csv(text: &str) -> Result<Vec<String>> {
             .map_or(time.clone(), |utc| json!(utc));
         let event = json!({"specversion": "1.0", "source": "file", "id": id, "type": kind, "subject": customer,
             "time": time, "data": data});
-        events.push(event.to_string());
+        events.push((line, event.to_string()));
     }
     Ok(events)
 }

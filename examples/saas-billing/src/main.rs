@@ -1,7 +1,9 @@
 //! The command line of the example.
 
+use std::cell::RefCell;
 use std::io::Write as _;
 use std::path::Path;
+use std::rc::Rc;
 use std::time::UNIX_EPOCH;
 
 use anyhow::Context as _;
@@ -36,8 +38,18 @@ fn main() -> ExitCode {
 fn in_memory(app: App, args: &Args) -> App {
     let is_sample = !args.app.selects_input();
     let app = app.sample(|| Ok(events(sample::records(2, 60))));
-    app.read_events(read).report(move |driver| {
-        let report = Report::read(driver)?;
+    let origins = Rc::new(RefCell::new(Vec::new()));
+    let collected = Rc::clone(&origins);
+    let app = app.read_events(move |path| {
+        let file = read(path)?;
+        collected.borrow_mut().extend(file.origins);
+        Ok(events(file.inputs))
+    });
+    app.report(move |driver| {
+        let report = Report {
+            origins: origins.take(),
+            ..Report::read(driver)?
+        };
         write!(std::io::stdout(), "{report}")?;
         match report.rejects.len() + report.conflicts.len() {
             unbilled @ 1.. if !is_sample => Err(format!("{unbilled} record(s) were not billed").into()),
@@ -46,12 +58,11 @@ fn in_memory(app: App, args: &Args) -> App {
     })
 }
 
-fn read(path: &Path) -> Result<Vec<Event>, BoxError> {
+fn read(path: &Path) -> Result<file::UsageFile, BoxError> {
     let now = Time(UNIX_EPOCH.elapsed()?.as_millis().try_into()?);
-    let read = || file::inputs(&examples_input::read(path)?, now);
-    Ok(events(
-        read().with_context(|| format!("cannot read {}", path.display()))?,
-    ))
+    let name = path.display().to_string();
+    let read = || file::parse(&name, &examples_input::read(path)?, now);
+    Ok(read().with_context(|| format!("cannot read {name}"))?)
 }
 
 fn events(inputs: Vec<Input>) -> Vec<Event> {

@@ -11,8 +11,11 @@ use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 const NOW: Time = Time(1_748_736_000_000);
 
 fn bill(bytes: &[u8]) -> String {
-    match file::inputs(bytes, NOW) {
-        Ok(inputs) => offline::run(&inputs, 1, NOW).unwrap().to_string(),
+    match file::parse("usage.csv", bytes, NOW) {
+        Ok(file::UsageFile { inputs, origins }) => {
+            let report = offline::run(&inputs, 1, NOW).unwrap();
+            offline::Report { origins, ..report }.to_string()
+        }
         Err(error) => error.to_string(),
     }
 }
@@ -73,11 +76,20 @@ fn a_file_gives_the_same_bill_however_it_was_saved() {
     for variant in [
         format!("Usage, January\nsep=;\n{}", csv.replace(',', ";")),
         csv.replace(',', "\t"),
+        csv.replacen("zoë", "zoe\u{308}", 1),
+        csv.replacen("zoë", "\u{200b}zoë\u{a0}", 1),
         csv.replace("1000000", "\"1,000,000\"").replace(",1000\n", ",1 000\n"),
         csv.replace(',', " , ") + ",,,\n",
     ] {
         assert_eq!(bill(variant.as_bytes()), clean, "{variant:?}");
     }
+    let spaced = csv.replace("zoë", "a b");
+    assert_eq!(
+        bill(spaced.replacen("a b", "a\u{a0}b", 1).as_bytes()),
+        bill(spaced.as_bytes())
+    );
+    let error = bill(format!("\n{}", lines.replacen("zoë", r"zoe\u0308", 1)).as_bytes());
+    assert!(error.starts_with("line 3: ") && error.contains("in line 2"), "{error}");
 }
 
 #[test]
@@ -90,10 +102,11 @@ fn a_bad_file_or_row_is_named_and_the_other_rows_are_billed() {
     assert!(bill(format!("{header}2025-01-01 00:00,25.000,0").as_bytes()).contains("ambiguous"));
     let unclosed = "time,cost,note\n2025-01-01 00:00,1,\"a\n2025-01-01 00:00,2,b\n";
     assert!(bill(unclosed.as_bytes()).contains("line 2"));
-    let report =
-        bill(format!("{header}2099-01-01 00:00,1,1\n2025-01-01 00:00,many,1\n2025-01-01 00:00,0,1000").as_bytes());
+    let report = bill(
+        format!("\nTitle\n{header}2099-01-01 00:00,1,1\n\n2025-01-01 00:00,many,1\n2025-01-01 00:00,0,1000").as_bytes(),
+    );
     assert!(
-        report.contains("record 1: ") && report.contains("record 2: \"input_tokens\""),
+        report.contains("usage.csv, line 4: ") && report.contains("usage.csv, line 6: \"input_tokens\""),
         "{report}"
     );
     assert!(report.ends_with("total: 0.02 USD in 1 statements\n"), "{report}");

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-use examples_input::{Row, read_csv};
+use examples_input::{Row, csv_rows};
 use serde::Deserialize;
 
 use crate::model::{MILES, MISSING, RawDeparture};
@@ -65,7 +65,7 @@ impl DataDir {
     /// Returns the departures, in file order.
     ///
     /// # Errors
-    /// Fails if the file is missing or empty, or a row is invalid. The error states the file and the line.
+    /// Fails if the file is missing or empty. An invalid row yields an error that states the file and the line.
     pub fn flights(&self) -> Result<impl Iterator<Item = Result<RawDeparture>> + use<>> {
         let required = [
             "year",
@@ -82,9 +82,7 @@ impl DataDir {
             "minute",
             "time_hour",
         ];
-        Ok(read_csv(&self.file("flights")?, &required, departure)?
-            .into_iter()
-            .map(Ok))
+        csv_rows(&self.file("flights")?, &required, departure)
     }
 
     /// Returns the aircraft.
@@ -93,13 +91,12 @@ impl DataDir {
     /// As [`flights`](Self::flights).
     pub fn planes(&self) -> Result<impl Iterator<Item = Result<PlaneRow>> + use<>> {
         let mut seen = HashMap::new();
-        let planes = read_csv(&self.file("planes")?, &["tailnum", "seats", "model"], |row| {
+        csv_rows(&self.file("planes")?, &["tailnum", "seats", "model"], move |row| {
             let (tailnum, seats) = (row.code("tailnum")?, row.integer("seats", 0..=2_000)?.to_string());
             check_repetition(&mut seen, &tailnum, &seats)?;
             let model = row.optional("model").unwrap_or(MISSING).to_owned();
             Ok(PlaneRow { tailnum, seats, model })
-        });
-        Ok(planes?.into_iter().map(Ok))
+        })
     }
 
     /// Returns the airlines.
@@ -108,12 +105,11 @@ impl DataDir {
     /// As [`flights`](Self::flights).
     pub fn airlines(&self) -> Result<impl Iterator<Item = Result<AirlineRow>> + use<>> {
         let mut seen = HashMap::new();
-        let airlines = read_csv(&self.file("airlines")?, &["carrier", "name"], |row| {
+        csv_rows(&self.file("airlines")?, &["carrier", "name"], move |row| {
             let (carrier, name) = (row.code("carrier")?, row.text("name")?);
             check_repetition(&mut seen, &carrier, &name)?;
             Ok(AirlineRow { carrier, name })
-        });
-        Ok(airlines?.into_iter().map(Ok))
+        })
     }
 
     /// Returns the first form of the file that exists.

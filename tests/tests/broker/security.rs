@@ -1,6 +1,8 @@
 //! Applications on TLS and SASL listeners, and the messages for failed connections.
 #![allow(clippy::disallowed_methods, reason = "tokens and sessions end by a real clock")]
 
+#[path = "security/examples.rs"]
+mod examples;
 #[path = "security/logins.rs"]
 mod logins;
 #[path = "security/secrets.rs"]
