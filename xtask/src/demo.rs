@@ -26,7 +26,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         None => Some(Prebuilt::obtain(false)?),
     };
     if !Metadata::read()?.target_dir().join(PROFILE).join(PACKAGE).exists() {
-        eprintln!("The demo is compiled once, in about 8 CPU-minutes.");
+        eprintln!("The demo is compiled once, in about 11 CPU-minutes.");
     }
     let packages = package_count()?;
     let build = call("build", rocksdb.as_ref()).args(["--message-format=json-render-diagnostics"]);
