@@ -36,10 +36,8 @@ fn slow_the_import_and_the_ledgers_relay_log_in() {
         });
         appended.unwrap();
         let relay = Relay::start(&ledger::relay_config(database.clone(), &config)).unwrap();
-        secured()
-            .kafka
-            .wait_until(topic, LIMIT, |records| records.len() == 2)
-            .unwrap();
+        let records = secured().kafka.wait_until(topic, LIMIT, |records| records.len() >= 2);
+        assert_eq!(records.unwrap().len(), 2, "one imported order and one relayed event");
         relay.stop(LIMIT).unwrap();
     }
 }
