@@ -148,7 +148,7 @@ fn shut_down(streams: &KafkaStreams, companions: Vec<Box<dyn Companion>>, stop: 
         Some(error) if !is_closed => Err(AppError::new(Exit::Interrupted, error)),
         Some(error) => Err(AppError::failed(error)),
         None if !is_closed => Err(stop.timed_out()),
-        None if is_unexpected => result.and(Err(AppError::failed("a companion of the application stopped"))),
+        None if is_unexpected => result.and(Err(AppError::failed("a companion task stopped unexpectedly"))),
         None => result,
     }
 }

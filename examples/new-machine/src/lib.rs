@@ -42,14 +42,14 @@ fn start(kafka: &Kafka, name: &str, disk: &Path, snapshots: Option<&Path>) -> Re
     }
     streams.start()?;
     let runs = streams.wait_for(LIMIT, |state| state == State::Running);
-    ensure!(runs, "it does not run: {:?}", streams.error());
+    ensure!(runs, "the application did not start: {:?}", streams.error());
     Ok(streams)
 }
 
-/// Runs the three machines, and tells of each.
+/// Runs the application on the three hosts in turn, and prints the result of each.
 ///
 /// # Errors
-/// When something fails.
+/// Fails if a broker request or the application fails.
 pub fn run(kafka: &Kafka, name: &str, orders: u32) -> Result<Restored> {
     kafka.create_topic(name, 1, &[])?;
     let customers = orders / EACH;
@@ -66,26 +66,26 @@ pub fn run(kafka: &Kafka, name: &str, orders: u32) -> Result<Restored> {
         format!("customer-{}", customers - 1),
     );
     wait_until("every order to be counted", LIMIT, || {
-        // An error says that there is no answer yet.
+        // The query fails until the store is ready.
         let count = counts.get(&last).ok().and_then(|answer| answer.result);
         Ok(count.is_some_and(|row| row.value == i64::from(EACH)))
     })?;
     let counted_ms = now_ms();
-    wait_until("a snapshot of that", LIMIT, || {
+    wait_until("a snapshot of the counts", LIMIT, || {
         Ok(first.snapshots_until_ms().is_some_and(|until_ms| until_ms > counted_ms))
     })?;
-    println!("first machine: {orders} orders of {customers} customers are counted; now it is gone with its disk");
+    println!("first host: counted {orders} orders from {customers} customers; removing it and its disk");
     first.close(LIMIT);
     drop((first, disk));
 
     let with_snapshot = restored(kafka, name, Some(folder.path()))?;
-    println!("second machine, with a snapshot: {with_snapshot} records read from the changelog");
+    println!("second host, with a snapshot: {with_snapshot} records read from the changelog");
     let without = restored(kafka, name, None)?;
-    println!("third machine, without one: {without} records read from the changelog");
+    println!("third host, without one: {without} records read from the changelog");
     Ok(Restored { with_snapshot, without })
 }
 
-/// What a machine with an empty disk has to read.
+/// Returns the number of changelog records that a host with an empty disk restores.
 fn restored(kafka: &Kafka, name: &str, snapshots: Option<&Path>) -> Result<u64> {
     let disk = tempfile::tempdir()?;
     let streams = start(kafka, name, disk.path(), snapshots)?;
@@ -96,7 +96,7 @@ fn restored(kafka: &Kafka, name: &str, snapshots: Option<&Path>) -> Result<u64> 
     Ok(restored)
 }
 
-#[allow(clippy::disallowed_methods, reason = "what a program may look at")]
+#[allow(clippy::disallowed_methods, reason = "an application may read the clock")]
 fn now_ms() -> i64 {
     let now = std::time::SystemTime::now()
         .duration_since(std::time::UNIX_EPOCH)

@@ -1,4 +1,4 @@
-//! `new-machine`: what an application reads that moves to an empty machine.
+//! `new-machine`: shows how much of its changelog an application restores on an empty host.
 
 use std::process::ExitCode;
 use std::time::SystemTime;
@@ -17,7 +17,7 @@ fn run() -> Result<()> {
     Ok(())
 }
 
-/// On a broker that outlives it, each run has topics of its own.
+/// Returns the topic name, which is unique per run on an external broker.
 #[allow(clippy::disallowed_methods, reason = "a name that no other run has")]
 fn name(kafka: &Kafka) -> String {
     if !kafka.is_external() {

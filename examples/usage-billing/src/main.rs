@@ -15,7 +15,7 @@ use usage_billing::{offline, sample_dir};
 #[derive(Parser, Debug)]
 #[command(version)]
 struct Args {
-    /// Folder with flights.csv, planes.csv and airlines.csv (also .gz, .zip) [default: the January sample]
+    /// Directory with flights.csv, planes.csv and airlines.csv (also .gz, .zip) [default: the January sample]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// Run in memory, and simulate a crash in the middle of a transaction

@@ -110,7 +110,7 @@ impl<'a> Decoder<'a> {
             self.empty_items += items;
         }
         if self.empty_items > MOST_EMPTY_ITEMS {
-            return Err("the value has too many items without bytes".into());
+            return Err("the value has too many zero-length items".into());
         }
         Ok(())
     }

@@ -38,7 +38,7 @@ pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&StoreSpec]) ->
             let aside = crate::directory::set_aside(&scope.path)?;
             lease.directory().count_set_aside();
             tracing::error!(task, path = %scope.path.display(), aside = %aside.display(), reason,
-                "state cannot be opened: it is put aside and restored from the changelogs");
+                "cannot open the local state; moved it aside and restoring it from the changelogs");
             match try_open(lease, &scope, stores) {
                 Ok(database) => Ok(Opened {
                     database,
@@ -47,7 +47,7 @@ pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&StoreSpec]) ->
                 Err(OpenError::Refused(error)) => Err(error),
                 Err(OpenError::Broken(reason)) => Err(StateError::Storage {
                     task: task.to_owned(),
-                    action: "open an empty folder",
+                    action: "create an empty database",
                     source: reason.into(),
                 }),
             }
@@ -129,7 +129,7 @@ fn state_of(path: &Path) -> Result<Folder, OpenError> {
     }
     let has = |wanted: fn(&str) -> bool| names.iter().any(|name| wanted(name));
     if has(|name| name == CORRUPT) {
-        return Err(OpenError::Broken("it was found corrupt while it was read".to_owned()));
+        return Err(OpenError::Broken("an earlier read detected corruption".to_owned()));
     }
     if has(|name| name == "CURRENT") {
         // RocksDB tracks only closed logs. A database that was fully opened once has an options file and a live log.
@@ -142,7 +142,7 @@ fn state_of(path: &Path) -> Result<Folder, OpenError> {
     }
     if has(|name| name.ends_with(".sst") || name.ends_with(".log") || name.starts_with("MANIFEST-")) {
         return Err(OpenError::Broken(
-            "it has data files but no CURRENT: half removed".to_owned(),
+            "it has data files but no CURRENT file, so it was partly deleted".to_owned(),
         ));
     }
     Ok(Folder::Empty)
