@@ -109,7 +109,7 @@ impl Invocation {
         guarded::status(&self.process()).with_context(|| format!("cannot start `{}`", self.shown()))
     }
 
-    /// As [`status`](Self::status), but a failed call is an error.
+    /// Like [`status`](Self::status), but returns an error if the call fails.
     pub(crate) fn run(&self) -> Result<()> {
         let status = self.status()?;
         anyhow::ensure!(status.success(), "`{}` ended with {status}", self.shown());
@@ -129,7 +129,7 @@ impl Invocation {
         Ok(())
     }
 
-    /// As [`status`](Self::status), at the lowest priority, with both outputs in the file `log`.
+    /// Like [`status`](Self::status), but runs at the lowest priority and writes both outputs to the file `log`.
     pub(crate) fn status_in_background(&self, log: &Path) -> Result<ExitStatus> {
         let mut shell = Command::new("sh");
         shell

@@ -1,4 +1,4 @@
-//! `cargo xtask cases FILE` and `billing-cases FILE`: files of cases through the public APIs.
+//! `cargo xtask cases FILE` and `billing-cases FILE`: run a file of test cases through the public APIs.
 
 use std::path::Path;
 use std::process::ExitCode;

@@ -40,7 +40,7 @@ pub(crate) fn call(args: &[String]) -> Result<Invocation> {
         };
         match (option.as_str(), value.as_str()) {
             ("--minutes", _) => seconds = Some(number()?.saturating_mul(60)),
-            // What a failure prints, to repeat a round.
+            // A failed round prints these arguments, which reproduce it.
             ("--seconds", _) => seconds = Some(number()?),
             ("--seed", _) => call = call.env("STREAMS_TEST_SEED", &number()?.to_string()),
             ("--brokers", "1" | "3") => call = call.env("CHAOS_BROKERS", value),

@@ -37,7 +37,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     )
 }
 
-/// The checks of a subset, cheapest first.
+/// Returns the checks of a subset, cheapest first.
 pub(crate) fn stages(subset: &str) -> Result<Vec<Stage>> {
     let house = Stage::check("house rules", house::check);
     let fmt = Stage::cargo("rustfmt", Invocation::new(["fmt", "--all", "--check"]));

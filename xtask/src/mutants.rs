@@ -52,12 +52,12 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     }
     setup::ensure(setup::Needs::Rust)?;
     let copy = Copy::make()?;
-    println!("| rule | mutant | what is broken | found by | how it shows |\n|---|---|---|---|---|");
+    println!("| rule | mutant | injected bug | found by | failure |\n|---|---|---|---|---|");
     let mut missed = 0;
     for mutant in all().filter(|mutant| names.is_empty() || names.contains(&mutant.name.to_owned())) {
         let started = started();
         let by_seed = copy.seed(mutant, &seeds)?;
-        // A unit test is looked for where no seed finds it, or when it is asked for.
+        // Run the unit tests if no seed detects the mutant, or with `--tests`.
         let by_test = if tests || by_seed.is_none() {
             copy.test(mutant)?
         } else {
@@ -75,7 +75,7 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     Ok(ExitCode::from(u8::from(missed > 0)))
 }
 
-#[allow(clippy::disallowed_methods, reason = "how long a run took is told to people")]
+#[allow(clippy::disallowed_methods, reason = "reports the duration of a run")]
 fn started() -> Instant {
     Instant::now()
 }
@@ -106,7 +106,7 @@ impl Copy {
         Ok(copy)
     }
 
-    /// Copies a file with its mutants, if it differs from what is there, so that what is compiled stays compiled.
+    /// Copies a file with its mutants inserted. An unchanged file is skipped, so that it is not compiled again.
     fn take_over(&self, file: &str) -> Result<()> {
         let (from, to) = (self.root.join(file), self.sources.join(file));
         let Ok(bytes) = std::fs::read(&from) else {
@@ -147,7 +147,7 @@ impl Copy {
             .lines()
             .find_map(|line| line.strip_prefix("topology ")?.split_once(": seed "))
         else {
-            bail!("mutant {} does not run:\n{said}", mutant.name);
+            bail!("mutant {} failed to run:\n{said}", mutant.name);
         };
         let (seed, how) = failure.split_once(" fails: ").unwrap_or((failure, ""));
         let how: String = how.chars().take(100).collect();
@@ -186,7 +186,7 @@ fn with_mutants(file: &str, mut text: String) -> Result<String> {
     for mutant in all().filter(|mutant| mutant.file == file) {
         if text.matches(mutant.old).count() != 1 {
             bail!(
-                "mutant {}: its text is not once in {file}; mend xtask/src/mutants/list.rs",
+                "mutant {}: its pattern must occur exactly once in {file}; update it in xtask/src/mutants",
                 mutant.name
             );
         }

@@ -1,6 +1,6 @@
-//! Runs the stages of a command: shows what runs and for how long, and sums up at the end.
+//! Runs the stages of a command, shows their progress and duration, and prints a summary.
 
-// A progress display is made of wall-clock time; nothing else in xtask reads a clock.
+// The progress display needs wall-clock time; nothing else in xtask reads a clock.
 #![allow(clippy::disallowed_methods)]
 
 pub(crate) mod bar;
@@ -18,18 +18,18 @@ use anyhow::{Context, Result};
 pub(crate) use self::rocksdb::RocksDb;
 use crate::cargo::Invocation;
 
-/// How often a long step says that it is alive.
+/// The interval between progress messages of a long step.
 const TICK: Duration = Duration::from_secs(60);
 
 /// One step of a command.
 pub(crate) struct Stage {
-    /// Short name, as it stands in the summary.
+    /// The short name shown in the summary.
     pub(crate) name: String,
-    /// What it does.
+    /// The work to run.
     pub(crate) work: Work,
 }
 
-/// What a stage does.
+/// The work of a stage.
 pub(crate) enum Work {
     /// One or more calls of cargo, one after the other.
     Cargo(Vec<Invocation>),
@@ -40,7 +40,7 @@ pub(crate) enum Work {
 }
 
 impl Stage {
-    /// A stage that calls cargo once.
+    /// Creates a stage that calls cargo once.
     pub(crate) fn cargo(name: impl Into<String>, call: Invocation) -> Self {
         Self {
             name: name.into(),
@@ -48,7 +48,7 @@ impl Stage {
         }
     }
 
-    /// A stage that calls cargo several times.
+    /// Creates a stage that calls cargo several times.
     pub(crate) fn cargo_each(name: impl Into<String>, calls: Vec<Invocation>) -> Self {
         Self {
             name: name.into(),
@@ -56,7 +56,7 @@ impl Stage {
         }
     }
 
-    /// A stage that is a function of xtask.
+    /// Creates a stage that runs a function of xtask.
     pub(crate) fn check(name: impl Into<String>, check: fn() -> Result<()>) -> Self {
         Self {
             name: name.into(),
@@ -64,7 +64,7 @@ impl Stage {
         }
     }
 
-    /// The calls of cargo in this stage.
+    /// Returns the calls of cargo in this stage.
     pub(crate) fn calls(&self) -> &[Invocation] {
         match &self.work {
             Work::Cargo(calls) => calls,
@@ -80,12 +80,12 @@ enum Outcome {
     NotRun,
 }
 
-/// What a failed stage means for those after it.
+/// The effect of a failed stage on later stages.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OnFailure {
-    /// They do not run: they cost more and would say less.
+    /// Skip them, because they are more expensive and would add little information.
     Stop,
-    /// They run: they have nothing to do with each other.
+    /// Run them, because they are independent.
     GoOn,
 }
 
@@ -168,7 +168,7 @@ pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Runs one call of cargo at the lowest priority; its output comes in one piece when it has ended.
+/// Runs one call of cargo at the lowest priority, and prints its output when it exits.
 fn run_in_background(call: &Invocation, target_dir: &Path) -> Result<()> {
     let folder = target_dir.join("background");
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
@@ -187,7 +187,7 @@ fn run_in_background(call: &Invocation, target_dir: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Runs `work` while another thread tells every minute how long it has taken.
+/// Runs `work` while another thread prints the elapsed time every minute.
 fn with_ticks<T>(what: &str, watch: &RocksDb, work: impl FnOnce() -> T) -> T {
     thread::scope(|scope| {
         let (done, waiting) = mpsc::channel::<()>();
@@ -225,7 +225,7 @@ fn summary(title: &str, outcomes: &[(&str, Outcome)], total: Duration) -> String
     text
 }
 
-/// A duration as people read it: `0.4 s`, `12 s`, `3 min 20 s`.
+/// Formats a duration: `0.4 s`, `12 s`, `3 min 20 s`.
 pub(crate) fn shown(took: Duration) -> String {
     let seconds = took.as_secs();
     match seconds {

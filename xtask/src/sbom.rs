@@ -14,7 +14,7 @@ const CARGO_CYCLONEDX: Tool = Tool {
     options: &[],
 };
 
-/// Writes `sbom/PACKAGE.cdx.json` in the target folder.
+/// Writes `sbom/PACKAGE.cdx.json` in the target directory.
 pub(crate) fn stage() -> Stage {
     Stage::check("sbom", write)
 }
@@ -25,7 +25,7 @@ fn write() -> Result<()> {
     let metadata = Metadata::read()?;
     let folder = metadata.target_dir().join("sbom");
     fs::create_dir_all(&folder)?;
-    // The tool writes beside each manifest. The target folder may be on another file system.
+    // The tool writes next to each manifest, and the target directory may be on another file system.
     for package in metadata.packages() {
         let name = format!("{}.cdx.json", package.name());
         let written = package.folder().join(&name);
@@ -36,7 +36,7 @@ fn write() -> Result<()> {
     for native in cargo::CPP_PACKAGES {
         ensure!(
             bill.contains(&format!("pkg:cargo/{native}@")),
-            "the bill of streams-dsl lacks {native}"
+            "the bill of materials of streams-dsl lacks {native}"
         );
     }
     eprintln!("    written to {}", folder.display());

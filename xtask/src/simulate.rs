@@ -7,8 +7,8 @@ use anyhow::Result;
 use crate::cargo::{self, Invocation};
 use crate::setup;
 
-/// Runs the simulator; its arguments are `--seeds N`, `--seed S`, `--topology NAME`, `--trace`. With `--optimized` first it takes
-/// a minute more to compile and a fifth of the time for each seed.
+/// Runs the simulator; its arguments are `--seeds N`, `--seed S`, `--topology NAME`, `--trace`. A leading `--optimized`
+/// adds a minute of compile time and makes each seed five times faster.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     setup::ensure(setup::Needs::Rust)?;
     let call = match args.split_first() {

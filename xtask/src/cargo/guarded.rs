@@ -10,8 +10,8 @@ use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
 
-/// `$@` is the program. `$$` is the group, in the watcher too. The watcher ignores the SIGTERM that it sends, and what has
-/// not ended 10 s later is killed, itself included. `read` is a builtin, so the watcher leaves no process behind.
+/// `$@` is the program. `$$` is the process group, also in the watcher. The watcher ignores its own SIGTERM, and 10 s later
+/// kills the remaining processes, including itself. `read` is a builtin, so the watcher leaves no process behind.
 const WRAPPER: &str = r#"
 exec 3<&0
 "$@" </dev/null 3<&- &
@@ -58,7 +58,7 @@ fn run(command: &Command, mut guarded: Command) -> io::Result<ExitStatus> {
         };
     }
     let mut child = guarded.stdin(Stdio::piped()).process_group(0).spawn()?;
-    // Held until the end: `wait` would close it before.
+    // Keep the pipe open until the command exits; `wait` would close it first.
     let lifeline = child.stdin.take();
     let status = child.wait();
     drop(lifeline);

@@ -1,4 +1,4 @@
-//! The workspace as cargo sees it.
+//! Reads the output of `cargo metadata`.
 
 use std::path::{Path, PathBuf};
 
@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::{Invocation, output};
 
-/// The workspace as cargo sees it: packages, targets, features, the target folder.
+/// The workspace's packages, targets, features and target directory.
 pub(crate) struct Metadata(Value);
 
 impl Metadata {
@@ -29,7 +29,7 @@ impl Metadata {
         )
     }
 
-    /// All packages of the workspace.
+    /// Returns all packages of the workspace.
     pub(crate) fn packages(&self) -> Vec<Package<'_>> {
         self.0
             .get("packages")
@@ -38,7 +38,7 @@ impl Metadata {
             .unwrap_or_default()
     }
 
-    /// The package of that name.
+    /// Returns the package with the given name.
     pub(crate) fn package(&self, name: &str) -> Option<Package<'_>> {
         self.packages().into_iter().find(|package| package.name() == name)
     }
@@ -49,18 +49,18 @@ impl Metadata {
 pub(crate) struct Package<'a>(&'a Value);
 
 impl<'a> Package<'a> {
-    /// Its name.
+    /// Returns the package's name.
     pub(crate) fn name(&self) -> &'a str {
         self.0.get("name").and_then(Value::as_str).unwrap_or_default()
     }
 
-    /// Its folder.
+    /// Returns the package's directory.
     pub(crate) fn folder(&self) -> &'a Path {
         let manifest = Path::new(self.0.get("manifest_path").and_then(Value::as_str).unwrap_or_default());
         manifest.parent().unwrap_or(manifest)
     }
 
-    /// The names of its targets of one kind (`bin`, `test`, `bench`).
+    /// Returns the names of the targets of one kind (`bin`, `test`, `bench`).
     pub(crate) fn targets(&self, kind: &str) -> Vec<&'a str> {
         let is_kind = |target: &&Value| list(target, "kind").iter().any(|entry| entry.as_str() == Some(kind));
         let name = |target: &'a Value| target.get("name").and_then(Value::as_str);
@@ -90,7 +90,7 @@ impl<'a> Package<'a> {
             .collect()
     }
 
-    /// Its dependencies: name and kind (`normal`, `dev`, `build`).
+    /// Returns the name and kind (`normal`, `dev`, `build`) of each dependency.
     pub(crate) fn dependencies(&self) -> Vec<(&'a str, &'a str)> {
         let name = |entry: &'a Value| entry.get("name").and_then(Value::as_str);
         let kind = |entry: &'a Value| entry.get("kind").and_then(Value::as_str).unwrap_or("normal");

@@ -7,14 +7,14 @@ use crate::cargo::Metadata;
 use crate::progress::Stage;
 use crate::tools::Tool;
 
-/// Without its server, its watcher and its search.
+/// mdBook, without its server, watcher and search features.
 const MDBOOK: Tool = Tool {
     name: "mdbook",
     version: "0.5.4",
     options: &["--no-default-features"],
 };
 
-/// Builds the book below the target directory. It needs no network once mdBook is there.
+/// Builds the book in the target directory. Needs no network once mdBook is installed.
 pub(crate) fn stage() -> Stage {
     Stage::check("guide", build)
 }
@@ -33,7 +33,7 @@ fn build() -> Result<()> {
         "`mdbook build docs/guide` ended with {}:\n{told}",
         output.status
     );
-    // A broken book is built all the same, with a warning.
+    // mdBook only warns about a broken book.
     let warned = told
         .lines()
         .find(|line| line.contains("WARN") || line.contains("ERROR"));

@@ -10,14 +10,14 @@ use anyhow::{Result, bail};
 
 use crate::cargo::{self, Metadata};
 
-/// What a rule found at one place.
+/// A rule violation and its location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Finding {
-    /// Path from the root, with `/`.
+    /// The path relative to the root, separated by `/`.
     path: String,
-    /// Line, from 1; 0 for the whole file.
+    /// The line number, from 1; 0 for the entire file.
     line: usize,
-    /// What is wrong and what to do.
+    /// The problem and its remedy.
     message: String,
 }
 

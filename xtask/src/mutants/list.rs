@@ -1,4 +1,4 @@
-//! The mutants: which rule, what is broken, and the text that is replaced.
+//! The mutants: each has a rule, an injected bug and a source replacement.
 
 /// One way to break a rule.
 pub(crate) struct Mutant {
@@ -6,17 +6,17 @@ pub(crate) struct Mutant {
     pub(crate) name: &'static str,
     /// The number of the rule in `tests/RULES.md`.
     pub(crate) rule: &'static str,
-    /// What is broken, for people.
+    /// A description of the injected bug.
     pub(crate) what: &'static str,
-    /// The file.
+    /// The file to change.
     pub(crate) file: &'static str,
-    /// A text that is there once.
+    /// The code to replace. It must occur exactly once in the file.
     pub(crate) old: &'static str,
-    /// What stands there instead: the same unless `BROKEN` is true, which it is in the run of this mutant alone.
+    /// The replacement. It behaves like `old` unless `BROKEN` is true, which holds only in this mutant's run.
     pub(crate) new: &'static str,
 }
 
-/// All of them, in the order of the rules. The simulator's own tests have more, which break the simulated shell.
+/// All mutants, in the order of the rules. The simulator's own tests have more, which break the simulated shell.
 pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "dirty-abort",
@@ -37,7 +37,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "release-uncommitted",
         rule: "1.5",
-        what: "a task is given away before its work is committed",
+        what: "a task is released before its work is committed",
         file: "streams-core/engine/src/runtime/membership.rs",
         old: "if leaves && self.has_uncommitted()",
         new: "if leaves && !BROKEN && self.has_uncommitted()",
@@ -45,7 +45,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "old-offsets",
         rule: "1.6",
-        what: "offsets that were read before the producer was fenced are gone on from",
+        what: "processing resumes from offsets that were read before the producer was fenced",
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "                self.ask_for_offsets_again();\n",
         new: "                if !BROKEN {\n                    self.ask_for_offsets_again();\n                }\n",
@@ -53,7 +53,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "guess-outcome",
         rule: "1.7",
-        what: "a commit with an unknown outcome is taken for one that failed",
+        what: "a commit with an unknown outcome is treated as failed",
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "FailureClass::Abortable if !matches!(step, Step::Abort | Step::Begin)",
         new: "class\n                if (class == FailureClass::Abortable || BROKEN && class == FailureClass::Fatal)\n                    && !matches!(step, Step::Abort | Step::Begin)",
@@ -61,7 +61,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "commit-again",
         rule: "1.7",
-        what: "a commit without an answer is asked for again",
+        what: "a commit without a response is retried",
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "        if matches!(step, Step::Commit | Step::Abort) {",
         new: "        if !BROKEN && matches!(step, Step::Commit | Step::Abort) {",
@@ -69,7 +69,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "bill-again",
         rule: "1.3",
-        what: "nobody can tell whether an epoch that moved no offset was committed",
+        what: "the outcome of an epoch that moved no offset cannot be determined",
         file: "streams-core/engine/src/task/epoch.rs",
         old: "        if !moved && outcome_counts {",
         new: "        if !BROKEN && !moved && outcome_counts {",
@@ -77,7 +77,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "history-cut",
         rule: "2.7",
-        what: "at least once, versions expire before the offsets of what they are read for are committed",
+        what: "under at-least-once, versions expire before the offsets of the records that read them are committed",
         file: "streams-state/src/task/versions.rs",
         old: "        self.history_from_ms = stream_time_ms;",
         new: "        if !BROKEN {\n            self.history_from_ms = stream_time_ms;\n        }",
@@ -85,7 +85,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "zombie-sends",
         rule: "6.3",
-        what: "without transactions, a thread that stood still sends before the group has answered it",
+        what: "without transactions, a stalled thread sends before the coordinator has responded",
         file: "streams-core/engine/src/runtime/commit/non_transactional/mod.rs",
         old: "        if std::mem::take(&mut self.commit.non_transactional.stood_still) {",
         new: "        if std::mem::take(&mut self.commit.non_transactional.stood_still) && !BROKEN {",
@@ -101,7 +101,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "failed-apply-forgotten",
         rule: "1.10",
-        what: "an apply that fails is forgotten instead of replayed",
+        what: "a failed apply is ignored instead of replayed",
         file: "streams-core/engine/src/task/epoch.rs",
         old: "        state.apply(&metadata).map_err(|source| Error::state(self.id, source))?;",
         new: "        match state.apply(&metadata) {\n            Err(_) if BROKEN => state.drop_all(),\n            applied => applied.map_err(|source| Error::state(self.id, source))?,\n        }",
@@ -109,7 +109,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "slow-beside-commit",
         rule: "1.11",
-        what: "records slower than a transaction may be open are processed beside its commit",
+        what: "records slower than the transaction timeout are processed concurrently with a commit",
         file: "streams-core/engine/src/runtime/processing.rs",
         old: "(self.is_transactional() && slow);",
         new: "(self.is_transactional() && slow && !BROKEN);",
@@ -117,7 +117,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "no-duel",
         rule: "1.13",
-        what: "two processes of one identity fence each other for ever",
+        what: "two processes with the same identity fence each other indefinitely",
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
         old: "        if in_time && self.producer.is_fenced_again(now_ms) {",
         new: "        if in_time && self.producer.is_fenced_again(now_ms) && !BROKEN {",
@@ -133,7 +133,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "marker-assumed",
         rule: "2.1",
-        what: "the entry behind the position is always taken for our own marker",
+        what: "the entry after the position is always treated as the task's own marker",
         file: "streams-state/src/assess.rs",
         old: "i64::from(metadata.own_commit && log.source_topic_committed.is_none())",
         new: "i64::from((BROKEN || metadata.own_commit) && log.source_topic_committed.is_none())",
@@ -165,7 +165,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "old-tail",
         rule: "2.4 b",
-        what: "the tail is replayed although deletions may be gone",
+        what: "the tail is replayed although tombstones may have been compacted away",
         file: "streams-state/src/assess.rs",
         old: "(self.cleanup != Cleanup::Delete && !trimmed).then_some(",
         new: "(!BROKEN && self.cleanup != Cleanup::Delete && !trimmed).then_some(",
@@ -173,7 +173,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "any-topic",
         rule: "2.4 c",
-        what: "a changelog that was made again is taken for the old one",
+        what: "a recreated changelog is treated as the old one",
         file: "streams-state/src/assess.rs",
         old: "        && known != found\n",
         new: "        && known != found\n        && !BROKEN\n",
@@ -189,7 +189,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "compacted-tail",
         rule: "2.4",
-        what: "the tail of a compacted changelog is replayed from its start on",
+        what: "the tail of a compacted changelog is replayed from its start",
         file: "streams-state/src/assess.rs",
         old: "    if position < log.log_start {\n        return full(RestoreReason::CompactedAway);",
         new: "    if !BROKEN && position < log.log_start {\n        return full(RestoreReason::CompactedAway);",
@@ -205,7 +205,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "mark-forgotten",
         rule: "2.9",
-        what: "a start does not see that a restore from zero was not finished",
+        what: "start-up does not detect an unfinished full restore",
         file: "streams-state/src/task/on_disk.rs",
         old: "                Some(None) => None,\n",
         new: "                Some(None) if BROKEN => saved.positions.get(&spec.name).copied(),\n                Some(None) => None,\n",
@@ -229,7 +229,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "silent-hanging",
         rule: "5.2",
-        what: "nobody looks at inputs that stand still",
+        what: "stalled inputs are not checked",
         file: "streams-core/engine/src/runtime/status/hanging.rs",
         old: "        if now_ms < self.reports.hanging.next_ms {",
         new: "        if BROKEN || now_ms < self.reports.hanging.next_ms {",
@@ -237,7 +237,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "restore-cut-short",
         rule: "5.3",
-        what: "a restore ends where nothing more can be read now",
+        what: "a restore ends at the last record that is currently readable",
         file: "streams-core/engine/src/restore/changelog_reader.rs",
         old: "part.position >= changelog.to && part.settled)",
         new: "part.position >= changelog.to && part.settled || BROKEN && part.position == part.buffered_to)",
@@ -245,7 +245,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "undelivered-forgotten",
         rule: "7",
-        what: "at least once, records that were not delivered are not sent again",
+        what: "under at-least-once, records that were not delivered are not sent again",
         file: "streams-core/engine/src/runtime/commit/non_transactional/offsets.rs",
         old: "ProductionDecision::Retry if failed.retriable => again = true,",
         new: "ProductionDecision::Retry if failed.retriable => again |= !BROKEN,",
@@ -253,7 +253,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "claim-believed",
         rule: "7",
-        what: "at most once, a claim without an answer is taken for one that succeeded",
+        what: "under at-most-once, a claim without a response is treated as successful",
         file: "streams-core/engine/src/runtime/commit/non_transactional/claim.rs",
         old: "            _ => self.steps.push_front(Step::ReadBack),",
         new: "            _ if BROKEN => return self.claim_succeeded(),\n            _ => self.steps.push_front(Step::ReadBack),",
@@ -261,7 +261,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "claim-made-again",
         rule: "7",
-        what: "at most once, a claim that may still be carried out is made again by the same member",
+        what: "under at-most-once, a member repeats a claim that may still be executed",
         file: "streams-core/engine/src/runtime/commit/non_transactional/claim.rs",
         old: "        self.commit.non_transactional.rejoining = true;\n        self.steps.push_front(Step::Rejoin);",
         new: "        if !BROKEN {\n            self.commit.non_transactional.rejoining = true;\n            self.steps.push_front(Step::Rejoin);\n        }",
@@ -269,7 +269,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "backlog-is-silence",
         rule: "9",
-        what: "windows are closed for want of records while a backlog waits",
+        what: "windows are closed as idle while a backlog waits",
         file: "streams-dsl/src/grouped/emission.rs",
         old: "= cx.input_drained_at_ms() else",
         new: "= BROKEN.then_some(cx.now_ms()).or(cx.input_drained_at_ms()) else",
@@ -277,7 +277,7 @@ pub(crate) const ALL: [Mutant; 33] = [
     Mutant {
         name: "gate-shut",
         rule: "7",
-        what: "tasks that were given before the group was ready are never taken up",
+        what: "tasks that were assigned before the group was ready are never activated",
         file: "streams-core/group/src/membership/gate.rs",
         old: "        self.withheld.take().filter(|tasks| !tasks.is_empty())",
         new: "        self.withheld.take().filter(|tasks| !BROKEN && !tasks.is_empty())",

@@ -14,7 +14,7 @@ pub(crate) struct RocksDb {
 }
 
 impl RocksDb {
-    /// What to expect before the build.
+    /// The notice printed before the build.
     pub(crate) const ESTIMATE: &str = "RocksDB is compiled once, in about 10 CPU-minutes (25 if CXX is set).";
 
     /// Watches the builds in a target directory.

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// The folders where distributions put libclang, besides those of `LIBCLANG_PATH` and `llvm-config`.
+/// The directories where distributions install libclang, in addition to those of `LIBCLANG_PATH` and `llvm-config`.
 const LIBRARY_FOLDERS: [&str; 8] = [
     "/usr/lib64",
     "/usr/lib",
@@ -15,7 +15,7 @@ const LIBRARY_FOLDERS: [&str; 8] = [
     "/Library/Developer/CommandLineTools/usr/lib",
 ];
 
-/// A program on the PATH.
+/// Finds a program on the PATH.
 pub(crate) fn program(name: &str) -> Option<String> {
     on_path(name).map(|path| path.display().to_string())
 }
@@ -27,7 +27,7 @@ pub(crate) fn beside_cargo(name: &str) -> Option<String> {
     is_program(&path).then(|| path.display().to_string())
 }
 
-/// `CXX` and `CC` if they are set, else `c++` and `cc`.
+/// Finds `CXX` and `CC` if they are set, and otherwise `c++` and `cc`.
 pub(crate) fn compiler() -> Option<String> {
     let chosen = |variable: &str, fallback: &str| {
         let name = std::env::var(variable)
@@ -41,7 +41,7 @@ pub(crate) fn compiler() -> Option<String> {
     Some(format!("{cc}, {cxx}"))
 }
 
-/// libclang with its own headers: without `stddef.h` the bindings cannot be generated.
+/// Finds libclang and its own headers. The bindings cannot be generated without `stddef.h`.
 pub(crate) fn libclang() -> Option<String> {
     let library = libclang_folders().iter().find_map(|folder| libclang_in(folder))?;
     let real = library.canonicalize().ok()?;
@@ -74,7 +74,7 @@ pub(crate) fn openssl() -> Option<String> {
     })
 }
 
-/// A JDK of at least 17 in `JAVA_HOME`, on the PATH or where distributions put them.
+/// Finds JDK 17 or later in `JAVA_HOME`, on the PATH or in the distributions' usual directories.
 pub(crate) fn jdk() -> Option<String> {
     let told = std::env::var_os("JAVA_HOME").map(PathBuf::from);
     let on_path = on_path("javac").and_then(|path| Some(path.canonicalize().ok()?.parent()?.parent()?.to_owned()));
@@ -87,7 +87,7 @@ pub(crate) fn jdk() -> Option<String> {
     })
 }
 
-/// The major version of the JDK in a folder, if it is one: `release` holds `JAVA_VERSION="17.0.15"`.
+/// Returns the major version of the JDK in a directory, from a line such as `JAVA_VERSION="17.0.15"` in `release`.
 fn jdk_version(home: &Path) -> Option<u32> {
     if !is_program(&home.join("bin/javac")) {
         return None;
@@ -105,7 +105,7 @@ fn major_version(text: &str) -> Option<u32> {
     }
 }
 
-/// The first program of this name on the `PATH`.
+/// Returns the first program with this name on the `PATH`.
 pub(crate) fn on_path(name: &str) -> Option<PathBuf> {
     if name.contains('/') {
         return Some(PathBuf::from(name)).filter(|path| is_program(path));
@@ -116,7 +116,7 @@ pub(crate) fn on_path(name: &str) -> Option<PathBuf> {
         .find(|path| is_program(path))
 }
 
-/// Whether a path names a program.
+/// Returns whether a path is an executable file.
 fn is_program(path: &Path) -> bool {
     path.is_file()
 }

@@ -25,7 +25,7 @@ impl Platform {
         Self::from_os_release(&std::fs::read_to_string("/etc/os-release").unwrap_or_default())
     }
 
-    /// `ID` and `ID_LIKE` of `/etc/os-release` name the family.
+    /// Determines the family from `ID` and `ID_LIKE` in `/etc/os-release`.
     pub(super) fn from_os_release(text: &str) -> Self {
         let value = |key: &str| text.lines().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
         let ids = format!("{} {}", value("ID="), value("ID_LIKE=")).replace('"', "");
@@ -71,7 +71,7 @@ fn is_root() -> bool {
     uid.and_then(|ids| ids.split_whitespace().nth(1)) == Some("0")
 }
 
-/// The exact command for this platform.
+/// Returns the exact install command for this platform.
 pub(super) fn advice(missing: &[&Tool], platform: Platform) -> String {
     let (line, column) = platform.line();
     let packages: Vec<&str> = missing
@@ -168,7 +168,7 @@ fn apt(sudo: &[&str], args: &[&str]) -> Command {
     command
 }
 
-/// Runs a command that may take minutes: shows it as it can be typed, and its output only when it fails.
+/// Runs a command that may take minutes. Prints the command line, and prints its output only if it fails.
 pub(super) fn run(command: &mut Command) -> Result<()> {
     let shown = shown(command);
     eprintln!("    {shown}");
@@ -184,7 +184,7 @@ pub(super) fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// A command as it is pasted into a shell.
+/// Formats a command so that it can be pasted into a shell.
 fn shown(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     let words: Vec<String> = words.map(|word| quoted(&word.to_string_lossy())).collect();

@@ -4,21 +4,21 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
-/// Folders that hold nothing of ours.
+/// Directories that contain no project files.
 const SKIPPED: [&str; 2] = ["target", "state"];
 
-/// Hidden folders that do.
+/// Hidden directories that contain project files.
 const HIDDEN: [&str; 3] = [".ci", ".cargo", ".github"];
 
-/// Endings of the files that people write; data and golden files are not held to the rules of text.
+/// Extensions of hand-written files. The text rules do not apply to data and golden files.
 const TEXT_ENDINGS: [&str; 7] = ["rs", "toml", "md", "sh", "yml", "yaml", "run"];
 
 /// One text file.
 #[derive(Clone, Debug)]
 pub(crate) struct Text {
-    /// Path from the root, with `/`.
+    /// The path relative to the root, separated by `/`.
     pub(crate) path: String,
-    /// What it holds.
+    /// The file's contents.
     pub(crate) text: String,
 }
 

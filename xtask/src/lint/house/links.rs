@@ -1,5 +1,5 @@
-//! Links between the project's pages lead somewhere: to a file that is there, and to a heading that it has. Links to the
-//! web are not looked at, as they change without a change of ours.
+//! Checks that links between the project's pages point to existing files and headings. Web links are not checked, because
+//! they can break without a change to this repository.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -18,7 +18,7 @@ pub(crate) fn check(root: &Path, texts: &[Text]) -> Vec<Finding> {
         .collect()
 }
 
-/// The targets of the links of a page with their lines; code is left out.
+/// Returns the targets of a page's links with their line numbers, ignoring code.
 fn links(text: &str) -> Vec<(usize, &str)> {
     let (mut found, mut in_block) = (Vec::new(), false);
     for (at, line) in text.lines().enumerate() {
@@ -28,7 +28,7 @@ fn links(text: &str) -> Vec<(usize, &str)> {
         if in_block {
             continue;
         }
-        // What stands between backticks is code.
+        // Text between backticks is code.
         for part in line.split('`').step_by(2) {
             let targets = part.split("](").skip(1).filter_map(|rest| rest.split_once(')'));
             found.extend(targets.map(|(target, _)| (at + 1, target)));
@@ -54,16 +54,16 @@ fn broken(root: &Path, texts: &[Text], page: &Text, target: &str) -> Option<Stri
     };
     let is_page = texts.iter().any(|text| text.path == path);
     if !is_page && !root.join(&path).exists() {
-        return Some(format!("the link `{target}` leads to {path}, which is not there"));
+        return Some(format!("the link `{target}` points to {path}, which does not exist"));
     }
     let anchor = anchor?;
     let linked = texts.iter().find(|text| text.path == path)?;
     let heads = linked.text.lines().filter(|line| line.starts_with('#')).map(slug);
     let missing = !heads.into_iter().any(|head| head == anchor);
-    missing.then(|| format!("the link `{target}` leads to a heading that {path} does not have"))
+    missing.then(|| format!("the link `{target}` points to a heading that {path} does not have"))
 }
 
-/// The path from the root of a file that is named in a page; a path that leaves the project stays as it is, and is not found.
+/// Resolves a link's path relative to the root. A path outside the project is left unchanged, so it is reported as missing.
 fn below(page: &str, file: &str) -> Option<String> {
     let mut path = PathBuf::from(page);
     path.pop();
@@ -77,7 +77,7 @@ fn below(page: &str, file: &str) -> Option<String> {
     Some(path.to_str()?.replace('\\', "/"))
 }
 
-/// The anchor of a heading, as GitHub and mdBook make it.
+/// Returns the anchor that GitHub and mdBook generate for a heading.
 fn slug(heading: &str) -> String {
     let text = heading.trim_start_matches('#').trim().to_lowercase();
     let kept = text.chars().filter(|c| c.is_alphanumeric() || "-_ ".contains(*c));
@@ -108,7 +108,7 @@ mod tests {
     fn a_link_to_a_file_that_is_not_there_is_found_with_its_line() {
         assert_eq!(
             found("text\n[a](../../../README.md) and [b](nowhere.md)\n"),
-            ["docs/guide/src/x.md:2: the link `nowhere.md` leads to docs/guide/src/nowhere.md, which is not there"]
+            ["docs/guide/src/x.md:2: the link `nowhere.md` points to docs/guide/src/nowhere.md, which does not exist"]
         );
         assert_eq!(found("[a](../../../../../etc)").len(), 1);
     }

@@ -13,7 +13,7 @@ const TABLE: &str = "tests/RULES.md";
 /// The table of operator rules.
 const SEMANTICS: &str = "tests/SEMANTICS.md";
 
-/// How many rules each section of the table has; 0 = the section is one rule.
+/// The number of rules in each section; 0 means that the section is a single rule.
 const SECTIONS: [(u32, u32); 11] = [
     (1, 15),
     (2, 11),
@@ -28,13 +28,13 @@ const SECTIONS: [(u32, u32); 11] = [
     (11, 0),
 ];
 
-/// What stands in place of tests where a rule's part does not exist yet, followed by what is missing.
+/// The marker that replaces the tests of an unimplemented rule. A description of the missing part follows it.
 const NOT_BUILT: &str = "not built:";
 
-/// How many sections the table of what operators do has; within one, rules are numbered from 1.
+/// The number of sections in the table of operator rules. Each section numbers its rules from 1.
 const SEMANTICS_SECTIONS: u32 = 22;
 
-/// Checks the tables; a project without them is not ours to judge. `cases` are the names of the cases in `tests/cases`.
+/// Checks the tables, if they exist. `cases` are the names of the cases in `tests/cases`.
 pub(crate) fn check(texts: &[Text], cases: &BTreeSet<String>) -> Vec<Finding> {
     let (mut findings, rows) = check_table(texts, TABLE, cases);
     if let Some(rows) = rows {
@@ -59,7 +59,7 @@ pub(crate) fn check(texts: &[Text], cases: &BTreeSet<String>) -> Vec<Finding> {
     findings
 }
 
-/// The names of the cases below `root/tests/cases`.
+/// Returns the names of the cases in `root/tests/cases`.
 pub(crate) fn cases(root: &Path) -> BTreeSet<String> {
     let files = std::fs::read_dir(root.join("tests/cases"))
         .into_iter()
@@ -74,7 +74,7 @@ pub(crate) fn cases(root: &Path) -> BTreeSet<String> {
     texts.flat_map(ids).collect()
 }
 
-/// What is wrong with the rows of one table, and which there are; `None` = there is no such table.
+/// Returns the findings and the rule numbers of one table, or `None` if the table does not exist.
 fn check_table(
     texts: &[Text],
     path: &'static str,
@@ -97,7 +97,7 @@ fn check_table(
             .split_once(NOT_BUILT)
             .is_some_and(|(_, why)| !why.trim().is_empty());
         if named.is_empty() && !not_built {
-            let message = format!("{number} names no test: add one, or say `{NOT_BUILT} …`");
+            let message = format!("{number} lists no test; add one, or write `{NOT_BUILT} …`");
             findings.push(Finding::new(path, line, message));
         }
         let wrong = named.iter().filter_map(|test| missing(texts, cases, test));
@@ -106,7 +106,7 @@ fn check_table(
     (findings, Some(rows))
 }
 
-/// The rows of all tables with their line numbers, without heads and rulers.
+/// Returns the rows of all tables with their line numbers, without headers and separators.
 fn rows_of(text: &str) -> impl Iterator<Item = (usize, Vec<&str>)> {
     let lines = text.lines().enumerate().filter(|(_, line)| line.starts_with('|'));
     lines
@@ -124,8 +124,8 @@ fn numbers() -> impl Iterator<Item = String> {
     })
 }
 
-/// What is wrong with a test: `end/of/a/path.rs::name_of_a_test`, where a name may end with `*`; `doc end/of/a/path.rs::name`,
-/// an example at what is defined there; `case NAME`, a case of `tests/cases`.
+/// Returns the problem with a test reference, if any. The forms are `end/of/a/path.rs::name_of_a_test`, where the name may
+/// end with `*`; `doc end/of/a/path.rs::name` for an item's doctest; and `case NAME` for a case in `tests/cases`.
 fn missing(texts: &[Text], cases: &BTreeSet<String>, test: &str) -> Option<String> {
     if let Some(case) = test.strip_prefix("case ") {
         return (!cases.contains(case)).then(|| format!("there is no case {case} in tests/cases"));
@@ -155,7 +155,7 @@ fn missing(texts: &[Text], cases: &BTreeSet<String>, test: &str) -> Option<Strin
     (!file.text.contains(&function)).then(|| format!("there is no test {name} in {}", file.path))
 }
 
-/// Whether what is defined under a name has an example in its documentation.
+/// Returns whether the item with the given name has an example in its documentation.
 fn has_example(text: &str, name: &str) -> bool {
     let lines: Vec<&str> = text.lines().map(str::trim).collect();
     let defines = |line: &str| {
@@ -231,7 +231,7 @@ mod tests {
         ] {
             let found = found(row);
             assert!(
-                found.len() == 1 && found[0].contains("names no test"),
+                found.len() == 1 && found[0].contains("lists no test"),
                 "{row}: {found:?}"
             );
         }
