@@ -54,10 +54,10 @@ tests:
     input_series:
       - { series: 'kafka_streams_task_records_lag{job="ill", instance="a", task_id="0_0", topic="in"}', values: '500x20' }
       - { series: 'kafka_streams_thread_process_total{job="ill", instance="a", thread_id="a-1"}', values: '7000x20' }
-      # As many records wait, and it works.
+      # The same backlog, but it is being processed.
       - { series: 'kafka_streams_task_records_lag{job="well", instance="b", task_id="0_0", topic="in"}', values: '500x20' }
       - { series: 'kafka_streams_thread_process_total{job="well", instance="b", thread_id="b-1"}', values: '7000+6000x20' }
-      # Nothing is processed, because there is nothing.
+      # Nothing is processed, because there is no input.
       - { series: 'kafka_streams_task_records_lag{job="well", instance="c", task_id="0_0", topic="in"}', values: '0x20' }
       - { series: 'kafka_streams_thread_process_total{job="well", instance="c", thread_id="c-1"}', values: '7000x20' }
     promql_expr_test:
@@ -93,7 +93,7 @@ tests:
   - name: input arrives faster than it is processed
     interval: 1m
     input_series:
-      # 100 records a second are processed, 110 come.
+      # 100 records per second are processed, and 110 arrive.
       - { series: 'kafka_streams_task_records_lag{job="ill", instance="a", task_id="0_0", topic="in"}', values: '6000+600x60' }
       - { series: 'kafka_streams_topic_records_consumed_total{job="ill", instance="a", task_id="0_0", topic="in"}', values: '0+6000x60' }
       - { series: 'kafka_streams_thread_process_total{job="ill", instance="a", thread_id="a-1"}', values: '0+6000x60' }
@@ -101,7 +101,7 @@ tests:
       - { series: 'kafka_streams_task_records_lag{job="well", instance="b", task_id="0_0", topic="in"}', values: '900000-6000x60' }
       - { series: 'kafka_streams_topic_records_consumed_total{job="well", instance="b", task_id="0_0", topic="in"}', values: '0+12000x60' }
       - { series: 'kafka_streams_thread_process_total{job="well", instance="b", thread_id="b-1"}', values: '0+12000x60' }
-      # A second's work more or less.
+      # The lag varies by about one second of work.
       - { series: 'kafka_streams_task_records_lag{job="well", instance="b", task_id="1_0", topic="other"}', values: '10+1x60' }
       - { series: 'kafka_streams_topic_records_consumed_total{job="well", instance="b", task_id="1_0", topic="other"}', values: '0+6000x60' }
     promql_expr_test:
@@ -114,7 +114,7 @@ tests:
     input_series:
       - { series: 'kafka_streams_client_state{job="ill", instance="a"}', values: '2 1x20' }
       - { series: 'kafka_streams_state_updater_active_restoring_tasks{job="ill", instance="a", thread_id="a-1"}', values: '0x20' }
-      # This one restores.
+      # This instance is restoring.
       - { series: 'kafka_streams_client_state{job="well", instance="b"}', values: '1x20' }
       - { series: 'kafka_streams_state_updater_active_restoring_tasks{job="well", instance="b", thread_id="b-1"}', values: '4x20' }
     promql_expr_test:
@@ -127,10 +127,10 @@ tests:
     input_series:
       - { series: 'kafka_streams_thread_transaction_abort_total{job="ill", instance="a", thread_id="a-1", reason="undelivered"}', values: '0+4x20' }
       - { series: 'kafka_streams_thread_commit_total{job="ill", instance="a", thread_id="a-1"}', values: '0+10x20' }
-      # As many, among ten commits a second.
+      # The same number of aborts, among ten commits per second.
       - { series: 'kafka_streams_thread_transaction_abort_total{job="well", instance="b", thread_id="b-1", reason="undelivered"}', values: '0+4x20' }
       - { series: 'kafka_streams_thread_commit_total{job="well", instance="b", thread_id="b-1"}', values: '0+600x20' }
-      # One abort, as after every rebalance that took long.
+      # A single abort, which is normal after a long rebalance.
       - { series: 'kafka_streams_thread_transaction_abort_total{job="well", instance="c", thread_id="c-1", reason="tasks-lost"}', values: '0x5 1x15' }
       - { series: 'kafka_streams_thread_commit_total{job="well", instance="c", thread_id="c-1"}', values: '0x20' }
     promql_expr_test:
@@ -165,7 +165,7 @@ tests:
       - { series: 'kafka_streams_task_last_stable_offset_lag{job="ill", instance="a", task_id="0_0", topic="in"}', values: '0 3+10x20' }
       - { series: 'kafka_streams_task_records_lag{job="ill", instance="a", task_id="0_0", topic="in"}', values: '0x21' }
       - { series: 'kafka_streams_topic_records_consumed_total{job="ill", instance="a", task_id="0_0", topic="in"}', values: '900x21' }
-      # Always some transaction is open, and records come all the same.
+      # A transaction is always open, but records still arrive.
       - { series: 'kafka_streams_task_last_stable_offset_lag{job="well", instance="b", task_id="0_0", topic="in"}', values: '5x21' }
       - { series: 'kafka_streams_task_records_lag{job="well", instance="b", task_id="0_0", topic="in"}', values: '0x21' }
       - { series: 'kafka_streams_topic_records_consumed_total{job="well", instance="b", task_id="0_0", topic="in"}', values: '0+600x21' }
@@ -297,7 +297,7 @@ tests:
     input_series:
       - { series: 'kafka_streams_memory_bytes{job="ill", instance="a", part="process"}', values: '950000000x10' }
       - { series: 'kafka_streams_memory_limit_bytes{job="ill", instance="a", part="process"}', values: '1000000000x10' }
-      # The block cache of RocksDB is always full, and that is as it should be.
+      # RocksDB's block cache is normally full.
       - { series: 'kafka_streams_memory_bytes{job="well", instance="b", part="process"}', values: '600000000x10' }
       - { series: 'kafka_streams_memory_limit_bytes{job="well", instance="b", part="process"}', values: '1000000000x10' }
       - { series: 'kafka_streams_memory_bytes{job="well", instance="b", part="storage"}', values: '270000000x10' }

@@ -162,7 +162,7 @@ impl InMemory {
     }
 }
 
-/// Returns a retry topic with unprocessed records. They are never due, because the driver's clock stands still.
+/// Returns a retry topic with unprocessed records. They are never due, because the driver's clock does not advance.
 fn waiting_retry_topic(driver: &TopologyTestDriver) -> Option<String> {
     let broker = driver.broker();
     let has_records = |at: TopicPartition| {

@@ -17,7 +17,7 @@
 //!
 //! ```text
 //! <prefix>/<application.id>/<task>/snapshots/<changelogs>/<position>-<id>.json   what a snapshot is made of; written last
-//! <prefix>/<application.id>/<task>/unfinished/<save or load>-<id>.json           what somebody is working with
+//! <prefix>/<application.id>/<task>/unfinished/<save or load>-<id>.json           a save or load in progress
 //! <prefix>/<application.id>/<task>/files/<id of the upload>-<name>               the files, each once for all snapshots
 //! <prefix>/<application.id>/<task>/damaged/<id of the upload>-<name>             which of them were found damaged
 //! ```

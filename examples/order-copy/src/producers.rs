@@ -96,7 +96,7 @@ impl Sender {
 /// Writes a source that can be read again, such as a file, to a topic exactly once.
 ///
 /// A transaction alone is not enough: when the response to its commit is lost, the next process doesn't know whether to repeat it. So
-/// each transaction also holds the position in the source, as the offset of a group that nobody joins. Brokers forget that offset after
+/// each transaction also holds the position in the source, as the offset of a group without members. Brokers expire that offset after
 /// `offsets.retention.minutes` (7 days) without a commit.
 ///
 /// Every step takes the import by value, because after any error the only way to continue is [`resume`](Self::resume).

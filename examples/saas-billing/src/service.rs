@@ -10,7 +10,7 @@ const SCHEMA: &str = "select pg_advisory_xact_lock(hashtext('statements schema')
     create table if not exists statements (
         id text primary key, customer text not null, kind text not null, due numeric not null, body json not null)";
 
-/// Serves HTTP on 127.0.0.1:8080 by default and, with a `database`, runs the [`export`] beside the billing.
+/// Serves HTTP on 127.0.0.1:8080 by default and, with a `database`, runs the [`export`] concurrently.
 pub fn on_brokers(app: App, database: Option<String>) -> App {
     let app = app.listen(([127, 0, 0, 1], 8080));
     let Some(database) = database else { return app };

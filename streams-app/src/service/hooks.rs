@@ -23,7 +23,7 @@ pub(crate) struct Hooks {
     pub(super) has_no_rolling_deploys: bool,
 }
 
-/// Work that runs beside the topology, such as an outbox relay or a second `KafkaStreams`. See [`App::companion`].
+/// Work that runs alongside the topology, such as an outbox relay or a second `KafkaStreams`. See [`App::companion`].
 pub trait Companion {
     /// Returns `false` once the companion has stopped. The application then stops with exit code 1.
     fn is_running(&self) -> bool;

@@ -141,7 +141,7 @@ impl Books<'_> {
         Ok(())
     }
 
-    /// Returns the first or last member whose key is `prefix` and a text, with that text.
+    /// Returns the first or last member whose key starts with `prefix`, and the rest of that key.
     pub(super) fn extreme_member(
         &mut self,
         prefix: &Vec<u8>,

@@ -15,7 +15,7 @@ const VERSION: u8 = 1;
 /// The first 96 bits of the SHA-256 of an event's source and id.
 pub(crate) type EventKey = [u8; 12];
 
-/// A record of the usage topic, on its way to the task that knows its id.
+/// A record of the usage topic, repartitioned to the task that deduplicates its id.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Received {
     Message(Box<Message>, Origin),
