@@ -135,7 +135,7 @@ pub static TABLE: &[Key] = &[
     key("processing.exception.handler", Clazz, "LogAndFailProcessingExceptionHandler", Honoured)
         .note("`LogAndFail…` or `LogAndContinue…`. Set a custom handler in code."),
     key("production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
-        .note("The default or `LogAndContinueExceptionHandler`. Set a custom handler in code."),
+        .note("`LogAndContinueExceptionHandler` is also accepted. Set a custom handler in code."),
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
         .note("Deprecated alias of `production.exception.handler`, which takes precedence."),

@@ -87,7 +87,7 @@ impl DroppedRecords {
             "too-large" => ("larger than the topic accepts", FAILED),
             SKIPPED_INPUT => (
                 "deleted from the input before they were read",
-                "have the producer send the offsets named in the log again, and raise the topic's retention",
+                "have the producer resend the records whose offsets were logged, and raise the topic's retention",
             ),
             REFUSED => ("could not be sent", "fix the cause named in the log"),
             _ => ("see the log", "see the runbook"),

@@ -96,17 +96,17 @@ pub enum Effect {
     },
     /// Fetch these partitions no more.
     Unassign {
-        /// Their numbers.
+        /// The partitions.
         partitions: Vec<PartitionId>,
     },
     /// Stop fetching until resumed: their queues are full.
     Pause {
-        /// Their numbers.
+        /// The partitions.
         partitions: Vec<PartitionId>,
     },
     /// Resume fetching.
     Resume {
-        /// Their numbers.
+        /// The partitions.
         partitions: Vec<PartitionId>,
     },
     /// Begin a transaction.

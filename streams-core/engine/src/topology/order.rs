@@ -69,7 +69,7 @@ pub(crate) struct OrderPlan {
     pub(crate) uncached_stores: BTreeSet<Arc<str>>,
     /// The sub-topologies with writers before their readers, each with the lowest id that is connected to it.
     pub(crate) subtopologies: Vec<(u32, u32)>,
-    /// By node: how far the timestamps of its input can be behind source time because operators upstream buffer records.
+    /// For each node, how far its input's timestamps can lag source time because upstream operators buffer records.
     holds: BTreeMap<Arc<str>, Hold>,
     /// The same by operator clock.
     clock_holds: BTreeMap<Arc<str>, Hold>,

@@ -1,4 +1,4 @@
-//! Applies run-time changes (KIP-834 and more) and notifies the instance's threads of them.
+//! Applies run-time changes, such as pause and resume (KIP-834), and notifies the instance's threads.
 
 use crate::kafka::shell::controls::HANDLERS;
 use std::collections::BTreeMap;
