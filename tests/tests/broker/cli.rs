@@ -225,7 +225,7 @@ fn an_application_begins_anew_after_a_reset_and_counts_everything_once() {
     let changelog = app.changelog("c");
     let planned = ask(&reset, 0);
     assert!(
-        planned.contains(&changelog) && planned.contains("state of tasks: 0_0"),
+        planned.contains(&changelog) && planned.contains("local task state): 0_0"),
         "{planned}"
     );
     assert!(

@@ -88,7 +88,7 @@ fn a_paused_application_keeps_its_tasks_processes_nothing_and_leaves_no_transact
         subtopology: 7,
         paused: true,
     });
-    assert!(unknown.unwrap_err().to_string().contains("only 0, 1"));
+    assert!(unknown.unwrap_err().to_string().contains("the sub-topologies are 0, 1"));
     stop(&streams);
 }
 
@@ -218,7 +218,7 @@ fn who_changed_what_is_logged_also_where_only_warnings_are() {
     for words in [
         r#"an operator changed the application application_id="audited" who="ann""#,
         r#"old="unlimited" new="7""#,
-        r#"change was refused application_id="audited" who="bob""#,
+        r#"rejected an operator's change application_id="audited" who="bob""#,
     ] {
         assert!(log.contains(words), "{words}: {log}");
     }

@@ -320,7 +320,7 @@ fn what_does_not_get_in_is_told_with_what_to_change() {
         (
             "another host",
             secured.tls("ELSEWHERE"),
-            "not for `127.0.0.1` but for broker.example, 10.9.8.7",
+            "not valid for `127.0.0.1` (it covers broker.example, 10.9.8.7)",
         ),
         (
             "no certificate of ours",

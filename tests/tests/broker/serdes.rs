@@ -88,7 +88,7 @@ fn old_rows_are_read_lazily_and_after_a_migration_the_upcaster_can_go() {
     *program.lock().unwrap() = both();
     let streams = live(&[(0, "a", "x")]);
     assert_command("migrate --apply", 2, "has members");
-    assert_command("migrate", 1, "hours: rows of an older form: 2");
+    assert_command("migrate", 1, "hours: rows in an older format: 2");
     stop(&streams);
     assert_rows([marked("Ax"), b"b".into(), b"c".into()]);
 

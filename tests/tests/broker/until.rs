@@ -134,7 +134,7 @@ fn a_run_that_is_closed_or_stands_still_says_so() {
     let beyond = || RunUntil::offsets([(TopicPartition::new(app.name("in"), 0), 500)]);
     let refused = app.instance_at(app.state.path()).run_until(beyond()).unwrap_err();
     assert!(
-        refused.to_string().contains("until now, not until offset 500"),
+        refused.to_string().contains("until now instead of until offset 500"),
         "{refused}"
     );
 
@@ -289,7 +289,7 @@ fn a_run_under_the_id_of_an_earlier_one_reads_what_it_asks_for_or_is_refused() {
     run(1_002, 1_004).unwrap();
     let refused = run(1_002, 1_006).unwrap_err();
     assert!(
-        refused.contains("until time 1004, not from time 1002 until time 1006"),
+        refused.contains("until time 1004 instead of from time 1002 until time 1006"),
         "{refused}"
     );
     let is_deleted = || Ok(wait(admin().delete_groups(&[&app.id], &AdminOptions::new())).unwrap()[0].is_ok());

@@ -201,7 +201,7 @@ fn a_mechanism_that_the_listener_lacks_and_a_listener_without_logins_are_told_ap
         &by_password("PLAIN"),
         &mut answer(33, &["SCRAM-SHA-256", "OAUTHBEARER"]),
     );
-    assert!(text.contains("by PLAIN but by SCRAM-SHA-256, OAUTHBEARER"), "{text}");
+    assert!(text.contains("PLAIN, only SCRAM-SHA-256, OAUTHBEARER"), "{text}");
     let text = refusal(&by_password("PLAIN"), &mut answer(34, &[]));
     assert!(
         text.contains("does not use SASL") && text.contains("security.protocol=PLAINTEXT"),

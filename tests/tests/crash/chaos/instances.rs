@@ -387,7 +387,7 @@ fn is_rebuilt(lines: &[String], group: &str, task: &str) -> bool {
             .filter_map(|line| line.split_once(&text)?.1.split(' ').next())
             .collect()
     };
-    !stores("starting a full restore").is_disjoint(&stores("store restored"))
+    !stores("starting a full restore of the store").is_disjoint(&stores("store restored"))
 }
 
 #[test]
