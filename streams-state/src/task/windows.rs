@@ -3,6 +3,7 @@
 use std::ops::Bound;
 
 use super::{StoreView, TaskState};
+use crate::codec::window_key::WindowKey;
 use crate::error::StateError;
 use crate::metadata::StoreMetadata;
 use crate::range::Direction;
@@ -45,6 +46,56 @@ impl TaskState {
             }
             other => other,
         })
+    }
+
+    /// Like [`TaskState::window_put`], for a caller that knows that any duplicates of this key and start are numbered
+    /// from 1. The first of them then costs a point lookup instead of a range scan.
+    ///
+    /// # Errors
+    /// As [`TaskState::window_put`].
+    #[doc(hidden)]
+    pub fn window_append(
+        &mut self,
+        id: StoreId,
+        key: &[u8],
+        start_ms: i64,
+        value: &[u8],
+    ) -> Result<Option<u32>, StateError> {
+        let layout = self.shape.window(id)?;
+        if layout.retain_duplicates && start_ms >= 0 {
+            let sequence = 1;
+            let first = layout.local_key(&WindowKey {
+                key,
+                start_ms,
+                sequence,
+            });
+            let (mut rows, mut exists) = (self.view(id)?, false);
+            rows.get(&first, &mut |row| exists = row.is_some())?;
+            if !exists {
+                return rows.put(&first, Some(value)).map(|()| Some(sequence));
+            }
+        }
+        self.window_put(id, key, start_ms, Some(value))
+    }
+
+    /// Returns an upper bound of the stored window starts or session ends: the last millisecond of the newest time
+    /// bucket, or -1 if the store is empty.
+    ///
+    /// # Errors
+    /// Unknown store, neither a window nor a session store, or the storage could not be read.
+    #[doc(hidden)]
+    pub fn latest_window_ms(&mut self, id: StoreId) -> Result<i64, StateError> {
+        let width_ms = self.shape.bucket_ms(id)?;
+        let start_ms = self.newest_bucket(id)?.map(|bucket| bucket.saturating_mul(width_ms));
+        Ok(start_ms.map_or(-1, |start_ms| start_ms.saturating_add(width_ms - 1)))
+    }
+
+    fn newest_bucket(&mut self, id: StoreId) -> Result<Option<i64>, StateError> {
+        let mut rows = self
+            .view(id)?
+            .range(Bound::Unbounded, Bound::Unbounded, Direction::Reverse)?;
+        let newest = rows.next_row()?.and_then(|(key, _)| key.first_chunk::<8>().copied());
+        Ok(newest.map(|bucket| i64::try_from(u64::from_be_bytes(bucket)).unwrap_or(i64::MAX)))
     }
 
     /// Calls `read` once with the value of `key` in the window that starts at `start_ms`.
@@ -162,12 +213,7 @@ impl TaskState {
         else {
             return Ok(0);
         };
-        let mut rows = self
-            .view(id)?
-            .range(Bound::Unbounded, Bound::Unbounded, Direction::Reverse)?;
-        let newest = rows.next_row()?.and_then(|(key, _)| key.first_chunk::<8>().copied());
-        drop(rows);
-        let newest = newest.and_then(|bucket| i64::try_from(u64::from_be_bytes(bucket)).ok());
+        let newest = self.newest_bucket(id)?.filter(|bucket| *bucket < i64::MAX);
         let newest_ms = newest.unwrap_or(0).saturating_mul(segment_interval_ms);
         let live_from_ms = newest_ms.saturating_sub(retention_ms).saturating_sub(more_ms);
         if live_from_ms <= 0 {

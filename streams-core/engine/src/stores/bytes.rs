@@ -106,7 +106,7 @@ impl ByteRows {
         })
     }
 
-    /// Runs `work` and notes how long it took.
+    /// Runs `work` and records how long it took.
     pub(super) fn timed<R>(&self, op: StoreOp, work: impl FnOnce() -> R) -> R {
         let started = self.base.meter.start();
         let result = work();

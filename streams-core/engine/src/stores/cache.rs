@@ -7,6 +7,7 @@ use std::hash::BuildHasher;
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 
+use super::session_index::SessionIndex;
 use crate::Headers;
 use crate::processor::RecordContext;
 
@@ -43,6 +44,8 @@ pub(crate) struct Slot<V> {
     pub(crate) existed: bool,
     /// Not yet in the task's byte store.
     pub(crate) unserialized: bool,
+    /// Whether a scan has written the entry to the task's byte store since the last flush.
+    pub(crate) written_for_scan: bool,
     value_len: usize,
     charged: usize,
     newer: u32,
@@ -61,6 +64,8 @@ pub(crate) struct Cache<V> {
     /// Entries that are not yet in the task's byte store, and some that are.
     to_serialize: Vec<u32>,
     charged: usize,
+    /// Empty except in session stores.
+    pub(super) sessions: SessionIndex,
 }
 
 impl<V> Default for Cache<V> {
@@ -74,6 +79,7 @@ impl<V> Default for Cache<V> {
             dirty: Vec::new(),
             flushing: Vec::new(),
             to_serialize: Vec::new(),
+            sessions: SessionIndex::default(),
             charged: 0,
         }
     }
@@ -104,6 +110,7 @@ impl<V> Cache<V> {
             context: None,
             existed: false,
             unserialized: false,
+            written_for_scan: false,
             value_len,
             charged: 0,
             newer: NONE,
@@ -247,7 +254,7 @@ impl<V> Cache<V> {
     }
 
     pub(crate) fn charged(&self) -> usize {
-        self.charged
+        self.charged + self.sessions.bytes()
     }
 
     fn touch(&mut self, at: u32) {

@@ -41,11 +41,18 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             };
             slot.unserialized = false;
             key.extend_from_slice(&slot.key);
-            (slot.held.take(), slot.old.take(), context, slot.existed)
+            let written_for_scan = std::mem::take(&mut slot.written_for_scan);
+            (
+                slot.held.take(),
+                slot.old.take(),
+                context,
+                slot.existed,
+                written_for_scan,
+            )
         };
-        let (held, old, context, existed) = taken;
+        let (held, old, context, existed, written_for_scan) = taken;
         cx.current = context;
-        let held = match self.write_entry(cx, &key, &held, (at, existed))? {
+        let held = match self.write_entry(cx, &key, &held, (at, existed, written_for_scan))? {
             true => self.forward(cx, &key, held, old.as_deref())?,
             false => held,
         };
@@ -66,7 +73,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         cx: &mut TaskContext,
         key: &[u8],
         held: &Held<V>,
-        (at, existed): (u32, bool),
+        (at, existed, written_for_scan): (u32, bool, bool),
     ) -> ProcessResult<bool> {
         let timestamp_ms = cx.current.timestamp_ms;
         match held {
@@ -80,8 +87,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 if existed {
                     let headers = cx.current.headers.clone();
                     self.store_and_log(cx, key, None, timestamp_ms, &headers)?;
-                } else {
-                    // A scan may have written the row, and the delete after it is still to be written.
+                } else if written_for_scan {
                     self.layout
                         .write(&mut cx.state, self.base.id, key, None)
                         .map_err(|e| Error::state(cx.task(), e))?;
@@ -135,6 +141,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             if !std::mem::take(&mut slot.unserialized) {
                 continue;
             }
+            slot.written_for_scan = true;
             let value = match &slot.held {
                 Held::Value(value, time) => Some((value, *time)),
                 Held::Absent | Held::Out => None,
@@ -196,10 +203,18 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let mut cache = self.cache.borrow_mut();
         while self.base.budget.is_over() {
             let Some(at) = next(&cache) else { break };
-            let before = cache.charged();
-            cache.remove(at);
-            self.base.budget.charge(before, cache.charged());
+            self.uncache(&mut cache, at);
         }
+    }
+
+    /// Removes a clean entry. Its row is read from the task's storage the next time.
+    pub(super) fn uncache(&self, cache: &mut Cache<V>, at: u32) {
+        if let Some(time_ms) = cache.slot(at).and_then(|slot| self.layout.bucket_time_ms(&slot.key)) {
+            self.cached_after_ms.set(self.cached_after_ms.get().max(time_ms));
+        }
+        let before = cache.charged();
+        cache.remove(at);
+        self.base.budget.charge(before, cache.charged());
     }
 
     pub(super) fn recharge(&self, at: u32, len: usize) {

@@ -40,6 +40,8 @@ pub struct JoinWindowStore<K, V> {
     options: JoinWindowOptions,
     clock: Cell<Option<OperatorTime>>,
     bucket_ms: Cell<i64>,
+    /// Every later row was written by this instance, which numbers the rows of a key and time from 1. Java does not.
+    own_after_ms: Cell<i64>,
     sampler: key_check::Sampler,
 }
 
@@ -53,6 +55,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             options,
             clock: Cell::new(None),
             bucket_ms: Cell::new(1),
+            own_after_ms: Cell::new(i64::MAX),
             sampler: key_check::Sampler::default(),
         }
     }
@@ -108,9 +111,11 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             return Ok(());
         }
         let started = self.rows.base.meter.start();
-        let written = cx
-            .state()
-            .window_put(self.rows.base.id, &key, record.timestamp_ms, Some(&value));
+        let (id, time_ms) = (self.rows.base.id, record.timestamp_ms);
+        let written = match time_ms > self.own_after_ms.get() {
+            true => cx.state().window_append(id, &key, time_ms, &value),
+            false => cx.state().window_put(id, &key, time_ms, Some(&value)),
+        };
         self.rows.base.meter.done(StoreOp::Put, started);
         let Some(sequence) = self.rows.state(cx, written)? else {
             return Ok(());
@@ -168,6 +173,11 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
 }
 
 impl<K: 'static, V: 'static> ManagedStore for JoinWindowStore<K, V> {
+    fn open(&self, cx: &mut TaskContext) {
+        let latest_ms = cx.state().latest_window_ms(self.rows.base.id);
+        self.own_after_ms.set(latest_ms.unwrap_or(i64::MAX));
+    }
+
     fn check_stored_keys(&self, cx: &mut TaskContext) -> ProcessResult {
         let keys = first_window_keys(&mut cx.state, self.rows.base.id, key_check::SAMPLE, |key, _| {
             key.to_vec()

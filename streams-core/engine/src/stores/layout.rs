@@ -58,6 +58,12 @@ pub trait Layout: 'static {
         None
     }
 
+    /// Returns whether identities are session keys.
+    #[doc(hidden)]
+    fn has_sessions(&self) -> bool {
+        false
+    }
+
     /// Returns the bytes that follow the identity in the changelog key.
     fn changelog_suffix(&self) -> &'static [u8] {
         &[]
@@ -309,6 +315,10 @@ impl<K: 'static> Layout for SessionLayout<K> {
 
     fn bucket_time_ms(&self, key: &[u8]) -> Option<i64> {
         Some(session_of(key).end_ms)
+    }
+
+    fn has_sessions(&self) -> bool {
+        true
     }
 }
 

@@ -15,6 +15,9 @@ mod managed;
 mod pending;
 mod read;
 mod session;
+mod session_index;
+#[cfg(test)]
+mod shortcut_tests;
 mod suppress;
 mod table;
 #[cfg(test)]

@@ -123,10 +123,14 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             }
         }
         let mut len = 0;
-        let row = self.read_stored(cx, key, |this, cx, bytes| {
-            len = bytes.len();
-            this.decode_value(cx, bytes)
-        })?;
+        let is_new = |time_ms| found.is_none() && time_ms > self.cached_after_ms.get();
+        let row = match self.layout.bucket_time_ms(key).is_some_and(is_new) {
+            true => None,
+            false => self.read_stored(cx, key, |this, cx, bytes| {
+                len = bytes.len();
+                this.decode_value(cx, bytes)
+            })?,
+        };
         let held = row.map_or(Held::Absent, |row| Held::Value(row.value, row.timestamp_ms));
         let mut cache = self.cache.borrow_mut();
         let before = cache.charged();

@@ -1,5 +1,6 @@
 //! Session lookups by key.
 
+use super::cache::Held;
 use super::layout::SessionLayout;
 use super::typed::TypedStore;
 use crate::Window;
@@ -22,24 +23,69 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         to_start_ms: i64,
     ) -> ProcessResult<Vec<(Window, V)>> {
         let started = self.base.meter.start();
-        self.serialize_dirty(cx)?;
         let encoded = self.encode_with(cx, |topic, out| {
             self.layout.key_serde().serialize_guarded(topic, key, out)
         })?;
-        let Some(bytes) = encoded else { return Ok(Vec::new()) };
+        let Some(mut key) = encoded else { return Ok(Vec::new()) };
+        let listed = self.cache.borrow().sessions.find(&key, from_end_ms, to_start_ms);
+        let found = match listed {
+            Some(windows) => self.read_listed(cx, &mut key, windows),
+            None => self.scan(cx, &key, from_end_ms, to_start_ms),
+        };
+        *self.key_buffer.borrow_mut() = key;
+        self.base.meter.done(StoreOp::Fetch, started);
+        found
+    }
+
+    /// Reads the listed sessions through the cache, and removes those that do not exist from the index.
+    fn read_listed(
+        &self,
+        cx: &TaskContext,
+        key: &mut Vec<u8>,
+        windows: Vec<Window>,
+    ) -> ProcessResult<Vec<(Window, V)>> {
+        let (key_len, mut found) = (key.len(), Vec::new());
+        let mut bytes = self.value_buffer.take();
+        for window in windows {
+            key.extend_from_slice(&window.end_ms.to_be_bytes());
+            key.extend_from_slice(&window.start_ms.to_be_bytes());
+            let at = self.load(cx, key)?;
+            key.truncate(key_len);
+            let mut cache = self.cache.borrow_mut();
+            // Values need not implement `Clone`, so the serde makes the copy.
+            bytes.clear();
+            if let Some(Held::Value(value, time)) = cache.slot(at).map(|slot| &slot.held)
+                && self.encode_value(cx, value, *time, &mut bytes)?
+            {
+                found.push((window, self.decode_value(cx, &bytes)?.value));
+            } else {
+                let before = cache.charged();
+                cache.sessions.remove(key, window);
+                self.base.budget.charge(before, cache.charged());
+            }
+        }
+        self.value_buffer.replace(bytes);
+        Ok(found)
+    }
+
+    fn scan(
+        &self,
+        cx: &mut TaskContext,
+        key: &[u8],
+        from_end_ms: i64,
+        to_start_ms: i64,
+    ) -> ProcessResult<Vec<(Window, V)>> {
+        self.serialize_dirty(cx)?;
         let task = cx.task();
-        let rows = cx
+        let mut rows = cx
             .state()
-            .session_find(self.base.id, &bytes, from_end_ms, to_start_ms)
-            .map_err(|source| Error::state(task, source));
-        *self.key_buffer.borrow_mut() = bytes;
-        let mut rows = rows?;
+            .session_find(self.base.id, key, from_end_ms, to_start_ms)
+            .map_err(|source| Error::state(task, source))?;
         let mut found = Vec::new();
         while let Some((session, value)) = rows.next_row().map_err(|source| Error::state(task, source))? {
             let window = Window::new(session.start_ms, session.end_ms);
             found.push((window, self.decode_value(cx, value)?.value));
         }
-        self.base.meter.done(StoreOp::Fetch, started);
         Ok(found)
     }
 }

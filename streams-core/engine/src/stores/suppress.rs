@@ -1,14 +1,15 @@
 //! The buffer of a suppressed table: the last update of each key, ordered by buffer time.
 //!
 //! The changelog format is that of Java's `InMemoryTimeOrderedKeyValueChangeBuffer`. The rows are stored in the task's
-//! state, so a restart needs no replay.
+//! state, so a restart needs no replay. An update that is released before the next flush is neither stored nor logged.
 
 use std::any::Any;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::ops::Bound;
 use std::rc::Rc;
 
+use rustc_hash::{FxHashMap, FxHashSet};
 use streams_state::Direction;
 
 use super::bytes::ByteRows;
@@ -19,30 +20,50 @@ use crate::processor::{RecordContext, TaskContext};
 use crate::serde::SharedSerde;
 use crate::{Change, Headers, Record};
 
-type Bytes = Box<[u8]>;
+type Key = Rc<[u8]>;
 
-/// An index of the buffered entries, without their values.
+/// The memory cost of an unwritten value in addition to its size as Java counts it.
+const UNWRITTEN_OVERHEAD_BYTES: usize = size_of::<BufferedValue>() + 64;
+
+/// A buffered key, without its value.
+#[derive(Clone, Copy)]
+struct Entry {
+    time_ms: i64,
+    /// The size as Java counts it.
+    size: usize,
+    /// Whether the task's state has a row for the key.
+    is_stored: bool,
+    /// Whether the changelog has a row for the key.
+    is_logged: bool,
+}
+
+/// The in-memory part of a buffer.
 #[derive(Default)]
 struct Index {
-    /// The bytes charged for each entry, by time and key.
-    by_time: BTreeMap<(i64, Bytes), usize>,
-    by_key: HashMap<Bytes, i64>,
+    by_time: BTreeSet<(i64, Key)>,
+    by_key: FxHashMap<Key, Entry>,
     bytes: usize,
+    /// The keys to log at the next flush.
+    dirty: FxHashSet<Key>,
+    /// Values that are newer than the task's state. They count towards the cache budget.
+    unwritten: FxHashMap<Key, BufferedValue>,
+    unwritten_bytes: usize,
 }
 
 impl Index {
-    /// Records an entry, which keeps its position if it is already buffered.
-    fn set(&mut self, time_ms: i64, key: &[u8], size: usize) {
-        let time_ms = *self.by_key.entry(key.into()).or_insert(time_ms);
-        let before = self.by_time.insert((time_ms, key.into()), size);
-        self.bytes = self.bytes + size - before.unwrap_or(0);
+    fn insert(&mut self, key: Key, entry: Entry) {
+        self.bytes += entry.size;
+        match self.by_key.insert(Rc::clone(&key), entry) {
+            Some(before) => self.bytes -= before.size,
+            None => drop(self.by_time.insert((entry.time_ms, key))),
+        }
     }
 
-    fn take_first(&mut self) -> Option<Bytes> {
-        let ((_, key), size) = self.by_time.pop_first()?;
-        self.by_key.remove(&key);
-        self.bytes -= size;
-        Some(key)
+    fn take_first(&mut self) -> Option<(Key, Entry)> {
+        let (_, key) = self.by_time.pop_first()?;
+        let entry = self.by_key.remove(&key)?;
+        self.bytes -= entry.size;
+        Some((key, entry))
     }
 }
 
@@ -62,8 +83,6 @@ pub struct SuppressBuffer<K, V> {
     key: SharedSerde<K>,
     value: SharedSerde<V>,
     index: RefCell<Index>,
-    /// Keys that are to be logged at the next flush.
-    dirty: RefCell<BTreeSet<Bytes>>,
 }
 
 impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
@@ -74,7 +93,6 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             key,
             value,
             index: RefCell::default(),
-            dirty: RefCell::default(),
         }
     }
 
@@ -89,9 +107,13 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         for row in rows {
             let (key, bytes) = self.rows.state(cx, row)?;
             let value = self.read(cx, &bytes)?;
-            self.index
-                .borrow_mut()
-                .set(value.time_ms, &key, size_of_entry(&key, &value));
+            let entry = Entry {
+                time_ms: value.time_ms,
+                size: size_of_entry(&key, &value),
+                is_stored: true,
+                is_logged: true,
+            };
+            self.index.borrow_mut().insert(key.into(), entry);
         }
         Ok(())
     }
@@ -117,11 +139,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     /// Returns the buffer time of the first entry, in ms since the Unix epoch.
     #[must_use]
     pub fn first_time_ms(&self) -> Option<i64> {
-        self.index
-            .borrow()
-            .by_time
-            .first_key_value()
-            .map(|((time, _), _)| *time)
+        self.index.borrow().by_time.first().map(|(time, _)| *time)
     }
 
     /// Buffers an update under `time_ms`. If the key is already buffered, its update is replaced, but it keeps its time
@@ -138,9 +156,10 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             None => Ok(None),
         };
         let (old, new) = (encode(cx, &record.value.old)?, encode(cx, &record.value.new)?);
-        let waiting = self.get(cx, &key)?;
-        let (prior, time_ms) = match waiting {
-            Some(waiting) => (waiting.prior, waiting.time_ms),
+        let key = Key::from(key);
+        let before = self.index.borrow().by_key.get(&key).copied();
+        let (prior, time_ms) = match before {
+            Some(before) => (self.take_value(cx, &key, before)?.prior, before.time_ms),
             None => (old.clone(), time_ms),
         };
         let from = cx.record_context();
@@ -158,12 +177,53 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             new,
             time_ms,
         };
-        let mut bytes = Vec::new();
-        value.encode(&mut bytes).map_err(|e| self.rows.corrupted(cx, e))?;
-        self.rows.put(cx, &key, Some(&bytes))?;
-        self.index.borrow_mut().set(time_ms, &key, size_of_entry(&key, &value));
+        self.hold(key, value, before);
         self.measure();
-        self.dirty.borrow_mut().insert(key.into());
+        match self.rows.base.budget.max_bytes() {
+            0 => self.write_values(cx),
+            _ => Ok(()),
+        }
+    }
+
+    fn hold(&self, key: Key, value: BufferedValue, before: Option<Entry>) {
+        let mut index = self.index.borrow_mut();
+        let was_dirty = !index.dirty.insert(Rc::clone(&key));
+        let entry = Entry {
+            time_ms: value.time_ms,
+            size: size_of_entry(&key, &value),
+            is_stored: before.is_some_and(|before| before.is_stored),
+            // A dirty key without an entry was released, and its tombstone has not been logged yet.
+            is_logged: before.map_or(was_dirty, |before| before.is_logged),
+        };
+        index.insert(Rc::clone(&key), entry);
+        index.unwritten.insert(key, value);
+        index.unwritten_bytes += entry.size + UNWRITTEN_OVERHEAD_BYTES;
+        self.rows.base.budget.charge(0, entry.size + UNWRITTEN_OVERHEAD_BYTES);
+    }
+
+    /// Returns the value of an entry that is being replaced or released.
+    fn take_value(&self, cx: &TaskContext, key: &[u8], entry: Entry) -> ProcessResult<BufferedValue> {
+        let mut index = self.index.borrow_mut();
+        let Some(value) = index.unwritten.remove(key) else {
+            return self.stored_value(cx, key);
+        };
+        index.unwritten_bytes -= entry.size + UNWRITTEN_OVERHEAD_BYTES;
+        self.rows.base.budget.charge(entry.size + UNWRITTEN_OVERHEAD_BYTES, 0);
+        Ok(value)
+    }
+
+    /// Moves the unwritten values to the task's state.
+    fn write_values(&self, cx: &mut TaskContext) -> ProcessResult {
+        let mut index = self.index.borrow_mut();
+        let freed = std::mem::take(&mut index.unwritten_bytes);
+        self.rows.base.budget.charge(freed, 0);
+        let mut bytes = Vec::new();
+        for (key, value) in std::mem::take(&mut index.unwritten) {
+            bytes.clear();
+            value.encode(&mut bytes).map_err(|e| self.rows.corrupted(cx, e))?;
+            self.rows.put(cx, &key, Some(&bytes))?;
+            index.by_key.entry(key).and_modify(|entry| entry.is_stored = true);
+        }
         Ok(())
     }
 
@@ -172,16 +232,19 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     /// # Errors
     /// Fails if the entry cannot be read or deleted.
     pub fn release_first(&self, cx: &mut TaskContext) -> ProcessResult<Option<Released<K, V>>> {
-        let Some(key) = self.index.borrow_mut().take_first() else {
+        let Some((key, entry)) = self.index.borrow_mut().take_first() else {
             return Ok(None);
         };
         self.measure();
-        let Some(waiting) = self.get(cx, &key)? else {
-            return Err(self.rows.corrupted(cx, "a suppression buffer entry has no row"));
-        };
-        self.rows.put(cx, &key, None)?;
+        let waiting = self.take_value(cx, &key, entry)?;
+        if entry.is_stored {
+            self.rows.put(cx, &key, None)?;
+        }
         let typed_key = self.rows.decode(cx, &*self.key, &key)?;
-        self.dirty.borrow_mut().insert(key);
+        match entry.is_logged {
+            true => self.index.borrow_mut().dirty.insert(key),
+            false => self.index.borrow_mut().dirty.remove(&key),
+        };
         let decode = |value: Option<Vec<u8>>| {
             value
                 .map(|value| self.rows.decode(cx, &*self.value, &value))
@@ -214,18 +277,23 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         let Some(key) = self.rows.encode(cx, "key", &*self.key, key)? else {
             return Ok(None);
         };
-        if !self.index.borrow().by_key.contains_key(key.as_slice()) {
+        let index = self.index.borrow();
+        if !index.by_key.contains_key(key.as_slice()) {
             return Ok(None);
         }
-        let waiting = self.get(cx, &key)?;
-        let prior = waiting.and_then(|waiting| waiting.prior);
+        let prior = match index.unwritten.get(key.as_slice()) {
+            Some(value) => value.prior.clone(),
+            None => self.stored_value(cx, &key)?.prior,
+        };
         let prior = prior.map(|prior| self.rows.decode(cx, &*self.value, &prior));
         Ok(Some(prior.transpose()?))
     }
 
-    fn get(&self, cx: &TaskContext, key: &[u8]) -> ProcessResult<Option<BufferedValue>> {
-        let bytes = self.rows.get(cx, key)?;
-        bytes.map(|bytes| self.read(cx, &bytes)).transpose()
+    fn stored_value(&self, cx: &TaskContext, key: &[u8]) -> ProcessResult<BufferedValue> {
+        match self.rows.get(cx, key)? {
+            Some(bytes) => self.read(cx, &bytes),
+            None => Err(self.rows.corrupted(cx, "a suppression buffer entry has no row")),
+        }
     }
 
     fn read(&self, cx: &TaskContext, bytes: &[u8]) -> ProcessResult<BufferedValue> {
@@ -245,7 +313,10 @@ fn size_of_entry(key: &[u8], value: &BufferedValue) -> usize {
 
 impl<K: 'static, V: 'static> ManagedStore for SuppressBuffer<K, V> {
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
-        let dirty = std::mem::take(&mut *self.dirty.borrow_mut());
+        self.write_values(cx)?;
+        let mut index = self.index.borrow_mut();
+        let mut dirty = Vec::from_iter(std::mem::take(&mut index.dirty));
+        dirty.sort_unstable();
         let version: Headers = [(SUPPRESS_VERSION_HEADER, Some(&SUPPRESS_VERSION_VALUE[..]))]
             .into_iter()
             .collect();
@@ -256,23 +327,30 @@ impl<K: 'static, V: 'static> ManagedStore for SuppressBuffer<K, V> {
                 Some(row) => self.rows.log(cx, &key, Some(&row), now_ms, &version)?,
                 None => self.rows.log(cx, &key, None, now_ms, Headers::empty())?,
             }
+            index.by_key.entry(key).and_modify(|entry| entry.is_logged = true);
         }
         Ok(())
     }
 
     fn is_dirty(&self) -> bool {
-        !self.dirty.borrow().is_empty()
+        !self.index.borrow().dirty.is_empty()
     }
 
-    fn evict(&self, _cx: &mut TaskContext) -> ProcessResult {
-        Ok(())
+    fn evict(&self, cx: &mut TaskContext) -> ProcessResult {
+        self.write_values(cx)
     }
 
     fn cached_bytes(&self) -> usize {
-        0
+        self.index.borrow().unwritten_bytes
     }
 
     fn as_any(self: Rc<Self>) -> Rc<dyn Any> {
         self
+    }
+}
+
+impl<K, V> Drop for SuppressBuffer<K, V> {
+    fn drop(&mut self) {
+        self.rows.base.budget.charge(self.index.get_mut().unwritten_bytes, 0);
     }
 }

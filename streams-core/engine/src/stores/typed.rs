@@ -54,6 +54,8 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) send_old: Cell<bool>,
     pub(super) users: RefCell<Vec<LiveFrom>>,
     pub(super) retention: Option<Retention>,
+    /// Every row with a later window start or session end is in the cache, so a miss needs no storage read.
+    pub(super) cached_after_ms: Cell<i64>,
     pub(super) key_buffer: RefCell<Vec<u8>>,
     pub(super) value_buffer: RefCell<Vec<u8>>,
     sampler: Sampler,
@@ -74,6 +76,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             send_old: Cell::new(false),
             users: RefCell::default(),
             retention: None,
+            cached_after_ms: Cell::new(i64::MAX),
             key_buffer: RefCell::default(),
             value_buffer: RefCell::default(),
             sampler: Sampler::default(),
@@ -329,6 +332,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
     fn open(&self, cx: &mut TaskContext) {
         self.open_retention(cx);
+        self.open_cache(cx);
     }
 
     fn check_stored_keys(&self, cx: &mut TaskContext) -> ProcessResult {
@@ -359,12 +363,14 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
     }
 
     fn evict(&self, cx: &mut TaskContext) -> ProcessResult {
+        self.shrink_session_index();
         // As in Java, a flush happens only when a dirty entry is next to be evicted, so a full cache keeps merging
         // updates of hot keys.
         self.forget_while_over(Cache::oldest_if_clean);
         if self.base.budget.is_over() {
             self.flush_dirty(cx)?;
             self.forget_while_over(Cache::oldest_clean);
+            self.shrink_session_index();
         }
         Ok(())
     }

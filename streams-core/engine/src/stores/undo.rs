@@ -45,11 +45,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             None if slot.context.is_some() && had_row => return Err(self.base.not_given_back(cx)),
             None if slot.context.is_some() => slot.held = Held::Absent,
             // A clean row is read again from the task's storage.
-            None => {
-                let before = cache.charged();
-                cache.remove(at);
-                self.base.budget.charge(before, cache.charged());
-            }
+            None => self.uncache(&mut cache, at),
         }
         Ok(())
     }

@@ -4,8 +4,9 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::layout::{Layout, WindowLayout};
+use super::layout::{Layout, WindowLayout, session_of};
 use super::managed::ValueAndTimestamp;
+use super::session_index::SessionIndex;
 use super::typed::{TypedStore, Update};
 use crate::error::{Error, ProcessResult};
 use crate::processor::{OperatorTime, TaskContext};
@@ -68,8 +69,37 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         self.keep_from(move |cx| Some(cx.observed(clock).saturating_sub(retention_ms)));
     }
 
+    /// Finds the time after which the store has no rows yet. If that fails, every cache miss reads the storage and
+    /// reports the error.
+    pub(super) fn open_cache(&self, cx: &mut TaskContext) {
+        if self.options.caching
+            && let Ok(latest_ms) = cx.state().latest_window_ms(self.base.id)
+        {
+            self.cached_after_ms.set(latest_ms);
+            if self.layout.has_sessions() {
+                self.cache.borrow_mut().sessions = SessionIndex::after(latest_ms);
+            }
+        }
+    }
+
+    /// Frees the session index if the caches are full and it takes more than half of this store's share.
+    pub(super) fn shrink_session_index(&self) {
+        let mut cache = self.cache.borrow_mut();
+        let before = cache.charged();
+        if self.base.budget.is_over() && cache.sessions.bytes() > before / 2 {
+            cache.sessions.clear();
+            self.base.budget.charge(before, cache.charged());
+        }
+    }
+
     /// Records a write of the row with this identity.
     pub(super) fn observe_row(&self, cx: &mut TaskContext, key: &[u8]) {
+        if self.layout.has_sessions() {
+            let mut cache = self.cache.borrow_mut();
+            let before = cache.charged();
+            cache.sessions.insert(session_of(key));
+            self.base.budget.charge(before, cache.charged());
+        }
         if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
             && let Some(time_ms) = self.layout.bucket_time_ms(key)
         {
@@ -94,6 +124,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             let mut cache = self.cache.borrow_mut();
             let before = cache.charged();
             cache.forget(|key| self.layout.bucket_time_ms(key).is_some_and(|time| time < live_from_ms));
+            cache.sessions.keep_from(live_from_ms);
+            self.cached_after_ms.set(self.cached_after_ms.get().max(live_from_ms));
             self.base.budget.charge(before, cache.charged());
         }
         Ok(buckets)
