@@ -11,6 +11,8 @@ pub(super) struct Layers {
     /// Layers under `top`, oldest first. Usually none.
     sealed: Vec<Arc<Layer>>,
     top: Arc<Layer>,
+    /// Lets a thread with hundreds of idle tasks add up their memory without visiting the layers.
+    was_written: bool,
 }
 
 impl Layers {
@@ -23,6 +25,9 @@ impl Layers {
     }
 
     pub(super) fn bytes(&self) -> usize {
+        if !self.was_written {
+            return 0;
+        }
         self.oldest_first().map(|layer| layer.bytes()).sum()
     }
 
@@ -81,6 +86,7 @@ impl Layers {
 
     /// Returns the newest layer, first adding a new one if an iterator holds it.
     fn writable(&mut self) -> &mut Layer {
+        self.was_written = true;
         if Arc::strong_count(&self.top) > 1 {
             let held = std::mem::take(&mut self.top);
             self.sealed.push(held);

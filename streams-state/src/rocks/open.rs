@@ -77,7 +77,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
     }
     let descriptors = families.iter().map(|name| {
         let store = stores.iter().find(|store| family_name(&store.name) == *name);
-        let layout = store.map_or(TableLayout::Default, |store| TableLayout::of(store));
+        let layout = store.map_or(TableLayout::Metadata, |store| TableLayout::of(store));
         ColumnFamilyDescriptor::new(name, shared.family_options(tasks, layout))
     });
     let db = DB::open_cf_descriptors(&options, &scope.path, descriptors).map_err(|error| scope.open_error(error))?;

@@ -33,6 +33,8 @@ pub(super) enum TableLayout {
     /// For very many small rows, such as deduplication ids. Filters and indexes are partitioned, so that a cache miss reads
     /// 4 KiB instead of a whole file's filter. Data blocks are larger and have no hash index, which saves disk space.
     Compact,
+    /// Like `Default`, but without a memtable filter: for the metadata and for stores that the topology no longer has.
+    Metadata,
 }
 
 impl TableLayout {
@@ -100,6 +102,8 @@ impl SharedMemory {
         // One writer per database.
         options.set_allow_concurrent_memtable_write(false);
         options.set_skip_stats_update_on_db_open(true);
+        // By default, every open starts 15 threads per column family.
+        options.set_max_file_opening_threads(1);
         options.set_max_background_jobs(background_jobs(
             std::thread::available_parallelism().map_or(1, usize::from),
         ));
@@ -116,16 +120,15 @@ impl SharedMemory {
 
     /// Returns the fraction of a memtable used for its Bloom filter. The filter is allocated up front, even for an
     /// empty column family, so all filters together must not dominate memory use.
+    #[allow(clippy::cast_precision_loss, reason = "a ratio")]
     fn filter_ratio(&self, tasks: usize) -> f64 {
-        /// The assumed number of column families per task: its stores and the metadata.
-        const FAMILIES: u64 = 4;
-        /// An allowance for tasks that may be opened later.
-        const TASKS: u64 = 16;
-        let families = FAMILIES * TASKS.max(tasks as u64);
-        let bytes = self.storage_bytes / 8 / families;
-        #[allow(clippy::cast_precision_loss, reason = "a ratio")]
-        let ratio = bytes as f64 / self.memtable_bytes as f64;
-        ratio.min(0.05)
+        /// The assumed number of stores per task.
+        const STORES: f64 = 4.0;
+        /// The number of tasks that get a full filter. Later ones get less, so that any number of them together take
+        /// no more than these.
+        const TASKS: f64 = 16.0;
+        let full = self.storage_bytes as f64 / 8.0 / (STORES * TASKS) / self.memtable_bytes as f64;
+        full.min(0.05) * (TASKS / TASKS.max(tasks as f64)).powi(2)
     }
 
     /// Returns the column family options for a process with `tasks` open tasks, including this one.
@@ -139,7 +142,7 @@ impl SharedMemory {
         table.set_cache_index_and_filter_blocks(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);
         match layout {
-            TableLayout::Default => {
+            TableLayout::Default | TableLayout::Metadata => {
                 table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
                 table.set_data_block_hash_ratio(0.75);
             }
@@ -157,7 +160,9 @@ impl SharedMemory {
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_level_compaction_dynamic_level_bytes(true);
         // Lets a lookup skip the memtable search for a key that is not in it.
-        options.set_memtable_prefix_bloom_ratio(self.filter_ratio(tasks));
+        if !matches!(layout, TableLayout::Metadata) {
+            options.set_memtable_prefix_bloom_ratio(self.filter_ratio(tasks));
+        }
         // This is the minimum memory of a column family with a few rows, and there may be hundreds of those.
         options.set_arena_block_size(ARENA_BLOCK_BYTES);
         options.set_memtable_whole_key_filtering(true);
@@ -209,6 +214,13 @@ mod tests {
         let files = std::fs::read_dir(directory.folder().join("0_0")).unwrap();
         let bytes: u64 = files.map(|file| file.unwrap().metadata().unwrap().blocks() * 512).sum();
         assert!((1..256 << 10).contains(&bytes), "{bytes} bytes");
+    }
+
+    #[test]
+    fn the_memtable_filters_of_500_tasks_take_at_most_twice_those_of_16() {
+        let shared = super::SharedMemory::new(&MemoryBudget::of(6 << 30), false);
+        let total = |tasks| (1..=tasks).map(|open| shared.filter_ratio(open)).sum::<f64>();
+        assert!(total(500) <= 2.0 * total(16), "{} and {}", total(500), total(16));
     }
 
     #[test]

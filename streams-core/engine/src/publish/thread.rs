@@ -1,6 +1,6 @@
 //! The metrics of a stream thread.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ::metrics::{Counter, Gauge, Histogram};
 
@@ -266,8 +266,9 @@ impl ThreadMetrics {
             .set(float_of(status.tasks.iter().filter(restoring).count()));
         let held = restores.values().filter(|progress| progress.hanging).count();
         self.hanging.set(float_of(status.hanging.len() + held));
+        let assigned: BTreeSet<_> = status.tasks.iter().map(|task| task.id).collect();
         for (id, metrics) in &mut self.tasks {
-            if !status.tasks.iter().any(|task| task.id == *id) {
+            if !assigned.contains(id) {
                 metrics.leave(&gone(*id));
             }
         }

@@ -61,7 +61,7 @@ pub(super) struct StreamThread {
     pub(super) max_poll_interval_ms: i64,
     pub(super) polled_ns: u64,
     pub(super) membership_has_ended: bool,
-    pub(super) published_ms: i64,
+    pub(super) next_publish_ms: i64,
     pub(super) published_ns: u64,
     /// When the storage statistics were last read.
     pub(super) deep_ms: i64,

@@ -253,7 +253,7 @@ impl Launcher {
                 polled_ns: 0,
                 membership_has_ended: false,
                 max_poll_interval_ms,
-                published_ms: 0,
+                next_publish_ms: 0,
                 published_ns: Clock::now_ns(),
                 deep_ms: 0,
                 unanswered_since_ms: None,

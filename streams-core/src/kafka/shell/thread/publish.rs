@@ -12,8 +12,10 @@ use crate::restore::StorePosition;
 use crate::runtime::CoreStatus;
 use streams_core_engine::publish::Phase;
 
-/// How often the thread's status is published, milliseconds.
-const PUBLISH_MS: i64 = 100;
+/// The shortest and longest interval at which the thread's status is published, in milliseconds.
+const PUBLISH_MS: (i64, i64) = (100, 1_000);
+/// Publishing visits every task, so the interval grows with their number.
+const PUBLISH_MS_PER_TASK: i64 = 2;
 /// How often the storage statistics are read for metrics, in milliseconds.
 const DEEP_MS: i64 = 10_000;
 
@@ -21,7 +23,7 @@ impl StreamThread {
     pub(super) fn publish(&mut self, assignment_is_final: bool) {
         let now_ms = self.clock.now_ms();
         let settled = self.core.status_settled();
-        if now_ms - self.published_ms < PUBLISH_MS && (settled == (self.state == State::Running)) {
+        if now_ms < self.next_publish_ms && (settled == (self.state == State::Running)) {
             return;
         }
         self.publish_at(now_ms);
@@ -72,7 +74,8 @@ impl StreamThread {
         self.metrics.publish_standbys(&status, &stores);
         self.tell_offsets(&status, &stores);
         self.shared.set_stores(stores);
-        self.published_ms = now_ms;
+        let tasks = i64::try_from(status.tasks.len()).unwrap_or_default();
+        self.next_publish_ms = now_ms + (tasks * PUBLISH_MS_PER_TASK).clamp(PUBLISH_MS.0, PUBLISH_MS.1);
         self.shared.set_status(status);
         self.shared.set_restores(restores);
     }
