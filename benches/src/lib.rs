@@ -1,11 +1,10 @@
-//! What the programs of this package share: an application as a process that others start, watch and kill.
+//! The applications and client helpers that the benchmarks and system tests share.
 
 mod application;
 pub mod eos;
 pub mod machine;
 pub mod ordered;
 pub mod peer;
-pub mod ratios;
 pub mod raw;
 pub mod relational;
 pub mod smoke;

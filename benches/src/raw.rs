@@ -61,7 +61,7 @@ impl Input {
 
     fn open_to(topic: &str, group: &str, ends: Isolation) -> Result<Self> {
         let own = [("group.id", group), ("isolation.level", "read_committed")];
-        let mut consumer = BatchConsumer::new(settings("CONSUMER", &own))?;
+        let consumer = BatchConsumer::new(settings("CONSUMER", &own))?;
         let (_, described) = consumer
             .metadata(&[topic], LIMIT_MS)?
             .pop()
@@ -84,18 +84,43 @@ impl Input {
             }
         };
         let partitions: Vec<Position> = starts.into_iter().zip(ends).map(position).collect();
-        let assigned = (0..).zip(&partitions).map(|(id, position)| AssignedPartition {
-            topic: topic.to_owned(),
+        let mut input = Input { consumer, partitions };
+        input.assign(1)?;
+        Ok(input)
+    }
+
+    /// Returns the topic's partitions.
+    pub fn topic_partitions(&self) -> Vec<TopicPartition> {
+        Vec::from_iter(self.partitions.iter().map(|it| it.topic_partition.clone()))
+    }
+
+    /// Skips all records that the topic has now, committed or not.
+    ///
+    /// # Errors
+    /// Fails if Kafka does not respond.
+    pub fn skip_to_the_last(&mut self) -> Result<()> {
+        let (all, uncommitted) = (self.topic_partitions(), Isolation::ReadUncommitted);
+        let ends = self
+            .consumer
+            .list_offsets(&all, OffsetSpec::Latest, uncommitted, LIMIT_MS)?;
+        for (position, (_, end)) in self.partitions.iter_mut().zip(ends) {
+            (position.next, position.end) = (end.offset, end.offset);
+        }
+        self.assign(2)
+    }
+
+    fn assign(&mut self, incarnation: u64) -> Result<()> {
+        let assigned = (0..).zip(&self.partitions).map(|(id, position)| AssignedPartition {
+            topic: position.topic_partition.topic.to_string(),
             partition: position.topic_partition.partition,
             start_offset: position.next,
             id: PartitionId(id),
-            incarnation: 1,
+            incarnation,
         });
-        consumer.assign(&assigned.collect::<Vec<_>>())?;
-        Ok(Input { consumer, partitions })
+        Ok(self.consumer.assign(&assigned.collect::<Vec<_>>())?)
     }
 
-    /// How many partitions the topic has.
+    /// Returns the topic's partition count.
     pub fn partitions(&self) -> usize {
         self.partitions.len()
     }

@@ -3,7 +3,7 @@
 //! ```text
 //! cargo run -p streams-state --example restore_path --config profile.dev.package.streams-state.opt-level=3 [ROWS [BATCH]]
 //! ```
-//! The rows are per-customer sums, as in `benches/compare.sh` with `RESTORE=1`: keys `customer-N` in scrambled order,
+//! The rows are per-customer sums, as in `cargo xtask bench restore`: keys `customer-N` in scrambled order,
 //! and 8-byte values with a timestamp prefix. Prints rows per second, CPU time, bytes written and peak memory.
 #![allow(clippy::disallowed_methods, reason = "a benchmark measures time")]
 

@@ -1,41 +1,42 @@
-//! `cargo xtask bench NAME`: one benchmark, or the list.
+//! `cargo xtask bench`: builds the benchmarks with optimizations and runs their harness.
 
 use std::process::ExitCode;
 
-use anyhow::{Result, bail};
+use anyhow::Result;
 
-use crate::cargo::{self, Invocation, Metadata, Package};
+use crate::cargo::{self, Invocation, Metadata};
 use crate::progress;
 use crate::setup;
 
-/// Runs a benchmark by name; further arguments go to it.
+/// The address of the broker that the harness starts.
+const BROKER: &str = "127.0.0.1:19192";
+
+/// Passes the arguments to the harness.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
-    let metadata = Metadata::read()?;
-    let Some(package) = metadata.package("benches") else {
-        bail!("the package `benches` is missing")
-    };
-    let Some((name, rest)) = args.split_first() else {
-        println!("cargo xtask bench NAME [ARGS], where NAME is one of:");
-        package
-            .targets("bin")
-            .iter()
-            .chain(&package.targets("bench"))
-            .for_each(|name| println!("  {name}"));
-        return Ok(ExitCode::SUCCESS);
-    };
-    let Some(call) = call(&package, name) else {
-        bail!("there is no benchmark `{name}`; `cargo xtask bench` lists them");
-    };
+    let target_dir = Metadata::read()?.target_dir();
     setup::ensure(setup::Needs::Everything)?;
-    let call = call.args(optimized()).args(["--"].map(str::to_owned));
-    progress::run_call(&call.args(rest.iter().cloned()), &metadata.target_dir())?;
+    let [build, run] = calls();
+    progress::run_call(&build, &target_dir)?;
+    progress::run_call(&run.args(["--"]).args(args.iter().cloned()), &target_dir)?;
     Ok(ExitCode::SUCCESS)
 }
 
-/// Our own crates are built as an application's release build has them.
+/// Returns the call that builds the programs, and the one that runs the harness.
+pub(crate) fn calls() -> [Invocation; 2] {
+    let programs = ["compare", "peer", "nexmark", "rawloop", "latency"];
+    let build = Invocation::new(["build", "-p", "benches"]).args(programs.into_iter().flat_map(|name| ["--bin", name]));
+    let run = Invocation::new(["run", "-p", "benches", "--bin", "compare"]).env("KAFKA_BOOTSTRAP", BROKER);
+    [build, run].map(|call| call.args(optimized()).env("CARGO_INCREMENTAL", "0"))
+}
+
+/// Optimizes all Rust code in the dev profile. The release profile would compile RocksDB and librdkafka again.
 fn optimized() -> Vec<String> {
-    let ours = [&cargo::LIBRARIES[..], &["streams-core-client", "benches"]].concat();
-    // A change of these dependencies would compile RocksDB and librdkafka again.
+    let ours = [
+        &cargo::LIBRARIES[..],
+        &["streams-core-client", "streams-serdes", "benches"],
+    ]
+    .concat();
+    // So would a change of these dependencies.
     let kept = ["libc", "libz-sys", "num_enum", "openssl-sys"].map(|name| format!("package.{name}.opt-level=0"));
     let settings = kept.into_iter().chain(["opt-level=3".to_owned()]);
     let dependencies =
@@ -45,20 +46,4 @@ fn optimized() -> Vec<String> {
         &cargo::optimized(&ours, &["debug-assertions=false", "overflow-checks=false"]),
     ]
     .concat()
-}
-
-fn call(package: &Package<'_>, name: &str) -> Option<Invocation> {
-    if package.targets("bin").contains(&name) {
-        return Some(Invocation::new(["run", "-p", "benches", "--bin", name]));
-    }
-    // The bench profile would compile RocksDB a second time.
-    let bench = || Invocation::new(["bench", "-p", "benches", "--profile", "dev", "--bench", name]);
-    package.targets("bench").contains(&name).then(bench)
-}
-
-/// The calls of all benchmarks.
-#[cfg(test)]
-pub(crate) fn calls(package: &Package<'_>) -> Vec<Invocation> {
-    let names = package.targets("bin").into_iter().chain(package.targets("bench"));
-    names.filter_map(|name| call(package, name)).collect()
 }

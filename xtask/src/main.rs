@@ -40,7 +40,7 @@ cargo xtask COMMAND
                                  downloads or compiles RocksDB once for this host, and makes the Cargo project PROJECT link it
   broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]
                                  starts Kafka at localhost:9092, prints the topics' records and produces typed lines
-  bench [NAME [ARGS]]            runs one benchmark, or lists them
+  bench [SUITE...]               compares speed with Kafka Streams and Flink; --help lists the suites
   cases FILE                     runs the operator cases of FILE through the test driver
   billing-cases FILE             runs the pricing and calendar cases of FILE through streams-metering, without C++
   differential [--topologies N] [--seed S] [--case FILE] [--show]

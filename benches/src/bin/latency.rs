@@ -5,8 +5,7 @@
 //! latency awake                                  keeps the processors from going to sleep, until its parent ends
 //! ```
 //! `IN` and `OUT` may be the same topic: that is what Kafka and this program take alone. The first `WARMUP_S` (5) seconds are not
-//! measured. The same measurement as `latency` of `tests/peers/StreamsPeer.java`; but its JVM takes so much of a
-//! small machine that its records are up to 100 ms late, which nobody could tell from the application's own time.
+//! measured. A load generator on the JVM would itself delay records by up to 100 ms on a small machine.
 //!
 //! Each record goes to the next partition, unless `TURN_MS` says how long a partition's turn lasts. librdkafka makes a request for each
 //! partition where Java's producer makes one for all; `TURN_MS=2` gives the broker as many as that would with the same `linger.ms`.

@@ -64,7 +64,11 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     run_all(each.collect::<anyhow::Result<_>>()?)
 }
 
-fn config(app: &str, threads: &str) -> anyhow::Result<StreamsConfig> {
+/// Returns the settings of a benchmark application, from the environment variables in `tests/peers/README.md`.
+///
+/// # Errors
+/// Fails if a setting is invalid.
+pub fn config(app: &str, threads: &str) -> anyhow::Result<StreamsConfig> {
     let mut properties = vec![
         ("application.id", app.to_owned()),
         ("bootstrap.servers", env("KAFKA_BOOTSTRAP", "127.0.0.1:9092")),

@@ -9,8 +9,9 @@ use streams_dsl::{
 };
 
 /// The modes that there are.
-pub const NAMES: [&str; 13] = [
-    "copy", "map", "sum", "rsum", "window", "suppress", "session", "words", "pairs", "join", "fk", "rcopy", "rwindow",
+pub const NAMES: [&str; 14] = [
+    "copy", "map", "sum", "rsum", "window", "suppress", "session", "words", "pairs", "inner", "join", "fk", "rcopy",
+    "rwindow",
 ];
 
 fn amount(value: &str) -> i64 {
@@ -141,6 +142,14 @@ pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::
                 JoinWindows::of(duration("WINDOW_MS", 10_000)).grace(duration("GRACE_MS", 5_000)),
                 StreamJoined::named("pairs").store_named("pairs"),
             );
+            joined.to(output);
+        }
+        "inner" => {
+            let all = builder.stream::<String, String>(input);
+            let even = all.filter(|_, value| amount(value) % 2 == 0);
+            let odd = all.filter(|_, value| amount(value) % 2 == 1);
+            let windows = JoinWindows::of(duration("WINDOW_MS", 10_000)).grace(duration("GRACE_MS", 5_000));
+            let joined = even.join(&odd, |_, even, odd| format!("{even}|{odd}"), windows);
             joined.to(output);
         }
         "join" => {

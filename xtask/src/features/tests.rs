@@ -21,12 +21,7 @@ fn all_calls(metadata: &Metadata) -> Result<Vec<Invocation>> {
         Invocation::new(["build", "--workspace"]),
         Invocation::new(["test", "--workspace"]),
     ];
-    calls.extend(
-        metadata
-            .package("benches")
-            .map(|package| bench::calls(&package))
-            .unwrap_or_default(),
-    );
+    calls.extend(bench::calls());
     calls.extend(["offline", "broker", "crash"].map(test::test_binary_call));
     for stage in [
         test::stages("all", metadata)?,

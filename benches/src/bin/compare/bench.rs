@@ -1,0 +1,165 @@
+//! What all suites share: the options, a work directory, the broker and the programs.
+
+use std::cell::{Cell, OnceCell};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::{SystemTime, UNIX_EPOCH};
+use std::{env, fs};
+
+use anyhow::{Context, Result, ensure};
+use benches::raw::{LIMIT_MS, settings};
+use streams_core::kafka::admin::{AdminClient, TopicSpec};
+
+use crate::Options;
+use crate::process::{Process, finish};
+
+/// The Java peers, relative to the workspace root.
+const PEERS: &str = "tests/peers";
+const FLINK_SOURCES: [&str; 5] = [
+    "FlinkPeer.java",
+    "Billing.java",
+    "Keyed.java",
+    "Nexmark.java",
+    "Progress.java",
+];
+/// How far event time starts in the past. Brokers reject timestamps in the future.
+const HEADROOM_MS: i64 = 12 * 3_600_000;
+
+/// A program that takes the arguments `run MODE APP IN OUT THREADS IN2`.
+#[derive(Clone, Debug)]
+pub(crate) enum Program {
+    Rust(PathBuf),
+    /// Kafka Streams, with these JVM options.
+    Java(&'static [&'static str]),
+    Flink,
+}
+
+pub(crate) struct Bench {
+    pub(crate) options: Options,
+    /// Holds the results and the logs.
+    pub(crate) work: PathBuf,
+    pub(crate) admin: AdminClient,
+    pub(crate) broker: Process,
+    /// The first event time, which is the same for all inputs.
+    pub(crate) start_ms: i64,
+    programs: PathBuf,
+    java: String,
+    flink: OnceCell<String>,
+    applications: Cell<u32>,
+}
+
+impl Bench {
+    /// Compiles the Java peers and starts a broker on the port of `KAFKA_BOOTSTRAP`.
+    pub(crate) fn start(options: Options) -> Result<Self> {
+        let bootstrap = env::var("KAFKA_BOOTSTRAP").context("run this program with `cargo xtask bench`")?;
+        let (_, port) = bootstrap.rsplit_once(':').context("KAFKA_BOOTSTRAP has no port")?;
+        let programs = env::current_exe()?.with_file_name("");
+        let work = programs.with_file_name("compare");
+        remove_directory(&work.join("broker"))?;
+        remove_directory(&work.join("state"))?;
+        fs::create_dir_all(work.join("state"))?;
+        let java = compile(PEERS, &["StreamsPeer.java", "MeteringPeer.java"], &work)?;
+        let script = || {
+            let mut bash = Command::new("bash");
+            bash.arg(format!("{PEERS}/broker.sh"));
+            bash
+        };
+        let (data, jars) = (work.join("broker"), work.join("libs"));
+        let broker = Process::start(script().arg(data).arg(port).arg(jars), &work.join("broker.log"))?;
+        finish(script().args(["--wait", port]))?;
+        let now_ms = i64::try_from(SystemTime::now().duration_since(UNIX_EPOCH)?.as_millis())?;
+        Ok(Bench {
+            options,
+            work,
+            admin: AdminClient::new(settings("ADMIN", &[]))?,
+            broker,
+            start_ms: now_ms - HEADROOM_MS,
+            programs,
+            java,
+            flink: OnceCell::new(),
+            applications: Cell::new(0),
+        })
+    }
+
+    /// Returns the path of another program of this package.
+    pub(crate) fn program(&self, name: &str) -> PathBuf {
+        self.programs.join(name)
+    }
+
+    /// Returns the command that starts `program` for a mode, without its arguments.
+    pub(crate) fn command(&self, program: &Program, mode: &str) -> Result<Command> {
+        let (classpath, class, options) = match program {
+            Program::Rust(path) => return Ok(Command::new(path)),
+            Program::Java(options) if mode == "metering" => (&self.java, "MeteringPeer", *options),
+            Program::Java(options) => (&self.java, "StreamsPeer", *options),
+            Program::Flink => (self.flink()?, "FlinkPeer", &["-XX:+UseParallelGC"][..]),
+        };
+        let mut java = Command::new("java");
+        // A compiler thread that exits would take its CPU time with it; see `Process::usage`.
+        java.args(["-Xmx1g", "-XX:-UseDynamicNumberOfCompilerThreads"]);
+        java.args(options).args(["-cp", classpath, class]);
+        Ok(java)
+    }
+
+    fn flink(&self) -> Result<&String> {
+        if let Some(classpath) = self.flink.get() {
+            return Ok(classpath);
+        }
+        let classpath = compile(&format!("{PEERS}/flink"), &FLINK_SOURCES, &self.work.join("flink"))?;
+        Ok(self.flink.get_or_init(|| classpath))
+    }
+
+    /// Returns an application id that no other id starts with.
+    pub(crate) fn application_id(&self, mode: &str) -> String {
+        self.applications.set(self.applications.get() + 1);
+        format!("{:03}-{mode}", self.applications.get())
+    }
+
+    pub(crate) fn create_topic(&self, name: &str, partitions: i32) -> Result<()> {
+        let topic = TopicSpec {
+            name: name.to_owned(),
+            partitions,
+            replication_factor: 1,
+            configs: Vec::new(),
+        };
+        for (_, created) in self.admin.create_topics(&[topic], LIMIT_MS)? {
+            created?;
+        }
+        Ok(())
+    }
+
+    /// Returns the topics whose names start with `prefix`, with their partition counts.
+    pub(crate) fn topics(&self, prefix: &str) -> Result<Vec<(String, i32)>> {
+        let mut topics = self.admin.list_topics(LIMIT_MS)?;
+        topics.retain(|(name, _)| name.starts_with(prefix));
+        Ok(topics)
+    }
+}
+
+/// Downloads the jars of the `pom.xml` in `folder` and compiles `sources`. Returns the classpath.
+fn compile(folder: &str, sources: &[&str], to: &Path) -> Result<String> {
+    let folder = Path::new(folder);
+    ensure!(
+        folder.is_dir(),
+        "{} is missing; run this in the workspace root",
+        folder.display()
+    );
+    let (jars, classes) = (to.join("libs"), to.join("classes"));
+    let mut maven = Command::new("mvn");
+    maven.args(["-q", "-B", "dependency:copy-dependencies", "-f"]);
+    maven.arg(folder.join("pom.xml"));
+    finish(maven.arg(format!("-DoutputDirectory={}", jars.display())))?;
+    let classpath = format!("{}:{}/*", classes.display(), jars.display());
+    let mut javac = Command::new("javac");
+    javac.args(["-proc:none", "-cp", &classpath, "-d"]).arg(&classes);
+    finish(javac.args(sources.iter().map(|source| folder.join(source))))?;
+    Ok(classpath)
+}
+
+/// Removes a directory if it exists.
+pub(crate) fn remove_directory(path: &Path) -> Result<()> {
+    if path.exists() {
+        fs::remove_dir_all(path)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,299 @@
+//! Seeded input for the benchmarks. Equal workloads get equal records.
+
+use std::fmt::Write as _;
+
+use anyhow::{Context, Result};
+use benches::raw::{LIMIT_MS, settings};
+use fastrand::Rng;
+use jiff::Timestamp;
+use nexmark::config::NexmarkConfig;
+use nexmark::event::{Event, Person};
+use serde_json::json;
+use streams_core::kafka::producer::TransactionalProducer;
+use streams_core::murmur2::partition_for_key;
+use streams_core::output::OutputBuffer;
+
+const DAY_MS: i64 = 86_400_000;
+const HOUR_MS: i64 = 3_600_000;
+/// 2025-01-01, when metering's subscriptions start.
+pub(crate) const METERING_START_MS: i64 = 1_735_689_600_000;
+/// The time between two metering events.
+pub(crate) const METERING_STEP_MS: i64 = 50;
+const METERING_CUSTOMERS: u64 = 1_000;
+/// The customers that the orders of a foreign-key join refer to.
+const ORDER_CUSTOMERS: u64 = 10_000;
+/// Keys and customers that only advance time start with this. Their output is not compared.
+pub(crate) const CLOSING: &str = "closing";
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Source {
+    /// JSON values of at least 100 bytes, 1 ms apart, keyed by customer.
+    Usage,
+    /// The same, with a table of the customers' plans.
+    UsageAndPlans,
+    /// The same values keyed by order, with a table of customers.
+    Orders,
+    /// CloudEvents without keys, 2 % of them sent twice, with subscriptions.
+    Metering,
+    /// Nexmark events as JSON, keyed by auction or person.
+    Nexmark,
+}
+
+/// The parameters that determine the input.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Shape {
+    pub(crate) source: Source,
+    pub(crate) partitions: i32,
+    pub(crate) keys: u64,
+    /// Random characters that are appended to each key.
+    pub(crate) key_padding: usize,
+}
+
+/// Writes transactions to the topics of an application.
+pub(crate) struct Writer {
+    producer: TransactionalProducer,
+    buffer: OutputBuffer,
+    partitions: i32,
+}
+
+impl Writer {
+    pub(crate) fn new(id: &str, partitions: i32) -> Result<Self> {
+        let id = format!("writer-{id}");
+        let own = [
+            ("transactional.id", id.as_str()),
+            ("transaction.timeout.ms", "900000"),
+            ("linger.ms", "50"),
+        ];
+        let producer = TransactionalProducer::new(settings("PRODUCER", &own))?;
+        producer.init_transactions(LIMIT_MS)?;
+        Ok(Writer {
+            producer,
+            buffer: OutputBuffer::default(),
+            partitions,
+        })
+    }
+
+    /// Writes the records of `fill` and commits them, which makes them all visible at once.
+    pub(crate) fn transaction(&mut self, fill: impl FnOnce(&mut Self) -> Result<()>) -> Result<()> {
+        self.producer.begin()?;
+        fill(self)?;
+        self.send_buffer()?;
+        self.producer.flush(LIMIT_MS)?;
+        Ok(self.producer.commit(LIMIT_MS)?)
+    }
+
+    pub(crate) fn keyed(&mut self, topic: &str, key: &[u8], value: &[u8], time_ms: i64) -> Result<()> {
+        let partition = partition_for_key(key, self.partitions);
+        self.send((topic, partition), Some(key), value, time_ms)
+    }
+
+    fn send(&mut self, (topic, partition): (&str, i32), key: Option<&[u8]>, value: &[u8], time_ms: i64) -> Result<()> {
+        let topic = self.buffer.topic(topic);
+        self.buffer.push(topic, partition, time_ms, key, Some(value), [], 0)?;
+        match self.buffer.len() {
+            ..4_096 => Ok(()),
+            _ => self.send_buffer(),
+        }
+    }
+
+    fn send_buffer(&mut self) -> Result<()> {
+        self.producer.send_all(&self.buffer)?;
+        self.buffer.clear();
+        Ok(())
+    }
+}
+
+/// Generates a workload's records, in consecutive parts.
+pub(crate) struct Generator {
+    shape: Shape,
+    /// The main input.
+    pub(crate) input: String,
+    /// The table or the subscriptions.
+    pub(crate) second: String,
+    start_ms: i64,
+    written: u64,
+    random: Rng,
+}
+
+impl Generator {
+    pub(crate) fn new(shape: Shape, application_id: &str, start_ms: i64) -> Self {
+        Generator {
+            shape,
+            input: format!("{application_id}.in"),
+            second: format!("{application_id}.second"),
+            start_ms: match shape.source {
+                Source::Metering => METERING_START_MS,
+                _ => start_ms,
+            },
+            written: 0,
+            random: Rng::with_seed(42),
+        }
+    }
+
+    /// Writes the table or the subscriptions.
+    pub(crate) fn prepare(&self, writer: &mut Writer) -> Result<()> {
+        let (rows, padding) = match self.shape.source {
+            Source::Usage | Source::Nexmark => return Ok(()),
+            Source::Metering => {
+                let subscribe = |n| self.subscribe(writer, &name("customer", n, 0), n, self.start_ms);
+                return (0..METERING_CUSTOMERS).try_for_each(subscribe);
+            }
+            Source::UsageAndPlans => (self.shape.keys, self.shape.key_padding),
+            Source::Orders => (ORDER_CUSTOMERS, 0),
+        };
+        (0..rows).try_for_each(|n| {
+            let plan = format!(r#"{{"plan":"p{}","price":{}}}"#, n % 7, 1 + n % 100);
+            let key = name("customer", n, padding);
+            writer.keyed(&self.second, key.as_bytes(), plan.as_bytes(), self.start_ms - 1)
+        })
+    }
+
+    /// Writes the next `count` records.
+    pub(crate) fn next(&mut self, writer: &mut Writer, count: u64) -> Result<()> {
+        let mut numbers = self.written..self.written + count;
+        self.written = numbers.end;
+        match self.shape.source {
+            Source::Metering => {
+                numbers.try_for_each(|n| self.write_event(writer, n))?;
+                self.advance_subscriptions(writer, self.time_ms(self.written, METERING_STEP_MS))
+            }
+            Source::Nexmark => {
+                let config = NexmarkConfig {
+                    base_time: self.start_ms.unsigned_abs(),
+                    ..NexmarkConfig::default()
+                };
+                let events = nexmark::EventGenerator::new(config).with_offset(numbers.start);
+                numbers
+                    .zip(events)
+                    .try_for_each(|(_, event)| self.write_nexmark(writer, &event))
+            }
+            _ => numbers.try_for_each(|n| self.write_usage(writer, n)),
+        }
+    }
+
+    /// Advances every partition's time past all windows and billing periods.
+    pub(crate) fn close(&mut self, writer: &mut Writer) -> Result<()> {
+        for hours in [2, 3] {
+            let time_ms = match self.shape.source {
+                Source::Metering => (self.time_ms(self.written, METERING_STEP_MS) / DAY_MS + 1) * DAY_MS,
+                _ => self.time_ms(self.written, 1),
+            } + hours * HOUR_MS;
+            for partition in 0..self.shape.partitions {
+                let value = match self.shape.source {
+                    Source::Metering => self.cloud_event(CLOSING, time_ms)?,
+                    Source::Nexmark => serde_json::to_string(&closing_person(time_ms))?,
+                    _ => usage(CLOSING, 1),
+                };
+                let key = Some(CLOSING.as_bytes());
+                writer.send((&self.input, partition), key, value.as_bytes(), time_ms)?;
+            }
+            if self.shape.source == Source::Metering {
+                self.advance_subscriptions(writer, time_ms)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn time_ms(&self, number: u64, step_ms: i64) -> i64 {
+        self.start_ms + 1 + number.cast_signed() * step_ms
+    }
+
+    fn write_usage(&mut self, writer: &mut Writer, number: u64) -> Result<()> {
+        let (key, padding) = (self.random.u64(..self.shape.keys), self.shape.key_padding);
+        let amount = self.random.u32(1..=100);
+        let (key, value) = match self.shape.source {
+            Source::Orders => {
+                let customer = name("customer", self.random.u64(..ORDER_CUSTOMERS), 0);
+                (name("order", key, padding), usage(&customer, amount))
+            }
+            _ => {
+                let customer = name("customer", key, padding);
+                let value = usage(&customer, amount);
+                (customer, value)
+            }
+        };
+        writer.keyed(&self.input, key.as_bytes(), value.as_bytes(), self.time_ms(number, 1))
+    }
+
+    fn write_nexmark(&self, writer: &mut Writer, event: &Event) -> Result<()> {
+        let key = match event {
+            Event::Person(person) => person.id,
+            Event::Auction(auction) => auction.id,
+            Event::Bid(bid) => bid.auction,
+        };
+        let (value, time_ms) = (serde_json::to_vec(event)?, event.timestamp().cast_signed());
+        writer.keyed(&self.input, key.to_string().as_bytes(), &value, time_ms)
+    }
+
+    fn write_event(&mut self, writer: &mut Writer, number: u64) -> Result<()> {
+        let customer = name("customer", self.random.u64(..METERING_CUSTOMERS), 0);
+        let time_ms = self.time_ms(number, METERING_STEP_MS);
+        let event = self.cloud_event(&customer, time_ms)?;
+        for _ in 0..if number.is_multiple_of(50) { 2 } else { 1 } {
+            let partition = self.random.i32(0..self.shape.partitions);
+            writer.send((&self.input, partition), None, event.as_bytes(), time_ms)?;
+        }
+        Ok(())
+    }
+
+    fn cloud_event(&mut self, customer: &str, time_ms: i64) -> Result<String> {
+        let (id, time) = (self.random.u128(..), Timestamp::from_millisecond(time_ms)?);
+        let (input, output) = (self.random.u32(..4_000), self.random.u32(..500));
+        Ok(format!(
+            r#"{{"specversion":"1.0","type":"completion","source":"gateway","id":"{id:036x}","subject":"{customer}","time":"{time}","data":{{"input_tokens":{input},"output_tokens":{output}}}}}"#
+        ))
+    }
+
+    /// Writes to each partition of the subscriptions, because the benchmarks let no partition become idle.
+    fn advance_subscriptions(&self, writer: &mut Writer, time_ms: i64) -> Result<()> {
+        (0..u64::try_from(self.shape.partitions)?)
+            .try_for_each(|n| self.subscribe(writer, &format!("{CLOSING}-{time_ms}-{n}"), n, time_ms))
+    }
+
+    fn subscribe(&self, writer: &mut Writer, customer: &str, number: u64, time_ms: i64) -> Result<()> {
+        let charge = |meter, price| json!({"meter": meter, "price": {"per_unit": price}});
+        let charges = [
+            charge("input_tokens", "0.000003"),
+            charge("output_tokens", "0.000015"),
+            charge("requests", "0.001"),
+        ];
+        let command = json!({
+            "customer": customer,
+            "action": "subscribe",
+            "at": Timestamp::from_millisecond(time_ms)?.to_string(),
+            "schedule": {"anchor": "2025-01-01", "zone": "UTC", "unit": "day"},
+            "plan": {"name": "tokens", "version": 1, "currency": "USD", "charges": charges},
+        });
+        let partition = i32::try_from(number).context("too many customers")? % self.shape.partitions;
+        writer.send((&self.second, partition), None, command.to_string().as_bytes(), time_ms)
+    }
+}
+
+fn name(kind: &str, number: u64, padding: usize) -> String {
+    let mut random = Rng::with_seed(number);
+    let mut name = format!("{kind}-{number}");
+    for _ in 0..padding / 16 {
+        let _ = write!(name, "{:016x}", random.u64(..));
+    }
+    name
+}
+
+fn usage(customer: &str, amount: u32) -> String {
+    let mut value = format!(r#"{{"customer":"{customer}","meter":"api","amount":{amount},"pad":""#);
+    value.extend(std::iter::repeat_n('x', 98_usize.saturating_sub(value.len())));
+    value + "\"}"
+}
+
+/// Returns an event for which no query has output.
+fn closing_person(time_ms: i64) -> Event {
+    Event::Person(Person {
+        id: 0,
+        name: CLOSING.to_owned(),
+        email_address: String::new(),
+        credit_card: String::new(),
+        city: String::new(),
+        state: String::new(),
+        date_time: time_ms.unsigned_abs(),
+        extra: String::new(),
+    })
+}

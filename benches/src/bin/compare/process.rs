@@ -1,0 +1,134 @@
+//! A child process and its resource use, as Linux reports it.
+
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, ensure};
+
+/// The longest wait for a process to make progress.
+pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
+/// The unit of the CPU times in `/proc`.
+const TICKS_PER_SECOND: f64 = 100.0;
+
+/// Runs a command to its end.
+pub(crate) fn finish(command: &mut Command) -> Result<()> {
+    let status = command.status().with_context(|| format!("cannot run {command:?}"))?;
+    ensure!(status.success(), "{command:?} ended with {status}");
+    Ok(())
+}
+
+/// A process that is killed with SIGKILL when it is dropped.
+pub(crate) struct Process {
+    child: Child,
+    pub(crate) log: PathBuf,
+    compilers: Vec<PathBuf>,
+}
+
+/// CPU seconds since a process started.
+#[derive(Clone, Copy)]
+pub(crate) struct Usage {
+    pub(crate) total_s: f64,
+    /// The part that a JVM's just-in-time compilers used.
+    pub(crate) compiling_s: f64,
+}
+
+impl Process {
+    pub(crate) fn start(command: &mut Command, log: &Path) -> Result<Self> {
+        let file = File::create(log)?;
+        let child = command.stdout(file.try_clone()?).stderr(file).spawn();
+        Ok(Process {
+            child: child.with_context(|| format!("cannot start {command:?}"))?,
+            log: log.to_owned(),
+            compilers: Vec::new(),
+        })
+    }
+
+    fn proc(&self, name: &str) -> PathBuf {
+        PathBuf::from(format!("/proc/{}/{name}", self.child.id()))
+    }
+
+    pub(crate) fn check_alive(&mut self) -> Result<()> {
+        let status = self.child.try_wait()?;
+        ensure!(status.is_none(), "the process has exited; see {}", self.log.display());
+        Ok(())
+    }
+
+    /// Waits until a line of the log satisfies `wanted`, and returns it. `limit` bounds the wait.
+    pub(crate) fn wait_for_line(&mut self, limit: Duration, wanted: impl Fn(&str) -> bool) -> Result<String> {
+        let started = Instant::now();
+        loop {
+            if let Some(line) = fs::read_to_string(&self.log)?.lines().find(|line| wanted(line)) {
+                return Ok(line.to_owned());
+            }
+            self.check_alive()?;
+            ensure!(started.elapsed() < limit, "timed out; see {}", self.log.display());
+            thread::sleep(Duration::from_millis(50));
+        }
+    }
+
+    /// Waits until the application's tasks run.
+    pub(crate) fn wait_until_running(&mut self) -> Result<()> {
+        self.wait_for_line(PATIENCE, |line| line.starts_with("STATE RUNNING"))?;
+        let is_compiler =
+            |thread: &PathBuf| fs::read_to_string(thread.join("comm")).is_ok_and(|name| name.contains(" CompilerThre"));
+        let threads = fs::read_dir(self.proc("task"))?.flatten().map(|entry| entry.path());
+        self.compilers = threads.filter(is_compiler).collect();
+        Ok(())
+    }
+
+    pub(crate) fn usage(&self) -> Result<Usage> {
+        let compilers = self.compilers.iter().map(|thread| cpu_seconds(&thread.join("stat")));
+        Ok(Usage {
+            total_s: cpu_seconds(&self.proc("stat"))?,
+            compiling_s: compilers.sum::<Result<f64>>()?,
+        })
+    }
+
+    /// Returns the cores that the process uses during the next `period`.
+    pub(crate) fn load(&self, period: Duration) -> Result<f64> {
+        let before = self.usage()?.total_s;
+        thread::sleep(period);
+        Ok((self.usage()?.total_s - before) / period.as_secs_f64())
+    }
+
+    /// Returns the peak resident memory in MiB.
+    pub(crate) fn peak_mib(&self) -> Result<f64> {
+        let status = fs::read_to_string(self.proc("status"))?;
+        let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
+        let kib: f64 = line.context("no VmHWM")?.trim_end_matches("kB").trim().parse()?;
+        Ok(kib / 1024.0)
+    }
+
+    pub(crate) fn open_files(&self) -> Result<usize> {
+        Ok(fs::read_dir(self.proc("fd"))?.count())
+    }
+
+    /// Stops the process with SIGTERM.
+    pub(crate) fn stop(mut self) -> Result<()> {
+        finish(Command::new("kill").arg(self.child.id().to_string()))?;
+        let started = Instant::now();
+        while self.child.try_wait()?.is_none() {
+            ensure!(started.elapsed() < PATIENCE, "no stop; see {}", self.log.display());
+            thread::sleep(Duration::from_millis(20));
+        }
+        Ok(())
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+fn cpu_seconds(stat: &Path) -> Result<f64> {
+    let text = fs::read_to_string(stat)?;
+    // The name before these fields may contain spaces. User and system time are fields 14 and 15.
+    let (_, fields) = text.rsplit_once(") ").context("malformed stat file")?;
+    let ticks = fields.split(' ').skip(11).take(2).map(str::parse::<f64>);
+    Ok(ticks.sum::<Result<f64, _>>()? / TICKS_PER_SECOND)
+}

@@ -1,0 +1,129 @@
+//! Measures the entries of a row in alternating rounds and compares their outputs.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, ensure};
+use benches::machine::Ticks;
+
+use crate::bench::Bench;
+use crate::digest::{Digest, Output};
+use crate::run::{Entry, Measurement, Run};
+
+/// A row of a results table. Its first entry is compared with each of the others.
+pub(crate) struct Row {
+    pub(crate) name: String,
+    pub(crate) entries: Vec<Entry>,
+    pub(crate) output: Output,
+    /// Input records per round.
+    pub(crate) records: u64,
+    /// Input records before the first round.
+    pub(crate) warm_up: u64,
+    /// Whether the output is complete only after time has advanced past the input.
+    pub(crate) needs_closing: bool,
+    pub(crate) extra: Option<Extra>,
+}
+
+/// A measurement after the rounds.
+#[derive(Clone, Copy)]
+pub(crate) enum Extra {
+    /// The time from SIGKILL to the next committed output.
+    Recovery,
+    /// Open files, idle CPU and the time to restart.
+    Footprint,
+    /// The ids left in the changelog of metering's deduplication store.
+    Ids,
+}
+
+pub(crate) struct RowResult {
+    pub(crate) name: String,
+    pub(crate) entries: Vec<EntryResult>,
+}
+
+pub(crate) struct EntryResult {
+    pub(crate) name: &'static str,
+    pub(crate) rounds: Vec<Measurement>,
+    pub(crate) peak_mib: f64,
+}
+
+pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
+    let (records, ticks) = (bench.options.scaled(row.records), Ticks::now());
+    let mut runs = Vec::new();
+    for entry in &row.entries {
+        let mut run = Run::new(bench, entry)?;
+        let warm_up = bench.options.scaled(row.warm_up);
+        run.write(warm_up)?;
+        run.start()?.wait_until_running()?;
+        run.wait_until_drained(records)?;
+        runs.push((run, Vec::new()));
+    }
+    for round in 1..=bench.options.rounds {
+        for (run, rounds) in &mut runs {
+            let it = run.measure(records)?;
+            println!(
+                "{}, {}, round {round}: {:.0} records/s; CPU µs per record: {:.2}, JIT {:.2}, broker {:.2}",
+                row.name, run.entry.name, it.records_per_s, it.cpu_us, it.compiler_us, it.broker_us
+            );
+            rounds.push(it);
+        }
+        runs.rotate_left(1);
+    }
+    let rotated = bench.options.rounds as usize % runs.len().max(1);
+    runs.rotate_right(rotated);
+
+    let (mut entries, mut digests) = (Vec::new(), Vec::<(&Entry, Digest)>::new());
+    for (mut run, rounds) in runs {
+        let (entry, peak_mib) = (run.entry, run.process()?.peak_mib()?);
+        let label = format!("{}, {}", row.name, entry.name);
+        println!(
+            "{label}: {peak_mib:.0} MiB of memory, {} MiB of disk",
+            run.disk_bytes() >> 20
+        );
+        if let Some(extra) = row.extra {
+            println!("{label}: {}", measure_extra(&mut run, extra, records)?);
+        }
+        if row.needs_closing {
+            run.close_windows(records)?;
+        }
+        let digest = run.digest(row.output)?;
+        ensure!(digest.items > 0, "{} wrote no output", entry.name);
+        if let Some((other, expected)) = digests.iter().find(|(other, _)| other.shape.keys == entry.shape.keys) {
+            let names = format!("{} and {}", other.name, entry.name);
+            ensure!(
+                digest == *expected,
+                "the outputs of {names} differ: {expected:?}, {digest:?}"
+            );
+            println!("{}: {names} wrote the same {} results", row.name, digest.items);
+        }
+        digests.push((entry, digest));
+        entries.push(EntryResult {
+            name: entry.name,
+            rounds,
+            peak_mib,
+        });
+    }
+    println!("{}: machine {}", row.name, Ticks::now().since(ticks));
+    Ok(RowResult {
+        name: row.name.clone(),
+        entries,
+    })
+}
+
+fn measure_extra(run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String> {
+    Ok(match extra {
+        Extra::Recovery => format!("committed output {:.1?} after SIGKILL", run.recover(records)?),
+        Extra::Footprint => {
+            let process = run.process()?;
+            // Longer than the interval at which storage statistics are read.
+            let (idle, files) = (process.load(Duration::from_secs(10))?, process.open_files()?);
+            run.stop()?;
+            let started = Instant::now();
+            run.start()?.wait_until_running()?;
+            let (idle, restart) = (idle * 100.0, started.elapsed());
+            format!("{files} open files, {idle:.1} % of a core when idle, {restart:.1?} to restart")
+        }
+        Extra::Ids => {
+            let ids = Digest::read(&format!("{}-metering-ids-changelog", run.id), Output::Table)?;
+            format!("{} ids in the changelog", ids.items)
+        }
+    })
+}

@@ -1,0 +1,254 @@
+//! The rows of each suite.
+
+use crate::bench::{Bench, Program};
+use crate::digest::Output::{self, Bills, Stream, Table};
+use crate::input::{Shape, Source};
+use crate::rounds::{Extra, Row};
+use crate::run::Entry;
+
+pub(crate) const PARTITIONS: i32 = 4;
+pub(crate) const USAGE: Shape = shape(Source::Usage, 10_000);
+pub(crate) const METERING: Shape = shape(Source::Metering, 0);
+
+const fn shape(source: Source, keys: u64) -> Shape {
+    Shape {
+        source,
+        partitions: PARTITIONS,
+        keys,
+        key_padding: 0,
+    }
+}
+
+/// Each operator's row name, peer mode, input, output and records per round.
+const OPERATORS: [(&str, &str, Shape, Output, u64); 10] = [
+    ("copy", "copy", USAGE, Stream, 1_000_000),
+    ("sum", "sum", USAGE, Table, 1_000_000),
+    ("sum-1m-keys", "sum", shape(Source::Usage, 1_000_000), Table, 300_000),
+    ("repartition-sum", "rsum", USAGE, Table, 500_000),
+    ("window", "window", USAGE, Table, 300_000),
+    ("suppress", "suppress", USAGE, Stream, 200_000),
+    ("session", "session", USAGE, Table, 200_000),
+    (
+        "stream-table-join",
+        "join",
+        shape(Source::UsageAndPlans, 10_000),
+        Stream,
+        300_000,
+    ),
+    ("stream-stream-join", "inner", USAGE, Stream, 150_000),
+    ("foreign-key-join", "fk", shape(Source::Orders, 100_000), Table, 60_000),
+];
+
+impl Entry {
+    pub(crate) fn named(self, name: &'static str) -> Self {
+        Entry { name, ..self }
+    }
+
+    pub(crate) fn setting(mut self, key: &str, value: impl ToString) -> Self {
+        self.settings.push(format!("{key}={}", value.to_string()));
+        self
+    }
+
+    pub(crate) fn variable(mut self, name: &'static str, value: impl ToString) -> Self {
+        self.variables.push((name, value.to_string()));
+        self
+    }
+
+    /// Uses event-time order. No partition becomes idle, because the input is old and pauses between rounds.
+    pub(crate) fn in_event_time(self) -> Self {
+        self.setting("processing.order", "event_time")
+            .setting("max.input.delay.ms", i64::MAX)
+    }
+
+    pub(crate) fn is_in_event_time(&self) -> bool {
+        self.settings.iter().any(|it| it == "processing.order=event_time")
+    }
+
+    /// Returns the same workload for another program, with its default settings.
+    pub(crate) fn on(&self, name: &'static str, program: Program) -> Self {
+        Entry {
+            name,
+            program,
+            settings: Vec::new(),
+            ..self.clone()
+        }
+    }
+}
+
+pub(crate) fn rust(bench: &Bench, mode: &'static str, shape: Shape) -> Entry {
+    Entry {
+        name: "Rust",
+        program: Program::Rust(bench.program("peer")),
+        mode,
+        shape,
+        threads: 1,
+        settings: Vec::new(),
+        variables: Vec::new(),
+    }
+}
+
+/// Returns a row whose warm-up is twice as long as a round.
+fn row(name: &str, output: Output, records: u64, entries: Vec<Entry>) -> Row {
+    Row {
+        name: name.to_owned(),
+        entries,
+        output,
+        records,
+        warm_up: 2 * records,
+        needs_closing: false,
+        extra: None,
+    }
+}
+
+/// Returns a row for each of the named operators, or for all if `names` is empty.
+fn operators(bench: &Bench, names: &[&str], entries: impl Fn(Entry) -> Vec<Entry>) -> Vec<Row> {
+    let chosen = OPERATORS
+        .into_iter()
+        .filter(|it| names.is_empty() || names.contains(&it.0));
+    chosen
+        .map(|(name, mode, shape, output, records)| row(name, output, records, entries(rust(bench, mode, shape))))
+        .collect()
+}
+
+fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> Row {
+    let entries = entries(rust(bench, "metering", METERING).in_event_time());
+    Row {
+        needs_closing: true,
+        ..row("metering", Bills, 150_000, entries)
+    }
+}
+
+fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
+    Some(Entry {
+        name: "baseline",
+        program: Program::Rust(bench.options.baseline.clone()?),
+        ..ours.clone()
+    })
+}
+
+pub(crate) fn java(bench: &Bench) -> Vec<Row> {
+    let entries = |ours: Entry| {
+        let tuned = ours
+            .on("tuned Java", Program::Java(&["-XX:+UseParallelGC"]))
+            .setting("statestore.cache.max.bytes", 128 << 20)
+            .setting("producer.batch.size", 256 << 10)
+            .setting("consumer.max.poll.records", 5_000)
+            .setting("consumer.max.partition.fetch.bytes", 4 << 20)
+            .setting("enable.transactional.statestores", true);
+        let (java, baseline) = (ours.on("Java", Program::Java(&[])), baseline(bench, &ours));
+        [ours, java, tuned].into_iter().chain(baseline).collect()
+    };
+    let mut rows = operators(bench, &[], entries);
+    rows.push(metering(bench, entries));
+    rows
+}
+
+pub(crate) fn flink(bench: &Bench) -> Vec<Row> {
+    let entries = |ours: Entry| {
+        let flink = ours.on("Flink", Program::Flink);
+        vec![ours, flink]
+    };
+    let query = |name| {
+        let ours = Entry {
+            program: Program::Rust(bench.program("nexmark")),
+            ..rust(bench, name, shape(Source::Nexmark, 0)).in_event_time()
+        };
+        let (output, records) = match name {
+            "q0" | "q1" | "q2" => (Stream, 400_000),
+            "q3" | "q7" | "q8" => (Table, 400_000),
+            _ => (Table, 200_000),
+        };
+        Row {
+            needs_closing: true,
+            extra: (name == "q17").then_some(Extra::Recovery),
+            ..row(name, output, records, entries(ours))
+        }
+    };
+    let queries = [
+        "q0", "q1", "q2", "q3", "q4", "q5", "q7", "q8", "q11", "q15", "q17", "q18",
+    ];
+    queries
+        .into_iter()
+        .map(query)
+        .chain([metering(bench, entries)])
+        .collect()
+}
+
+pub(crate) fn partitions(bench: &Bench) -> Vec<Row> {
+    let sum = |name, partitions| rust(bench, "sum", Shape { partitions, ..USAGE }).named(name);
+    let (many, few) = (sum("500 partitions", 500), sum("50 partitions", 50));
+    let baseline = baseline(bench, &many);
+    vec![Row {
+        extra: Some(Extra::Footprint),
+        ..row(
+            "sum",
+            Table,
+            1_500_000,
+            [many, few].into_iter().chain(baseline).collect(),
+        )
+    }]
+}
+
+/// Long keys make the state large with few records. Windows grow with the keys, so that their state does too.
+pub(crate) fn growth(bench: &Bench) -> Vec<Row> {
+    const KEYS: u64 = 1_000_000;
+    const MEMORY_BYTES: u64 = 32 << 20;
+    let keys = bench.options.scaled(KEYS).max(10);
+    let with_keys = |entry: &Entry, keys| {
+        let mut entry = entry.clone().variable("WINDOW_MS", keys).variable("GAP_MS", keys);
+        (entry.shape.keys, entry.shape.key_padding) = (keys, 512);
+        entry
+    };
+    let mut rows = operators(bench, &[], |ours| {
+        let large = with_keys(&ours, keys).setting("memory.max.bytes", MEMORY_BYTES);
+        vec![
+            large.named("ten times the keys"),
+            with_keys(&ours, keys / 10).named("base"),
+        ]
+    });
+    rows.retain(|row| !["copy", "sum-1m-keys"].contains(&row.name.as_str()));
+    for row in &mut rows {
+        (row.records, row.warm_up) = (50_000, KEYS);
+    }
+    rows
+}
+
+pub(crate) fn threads(bench: &Bench) -> Vec<Row> {
+    operators(bench, &["sum", "window", "session"], |one| {
+        let two = Entry {
+            threads: 2,
+            ..one.clone()
+        };
+        vec![two.named("2 threads"), one.named("1 thread")]
+    })
+}
+
+pub(crate) fn guarantees(bench: &Bench) -> Vec<Row> {
+    operators(bench, &["copy", "sum"], |ours| {
+        let ours = ours.variable("COMMIT_MS", 100);
+        let other = ours.clone().variable("GUARANTEE", "at_least_once");
+        vec![ours.named("exactly-once"), other.named("at-least-once")]
+    })
+}
+
+/// Arrival order gets a grace period of a year, so that it loses nothing.
+pub(crate) fn order(bench: &Bench) -> Vec<Row> {
+    let ours = rust(bench, "rwindow", USAGE);
+    let arrival = ours.clone().variable("GRACE_MS", 365 * 86_400_000_u64);
+    let entries = vec![ours.in_event_time().named("event time"), arrival.named("arrival")];
+    vec![Row {
+        needs_closing: true,
+        ..row("repartition-window", Table, 500_000, entries)
+    }]
+}
+
+pub(crate) fn expiry(bench: &Bench) -> Vec<Row> {
+    let row = metering(bench, |ours| {
+        let short = ours.clone().variable("HORIZON_S", 3_700);
+        vec![short.named("3,700 s"), ours.named("35 days")]
+    });
+    vec![Row {
+        extra: Some(Extra::Ids),
+        ..row
+    }]
+}
