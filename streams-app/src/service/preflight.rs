@@ -5,6 +5,7 @@ use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs as _};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use streams_core::config::ClientIds;
 use streams_core::kafka::admin::{AdminClient, TopicSpec};
 use streams_core::kafka::errors::ClientErrorKind;
@@ -18,6 +19,20 @@ const RETRY: Duration = Duration::from_millis(250);
 /// Limits the time that one silent address takes from the others.
 const ATTEMPT: Duration = Duration::from_secs(3);
 
+/// Raises the soft limit to the hard limit, as the JVM does. The usual soft limit of 1,024 lasts for about 120 tasks.
+fn raise_open_file_limit() {
+    let maximum = getrlimit(Resource::Nofile).maximum;
+    // macOS reports no hard limit, but rejects more than this.
+    let current = maximum.or(Some(10_240));
+    if getrlimit(Resource::Nofile)
+        .current
+        .is_some_and(|soft| Some(soft) < current)
+        && let Err(error) = setrlimit(Resource::Nofile, Rlimit { current, maximum })
+    {
+        tracing::warn!(%error, "cannot raise the limit on open files; raise `ulimit -n` if there are many tasks");
+    }
+}
+
 /// Checks the local resources first, because they fail without a wait. Also creates the dead-letter topic.
 pub(super) fn check(
     config: &StreamsConfig,
@@ -25,6 +40,7 @@ pub(super) fn check(
     timeout: Duration,
     stop: &Stop,
 ) -> Result<(), AppError> {
+    raise_open_file_limit();
     let unavailable = |message: String| AppError::new(Exit::Unavailable, message);
     let directory = config.state_dir.join(&config.application_id);
     check_writable(&directory).map_err(|error| {
@@ -119,4 +135,19 @@ fn create_dead_letter_topic(
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn the_soft_limit_on_open_files_is_raised_to_the_hard_limit() {
+        let maximum = getrlimit(Resource::Nofile).maximum;
+        let current = maximum.map(|hard| hard - 1);
+        setrlimit(Resource::Nofile, Rlimit { current, maximum }).unwrap();
+        raise_open_file_limit();
+        assert_eq!(getrlimit(Resource::Nofile).current, maximum);
+    }
 }
