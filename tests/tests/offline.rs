@@ -13,6 +13,8 @@ mod acls;
 mod cases;
 #[path = "offline/compatibility.rs"]
 mod compatibility;
+#[path = "offline/costs.rs"]
+mod costs;
 #[cfg(feature = "fuzzing")]
 #[path = "offline/decoders.rs"]
 mod decoders;

@@ -119,11 +119,11 @@ pub(crate) fn ensure(needs: Needs) -> Result<()> {
     ensure_tools(&tools)
 }
 
-/// Finds or installs valgrind, which only the nightly run needs.
+/// Finds or installs valgrind, which only tests need.
 pub(crate) fn ensure_valgrind() -> Result<()> {
     const VALGRIND: Tool = Tool {
         name: "valgrind",
-        why: "finds invalid memory access in calls of librdkafka",
+        why: "counts instructions and finds invalid memory access",
         find: || find::program("valgrind"),
         unless: &[],
         packages: ["valgrind", "valgrind", "valgrind", ""],

@@ -26,6 +26,9 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
         _ => setup::Needs::Everything,
     };
     setup::ensure(needs)?;
+    if cfg!(target_os = "linux") && matches!(subset, "offline" | "all") {
+        setup::ensure_valgrind()?;
+    }
     // Tests that do not depend on the clock use the CPU time that the others spend waiting for brokers.
     let can_wait = |stage: &Stage| {
         [SIMULATOR, DOCTESTS].contains(&stage.name.as_str()) || !stage.calls().iter().any(Invocation::needs_cpp)

@@ -1,0 +1,122 @@
+//! Budgets for each operator's allocations and instructions per record. They cover the engine with in-memory stores and
+//! the test driver, in the unoptimized test build. After a deliberate change, copy the new figures from the failure.
+
+use streams_dsl::{DriverOptions, TopologyTestDriver};
+
+/// The benchmark's mode, allocations per record, and instructions per record as a multiple of those of `copy`. Unlike
+/// the count itself, that multiple hardly depends on the compiler or the CPU.
+const COSTS: [(&str, f64, f64); 9] = [
+    ("copy", 10.4, 1.0),
+    ("sum", 8.8, 1.0),
+    ("rsum", 15.2, 1.89),
+    ("window", 11.8, 1.35),
+    ("suppress", 16.8, 1.98),
+    ("session", 18.1, 2.26),
+    ("join", 18.8, 2.15),
+    ("inner", 46.5, 3.42),
+    ("fk", 19.6, 1.98),
+];
+/// Less than one more allocation per record.
+const ALLOCATION_MARGIN: f64 = 0.5;
+const RECORDS: u32 = 400;
+const KEYS: u32 = 40;
+
+type Input = Vec<(String, String, i64)>;
+
+/// Returns a driver that has processed one batch, and the next batch.
+fn prepare(mode: &str) -> (TopologyTestDriver, Input) {
+    let topology = benches::peer::topology(mode, "in", "out", "plans").unwrap();
+    let mut options = DriverOptions {
+        commit_each: false,
+        ..DriverOptions::default()
+    };
+    options.settings.cache_bytes = 10 << 20;
+    let mut driver = TopologyTestDriver::new(&topology, options).unwrap();
+    if matches!(mode, "join" | "fk") {
+        let plans = (0..KEYS).map(|key| (format!("customer-{key}"), "plan".to_owned(), 0));
+        pipe(&mut driver, "plans", &plans.collect());
+    }
+    let record = |n: u32| {
+        let customer = format!("customer-{}", n * n % 101 % KEYS);
+        let value = format!(r#"{{"customer":"{customer}","amount":{}}}"#, n % 7);
+        (customer, value, i64::from(n) * 100)
+    };
+    pipe(&mut driver, "in", &(0..RECORDS / 4).map(record).collect());
+    (driver, (RECORDS / 4..).take(RECORDS as usize).map(record).collect())
+}
+
+fn pipe(driver: &mut TopologyTestDriver, topic: &str, input: &Input) {
+    let records = input.iter();
+    let records = records.map(|(key, value, time_ms)| (Some(key.as_bytes()), Some(value.as_bytes()), *time_ms));
+    driver.pipe_all(topic, records).unwrap();
+    // Long enough for two commits, so that repartitioned records are processed too.
+    (0..2).for_each(|_| driver.advance_wall_clock_ms(60_000).unwrap());
+}
+
+/// Callgrind counts the instructions of each call of this function.
+#[inline(never)]
+fn measured_batch(driver: &mut TopologyTestDriver, input: &Input) {
+    pipe(driver, "in", input);
+}
+
+#[test]
+fn no_operator_allocates_more_than_its_budget() {
+    let measured = COSTS.map(|(mode, budget, _)| {
+        let (mut driver, input) = prepare(mode);
+        let count = allocation_counter::measure(|| measured_batch(&mut driver, &input)).count_total;
+        assert!(!driver.read_all("out").is_empty(), "{mode} has no output");
+        (
+            mode,
+            f64::from(u32::try_from(count).unwrap()) / f64::from(RECORDS),
+            budget,
+        )
+    });
+    let is_within = measured
+        .iter()
+        .all(|(_, count, budget)| *count <= budget + ALLOCATION_MARGIN);
+    assert!(is_within, "mode, allocations per record, budget: {measured:.1?}");
+}
+
+#[test]
+#[ignore = "run by no_operator_executes_more_instructions_than_its_budget"]
+fn run_each_operator() {
+    for (mode, ..) in COSTS {
+        let (mut driver, input) = prepare(mode);
+        measured_batch(&mut driver, &input);
+    }
+}
+
+/// Valgrind runs only on Linux. `cargo xtask test` installs it.
+#[test]
+#[cfg(target_os = "linux")]
+fn no_operator_executes_more_instructions_than_its_budget() {
+    const MARGIN: f64 = 1.15;
+    /// The instructions per record of `copy` on x86-64. Its margin is wider, because compilers and CPUs differ.
+    const COPY_INSTRUCTIONS: f64 = 38_600.0;
+    const FUNCTION: &str = "offline::costs::measured_batch";
+    let directory = tempfile::tempdir().unwrap();
+    let output = std::process::Command::new("valgrind")
+        .args(["--tool=callgrind", "--callgrind-out-file=counts"])
+        .args(["zero-before", "dump-after"].map(|option| format!("--{option}={FUNCTION}")))
+        .arg(std::env::current_exe().unwrap())
+        .args(["--ignored", "--exact", "costs::run_each_operator"])
+        .current_dir(&directory)
+        .output()
+        .expect("valgrind is installed");
+    assert!(output.status.success(), "{output:?}");
+    let instructions = |call: usize| -> f64 {
+        let counts = std::fs::read_to_string(directory.path().join(format!("counts.{call}"))).unwrap();
+        let total = counts.lines().find_map(|line| line.strip_prefix("totals: "));
+        total.unwrap().trim().parse().unwrap()
+    };
+    let multiple = |(call, (mode, _, budget))| (mode, instructions(call) / instructions(1), budget);
+    let measured: Vec<(&str, f64, f64)> = (1..).zip(COSTS).map(multiple).collect();
+    let copy = instructions(1) / f64::from(RECORDS);
+    let is_within = measured
+        .iter()
+        .all(|(_, multiple, budget)| *multiple <= budget * MARGIN);
+    assert!(
+        is_within && copy <= COPY_INSTRUCTIONS * 1.5,
+        "{copy:.0} instructions per copied record; mode, multiple, budget: {measured:.2?}"
+    );
+}
