@@ -139,6 +139,8 @@ impl StreamThreadCore {
                 }
             }
         }
+        self.budget
+            .make_room(self.running().flat_map(|task| task.stores().iter()));
         self.commit.is_requested = false;
         if closed.tasks.is_empty() && self.producer.began_ms().is_none() {
             return Ok(());

@@ -31,7 +31,8 @@ impl ByteRows {
         serde: &dyn Serde<T>,
         value: &T,
     ) -> ProcessResult<Option<Vec<u8>>> {
-        let mut out = Vec::new();
+        // Most keys and values then need a single allocation.
+        let mut out = Vec::with_capacity(32);
         match serde.serialize_guarded(&self.base.topic, value, &mut out) {
             Ok(present) => Ok(present.then_some(out)),
             Err(source) => Err(self.base.unwritable(cx, what, source)),

@@ -1,14 +1,14 @@
-//! The parts common to all typed stores: creation, flushing, logging and the cache budget.
+//! The parts common to all typed stores: creation, flushing and logging.
 
 use crate::processor::GuardedSerde;
 use std::any::Any;
-use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use streams_state::StoreId;
 
+use super::CacheBudget;
 use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreMeter;
 use crate::processor::{OutputTopic, TaskContext};
@@ -68,6 +68,9 @@ pub trait ManagedStore {
         Ok(())
     }
 
+    /// Evicts clean entries in LRU order until the cache has at most `bytes`. Never flushes.
+    fn trim(&self, _bytes: usize) {}
+
     /// Returns the bytes charged for cached entries.
     fn cached_bytes(&self) -> usize {
         0
@@ -90,52 +93,6 @@ pub trait FlushListener<K, V> {
     /// # Errors
     /// Returns any processing error.
     fn flushed(&self, cx: &mut TaskContext, record: Record<'_, K, Change<V>>) -> ProcessResult;
-}
-
-/// The byte budget shared by all caches of one stream thread. 0 disables caching.
-#[derive(Debug, Default)]
-pub struct CacheBudget {
-    max_bytes: Cell<usize>,
-    used_bytes: Cell<usize>,
-}
-
-impl CacheBudget {
-    /// Creates a budget of `max_bytes`.
-    #[must_use]
-    pub fn new(max_bytes: usize) -> Rc<Self> {
-        Rc::new(CacheBudget {
-            max_bytes: Cell::new(max_bytes),
-            used_bytes: Cell::new(0),
-        })
-    }
-
-    /// Returns the limit.
-    #[must_use]
-    pub fn max_bytes(&self) -> usize {
-        self.max_bytes.get()
-    }
-
-    /// Sets the limit. Any excess is evicted when the next record is processed.
-    pub fn set_max_bytes(&self, max_bytes: usize) {
-        self.max_bytes.set(max_bytes);
-    }
-
-    /// Returns the bytes currently charged.
-    #[must_use]
-    pub fn used_bytes(&self) -> usize {
-        self.used_bytes.get()
-    }
-
-    /// Returns `true` if the budget is exceeded.
-    #[must_use]
-    pub fn is_over(&self) -> bool {
-        self.used_bytes.get() > self.max_bytes.get()
-    }
-
-    pub(crate) fn charge(&self, before: usize, after: usize) {
-        self.used_bytes
-            .set((self.used_bytes.get() + after).saturating_sub(before));
-    }
 }
 
 /// The changelog to which a store writes.
@@ -378,6 +335,11 @@ impl TaskStores {
     /// Returns whether there is anything to flush.
     pub(crate) fn is_dirty(&self) -> bool {
         self.order.iter().any(|store| store.is_dirty())
+    }
+
+    /// Returns the stores in flush order.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &dyn ManagedStore> {
+        self.order.iter().map(|store| &**store)
     }
 
     /// Bytes charged for cached entries of all stores.

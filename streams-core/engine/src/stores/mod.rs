@@ -1,6 +1,7 @@
 //! Typed stores: the nodes' view of a task's state. Values stay deserialized in a write-back cache, which serves as
 //! both Java's record cache and the top of the overlay of uncommitted writes.
 
+mod budget;
 mod bytes;
 mod cache;
 mod decode;
@@ -30,6 +31,7 @@ mod versioned;
 mod window;
 mod window_rows;
 
+pub use budget::CacheBudget;
 #[doc(hidden)]
 pub use decode::read_stored_value;
 pub use global::{GlobalStore, GlobalStores};
@@ -38,8 +40,7 @@ pub use join_window::{JoinRows, JoinWindowOptions, JoinWindowStore};
 pub use layout::{KeyValueLayout, Layout, SessionLayout, WindowLayout};
 pub use lru::LruStore;
 pub use managed::{
-    CacheBudget, Changelog, FlushListener, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TaskStores,
-    ValueAndTimestamp,
+    Changelog, FlushListener, ManagedStore, StoreBuilder, StoreFactory, StoreFormats, TaskStores, ValueAndTimestamp,
 };
 pub use pending::{InWindows, PendingWindows};
 pub use read::{Rows, StoredBytes};

@@ -375,6 +375,13 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
         Ok(())
     }
 
+    fn trim(&self, bytes: usize) {
+        let mut cache = self.cache.borrow_mut();
+        while let Some(at) = cache.oldest_if_clean().filter(|_| cache.charged() > bytes) {
+            self.uncache(&mut cache, at);
+        }
+    }
+
     fn cached_bytes(&self) -> usize {
         self.cache.borrow().charged()
     }

@@ -404,6 +404,10 @@ impl Task {
         self.stores.cached_bytes()
     }
 
+    pub(crate) fn stores(&self) -> &TaskStores {
+        &self.stores
+    }
+
     /// Returns the task's state.
     pub(crate) fn state(&self) -> &streams_state::TaskState {
         &self.cx.state

@@ -5,6 +5,7 @@
 mod adaptive;
 mod at_least_once;
 mod at_most_once;
+mod caches;
 mod clocks;
 mod control;
 mod crash;

@@ -1,0 +1,70 @@
+//! The memory limit of a stream thread's caches.
+
+use std::cell::Cell;
+use std::cmp::Reverse;
+use std::rc::Rc;
+
+use super::ManagedStore;
+
+/// The byte budget shared by all caches of one stream thread. 0 disables caching.
+#[derive(Debug, Default)]
+pub struct CacheBudget {
+    max_bytes: Cell<usize>,
+    used_bytes: Cell<usize>,
+}
+
+impl CacheBudget {
+    /// Creates a budget of `max_bytes`.
+    #[must_use]
+    pub fn new(max_bytes: usize) -> Rc<Self> {
+        Rc::new(CacheBudget {
+            max_bytes: Cell::new(max_bytes),
+            used_bytes: Cell::new(0),
+        })
+    }
+
+    /// Returns the limit.
+    #[must_use]
+    pub fn max_bytes(&self) -> usize {
+        self.max_bytes.get()
+    }
+
+    /// Sets the limit. Any excess is evicted when the next record is processed.
+    pub fn set_max_bytes(&self, max_bytes: usize) {
+        self.max_bytes.set(max_bytes);
+    }
+
+    /// Returns the bytes currently charged.
+    #[must_use]
+    pub fn used_bytes(&self) -> usize {
+        self.used_bytes.get()
+    }
+
+    /// Returns `true` if the budget is exceeded.
+    #[must_use]
+    pub fn is_over(&self) -> bool {
+        self.used_bytes.get() > self.max_bytes.get()
+    }
+
+    pub(crate) fn charge(&self, before: usize, after: usize) {
+        self.used_bytes
+            .set((self.used_bytes.get() + after).saturating_sub(before));
+    }
+
+    /// Keeps an eighth of the budget free, at the expense of the largest caches. A task evicts only its own entries, so
+    /// without this, one that finds the budget full would flush after every record for as long as it runs.
+    pub(crate) fn make_room<'s>(&self, stores: impl Iterator<Item = &'s dyn ManagedStore>) {
+        let limit = self.max_bytes() - self.max_bytes() / 8;
+        if self.used_bytes() <= limit {
+            return;
+        }
+        let sized = stores.map(|store| (store.cached_bytes(), store));
+        let mut largest = Vec::from_iter(sized.filter(|(bytes, _)| *bytes > 0));
+        largest.sort_by_key(|(bytes, _)| Reverse(*bytes));
+        let share = limit / largest.len().max(1);
+        for (bytes, store) in largest {
+            let excess = self.used_bytes().saturating_sub(limit);
+            store.trim(bytes.saturating_sub(excess).max(share));
+        }
+    }
+}
