@@ -118,8 +118,8 @@ fn measure_extra(run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String
             run.stop()?;
             let started = Instant::now();
             run.start()?.wait_until_running()?;
-            let (idle, restart) = (idle * 100.0, started.elapsed());
-            format!("{files} open files, {idle:.1} % of a core when idle, {restart:.1?} to restart")
+            let (idle, restart, mib) = (idle * 100.0, started.elapsed(), run.process()?.peak_mib()?);
+            format!("{files} open files, {idle:.1} % of a core when idle, {restart:.1?} and {mib:.0} MiB to restart")
         }
         Extra::Ids => {
             let ids = Digest::read(&format!("{}-metering-ids-changelog", run.id), Output::Table)?;
