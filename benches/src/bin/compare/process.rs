@@ -73,7 +73,7 @@ impl Process {
     pub(crate) fn wait_until_running(&mut self) -> Result<()> {
         self.wait_for_line(PATIENCE, |line| line.starts_with("STATE RUNNING"))?;
         let is_compiler =
-            |thread: &PathBuf| fs::read_to_string(thread.join("comm")).is_ok_and(|name| name.contains(" CompilerThre"));
+            |thread: &PathBuf| fs::read_to_string(thread.join("comm")).is_ok_and(|name| name.contains(" Compiler"));
         let threads = fs::read_dir(self.proc("task"))?.flatten().map(|entry| entry.path());
         self.compilers = threads.filter(is_compiler).collect();
         Ok(())
