@@ -429,8 +429,8 @@ mod tests {
     }
 
     #[test]
-    fn a_wait_in_vain_shows_the_newest_records() {
-        assert_eq!(seen(&[]), "saw no record");
+    fn a_timeout_shows_the_newest_records() {
+        assert_eq!(seen(&[]), "saw no records");
         let records: Vec<_> = (0..7).map(|i| record(i, "k", Some("v"))).collect();
         let text = seen(&records);
         assert!(
