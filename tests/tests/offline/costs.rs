@@ -10,10 +10,10 @@ const COSTS: [(&str, f64, f64); 9] = [
     ("sum", 8.8, 1.0),
     ("rsum", 15.2, 1.89),
     ("window", 11.8, 1.35),
-    ("suppress", 16.8, 1.98),
+    ("suppress", 16.4, 1.98),
     ("session", 18.1, 2.26),
     ("join", 18.8, 2.15),
-    ("inner", 46.5, 3.42),
+    ("inner", 47.5, 3.42),
     ("fk", 19.6, 1.98),
 ];
 /// Less than one more allocation per record.
