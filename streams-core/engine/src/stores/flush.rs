@@ -212,15 +212,18 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         if let Some(time_ms) = cache.slot(at).and_then(|slot| self.layout.bucket_time_ms(&slot.key)) {
             self.cached_after_ms.set(self.cached_after_ms.get().max(time_ms));
         }
-        let before = cache.charged();
-        cache.remove(at);
-        self.base.budget.charge(before, cache.charged());
+        self.charging(cache, |cache| cache.remove(at));
     }
 
     pub(super) fn recharge(&self, at: u32, len: usize) {
-        let mut cache = self.cache.borrow_mut();
+        self.charging(&mut self.cache.borrow_mut(), |cache| cache.recharge(at, len));
+    }
+
+    /// Changes the cache, and charges the difference in its size to the thread's budget.
+    pub(super) fn charging<R>(&self, cache: &mut Cache<V>, change: impl FnOnce(&mut Cache<V>) -> R) -> R {
         let before = cache.charged();
-        cache.recharge(at, len);
+        let result = change(cache);
         self.base.budget.charge(before, cache.charged());
+        result
     }
 }

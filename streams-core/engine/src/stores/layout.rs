@@ -267,8 +267,7 @@ impl<K: 'static> Layout for SessionLayout<K> {
 
     fn encode(&self, topic: &str, key: &Windowed<K>, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         let present = self.serde.serialize_guarded(topic, &key.key, out)?;
-        out.extend_from_slice(&key.window.end_ms.to_be_bytes());
-        out.extend_from_slice(&key.window.start_ms.to_be_bytes());
+        append_session(out, key.window);
         Ok(present)
     }
 
@@ -320,6 +319,12 @@ impl<K: 'static> Layout for SessionLayout<K> {
     fn has_sessions(&self) -> bool {
         true
     }
+}
+
+/// Turns a serialized key into the identity of its session in `window`.
+pub(super) fn append_session(key: &mut Vec<u8>, window: Window) {
+    key.extend_from_slice(&window.end_ms.to_be_bytes());
+    key.extend_from_slice(&window.start_ms.to_be_bytes());
 }
 
 pub(super) fn session_of(bytes: &[u8]) -> SessionKey<'_> {

@@ -133,7 +133,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         let held = row.map_or(Held::Absent, |row| Held::Value(row.value, row.timestamp_ms));
         let mut cache = self.cache.borrow_mut();
-        let before = cache.charged();
         let at = match found {
             Some(at) => {
                 if let Some(slot) = cache.slot_mut(at) {
@@ -141,9 +140,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 }
                 at
             }
-            None => cache.insert(key, held, len),
+            None => self.charging(&mut cache, |cache| cache.insert(key, held, len)),
         };
-        self.base.budget.charge(before, cache.charged());
         Ok(at)
     }
 

@@ -1,7 +1,7 @@
 //! Session lookups by key.
 
 use super::cache::Held;
-use super::layout::SessionLayout;
+use super::layout::{SessionLayout, append_session};
 use super::typed::TypedStore;
 use crate::Window;
 use crate::error::{Error, ProcessResult};
@@ -47,8 +47,7 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         let (key_len, mut found) = (key.len(), Vec::new());
         let mut bytes = self.value_buffer.take();
         for window in windows {
-            key.extend_from_slice(&window.end_ms.to_be_bytes());
-            key.extend_from_slice(&window.start_ms.to_be_bytes());
+            append_session(key, window);
             let at = self.load(cx, key)?;
             key.truncate(key_len);
             let mut cache = self.cache.borrow_mut();
@@ -59,9 +58,7 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
             {
                 found.push((window, self.decode_value(cx, &bytes)?.value));
             } else {
-                let before = cache.charged();
-                cache.sessions.remove(key, window);
-                self.base.budget.charge(before, cache.charged());
+                self.charging(&mut cache, |cache| cache.sessions.remove(key, window));
             }
         }
         self.value_buffer.replace(bytes);

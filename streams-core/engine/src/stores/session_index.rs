@@ -1,8 +1,6 @@
 //! An in-memory index of a cached session store's recent sessions by key. It replaces a range scan per record.
 
-use std::collections::HashMap;
-
-use rustc_hash::FxBuildHasher;
+use rustc_hash::FxHashMap;
 
 use crate::Window;
 use crate::codec::SessionKey;
@@ -14,7 +12,7 @@ const KEY_OVERHEAD_BYTES: usize = 128;
 /// caller must read each one's row.
 pub(super) struct SessionIndex {
     /// Each list is ordered by end, then start.
-    by_key: HashMap<Box<[u8]>, Vec<Window>, FxBuildHasher>,
+    by_key: FxHashMap<Box<[u8]>, Vec<Window>>,
     /// `i64::MAX` disables the index.
     complete_after_ms: i64,
     latest_end_ms: i64,
@@ -35,7 +33,7 @@ impl SessionIndex {
     /// Creates the index of a store that has no session ending after `latest_end_ms`.
     pub(super) fn after(latest_end_ms: i64) -> Self {
         SessionIndex {
-            by_key: HashMap::default(),
+            by_key: FxHashMap::default(),
             complete_after_ms: latest_end_ms,
             latest_end_ms,
             bytes: 0,

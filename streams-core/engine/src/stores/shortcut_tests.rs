@@ -2,49 +2,27 @@
 #![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use streams_state::{StoreSpec, TaskState};
+use streams_state::StoreSpec;
 
-use super::{
-    CacheBudget, Changelog, ManagedStore, SessionLayout, SessionStore, StoreBuilder, StoreOptions, SuppressBuffer,
-};
+use super::tests::{builder, context};
+use super::{Changelog, ManagedStore, SessionLayout, SessionStore, StoreBuilder, StoreOptions, SuppressBuffer};
 use crate::processor::TaskContext;
 use crate::serde::DefaultSerde;
-use crate::{Change, Record, TaskId, Window, Windowed};
+use crate::{Change, Record, Window, Windowed};
 
 /// A quarter of the sessions' time buckets.
 const STEP_MS: i64 = 15_000;
 
-fn context(spec: StoreSpec) -> TaskContext {
-    let state = TaskState::in_memory("0_0", vec![spec]).unwrap();
-    TaskContext::new(
-        TaskId::new(0, 0),
-        Arc::default(),
-        Arc::default(),
-        Arc::default(),
-        state,
-        0,
-    )
-}
-
-fn builder(cx: &mut TaskContext, cache_bytes: usize) -> StoreBuilder {
-    StoreBuilder {
-        name: "s".into(),
-        id: cx.state.store_id("s").unwrap(),
-        persistent: false,
-        headers_of_deletes: false,
-        changelog: Some(Changelog {
-            topic: cx.output_topic("app-s-changelog"),
-            partition: 0,
-            slot: 0,
-        }),
-        topic: "s".into(),
-        budget: CacheBudget::new(cache_bytes),
-        meter: cx.meters.store("s", "in-memory"),
-    }
+fn logged(cx: &mut TaskContext, cache_bytes: usize) -> StoreBuilder {
+    let changelog = Changelog {
+        topic: cx.output_topic("app-s-changelog"),
+        partition: 0,
+        slot: 0,
+    };
+    builder(cx, cache_bytes, Some(changelog))
 }
 
 fn sessions(cx: &mut TaskContext, cache_bytes: usize) -> SessionStore<i64, i64> {
@@ -53,7 +31,7 @@ fn sessions(cx: &mut TaskContext, cache_bytes: usize) -> SessionStore<i64, i64> 
         timestamped: false,
     };
     let layout = SessionLayout::new(i64::shared());
-    let store = SessionStore::new(builder(cx, cache_bytes), layout, i64::shared(), options);
+    let store = SessionStore::new(logged(cx, cache_bytes), layout, i64::shared(), options);
     store.open(cx);
     store
 }
@@ -114,7 +92,7 @@ proptest! {
     fn a_suppress_buffer_its_state_and_its_changelog_agree(cache_bytes in cache_sizes(), steps in steps()) {
         let mut cx = context(StoreSpec::key_value("s"));
         let open = |cx: &mut TaskContext| {
-            let buffer = SuppressBuffer::new(builder(cx, cache_bytes), i64::shared(), i64::shared());
+            let buffer = SuppressBuffer::new(logged(cx, cache_bytes), i64::shared(), i64::shared());
             buffer.load(cx).unwrap();
             buffer
         };
@@ -156,7 +134,7 @@ proptest! {
 #[test]
 fn an_update_that_is_released_before_the_flush_is_not_logged() {
     let mut cx = context(StoreSpec::key_value("s"));
-    let buffer = SuppressBuffer::new(builder(&mut cx, 1 << 20), i64::shared(), i64::shared());
+    let buffer = SuppressBuffer::new(logged(&mut cx, 1 << 20), i64::shared(), i64::shared());
     let change = Change::new(Some(1), None);
     buffer.put(&mut cx, 5, Record::new(&1, &change, 5)).unwrap();
     assert!(buffer.release_first(&mut cx).unwrap().is_some());

@@ -20,21 +20,29 @@ fn store(cache_bytes: usize) -> (KeyValueStore<String, i64>, TaskContext) {
     logged_store(cache_bytes, None)
 }
 
-fn logged_store(cache_bytes: usize, changelog: Option<Changelog>) -> (KeyValueStore<String, i64>, TaskContext) {
-    let state = TaskState::in_memory("0_0", vec![StoreSpec::key_value("s")]).unwrap();
-    let id = state.store_id("s").unwrap();
+pub(super) fn context(spec: StoreSpec) -> TaskContext {
+    let state = TaskState::in_memory("0_0", vec![spec]).unwrap();
     let task = TaskId::new(0, 0);
-    let cx = TaskContext::new(task, Arc::default(), Arc::default(), Arc::default(), state, 0);
-    let builder = StoreBuilder {
+    TaskContext::new(task, Arc::default(), Arc::default(), Arc::default(), state, 0)
+}
+
+/// Returns the builder of the store "s".
+pub(super) fn builder(cx: &TaskContext, cache_bytes: usize, changelog: Option<Changelog>) -> StoreBuilder {
+    StoreBuilder {
         name: "s".into(),
-        id,
+        id: cx.state.store_id("s").unwrap(),
         persistent: false,
         headers_of_deletes: false,
         changelog,
         topic: "s".into(),
         budget: CacheBudget::new(cache_bytes),
         meter: cx.meters.store("s", "in-memory"),
-    };
+    }
+}
+
+fn logged_store(cache_bytes: usize, changelog: Option<Changelog>) -> (KeyValueStore<String, i64>, TaskContext) {
+    let cx = context(StoreSpec::key_value("s"));
+    let builder = builder(&cx, cache_bytes, changelog);
     let options = StoreOptions {
         caching: true,
         timestamped: true,
@@ -330,16 +338,7 @@ fn rule_3_8_and_9_a_cache_of_any_size_ends_with_the_same_rows() {
 fn rule_3_2_rows_are_told_apart_by_the_bytes_of_their_keys() {
     for cache_bytes in [0, 1 << 20] {
         let (_, mut cx) = store(0);
-        let builder = StoreBuilder {
-            name: "s".into(),
-            id: cx.state.store_id("s").unwrap(),
-            persistent: false,
-            headers_of_deletes: false,
-            changelog: None,
-            topic: "s".into(),
-            budget: CacheBudget::new(cache_bytes),
-            meter: cx.meters.store("s", "in-memory"),
-        };
+        let builder = builder(&cx, cache_bytes, None);
         let options = StoreOptions {
             caching: true,
             timestamped: true,

@@ -85,10 +85,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Frees the session index if the caches are full and it takes more than half of this store's share.
     pub(super) fn shrink_session_index(&self) {
         let mut cache = self.cache.borrow_mut();
-        let before = cache.charged();
-        if self.base.budget.is_over() && cache.sessions.bytes() > before / 2 {
-            cache.sessions.clear();
-            self.base.budget.charge(before, cache.charged());
+        if self.base.budget.is_over() && cache.sessions.bytes() > cache.charged() / 2 {
+            self.charging(&mut cache, |cache| cache.sessions.clear());
         }
     }
 
@@ -96,9 +94,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     pub(super) fn observe_row(&self, cx: &mut TaskContext, key: &[u8]) {
         if self.layout.has_sessions() {
             let mut cache = self.cache.borrow_mut();
-            let before = cache.charged();
-            cache.sessions.insert(session_of(key));
-            self.base.budget.charge(before, cache.charged());
+            self.charging(&mut cache, |cache| cache.sessions.insert(session_of(key)));
         }
         if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
             && let Some(time_ms) = self.layout.bucket_time_ms(key)
@@ -121,12 +117,11 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             .map_err(|source| Error::state(task, source))?;
         if buckets > 0 {
             // These are never read again, and would fill the cache and its index.
-            let mut cache = self.cache.borrow_mut();
-            let before = cache.charged();
-            cache.forget(|key| self.layout.bucket_time_ms(key).is_some_and(|time| time < live_from_ms));
-            cache.sessions.keep_from(live_from_ms);
+            self.charging(&mut self.cache.borrow_mut(), |cache| {
+                cache.forget(|key| self.layout.bucket_time_ms(key).is_some_and(|time| time < live_from_ms));
+                cache.sessions.keep_from(live_from_ms);
+            });
             self.cached_after_ms.set(self.cached_after_ms.get().max(live_from_ms));
-            self.base.budget.charge(before, cache.charged());
         }
         Ok(buckets)
     }
