@@ -1,8 +1,11 @@
 //! What the machine did during a measurement, as Linux tells it. A figure from a busy host says more of the host than of the code.
 
 use std::os::unix::process::parent_id;
+use std::path::Path;
 use std::time::Duration;
 use std::{fmt, fs, thread};
+
+use anyhow::Context;
 
 /// The time of all processors since the machine started, in ticks.
 #[derive(Clone, Copy, Debug, Default)]
@@ -49,6 +52,27 @@ impl fmt::Display for Ticks {
         let percent = |ticks: u64| (ticks * 100 + self.all / 2) / self.all.max(1);
         write!(f, "idle={}% stolen={}%", percent(self.idle), percent(self.stolen))
     }
+}
+
+/// Returns the user and system time in the `stat` file of a process or thread, in seconds.
+///
+/// # Errors
+/// Fails if the file cannot be read or is malformed.
+pub fn cpu_seconds(stat: impl AsRef<Path>) -> anyhow::Result<f64> {
+    const TICKS_PER_SECOND: f64 = 100.0;
+    let text = fs::read_to_string(stat)?;
+    // The name before these fields may contain spaces. User and system time are fields 14 and 15.
+    let (_, fields) = text.rsplit_once(") ").context("malformed stat file")?;
+    let ticks = |index| {
+        anyhow::Ok(
+            fields
+                .split(' ')
+                .nth(index)
+                .context("short stat file")?
+                .parse::<f64>()?,
+        )
+    };
+    Ok((ticks(11)? + ticks(12)?) / TICKS_PER_SECOND)
 }
 
 /// Gives each processor something to do that makes way for everything else, until the parent process ends; to be started with

@@ -18,10 +18,13 @@ use std::env;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
+use benches::machine::cpu_seconds;
 use benches::raw::{Input, LIMIT_MS, settings};
 use streams_core::fetch::Fetched;
 use streams_core::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use streams_core::outbox::Outbox;
+
+const OWN_STAT: &str = "/proc/self/stat";
 
 const BATCH: usize = 4_096;
 
@@ -238,7 +241,7 @@ struct Meter {
 
 impl Meter {
     fn start() -> Self {
-        let cpu_s = cpu_seconds().unwrap_or_default();
+        let cpu_s = cpu_seconds(OWN_STAT).unwrap_or_default();
         Meter {
             start: Instant::now(),
             cpu_s,
@@ -258,7 +261,7 @@ impl Meter {
     }
 
     fn report(&self, what: &str) -> Result<()> {
-        let (wall_s, cpu_s) = (self.start.elapsed().as_secs_f64(), cpu_seconds()? - self.cpu_s);
+        let (wall_s, cpu_s) = (self.start.elapsed().as_secs_f64(), cpu_seconds(OWN_STAT)? - self.cpu_s);
         let records = self.records as f64;
         println!(
             "{} {what} in {wall_s:.2} s: {:.0} k/s, {:.2} CPU-s per million, {} MB",
@@ -275,17 +278,4 @@ impl Meter {
         println!("batches by size: {}", batches.join(" "));
         Ok(())
     }
-}
-
-/// User and system time of this process, from Linux's accounting in hundredths of a second.
-fn cpu_seconds() -> Result<f64> {
-    let stat = std::fs::read_to_string("/proc/self/stat")?;
-    let fields: Vec<&str> = stat
-        .rsplit(')')
-        .next()
-        .context("an odd stat file")?
-        .split_whitespace()
-        .collect();
-    let ticks = |index: usize| -> Result<f64> { Ok(fields.get(index).context("a short stat file")?.parse::<f64>()?) };
-    Ok((ticks(11)? + ticks(12)?) / 100.0)
 }

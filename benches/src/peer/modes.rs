@@ -131,25 +131,21 @@ pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::
                 .group_by_with(|_, word| word.clone(), Grouped::named("by-word"));
             grouped.count("counts").to_stream().to(output);
         }
-        "pairs" => {
-            let all = builder.stream::<String, String>(input);
-            let even = all.filter(|_, value| amount(value) % 2 == 0);
-            let odd = all.filter(|_, value| amount(value) % 2 == 1);
-            let text = |value: Option<&String>| value.map_or("null".to_owned(), Clone::clone);
-            let joined = even.outer_join_with(
-                &odd,
-                move |_, even, odd| format!("{}|{}", text(even), text(odd)),
-                JoinWindows::of(duration("WINDOW_MS", 10_000)).grace(duration("GRACE_MS", 5_000)),
-                StreamJoined::named("pairs").store_named("pairs"),
-            );
-            joined.to(output);
-        }
-        "inner" => {
+        "pairs" | "inner" => {
             let all = builder.stream::<String, String>(input);
             let even = all.filter(|_, value| amount(value) % 2 == 0);
             let odd = all.filter(|_, value| amount(value) % 2 == 1);
             let windows = JoinWindows::of(duration("WINDOW_MS", 10_000)).grace(duration("GRACE_MS", 5_000));
-            let joined = even.join(&odd, |_, even, odd| format!("{even}|{odd}"), windows);
+            let text = |value: Option<&String>| value.map_or("null".to_owned(), Clone::clone);
+            let joined = match mode {
+                "inner" => even.join(&odd, |_, even, odd| format!("{even}|{odd}"), windows),
+                _ => even.outer_join_with(
+                    &odd,
+                    move |_, even, odd| format!("{}|{}", text(even), text(odd)),
+                    windows,
+                    StreamJoined::named("pairs").store_named("pairs"),
+                ),
+            };
             joined.to(output);
         }
         "join" => {

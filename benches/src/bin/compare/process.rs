@@ -7,11 +7,10 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use benches::machine::cpu_seconds;
 
 /// The longest wait for a process to make progress.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
-/// The unit of the CPU times in `/proc`.
-const TICKS_PER_SECOND: f64 = 100.0;
 
 /// Runs a command to its end.
 pub(crate) fn finish(command: &mut Command) -> Result<()> {
@@ -80,9 +79,9 @@ impl Process {
     }
 
     pub(crate) fn usage(&self) -> Result<Usage> {
-        let compilers = self.compilers.iter().map(|thread| cpu_seconds(&thread.join("stat")));
+        let compilers = self.compilers.iter().map(|thread| cpu_seconds(thread.join("stat")));
         Ok(Usage {
-            total_s: cpu_seconds(&self.proc("stat"))?,
+            total_s: cpu_seconds(self.proc("stat"))?,
             compiling_s: compilers.sum::<Result<f64>>()?,
         })
     }
@@ -123,12 +122,4 @@ impl Drop for Process {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
-}
-
-fn cpu_seconds(stat: &Path) -> Result<f64> {
-    let text = fs::read_to_string(stat)?;
-    // The name before these fields may contain spaces. User and system time are fields 14 and 15.
-    let (_, fields) = text.rsplit_once(") ").context("malformed stat file")?;
-    let ticks = fields.split(' ').skip(11).take(2).map(str::parse::<f64>);
-    Ok(ticks.sum::<Result<f64, _>>()? / TICKS_PER_SECOND)
 }
