@@ -23,6 +23,10 @@ const ARENA_BLOCK_BYTES: usize = 64 << 10;
 const FILE_BUFFER_BYTES: u64 = 128 << 10;
 /// The size at which the manifest is rolled over. Every flush appends to it, and opening reads all of it.
 const MANIFEST_BYTES: usize = 4 << 20;
+/// The number of flushed memtables that RocksDB compacts together (`level0_file_num_compaction_trigger`).
+const LEVEL_0_FILES: u64 = 4;
+/// RocksDB's default.
+const LARGEST_FILE: u64 = 64 << 20;
 
 /// The layout of a store's SST files. RocksDB reads files of either layout.
 #[derive(Clone, Copy, Debug, Default)]
@@ -98,7 +102,7 @@ impl SharedMemory {
         options.create_if_missing(true);
         options.create_missing_column_families(true);
         options.set_write_buffer_manager(&self.memtables);
-        options.set_max_total_wal_size((LOG_BYTES / tasks.max(1) as u64).max(SMALLEST_LOG));
+        options.set_max_total_wal_size(log_bytes(tasks));
         // One writer per database.
         options.set_allow_concurrent_memtable_write(false);
         options.set_skip_stats_update_on_db_open(true);
@@ -159,6 +163,13 @@ impl SharedMemory {
         options.set_max_write_buffer_number(3);
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_level_compaction_dynamic_level_bytes(true);
+        if matches!(layout, TableLayout::Default) {
+            // Each compaction of level 0 rewrites the next level, so that level must not be much larger. RocksDB's
+            // default of 256 MiB assumes flushes of 64 MiB.
+            let level_0_bytes = LEVEL_0_FILES * self.memtable_bytes.min(log_bytes(tasks));
+            options.set_max_bytes_for_level_base(level_0_bytes);
+            options.set_target_file_size_base((4 * level_0_bytes).min(LARGEST_FILE));
+        }
         // Lets a lookup skip the memtable search for a key that is not in it.
         if !matches!(layout, TableLayout::Metadata) {
             options.set_memtable_prefix_bloom_ratio(self.filter_ratio(tasks));
@@ -168,6 +179,11 @@ impl SharedMemory {
         options.set_memtable_whole_key_filtering(true);
         options
     }
+}
+
+/// Returns the limit of a task's write-ahead log. Reaching it flushes the memtables.
+fn log_bytes(tasks: usize) -> u64 {
+    (LOG_BYTES / tasks.max(1) as u64).max(SMALLEST_LOG)
 }
 
 /// Returns the number of background threads for a host with this many CPUs. All databases of the process share them: a
