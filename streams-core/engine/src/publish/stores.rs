@@ -1,5 +1,7 @@
 //! The metrics of a store.
 
+use std::cell::OnceCell;
+
 use ::metrics::{Gauge, Histogram};
 use streams_state::{PROPERTY_NAMES, StoreKind, TaskState};
 
@@ -30,6 +32,22 @@ pub(super) fn property_metric(name: &str) -> Option<&'static Metric> {
 /// Adds the store's label under Java's name, such as `rocksdb-window-state-id`.
 pub(super) fn scoped(task: &Labels, scope: &str, store: &str) -> Labels {
     task.and(format!("{scope}-state-id").replace('-', "_"), store)
+}
+
+/// One pass over the RocksDB properties of a thread's stores.
+#[derive(Default)]
+pub(super) struct PropertyPass {
+    /// All stores share the block cache, and RocksDB visits each of its entries to compute this.
+    pinned_bytes: OnceCell<Option<u64>>,
+}
+
+impl PropertyPass {
+    pub(super) fn read(&self, name: &str, read: impl FnOnce() -> Option<u64>) -> Option<u64> {
+        match name == table::BLOCK_CACHE_PINNED_USAGE.name {
+            true => *self.pinned_bytes.get_or_init(read),
+            false => read(),
+        }
+    }
 }
 
 /// The gauges of one store, each created when it first has a value.
@@ -73,7 +91,7 @@ impl StoreMetrics {
         }
     }
 
-    pub(super) fn publish(&mut self, meter: &StoreMeter, state: Option<&TaskState>, deep: bool) {
+    pub(super) fn publish(&mut self, meter: &StoreMeter, state: Option<&TaskState>, deep: Option<&PropertyPass>) {
         for (op, metrics) in &mut self.ops {
             let Some(samples) = meter.op_ns(*op) else { continue };
             if samples.count() == 0 {
@@ -107,12 +125,11 @@ impl StoreMetrics {
         self.open_iterators.set(float(meter.open_iterators.get()));
         let Some(id) = state.store_id(&meter.store) else { return };
         self.uncommitted.set(float_of(state.store_overlay_bytes(id)));
-        if !deep {
-            return;
-        }
+        let Some(pass) = deep else { return };
         if state.is_persistent(id) {
             for name in PROPERTY_NAMES {
-                if let (Some(value), Some(metric)) = (state.property(id, name), property_metric(name)) {
+                let value = pass.read(name, || state.property(id, name));
+                if let (Some(value), Some(metric)) = (value, property_metric(name)) {
                     self.gauges.set(&self.labels, metric, value);
                 }
             }

@@ -8,7 +8,7 @@ use ::metrics::{Gauge, Histogram, NoopRecorder};
 
 use super::clients::InputMetrics;
 use super::database::DatabaseMetrics;
-use super::stores::StoreMetrics;
+use super::stores::{PropertyPass, StoreMetrics};
 use super::thread::MS;
 use super::{Labels, LogEnds, Total, float, float_of, hand_over};
 use crate::TaskId;
@@ -235,7 +235,7 @@ impl TaskMetrics {
         meters: &TaskMeters,
         sight: Option<&TaskSight<'_>>,
         busy_ns: u64,
-        deep: bool,
+        deep: Option<&PropertyPass>,
     ) {
         let own_ns = meters.busy_ns.get();
         let spent_ns = own_ns.saturating_sub(std::mem::replace(&mut self.busy_told_ns, own_ns));
@@ -276,7 +276,7 @@ impl TaskMetrics {
         if self.away {
             return;
         }
-        if let Some(sight) = sight.filter(|_| deep) {
+        if let Some(sight) = sight.filter(|_| deep.is_some()) {
             self.database.publish(labels, sight.state.statistics());
         }
         if busy_ns > 0 {

@@ -497,6 +497,15 @@ fn every_property_of_rocksdb_is_in_the_table() {
 }
 
 #[test]
+fn the_pinned_bytes_of_the_shared_cache_are_read_once_for_all_stores() {
+    let pass = super::stores::PropertyPass::default();
+    let read_for = |store| streams_state::PROPERTY_NAMES.map(|name| (name, pass.read(name, || Some(store))));
+    read_for(1);
+    let reused = Vec::from_iter(read_for(2).into_iter().filter(|(_, value)| *value != Some(2)));
+    assert_eq!(reused, [("block-cache-pinned-usage", Some(1))]);
+}
+
+#[test]
 fn the_instance_shows_its_memory_by_part() {
     let seen = Seen::default();
     ::metrics::with_local_recorder(&seen, || {

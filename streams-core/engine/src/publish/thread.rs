@@ -7,6 +7,7 @@ use ::metrics::{Counter, Gauge, Histogram};
 use super::clients::RequestMetrics;
 use super::standbys::StandbyMetrics;
 use super::start_up::{Phase, StartUp};
+use super::stores::PropertyPass;
 use super::task::TaskMetrics;
 use super::{ClientReport, Labels, TaskSight, Total, float, float_of, millis};
 use crate::metrics::meters::TaskMeters;
@@ -348,11 +349,11 @@ impl ThreadMetrics {
         let busy_before: u64 = self.tasks.values().map(|task| task.busy_told()).sum();
         let busy: u64 = meters.iter().map(|(_, meters, _)| meters.busy_ns.get()).sum();
         let busy_ns = busy.saturating_sub(busy_before);
-        let mut punctuating_ns = 0;
+        let (mut punctuating_ns, pass) = (0, deep.then(PropertyPass::default));
         for (id, meters, sight) in &meters {
             let Some(task) = self.tasks.get_mut(id) else { continue };
             punctuating_ns += task.punctuating(meters, &self.punctuate_latency);
-            task.publish_meters(meters, sight.as_ref(), busy_ns, deep);
+            task.publish_meters(meters, sight.as_ref(), busy_ns, pass.as_ref());
         }
         self.tasks.values_mut().for_each(TaskMetrics::release_if_away);
         if let ([.., gauge], true) = (&self.ratios, elapsed_ns > 0) {
