@@ -93,6 +93,12 @@ pub trait StateOpener: Send {
     /// As [`TaskState::open`].
     fn open(&self, task: TaskId, specs: Vec<StoreSpec>) -> Result<TaskState, StateError>;
 
+    /// Opens the states of several tasks, possibly in parallel, and returns a result for each.
+    fn open_all(&self, tasks: Vec<(TaskId, Vec<StoreSpec>)>) -> BTreeMap<TaskId, Result<TaskState, StateError>> {
+        let open = |(task, specs)| (task, self.open(task, specs));
+        tasks.into_iter().map(open).collect()
+    }
+
     /// Starts fetching a task's state from elsewhere if there is none locally. Returns `true` while the fetch is in
     /// progress; call it again before opening the state. The default has nowhere to fetch from.
     fn bring(&self, task: TaskId, specs: &[StoreSpec], changelogs: &[(String, ChangelogFacts)], now_ms: i64) -> bool {

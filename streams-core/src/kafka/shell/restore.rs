@@ -2,5 +2,6 @@
 
 pub(super) mod global;
 pub(super) mod logs;
+mod parallel;
 pub(super) mod restorer;
 pub(super) mod snapshots;

@@ -41,6 +41,19 @@ impl StreamThreadCore {
             .filter(|(_, slot)| matches!(slot, Slot::Starting { .. }))
             .map(|(id, _)| *id)
             .collect();
+        let mut to_open = Vec::new();
+        for (id, slot) in &self.tasks {
+            let Slot::Starting { state, inputs, .. } = slot else {
+                continue;
+            };
+            self.check_marks(*id, inputs, facts)?;
+            if state.is_none() && !self.is_being_brought(*id, facts, now_ms)? {
+                to_open.push((*id, self.specs(self.subtopology(*id)?)));
+            }
+        }
+        // Accept all of them before any error returns, because that logs the state that was moved aside.
+        let opened = self.start_ups.opener.open_all(to_open).into_iter();
+        let mut opened = BTreeMap::from_iter(opened.map(|(id, result)| (id, self.accept_opened(id, result))));
         for id in starting {
             let Some(Slot::Starting {
                 state,
@@ -51,38 +64,34 @@ impl StreamThreadCore {
                 continue;
             };
             let (state, schedules, inputs) = (state.take(), std::mem::take(schedules), std::mem::take(inputs));
-            let slot = self.prepare(id, state, schedules, inputs, facts, now_ms)?;
+            let in_hand = state.is_some();
+            let (state, retry_ms) = match opened.remove(&id) {
+                Some(result) => (result?, RETRY_MS),
+                None => (state, BRING_MS),
+            };
+            let slot = match state {
+                Some(state) => self.prepare(id, (state, in_hand), schedules, inputs, facts, now_ms)?,
+                None => {
+                    self.start_ups.after_ms = now_ms + retry_ms;
+                    Slot::Waiting { state: None, schedules }
+                }
+            };
             self.tasks.insert(id, slot);
         }
         Ok(())
     }
 
-    /// Opens a task's state and compares it with the inputs and the changelogs.
+    /// Compares a task's state with the inputs and the changelogs. `in_hand` is whether this thread already held the
+    /// state when their offsets were listed.
     fn prepare(
         &mut self,
         id: TaskId,
-        state: Option<TaskState>,
+        (mut state, in_hand): (TaskState, bool),
         schedules: Schedules,
         inputs: Vec<TaskInput>,
         facts: &BTreeMap<TopicPartition, ChangelogFacts>,
         now_ms: i64,
     ) -> ProcessResult<Slot> {
-        self.check_marks(id, &inputs, facts)?;
-        let in_hand = state.is_some();
-        let mut state = match state {
-            Some(state) => state,
-            None if self.is_being_brought(id, facts, now_ms)? => {
-                self.start_ups.after_ms = now_ms + BRING_MS;
-                return Ok(Slot::Waiting { state: None, schedules });
-            }
-            None => match self.open_state(id)? {
-                Some(state) => state,
-                None => {
-                    self.start_ups.after_ms = now_ms + RETRY_MS;
-                    return Ok(Slot::Waiting { state: None, schedules });
-                }
-            },
-        };
         if self.is_at_least_once() {
             // Records after the commit may be read again, and the rows that they wrote are replayed before that.
             state.count_histories_from(committed_stream_time(&inputs));
@@ -283,7 +292,12 @@ impl StreamThreadCore {
     /// Opens a task's state. Returns `None` if another thread of this process still holds it; retry later.
     pub(super) fn open_state(&mut self, id: TaskId) -> ProcessResult<Option<TaskState>> {
         let specs = self.specs(self.subtopology(id)?);
-        match self.start_ups.opener.open(id, specs) {
+        let opened = self.start_ups.opener.open(id, specs);
+        self.accept_opened(id, opened)
+    }
+
+    fn accept_opened(&mut self, id: TaskId, opened: Result<TaskState, StateError>) -> ProcessResult<Option<TaskState>> {
+        match opened {
             Ok(mut state) => {
                 self.totals.states_opened += 1;
                 self.standbys.kept.give(id, &mut state);

@@ -290,6 +290,10 @@ impl StateOpener for Opener {
         Ok(state)
     }
 
+    fn open_all(&self, tasks: Vec<(TaskId, Vec<StoreSpec>)>) -> BTreeMap<TaskId, Result<TaskState, StateError>> {
+        super::parallel::open_all(self, tasks)
+    }
+
     fn bring(&self, task: TaskId, specs: &[StoreSpec], changelogs: &[(String, ChangelogFacts)], now_ms: i64) -> bool {
         let snapshots = self.snapshots.as_ref();
         let on_disk = specs.iter().any(|spec| spec.persistent);
