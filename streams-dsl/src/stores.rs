@@ -280,33 +280,51 @@ struct TypedFactory<K, V> {
     clock_key: Option<Arc<str>>,
 }
 
-impl<K, V: 'static> TypedFactory<K, V> {
-    fn timed(&self, builder: StoreBuilder, layout: impl Layout, retention_ms: i64) -> Rc<dyn ManagedStore> {
+impl<K: 'static, V: 'static> TypedFactory<K, V> {
+    fn store(&self, builder: StoreBuilder, is_immediate: bool) -> Rc<dyn ManagedStore> {
+        let key = Arc::clone(&self.key);
+        match self.shape {
+            Shape::KeyValue => self.with_layout(builder, KeyValueLayout::new(key), None, is_immediate),
+            Shape::Window { ends, retention_ms, .. } => self.with_layout(
+                builder,
+                WindowLayout::with_ends(key, ends),
+                Some(retention_ms),
+                is_immediate,
+            ),
+            Shape::Session { retention_ms } => {
+                self.with_layout(builder, SessionLayout::new(key), Some(retention_ms), is_immediate)
+            }
+        }
+    }
+
+    fn with_layout(
+        &self,
+        builder: StoreBuilder,
+        layout: impl Layout,
+        retention_ms: Option<i64>,
+        is_immediate: bool,
+    ) -> Rc<dyn ManagedStore> {
         let store = TypedStore::new(builder, layout, Arc::clone(&self.value), self.options);
-        Rc::new(match &self.clock_key {
-            Some(key) => store.expiring(retention_ms, Arc::clone(key)),
-            None => store,
+        let store = match (retention_ms, &self.clock_key) {
+            (Some(retention_ms), Some(key)) => store.expiring(retention_ms, Arc::clone(key)),
+            (None, _) if self.logs_headers => store.logging_headers(),
+            _ => store,
+        };
+        Rc::new(if is_immediate {
+            store.forwarding_immediately()
+        } else {
+            store
         })
     }
 }
 
 impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
     fn build(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
-        let (key, value, options) = (Arc::clone(&self.key), Arc::clone(&self.value), self.options);
-        match self.shape {
-            Shape::KeyValue => {
-                let store = TypedStore::new(builder, KeyValueLayout::new(key), value, options);
-                Rc::new(if self.logs_headers {
-                    store.logging_headers()
-                } else {
-                    store
-                })
-            }
-            Shape::Window { ends, retention_ms, .. } => {
-                self.timed(builder, WindowLayout::with_ends(key, ends), retention_ms)
-            }
-            Shape::Session { retention_ms } => self.timed(builder, SessionLayout::new(key), retention_ms),
-        }
+        self.store(builder, false)
+    }
+
+    fn build_forwarding_immediately(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
+        self.store(builder, true)
     }
 
     fn clock_key(&self) -> Option<&str> {

@@ -29,6 +29,11 @@ impl<F: Fn(StoreBuilder) -> Rc<dyn ManagedStore> + Send + Sync> StoreFactory for
         (self.make)(builder)
     }
 
+    /// These stores never forward from a cache.
+    fn build_forwarding_immediately(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
+        self.build(builder)
+    }
+
     fn is_timestamped(&self) -> bool {
         false
     }

@@ -48,34 +48,14 @@ impl TaskState {
         })
     }
 
-    /// Like [`TaskState::window_put`], for a caller that knows that any duplicates of this key and start are numbered
-    /// from 1. The first of them then costs a point lookup instead of a range scan.
+    /// Like [`TaskState::window_put`], for a caller that knows the row's sequence number, which saves a range scan.
     ///
     /// # Errors
-    /// As [`TaskState::window_put`].
+    /// Unknown store, or not a window store.
     #[doc(hidden)]
-    pub fn window_append(
-        &mut self,
-        id: StoreId,
-        key: &[u8],
-        start_ms: i64,
-        value: &[u8],
-    ) -> Result<Option<u32>, StateError> {
-        let layout = self.shape.window(id)?;
-        if layout.retain_duplicates && start_ms >= 0 {
-            let sequence = 1;
-            let first = layout.local_key(&WindowKey {
-                key,
-                start_ms,
-                sequence,
-            });
-            let (mut rows, mut exists) = (self.view(id)?, false);
-            rows.get(&first, &mut |row| exists = row.is_some())?;
-            if !exists {
-                return rows.put(&first, Some(value)).map(|()| Some(sequence));
-            }
-        }
-        self.window_put(id, key, start_ms, Some(value))
+    pub fn window_put_numbered(&mut self, id: StoreId, row: &WindowKey<'_>, value: &[u8]) -> Result<(), StateError> {
+        let local_key = self.shape.window(id)?.local_key(row);
+        self.view(id)?.put(&local_key, Some(value))
     }
 
     /// Returns an upper bound of the stored window starts or session ends: the last millisecond of the newest time

@@ -120,8 +120,8 @@ pub(super) const ORDER: [Mutant; 23] = [
         rule: "11",
         what: "a cache in front of an ordered operator flushes at each commit",
         file: "streams-core/engine/src/topology/order/stores.rs",
-        old: ".filter(is_uncached)",
-        new: ".filter(|store| !BROKEN && is_uncached(store))",
+        old: ".filter(is_immediate)",
+        new: ".filter(|store| !BROKEN && is_immediate(store))",
     },
     Mutant {
         name: "accept-future",

@@ -7,9 +7,9 @@ use std::hash::BuildHasher;
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 
-use super::session_index::SessionIndex;
-use crate::Headers;
+use super::recent_rows::RecentRows;
 use crate::processor::RecordContext;
+use crate::{Headers, Window};
 
 const NONE: u32 = u32::MAX;
 /// An entry's memory cost in addition to its slot, key and value: its index entry and the allocator's overhead.
@@ -24,6 +24,8 @@ pub(crate) enum Held<V> {
     Absent,
     /// The value and its event time.
     Value(V, i64),
+    /// The stored bytes, in a store that forwards immediately. The event time is known only while the entry is dirty.
+    Bytes(Box<[u8]>, i64),
 }
 
 impl<V> Held<V> {
@@ -65,7 +67,7 @@ pub(crate) struct Cache<V> {
     to_serialize: Vec<u32>,
     charged: usize,
     /// Empty except in session stores.
-    pub(super) sessions: SessionIndex,
+    pub(super) sessions: RecentRows<Window>,
 }
 
 impl<V> Default for Cache<V> {
@@ -79,7 +81,7 @@ impl<V> Default for Cache<V> {
             dirty: Vec::new(),
             flushing: Vec::new(),
             to_serialize: Vec::new(),
-            sessions: SessionIndex::default(),
+            sessions: RecentRows::default(),
             charged: 0,
         }
     }

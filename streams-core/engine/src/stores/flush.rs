@@ -9,6 +9,25 @@ use crate::error::{Error, ProcessResult};
 use crate::processor::{RecordContext, TaskContext};
 use crate::{Change, Headers, Record};
 
+/// A row to write.
+pub(super) enum Row<'a, V> {
+    Absent,
+    /// A value and its event time.
+    Value(&'a V, i64),
+    /// The stored form of a value.
+    Bytes(&'a [u8]),
+}
+
+impl<'a, V> From<&'a Held<V>> for Row<'a, V> {
+    fn from(held: &'a Held<V>) -> Self {
+        match held {
+            Held::Value(value, time) => Row::Value(value, *time),
+            Held::Bytes(bytes, _) => Row::Bytes(bytes),
+            Held::Absent | Held::Out => Row::Absent,
+        }
+    }
+}
+
 impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Writes and forwards the dirty entries, in dirtying order. The list is taken first and no entry is borrowed while
     /// it is forwarded, so whatever happens downstream may use this store.
@@ -52,7 +71,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         let (held, old, context, existed, written_for_scan) = taken;
         cx.current = context;
-        let held = match self.write_entry(cx, &key, &held, (at, existed, written_for_scan))? {
+        let is_written = self.write_entry(cx, &key, &held, (at, existed, written_for_scan))?;
+        let held = match is_written && !self.caches_bytes {
             true => self.forward(cx, &key, held, old.as_deref())?,
             false => held,
         };
@@ -77,16 +97,16 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     ) -> ProcessResult<bool> {
         let timestamp_ms = cx.current.timestamp_ms;
         match held {
-            Held::Value(value, time) => {
+            Held::Value(_, time) | Held::Bytes(_, time) => {
                 let headers = cx.current.headers.clone();
-                let len = self.store_and_log(cx, key, Some((value, *time)), *time, &headers)?;
+                let len = self.store_and_log(cx, key, held.into(), *time, &headers)?;
                 self.recharge(at, len);
                 Ok(true)
             }
             Held::Absent => {
                 if existed {
                     let headers = cx.current.headers.clone();
-                    self.store_and_log(cx, key, None, timestamp_ms, &headers)?;
+                    self.store_and_log(cx, key, Row::Absent, timestamp_ms, &headers)?;
                 } else if written_for_scan {
                     self.layout
                         .write(&mut cx.state, self.base.id, key, None)
@@ -114,7 +134,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             .map(|old| old.value);
         let (new, time) = match held {
             Held::Value(value, time) => (Some(value), Some(time)),
-            Held::Absent | Held::Out => (None, None),
+            Held::Absent | Held::Out | Held::Bytes(..) => (None, None),
         };
         let RecordContext {
             timestamp_ms, headers, ..
@@ -142,26 +162,29 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 continue;
             }
             slot.written_for_scan = true;
-            let value = match &slot.held {
-                Held::Value(value, time) => Some((value, *time)),
-                Held::Absent | Held::Out => None,
-            };
-            self.store(cx, &slot.key, value)?;
+            self.store(cx, &slot.key, Row::from(&slot.held))?;
         }
         Ok(())
     }
 
+    /// Replaces the contents of `out` with the stored form of a row. Returns `false` if the row is absent or null.
+    pub(super) fn encode_row(&self, cx: &TaskContext, row: Row<'_, V>, out: &mut Vec<u8>) -> ProcessResult<bool> {
+        out.clear();
+        match row {
+            Row::Absent => Ok(false),
+            Row::Value(value, time) => self.encode_value(cx, value, time, out),
+            Row::Bytes(bytes) => {
+                out.extend_from_slice(bytes);
+                Ok(true)
+            }
+        }
+    }
+
     /// Writes a row into the task's byte store. Returns the stored length, or `None` for a delete. The bytes stay in
     /// the value buffer.
-    fn store(&self, cx: &mut TaskContext, key: &[u8], value: Option<(&V, i64)>) -> ProcessResult<Option<usize>> {
+    fn store(&self, cx: &mut TaskContext, key: &[u8], row: Row<'_, V>) -> ProcessResult<Option<usize>> {
         let mut buffer = std::mem::take(&mut *self.value_buffer.borrow_mut());
-        buffer.clear();
-        let bytes = match value {
-            Some((value, time)) => self
-                .encode_value(cx, value, time, &mut buffer)?
-                .then_some(buffer.as_slice()),
-            None => None,
-        };
+        let bytes = self.encode_row(cx, row, &mut buffer)?.then_some(buffer.as_slice());
         let (task, len) = (cx.task(), bytes.map(<[u8]>::len));
         let result = self.layout.write(&mut cx.state, self.base.id, key, bytes);
         *self.value_buffer.borrow_mut() = buffer;
@@ -174,11 +197,11 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         &self,
         cx: &mut TaskContext,
         key: &[u8],
-        value: Option<(&V, i64)>,
+        row: Row<'_, V>,
         timestamp_ms: i64,
         headers: &Headers,
     ) -> ProcessResult<usize> {
-        let stored = self.store(cx, key, value)?;
+        let stored = self.store(cx, key, row)?;
         let (present, len) = (stored.is_some(), stored.unwrap_or(0));
         let Some(changelog) = &self.base.changelog else {
             return Ok(len);

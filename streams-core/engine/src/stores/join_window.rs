@@ -2,15 +2,16 @@
 //! separates records with the same time; it continues from the largest stored one, so a restart overwrites no rows.
 
 use std::any::Any;
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use streams_state::{Direction, StoreKind, WindowIter};
+use streams_state::{Direction, StateError, StoreKind, WindowIter};
 
 use super::bytes::ByteRows;
 use super::key_check;
 use super::layout::first_window_keys;
 use super::managed::{ManagedStore, StoreBuilder};
+use super::recent_rows::{RecentRow, RecentRows};
 use crate::Record;
 use crate::codec::WindowKey;
 use crate::error::ProcessResult;
@@ -28,7 +29,28 @@ pub struct JoinWindowOptions {
     pub exact: bool,
 }
 
-/// The records of one side of a join in one task. The store is write-through and never cached.
+/// A copy of a stored row.
+#[derive(Clone)]
+struct CachedRow {
+    time_ms: i64,
+    sequence: u32,
+    value: Rc<[u8]>,
+}
+
+impl RecentRow for CachedRow {
+    fn order(&self) -> (i64, i64) {
+        (self.time_ms, self.sequence.into())
+    }
+
+    fn bytes(&self) -> usize {
+        /// The reference counts, the allocator's overhead and the spare capacity of the key's list.
+        const OVERHEAD_BYTES: usize = 48;
+        size_of::<Self>() + OVERHEAD_BYTES + self.value.len()
+    }
+}
+
+/// The records of one side of a join in one task. The store is write-through. It also keeps the rows written since
+/// it was opened in memory, as long as they fit in the cache budget.
 ///
 /// Its clock is the highest timestamp written to it. A row is visible until the clock is more than the retention ahead.
 /// (Java hides it one millisecond earlier, when a match can still arrive.) Java counterpart: the window store of
@@ -40,8 +62,7 @@ pub struct JoinWindowStore<K, V> {
     options: JoinWindowOptions,
     clock: Cell<Option<OperatorTime>>,
     bucket_ms: Cell<i64>,
-    /// Every later row was written by this instance, which numbers the rows of a key and time from 1. Java does not.
-    own_after_ms: Cell<i64>,
+    recent: RefCell<RecentRows<CachedRow>>,
     sampler: key_check::Sampler,
 }
 
@@ -55,7 +76,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             options,
             clock: Cell::new(None),
             bucket_ms: Cell::new(1),
-            own_after_ms: Cell::new(i64::MAX),
+            recent: RefCell::default(),
             sampler: key_check::Sampler::default(),
         }
     }
@@ -111,11 +132,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             return Ok(());
         }
         let started = self.rows.base.meter.start();
-        let (id, time_ms) = (self.rows.base.id, record.timestamp_ms);
-        let written = match time_ms > self.own_after_ms.get() {
-            true => cx.state().window_append(id, &key, time_ms, &value),
-            false => cx.state().window_put(id, &key, time_ms, Some(&value)),
-        };
+        let written = self.write(cx, &key, record.timestamp_ms, &value);
         self.rows.base.meter.done(StoreOp::Put, started);
         let Some(sequence) = self.rows.state(cx, written)? else {
             return Ok(());
@@ -134,6 +151,35 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         )
     }
 
+    /// Stores a row and returns its sequence number.
+    fn write(&self, cx: &mut TaskContext, key: &[u8], time_ms: i64, value: &[u8]) -> Result<Option<u32>, StateError> {
+        let next_after = |rows: &[CachedRow]| rows.last().map_or(1, |row| row.sequence + 1);
+        let Some(sequence) = self.recent.borrow().find(key, time_ms, time_ms).map(next_after) else {
+            return cx.state().window_put(self.rows.base.id, key, time_ms, Some(value));
+        };
+        let row = WindowKey {
+            key,
+            start_ms: time_ms,
+            sequence,
+        };
+        cx.state().window_put_numbered(self.rows.base.id, &row, value)?;
+        let row = CachedRow {
+            time_ms,
+            sequence,
+            value: value.into(),
+        };
+        self.change_recent(|recent| recent.insert(key, row));
+        Ok(Some(sequence))
+    }
+
+    /// Changes the rows in memory, and charges the difference in their size to the thread's budget.
+    fn change_recent(&self, change: impl FnOnce(&mut RecentRows<CachedRow>)) {
+        let mut recent = self.recent.borrow_mut();
+        let before = recent.bytes();
+        change(&mut recent);
+        self.rows.base.budget.charge(before, recent.bytes());
+    }
+
     fn is_too_late(&self, cx: &TaskContext, timestamp_ms: i64) -> bool {
         let seen_from = self.seen_from_ms(cx);
         let width = self.bucket_ms.get();
@@ -150,7 +196,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
     /// Fails if rows cannot be read.
     pub fn fetch(&self, cx: &mut TaskContext, key: &K, from_ms: i64, to_ms: i64) -> ProcessResult<JoinRows<'_, V>> {
         let mut rows = JoinRows {
-            rows: None,
+            rows: Matches::Cached(Vec::new().into_iter()),
             store: &self.rows,
             value: &self.value,
             _open: OpenIterator::new(&self.rows.base.meter),
@@ -163,19 +209,32 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             return Ok(rows);
         }
         let started = self.rows.base.meter.start();
-        let found = cx
-            .state()
-            .window_fetch_key(self.rows.base.id, &key, from_ms, to_ms, Direction::Forward);
+        let found = match self.recent.borrow().find(&key, from_ms, to_ms) {
+            Some(cached) => Ok(Matches::Cached(Vec::from(cached).into_iter())),
+            None => cx
+                .state()
+                .window_fetch_key(self.rows.base.id, &key, from_ms, to_ms, Direction::Forward)
+                .map(Matches::Stored),
+        };
         self.rows.base.meter.done(StoreOp::Fetch, started);
-        rows.rows = Some(self.rows.state(cx, found)?);
+        rows.rows = self.rows.state(cx, found)?;
         Ok(rows)
     }
 }
 
 impl<K: 'static, V: 'static> ManagedStore for JoinWindowStore<K, V> {
     fn open(&self, cx: &mut TaskContext) {
-        let latest_ms = cx.state().latest_window_ms(self.rows.base.id);
-        self.own_after_ms.set(latest_ms.unwrap_or(i64::MAX));
+        let (id, state) = (self.rows.base.id, cx.state());
+        let retains_duplicates = state.specs().any(|(of, spec)| {
+            of == id && matches!(spec.kind, StoreKind::Window { retain_duplicates, .. } if retain_duplicates)
+        });
+        // If this fails, every lookup reads the storage and reports the error.
+        if retains_duplicates
+            && self.rows.base.budget.max_bytes() > 0
+            && let Ok(latest_ms) = state.latest_window_ms(id)
+        {
+            self.change_recent(|recent| *recent = RecentRows::after(latest_ms));
+        }
     }
 
     fn check_stored_keys(&self, cx: &mut TaskContext) -> ProcessResult {
@@ -191,19 +250,25 @@ impl<K: 'static, V: 'static> ManagedStore for JoinWindowStore<K, V> {
             return Ok(());
         }
         let expired = cx.state().expire_windows(self.rows.base.id, live_from_ms);
-        self.rows.state(cx, expired).map(|_| ())
-    }
-
-    fn is_dirty(&self) -> bool {
-        false
-    }
-
-    fn evict(&self, _cx: &mut TaskContext) -> ProcessResult {
+        if self.rows.state(cx, expired)? > 0 {
+            self.change_recent(|recent| recent.keep_from(live_from_ms));
+        }
         Ok(())
     }
 
+    fn evict(&self, _cx: &mut TaskContext) -> ProcessResult {
+        self.trim(0);
+        Ok(())
+    }
+
+    fn trim(&self, bytes: usize) {
+        if self.cached_bytes() > bytes {
+            self.change_recent(RecentRows::clear);
+        }
+    }
+
     fn cached_bytes(&self) -> usize {
-        0
+        self.recent.borrow().bytes()
     }
 
     fn needed_from(&self, cx: &TaskContext) -> Option<i64> {
@@ -215,9 +280,20 @@ impl<K: 'static, V: 'static> ManagedStore for JoinWindowStore<K, V> {
     }
 }
 
+impl<K, V> Drop for JoinWindowStore<K, V> {
+    fn drop(&mut self) {
+        self.rows.base.budget.charge(self.recent.get_mut().bytes(), 0);
+    }
+}
+
+enum Matches {
+    Cached(std::vec::IntoIter<CachedRow>),
+    Stored(WindowIter),
+}
+
 /// A cursor over the rows of one key.
 pub struct JoinRows<'s, V> {
-    rows: Option<WindowIter>,
+    rows: Matches,
     store: &'s ByteRows,
     value: &'s SharedSerde<V>,
     _open: OpenIterator,
@@ -229,11 +305,14 @@ impl<V: 'static> JoinRows<'_, V> {
     /// # Errors
     /// Fails if it cannot be read.
     pub fn next(&mut self, cx: &TaskContext) -> ProcessResult<Option<(i64, V)>> {
-        let Some(rows) = &mut self.rows else { return Ok(None) };
-        let row = rows.next_row();
-        match self.store.state(cx, row)? {
-            Some((key, value)) => Ok(Some((key.start_ms, self.store.decode(cx, &**self.value, value)?))),
-            None => Ok(None),
-        }
+        let decode = |time_ms, value: &[u8]| Ok((time_ms, self.store.decode(cx, &**self.value, value)?));
+        let row = match &mut self.rows {
+            Matches::Cached(rows) => rows.next().map(|row| decode(row.time_ms, &row.value)),
+            Matches::Stored(rows) => {
+                let row = self.store.state(cx, rows.next_row())?;
+                row.map(|(key, value)| decode(key.start_ms, value))
+            }
+        };
+        row.transpose()
     }
 }

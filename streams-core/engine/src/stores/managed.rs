@@ -213,6 +213,13 @@ pub trait StoreFactory: Send + Sync {
     /// Builds the store.
     fn build(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore>;
 
+    /// Builds the store so that it forwards each update immediately. Event-time order needs this where the time of a
+    /// cache flush could change a result. The default builds it with a cache budget of 0.
+    fn build_forwarding_immediately(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
+        let budget = CacheBudget::new(0);
+        self.build(StoreBuilder { budget, ..builder })
+    }
+
     /// Returns whether stored values have an event-time prefix, which a restore takes from the changelog record.
     fn is_timestamped(&self) -> bool {
         true

@@ -7,6 +7,7 @@ mod cache;
 mod decode;
 mod flush;
 mod global;
+mod immediate;
 mod join_unmatched;
 mod join_window;
 mod key_check;
@@ -15,8 +16,8 @@ mod lru;
 mod managed;
 mod pending;
 mod read;
+mod recent_rows;
 mod session;
-mod session_index;
 #[cfg(test)]
 mod shortcut_tests;
 mod suppress;

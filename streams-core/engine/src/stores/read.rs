@@ -36,12 +36,16 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let Some(key) = self.encode(cx, key)? else {
             return Ok(StoredBytes::Absent);
         };
-        let mut cache = self.cache.borrow_mut();
-        let slot = cache.find(&key).and_then(|at| cache.slot(at));
-        let stored = match slot.is_some_and(|slot| slot.context.is_some()) {
+        let is_pending = self.is_cached() && {
+            let mut cache = self.cache.borrow_mut();
+            let slot = cache.find(&key).and_then(|at| cache.slot(at));
+            slot.is_some_and(|slot| slot.context.is_some())
+        };
+        let stored = match is_pending {
             true => StoredBytes::Pending,
             false => self
-                .read_stored(cx, &key, |this, _, bytes| Ok(hash128(this.without_timestamp(bytes))))?
+                .read_bytes(cx, &key, |this, _, bytes| Ok(hash128(this.without_timestamp(bytes))))?
+                .0
                 .map_or(StoredBytes::Absent, StoredBytes::Hash),
         };
         *self.key_buffer.borrow_mut() = key;
@@ -69,7 +73,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         let meter = &self.base.meter;
         let started = meter.start();
-        let result = match self.options.caching {
+        let result = match self.is_cached() {
             true => self.load(cx, &key).map(|at| {
                 let cache = self.cache.borrow();
                 match cache.slot(at).map(|slot| &slot.held) {
@@ -78,8 +82,8 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 }
             }),
             false => self
-                .read_stored(cx, &key, |this, cx, bytes| this.decode_value(cx, bytes))
-                .map(|row| read(row.as_ref().map(|row| (&row.value, row.timestamp_ms)))),
+                .read_bytes(cx, &key, |this, cx, bytes| this.decode_value(cx, bytes))
+                .map(|(row, _)| read(row.as_ref().map(|row| (&row.value, row.timestamp_ms)))),
         };
         meter.done(meter.read_op(), started);
         *self.key_buffer.borrow_mut() = key;
@@ -128,10 +132,14 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             true => None,
             false => self.read_stored(cx, key, |this, cx, bytes| {
                 len = bytes.len();
-                this.decode_value(cx, bytes)
+                if this.caches_bytes {
+                    return Ok(Held::Bytes(bytes.into(), -1));
+                }
+                let row = this.decode_value(cx, bytes)?;
+                Ok(Held::Value(row.value, row.timestamp_ms))
             })?,
         };
-        let held = row.map_or(Held::Absent, |row| Held::Value(row.value, row.timestamp_ms));
+        let held = row.unwrap_or(Held::Absent);
         let mut cache = self.cache.borrow_mut();
         let at = match found {
             Some(at) => {

@@ -1,6 +1,6 @@
 //! Session lookups by key.
 
-use super::cache::Held;
+use super::flush::Row;
 use super::layout::{SessionLayout, append_session};
 use super::typed::TypedStore;
 use crate::Window;
@@ -27,7 +27,14 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
             self.layout.key_serde().serialize_guarded(topic, key, out)
         })?;
         let Some(mut key) = encoded else { return Ok(Vec::new()) };
-        let listed = self.cache.borrow().sessions.find(&key, from_end_ms, to_start_ms);
+        let has_started = |window: &Window| window.start_ms <= to_start_ms;
+        let started_of = |windows: &[Window]| windows.iter().copied().filter(has_started).collect();
+        let listed = self
+            .cache
+            .borrow()
+            .sessions
+            .find(&key, from_end_ms, i64::MAX)
+            .map(started_of);
         let found = match listed {
             Some(windows) => self.read_listed(cx, &mut key, windows),
             None => self.scan(cx, &key, from_end_ms, to_start_ms),
@@ -52,13 +59,11 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
             key.truncate(key_len);
             let mut cache = self.cache.borrow_mut();
             // Values need not implement `Clone`, so the serde makes the copy.
-            bytes.clear();
-            if let Some(Held::Value(value, time)) = cache.slot(at).map(|slot| &slot.held)
-                && self.encode_value(cx, value, *time, &mut bytes)?
-            {
+            let row = cache.slot(at).map_or(Row::Absent, |slot| Row::from(&slot.held));
+            if self.encode_row(cx, row, &mut bytes)? {
                 found.push((window, self.decode_value(cx, &bytes)?.value));
             } else {
-                self.charging(&mut cache, |cache| cache.sessions.remove(key, window));
+                self.charging(&mut cache, |cache| cache.sessions.remove(key, &window));
             }
         }
         self.value_buffer.replace(bytes);

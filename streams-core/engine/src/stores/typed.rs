@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use super::cache::{Cache, Held};
 use super::decode::{Decoder, read_stored_value, unreadable};
+use super::flush::Row;
 use super::key_check::{self, Sampler};
 use super::layout::Layout;
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
@@ -28,7 +29,7 @@ pub enum Update<V> {
     Skipped,
     /// The change is in the cache and will be forwarded by the flush.
     Deferred,
-    /// The change is written; forward it now, with this event time (ms since the Unix epoch).
+    /// The store has the change; forward it now, with this event time (ms since the Unix epoch).
     Changed(Change<V>, i64),
 }
 
@@ -49,6 +50,8 @@ pub struct TypedStore<L: Layout, V> {
     pub(super) options: StoreOptions,
     /// Changelog records carry the headers of the update.
     pub(super) logs_headers: bool,
+    /// Whether the cache holds stored bytes instead of values. A flush then forwards nothing.
+    pub(super) caches_bytes: bool,
     pub(super) cache: RefCell<Cache<V>>,
     pub(super) listener: RefCell<Option<Rc<dyn FlushListener<L::Key, V>>>>,
     pub(super) send_old: Cell<bool>,
@@ -71,6 +74,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             base,
             options: StoreOptions { caching, ..options },
             logs_headers: false,
+            caches_bytes: false,
             cache: RefCell::default(),
             listener: RefCell::default(),
             send_old: Cell::new(false),
@@ -100,7 +104,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     #[must_use]
     #[doc(hidden)]
     pub fn is_cached(&self) -> bool {
-        self.options.caching
+        self.options.caching && !self.caches_bytes
     }
 
     /// Sets the listener for flushed changes, and whether it needs old values.
@@ -155,7 +159,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 .check_keys::<L::Key>(cx, || Some(cx.place()), [&key], rewrite)?;
         }
         self.observe_row(cx, &key);
-        let result = match self.options.caching {
+        let result = match self.is_cached() {
             true => self.update_cached(cx, &key, record, change),
             false => self.update_through(cx, &key, record, change),
         };
@@ -204,7 +208,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         meter.done(meter.read_op(), started);
         let before = match held {
             Held::Value(value, timestamp_ms) => Some(ValueAndTimestamp { value, timestamp_ms }),
-            Held::Absent | Held::Out => None,
+            Held::Absent | Held::Out | Held::Bytes(..) => None,
         };
         let had_row = before.is_some();
         match catch_unwind(AssertUnwindSafe(|| change(cx, before))) {
@@ -241,7 +245,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         let meter = &self.base.meter;
         let started = meter.start();
         let mut old = None;
-        let before = self.read_stored(cx, key, |this, cx, bytes| {
+        let (before, slot) = self.read_bytes(cx, key, |this, cx, bytes| {
             if this.send_old.get() {
                 old = Some(this.decode_value(cx, bytes)?.value);
             }
@@ -253,8 +257,13 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         };
         let started = meter.start();
         let timestamp_ms = after.as_ref().map_or(record.timestamp_ms, |after| after.timestamp_ms);
-        let row = after.as_ref().map(|after| (&after.value, after.timestamp_ms));
-        self.store_and_log(cx, key, row, timestamp_ms, record.headers)?;
+        let row = after
+            .as_ref()
+            .map_or(Row::Absent, |after| Row::Value(&after.value, after.timestamp_ms));
+        match slot {
+            Some(at) => self.cache_bytes(cx, at, row, timestamp_ms, record.headers)?,
+            None => drop(self.store_and_log(cx, key, row, timestamp_ms, record.headers)?),
+        }
         meter.done(StoreOp::Put, started);
         Ok(Update::Changed(
             Change::new(after.map(|after| after.value), old),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::layout::{Layout, WindowLayout, session_of};
 use super::managed::ValueAndTimestamp;
-use super::session_index::SessionIndex;
+use super::recent_rows::RecentRows;
 use super::typed::{TypedStore, Update};
 use crate::error::{Error, ProcessResult};
 use crate::processor::{OperatorTime, TaskContext};
@@ -77,7 +77,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         {
             self.cached_after_ms.set(latest_ms);
             if self.layout.has_sessions() {
-                self.cache.borrow_mut().sessions = SessionIndex::after(latest_ms);
+                self.cache.borrow_mut().sessions = RecentRows::after(latest_ms);
             }
         }
     }
@@ -93,8 +93,9 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Records a write of the row with this identity.
     pub(super) fn observe_row(&self, cx: &mut TaskContext, key: &[u8]) {
         if self.layout.has_sessions() {
-            let mut cache = self.cache.borrow_mut();
-            self.charging(&mut cache, |cache| cache.sessions.insert(session_of(key)));
+            let (session, mut cache) = (session_of(key), self.cache.borrow_mut());
+            let window = Window::new(session.start_ms, session.end_ms);
+            self.charging(&mut cache, |cache| cache.sessions.insert(session.key, window));
         }
         if let Some(clock) = self.retention.as_ref().and_then(|retention| retention.clock.get())
             && let Some(time_ms) = self.layout.bucket_time_ms(key)

@@ -290,18 +290,15 @@ pub(super) fn make_stores(
             headers_of_deletes: definition.headers_of_deletes,
             changelog,
             topic,
-            budget: match cx
-                .source
-                .plan
-                .as_ref()
-                .is_some_and(|order| order.uncached_stores.contains(name))
-            {
-                true => CacheBudget::new(0),
-                false => Rc::clone(budget),
-            },
+            budget: Rc::clone(budget),
             meter: cx.meters.store(name, scope_of(&cx.state, id)),
         };
-        let store = definition.factory.build(builder);
+        let store = match &cx.source.plan {
+            Some(order) if order.immediate_stores.contains(name) => {
+                definition.factory.build_forwarding_immediately(builder)
+            }
+            _ => definition.factory.build(builder),
+        };
         store.open(cx);
         store.check_stored_keys(cx)?;
         stores.push((Arc::clone(name), store));

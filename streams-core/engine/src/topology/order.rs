@@ -66,7 +66,7 @@ pub(crate) struct OrderPlan {
     /// By input topic. At equal source times lower stages go first, so that a table goes before the records that look it up.
     pub(crate) lookup_stages: BTreeMap<Arc<str>, i64>,
     /// The stores whose updates must be forwarded one by one, because a cache would flush them at arbitrary times.
-    pub(crate) uncached_stores: BTreeSet<Arc<str>>,
+    pub(crate) immediate_stores: BTreeSet<Arc<str>>,
     /// The sub-topologies with writers before their readers, each with the lowest id that is connected to it.
     pub(crate) subtopologies: Vec<(u32, u32)>,
     /// For each node, how far its input's timestamps can lag source time because upstream operators buffer records.
@@ -237,7 +237,7 @@ impl Topology {
             }
         }
         order.lookup_stages = self.lookup_stages(plan);
-        order.uncached_stores = self.uncached_stores(plan, &order.ordered_topics);
+        order.immediate_stores = self.immediate_stores(plan, &order.ordered_topics);
         order.purged_stores = self.purged_stores();
         Some(order)
     }

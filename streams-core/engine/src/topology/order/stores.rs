@@ -1,5 +1,5 @@
-//! The effects of event-time order on stores: which inputs feed tables, which caches are off, and which changelogs
-//! tasks purge.
+//! The effects of event-time order on stores: which inputs feed tables, which stores forward immediately, and which
+//! changelogs tasks purge.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -58,7 +58,7 @@ impl Topology {
             .collect()
     }
 
-    pub(super) fn uncached_stores(
+    pub(super) fn immediate_stores(
         &self,
         plan: &TopologyPlan,
         ordered_topics: &BTreeSet<Arc<str>>,
@@ -73,7 +73,7 @@ impl Topology {
                 feeding.extend(&node.parents);
             }
         }
-        let is_uncached = |store: &&Arc<str>| {
+        let is_immediate = |store: &&Arc<str>| {
             let mut users = self.nodes.iter().filter(|node| node.stores.contains(store));
             // The other users of a source table's store only read it.
             match users.clone().find(|node| makes_table(node)) {
@@ -81,7 +81,7 @@ impl Topology {
                 None => users.any(|node| feeding.contains(&node.name)),
             }
         };
-        self.stores.keys().filter(is_uncached).cloned().collect()
+        self.stores.keys().filter(is_immediate).cloned().collect()
     }
 
     pub(super) fn purged_stores(&self) -> BTreeSet<Arc<str>> {

@@ -50,7 +50,7 @@ fn only_event_time_order_marks_topics_and_ends_retention_by_the_wall_clock() {
 }
 
 #[test]
-fn a_cycle_is_named_in_a_warning_and_only_caches_that_feed_ordered_input_are_off() {
+fn a_cycle_is_named_in_a_warning_and_only_stores_that_feed_ordered_input_forward_immediately() {
     let (topology, plan) = planned(ProcessingOrder::EventTime);
     assert!(
         topology
@@ -59,7 +59,7 @@ fn a_cycle_is_named_in_a_warning_and_only_caches_that_feed_ordered_input_are_off
             .starts_with("records of app-back are processed in arrival order")
     );
     assert_eq!(
-        topology.order_plan(&plan).unwrap().uncached_stores,
+        topology.order_plan(&plan).unwrap().immediate_stores,
         ["rows".into()].into()
     );
 }
