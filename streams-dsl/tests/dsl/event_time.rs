@@ -1,5 +1,6 @@
 //! Event-time order, timers, side outputs and implausible timestamps, on the test driver.
 
+mod caches;
 mod sources;
 
 use streams_dsl::prelude::*;
