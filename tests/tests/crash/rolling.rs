@@ -340,7 +340,7 @@ fn slow_unsafe_changes_are_refused_while_the_old_version_keeps_running() {
             "b",
             "r",
             "processing.order=arrival",
-            "before processing.order=event_time",
+            "previously processing.order=event_time",
         );
         service.wait_for_output("r", &[&old]);
         stop(old);
