@@ -18,6 +18,7 @@ use super::ffi::error::{NativeError, check, code};
 use super::ffi::list::{ListEntry, PartitionList};
 use super::properties::ClientProperties;
 use crate::TopicPartition;
+use crate::topics::requirements::Actual;
 
 /// A topic to create.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,6 +71,15 @@ pub fn own_settings(
 ) -> impl Iterator<Item = (String, String)> {
     let own = configs.into_iter().filter(|(_, config)| !config.is_default);
     own.filter_map(|(name, config)| Some((name, config.value?)))
+}
+
+/// Returns the value of a setting, unless the broker hides it.
+#[doc(hidden)]
+#[must_use]
+pub fn actual_setting<'c>(configs: &'c BTreeMap<String, TopicConfig>, setting: &str) -> Option<Actual<'c>> {
+    let config = configs.get(setting)?;
+    let (value, inherited) = (config.value.as_deref()?, config.is_default);
+    Some(Actual { value, inherited })
 }
 
 /// An ACL operation on a topic, numbered as in `org.apache.kafka.common.acl.AclOperation`.

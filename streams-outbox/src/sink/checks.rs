@@ -97,7 +97,7 @@ impl Checks<'_> {
                 mark - 1
             )));
         }
-        // The same records again may be on their way to a second database.
+        // The same records may be written again, to a second database.
         let is_repeated = is_own && next_offset == mark;
         let expected = if uses_marks && !is_repeated { mark } else { 0 };
         Ok(Some(Input {

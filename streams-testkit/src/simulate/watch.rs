@@ -1,8 +1,10 @@
 //! Monitors the world: checks the invariants, and detects when a phase or the entire run is done.
 
 use streams_core::TopicPartition;
+use streams_core::codec::offset_copy;
 use streams_core::test_driver::Log;
 
+use super::scenario::APPLICATION_ID;
 use super::world::{Event, QUIET_MS, SLOW_QUIET_MS, Undo, World};
 
 impl World<'_> {
@@ -44,10 +46,11 @@ impl World<'_> {
     /// Checks whether the phase or the entire run is done.
     pub(super) fn watch(&mut self) {
         self.after(250, Event::Watch);
+        let copy_topic = offset_copy::topic_name(APPLICATION_ID);
         let ends: i64 = self
             .broker
             .topic_names()
-            .filter(|topic| !topic.ends_with("-committed-offsets"))
+            .filter(|topic| *topic != copy_topic)
             .map(|topic| self.end_of(topic))
             .sum();
         if ends != self.seen_end || self.is_struck() || !self.is_consumed() {

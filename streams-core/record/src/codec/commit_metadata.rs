@@ -56,12 +56,16 @@ impl CommitMetadata {
     /// Sets all of these entries, or none if the metadata would become too long for a broker.
     #[doc(hidden)]
     pub fn set_if_they_fit(&mut self, entries: &[(&str, i64)]) {
-        let added = entries.iter().map(|(name, _)| *name);
-        let added = added.filter(|name| !self.entries.contains_key(*name));
-        if Self::encoded_length(self.entries.keys().map(|name| &**name).chain(added)) <= Self::MAX_CHARACTERS {
+        if self.has_room_for(entries.iter().map(|(name, _)| *name)) {
             self.entries
                 .extend(entries.iter().map(|(name, value)| ((*name).into(), *value)));
         }
+    }
+
+    /// Returns whether a broker would accept the metadata with entries of these names.
+    fn has_room_for<'n>(&'n self, names: impl IntoIterator<Item = &'n str>) -> bool {
+        let added = names.into_iter().filter(|name| !self.entries.contains_key(*name));
+        Self::encoded_length(self.entries.keys().map(|name| &**name).chain(added)) <= Self::MAX_CHARACTERS
     }
 
     /// Copies every named time from another partition's metadata that is later than this one's. The partition time is

@@ -28,36 +28,46 @@ impl Audit<'_> {
                     mark.is_of_another_topic(topic.map(|topic| topic.id))
                 })
         };
+        if copies.iter().any(has_lost_changelog) {
+            return Ok(SavedOffsets::new());
+        }
         let is_recreated = |at: &TopicPartition, saved: &SavedOffset| {
             self.topics
                 .get(&*at.topic)
                 .is_some_and(|topic| saved.is_of_another_topic(topic.id))
         };
-        let is_left_over = copies.iter().any(has_lost_changelog);
-        copies.retain(|at, saved| !is_recreated(at, saved));
-        copies.retain(|at, saved| !is_left_over && doubtful.get(at).is_some_and(|range| saved.offset <= range.end));
+        copies.retain(|at, saved| {
+            !is_recreated(at, saved) && doubtful.get(at).is_some_and(|range| saved.offset <= range.end)
+        });
         Ok(copies)
     }
 
     /// Returns the copies of the offsets that were set manually to where the application was. Their metadata is still valid.
     pub fn recovered_offsets(&self, logs: &mut dyn Logs) -> Result<SavedOffsets, CallFailure> {
+        Ok(self.recover(logs)?.0)
+    }
+
+    /// Returns those copies, and whether every doubtful input has one.
+    fn recover(&self, logs: &mut dyn Logs) -> Result<(SavedOffsets, bool), CallFailure> {
         if self.offsets.0.values().all(|committed| committed.metadata.is_some()) {
-            return Ok(SavedOffsets::new());
+            return Ok((SavedOffsets::new(), false));
         }
-        let mut copies = self.copies(&self.doubtful(logs)?, logs)?;
+        let doubtful = self.doubtful(logs)?;
+        let mut copies = self.copies(&doubtful, logs)?;
         copies.retain(|at, saved| {
             self.offsets
                 .0
                 .get(at)
                 .is_some_and(|committed| committed.offset == saved.offset)
         });
-        Ok(copies)
+        let is_complete = doubtful.keys().eq(copies.keys());
+        Ok((copies, is_complete))
     }
 
     /// Returns the offsets with their recovered metadata, if the copy confirms every offset that was set manually.
     pub(super) fn completed_by_copy(&self, logs: &mut dyn Logs) -> Result<Option<GroupOffsets>, CallFailure> {
-        let recovered = self.recovered_offsets(logs)?;
-        if recovered.is_empty() || !self.doubtful(logs)?.keys().eq(recovered.keys()) {
+        let (recovered, is_complete) = self.recover(logs)?;
+        if recovered.is_empty() || !is_complete {
             return Ok(None);
         }
         let mut offsets = self.offsets.0.clone();
@@ -79,15 +89,15 @@ impl Audit<'_> {
         let copies = self.copies(&doubtful, logs)?;
         // After a reset with Kafka's tools, the tasks replace the old copies one by one. From the first commit on, nothing
         // shows that the rest is left over.
-        let is_first_commit = self.offsets.metadata().next().is_none();
+        let is_before_first_commit = self.offsets.metadata().next().is_none();
         let mut without_cursor = Ranges::new();
         for (at, range) in doubtful {
             let is_internal = self.plan.reads_repartition(&at.topic);
-            let copy = copies.get(&at).filter(|_| is_first_commit || is_internal);
+            let copy = copies.get(&at).filter(|_| is_before_first_commit || is_internal);
             let offset = self.offsets.0.get(&at).map(|committed| committed.offset);
             let evidence = |to| format!("the copy of the offsets shows that {at} was processed up to offset {to}");
             match (offset, copy) {
-                (None, Some(saved)) if is_first_commit && saved.processed_to() > 0 => {
+                (None, Some(saved)) if is_before_first_commit && saved.processed_to() > 0 => {
                     let evidence = evidence(saved.processed_to());
                     return Ok(Some(self.lost(Evidence::Records, self.task_of(&at), &evidence)));
                 }
@@ -108,7 +118,7 @@ impl Audit<'_> {
                         )));
                     }
                 }
-                (Some(offset), _) if is_internal && is_first_commit => {
+                (Some(offset), _) if is_internal && is_before_first_commit => {
                     without_cursor.insert(at, offset.max(range.start)..range.end);
                 }
                 (Some(_), _) => {}

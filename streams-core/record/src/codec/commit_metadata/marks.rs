@@ -57,8 +57,7 @@ impl CommitMetadata {
     }
 
     fn raise_if_it_fits(&mut self, name: &str, value: i64) {
-        let names = self.entries.keys().map(|known| &**known).filter(|known| *known != name);
-        if Self::encoded_length(names.chain([name])) <= Self::MAX_CHARACTERS {
+        if self.has_room_for([name]) {
             self.raise(name, value);
         }
     }

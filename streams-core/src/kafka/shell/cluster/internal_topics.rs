@@ -13,14 +13,14 @@ use super::time_limits;
 use super::topic_limits::{Described, LimitCache};
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
-use crate::kafka::admin::{AdminClient, TopicConfig, TopicDescription, TopicSpec};
+use crate::kafka::admin::{AdminClient, TopicDescription, TopicSpec, actual_setting};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::group::InternalTopicManager;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::with_tokens;
 use crate::membership::classic::{TaskLayout, TopicsReport};
 use crate::membership::{ORDER_MARK, Status, StatusCode};
-use crate::topics::requirements::{self, Actual};
+use crate::topics::requirements;
 use crate::topology::{ResolvedTopics, Topology, TopologyError, TopologyPlan};
 use streams_core_client::deadline::Deadline;
 
@@ -294,8 +294,9 @@ pub(super) fn check_settings(
             }
         };
         let Some(topic) = internal.get(&**name) else { continue };
-        let found =
-            requirements::unsafe_settings(topic, plan.reads_repartition(name), |setting| actual(configs, setting));
+        let found = requirements::unsafe_settings(topic, plan.reads_repartition(name), |setting| {
+            actual_setting(configs, setting)
+        });
         if found.iter().any(|setting| setting.stops) {
             problems.push(requirements::describe(name, &found));
         } else if !found.is_empty() {
@@ -308,13 +309,6 @@ pub(super) fn check_settings(
     }
     let message = problems.join("; ");
     Err(Box::new(Error::Topics { message }))
-}
-
-/// Returns the value of a setting, unless the broker hides it.
-pub(super) fn actual<'c>(configs: &'c BTreeMap<String, TopicConfig>, setting: &str) -> Option<Actual<'c>> {
-    let config = configs.get(setting)?;
-    let (value, inherited) = (config.value.as_deref()?, config.is_default);
-    Some(Actual { value, inherited })
 }
 
 /// Topics by name.

@@ -7,10 +7,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::internal_topics::actual;
 use super::topic_limits::Described;
 use super::{Cluster, QUESTION_MS, topics_of};
-use crate::kafka::admin::AdminClient;
+use crate::kafka::admin::{AdminClient, actual_setting};
 use crate::kafka::errors::ClientError;
 use crate::kafka::shell::sync::lock;
 use crate::topics::requirements::{lift_command, lifted_time_limits};
@@ -26,7 +25,7 @@ type Settings = Vec<(String, String)>;
 fn changes(described: Described, max_ahead_ms: i64) -> impl Iterator<Item = (String, Settings)> {
     described.into_iter().filter_map(move |(topic, configs)| {
         let configs = configs.ok()?;
-        let lifted = lifted_time_limits(max_ahead_ms, |setting| actual(&configs, setting));
+        let lifted = lifted_time_limits(max_ahead_ms, |setting| actual_setting(&configs, setting));
         (!lifted.is_empty()).then_some((topic, lifted))
     })
 }

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 
 use super::{Clients, UpgradeError, WRITE_LIMIT_MS};
-use crate::kafka::admin::{TopicConfig, TopicSpec, own_settings};
+use crate::kafka::admin::{TopicConfig, TopicSpec, actual_setting, own_settings};
 use crate::kafka::deadline::Deadline;
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::known_by_each_broker;
-use crate::topics::requirements::{Actual, lifted_time_limits};
+use crate::topics::requirements::lifted_time_limits;
 
 /// The pause between checks of the brokers.
 const PAUSE: std::time::Duration = std::time::Duration::from_millis(50);
@@ -125,9 +125,7 @@ impl Clients {
     /// Returns the settings with which a topic accepts copies of records that have aged beyond the brokers' limit.
     pub(super) fn lifted_time_limits(&self, configs: &BTreeMap<String, TopicConfig>) -> Vec<(String, String)> {
         lifted_time_limits(self.config.effective_max_time_ahead_ms(), |setting| {
-            let config = configs.get(setting)?;
-            let (value, inherited) = (config.value.as_deref()?, config.is_default);
-            Some(Actual { value, inherited })
+            actual_setting(configs, setting)
         })
     }
 }
