@@ -21,6 +21,13 @@ impl Clock {
         }
     }
 
+    /// Returns a clock that is `by_ms` ahead of this one.
+    #[must_use]
+    pub fn shifted(mut self, by_ms: i64) -> Self {
+        self.base_ms = self.base_ms.saturating_add(by_ms);
+        self
+    }
+
     /// Returns the nanoseconds since a fixed origin that all threads share.
     pub fn now_ns() -> u64 {
         static START: OnceLock<Instant> = OnceLock::new();

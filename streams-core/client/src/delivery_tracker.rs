@@ -52,6 +52,9 @@ pub struct Reports {
     /// For each topic, whether the first acknowledged batch of every partition had the broker's append time.
     #[doc(hidden)]
     pub restamped: BTreeMap<String, bool>,
+    /// For each such topic, one of those append times, in milliseconds since the Unix epoch.
+    #[doc(hidden)]
+    pub append_times_ms: BTreeMap<String, i64>,
 }
 
 /// A record of a batch that a broker rejected for its content.
@@ -162,7 +165,11 @@ impl Reports {
                 self.acked_bytes += delivery.bytes();
                 let partition = delivery.partition_key();
                 if self.last_partition.replace(partition) != Some(partition) && self.partitions.insert(partition) {
-                    *self.restamped.entry(delivery.topic()).or_insert(true) &= delivery.record.has_append_time();
+                    let (timestamp_ms, is_append_time) = delivery.record.timestamp();
+                    *self.restamped.entry(delivery.topic()).or_insert(true) &= is_append_time;
+                    if is_append_time {
+                        self.append_times_ms.insert(delivery.topic(), timestamp_ms);
+                    }
                 }
             }
             _ => {

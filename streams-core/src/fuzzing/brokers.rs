@@ -4,6 +4,7 @@ use super::Target;
 use super::group::{answer, frame, list_of};
 use crate::membership::codec::describe_consumer::{ConsumerGroupState, ConsumerMember, DescribeConsumerRequest};
 use crate::membership::codec::fetch::{FetchRequest, batch_heads};
+use crate::membership::codec::list_offsets::LogEndsRequest;
 use crate::membership::codec::metadata::{Broker, MetadataRequest, NOT_ASKED, PartitionMetadata, TopicMetadata};
 use crate::membership::codec::offset_commit::{CommittedPartition, CommittedTopic};
 use crate::membership::codec::structs::{TopicOf, TopicPartitions};
@@ -28,6 +29,11 @@ pub(super) const TARGETS: &[Target] = &[
         name: "fetch_v11",
         check: answer::<FetchRequest, 11>,
         seeds: fetch_v11,
+    },
+    Target {
+        name: "list_offsets_v5",
+        check: answer::<LogEndsRequest, 5>,
+        seeds: list_offsets,
     },
     Target {
         name: "consumer_group_v0",
@@ -126,6 +132,19 @@ fn fetch_v11() -> Vec<Vec<u8>> {
     let length = i32::try_from(log().len()).unwrap_or(0);
     [-1, -1, length].into_iter().for_each(|number| out.i32(number));
     out.raw(&log());
+    vec![out.into_bytes()]
+}
+
+/// One partition, with lengths of fixed width.
+fn list_offsets() -> Vec<Vec<u8>> {
+    let mut out = Writer::new();
+    // The correlation id, the throttle time and one topic.
+    [1, 0, 1].into_iter().for_each(|number| out.i32(number));
+    out.short_string("usage");
+    [1, 0].into_iter().for_each(|number| out.i32(number));
+    out.i16(0);
+    [-1, 43].into_iter().for_each(|number| out.i64(number));
+    out.i32(2);
     vec![out.into_bytes()]
 }
 

@@ -33,9 +33,14 @@ impl Slot {
             match message.code() {
                 code::NO_ERROR if message.offset() >= self.partition.start_offset => {
                     records += 1;
-                    if !append(&mut run, &message, self.with_headers) {
+                    let timestamp = message.timestamp();
+                    // A batch has one timestamp type, so that a record's log time does not depend on its neighbours.
+                    if run.has_broker_times != timestamp.1 {
                         hand_out(&mut run, out);
-                        if !append(&mut run, &message, self.with_headers) {
+                    }
+                    if !append(&mut run, &message, timestamp, self.with_headers) {
+                        hand_out(&mut run, out);
+                        if !append(&mut run, &message, timestamp, self.with_headers) {
                             out.push(Fetched::Error(unreadable(self, &message)));
                         }
                     }
@@ -65,8 +70,14 @@ fn length(bytes: Option<&[u8]>) -> usize {
     bytes.map_or(0, <[u8]>::len)
 }
 
-fn append(run: &mut PartitionBatch, message: &MessageRef<'_>, with_headers: bool) -> bool {
-    let (offset, timestamp_ms, leader_epoch) = (message.offset(), message.timestamp_ms(), message.leader_epoch());
+fn append(
+    run: &mut PartitionBatch,
+    message: &MessageRef<'_>,
+    (timestamp_ms, is_append_time): (i64, bool),
+    with_headers: bool,
+) -> bool {
+    let (offset, leader_epoch) = (message.offset(), message.leader_epoch());
+    run.has_broker_times = is_append_time;
     run.push_named(
         offset,
         timestamp_ms,

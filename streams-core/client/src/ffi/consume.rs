@@ -173,19 +173,14 @@ impl<'m> MessageRef<'m> {
         unsafe { bytes(self.0.payload, self.0.len) }
     }
 
-    /// Returns the timestamp in milliseconds since the Unix epoch, or -1 if the broker sent none.
-    pub(crate) fn timestamp_ms(&self) -> i64 {
-        // SAFETY: the message is alive; the timestamp type is not requested.
-        unsafe { b::rd_kafka_message_timestamp(self.as_ptr(), ptr::null_mut()) }
-    }
-
-    /// Returns whether the timestamp is the broker's append time.
-    pub(crate) fn has_append_time(&self) -> bool {
+    /// Returns the timestamp in milliseconds since the Unix epoch, or -1 if the broker sent none, and whether it is the
+    /// broker's append time.
+    pub(crate) fn timestamp(&self) -> (i64, bool) {
         use b::rd_kafka_timestamp_type_t as T;
         let mut kind = T::RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
         // SAFETY: the message is alive, and librdkafka writes one of the three values of the enum.
-        unsafe { b::rd_kafka_message_timestamp(self.as_ptr(), &raw mut kind) };
-        kind == T::RD_KAFKA_TIMESTAMP_LOG_APPEND_TIME
+        let timestamp_ms = unsafe { b::rd_kafka_message_timestamp(self.as_ptr(), &raw mut kind) };
+        (timestamp_ms, kind == T::RD_KAFKA_TIMESTAMP_LOG_APPEND_TIME)
     }
 
     pub(crate) fn leader_epoch(&self) -> i32 {

@@ -92,7 +92,7 @@ pub fn cluster_metadata(target: &GroupTarget, topics: &[&str], operations: bool)
     repeat(target, || metadata_of(target, topics, operations))
 }
 
-fn metadata_of(target: &GroupTarget, topics: &[&str], operations: bool) -> Result<Metadata, Failed> {
+pub(super) fn metadata_of(target: &GroupTarget, topics: &[&str], operations: bool) -> Result<Metadata, Failed> {
     let request = MetadataRequest {
         topics: topics.iter().map(|topic| (*topic).to_owned()).collect(),
         operations,

@@ -15,6 +15,7 @@ mod connection;
 mod coordinator;
 mod group_admin;
 mod known_brokers;
+mod log_ends;
 mod mailbox;
 mod member_connection;
 mod oneshot;
@@ -57,6 +58,8 @@ pub use self::group_admin::{
     CommittedOffsets, EmptyGroupOutcome, committed_offsets, delete_group, describe_classic_group,
     describe_consumer_group, set_offsets,
 };
+#[doc(hidden)]
+pub use self::log_ends::{LogEnds, LogEndsError};
 pub use self::oneshot::{describe_group, leave_classic, leave_consumer, leave_surplus};
 #[doc(hidden)]
 pub use self::transaction::TransactionWatch;

@@ -5,7 +5,7 @@ use super::broker::Session;
 use super::coordinator::address;
 use super::oneshot::Failed;
 use crate::membership::codec::coordinator::{self, FindTransactionCoordinatorRequest};
-use crate::membership::codec::transactions::{self, DescribeTransactionsRequest};
+use crate::membership::codec::transactions::{self, DescribeTransactionsRequest, DescribedTransaction};
 
 /// A watcher of one transactional id. It needs only the producer's permission, because Write implies Describe.
 #[doc(hidden)]
@@ -31,13 +31,20 @@ impl TransactionWatch {
     /// Fails if the state is unknown. Brokers before Kafka 3.0 do not support the request. The next call rediscovers
     /// the coordinator.
     pub fn is_committing(&mut self) -> Result<bool, String> {
-        self.ask().map_err(|failed| match failed {
+        let described = self.ask().map_err(|failed| match failed {
             Failed::Retry(cause) => cause,
             Failed::Fatal(error) => error.to_string(),
-        })
+        });
+        Ok(described?.state == "PrepareCommit")
     }
 
-    fn ask(&mut self) -> Result<bool, Failed> {
+    /// Returns when the open transaction began by the coordinator's clock, in milliseconds since the Unix epoch, if that is known.
+    pub fn start_time_ms(&mut self) -> Option<i64> {
+        let open = self.ask().ok().filter(|described| described.state == "Ongoing");
+        open.map(|described| described.start_time_ms)
+    }
+
+    fn ask(&mut self) -> Result<DescribedTransaction, Failed> {
         // Drop the connection if its SASL session is about to expire.
         let usable = self
             .session
@@ -50,7 +57,7 @@ impl TransactionWatch {
         match session.ask(&request, transactions::VERSION)?.first() {
             Some(told) if told.error_code == 0 => {
                 self.session = Some(session);
-                Ok(told.state == "PrepareCommit")
+                Ok(told.clone())
             }
             told => Err(Failed::Retry(format!(
                 "unexpected response from the transaction coordinator: {told:?}"

@@ -4,6 +4,7 @@
 //! | request | key | versions |
 //! |---|---|---|
 //! | Fetch (for the heads of batches) | 1 | 11, 12 |
+//! | ListOffsets (for log end offsets) | 2 | 4, 5 |
 //! | Metadata | 3 | 8, 9 |
 //! | ApiVersions | 18 | 0, 3 |
 //! | OffsetCommit | 8 | 8, 9 |
@@ -41,6 +42,8 @@ pub mod describe_classic;
 pub mod describe_consumer;
 pub mod fetch;
 pub mod heartbeat;
+#[doc(hidden)]
+pub mod list_offsets;
 pub mod metadata;
 pub mod offset_commit;
 pub mod offset_fetch;
