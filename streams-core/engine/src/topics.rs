@@ -146,7 +146,9 @@ impl Topics {
 }
 
 /// Returns the command that changes settings of a topic, in backticks.
-pub(crate) fn alter_command(topic: &str, settings: &[(&str, &str)]) -> String {
+#[doc(hidden)]
+#[must_use]
+pub fn alter_command(topic: &str, settings: &[(&str, &str)]) -> String {
     let each = settings.iter().map(|(name, value)| match value.contains(',') {
         true => format!("{name}=[{value}]"),
         false => format!("{name}={value}"),

@@ -172,6 +172,15 @@ impl Topology {
         }
         self.check_repartition_topics(&readers, findings);
         self.check_patterns(findings);
+        // A pattern's topics are not known yet.
+        let has_pattern =
+            (self.nodes.iter()).any(|node| matches!(node.kind, NodeKind::Source { pattern: Some(_), .. }));
+        let is_read = |name: &str| has_pattern || readers.keys().any(|topic| !topic.internal && *topic.name == *name);
+        findings.extend(self.required_history().filter(|name| !is_read(name)).map(|name| {
+            TopologyError::Invalid(format!(
+                "the history of `{name}` is required, but no source reads that topic"
+            ))
+        }));
     }
 
     fn check_repartition_topics(

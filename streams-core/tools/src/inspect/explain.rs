@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::config::StreamsConfig;
+use crate::config::{ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::headers::Headers;
 use crate::test_driver::{DriverOptions, LogRecord, TopologyTestDriver};
@@ -81,6 +81,11 @@ impl Explainer {
         let options = DriverOptions {
             partitions,
             ..DriverOptions::of(config)
+        };
+        // The records are fed in the order of their timestamps, which is already log-time order, but clocks must follow it too.
+        let topology = match config.processing_order {
+            ProcessingOrder::LogTime => &topology.clone().with_time_settings(config),
+            _ => topology,
         };
         let driver = TopologyTestDriver::new(topology, options)?;
         let plan = driver.plan();

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use crate::config::{ProcessingGuarantee, StreamsConfig};
+use super::doctor::InputNeeds;
+use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::topology::{InternalTopicDefaults, Topology, TopologyError};
 
 /// The resource type of a permission.
@@ -78,6 +79,9 @@ impl Permission {
             }
             let lent = subtopology.changelogs.iter().filter(|changelog| changelog.source_topic);
             lent.for_each(|changelog| may(&changelog.topic.name, "DescribeConfigs"));
+        }
+        for input in InputNeeds::of(topology, &plan, config.processing_order == ProcessingOrder::LogTime) {
+            may(&input.topic, "DescribeConfigs");
         }
         plan.global.iter().for_each(|global| may(&global.topic, "Read"));
         if let Some(letters) = &config.errors_dead_letter_queue_topic_name {

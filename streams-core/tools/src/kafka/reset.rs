@@ -11,6 +11,7 @@ use super::group::{EmptyGroupOutcome, delete_group, set_offsets};
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
+use crate::runtime::GroupOffsets;
 use crate::topology::TopologyLock;
 use crate::upgrade::{GroupOffset, GroupType};
 
@@ -104,10 +105,11 @@ impl Reset {
     /// # Errors
     /// Fails if instances are running, a broker request fails or the state cannot be read.
     pub fn plan(&self) -> Result<ResetPlan, ResetError> {
-        self.plan_with(&Clients::new(&self.config, "reset")?)
+        Ok(self.plan_with(&Clients::new(&self.config, "reset")?)?.0)
     }
 
-    fn plan_with(&self, clients: &Clients) -> Result<ResetPlan, ResetError> {
+    /// Also returns the stored cut-over to log time.
+    fn plan_with(&self, clients: &Clients) -> Result<(ResetPlan, Option<i64>), ResetError> {
         let application_id = &self.config.application_id;
         let group = clients.group_now()?;
         let outline = match (&self.lock, &group.kind) {
@@ -141,13 +143,14 @@ impl Reset {
             .into_iter()
             .map(|(at, offset)| (at.topic.to_string(), at.partition, offset));
         let to: Vec<(String, i32, i64)> = to.collect();
-        Ok(ResetPlan {
+        let plan = ResetPlan {
             application_id: application_id.clone(),
             offsets: ResetPlan::moves(&group.offsets, &to),
             deleted_topics: topics.own,
             doubtful_topics: topics.doubtful,
             local_tasks: state.map_or_else(|| Ok(Vec::new()), |state| tasks(&state))?,
-        })
+        };
+        Ok((plan, GroupOffsets::new(&group.offsets).cutover_ms()))
     }
 
     /// Resets the application and returns the changes.
@@ -156,15 +159,15 @@ impl Reset {
     /// As [`plan`](Self::plan); [`ResetError::Unfinished`] if the reset may be partly applied.
     pub fn apply(&self) -> Result<ResetPlan, ResetError> {
         let clients = Clients::new(&self.config, "reset")?;
-        let plan = self.plan_with(&clients)?;
-        let done = self.carry_out(&clients, &plan);
+        let (plan, cutover_ms) = self.plan_with(&clients)?;
+        let done = self.carry_out(&clients, &plan, cutover_ms);
         done.map_err(|error| ResetError::Unfinished(Box::new(error)))?;
         Ok(plan)
     }
 
     /// Applies the plan, changelogs first. Local state left by a crash then does not match the new changelogs, so an
     /// instance that starts too early stops with an error.
-    fn carry_out(&self, clients: &Clients, plan: &ResetPlan) -> Result<(), ResetError> {
+    fn carry_out(&self, clients: &Clients, plan: &ResetPlan, cutover_ms: Option<i64>) -> Result<(), ResetError> {
         for topic in &plan.deleted_topics {
             clients.delete_everywhere(topic)?;
         }
@@ -181,6 +184,10 @@ impl Reset {
         // This tells the start-up guards that the offsets were moved, and the stores emptied, on purpose.
         let mut metadata = CommitMetadata::default();
         metadata.account_for_stores();
+        // The replay must order the history as the first run did.
+        if let Some(cutover_ms) = cutover_ms {
+            metadata.set_cutover_ms(cutover_ms);
+        }
         let offset = |moved: &MovedOffset| GroupOffset {
             topic: moved.topic.clone(),
             partition: moved.partition,

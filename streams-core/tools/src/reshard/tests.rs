@@ -175,6 +175,15 @@ fn what_can_not_be_known_is_in_the_way() {
 }
 
 #[test]
+fn the_cutover_moves_to_the_new_id() {
+    let (mut facts, mut metadata) = (facts(4), clocks(100));
+    metadata.set_cutover_ms(50);
+    facts.offsets[0].metadata = metadata.encode().unwrap();
+    let plan = plan(&with_store(StoreSpec::key_value("s")), &facts);
+    assert_eq!(plan.inputs[0].clocks[0].cutover_ms(), Some(50));
+}
+
+#[test]
 fn drop_counts_stay_with_the_old_tasks() {
     let mut facts = facts(4);
     let mut metadata = clocks(100);

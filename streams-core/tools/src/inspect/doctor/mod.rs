@@ -4,6 +4,7 @@
 
 mod cluster;
 mod drops;
+mod inputs;
 mod rules;
 #[cfg(test)]
 mod tests;
@@ -16,6 +17,8 @@ use super::{BlockingProducer, GroupReport, Permission, TransactionReport};
 use crate::config::GroupProtocol;
 #[doc(inline)]
 pub use crate::metrics::Severity;
+#[doc(hidden)]
+pub use inputs::InputNeeds;
 
 /// A problem or observation for an operator to review.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -92,7 +92,7 @@ fn settings(facts: &Facts) -> Vec<Finding> {
             false => ("setting", Severity::Note),
         };
         let (remedy, link) = match key.as_str() {
-            "processing.order" => ("see the guide on event-time order", "event-time.md"),
+            "processing.order" => ("see the guide on time and order", "event-time.md"),
             _ => ("change the setting, or remove it", "production.md"),
         };
         finding(rule, severity, key, message, remedy, link)

@@ -125,7 +125,7 @@ impl Inspector {
             let mut topic = self.topic(name, *role, found, plan.as_ref(), examination)?;
             let is_sampled = *role != Role::Own && examination.sample > 0;
             let may_read = found.is_some_and(|found| may(found, READ));
-            // No rule uses the configs of an input.
+            // `examine_inputs` reports the inputs whose configs it needs.
             let lacks_configs = topic.configs.is_empty() && *role != Role::Input;
             for (check, is_skipped) in [(TOPIC_CONFIGS, lacks_configs), (RECORDS, is_sampled && !may_read)] {
                 if is_skipped && topic.partitions > 0 {

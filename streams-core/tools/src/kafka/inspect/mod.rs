@@ -4,6 +4,7 @@ mod cluster;
 mod doctor;
 mod drops;
 mod error;
+mod log_time;
 mod partitioning;
 mod read;
 mod transactions;
@@ -143,6 +144,12 @@ impl Inspector {
             "Dead" => Err(InspectError::NoGroup(group.group_id)),
             _ => Ok(GroupReport::of_classic(&group)),
         }
+    }
+
+    /// Counts the committed records of a topic by reading it.
+    #[doc(hidden)]
+    pub fn count_records(&self, topic: &str) -> Result<u64, InspectError> {
+        Ok(self.clients.unread(&[topic], &[])?.into_values().sum())
     }
 
     /// Describes the streams group. Returns `None` if the group has another type or does not exist.

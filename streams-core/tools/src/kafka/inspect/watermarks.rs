@@ -1,4 +1,4 @@
-//! Reads the watermarks that tasks commit with their offsets under `processing.order=event_time`.
+//! Reads the watermarks that tasks commit with their offsets in event-time and log-time order.
 
 use serde::Serialize;
 
@@ -25,7 +25,7 @@ pub struct InputWatermark {
 }
 
 impl Inspector {
-    /// Returns the watermark of every input partition, or nothing if the application has not committed in event-time
+    /// Returns the watermark of every input partition, or nothing if the application has committed only in arrival
     /// order. No instance has to be running.
     ///
     /// # Errors

@@ -8,7 +8,7 @@
 use super::drain::Request;
 use super::{Clients, Copier, Topics, UpgradeError};
 use crate::TopicPartition;
-use crate::config::{ProcessingOrder, StreamsConfig};
+use crate::config::StreamsConfig;
 use crate::kafka::admin::{Isolation, OffsetSpec, TopicSpec};
 use crate::topology::{LockError, TopologyLock};
 
@@ -18,10 +18,7 @@ pub(super) struct Version(pub(super) String);
 
 impl Version {
     pub(super) fn new(lock: &TopologyLock, config: &StreamsConfig) -> Self {
-        let order = match config.processing_order {
-            ProcessingOrder::EventTime => "event_time",
-            _ => "arrival",
-        };
+        let order = config.processing_order.name();
         let text = lock.to_text();
         let lines: Vec<&str> = text.lines().filter(|line| !line.starts_with('#')).collect();
         Version(format!("# processing.order={order}\n{}\n", lines.join("\n")))

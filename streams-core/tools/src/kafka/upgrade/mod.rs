@@ -14,7 +14,7 @@ mod rolling;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConfig};
+use crate::config::{ClientIds, ProcessingGuarantee, StreamsConfig};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::group::{EmptyGroupOutcome, GroupTarget, delete_group};
 use crate::kafka::properties::ClientProperties;
@@ -372,7 +372,7 @@ impl Upgrade {
     }
 
     fn is_ordered(&self) -> bool {
-        self.config.processing_order == ProcessingOrder::EventTime
+        self.config.processing_order.is_ordered()
     }
 
     fn versions(&self) -> Versions<'_> {

@@ -8,7 +8,9 @@ use super::drain::{self, DRAIN_MS, DrainWatch, Request};
 use super::history::{History, Version};
 use super::{Clients, MAX_STEPS, UpgradeError};
 use crate::config::StreamsConfig;
+use crate::kafka::clock::Clock;
 use crate::kafka::group::{GroupTarget, describe_classic_group, offsets_so_far};
+use crate::runtime::GroupOffsets;
 use crate::topology::{LockVerdict, TopologyLock};
 use crate::upgrade::{GroupOffset, marked_changelogs};
 
@@ -32,6 +34,18 @@ pub enum Admission {
 const CLOSING_MS: u64 = 2_000;
 /// How long the topics must have been drained before the last instance closes, in milliseconds.
 const CLOSING_QUIET_MS: u64 = 500;
+
+/// Returns whether a rolling deploy can go from one processing order to another. Until the cut-over, log-time order is the
+/// same as event-time order.
+fn can_follow(old: &str, new: &str, cutover_ms: Option<i64>, now_ms: i64) -> bool {
+    const EVENT_TIME: &str = "processing.order=event_time";
+    const LOG_TIME: &str = "processing.order=log_time";
+    match (old, new) {
+        (EVENT_TIME, LOG_TIME) => true,
+        (LOG_TIME, EVENT_TIME) => cutover_ms.is_none_or(|cutover_ms| now_ms < cutover_ms),
+        _ => old == new,
+    }
+}
 
 /// What the history last showed about a rollback from this topology.
 #[derive(Default)]
@@ -220,7 +234,18 @@ impl RollingDeploy {
         let (unsafe_changes, safe_changes): (Vec<_>, Vec<_>) = (self.lock.compare(&old).findings.into_iter())
             .partition(|finding| finding.verdict != LockVerdict::Compatible);
         let mut problems: Vec<String> = unsafe_changes.iter().map(ToString::to_string).collect();
-        if active.order() != self.version.order() {
+        let stored = GroupOffsets::new(&offsets);
+        if let Err(reason) = stored.check_cutover(&self.clients.config) {
+            return Ok(Admission::Refused(format!(
+                "{reason}. The deployed version is unaffected"
+            )));
+        }
+        if !can_follow(
+            active.order(),
+            self.version.order(),
+            stored.cutover_ms(),
+            Clock::new().now_ms(),
+        ) {
             problems.push(format!("{}, previously {}", self.version.order(), active.order()));
         }
         if problems.is_empty() {

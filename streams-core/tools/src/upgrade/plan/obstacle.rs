@@ -54,7 +54,7 @@ pub enum UpgradeBlocker {
         /// The empty changelogs of the new version.
         added: Vec<String>,
     },
-    /// Under `processing.order=event_time`, records above a committed offset are already processed.
+    /// In event-time and log-time order, records above a committed offset are already processed.
     ProcessedAhead {
         /// The repartition topic.
         topic: String,
@@ -111,7 +111,7 @@ impl fmt::Display for UpgradeBlocker {
             ),
             Self::ProcessedAhead { topic } => write!(
                 f,
-                "{topic} was read with processing.order=event_time, and records above its committed offsets are already processed. \
+                "{topic} was read in event-time or log-time order, and records above its committed offsets are already processed. \
                  The new version would process them again. If it keeps that setting and that topic, pass the setting to this \
                  command too. Otherwise run the old version with `run_until(RunUntil::now())` first, which drains the topic"
             ),

@@ -1,4 +1,4 @@
-//! Upgrades of an application that has run with `processing.order=event_time`.
+//! Upgrades of an application that has run in event-time or log-time order.
 
 use std::collections::BTreeSet;
 
