@@ -168,17 +168,17 @@ metrics! {
     SKIPPED_OFFSETS_TOTAL: Task "skipped-offsets-total" Counter Records Ours
         => "Offsets of the task's inputs that were skipped because their records were deleted before they were read.";
     OUT_OF_ORDER_RECORDS_TOTAL: Task "out-of-order-records-total" Counter Records Ours
-        => "Under `event_time`: records that arrived after their source time had passed. While it is 0, results depend only on the input.";
+        => "Except in arrival order: records that arrived after their source time had passed. If it is not 0, a replay can differ from the live run.";
     REORDER_REWINDS_TOTAL: Task "reorder-rewinds-total" Counter Count Ours
-        => "Under `event_time`: how often a repartition partition was read again because its reorder buffer was full.";
+        => "Except in arrival order: how often a repartition partition was read again because its reorder buffer was full.";
     REORDER_BUFFER_BYTES: Task "reorder-buffer-bytes" Gauge Bytes Ours
-        => "Under `event_time`: memory used by records that are waiting for slower writers.";
+        => "Except in arrival order: memory used by records that are waiting for slower writers.";
     WATERMARK_SECONDS: Task "watermark-seconds" Gauge Seconds Ours
-        => "Under `event_time`: the source time of the task's last record or timer, since the Unix epoch.";
+        => "Except in arrival order: the source time of the task's last record or timer, since the Unix epoch.";
     WATERMARK_LAG_SECONDS: Task "watermark-lag-seconds" Gauge Seconds Ours
-        => "Under `event_time`: how far `watermark-seconds` is behind the wall clock while records wait for another input; otherwise 0.";
+        => "Except in arrival order: how far `watermark-seconds` is behind the wall clock while records wait for another input; otherwise 0.";
     WATERMARK_AWAITED_PARTITION: Task "watermark-awaited-partition" Gauge Count Ours "topic"
-        => "Under `event_time`: the number of the topic's partition that the task is waiting for, or -1.";
+        => "Except in arrival order: the number of the topic's partition that the task is waiting for, or -1.";
     RECORDS_PRODUCED_TOTAL: Task "records-produced-total" Counter Records Ours
         => "Records written to output and repartition topics (Java counts them per topic).";
     CHANGELOG_RECORDS_TOTAL: Task "changelog-records-total" Counter Records Ours => "Records written to changelogs.";

@@ -6,11 +6,13 @@ mod warnings;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::SystemTime;
 
 use crate::TopicPartition;
 use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
+use crate::kafka::inspect::Inspector;
 use crate::kafka::shell::{KafkaStreams, RunReport, RunUntil, admin, ranges};
 use crate::runtime::{EndingInputs, feeding_windows};
 use crate::topology::{InternalTopicDefaults, Topology};
@@ -57,7 +59,7 @@ impl Reprocess {
     /// Creates a run named `application_id` over the range `until`, with the live application's topology and settings.
     ///
     /// Tables and compacted inputs are always read from the beginning, because a row may be older than the records that
-    /// join with it.
+    /// join with it. In log-time order, the run uses the cut-over that the live application has stored.
     #[must_use]
     pub fn new(topology: &Topology, running: &StreamsConfig, application_id: &str, until: RunUntil) -> Self {
         // This applies regardless of `auto.offset.reset`.
@@ -71,7 +73,7 @@ impl Reprocess {
         config.client_id = None;
         // A topology that cannot be planned is rejected later, with the reason.
         let plan = topology.plan(application_id, &InternalTopicDefaults::default());
-        let is_ordered = config.processing_order == ProcessingOrder::EventTime;
+        let is_ordered = config.processing_order.is_ordered();
         let needs_one_thread = !is_ordered && plan.is_ok_and(|plan| !feeding_windows(&plan).is_empty());
         if needs_one_thread {
             config.num_stream_threads = 1;
@@ -151,7 +153,7 @@ impl Reprocess {
     /// # Errors
     /// As [`KafkaStreams::new`]; also if the `application.id` is the live one or an output cannot be redirected.
     pub fn streams(&self) -> ProcessResult<KafkaStreams> {
-        KafkaStreams::new(self.checked()?, self.with_retention())
+        KafkaStreams::new(self.checked()?, self.run_config()?)
     }
 
     /// Returns the input range.
@@ -170,7 +172,7 @@ impl Reprocess {
         for warning in self.preview_of(&topology, &admin)?.warnings {
             tracing::warn!("{warning}");
         }
-        KafkaStreams::new(topology, self.with_retention())?.run_until(self.until.clone())
+        KafkaStreams::new(topology, self.run_config()?)?.run_until(self.until.clone())
     }
 
     /// Returns the redirected outputs, as a map from old name to new name.
@@ -236,6 +238,27 @@ impl Reprocess {
             ));
         }
         Ok(topology)
+    }
+
+    /// Returns the cut-over that the live application has stored, or `None` if it does not run in log-time order.
+    fn live_cutover(&self) -> ProcessResult<Option<SystemTime>> {
+        let mut live = self.config.clone();
+        live.application_id.clone_from(&self.running);
+        let cutover = Inspector::new(&live).and_then(|inspector| inspector.stored_cutover());
+        Ok(cutover.map_err(|error| Error::Topics {
+            message: format!(
+                "failed to read the cut-over of {} from its offsets: {error}",
+                self.running
+            ),
+        })?)
+    }
+
+    fn run_config(&self) -> ProcessResult<StreamsConfig> {
+        let mut config = self.with_retention();
+        if config.processing_order == ProcessingOrder::LogTime && config.log_time_cutover.is_none() {
+            config.log_time_cutover = self.live_cutover()?;
+        }
+        Ok(config)
     }
 
     /// Returns the settings with a changelog retention that keeps rows with old event times. Brokers delete by event

@@ -65,6 +65,8 @@ pub enum ReprocessWarning {
     /// Windows follow a repartition topic under `processing.order=arrival`. The run uses one thread so that no task
     /// runs ahead; do not add a process.
     OneProcess,
+    /// The live application runs in log-time order, but this run does not.
+    OtherOrder,
 }
 
 impl fmt::Display for ReprocessWarning {
@@ -94,6 +96,9 @@ impl fmt::Display for ReprocessWarning {
             Self::OneProcess => f.write_str(
                 "the topology has windows downstream of a repartition topic, so in arrival order the run uses one \
                  thread; do not start a second process, or the slower one's records will be dropped as late",
+            ),
+            Self::OtherOrder => f.write_str(
+                "the live application runs in log-time order, so this run's results can differ; set processing.order=log_time",
             ),
         }
     }

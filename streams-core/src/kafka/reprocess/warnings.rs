@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{InputPart, Reprocess, ReprocessWarning};
 use crate::TopicPartition;
+use crate::config::ProcessingOrder;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, TopicConfig};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
@@ -65,6 +66,9 @@ pub(super) fn of(
         }
     }
     warnings.extend(run.needs_one_thread.then_some(ReprocessWarning::OneProcess));
+    if run.config.processing_order != ProcessingOrder::LogTime && matches!(run.live_cutover(), Ok(Some(_))) {
+        warnings.push(ReprocessWarning::OtherOrder);
+    }
     Ok(warnings)
 }
 

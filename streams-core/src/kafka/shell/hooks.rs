@@ -2,7 +2,9 @@
 //!
 //! Set `STREAMS_TEST_HOOKS=point=action[@n][,…]` to trigger on the n-th hit (default 1). `action` is `abort` (exits
 //! immediately, like SIGKILL), `pause` (until the file named by `STREAMS_TEST_HOOKS_GO_ON` exists, or else
-//! indefinitely) or `fail` (the step fails permanently).
+//! indefinitely) or `fail` (the step fails permanently). `STREAMS_TEST_CLOCK_MS` is added to the wall clock.
+
+use super::clock::Clock;
 
 /// The hook points, in the order of a commit and a task's lifecycle.
 #[cfg(feature = "test-hooks")]
@@ -48,6 +50,12 @@ pub(crate) fn reach(point: &str) -> bool {
             false
         }
     }
+}
+
+/// Returns the wall clock for decisions that must not depend on this host's clock being right.
+pub(crate) fn wall_clock() -> Clock {
+    let shift = cfg!(feature = "test-hooks").then(|| std::env::var("STREAMS_TEST_CLOCK_MS").ok()?.parse().ok());
+    Clock::new().shifted(shift.flatten().unwrap_or(0))
 }
 
 /// Does nothing without the feature `test-hooks`.

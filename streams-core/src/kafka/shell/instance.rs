@@ -33,7 +33,7 @@ use super::state::State;
 use super::target::with_tokens;
 use super::thread::ThreadEvent;
 use super::thread::client_queues::ClientQueues;
-use super::thread::committed::SharedHistory;
+use super::thread::committed::{InputCheck, SharedHistory};
 use super::thread::joined_tables::JoinedTables;
 use crate::config::{ClientIds, OffsetReset};
 use crate::error::{Error, ProcessResult};
@@ -108,7 +108,10 @@ impl Inner {
         let launcher = Launcher {
             queues,
             kept: Arc::default(),
-            history: Arc::new(SharedHistory::new(Arc::clone(&directory))),
+            history: Arc::new(SharedHistory::new(
+                Arc::clone(&directory),
+                InputCheck::new(&self.topology, &self.plan),
+            )),
             joined_tables: Arc::new(JoinedTables::new(
                 JoinChecks::new(&self.topology, &self.plan),
                 &self.config,

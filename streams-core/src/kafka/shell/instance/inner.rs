@@ -53,6 +53,8 @@ pub(super) struct Inner {
     pub(super) rolling_deploys: std::sync::atomic::AtomicBool,
     /// The end offsets of a bounded run.
     pub(super) ends: std::sync::OnceLock<Arc<BTreeMap<TopicPartition, i64>>>,
+    /// In log-time order: the time up to which a bounded run fires timers.
+    pub(super) end_time_ms: std::sync::OnceLock<i64>,
     /// This instance's counters at the time the end offsets were reached.
     pub(super) finished: Mutex<Option<crate::processor::TaskCounters>>,
 }

@@ -6,7 +6,7 @@ use std::sync::mpsc::Sender;
 use streams_state::StateDirectory;
 
 use super::inner::{Inner, ThreadHandle};
-use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee};
+use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee, ProcessingOrder};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::group::{
@@ -18,6 +18,7 @@ use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::cluster::admin;
 use crate::kafka::shell::cluster::internal_topics::InternalTopics;
 use crate::kafka::shell::controls::Seen;
+use crate::kafka::shell::hooks::wall_clock;
 use crate::kafka::shell::restore::restorer::Restorer;
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
@@ -209,7 +210,10 @@ impl Launcher {
         let conditions = Arc::clone(&inner.uncaught.recent.conditions);
         let limits = clients.cluster.limits();
         limits.on_expired_output(config.stop_on_expired_output, Arc::clone(&conditions));
-        let progress = ProgressPoller::new(config, ids, number, clients.consumer.wake_handle(), conditions);
+        let mut progress = ProgressPoller::new(config, ids, number, clients.consumer.wake_handle(), conditions);
+        if config.processing_order == ProcessingOrder::LogTime {
+            progress.log_ends = Some((clients.committed.target().clone(), Arc::clone(&inner.plan)));
+        }
         let joined_tables = Arc::clone(joined_tables);
         let shared = Arc::new(Shared::default());
         shared.asks.wake_by(clients.consumer.wake_handle());
@@ -227,12 +231,13 @@ impl Launcher {
         let thread_id = name.clone();
         let body = move || {
             // The core and its tasks are created here and never leave this thread.
-            let clock = Clock::new();
+            let clock = wall_clock();
             let mut parts = inner.parts(&directory, &globals);
             parts.kept = kept;
             parts.settings.call_runner = Some(inner.calls.runner(clients.consumer.wake_handle()));
             let mut core = StreamThreadCore::new(parts, clock.now_ms());
             core.set_guards(clients.auditor.settings.clone(), Arc::clone(&joined_tables.checks));
+            core.set_end_time(inner.end_time_ms.get().copied());
             core.confirm_tasks_by(clients.membership.contact(inner.config.session_timeout_ms()));
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());

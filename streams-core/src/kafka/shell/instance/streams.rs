@@ -169,6 +169,7 @@ impl KafkaStreams {
             calls: Arc::default(),
             rolling_deploys: false.into(),
             ends: std::sync::OnceLock::new(),
+            end_time_ms: std::sync::OnceLock::new(),
             finished: Mutex::new(None),
         };
         let own = inner.config.application_endpoint();

@@ -3,10 +3,12 @@
 mod auditor;
 mod copy_topic;
 mod history;
+mod inputs;
 mod logs;
 
 pub(crate) use auditor::Auditor;
 pub(crate) use history::SharedHistory;
+pub(crate) use inputs::InputCheck;
 
 use crate::TopicPartition;
 use crate::kafka::consumer::BatchConsumer;

@@ -245,7 +245,7 @@ impl Clients {
             Returned::Producer(producer, call, result) => {
                 self.producer = Some(producer);
                 match (call, result) {
-                    (ProducerCall::Flush, Ok(())) => self.flushed(core)?,
+                    (ProducerCall::Flush, Ok(())) => self.flushed(core, now_ms())?,
                     (ProducerCall::SendOffsets(..), Ok(())) => {
                         Some(hooked("after-offsets-sent-before-commit", Outcome::Done))
                     }

@@ -1,6 +1,8 @@
 //! Runs a stream thread's progress polls (see `runtime/processing/progress.rs`) in the background, because an
 //! unreachable broker would otherwise block the thread.
 
+mod unreplicated;
+
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender, TryRecvError};
 use std::time::Duration;
@@ -11,11 +13,14 @@ use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::{BatchConsumer, WakeHandle};
 use crate::kafka::errors::ClientError;
+use crate::kafka::group::GroupTarget;
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::conditions::{ConditionKind, Conditions};
 use crate::kafka::shell::target::with_tokens;
 use crate::runtime::{ProgressRequest, ProgressResponse, StreamThreadCore};
+use crate::topology::TopologyPlan;
+use unreplicated::Unreplicated;
 
 /// The timeout of each request, in milliseconds.
 const REQUEST_MS: u64 = 5_000;
@@ -32,6 +37,8 @@ pub(crate) struct ProgressPoller {
     properties: ClientProperties,
     wake: WakeHandle,
     conditions: Arc<Conditions>,
+    /// In log-time order: where to list log end offsets, and the plan that identifies the inputs.
+    pub(crate) log_ends: Option<(GroupTarget, Arc<TopologyPlan>)>,
     /// Started by the first poll: most topologies never need one.
     worker: Option<(Sender<ProgressRequest>, Receiver<Polled>)>,
 }
@@ -56,6 +63,7 @@ impl ProgressPoller {
             properties: with_tokens(config, properties),
             wake,
             conditions,
+            log_ends: None,
             worker: None,
         }
     }
@@ -92,12 +100,14 @@ impl ProgressPoller {
             self.thread_name.clone(),
             Arc::clone(&self.conditions),
         );
+        let mut unreplicated = (self.log_ends.clone()).map(|(target, plan)| Unreplicated::new(target, plan));
         let work = move || {
             let _stream_thread = span.entered();
             let mut failing_since_ms = None;
             for request in &pending {
                 let started_ms = clock.now_ms();
-                let (response, finished_ms) = (poll(&consumer, &request), clock.now_ms());
+                let response = poll(&consumer, unreplicated.as_mut(), &request, started_ms);
+                let finished_ms = clock.now_ms();
                 // Nothing is assigned. This serves the client's events, which would otherwise pile up.
                 let _ = consumer.fetch(0, 0, &mut Vec::new());
                 match (&response, failing_since_ms) {
@@ -128,18 +138,35 @@ impl ProgressPoller {
     }
 }
 
-fn describe(error: &ClientError, failing_ms: i64) -> String {
+fn describe(cause: &str, failing_ms: i64) -> String {
     format!(
         "failed to poll the input's progress for {} s, so ordered tasks, windows that close by the wall clock and joins \
-         with repartitioned tables are waiting: {} {}: {}",
+         with repartitioned tables are waiting: {cause}",
         failing_ms / 1_000,
-        error.operation,
-        error.subject,
-        error.message
     )
 }
 
-fn poll(consumer: &BatchConsumer, request: &ProgressRequest) -> Result<(ProgressResponse, PolledCounts), ClientError> {
+fn poll(
+    consumer: &BatchConsumer,
+    unreplicated: Option<&mut Unreplicated>,
+    request: &ProgressRequest,
+    now_ms: i64,
+) -> Result<(ProgressResponse, PolledCounts), String> {
+    let mut listed =
+        list(consumer, request).map_err(|error| format!("{} {}: {}", error.operation, error.subject, error.message));
+    match (&mut listed, unreplicated) {
+        (Ok(response), Some(unreplicated)) => {
+            let included = unreplicated.include(&mut response.ends, now_ms);
+            included.map_err(|error| error.to_string())?;
+        }
+        (Err(_), Some(unreplicated)) => unreplicated.note_outage(),
+        (_, None) => {}
+    }
+    Ok((listed?, PolledCounts::read(consumer, request)))
+}
+
+/// Reads the committed offsets and then the high watermarks.
+fn list(consumer: &BatchConsumer, request: &ProgressRequest) -> Result<ProgressResponse, ClientError> {
     let mut response = ProgressResponse::default();
     if !request.committed.is_empty() {
         let committed = consumer.committed(&request.committed, REQUEST_MS)?.into_iter();
@@ -155,5 +182,5 @@ fn poll(consumer: &BatchConsumer, request: &ProgressRequest) -> Result<(Progress
         REQUEST_MS,
     )?;
     response.ends = ends.into_iter().map(|(at, listed)| (at, listed.offset)).collect();
-    Ok((response, PolledCounts::read(consumer, request)))
+    Ok(response)
 }

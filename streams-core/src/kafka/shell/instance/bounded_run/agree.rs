@@ -4,42 +4,33 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::{Place, RunUntil};
+use super::RunUntil;
+use super::end_time::{self, Written};
+use super::ranges::{InputRange, ranges};
 use crate::TopicPartition;
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
 use crate::kafka::errors::{ClientError, ClientErrorKind, TxnError};
-use crate::kafka::group::{GroupTarget, committed_offsets};
+use crate::kafka::group::{GroupTarget, TransactionWatch, committed_offsets};
 use crate::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
-use crate::kafka::reprocess::{configs_of, is_compacted};
 use crate::kafka::shell::cluster::admin;
 use crate::kafka::shell::target::{group_target, with_tokens};
 use crate::kafka::upgrade::Clients;
 use crate::runtime::EndingInputs;
 use crate::topology::{Topology, TopologyPlan};
-use streams_core_client::at_time::offsets_at;
 use streams_core_client::deadline::Deadline;
 
 /// The timeout of each request, in milliseconds.
-const QUESTION_MS: u64 = 30_000;
+pub(super) const QUESTION_MS: u64 = 30_000;
 /// The overall timeout, in milliseconds. Other instances may be competing.
 const AGREE_MS: u64 = 120_000;
 /// The pause between attempts. Instances that fence each other must not retry in lockstep.
-const PAUSE_MS: u64 = 100;
+pub(super) const PAUSE_MS: u64 = 100;
 
-/// The offset range that a run reads from a partition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct InputRange {
-    /// The oldest offset that the brokers still have.
-    pub(crate) oldest: i64,
-    /// The first offset to read, or `None` to start at the group's committed offset.
-    pub(crate) begin: Option<i64>,
-    /// The first offset that is not read.
-    pub(crate) end: i64,
-}
-
-type Ends = BTreeMap<TopicPartition, i64>;
+pub(super) type Ends = BTreeMap<TopicPartition, i64>;
+/// The end offsets and, in log-time order, the [end time](end_time).
+type Agreed = (Ends, Option<i64>);
 
 /// The protocol by which instances agree on the end offsets.
 pub(super) struct Agreement {
@@ -79,15 +70,16 @@ impl Agreement {
 
     /// Returns the end offsets that apply to every instance.
     #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
-    pub(super) fn reach(&self, topology: &Topology, inputs: &EndingInputs, until: &RunUntil) -> ProcessResult<Ends> {
+    pub(super) fn reach(&self, topology: &Topology, inputs: &EndingInputs, until: &RunUntil) -> ProcessResult<Agreed> {
         let deadline = Deadline::after_ms(AGREE_MS);
         let mut pause_ms = PAUSE_MS + u64::from(std::process::id() % 16) * 10;
         loop {
+            let written = Written::now(&self.config, (&self.admin, &self.application), inputs, until)?;
             let ranges = ranges(&self.admin, topology, inputs, until)?;
             if let Some(ends) = self.kept(&ranges, until)? {
                 return Ok(ends);
             }
-            match self.decide(&ranges, until)? {
+            match self.decide(&ranges, written.as_ref(), until)? {
                 Ok(ends) => return Ok(ends),
                 Err(error) if deadline.has_passed() => {
                     return Err(failed("saving the end offsets of the bounded run", &error));
@@ -101,7 +93,7 @@ impl Agreement {
     }
 
     /// Returns the stored end offsets if they are still in force.
-    fn kept(&self, ranges: &BTreeMap<TopicPartition, InputRange>, until: &RunUntil) -> ProcessResult<Option<Ends>> {
+    fn kept(&self, ranges: &BTreeMap<TopicPartition, InputRange>, until: &RunUntil) -> ProcessResult<Option<Agreed>> {
         // Read in this order, so that newly committed start offsets are always seen with the new end offsets.
         let committed = offsets_of(&self.application)?;
         let kept = offsets_of(&self.group)?;
@@ -123,16 +115,16 @@ impl Agreement {
         if !is_same {
             return Err(self.other_run(until, "with different inputs"));
         }
-        for (partition, (_, request)) in &kept {
-            let wanted = until.request(partition);
+        for (partition, (_, metadata)) in &kept {
+            let (wanted, (request, _)) = (until.request(partition), end_time::decode(metadata));
             // End offsets that were set manually carry no request to compare.
-            if !request.is_empty() && *request != wanted {
+            if !request.is_empty() && request != wanted {
                 return Err(self.other_run(until, &format!("reading {partition} {request} instead of {wanted}")));
             }
         }
-        Ok(Some(
-            kept.into_iter().map(|(partition, (end, _))| (partition, end)).collect(),
-        ))
+        let end_ms = kept.values().map(|(_, metadata)| end_time::decode(metadata).1).min();
+        let ends = kept.into_iter().map(|(partition, (end, _))| (partition, end));
+        Ok(Some((ends.collect(), end_ms.flatten())))
     }
 
     fn other_run(&self, until: &RunUntil, how: &str) -> Box<Error> {
@@ -151,8 +143,9 @@ impl Agreement {
     fn decide(
         &self,
         ranges: &BTreeMap<TopicPartition, InputRange>,
+        written: Option<&Written>,
         until: &RunUntil,
-    ) -> ProcessResult<Result<Ends, TxnError>> {
+    ) -> ProcessResult<Result<Agreed, TxnError>> {
         let clients = Clients::new(&self.config, "until").map_err(|error| failed("creating a producer", &error))?;
         let producer = TransactionalProducer::new(clients.transactional_properties(&self.group.group_id));
         let producer = producer.map_err(|error| failed("creating a producer", &error))?;
@@ -173,15 +166,34 @@ impl Agreement {
         if until.begin.is_some() {
             self.check_unused()?;
         }
-        let committed = producer
-            .begin()
-            .and_then(|_| commit(&producer, &self.group, &ends, |at| until.request(at)))
-            .and_then(|()| match begins.is_empty() {
-                true => Ok(()),
-                false => commit(&producer, &self.application, &begins, |_| String::new()),
+        let store = |end_ms| {
+            commit(&producer, &self.group, &ends, |at| {
+                end_time::encode(until.request(at), end_ms)
             })
-            .and_then(|()| producer.commit(QUESTION_MS));
-        Ok(committed.map(|()| ends))
+        };
+        let transact = || {
+            let begun_ms = written.map_or(0, |written| written.clock.now_ms());
+            producer.begin()?;
+            store(None)?;
+            let end_ms = written.and_then(|written| written.end_ms(ranges, self.clock_offset_ms(written, begun_ms)));
+            if end_ms.is_some() {
+                store(end_ms)?;
+            }
+            if !begins.is_empty() {
+                commit(&producer, &self.application, &begins, |_| String::new())?;
+            }
+            producer.commit(QUESTION_MS).map(|()| end_ms)
+        };
+        Ok(transact().map(|end_ms| (ends, end_ms)))
+    }
+
+    /// Returns how far the brokers' clock is ahead of the wall clock at least, by the start time of the open transaction. It is 0
+    /// if the clocks may agree, or if the brokers do not report that time.
+    fn clock_offset_ms(&self, written: &Written, begun_ms: i64) -> i64 {
+        let now_ms = written.clock.now_ms();
+        let broker_ms = TransactionWatch::new(self.group.clone(), self.group.group_id.clone()).start_time_ms();
+        let differs = |broker_ms: &i64| !(begun_ms..=now_ms).contains(broker_ms);
+        broker_ms.filter(differs).map_or(0, |broker_ms| broker_ms - now_ms)
     }
 
     /// Fails if the application has run before. Its offsets must not be changed, because its state reflects what it has
@@ -284,87 +296,7 @@ fn offsets_of(group: &GroupTarget) -> ProcessResult<BTreeMap<TopicPartition, (i6
     }
 }
 
-/// Waits briefly for transaction markers. A commit is acknowledged before its markers are written, and until then its
-/// records look uncommitted. A run started right after its producer would therefore end before them. Does not wait for
-/// a transaction that stays open.
-#[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
-fn wait_for_markers(admin: &AdminClient, partitions: &[TopicPartition]) -> Result<(), ClientError> {
-    const MARKERS_MS: u64 = 2_000;
-    let ends = |isolation| admin.list_offsets(partitions, OffsetSpec::Latest, isolation, QUESTION_MS);
-    let (written, deadline) = (ends(Isolation::ReadUncommitted)?, Deadline::after_ms(MARKERS_MS));
-    loop {
-        let mut both = ends(Isolation::ReadCommitted)?.into_iter().zip(&written);
-        if both.all(|((_, stable), (_, written))| stable.offset >= written.offset) || deadline.has_passed() {
-            return Ok(());
-        }
-        std::thread::sleep(Duration::from_millis(PAUSE_MS));
-    }
-}
-
-/// Returns the range that a run would read from each partition.
-pub(crate) fn ranges(
-    admin: &AdminClient,
-    topology: &Topology,
-    inputs: &EndingInputs,
-    until: &RunUntil,
-) -> ProcessResult<BTreeMap<TopicPartition, InputRange>> {
-    let client = |error: ClientError| failed("listing the end offsets of the inputs", &error);
-    let names: Vec<&str> = inputs.given.iter().map(|topic| &**topic).collect();
-    let mut partitions = Vec::new();
-    for (name, described) in admin.describe_topics(&names, QUESTION_MS).map_err(client)? {
-        let count = described.map_err(client)?.partitions;
-        partitions.extend((0..count).map(|partition| TopicPartition::new(&*name, partition)));
-    }
-    let list = |which| {
-        let listed = admin.list_offsets(&partitions, which, Isolation::ReadCommitted, QUESTION_MS);
-        let listed = listed.map_err(client)?.into_iter();
-        ProcessResult::Ok(
-            listed
-                .map(|(partition, listed)| (partition, listed.offset))
-                .collect::<Ends>(),
-        )
-    };
-    wait_for_markers(admin, &partitions).map_err(client)?;
-    let (oldest, latest) = (list(OffsetSpec::Earliest)?, list(OffsetSpec::Latest)?);
-    let place = |place: &Place, usual: &Ends| -> ProcessResult<Ends> {
-        match place {
-            Place::Latest => Ok(latest.clone()),
-            Place::TimeMs(time_ms) => Ok(offsets_at(*time_ms, latest.clone(), list)?.into_iter().collect()),
-            Place::Offsets(given) => {
-                if let Some((unknown, _)) = given.iter().find(|(partition, _)| !usual.contains_key(partition)) {
-                    return Err(Box::new(Error::Topics {
-                        message: format!(
-                            "cannot set an offset for {unknown}: it is not an external input of this application"
-                        ),
-                    }));
-                }
-                Ok(usual.clone().into_iter().chain(given.clone()).collect())
-            }
-        }
-    };
-    let ends = place(&until.end, &latest)?;
-    let mut begins = until.begin.as_ref().map(|begin| place(begin, &oldest)).transpose()?;
-    if let (Some(begins), Some(Place::TimeMs(_))) = (&mut begins, &until.begin) {
-        // A table's row may be older than the records that join with it.
-        let tables = topology.table_inputs();
-        for (topic, configs) in configs_of(admin, names.iter().copied())? {
-            if tables.contains(&*topic) || configs.is_some_and(|configs| is_compacted(&configs)) {
-                let whole = oldest.iter().filter(|(partition, _)| *partition.topic == *topic);
-                begins.extend(whole.map(|(partition, oldest)| (partition.clone(), *oldest)));
-            }
-        }
-    }
-    let range = |partition: TopicPartition| {
-        let oldest = oldest.get(&partition).copied().unwrap_or(0);
-        let end = ends.get(&partition).copied().unwrap_or(0).max(oldest);
-        let begin = begins.as_ref().and_then(|begins| begins.get(&partition));
-        let begin = begin.map(|begin| (*begin).clamp(oldest, end));
-        (partition, InputRange { oldest, begin, end })
-    };
-    Ok(partitions.into_iter().map(range).collect())
-}
-
-fn failed(what: &str, error: &dyn std::fmt::Display) -> Box<Error> {
+pub(super) fn failed(what: &str, error: &dyn std::fmt::Display) -> Box<Error> {
     Box::new(Error::Topics {
         message: format!("{what}: {error}"),
     })

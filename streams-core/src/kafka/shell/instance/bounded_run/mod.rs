@@ -1,6 +1,8 @@
 //! Bounded runs: the application reads its inputs up to fixed end offsets, commits exactly those, and stops.
 
 mod agree;
+mod end_time;
+mod ranges;
 mod watch;
 
 use std::collections::BTreeMap;
@@ -9,7 +11,7 @@ use std::time::Duration;
 
 use super::streams::KafkaStreams;
 use crate::TopicPartition;
-use crate::config::{ProcessingGuarantee, ProcessingOrder};
+use crate::config::ProcessingGuarantee;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
@@ -17,7 +19,7 @@ use crate::processor::DropReason;
 use crate::runtime::{EndingInputs, feeding_windows};
 
 use agree::Agreement;
-pub(crate) use agree::ranges;
+pub(crate) use ranges::ranges;
 
 /// The default time that a run may stall before it fails, in milliseconds.
 const STALL_LIMIT_MS: u64 = 300_000;
@@ -89,6 +91,7 @@ impl RunUntil {
 
     /// Starts at the first records with an event time of at least `time_ms` (Unix epoch milliseconds). The application
     /// must have no commits yet: these offsets are set together with the end offsets, before the first instance starts.
+    /// The run is rejected if the topology [requires the history](crate::topology::Topology::require_history) of an input.
     #[must_use]
     pub fn from_time_ms(mut self, time_ms: i64) -> Self {
         self.begin = Some(Place::TimeMs(time_ms));
@@ -173,7 +176,8 @@ impl KafkaStreams {
     ///
     /// Final results (`emit_strategy` on window close, `suppress`) are emitted only when event time closes their
     /// window. Windows still open at the end stay in the state and are emitted by a later run that continues from
-    /// there. The run does not wait for the output of wall-clock punctuations after the last record.
+    /// there. The run does not wait for the output of wall-clock punctuations after the last record. In log-time order, it
+    /// also fires the timers that are due before its end time, unless it ends at [offsets](RunUntil::offsets).
     ///
     /// In arrival order, windows downstream of a repartition topic lose no records only on **one thread of one
     /// instance**, whose tasks then advance together in event time. Check [`RunReport::dropped`], or set
@@ -211,13 +215,15 @@ impl KafkaStreams {
             }));
         }
         let inputs = EndingInputs::of(&inner.plan);
-        let ends =
-            Arc::new(Agreement::new(&inner.config, &inner.plan, &until)?.reach(&inner.topology, &inputs, &until)?);
+        let (ends, end_time_ms) =
+            Agreement::new(&inner.config, &inner.plan, &until)?.reach(&inner.topology, &inputs, &until)?;
+        let ends = Arc::new(ends);
         tracing::info!(
             partitions = ends.len(),
+            end_time_ms,
             "starting a bounded run; the instance will close at the end offsets"
         );
-        let is_ordered = inner.config.processing_order == ProcessingOrder::EventTime;
+        let is_ordered = inner.config.processing_order.is_ordered();
         if !is_ordered && inner.config.num_stream_threads > 1 && !feeding_windows(&inner.plan).is_empty() {
             tracing::warn!(
                 "the topology has windows downstream of a repartition topic and runs on several threads; one thread \
@@ -229,6 +235,9 @@ impl KafkaStreams {
             tracing::debug!(%partition, end, "end offset of the bounded run");
         }
         let _ = inner.ends.set(Arc::clone(&ends));
+        if let Some(time_ms) = end_time_ms {
+            let _ = inner.end_time_ms.set(time_ms);
+        }
         self.start()?;
         watch::start(inner, inputs, ends, until.stall_limit)
     }

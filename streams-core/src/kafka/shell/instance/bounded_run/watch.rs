@@ -166,7 +166,8 @@ impl Watch {
         let metadata = committed
             .iter()
             .filter_map(|(partition, committed)| Some((&*partition.topic, &*committed.as_ref()?.metadata)));
-        let timers = self.inner.topology.due_timers(&self.inner.plan, metadata) as u64;
+        let end_ms = self.inner.end_time_ms.get().copied();
+        let timers = self.inner.topology.timers_due_by(&self.inner.plan, metadata, end_ms) as u64;
         let committed = committed
             .into_iter()
             .filter_map(|(partition, committed)| Some((partition, committed?.offset)))

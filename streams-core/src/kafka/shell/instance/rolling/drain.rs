@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use super::{Rollout, failed};
-use crate::config::ProcessingOrder;
 use crate::error::ProcessResult;
 use crate::kafka::shell::controls::Hold;
 use crate::kafka::shell::instance::inner::Inner;
@@ -60,9 +59,9 @@ impl Rollout {
     /// Holds back the input that feeds `topics`. Repeat it: a task may have passed the hold's time before it was set.
     pub(super) fn hold(&self, inner: &Inner, topics: &[String]) -> ProcessResult {
         let mut hold = Hold::default();
-        match self.config.processing_order {
-            ProcessingOrder::EventTime => hold.from_ms = Some(self.deploy.hold_ms().map_err(failed)?),
-            _ => hold.subtopologies = writers(&inner.plan, topics).collect(),
+        match self.config.processing_order.is_ordered() {
+            true => hold.from_ms = Some(self.deploy.hold_ms().map_err(failed)?),
+            false => hold.subtopologies = writers(&inner.plan, topics).collect(),
         }
         inner.controlled.change(|wanted| wanted.hold = hold);
         Ok(())

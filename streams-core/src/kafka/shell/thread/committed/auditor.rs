@@ -10,8 +10,8 @@ use crate::TaskId;
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::SavedOffsets;
-use crate::config::{ProcessingGuarantee, StreamsConfig};
-use crate::error::ProcessResult;
+use crate::config::{ProcessingGuarantee, ProcessingOrder, StreamsConfig};
+use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::{GroupTarget, committed_offsets, offsets_so_far};
@@ -49,6 +49,8 @@ pub(crate) struct Auditor {
     recovered: SavedOffsets,
     awaited_copy_end: Option<i64>,
     has_warned_of_copy: bool,
+    /// The cut-over to log time that the application has stored.
+    cutover_ms: Option<i64>,
 }
 
 impl Auditor {
@@ -78,6 +80,7 @@ impl Auditor {
             recovered: SavedOffsets::new(),
             awaited_copy_end: None,
             has_warned_of_copy: false,
+            cutover_ms: None,
         }
     }
 
@@ -145,6 +148,13 @@ impl Auditor {
         }
     }
 
+    /// Returns the stored cut-over. `committed` has it if the audit could not see it: in a copy, for example.
+    pub(crate) fn stored_cutover_ms(&mut self, committed: &[Committed]) -> Option<i64> {
+        let of = |(_, found): &Committed| CommitMetadata::decode(&found.as_ref()?.1).ok()?.cutover_ms();
+        self.cutover_ms = self.cutover_ms.or_else(|| committed.iter().filter_map(of).max());
+        self.cutover_ms
+    }
+
     /// Returns the application's topics as of the last audit.
     pub(crate) fn topics(&self) -> &BTreeMap<String, TopicFacts> {
         &self.topics
@@ -180,6 +190,18 @@ impl Auditor {
             }
         };
         let offsets = GroupOffsets::new(&found);
+        if let Err(message) = offsets.check_cutover(&self.config) {
+            let (evidence, error) = (Evidence::Group, Box::new(Error::Config { message }));
+            return Ok(Some(Finding { evidence, error }));
+        }
+        self.cutover_ms = offsets.cutover_ms();
+        if self.cutover_ms.is_some() && self.config.processing_order != ProcessingOrder::LogTime {
+            tracing::warn!(
+                cutover_ms = self.cutover_ms,
+                "the application has run in log-time order, but processing.order is not log_time; it forgets its cut-over, \
+                 and a replay can differ from the results so far"
+            );
+        }
         self.topics = self.describe(cluster, &offsets)?;
         let audit = Audit {
             plan: &self.plan,

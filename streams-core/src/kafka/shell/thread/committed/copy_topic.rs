@@ -10,6 +10,7 @@ use crate::runtime::{CallFailure, FailureClass};
 
 /// Bounds the part of the topic that is not compacted, which a recovery must read.
 const SEGMENT_BYTES: &str = "16777216";
+const TIMESTAMP_TYPE: &str = "message.timestamp.type";
 
 /// Returns the id of the topic, which is created if it is missing. The inner error explains why the application must
 /// run without it.
@@ -44,6 +45,10 @@ fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Re
     }
     let mut configs = std::collections::BTreeMap::from([("segment.bytes".to_owned(), SEGMENT_BYTES.to_owned())]);
     configs.extend(config.topic_configs().clone());
+    // Its delivery reports then show the brokers' clock.
+    if !configs.get(TIMESTAMP_TYPE).is_some_and(String::is_empty) {
+        configs.insert(TIMESTAMP_TYPE.to_owned(), "LogAppendTime".to_owned());
+    }
     configs.retain(|_, value| !value.is_empty());
     configs.insert("cleanup.policy".to_owned(), "compact".to_owned());
     let spec = TopicSpec {

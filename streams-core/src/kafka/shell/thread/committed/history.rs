@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use streams_state::{InputHistory, StateDirectory};
 
+use super::InputCheck;
 use crate::TopicPartition;
 use crate::kafka::shell::sync::lock;
 use crate::runtime::TopicFacts;
@@ -15,14 +16,16 @@ pub(crate) struct SharedHistory {
     directory: Arc<StateDirectory>,
     history: Mutex<Option<InputHistory>>,
     stops_application: AtomicBool,
+    pub(crate) inputs: InputCheck,
 }
 
 impl SharedHistory {
-    pub(crate) fn new(directory: Arc<StateDirectory>) -> Self {
+    pub(crate) fn new(directory: Arc<StateDirectory>, inputs: InputCheck) -> Self {
         SharedHistory {
             history: Mutex::new(directory.input_history()),
             directory,
             stops_application: AtomicBool::new(false),
+            inputs,
         }
     }
 

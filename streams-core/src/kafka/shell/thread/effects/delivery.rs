@@ -2,6 +2,7 @@
 
 use super::{Clients, hooked, no_producer};
 use crate::TopicPartition;
+use crate::codec::offset_copy;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::errors::{RecoveryAction, TxnErrorClass};
 use crate::kafka::producer::{DeliveryFailure, Reports as DeliveryReports};
@@ -79,7 +80,7 @@ impl Clients {
     }
 
     /// Checks the epoch's complete delivery reports. Returns `None` if the core already has the outcome.
-    pub(super) fn flushed(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
+    pub(super) fn flushed(&mut self, core: &mut StreamThreadCore, now_ms: i64) -> ProcessResult<Option<Outcome>> {
         // Without transactions, an epoch that sent nothing has no producer epoch.
         let reports = match self.transactional || self.sent_epoch == Some(self.flushing_epoch) {
             true => self.producer()?.reports(self.producer_epoch),
@@ -110,6 +111,9 @@ impl Clients {
             // The client has abandoned the transaction. Ask it for the reason.
             let error = self.producer()?.why_not();
             return Ok(Some(self.refused(&error)));
+        }
+        if let Some(broker_ms) = reports.append_times_ms.get(&offset_copy::topic_name(&self.group_id)) {
+            core.on_broker_time(*broker_ms, now_ms);
         }
         let flushed = Outcome::Flushed(offsets::reports_of(&reports));
         Ok(Some(hooked("after-flush-before-offsets", flushed)))

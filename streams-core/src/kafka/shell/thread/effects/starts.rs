@@ -24,6 +24,8 @@ impl Clients {
                 Err(failure) => return Ok(Outcome::Failed(failure)),
             }
             self.auditor.recover_metadata(&mut offsets);
+            core.set_stored_cutover(self.auditor.stored_cutover_ms(&offsets));
+            self.auditor.history.inputs.warn_once(&self.cluster);
         }
         crate::external::load_sink_marks(&offsets);
         Ok(Outcome::Committed(offsets))
