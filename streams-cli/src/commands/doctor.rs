@@ -55,6 +55,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let (facts, mut skipped) = inspector.examine_with_skipped(&examination).map_err(Failure::of)?;
     let mut findings = facts.findings();
     findings.extend(reported(args, &inspector, &facts.application_id, facts.now_ms));
+    findings.extend(inspector.examine_inputs(&examination, &facts, &mut skipped));
     findings.extend(inspector.examine_partitioning(&examination).map_err(Failure::of)?);
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
     let topics = facts.topics.len();

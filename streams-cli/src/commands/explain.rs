@@ -45,7 +45,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         )
     };
     let known = application.ok_or_else(own)?;
-    let config = target.config(application)?;
+    let mut config = target.config(application)?;
     let reading = args.rows.of(&args.store, &config, application)?.in_changelog();
     let key = reading.key(&args.key)?;
     let kind = reading
@@ -55,6 +55,9 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
         .to_owned();
 
     let inspector = target.inspector(application)?;
+    if config.processing_order == streams_dsl::ProcessingOrder::LogTime && config.log_time_cutover.is_none() {
+        config.log_time_cutover = inspector.stored_cutover().map_err(Failure::of)?;
+    }
     let (mut counts, mut partitions) = (BTreeMap::new(), Vec::new());
     let card = Card::of(known.topology(), &config).map_err(Failure::of)?;
     for topic in card.inputs {

@@ -1,17 +1,18 @@
 //! `streams reprocess`: processes old input again while the application keeps running.
 
 use serde_json::{Map, Value, json};
-use streams_dsl::{DropReason, Reprocess, ReprocessPreview, RunUntil};
+use streams_dsl::inspect::Inspector;
+use streams_dsl::{DropReason, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil};
 
 use crate::application::{Application, Target, own};
 use crate::report::{Failure, Report};
-use crate::time::time_ms;
+use crate::time::{moment, time_ms};
 
 /// Reprocesses old input with separate state, then exits. Dry run unless --apply is given
 ///
 /// The running application is not affected. If interrupted, run the command again to resume. Several processes, each
 /// with its own state.dir, can share the work unless the command warns against it. Exits with 1 if records were dropped
-/// as late. Only available in the application's own binary.
+/// as late, or if an input lacks history that the topology requires. Only available in the application's own binary.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example, using the application's own binary:
   billing streams reprocess --as billing-december --from 2026-12-01T00:00:00Z --until 2027-01-03T00:00:00Z --output-suffix -december")]
@@ -19,10 +20,10 @@ pub(crate) struct Args {
     /// The application.id of this run: its group, state and internal topics are named after it
     #[arg(long = "as", value_name = "ID")]
     id: String,
-    /// Start at this event time, such as 2026-12-01T00:00:00Z, or milliseconds since 1970 [default: the oldest record]
+    /// Start at this record timestamp, such as 2026-12-01T00:00:00Z, or milliseconds since 1970 [default: the oldest record]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     from: Option<i64>,
-    /// Stop before this event time [default: the current log end]
+    /// Stop before this record timestamp [default: the current log end]
     #[arg(long, value_name = "TIME", value_parser = time_ms)]
     until: Option<i64>,
     /// Write to topic NEW instead of OLD; may be repeated
@@ -50,6 +51,13 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
                 "the time range is empty: --from must be earlier than --until",
             ));
         }
+        if let Some(topic) = topology.required_history().next() {
+            return Err(Failure::of(format!(
+                "--from would skip history of `{topic}` that the results depend on; run `{}`, and select the results that \
+                 you need from the output",
+                without_from(args)
+            )));
+        }
         until = until.from_time_ms(from);
     }
     let mut run = Reprocess::new(topology, &target.config(application)?, &args.id, until);
@@ -58,11 +66,63 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     }
     let outputs = args.output_topic.iter();
     let run = outputs.fold(run, |run, (old, new)| run.output(old, new));
+    let planned = run.preview().map_err(Failure::of)?;
     if !args.apply {
-        return Ok(preview(&run.preview().map_err(Failure::of)?));
+        return Ok(preview(&planned));
     }
     let done = run.run().map_err(Failure::of)?;
-    Ok(finished(done.records, &done.dropped))
+    let mut report = finished(done.records, &done.dropped);
+    add_outputs(&mut report, &planned, &target.inspector(application)?);
+    for warning in &planned.warnings {
+        let topic = match warning {
+            ReprocessWarning::InputGone { partition, .. } => &*partition.topic,
+            ReprocessWarning::InputCompacted { topic } => topic,
+            _ => continue,
+        };
+        if topology.required_history().any(|required| required == topic) {
+            report.text += &format!("\nThe results depend on history that may be lost: {warning}.");
+            report.is_fine = false;
+        }
+    }
+    Ok(report)
+}
+
+/// Returns the command for the same run from the oldest records.
+fn without_from(args: &Args) -> String {
+    let mut words = vec![format!("streams reprocess --as {}", args.id)];
+    words.extend(args.until.map(|until| format!("--until {}", moment(until))));
+    words.extend(
+        args.output_topic
+            .iter()
+            .map(|(old, new)| format!("--output-topic {old}={new}")),
+    );
+    words.extend(
+        args.output_suffix
+            .iter()
+            .map(|suffix| format!("--output-suffix {suffix}")),
+    );
+    words.extend(args.apply.then(|| "--apply".to_owned()));
+    words.join(" ")
+}
+
+/// Adds the number of records in each output, because a topology may write its rejects to one. It covers all processes.
+fn add_outputs(report: &mut Report, planned: &ReprocessPreview, inspector: &Inspector) {
+    let mut counts = Map::new();
+    for topic in &planned.outputs {
+        let shared = ReprocessWarning::OutputShared { topic: topic.clone() };
+        let count = match planned.warnings.contains(&shared) {
+            true => Err("the live application writes to it too".to_owned()),
+            false => inspector.count_records(topic).map_err(|error| error.to_string()),
+        };
+        report.text += &match &count {
+            Ok(records) => format!("\n  records in {topic}: {records}"),
+            Err(cause) => format!("\n  records in {topic}: not counted ({cause})"),
+        };
+        counts.insert(topic.clone(), json!(count.ok()));
+    }
+    if let Some(json) = report.json.as_object_mut() {
+        json.insert("outputs".to_owned(), counts.into());
+    }
 }
 
 /// Late records are unintentionally missing from the results, so a calling script must be able to detect them.

@@ -10,8 +10,8 @@ use crate::time::{moment, span};
 /// Shows the application's stream threads and the tasks assigned to each
 ///
 /// A task id is `sub-topology_partition`. MOVES lists the active tasks that a thread is about to release (-) or receive
-/// (+). Exits with 1 if the group is not stable, has no members, or has an unassigned task. Under
-/// `processing.order=event_time` it also shows the committed watermarks, and the input partition that other tasks wait
+/// (+). Exits with 1 if the group is not stable, has no members, or has an unassigned task. In
+/// event-time and log-time order it also shows the committed watermarks, and the input partition that other tasks wait
 /// for.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:\n  streams tasks --bootstrap localhost:9092 --application-id billing")]
