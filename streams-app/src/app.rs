@@ -107,7 +107,8 @@ impl App {
     ///
     /// The settings are the [defaults](Self::defaults). The test's command line is ignored, and so are the `STREAMS_*`
     /// variables unless [`args`](Self::args) was called. No hook or companion runs, and the record cache is off unless
-    /// `statestore.cache.max.bytes` is set.
+    /// `statestore.cache.max.bytes` is set. In log-time order, piped timestamps are log times, and time passes without input
+    /// only when the test advances the driver's wall clock.
     ///
     /// ```
     /// # use streams_app::prelude::*;
@@ -262,6 +263,61 @@ mod tests {
         let flags = AppArgs::try_parse_from(["billing", "--set", "processing.order=arrival"])?;
         assert_eq!(merged(app().args(flags))?, arrival);
         Ok(())
+    }
+
+    #[test]
+    fn log_time_passes_only_with_records_or_the_drivers_clock() -> Result<(), BoxError> {
+        use streams_dsl::prelude::*;
+        const HOUR_MS: i64 = 3_600_000;
+        let builder = StreamsBuilder::new();
+        let by_value = Consumed::<String, i64>::default().timestamps_by(|_, time_ms, _| *time_ms);
+        let hours = builder
+            .stream_with("usage", by_value)
+            .group_by_key()
+            .windowed_by(TimeWindows::of(HOUR));
+        let counts = hours
+            .emit_strategy(EmitStrategy::OnWindowClose)
+            .count("hours")
+            .to_stream();
+        counts.select_key(|hour, _| hour.key.clone()).to("counts");
+        let app = App::new("billing", builder.build());
+        let mut driver = app
+            .defaults(|config| config.processing_order(ProcessingOrder::LogTime))
+            .test_driver()?;
+        let (usage, counts) = (
+            TestInput::<String, i64>::of("usage"),
+            TestOutput::<String, i64>::of("counts"),
+        );
+
+        // The event times are the values. The second is in the next hour, and the third is too far ahead.
+        for event_ms in [HOUR_MS - 2, HOUR_MS + 1, 2 * HOUR_MS - 1] {
+            usage.pipe(&mut driver, "ann", event_ms, HOUR_MS - 2)?;
+        }
+        driver.advance_wall_clock_ms(HOUR_MS - 1)?;
+        assert_eq!(
+            (counts.read_values_to_list(&mut driver)?, driver.dropped_records()),
+            (vec![], 1)
+        );
+        driver.advance_wall_clock_ms(1)?;
+        assert_eq!(counts.read_values_to_list(&mut driver)?, [1]);
+        // This one is written after its window has closed.
+        usage.pipe(&mut driver, "ann", HOUR_MS + 2, 2 * HOUR_MS)?;
+        assert_eq!(
+            (counts.read_values_to_list(&mut driver)?, driver.dropped_records()),
+            (vec![1], 2)
+        );
+        Ok(())
+    }
+
+    #[test]
+    fn required_history_must_be_an_input() {
+        let builder = StreamsBuilder::new();
+        builder
+            .require_history("comands")
+            .stream::<String, i64>("commands")
+            .to("applied");
+        let error = builder.build().err().map(|error| error.to_string());
+        assert!(error.is_some_and(|error| error.contains("`comands` is required")));
     }
 
     #[test]

@@ -10,8 +10,8 @@ use std::path::Path;
 
 use streams_core::test_driver::any_partition;
 use streams_dsl::{
-    BoxError, DriverOptions, Error, FailedRecord, Headers, OnError, StreamsConfig, TopicPartition, Topology,
-    TopologyTestDriver,
+    BoxError, DriverOptions, Error, FailedRecord, Headers, OnError, ProcessingOrder, StreamsConfig, TopicPartition,
+    Topology, TopologyTestDriver,
 };
 
 use crate::App;
@@ -129,6 +129,10 @@ impl InMemory {
             events = sample().map_err(AppError::invalid)?;
         }
         let mut config = config.clone();
+        if config.processing_order == ProcessingOrder::LogTime {
+            // A file is history: it does not say when its events became known.
+            config.log_time_cutover = Some(jiff::Timestamp::MAX.into());
+        }
         if self.report.is_some() {
             config.statestore_cache_max_bytes.get_or_insert(REPORT_CACHE_BYTES);
         }

@@ -15,6 +15,7 @@ pub mod commands;
 mod debian;
 pub mod differential;
 pub mod local;
+pub mod log_time;
 pub mod ops;
 pub mod peers;
 pub mod postgres;

@@ -29,7 +29,11 @@ struct Args {
 
 fn main() -> ExitCode {
     let args: Args = streams_app::parse();
-    let app = in_memory(App::new("saas-billing", saas_billing::topology("")), &args);
+    let app = App::new("saas-billing", saas_billing::topology(""));
+    let app = in_memory(
+        app.defaults(|config| config.processing_order(ProcessingOrder::LogTime)),
+        &args,
+    );
     #[cfg(feature = "kafka")]
     let app = saas_billing::service::on_brokers(app, args.database);
     app.args(args.app).run()

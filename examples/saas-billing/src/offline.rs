@@ -24,14 +24,22 @@ pub struct Report {
     pub origins: Vec<String>,
 }
 
+/// Returns settings under which all input is history, which is ordered by its event times.
+///
+/// # Errors
+/// Fails if a setting is invalid.
+pub fn config() -> Result<StreamsConfig> {
+    let config = StreamsConfig::new("saas-billing", "unused:9092").processing_order(ProcessingOrder::LogTime);
+    Ok(config.property("log.time.cutover", "9999-01-01T00:00:00Z")?)
+}
+
 /// Processes `inputs` as they are written, in topics with `partitions` partitions. The wall clock starts at `now` and follows
 /// later Kafka timestamps.
 ///
 /// # Errors
 /// Fails if the topology stops.
 pub fn run(inputs: &[Input], partitions: i32, now: Time) -> Result<Report> {
-    let config = StreamsConfig::new("saas-billing", "unused:9092").processing_order(ProcessingOrder::EventTime);
-    let config = config.property("statestore.cache.max.bytes", "16777216")?;
+    let config = config()?.property("statestore.cache.max.bytes", "16777216")?;
     let options = DriverOptions {
         partitions: ["usage", "accounts"].map(|topic| (topic.to_owned(), partitions)).into(),
         now_ms: now.0,

@@ -18,6 +18,8 @@ pub fn on_brokers(app: App, database: Option<String>) -> App {
         let mut config = billing.config().clone();
         config.application_id.push_str("-export");
         config.application_server = None;
+        // The export has no clocks, and its input has the statements' own timestamps.
+        (config.processing_order, config.log_time_cutover) = (ProcessingOrder::EventTime, None);
         let streams = KafkaStreams::new(export(&Database::new(&database)?, "statements")?, config)?;
         streams.start()?;
         Ok(streams)

@@ -3,7 +3,6 @@
 
 use expect_test::expect;
 use saas_billing::{file, offline, sample};
-use streams_dsl::{ProcessingOrder, StreamsConfig};
 use streams_metering::{Statement, Time};
 use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
@@ -119,7 +118,7 @@ fn a_backlog_gives_the_live_statements_under_any_faults() {
     let inputs = records
         .iter()
         .map(|record| InputRecord::new(record.topic, &*record.key, &*record.json, record.timestamp_ms));
-    let config = StreamsConfig::new("billing", "unused:9092").processing_order(ProcessingOrder::EventTime);
+    let config = offline::config().unwrap();
     let topology = saas_billing::topology("").unwrap().with_time_settings(&config);
     let seeds = std::env::var("STREAMS_TEST_SEEDS").map_or(4, |seeds| seeds.parse().unwrap());
     let simulation = Simulation::new(topology, vec![inputs.collect()])

@@ -1,5 +1,5 @@
-//! A local broker for experiments: `broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]`, run by `cargo xtask
-//! broker`.
+//! A local broker for experiments: `broker [--port N] [--data DIR] [[--log-time] TOPIC[:PARTITIONS]]...`, run by
+//! `cargo xtask broker`.
 
 use std::collections::BTreeMap;
 use std::io::BufRead as _;
@@ -10,22 +10,25 @@ use std::time::Duration;
 
 use streams_testkit::{Error, Following, Kafka, KafkaOptions, NewRecord};
 
-const USAGE: &str = "broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]
+const USAGE: &str = "broker [--port N] [--data DIR] [[--log-time] TOPIC[:PARTITIONS]]...
 
 Starts a Kafka broker at localhost:9092, or on port N (0 picks a free port), and creates any missing topics.
 Press Ctrl-C to stop it. Its data is kept in DIR; without --data it is deleted on exit.
 With KAFKA_BOOTSTRAP=host:port, uses that broker instead of starting one.
+--log-time creates the next topic as an input for log-time order: with LogAppendTime and unlimited retention.
 
 Prints the records committed to these topics from now on, and produces each line that you type as TOPIC KEY VALUE.
 Omit VALUE to produce a tombstone.";
 
 /// Kafka's default port.
 const PORT: u16 = 9_092;
+const LOG_TIME: [(&str, &str); 2] = [("message.timestamp.type", "LogAppendTime"), ("retention.ms", "-1")];
 
 struct Arguments {
     port: u16,
     data: Option<PathBuf>,
-    topics: Vec<(String, i32)>,
+    /// Each with its partition count, and whether it is an input for log-time order.
+    topics: Vec<(String, i32, bool)>,
 }
 
 fn main() -> ExitCode {
@@ -52,6 +55,7 @@ fn main() -> ExitCode {
 /// Parses the command line.
 fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, String> {
     let (mut port, mut data, mut topics) = (PORT, None, Vec::new());
+    let mut is_log_time = false;
     while let Some(word) = words.next() {
         match (word.as_str(), word.split_once(':')) {
             ("--port", _) => {
@@ -59,14 +63,18 @@ fn arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, Strin
                 port = number.ok_or("--port needs a number")?;
             }
             ("--data", _) => data = Some(words.next().ok_or("--data needs a directory")?.into()),
+            ("--log-time", _) => is_log_time = true,
             (option, _) if option.starts_with('-') => return Err(format!("unknown option {option}")),
             (_, Some((topic, partitions))) => {
                 let partitions = partitions.parse().ok().filter(|count| *count > 0);
                 let partitions = partitions.ok_or_else(|| format!("{word}: the number of partitions is missing"))?;
-                topics.push((topic.to_owned(), partitions));
+                topics.push((topic.to_owned(), partitions, std::mem::take(&mut is_log_time)));
             }
-            (topic, None) => topics.push((topic.to_owned(), 1)),
+            (topic, None) => topics.push((topic.to_owned(), 1, std::mem::take(&mut is_log_time))),
         }
+    }
+    if is_log_time {
+        return Err("--log-time needs a topic".to_owned());
     }
     Ok(Arguments { port, data, topics })
 }
@@ -81,9 +89,9 @@ fn run(arguments: &Arguments) -> Result<(), Error> {
     }
     let kafka = Kafka::start(options)?;
     let known = kafka.topics().list()?;
-    for (topic, partitions) in &arguments.topics {
+    for (topic, partitions, is_log_time) in &arguments.topics {
         if !known.contains(topic) {
-            kafka.create_topic(topic, *partitions, &[])?;
+            kafka.create_topic(topic, *partitions, if *is_log_time { &LOG_TIME } else { &[] })?;
         }
         let (following, topic) = (kafka.collector().follow(topic)?, topic.clone());
         std::thread::spawn(move || show(following, &topic));

@@ -16,5 +16,7 @@ fn topology() -> Result<Topology, BoxError> {
 }
 
 fn main() -> ExitCode {
-    App::new("billing", topology()).run()
+    App::new("billing", topology())
+        .defaults(|config| config.processing_order(ProcessingOrder::LogTime))
+        .run()
 }

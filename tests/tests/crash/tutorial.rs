@@ -4,6 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use streams_testkit::{ChildApp, Exit, Kafka, KafkaOptions, NewRecord, RunningApp, wait_until};
+use streams_tests::log_time::{APPEND_TIME, now_ms};
 use streams_tests::prometheus::get;
 use streams_tests::{broker, project_file, unique};
 
@@ -101,8 +102,10 @@ fn slow_the_service_survives_a_kill_and_a_broker_outage() {
         Kafka::start(KafkaOptions::own_broker()).unwrap(),
         tempfile::tempdir().unwrap(),
     );
-    for topic in broker.split_once("kafka-data").unwrap().1.split_whitespace() {
-        kafka.create_topic(topic, 1, &[]).unwrap();
+    let words = Vec::from_iter(broker.split_once("--data").unwrap().1.split_whitespace());
+    for pair in words.windows(2).filter(|pair| pair[1] != "--log-time") {
+        let configs = (pair[0] == "--log-time").then_some(APPEND_TIME);
+        kafka.create_topic(pair[1], 1, configs.as_slice()).unwrap();
     }
     let service = service
         .replace("localhost:9092", kafka.bootstrap())
@@ -137,7 +140,51 @@ fn slow_the_service_survives_a_kill_and_a_broker_outage() {
         statements.len() == 2 && is_shown(&statements[1].value_text(), &shown),
         "{statements:?}"
     );
+
+    let [live, shown] = blocks(7);
+    let live = live.replace("localhost:9092", kafka.bootstrap()).replace(":8080", ":0");
+    let live = live.replace("$(date -u +%FT%TZ)", &now_ms().to_string());
+    let (running, _) = start(&ChildApp::new(PROGRAM).args(flags(&live)).current_dir(folder.path()));
+    let has_closed = || {
+        Ok(kafka
+            .collect("statements")?
+            .iter()
+            .any(|it| is_shown(&it.value_text(), &shown)))
+    };
+    wait_until("February's statement", LIMIT, has_closed)
+        .unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
     assert_eq!(kafka.collect("rejects").unwrap().len(), 0);
+}
+
+/// The inputs have Kafka's default settings.
+fn assert_inputs_are_checked(app: &ChildApp, id: &str, log: &str) {
+    let command = |arguments: &str| {
+        let mut command = app.clone().arg("streams").args(arguments.split(' ')).start().unwrap();
+        (command.wait(LIMIT).unwrap(), command.lines().join("\n"))
+    };
+    let (exit, findings) = command("doctor --sample=0");
+    assert_eq!(exit, Exit::Code(1), "{findings}");
+    for remedy in [
+        "usage --add-config 'message.timestamp.type=LogAppendTime'",
+        "accounts --add-config 'retention.ms=-1'",
+    ] {
+        assert!(log.contains(remedy) && findings.contains(remedy), "{log}\n{findings}");
+    }
+
+    let (exit, refusal) = command(&format!(
+        "reprocess --as {id}-again --from 5 --output-suffix -{id} --apply"
+    ));
+    assert!(
+        !exit.is_success() && refusal.contains("history of `accounts`"),
+        "{refusal}"
+    );
+    broker().produce("usage", [NewRecord::new("acme", "no event")]).unwrap();
+    let remedy = refusal.split_once("`streams ").unwrap().1.split_once('`').unwrap().0;
+    let (exit, report) = command(remedy);
+    assert!(
+        exit.is_success() && report.contains(&format!("records in rejects-{id}: 1")),
+        "{report}"
+    );
 }
 
 /// The only test on the shared broker that uses the program's fixed topic names.
@@ -147,7 +194,7 @@ fn sigterm_stops_the_service_gracefully() {
     let (existing, dead_letters) = (kafka.topics().list().unwrap(), format!("{id}-dead"));
     for topic in ["usage", "accounts", "statements", "rejects", "conflicts"] {
         if !existing.iter().any(|name| name == topic) {
-            kafka.create_topic(topic, 1, &[]).unwrap();
+            kafka.create_topic(topic, 1, &[("retention.ms", "604800000")]).unwrap();
         }
     }
     let target = ["--bootstrap", kafka.bootstrap(), "--application-id", &id];
@@ -165,6 +212,7 @@ fn sigterm_stops_the_service_gracefully() {
     assert!(running.terminate(LIMIT).unwrap().is_success(), "{:#?}", running.lines());
     let states: Vec<_> = running.lines().iter().map(|line| json(line)["to"].clone()).collect();
     assert!(states.contains(&"NOT_RUNNING".into()), "{:#?}", running.lines());
+    assert_inputs_are_checked(&app, &id, &running.lines().join("\n"));
     let mut tasks = app.args(["streams", "tasks", "--output=json"]).start().unwrap();
     tasks.wait(LIMIT).unwrap();
     assert_eq!(

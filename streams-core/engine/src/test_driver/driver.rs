@@ -8,7 +8,7 @@ use super::broker::MemoryBroker;
 use super::log::LogRecord;
 use super::restart::{Crashes, ProcessSeed};
 use super::shell::MemoryShell;
-use crate::config::StreamsConfig;
+use crate::config::{ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{Fetched, PartitionBatch};
 use crate::murmur2::partition_for_key;
@@ -88,7 +88,8 @@ impl DriverOptions {
 /// Write typed records with [`TestInput`](super::TestInput) and read them with [`TestOutput`](super::TestOutput). The
 /// byte-level methods here are for testing malformed input. Inspect stores with [`key_value`](Self::key_value),
 /// [`key_values`](Self::key_values) and [`window_value`](Self::window_value). The wall clock advances only when you
-/// move it, and stream time advances with the records.
+/// move it, and stream time advances with the records. In log-time order, a piped timestamp is the record's log time, and
+/// time also passes up to the wall clock.
 ///
 /// The topology's topics exist from the start, with one partition unless [`DriverOptions::partitions`] overrides that.
 /// The driver commits after each record ([`DriverOptions::commit_each`]). A failure in user code is returned by the
@@ -116,9 +117,9 @@ impl TopologyTestDriver {
     /// Fails if the topology cannot be run.
     pub fn new(topology: &Topology, options: DriverOptions) -> ProcessResult<Self> {
         let mut topology = topology.with_topics(options.partitions.keys().map(String::as_str));
-        // No producer is slow here, and a clock that was not set is no reference for the future.
+        // No producer is slow here, and a clock that was not set is no reference for the future. A log time is one.
         topology.time.max_input_delay_ms = -1;
-        if options.now_ms == 0 {
+        if options.now_ms == 0 && topology.time.order != ProcessingOrder::LogTime {
             topology.time.max_time_ahead_ms = i64::MAX;
         }
         let plan = Arc::new(
@@ -214,7 +215,7 @@ impl TopologyTestDriver {
         piped.and_then(|()| self.run_until_idle())
     }
 
-    /// Returns the number of records that arrived after their source time had passed, under `processing.order=event_time`.
+    /// Returns the number of records that arrived after their source time had passed, in event-time or log-time order.
     #[must_use]
     pub fn out_of_order_records(&self) -> u64 {
         self.core
@@ -262,7 +263,11 @@ impl TopologyTestDriver {
                 if !batch.push(offset, timestamp_ms, -1, key, value, headers) {
                     return Err(Error::bug("a record does not fit into a batch"));
                 }
-                global.apply(&mut vec![Fetched::Records(batch)], self.now_ms)?;
+                let now_ms = match self.process.topology.time.order {
+                    ProcessingOrder::LogTime => self.now_ms.max(timestamp_ms),
+                    _ => self.now_ms,
+                };
+                global.apply(&mut vec![Fetched::Records(batch)], now_ms)?;
             }
         }
         Ok(())
@@ -284,7 +289,7 @@ impl TopologyTestDriver {
     }
 
     /// Advances the wall clock and runs the wall-clock punctuations and the `commit.interval.ms` commit if they are
-    /// due. Stream time does not change. Java: `advanceWallClockTime`.
+    /// due. Stream time does not change, except in log-time order. Java: `advanceWallClockTime`.
     ///
     /// # Errors
     /// Fails if the topology fails.
@@ -400,6 +405,11 @@ impl TopologyTestDriver {
             self.perform_effects()?;
             let mut fetched = self.shell.fetch(&self.broker, 100);
             let got = !fetched.is_empty();
+            for fetched in &mut fetched {
+                if let Fetched::Records(batch) = fetched {
+                    batch.has_broker_times = true;
+                }
+            }
             self.core.accept(&mut fetched)?;
             if let Some(request) = self.core.start_progress_poll(self.now_ms) {
                 self.core
