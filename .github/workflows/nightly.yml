@@ -19,7 +19,7 @@ jobs:
         stages:
           - properties features docs msrv advisories sbom fuzz
           - simulator seeds seeds-classic differential
-          - chaos release-upgrade
+          - chaos log-time release-upgrade
           - soak memory
           - slow example-guarantees examples-dsl examples-beyond browser
           - crash-loop crash-matrix guarantees scale million-keys billing-kills metering-kills

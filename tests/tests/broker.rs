@@ -46,6 +46,8 @@ mod idle;
 mod invalid;
 #[path = "broker/lifecycle.rs"]
 mod lifecycle;
+#[path = "broker/log_time.rs"]
+mod log_time;
 #[path = "broker/markers.rs"]
 mod markers;
 #[path = "broker/membership.rs"]

@@ -48,6 +48,8 @@ mod hooks;
 mod instances;
 #[path = "crash/kills.rs"]
 mod kills;
+#[path = "crash/log_time.rs"]
+mod log_time;
 #[path = "crash/loops.rs"]
 mod loops;
 #[path = "crash/matrix.rs"]

@@ -3,6 +3,8 @@
 
 #[path = "rolling/failover.rs"]
 mod failover;
+#[path = "rolling/order.rs"]
+mod order;
 #[path = "rolling/rollback.rs"]
 mod rollback;
 

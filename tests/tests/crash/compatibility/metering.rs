@@ -75,6 +75,15 @@ fn assert_same(actual: &Outputs, expected: &Outputs) {
     }
 }
 
+fn released_outputs() -> Outputs {
+    let mut expected = Outputs::new();
+    for line in fixture_text("cc7ad39a/metering-outputs.txt").lines() {
+        let (key, value) = line.split_once(" = ").unwrap();
+        expected.entry(key.to_owned()).or_default().push(value.parse().unwrap());
+    }
+    expected
+}
+
 /// Starts the stored broker and the current code with this state directory. Returns the number of restored records.
 fn continue_from_fixture(state_dir: &str) -> u64 {
     let stored = unpack_file("cc7ad39a/metering.tar.gz");
@@ -83,13 +92,8 @@ fn continue_from_fixture(state_dir: &str) -> u64 {
         kafka: &kafka,
         id: FIXTURE_ID,
     };
-    let mut expected = Outputs::new();
-    for line in fixture_text("cc7ad39a/metering-outputs.txt").lines() {
-        let (key, value) = line.split_once(" = ").unwrap();
-        expected.entry(key.to_owned()).or_default().push(value.parse().unwrap());
-    }
     let (outputs, restored) = finish(&service, &stored.path().join(state_dir));
-    assert_same(&outputs, &expected);
+    assert_same(&outputs, &released_outputs());
     restored
 }
 
@@ -101,6 +105,48 @@ fn continues_with_the_disk() {
 #[test]
 fn continues_without_the_disk() {
     assert!(continue_from_fixture("empty") > 0);
+}
+
+/// The cut-over follows the stored input. The clock then closes April, which the release leaves open.
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_the_switch_to_log_time_loses_and_doubles_nothing() {
+    let stored = unpack_file("cc7ad39a/metering.tar.gz");
+    let kafka = Kafka::start(broker_options().data_dir(stored.path().join("broker"))).unwrap();
+    let service = Service {
+        kafka: &kafka,
+        id: FIXTURE_ID,
+    };
+    let program = ChildApp::this_test(CHILD)
+        .unwrap()
+        .env("STREAMS_PROCESSING_ORDER", "log_time");
+    let program = program.env("STREAMS_LOG_TIME_CUTOVER", "2025-04-04T00:00:00Z");
+    let mut app = service.start(program, &stored.path().join("state"));
+    service.wait(&mut app, || {
+        let statements = kafka.collect(&service.topic("statements"))?;
+        Ok(statements
+            .iter()
+            .any(|it| it.value_text().contains("c0/2025-04-01T00:00:00.000Z/final")))
+    });
+    let (mut outputs, mut expected) = (service.finish(&mut app), released_outputs());
+    let statements = outputs.iter().filter(|(key, _)| key.starts_with("statements"));
+    let mut ids = std::collections::BTreeSet::new();
+    for statement in statements.flat_map(|(_, values)| values) {
+        assert!(ids.insert(statement["id"].to_string()), "repeated: {statement}");
+    }
+    outputs.retain(|key, _| expected.contains_key(key));
+    for ((key, values), expected) in outputs.iter_mut().zip(expected.values_mut()) {
+        if key.starts_with("rejects") {
+            // The clock also rejects the usage that the release leaves pending.
+            let origin = |reject: &Value| reject["origin"].to_string();
+            values.retain(|reject| expected.iter().any(|known| origin(known) == origin(reject)));
+            values.sort_by_key(origin);
+            expected.sort_by_key(origin);
+        } else {
+            values.truncate(expected.len());
+        }
+    }
+    assert_same(&outputs, &expected);
 }
 
 /// Kills the release while it works through a backlog, and compares the current code's output with an uninterrupted run.
