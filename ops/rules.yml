@@ -84,7 +84,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} has processed records out of order"
-          description: "They arrived more than max.input.delay.ms late, so a replay may give different results."
+          description: "They arrived after their time had passed, so a replay may give different results. In log-time order, check LogAppendTime and the clocks of the brokers."
           runbook_url: docs/guide/src/runbooks.md#out-of-order-records
 
       - alert: KafkaStreamsRebalancing
