@@ -172,6 +172,29 @@ impl StreamsBuilder {
         self
     }
 
+    /// Declares that a replay needs every record that was ever written to an input topic, as it does for commands that change
+    /// an account. Start-up and `streams doctor` then report finite retention and compaction, and `streams reprocess` does not
+    /// skip the topic's beginning. Not in Java.
+    ///
+    /// ```
+    /// use streams_dsl::prelude::*;
+    /// let builder = StreamsBuilder::new();
+    /// builder.require_history("commands").stream::<String, String>("commands").to("applied");
+    /// builder.build()?;
+    /// # Ok::<(), TopologyError>(())
+    /// ```
+    pub fn require_history(&self, topic: &str) -> &Self {
+        self.shared.with(|graph| graph.required_history.push(topic.to_owned()));
+        self
+    }
+
+    /// See [`Topology::load_history_first`].
+    #[doc(hidden)]
+    pub fn load_history_first(&self, topic: &str) -> &Self {
+        self.shared.with(|graph| graph.history_first.push(topic.to_owned()));
+        self
+    }
+
     /// Builds the topology without optimizations. It can be called again, and then includes any steps added since.
     ///
     /// Use [`build_with`](Self::build_with) to apply settings that affect the build, such as `topology.optimization`.

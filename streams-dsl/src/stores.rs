@@ -9,7 +9,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use streams_core::query::StoreSerdes;
+use streams_core::query::{ComputedValues, StoreSerdes};
 use streams_core::serde::{DefaultSerde, Serde, SharedSerde};
 use streams_core::stores::{
     KeyValueLayout, Layout, ManagedStore, SessionLayout, StoreBuilder, StoreFactory, StoreFormats, StoreOptions,
@@ -152,6 +152,8 @@ pub struct StateStore<K, V> {
     timestamped: bool,
     special: Option<Special<K, V>>,
     placement: Placement,
+    computed: Option<ComputedValues>,
+    definitions: Vec<(String, String)>,
 }
 
 impl<K: 'static, V: 'static> StateStore<K, V> {
@@ -171,6 +173,8 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
             life: Life::Last,
             timestamped: true,
             special: None,
+            computed: None,
+            definitions: Vec::new(),
         }
     }
 
@@ -183,20 +187,30 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
         materialized: &Materialized<K, V>,
     ) -> Self {
         StateStore {
-            name: name.to_owned(),
             placement: Placement::by_key(&key),
-            key,
-            value,
-            shape,
             store: materialized.store.clone(),
             of_operation: true,
-            logs_headers: false,
             life: materialized.history.map_or(Life::Last, |history| Life::Versions {
                 history_ms: millis(history),
             }),
-            timestamped: true,
-            special: None,
+            ..StateStore::new(name, key, value, shape)
         }
+    }
+
+    /// Makes queries of a key-value store return computed values instead of the stored ones.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn computing(mut self, values: ComputedValues) -> Self {
+        self.computed = Some(values);
+        self
+    }
+
+    /// See [`StoreFactory::definitions`].
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_definitions(mut self, definitions: Vec<(String, String)>) -> Self {
+        self.definitions = definitions;
+        self
     }
 
     /// Stores rows without their event time.
@@ -251,6 +265,8 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
                 clock_key: (!self.of_operation && !matches!(shape, Shape::KeyValue))
                     .then(|| format!("~{}", self.name).into()),
                 shape,
+                computed: self.computed,
+                definitions: self.definitions,
             }),
         };
         StoreDefinition {
@@ -278,6 +294,8 @@ struct TypedFactory<K, V> {
     shape: Shape,
     /// Set for a processor's window or session store, whose rows expire by the store's own clock.
     clock_key: Option<Arc<str>>,
+    computed: Option<ComputedValues>,
+    definitions: Vec<(String, String)>,
 }
 
 impl<K: 'static, V: 'static> TypedFactory<K, V> {
@@ -329,6 +347,14 @@ impl<K: 'static, V: 'static> StoreFactory for TypedFactory<K, V> {
 
     fn clock_key(&self) -> Option<&str> {
         self.clock_key.as_deref()
+    }
+
+    fn computed_values(&self) -> Option<&ComputedValues> {
+        self.computed.as_ref()
+    }
+
+    fn definitions(&self) -> &[(String, String)] {
+        &self.definitions
     }
 
     fn is_timestamped(&self) -> bool {

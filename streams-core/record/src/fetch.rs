@@ -26,6 +26,9 @@ pub struct PartitionBatch {
     pub partition: PartitionId,
     /// The incarnation of the assignment. A batch of an older incarnation must not be processed.
     pub incarnation: u64,
+    /// Whether a broker has set the timestamp of every record (`LogAppendTime`).
+    #[doc(hidden)]
+    pub has_broker_times: bool,
     arena: Vec<u8>,
     entries: Vec<Entry>,
 }
@@ -79,6 +82,7 @@ impl PartitionBatch {
         PartitionBatch {
             partition,
             incarnation,
+            has_broker_times: false,
             arena,
             entries,
         }

@@ -79,5 +79,11 @@ impl Graph {
         for topic in &self.loaded_first {
             topology.load_first(topic);
         }
+        for topic in &self.required_history {
+            topology.require_history(topic);
+        }
+        for topic in &self.history_first {
+            topology.load_history_first(topic);
+        }
     }
 }

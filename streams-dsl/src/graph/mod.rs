@@ -47,6 +47,10 @@ pub(crate) struct Graph {
     joins: Vec<joins::RecordedJoin>,
     /// The repartition topics of tables, which tasks load before their other inputs.
     pub(crate) loaded_first: Vec<String>,
+    /// The input topics whose whole history a replay needs.
+    pub(crate) required_history: Vec<String>,
+    /// The input topics whose records before the cut-over are processed first.
+    pub(crate) history_first: Vec<String>,
     /// The repartitions created for joins under a generated name, by parent node, so that a second join reuses them.
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,
     /// Where `late` can attach a stream.

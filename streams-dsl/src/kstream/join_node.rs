@@ -97,8 +97,10 @@ impl<K: 'static, V: 'static> Downstream<K, V> for StoreAfter<K, V> {
             time_ms,
         ) = (&*self.parts, record.timestamp_ms);
         // Matches can be missed in two ways: the other store has expired them, or this store hides the record from
-        // later ones.
-        let is_late = windows.is_closed(*side, time_ms, cx.observed(self.other_time)) || !self.store.sees(cx, time_ms);
+        // later ones. Log time closes a window even while the other side is silent.
+        let own_ms = cx.log_time_ms().map_or(-1, |_| self.store.observed_ms(cx));
+        let reached_ms = cx.observed(self.other_time).max(own_ms);
+        let is_late = windows.is_closed(*side, time_ms, reached_ms) || !self.store.sees(cx, time_ms);
         if !is_late || key.is_null(record.key) || value.is_null(record.value) {
             return Ok(());
         }

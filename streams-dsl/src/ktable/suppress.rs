@@ -228,8 +228,10 @@ impl<K: 'static, V: 'static> Downstream<K, Change<V>> for Suppress<K, V> {
             cx.drop_record(DropReason::NullKey);
             return Ok(());
         }
-        cx.observe(self.clock, record.timestamp_ms);
-        let time = self.hold.time_ms(record.key, record.timestamp_ms);
+        let observed_ms = cx.observe(self.clock, record.timestamp_ms);
+        // In log-time order, a time limit counts from when the update was written.
+        let since_ms = cx.log_time_ms().map_or(record.timestamp_ms, |_| observed_ms);
+        let time = self.hold.time_ms(record.key, since_ms);
         self.buffer.put(cx, time, record)?;
         self.fire(cx)?;
         if !self.is_over_full() {

@@ -136,14 +136,17 @@ settings! {
         (value: ProcessingGuarantee) => value;
     /// The order in which tasks process records. Default `arrival`, as in Java. Not in Java.
     "processing.order" processing_order: ProcessingOrder = ProcessingOrder::Arrival, (value: ProcessingOrder) => value;
-    /// Under `event_time`, how long a quiet input partition is waited for, in milliseconds. Default 1,000. Not in Java.
+    /// Under `log_time`, records that were written before this instant are ordered by their event time. Default: the instant that
+    /// the application has stored, if any. Not in Java.
+    "log.time.cutover" log_time_cutover: Option<std::time::SystemTime> = None, (value: std::time::SystemTime) => Some(value);
+    /// Under `event_time` and `log_time`, how long a quiet input partition is waited for, in milliseconds. Default 1,000. Not in Java.
     "max.input.delay.ms" max_input_delay_ms: i64 = 1_000, (value: i64) => value;
-    /// How far an event time may be in the future, in milliseconds. Default: 5 minutes under `event_time`, otherwise unlimited.
+    /// How far an event time may be in the future, in milliseconds. Default: unlimited under `arrival`, otherwise 5 minutes.
     /// Not in Java.
     "max.time.ahead.ms" max_time_ahead_ms: Option<i64> = None, (value: i64) => Some(value);
     /// The group protocol that assigns tasks. Default `auto`; Java's is `classic`.
     "group.protocol" group_protocol: GroupProtocol = GroupProtocol::Auto, (value: GroupProtocol) => value;
-    /// The longest time between commits, ms. Default 100 under exactly-once or `event_time`, else 30,000.
+    /// The longest time between commits, ms. Default 30,000 in arrival order without exactly-once, else 100.
     "commit.interval.ms" commit_interval_ms: Option<i64> = None, (value: i64) => Some(value);
     /// Whether to commit as soon as the input is drained. Default true. Not in Java.
     "commit.adaptive" commit_adaptive: bool = true, (value: bool) => value;
@@ -226,13 +229,13 @@ settings! {
 }
 
 impl StreamsConfig {
-    /// Returns `commit.interval.ms`, or its default: 100 under exactly-once or `event_time`, otherwise 30,000.
+    /// Returns `commit.interval.ms`, or its default: 30,000 in arrival order without exactly-once, otherwise 100.
     #[must_use]
     pub fn effective_commit_interval_ms(&self) -> i64 {
         self.commit_interval_ms.unwrap_or(match self.processing_guarantee {
             ProcessingGuarantee::ExactlyOnceV2 => 100,
             // Tasks downstream wait for commits.
-            _ if self.processing_order == ProcessingOrder::EventTime => 100,
+            _ if self.processing_order.is_ordered() => 100,
             ProcessingGuarantee::AtLeastOnce | ProcessingGuarantee::AtMostOnce => 30_000,
         })
     }
@@ -242,8 +245,16 @@ impl StreamsConfig {
     pub fn effective_max_time_ahead_ms(&self) -> i64 {
         self.max_time_ahead_ms.unwrap_or(match self.processing_order {
             ProcessingOrder::Arrival => i64::MAX,
-            ProcessingOrder::EventTime => 300_000,
+            ProcessingOrder::EventTime | ProcessingOrder::LogTime => 300_000,
         })
+    }
+
+    /// Returns `log.time.cutover` in milliseconds since the Unix epoch.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn log_time_cutover_ms(&self) -> Option<i64> {
+        let since = self.log_time_cutover?.duration_since(std::time::UNIX_EPOCH);
+        Some(i64::try_from(since.unwrap_or_default().as_millis()).unwrap_or(i64::MAX))
     }
 
     /// Sets the tracer, which creates spans for polling, processing, sending and committing, linked by the

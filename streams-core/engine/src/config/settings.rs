@@ -1,10 +1,10 @@
 //! The value types of settings, with their parsing and formatting.
 
 use std::path::PathBuf;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
-use jiff::SpanRelativeTo;
 use jiff::fmt::temporal::{SpanParser, SpanPrinter};
+use jiff::{SpanRelativeTo, Timestamp};
 
 use crate::metrics::RecordingLevel;
 use crate::topology::{DslStore, DslStoreFormat, Optimization};
@@ -31,6 +31,42 @@ pub enum ProcessingOrder {
     Arrival,
     /// In event-time order across repartition topics, threads and instances, so that results depend only on the input.
     EventTime,
+    /// In the order in which records were written to the input topics, by their Kafka timestamps. Results then do not depend on
+    /// the senders' clocks or delays either, and windows close while the input is silent.
+    LogTime,
+}
+
+impl ProcessingOrder {
+    /// Returns whether tasks sort their records by source time.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn is_ordered(self) -> bool {
+        self != ProcessingOrder::Arrival
+    }
+
+    /// Returns its value in a settings file.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn name(self) -> String {
+        self.to_text()
+    }
+}
+
+/// Accepts RFC 3339, such as `2026-03-01T00:00:00Z`, and milliseconds since the Unix epoch.
+impl Setting for SystemTime {
+    fn from_text(text: &str) -> Result<Self, String> {
+        let time = match text.parse() {
+            Ok(ms) => Timestamp::from_millisecond(ms),
+            Err(_) => text.parse(),
+        };
+        let time = time.ok().filter(|time| *time >= Timestamp::UNIX_EPOCH);
+        time.map(SystemTime::from)
+            .ok_or_else(|| format!("`{text}` is not an instant since 1970; write it like 2026-03-01T00:00:00Z"))
+    }
+
+    fn to_text(&self) -> String {
+        Timestamp::try_from(*self).unwrap_or(Timestamp::MAX).to_string()
+    }
 }
 
 /// The protocol that assigns tasks to an application's members.
@@ -177,7 +213,11 @@ named! {
         ("at_least_once", ProcessingGuarantee::AtLeastOnce),
         ("at_most_once", ProcessingGuarantee::AtMostOnce),
     ];
-    ProcessingOrder: [("arrival", ProcessingOrder::Arrival), ("event_time", ProcessingOrder::EventTime)];
+    ProcessingOrder: [
+        ("arrival", ProcessingOrder::Arrival),
+        ("event_time", ProcessingOrder::EventTime),
+        ("log_time", ProcessingOrder::LogTime),
+    ];
     GroupProtocol: [
         ("auto", GroupProtocol::Auto),
         ("streams", GroupProtocol::Streams),

@@ -107,7 +107,7 @@ pub static TABLE: &[Key] = &[
     ),
     key("commit.interval.ms", Long, "30000", Honoured)
         .default("100")
-        .note("Defaults to 100 under exactly-once (as in Java) or `processing.order=event_time`, otherwise to 30000. Under exactly-once it must be less than `transaction.timeout.ms` (10000). `at_most_once` commits before it processes, so there this is the maximum delay before state changes are applied."),
+        .note("Defaults to 100 under exactly-once (as in Java) and with `processing.order=event_time` or `log_time`, otherwise to 30000. Under exactly-once it must be less than `transaction.timeout.ms` (10000). `at_most_once` commits before it processes, so there this is the maximum delay before state changes are applied."),
     key("state.dir", Text, "${java.io.tmpdir}/kafka-streams", Honoured)
         .default("/tmp/kafka-streams")
         .note("A path under `/tmp` or `/var/tmp` causes a warning. The directory cannot be shared with a Java application. `App` defaults to `NAME-state`."),
@@ -139,9 +139,10 @@ pub static TABLE: &[Key] = &[
     key("default.production.exception.handler", Clazz, "DefaultProductionExceptionHandler", Honoured)
         .default("")
         .note("Deprecated alias of `production.exception.handler`, which takes precedence."),
-    ours("processing.order", Text, "arrival", "`event_time` makes results independent of backlog, speed and the number of instances. `arrival` is Java's behaviour. `App` defaults to `event_time`. See [Event time](guide/src/event-time.md)."),
-    ours("max.input.delay.ms", Long, "1000", "Under `event_time`, how long to wait for an input partition that has no new records. 9223372036854775807 waits indefinitely."),
-    ours("max.time.ahead.ms", Long, "300000 under event_time, else unlimited", "How far an input record's event time may be ahead of the wall clock or of its Kafka timestamp. A record beyond this limit counts as dropped and goes to the bad-record stream or the dead-letter topic, if there is one."),
+    ours("processing.order", Text, "arrival", "`event_time` makes results independent of backlog, speed and the number of instances. `log_time` also makes them independent of the senders' clocks and delays. `arrival` is Java's behaviour. `App` defaults to `event_time`. See [Time and order](guide/src/event-time.md)."),
+    ours("log.time.cutover", Text, "null", "Under `log_time`, records that were written before this instant, such as `2026-03-01T00:00:00Z`, are ordered by event time. Set it to import history, or to switch a running application. It is stored with the committed offsets."),
+    ours("max.input.delay.ms", Long, "1000", "Under `event_time` and `log_time`, how long to wait for an input partition that has no new records. 9223372036854775807 waits indefinitely."),
+    ours("max.time.ahead.ms", Long, "300000 under event_time, else unlimited", "How far an input record's event time may be ahead of its Kafka timestamp or, except under `log_time`, of the wall clock. A record beyond this limit counts as dropped and goes to the bad-record stream or the dead-letter topic, if there is one. `log_time` has the default of `event_time`."),
     ours("commit.adaptive", Boolean, "true", "Commits as soon as all received records are processed, without waiting for the commit interval, at most 100 times per second. Between commits, the thread waits until the transaction coordinator reports that the previous commit's markers are written. Without `commit.pipelined`, it waits four times the duration of a commit instead."),
     ours("allow.input.replay", Boolean, "false", "Allows an application without stores to start from `auto.offset.reset` even though it has run before and has lost its offsets or a repartition topic. Also accepts offsets that were rewound upstream of a store. Set it for one start only."),
     ours("allow.lost.stores", List, "null", "The stores that may start without their data after their changelog was deleted or truncated, or the store was renamed. Set it for one start only."),

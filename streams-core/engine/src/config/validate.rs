@@ -304,16 +304,21 @@ impl StreamsConfig {
     fn check_order(&self, findings: &mut Findings) {
         findings.at_least("max.input.delay.ms", self.max_input_delay_ms, 0);
         findings.at_least("max.time.ahead.ms", self.effective_max_time_ahead_ms(), 0);
-        let is_ordered = self.processing_order == ProcessingOrder::EventTime;
+        let (is_ordered, order) = (self.processing_order.is_ordered(), self.processing_order.to_text());
+        findings.problem_if(
+            self.log_time_cutover.is_some() && self.processing_order != ProcessingOrder::LogTime,
+            "log.time.cutover",
+            format!("it has no effect with `processing.order={order}`; set `processing.order=log_time`, or remove it"),
+        );
         findings.problem_if(
             is_ordered && self.processing_guarantee == ProcessingGuarantee::AtMostOnce,
             "processing.order",
-            "`event_time` cannot be combined with `at_most_once`, which commits before it processes; use another guarantee or `arrival`",
+            format!("`{order}` cannot be combined with `at_most_once`, which commits before it processes; use another guarantee or `arrival`"),
         );
         findings.problem_if(
             is_ordered && self.group_protocol == GroupProtocol::Consumer,
             "processing.order",
-            "`event_time` cannot be combined with `group.protocol=consumer`, which admits members of any order; use `auto`",
+            format!("`{order}` cannot be combined with `group.protocol=consumer`, which admits members of any order; use `auto`"),
         );
     }
 

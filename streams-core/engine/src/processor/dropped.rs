@@ -210,8 +210,8 @@ impl TaskContext {
             count.set(count.get().saturating_add(offsets.unsigned_abs()));
         }
         let [total, last] = drop_keys(self.task(), SKIPPED_INPUT).map(|key| self.operator_time(&key));
-        self.observe(total, self.observed(total).max(0).saturating_add(offsets));
-        self.observe(last, self.now_ms);
+        self.advance_clock(total, self.observed(total).max(0).saturating_add(offsets));
+        self.advance_clock(last, self.now_ms);
     }
 
     fn note_dropped(&mut self, reason: Option<DropReason>) {
@@ -230,8 +230,8 @@ impl TaskContext {
         let [total, last] =
             committed.unwrap_or_else(|| drop_keys(self.task(), name).map(|key| self.operator_time(&key)));
         self.drops.of(reason).committed = Some([total, last]);
-        self.observe(total, self.observed(total).max(0).saturating_add(1));
-        self.observe(last, self.now_ms);
+        self.advance_clock(total, self.observed(total).max(0).saturating_add(1));
+        self.advance_clock(last, self.now_ms);
     }
 
     /// Logs the drops of each reason whose previous line is a minute old, or of all reasons if `at_the_end` is set.

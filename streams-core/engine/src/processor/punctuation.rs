@@ -61,6 +61,10 @@ pub(crate) struct PunctuationQueue {
     running: Vec<Punctuation>,
     /// The latest successful punctuation of each punctuator.
     succeeded: Vec<Punctuation>,
+    /// The schedule that was taken last, with its time.
+    taken: Option<(PunctuatorId, i64)>,
+    /// The alarms that are due again once the current round has ended.
+    repeated: Vec<(PunctuatorId, i64)>,
 }
 
 impl PunctuationQueue {
@@ -182,6 +186,7 @@ impl PunctuationQueue {
                 .saturating_add((missed + 1).saturating_mul(schedule.interval_ms));
         }
         schedule.next_ms = next_ms;
+        self.taken = Some((schedule.id, time_ms));
         let punctuator = (Owner::Schedule(schedule.id), kind);
         self.running.push(Punctuation { punctuator, time_ms });
         Some((schedule.id, Rc::clone(&schedule.callback)))
@@ -194,8 +199,16 @@ impl PunctuationQueue {
         }
     }
 
+    /// Makes the running alarm fire again in the next round.
+    pub(crate) fn repeat_running(&mut self) {
+        self.repeated.extend(self.taken);
+    }
+
     /// Ends a round in which all due punctuations succeeded.
     pub(crate) fn all_succeeded(&mut self) {
+        while let Some((id, time_ms)) = self.repeated.pop() {
+            self.wake_by(id, time_ms);
+        }
         for punctuation in self.running.drain(..) {
             self.succeeded.retain(|earlier| match earlier.punctuator.0 {
                 _ if earlier.punctuator == punctuation.punctuator => false,

@@ -58,7 +58,10 @@ impl LocalStores {
     }
 
     fn info_of(definition: &StoreDefinition, partitions: Option<i32>) -> StoreInfo {
-        let formats = definition.factory.formats();
+        let mut formats = definition.factory.formats();
+        if let Some((formats, computed)) = formats.as_mut().zip(definition.factory.computed_values()) {
+            formats.value = computed.format.clone();
+        }
         StoreInfo {
             name: definition.spec.name.clone(),
             kind: kind_name(definition.spec.kind),

@@ -94,7 +94,8 @@ impl LocalStores {
     ) -> Result<ReadOnlyStore<T, K, V>, QueryError> {
         let place = self.place(name)?;
         let StoreDefinition { spec, factory, .. } = place.definition;
-        let serdes = factory.serdes();
+        let computed = factory.computed_values();
+        let serdes = computed.map_or_else(|| factory.serdes(), |computed| Some(computed.serdes.clone()));
         let typed = serdes.as_ref().and_then(super::StoreSerdes::typed::<K, V>);
         if let (Some((key, value)), true) = (typed, T::fits(spec.kind)) {
             let serdes = RowSerdes::new(name, &self.topic_of(place), key, value);
@@ -103,8 +104,8 @@ impl LocalStores {
         let of = |kind: &str, key: &str, value: &str| format!("{kind} store with keys `{key}` and values `{value}`");
         let has = match (factory.formats(), serdes) {
             (Some(formats), Some(_)) => {
-                let (key, value) = (&formats.key.type_name, &formats.value.type_name);
-                of(kind_name(spec.kind), key, value)
+                let value = computed.map_or(&formats.value, |computed| &computed.format);
+                of(kind_name(spec.kind), &formats.key.type_name, &value.type_name)
             }
             _ => "store that is internal to its operator".to_owned(),
         };
@@ -171,12 +172,20 @@ impl LocalStores {
             (request.freshness.isolation, place.sub, &source.role)
         {
             drop(snapshot);
-            let page = self.around.ask(TaskId::new(sub.id, partition), request)?;
-            return Ok(Self::answer(place, page, source));
+            return Self::answer(place, (&request.query, &request.page), source, |store, query, page| {
+                let request = StoreRequest {
+                    store: store.to_owned(),
+                    query: query.clone(),
+                    page: page.clone(),
+                    ..request.clone()
+                };
+                self.around.ask(TaskId::new(sub.id, partition), &request)
+            });
         }
-        let page = snapshot.query(store, &request.query, &request.page);
-        let page = page.map_err(|error| self.unreadable(store, Some(partition), error))?;
-        Ok(Self::answer(place, page, source))
+        Self::answer(place, (&request.query, &request.page), source, |store, query, page| {
+            let page = snapshot.query(store, query, page);
+            page.map_err(|error| self.unreadable(store, Some(partition), error))
+        })
     }
 
     /// Snapshots of one partition, or of all that are here.
@@ -218,14 +227,14 @@ impl LocalStores {
         query: &StoreQuery,
         page: &PageOf,
     ) -> Result<StoreAnswer, QueryError> {
-        let place = self.place(store)?;
-        let page = held.snapshot.query(store, query, page).map_err(|error| match error {
-            StateError::Closed { .. } => QueryError::TakenBack {
-                store: store.to_owned(),
-            },
-            error => self.unreadable(store, Some(held.source.partition), error),
-        })?;
-        Ok(Self::answer(place, page, held.source.clone()))
+        Self::answer(self.place(store)?, (query, page), held.source.clone(), |store, query, page| {
+            held.snapshot.query(store, query, page).map_err(|error| match error {
+                StateError::Closed { .. } => QueryError::TakenBack {
+                    store: store.to_owned(),
+                },
+                error => self.unreadable(store, Some(held.source.partition), error),
+            })
+        })
     }
 
     /// Returns whether a store partition receives the records of partition `at` of a topic.
@@ -390,7 +399,25 @@ impl LocalStores {
         }
     }
 
-    fn answer(place: Place<'_>, page: StorePage, source: AnswerSource) -> StoreAnswer {
+    /// Answers a query with `read`, which reads any store of the task.
+    fn answer(
+        place: Place<'_>,
+        (query, page): (&StoreQuery, &PageOf),
+        source: AnswerSource,
+        read: impl Fn(&str, &StoreQuery, &PageOf) -> Result<StorePage, QueryError>,
+    ) -> Result<StoreAnswer, QueryError> {
+        let store = &place.definition.spec.name;
+        let mut page = read(store, query, page)?;
+        if let Some(computed) = place.definition.factory.computed_values() {
+            let mut failure = None;
+            let applied = computed.apply(&mut page, &mut |store, query, page| {
+                read(store, query, page).map_err(|error| failure.insert(error).to_string().into())
+            });
+            applied.map_err(|source| {
+                let store = store.clone();
+                failure.unwrap_or(QueryError::Unconvertible { store, source })
+            })?;
+        }
         let timestamped = place.definition.factory.is_timestamped();
         let ends = place.definition.factory.serdes().and_then(|serdes| serdes.windows);
         let row = |row: StoreRow| {
@@ -414,10 +441,10 @@ impl LocalStores {
                 end_ms,
             }
         };
-        StoreAnswer {
+        Ok(StoreAnswer {
             rows: page.rows.into_iter().map(row).collect(),
             next: page.next,
             source,
-        }
+        })
     }
 }

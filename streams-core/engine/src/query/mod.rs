@@ -11,6 +11,7 @@
 
 mod about;
 mod age;
+mod computed;
 mod error;
 mod hosts;
 mod local;
@@ -34,6 +35,8 @@ pub use local::{LocalStores, QueryEnvironment};
 pub use partitions::KeyRoute;
 pub use registry::{AssignedTasks, GroupContact, QueryRegistry, ServedTask};
 pub use rows::QueryRows;
+#[doc(hidden)]
+pub use computed::{ComputedValues, TaskRows};
 pub use serdes::{RowSerdes, StoreSerdes};
 pub use store::{KeyValueKind, ReadOnlyKeyValueStore, ReadOnlyStore, StoreView};
 pub use timed::{

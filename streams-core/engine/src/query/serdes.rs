@@ -67,7 +67,7 @@ impl StoreSerdes {
     }
 
     /// Returns the serdes if their types are `K` and `V`.
-    pub(super) fn typed<K: 'static, V: 'static>(&self) -> Option<(SharedSerde<K>, SharedSerde<V>)> {
+    pub(crate) fn typed<K: 'static, V: 'static>(&self) -> Option<(SharedSerde<K>, SharedSerde<V>)> {
         let erased: &dyn Any = &*self.typed;
         let typed = erased.downcast_ref::<Typed<K, V>>()?;
         Some((Arc::clone(&typed.0), Arc::clone(&typed.1)))

@@ -5,6 +5,7 @@
 //! reaches the same verdict and none commits. It only decides; the shell supplies the facts.
 
 mod copy;
+mod cutover;
 mod offsets;
 mod stores;
 #[cfg(test)]

@@ -131,6 +131,7 @@ impl StreamThreadCore {
             span: Some(span),
             ..ClosedEpoch::default()
         };
+        self.note_closed_epoch(now_ms);
         let outcome_counts = self.is_transactional();
         for (id, slot) in &mut self.tasks {
             if let Slot::Running(task) = slot {

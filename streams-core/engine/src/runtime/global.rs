@@ -137,6 +137,7 @@ impl GlobalCore {
         };
         let task = Task::new(TaskSeed {
             order: None,
+            cutover_ms: None,
             id: TaskId::GLOBAL,
             // Every instance reads these records, again at each restore.
             tracing: None,

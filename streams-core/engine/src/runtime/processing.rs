@@ -4,6 +4,7 @@ pub(super) mod accept;
 pub(super) mod control;
 mod in_flight;
 pub(super) mod in_time_order;
+mod log_time;
 pub(super) mod progress;
 pub(super) mod waiting;
 mod watermarks;
@@ -34,6 +35,7 @@ pub(super) struct Processing {
     in_flight: in_flight::InFlight,
     progress: progress::ProgressPolls,
     polls: watermarks::PollHistory,
+    log_clock: log_time::LogClock,
 }
 
 impl Processing {

@@ -240,6 +240,19 @@ pub trait StoreFactory: Send + Sync {
         None
     }
 
+    /// Returns what queries get instead of the stored values, if anything.
+    #[doc(hidden)]
+    fn computed_values(&self) -> Option<&crate::query::ComputedValues> {
+        None
+    }
+
+    /// Returns named definitions that give the stored rows their meaning. A lockfile records them: one may be added, but
+    /// neither changed nor removed.
+    #[doc(hidden)]
+    fn definitions(&self) -> &[(String, String)] {
+        &[]
+    }
+
     /// Returns the row formats that a lockfile records, if known.
     fn formats(&self) -> Option<StoreFormats> {
         None

@@ -32,7 +32,7 @@ pub(crate) fn dies_at(record: &FetchedRecord<'_>) -> Option<i64> {
 }
 
 /// A key-value store with a time to live (TTL). An expired row is invisible, and the next commit removes it with a
-/// changelog tombstone. Expiry follows the task's stream time, so nothing expires without new records.
+/// changelog tombstone. Expiry follows the task's stream time, so nothing expires without new records or timers.
 pub struct TtlStore<K, V> {
     key: SharedSerde<K>,
     value: SharedSerde<V>,
@@ -66,8 +66,8 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         &self.base.name
     }
 
-    /// Writes a row that expires one default TTL after the record's event time. `None` deletes it. Returns `false` and
-    /// does nothing if the key is null.
+    /// Writes a row that expires one default TTL after the record's event time or, in log-time order, its log time. `None`
+    /// deletes it. Returns `false` and does nothing if the key is null.
     ///
     /// # Errors
     /// Fails if the row cannot be read or written.
@@ -78,7 +78,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         value: Option<&V>,
         record: Record<'_, KR, VR>,
     ) -> ProcessResult<bool> {
-        let dies_at_ms = record.timestamp_ms.saturating_add(self.ttl_ms);
+        let dies_at_ms = (cx.log_time_ms().unwrap_or(record.timestamp_ms)).saturating_add(self.ttl_ms);
         self.put_until(cx, key, value, dies_at_ms, record)
     }
 
@@ -197,6 +197,17 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             task,
             _open: OpenIterator::new(&self.base.meter),
         })
+    }
+
+    /// Returns how long after its timestamp the first row expires, which reveals the TTL of the release that wrote it.
+    ///
+    /// # Errors
+    /// Fails if rows cannot be read.
+    #[doc(hidden)]
+    pub fn first_lifetime_ms(&self, cx: &mut TaskContext) -> ProcessResult<Option<i64>> {
+        let first = self.range(cx, None, None, Direction::Forward)?.rows.next().transpose();
+        let first = first.map_err(|source| Error::state(cx.task(), source))?;
+        Ok(first.and_then(|(_, row, dies_at_ms)| dies_at_ms.checked_sub(i64::from_be_bytes(*row.first_chunk()?))))
     }
 
     fn bound(&self, cx: &TaskContext, key: Option<&K>) -> ProcessResult<Option<Vec<u8>>> {

@@ -198,6 +198,9 @@ impl<K: 'static, V: 'static> VersionedStore<K, V> {
         let (task, id) = (cx.task(), self.base.id);
         let is_current = |_: &i64| from_ms == cx.record_context().timestamp_ms;
         let (known_ms, from_ms) = (from_ms, cx.source.effective_ms.filter(is_current).unwrap_or(from_ms));
+        // A version that is ahead of log time expires no others. Only the store's own changelog can tell a restore so.
+        let log_time_ms = cx.log_time_ms().filter(|_| self.base.changelog.is_some());
+        let known_ms = log_time_ms.map_or(known_ms, |time_ms| time_ms.min(known_ms));
         let mut headers = Headers::default();
         let put = if known_ms < from_ms {
             headers.add(VALID_FROM_HEADER, Some(&from_ms.to_be_bytes()));

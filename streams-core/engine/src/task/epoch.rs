@@ -81,7 +81,7 @@ impl Task {
         if !moved && outcome_counts {
             let standing = self.cx.operator_time(STANDING);
             let epochs = self.cx.observed(standing) + 1;
-            self.cx.observe(standing, epochs);
+            self.cx.advance_clock(standing, epochs);
             moved = true;
         }
         let operator_times: Vec<(String, i64)> = self
@@ -110,7 +110,7 @@ impl Task {
             operator_times,
             stream_time_ms: self.cx.stream_time_ms,
             progress: self.order.as_ref().map(|order| order.report(&self.cx, &self.queues)),
-            windows: self.window_times(),
+            windows: self.window_times()?,
             schedules: self.cx.punctuations.next_times(),
             moved,
         })
@@ -131,6 +131,9 @@ impl Task {
             self.progress()
                 .into_iter()
                 .for_each(|progress| metadata.set_progress(progress));
+            if let Some(cutover_ms) = self.cx.source.cutover_ms {
+                metadata.set_cutover_ms(cutover_ms);
+            }
             if let Some(reorder) = &queue.reorder {
                 metadata.set_cursor(reorder.cursor(), offset);
                 metadata.set_buffered_bytes(reorder.bytes());

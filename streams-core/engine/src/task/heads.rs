@@ -1,10 +1,8 @@
 //! Finds the event time of the next record of each input, and drops records without a usable one.
 
-use std::rc::Rc;
-
 use super::{Task, no_record, no_source};
 use crate::error::ProcessResult;
-use crate::processor::RawRecord;
+use crate::processor::{RawRecord, TaskContext};
 
 impl Task {
     #[inline]
@@ -21,6 +19,26 @@ impl Task {
         Ok(())
     }
 
+    /// Finds the source time of a queue's head, or removes the head. A log time is known without reading the record, which is
+    /// therefore read, and possibly rejected, at its place in the order.
+    #[inline]
+    pub(super) fn place_head(&mut self, at: usize) -> ProcessResult {
+        let queue = self.queues.get_mut(at).ok_or_else(no_source)?;
+        if let (Some(cutover_ms), Some((batch, index))) = (queue.log_time_from_ms, queue.head()) {
+            let written_ms = self.cx.written_ms(batch, index);
+            if written_ms >= cutover_ms && batch.timestamp_ms(index) >= 0 {
+                queue.head_source_ms = Some(written_ms);
+                return Ok(());
+            }
+        }
+        self.read_head(at)?;
+        let queue = self.queues.get_mut(at).ok_or_else(no_source)?;
+        queue.head_source_ms = queue
+            .head_timestamp_ms
+            .map(|time_ms| time_ms.min(queue.max_event_time_ms));
+        Ok(())
+    }
+
     /// Sets the event time of a queue's head, or removes the head.
     #[inline]
     pub(super) fn read_head(&mut self, at: usize) -> ProcessResult {
@@ -33,28 +51,34 @@ impl Task {
         let (topic_partition, record_ms) = (&queue.topic_partition, batch.timestamp_ms(index));
         // The usual case reads only the timestamp.
         let mut time_ms = source.own_timestamp(record_ms);
-        if time_ms.is_none() {
-            let batch = Rc::clone(batch);
+        let extract = |cx: &mut TaskContext| {
             let record = &batch.get(index).ok_or_else(no_record)?;
-            cx.current.move_to_record(topic_partition, &batch, index, record_ms);
-            time_ms = source.timestamp(
-                cx,
-                RawRecord {
-                    record,
-                    topic_partition,
-                },
-                queue.partition_time_ms,
-            )?;
+            cx.current.move_to_record(topic_partition, batch, index, record_ms);
+            let raw = RawRecord {
+                record,
+                topic_partition,
+            };
+            source.timestamp(cx, raw, queue.partition_time_ms)
+        };
+        if time_ms.is_none() {
+            time_ms = extract(cx)?;
         }
-        if let Some(event_ms) =
-            time_ms.filter(|event_ms| queue.checks_future && cx.is_from_the_future(*event_ms, record_ms))
-        {
+        let is_future = |event_ms: &i64| cx.is_from_the_future(*event_ms, cx.written_ms(batch, index));
+        let mut future_ms = time_ms.filter(|_| queue.checks_future).filter(is_future);
+        if future_ms == Some(cx.now_ms) {
+            // A time that the extractor took from the wall clock is accepted. One that only coincides with it is not.
+            cx.now_ms -= 1;
+            let again_ms = extract(cx);
+            cx.now_ms += 1;
+            future_ms = again_ms?.filter(|again_ms| *again_ms == cx.now_ms);
+        }
+        if let Some(event_ms) = future_ms {
+            let written_ms = cx.written_ms(batch, index);
             // A restore would bring a rejected row back, so the record is kept with a plausible time.
-            time_ms = queue.is_changelog.then(|| cx.latest_plausible_ms(record_ms));
+            time_ms = queue.is_changelog.then_some(written_ms);
             if time_ms.is_none() {
                 // Brokers would reject a dead letter with the event time.
-                cx.current
-                    .move_to_record(topic_partition, batch, index, cx.latest_plausible_ms(record_ms));
+                cx.current.move_to_record(topic_partition, batch, index, written_ms);
                 cx.reject_future_record(event_ms)?;
             }
         }

@@ -78,6 +78,8 @@ pub(crate) struct TaskSeed<'a> {
     pub(crate) join_checks: Option<&'a Arc<JoinChecks>>,
     /// `None` in arrival order.
     pub(crate) order: Option<(&'a Arc<OrderPlan>, &'a TopologyPlan)>,
+    /// `None` unless the order is log time.
+    pub(crate) cutover_ms: Option<i64>,
 }
 
 impl Task {
@@ -106,6 +108,7 @@ impl Task {
             call_runner,
             join_checks,
             order: order_plan,
+            cutover_ms,
         } = seed;
         let span = tracing::info_span!("task", task_id = %id);
         let entered = span.clone().entered();
@@ -113,6 +116,7 @@ impl Task {
         cx.traces.tracing = tracing;
         cx.meters = meters;
         cx.source.plan = order_plan.map(|(order, _)| Arc::clone(order));
+        cx.source.cutover_ms = cutover_ms;
         cx.source.max_time_ahead_ms = topology.time.max_time_ahead_ms;
         let (mut partition_times, operator_times) = committed_times(&inputs, &cx.state)?;
         Order::forget_future_times(&cx, &inputs, &mut partition_times);
@@ -130,7 +134,7 @@ impl Task {
         let begun = begun(&inputs);
         let mut queues = make_queues(topology, plan, inputs.clone(), &partition_times, &cx.meters)?;
         if let (Some(order), Some((_, whole))) = (&mut order, order_plan) {
-            order.connect(&cx, whole, &inputs, &mut queues);
+            order.connect(&cx, (topology, whole), &inputs, &mut queues);
         }
         if claims {
             queues.iter_mut().for_each(PartitionQueue::claim_first);

@@ -237,6 +237,7 @@ impl Task {
         let source = sources.get(queue.source).ok_or_else(no_source)?;
         queue.pop();
         if time_ms <= cx.source.latest_ms {
+            let time_ms = time_ms.min(queue.max_event_time_ms).min(cx.source.history_limit_ms());
             queue.partition_time_ms = queue.partition_time_ms.max(time_ms);
             cx.stream_time_ms = cx.stream_time_ms.max(time_ms);
         }

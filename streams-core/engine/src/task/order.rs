@@ -1,4 +1,4 @@
-//! A task under `processing.order=event_time`: it takes records and fires timers in the order of source time, and commits its
+//! A task in event-time or log-time order: it takes records and fires timers in the order of source time, and commits its
 //! progress for the tasks downstream. `docs/internals.md` explains the protocol.
 
 mod processing;
@@ -15,7 +15,7 @@ use super::reorder::{Polled, ReorderBuffer};
 use crate::codec::{TaskProgress, Written};
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::processor::TaskContext;
-use crate::topology::{OrderPlan, TopologyPlan};
+use crate::topology::{OrderPlan, Topology, TopologyPlan};
 use crate::{TaskId, TopicPartition};
 
 pub(super) use report::Reported;
@@ -29,6 +29,8 @@ pub(crate) struct Watermarks {
     pub(crate) idle: BTreeMap<TopicPartition, i64>,
     /// The wall clock at the poll minus `max.input.delay.ms`, unless producers may still be reconnecting.
     pub(crate) delivered_ms: Option<i64>,
+    /// The log time up to which timers fire without input.
+    pub(crate) elapsed_ms: Option<i64>,
     /// The input that is furthest behind in each task.
     pub(crate) slowest_inputs: BTreeMap<TaskId, TopicPartition>,
     /// The writer with the lowest watermark for each ordered topic.
@@ -42,6 +44,8 @@ pub(super) struct Order {
     rank: i64,
     highest_ms: i64,
     timer_ms: i64,
+    /// [`Watermarks::elapsed_ms`] of the last poll.
+    elapsed_ms: Option<i64>,
     committed: Option<Reported>,
     /// Whether the task writes ordered topics, whose readers need to know of its pending records.
     has_readers: bool,
@@ -72,7 +76,7 @@ struct Input {
 }
 
 enum Next {
-    /// Extract the event time of this queue's head.
+    /// Find the source time of this queue's head.
     ReadHead(usize),
     Record(usize),
     Timers(i64),
@@ -97,11 +101,13 @@ impl Order {
         let is_complete = |input: &TaskInput| input.committed.is_none() || progress_of(input).is_some();
         // After a switch from arrival order, the task continues from its stream time.
         cx.source.time_ms = progress.map_or(cx.stream_time_ms, |progress| progress.time_ms);
+        cx.stream_time_ms = cx.stream_time_ms.max(cx.log_time_ms().unwrap_or(-1));
         Ok(Some(Order {
             inputs: Vec::new(),
             rank: progress.map_or(0, |progress| progress.rank),
             highest_ms: progress.map_or(-1, |progress| progress.highest_ms),
             timer_ms: i64::MAX,
+            elapsed_ms: None,
             committed: progress
                 .filter(|_| inputs.iter().all(is_complete))
                 .map(|progress| Reported::restore(progress, inputs)),
@@ -119,7 +125,7 @@ impl Order {
     /// all tasks downstream.
     pub(super) fn forget_future_times(cx: &TaskContext, inputs: &[TaskInput], partition_times: &mut [i64]) {
         for (input, time_ms) in inputs.iter().zip(partition_times) {
-            if cx.source.plan.is_some() && progress_of(input).is_none() && cx.is_from_the_future(*time_ms, -1) {
+            if cx.source.plan.is_some() && progress_of(input).is_none() && cx.is_from_the_future(*time_ms, cx.now_ms) {
                 tracing::warn!(
                     topic_partition = %input.topic_partition, partition_time_ms = *time_ms,
                     "the committed partition time is more than max.time.ahead.ms in the future; resetting it from the \
@@ -134,7 +140,7 @@ impl Order {
     pub(super) fn connect(
         &mut self,
         cx: &TaskContext,
-        plan: &TopologyPlan,
+        (topology, plan): (&Topology, &TopologyPlan),
         inputs: &[TaskInput],
         queues: &mut [PartitionQueue],
     ) {
@@ -148,10 +154,21 @@ impl Order {
             .flatten()
             .any(|topic| order.ordered_topics.contains(topic));
         let count = i64::try_from(queues.len()).unwrap_or(0);
+        let is_ranked = |input: &TaskInput| !order.cyclic_topics.contains(&input.topic_partition.topic);
+        let has_ranked = inputs.iter().any(is_ranked);
         for ((queue, input), at) in queues.iter_mut().zip(inputs).zip(0..) {
             let topic = &input.topic_partition.topic;
             let rank = order.lookup_stages.get(topic).unwrap_or(&1) * count + at;
-            let rank = (!order.cyclic_topics.contains(topic)).then_some(rank);
+            let rank = is_ranked(input).then_some(rank);
+            let is_loaded_first = queue.partition_time_ms < 0 && topology.history.loaded_first.contains(topic);
+            queue.max_event_time_ms = match (rank, cx.source.cutover_ms) {
+                // A record that returns from another task can be ahead of this one.
+                (None, _) if has_ranked => -1,
+                (Some(_), Some(_)) if is_loaded_first => -1,
+                (Some(_), Some(cutover_ms)) => cutover_ms - 1,
+                _ => i64::MAX,
+            };
+            queue.log_time_from_ms = cx.source.cutover_ms.filter(|_| !plan.reads_repartition(topic));
             self.inputs.push(Input {
                 rank,
                 polled: None,
@@ -233,7 +250,7 @@ impl Order {
     fn next(&self, queues: &[PartitionQueue]) -> Option<Next> {
         let take = |at: usize| {
             let queue = queues.get(at).filter(|queue| queue.ready() > 0)?;
-            Some(queue.head_timestamp_ms.map_or(Next::ReadHead(at), |_| Next::Record(at)))
+            Some(queue.head_source_ms.map_or(Next::ReadHead(at), |_| Next::Record(at)))
         };
         let (due_ms, is_all_cyclic) = (self.timer_ms, self.is_all_cyclic());
         if is_all_cyclic && due_ms < i64::MAX && queues.iter().any(|queue| queue.source_time_ms() >= due_ms) {
@@ -253,7 +270,7 @@ impl Order {
                 take(at)
             };
         }
-        // Without a record, an idle input advances time only as far as some connected input has reached.
+        // Without a record, an idle input advances time only as far as some connected input or the log has reached.
         let has_reached = |(at, _, queue): (usize, i64, &PartitionQueue)| {
             let polled_ms = self
                 .polled(at, queue)

@@ -1,4 +1,4 @@
-//! Finds the offsets below which window changelogs hold only expired rows, for `processing.order=event_time`.
+//! Finds the offsets below which window changelogs hold only expired rows, in event-time and log-time order.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::{Task, TaskInput};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
+use crate::error::{Error, ProcessResult};
 use crate::processor::TaskContext;
 
 /// The number of marks within the time for which a changelog keeps a row.
@@ -57,7 +58,7 @@ pub(super) struct WindowTimes {
 }
 
 impl Task {
-    pub(super) fn window_times(&mut self) -> WindowTimes {
+    pub(super) fn window_times(&mut self) -> ProcessResult<WindowTimes> {
         let Some(order) = self
             .cx
             .source
@@ -65,17 +66,24 @@ impl Task {
             .clone()
             .filter(|order| !order.purged_stores.is_empty())
         else {
-            return WindowTimes::default();
+            return Ok(WindowTimes::default());
         };
         let mut needed_from_ms = self.stores.needed_from(&mut self.cx);
         needed_from_ms.retain(|store, _| order.purged_stores.contains(store));
         // Entries with a slash are reports for tools.
         let clocks = self.cx.operator_times().filter(|(key, _)| !key.contains('/'));
-        let latest_ms = clocks.fold(self.cx.stream_time_ms, |latest_ms, (_, time_ms)| latest_ms.max(time_ms));
-        WindowTimes {
+        let mut latest_ms = clocks.fold(self.cx.stream_time_ms, |latest_ms, (_, time_ms)| latest_ms.max(time_ms));
+        // In log-time order, the clocks do not follow a record that is ahead.
+        for store in needed_from_ms.keys().filter(|_| self.cx.source.cutover_ms.is_some()) {
+            if let Some(id) = self.cx.state.store_id(store) {
+                let newest_ms = self.cx.state.latest_window_ms(id);
+                latest_ms = latest_ms.max(newest_ms.map_err(|source| Error::state(self.id, source))?);
+            }
+        }
+        Ok(WindowTimes {
             latest_ms: latest_ms.saturating_add(1),
             needed_from_ms,
-        }
+        })
     }
 
     /// Notes what can be purged now that the epoch with these times is applied.

@@ -36,8 +36,14 @@ pub(crate) struct PartitionQueue {
     pub(super) first_end: Option<i64>,
     /// The event time of the head, once the source node has extracted it.
     pub(crate) head_timestamp_ms: Option<i64>,
-    /// The highest event time seen in the partition; -1 before the first record.
+    /// In an ordered task, the time by which the head is ordered, once it is known.
+    pub(super) head_source_ms: Option<i64>,
+    /// The highest event time seen in the partition, or from the cut-over on its log time; -1 before the first record.
     pub(crate) partition_time_ms: i64,
+    /// Event times advance the partition time and the task's stream time only this far.
+    pub(super) max_event_time_ms: i64,
+    /// For an input topic in log-time order: the cut-over.
+    pub(super) log_time_from_ms: Option<i64>,
     /// The offset of the last commit known to have succeeded, with its metadata.
     pub(crate) committed: Option<i64>,
     /// Its start offset depends on the time (`auto.offset.reset` is `latest` or `by_duration`) and is not committed
@@ -95,7 +101,10 @@ impl PartitionQueue {
             drained: false,
             first_end: None,
             head_timestamp_ms: None,
+            head_source_ms: None,
             partition_time_ms: -1,
+            max_event_time_ms: i64::MAX,
+            log_time_from_ms: None,
             committed: None,
             start_is_uncommitted: false,
             claimed: None,
@@ -252,7 +261,7 @@ impl PartitionQueue {
     pub(super) fn source_time_ms(&self) -> i64 {
         match &self.reorder {
             Some(reorder) => reorder.next_time_ms(),
-            None => self.partition_time_ms.max(self.head_timestamp_ms.unwrap_or(-1)),
+            None => self.partition_time_ms.max(self.head_source_ms.unwrap_or(-1)),
         }
     }
 
@@ -360,7 +369,7 @@ impl PartitionQueue {
             if let Some(claimed) = &mut self.claimed {
                 *claimed = claimed.saturating_sub(1);
             }
-            self.head_timestamp_ms = None;
+            (self.head_timestamp_ms, self.head_source_ms) = (None, None);
             if let Some(reorder) = &mut self.reorder {
                 reorder.pop();
                 // The committed offset need not follow this record.

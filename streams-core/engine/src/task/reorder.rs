@@ -39,7 +39,7 @@ const UNORDERED: SourceTime = SourceTime {
 pub(crate) struct Polled {
     /// Records that were not in this input's log at the poll have at least this source time, if producers keep to the delay.
     pub(crate) watermark_ms: i64,
-    /// The highest source time that any connected task has seen. No timer fires beyond it.
+    /// The highest source time that any connected task has seen, or the log time that has elapsed. No timer fires beyond it.
     pub(crate) highest_ms: i64,
     /// The high watermark of each of the task's inputs. The poll says nothing about what precedes the records above them.
     pub(crate) ends: Rc<[i64]>,

@@ -140,4 +140,15 @@ impl TopologyTestDriver {
         (self.core, self.shell) = self.process.start(self.now_ms);
         self.run_until_idle()
     }
+
+    /// Like [`restart`](Self::restart), but with other code. The topology must have the same nodes, stores and topics.
+    ///
+    /// # Errors
+    /// As [`restart`](Self::restart).
+    #[doc(hidden)]
+    pub fn restart_with(&mut self, mut topology: Topology) -> ProcessResult {
+        topology.time = self.process.topology.time;
+        self.process.topology = Arc::new(topology);
+        self.restart()
+    }
 }

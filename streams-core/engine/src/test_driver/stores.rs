@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use streams_state::{Direction, StorePage};
 
+use super::computed::query_failed;
 use super::driver::TopologyTestDriver;
 use crate::error::{Error, ProcessResult};
 use crate::processor::TaskContext;
@@ -85,6 +86,10 @@ impl TopologyTestDriver {
         store: &str,
         key: &K,
     ) -> ProcessResult<Option<ValueAndTimestamp<V>>> {
+        if let Some(serdes) = self.computed_serdes::<K, V>(store) {
+            let key = serdes.key_bytes(key).map_err(query_failed)?;
+            return Ok(self.computed_rows(&serdes, Some(key))?.pop().map(|(_, row)| row));
+        }
         let kind = kind::<K, V>("key-value");
         self.first_in(store, &kind, |typed: &KeyValueStore<K, V>, cx| typed.get(cx, key))
     }
@@ -94,6 +99,9 @@ impl TopologyTestDriver {
     /// # Errors
     /// Fails if there is no store with this name and these types, or a row cannot be read.
     pub fn key_values<K: 'static, V: 'static>(&mut self, store: &str) -> ProcessResult<Vec<(K, ValueAndTimestamp<V>)>> {
+        if let Some(serdes) = self.computed_serdes::<K, V>(store) {
+            return self.computed_rows(&serdes, None);
+        }
         let mut all = Vec::new();
         self.first_in(store, &kind::<K, V>("key-value"), |typed: &KeyValueStore<K, V>, cx| {
             for row in typed.range(cx, None, None, Direction::Forward)? {

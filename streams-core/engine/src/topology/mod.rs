@@ -12,6 +12,7 @@ mod described;
 mod error;
 mod groups;
 mod growth;
+mod history;
 mod joins;
 mod lock;
 mod model;

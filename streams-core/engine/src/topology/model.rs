@@ -279,6 +279,7 @@ pub struct Topology {
     pub(crate) delays: BTreeMap<Arc<str>, i64>,
     #[doc(hidden)]
     pub time: super::TimeSettings,
+    pub(crate) history: super::history::History,
     /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,
     /// The options that its builder used. `None` for a manually built topology.

@@ -1,4 +1,4 @@
-//! A topology's plan under `processing.order=event_time`: the topics that are ordered, how far each node's input can
+//! A topology's plan in event-time and log-time order: the topics that are ordered, how far each node's input can
 //! lag behind source time, and the caches that must be off.
 
 mod checks;
@@ -48,9 +48,9 @@ impl TimeSettings {
         TimeSettings {
             order: config.processing_order,
             max_input_delay_ms: config.max_input_delay_ms,
-            max_time_ahead_ms: match config.processing_order {
-                ProcessingOrder::EventTime => config.effective_max_time_ahead_ms().min(CENTURY_MS),
-                ProcessingOrder::Arrival => config.effective_max_time_ahead_ms(),
+            max_time_ahead_ms: match config.processing_order.is_ordered() {
+                true => config.effective_max_time_ahead_ms().min(CENTURY_MS),
+                false => config.effective_max_time_ahead_ms(),
             },
             changelog_margin_ms: config.windowstore_changelog_additional_retention_ms,
             max_buffer_bytes: usize::MAX,
@@ -120,10 +120,10 @@ impl OrderPlan {
         self.holds.get(node).map_or(0, |hold| hold.declared_ms)
     }
 
-    /// Returns the hold of an operator clock, if it has one with a bound.
-    pub(crate) fn clock_hold_ms(&self, key: &str) -> Option<i64> {
-        let hold = self.clock_holds.get(key)?;
-        (hold.declared_ms > 0 && !hold.is_unbounded).then_some(hold.declared_ms)
+    /// Returns the declared hold of an operator clock, and whether that is a bound. It is none for a clock that no node declares.
+    pub(crate) fn clock_hold(&self, key: &str) -> (i64, bool) {
+        let hold = self.clock_holds.get(key);
+        hold.map_or((0, false), |hold| (hold.declared_ms, !hold.is_unbounded))
     }
 
     /// Returns the other tasks that `task` does not run far ahead of: those that write to the same ordered topics, from its own
@@ -165,16 +165,17 @@ impl OrderPlan {
 }
 
 impl Topology {
-    /// Returns the topology with the event-time settings of `config`: `processing.order`, `max.input.delay.ms` and
-    /// `max.time.ahead.ms`. Use it for the test driver and the simulator. `KafkaStreams` always applies its own configuration.
+    /// Returns the topology with the time settings of `config`: `processing.order`, `log.time.cutover`, `max.input.delay.ms`
+    /// and `max.time.ahead.ms`. Use it for the test driver and the simulator. `KafkaStreams` always applies its own configuration.
     #[must_use]
     pub fn with_time_settings(mut self, config: &StreamsConfig) -> Self {
         self.time = TimeSettings::of(config);
+        self.history.cutover_ms = config.log_time_cutover_ms();
         self
     }
 
     /// Declares that a node can forward timestamps up to `delay_ms` behind its own event time, because it buffers records.
-    /// `i64::MAX` means that there is no bound. Under `processing.order=event_time`, windows downstream close that much later.
+    /// `i64::MAX` means that there is no bound. In event-time and log-time order, windows downstream close that much later.
     pub fn declare_delay(&mut self, node: &str, delay_ms: i64) -> &mut Self {
         self.delays.insert(node.into(), delay_ms);
         self
@@ -207,7 +208,7 @@ impl Topology {
 
     /// Returns `None` in arrival order.
     pub(crate) fn order_plan(&self, plan: &TopologyPlan) -> Option<OrderPlan> {
-        (self.time.order == ProcessingOrder::EventTime).then_some(())?;
+        self.time.order.is_ordered().then_some(())?;
         let cyclic_topics = cyclic_topics(plan);
         let repartitions = plan.subtopologies.iter().flat_map(|sub| &sub.repartition_sources);
         let ordered = repartitions.filter(|topic| !cyclic_topics.contains(&topic.name));
@@ -263,7 +264,7 @@ impl Topology {
         let is_omitted = defaults.topic_configs.get(ORDER_MARK.0).is_some_and(String::is_empty);
         let mark = if is_omitted { "" } else { ORDER_MARK.1 };
         for sub in &mut plan.subtopologies {
-            checks::check_metadata_size(sub)?;
+            checks::check_metadata_size(sub, self.time.order)?;
             let topics = sub.repartition_sources.iter_mut();
             for topic in topics.filter(|topic| order.ordered_topics.contains(&topic.name)) {
                 topic.configs.insert(ORDER_MARK.0.to_owned(), mark.to_owned());

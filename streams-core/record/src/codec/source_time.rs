@@ -1,4 +1,4 @@
-//! The byte formats of `processing.order=event_time`: a header on repartition records, and entries in the offset metadata.
+//! The byte formats of event-time and log-time order: a header on repartition records, and entries in the offset metadata.
 
 use super::CommitMetadata;
 use crate::TaskId;
@@ -8,6 +8,8 @@ pub const SOURCE_TIME_HEADER: &str = "__streams.time";
 const VERSION: u8 = 1;
 /// The prefix of the metadata entries. No store name contains it.
 const PREFIX: char = '@';
+/// The entry of `log.time.cutover`. It belongs to the whole application, so it has no prefix.
+const CUTOVER: &str = "cutover:";
 
 /// The position of a repartition record in event-time order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -194,6 +196,19 @@ impl CommitMetadata {
     pub fn written(&self) -> Option<Written> {
         let of = |name, is_history| self.entry(name).map(|by_ms| Written { by_ms, is_history });
         of("@history", true).or_else(|| of("@written", false))
+    }
+
+    /// Marks the offset as committed in log-time order, with the instant from which that order applies.
+    #[doc(hidden)]
+    pub fn set_cutover_ms(&mut self, cutover_ms: i64) {
+        self.entries.insert(CUTOVER.into(), cutover_ms);
+    }
+
+    /// Returns that instant, or `None` if the offset was committed in another order.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn cutover_ms(&self) -> Option<i64> {
+        self.entry(CUTOVER)
     }
 
     /// Adds the size of the partition's reorder buffer, for tools.

@@ -12,6 +12,9 @@ use crate::topology::TopologyError;
 pub(in crate::processor) const NO_TIMER_METHOD: &str =
     "a timer is due, but the processor does not implement `on_timer`";
 
+/// An ordered task can commit after this many timers, even if more are due at the same time.
+const TIMERS_PER_STEP: u64 = 16;
+
 impl<KOut, VOut> ProcessorContext<'_, KOut, VOut> {
     /// Returns a timer store. `K` is the key type of the processor's input.
     ///
@@ -56,7 +59,16 @@ where
         time_ms: i64,
     ) -> ProcessResult {
         cx.punctuations.runs_in(&self.node.parts.name);
-        while let Some((key, timer)) = timers.take_due(cx, clock, time_ms)? {
+        // In arrival order, an alarm that has yielded would wait for the next record.
+        let may_yield = clock == PunctuationType::StreamTime && cx.source.plan.is_some();
+        for fired in 0.. {
+            if may_yield && fired == TIMERS_PER_STEP {
+                cx.punctuations.repeat_running();
+                break;
+            }
+            let Some((key, timer)) = timers.take_due(cx, clock, time_ms)? else {
+                break;
+            };
             cx.current = RecordContext::of_punctuation(timer.at_ms);
             let record = Record::new(&key, &timer, timer.at_ms);
             self.node

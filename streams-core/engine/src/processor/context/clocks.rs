@@ -15,8 +15,8 @@ struct OperatorClock {
     time_ms: i64,
     /// The time in the group's committed offset metadata.
     committed_ms: i64,
-    /// How far records keep it behind source time, because older results are still buffered upstream.
-    hold_ms: Option<i64>,
+    /// How far it stays behind source time, because older results are still buffered upstream, and whether no result is older.
+    hold: (i64, bool),
 }
 
 /// The event time before which an operator drops records, as a function of its clock.
@@ -63,7 +63,7 @@ impl TaskContext {
             key: key.into(),
             time_ms,
             committed_ms: time_ms,
-            hold_ms: self.source.plan.as_ref().and_then(|plan| plan.clock_hold_ms(key)),
+            hold: (self.source.plan.as_ref()).map_or((0, false), |plan| plan.clock_hold(key)),
         });
         OperatorTime(operators.len() - 1)
     }
@@ -84,11 +84,18 @@ impl TaskContext {
     }
 
     /// Advances an operator's clock to a record's timestamp, and returns the clock (ms since the Unix epoch). In event-time
-    /// order, a clock downstream of an operator that buffers records does not pass the watermark.
+    /// order, a clock downstream of an operator that buffers records does not pass the watermark. In log-time order, no clock
+    /// does, and that of an operator with a watermark equals it.
     pub fn observe(&mut self, time: OperatorTime, timestamp_ms: i64) -> i64 {
-        let hold_ms = self.clocks.operators.get(time.0).and_then(|clock| clock.hold_ms);
-        let limit_ms = hold_ms.map_or(i64::MAX, |hold_ms| self.source.time_ms.saturating_sub(hold_ms));
-        self.advance_clock(time, timestamp_ms.min(limit_ms))
+        let (hold_ms, is_bounded) = self.clocks.operators.get(time.0).map_or((0, false), |clock| clock.hold);
+        let watermark_ms = self.source.time_ms.saturating_sub(hold_ms);
+        let time_ms = match (self.log_time_ms().is_some(), is_bounded) {
+            (true, true) => watermark_ms,
+            (true, false) => timestamp_ms.min(watermark_ms),
+            (false, true) if hold_ms > 0 => timestamp_ms.min(watermark_ms),
+            (false, _) => timestamp_ms.min(self.source.history_limit_ms()),
+        };
+        self.advance_clock(time, time_ms)
     }
 
     /// Advances an operator's clock regardless of the watermark, and returns the clock (ms since the Unix epoch).

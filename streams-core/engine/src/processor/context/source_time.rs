@@ -1,11 +1,13 @@
-//! The source time of a task that processes in event-time order, and the clocks and timers that follow it.
+//! The source time of a task that processes in event-time or log-time order, and the clocks and timers that follow it.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
 use super::{OperatorTime, TaskContext};
 use crate::codec::SourceTime;
+use crate::config::ProcessingOrder;
 use crate::error::{Error, ProcessResult};
+use crate::fetch::PartitionBatch;
 use crate::processor::{Decision, DropReason, HandlerResponse, RecordContext};
 use crate::topology::{OrderPlan, UNBOUNDED};
 
@@ -27,6 +29,8 @@ pub trait EventTimer {
 pub(crate) struct SourceClock {
     /// `None` in arrival order.
     pub(crate) plan: Option<Arc<OrderPlan>>,
+    /// In log-time order, the source time from which it is log time.
+    pub(crate) cutover_ms: Option<i64>,
     pub(crate) max_time_ahead_ms: i64,
     /// The source time of the current record or timer; -1 before the first. It never decreases.
     pub(crate) time_ms: i64,
@@ -45,6 +49,7 @@ impl Default for SourceClock {
     fn default() -> Self {
         SourceClock {
             plan: None,
+            cutover_ms: None,
             max_time_ahead_ms: i64::MAX,
             time_ms: -1,
             latest_ms: i64::MAX,
@@ -52,6 +57,19 @@ impl Default for SourceClock {
             written_bytes: 0,
             restamps_outputs: false,
             followers: Vec::new(),
+        }
+    }
+}
+
+impl SourceClock {
+    /// Returns how far an event time can advance a clock while source time is not log time. Records that are loaded first
+    /// advance none, and other history stops at the cut-over.
+    #[inline]
+    pub(crate) fn history_limit_ms(&self) -> i64 {
+        match self.cutover_ms {
+            None => i64::MAX,
+            Some(_) if self.time_ms < 0 => -1,
+            Some(cutover_ms) => cutover_ms - 1,
         }
     }
 }
@@ -65,10 +83,11 @@ struct Follower {
 
 impl TaskContext {
     /// Returns the event time (ms since the Unix epoch) up to which the input of `node` is complete: later records are older
-    /// only if they were out of order in their own source partition, or reached it after `max.input.delay.ms`.
+    /// only if they were out of order in their own source partition, or reached it after `max.input.delay.ms`. In log-time order,
+    /// it is the log time up to which the input has been processed.
     ///
-    /// Returns `None` unless `processing.order` is `event_time`, before the task's first record, and downstream of a processor
-    /// or a stream of late records, which can forward any timestamp.
+    /// Returns `None` in arrival order, before the task's first record, and downstream of a processor or a stream of late
+    /// records, which can forward any timestamp.
     #[must_use]
     pub fn watermark_of(&self, node: &str) -> Option<i64> {
         let time_ms = self
@@ -78,7 +97,26 @@ impl TaskContext {
         (time_ms >= 0).then_some(time_ms)
     }
 
-    /// Under `processing.order=event_time`, advances `clock` with the watermark of `node`, and runs `timer` when it is due, even
+    /// Returns when the input record that is being processed was written, or when the running timer was due (ms since the Unix
+    /// epoch). Returns `None` unless `processing.order` is `log_time` and the cut-over has passed.
+    #[must_use]
+    #[inline]
+    pub fn log_time_ms(&self) -> Option<i64> {
+        (self.source.time_ms >= self.source.cutover_ms?).then_some(self.source.time_ms)
+    }
+
+    /// Returns `processing.order`.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn processing_order(&self) -> ProcessingOrder {
+        match (&self.source.plan, self.source.cutover_ms) {
+            (None, _) => ProcessingOrder::Arrival,
+            (Some(_), None) => ProcessingOrder::EventTime,
+            (Some(_), Some(_)) => ProcessingOrder::LogTime,
+        }
+    }
+
+    /// Advances `clock` with the watermark of `node`, and runs `timer` when it is due, even
     /// if no record arrives. Does nothing in arrival order, or if the node has no [watermark](Self::watermark_of).
     pub fn follow_watermark(&mut self, node: &str, clock: OperatorTime, timer: Option<Rc<dyn EventTimer>>) {
         let Some(plan) = &self.source.plan else { return };
@@ -148,6 +186,7 @@ impl TaskContext {
         }
         let time_ms = time_ms.max(self.source.time_ms);
         self.source.time_ms = time_ms;
+        self.stream_time_ms = self.stream_time_ms.max(self.log_time_ms().unwrap_or(-1));
         for at in 0..self.source.followers.len() {
             if let Some(&Follower { clock, hold_ms, .. }) = self.source.followers.get(at) {
                 self.observe(clock, time_ms.saturating_sub(hold_ms));
@@ -204,20 +243,25 @@ impl TaskContext {
         Ok(())
     }
 
-    /// Returns whether an event time is more than `max.time.ahead.ms` after the wall clock or the record's Kafka timestamp.
-    /// A time that was taken from the wall clock never is.
+    /// Returns whether an event time is more than `max.time.ahead.ms` after the time at which its record was written.
     #[inline]
-    pub(crate) fn is_from_the_future(&self, event_ms: i64, record_ms: i64) -> bool {
-        event_ms.saturating_sub(self.latest_plausible_ms(record_ms)) > self.source.max_time_ahead_ms
-            && event_ms != self.now_ms
+    pub(crate) fn is_from_the_future(&self, event_ms: i64, written_ms: i64) -> bool {
+        event_ms.saturating_sub(written_ms) > self.source.max_time_ahead_ms
     }
 
+    /// Returns when an input record was written: its Kafka timestamp, or the wall clock if that timestamp is implausible. In
+    /// log-time order, only a timestamp that a sender has set far ahead is.
     #[inline]
-    pub(crate) fn latest_plausible_ms(&self, record_ms: i64) -> i64 {
-        if record_ms < 0 {
-            self.now_ms
+    pub(crate) fn written_ms(&self, batch: &PartitionBatch, index: usize) -> i64 {
+        let record_ms = batch.timestamp_ms(index);
+        let is_plausible = match self.source.cutover_ms {
+            None => record_ms <= self.now_ms,
+            Some(_) => batch.has_broker_times || !self.is_from_the_future(record_ms, self.now_ms),
+        };
+        if is_plausible && record_ms >= 0 {
+            record_ms
         } else {
-            self.now_ms.min(record_ms)
+            self.now_ms
         }
     }
 

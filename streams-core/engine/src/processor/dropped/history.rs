@@ -37,7 +37,7 @@ impl TaskContext {
             && let Some((_, history_ms)) = self.history_of(store)
         {
             let cutoff = self.operator_time(&format!("{LATE_BEFORE}{store}"));
-            self.observe(cutoff, from_ms.saturating_sub(history_ms));
+            self.advance_clock(cutoff, from_ms.saturating_sub(history_ms));
         }
     }
 

@@ -1,4 +1,4 @@
-//! Computes the watermarks of all connected tasks from a progress poll, for `processing.order=event_time`.
+//! Computes the watermarks of all connected tasks from a progress poll, in event-time and log-time order.
 //!
 //! Writers never claim to be idle: a committed claim would still be in effect after days of downtime. A reader
 //! establishes it instead, from how far they have read and which records they still hold. Input that is blocked or
@@ -22,7 +22,8 @@ use crate::{TaskId, TopicPartition};
 #[derive(Default)]
 pub(super) struct PollHistory {
     inputs: BTreeMap<TopicPartition, history::Stillness>,
-    ordered: BTreeMap<TopicPartition, history::Segments>,
+    /// For ordered topics and, in log time, for input topics.
+    segments: BTreeMap<TopicPartition, history::Segments>,
 }
 
 impl Topology {
@@ -30,6 +31,17 @@ impl Topology {
     /// committed offsets by topic. A bounded run must not end before they have.
     #[doc(hidden)]
     pub fn due_timers<'m>(&self, plan: &TopologyPlan, committed: impl Iterator<Item = (&'m str, &'m str)>) -> usize {
+        self.timers_due_by(plan, committed, None)
+    }
+
+    /// Like [`due_timers`](Self::due_timers), for a run whose [end in log time](StreamThreadCore::set_end_time) is `end_ms`.
+    #[doc(hidden)]
+    pub fn timers_due_by<'m>(
+        &self,
+        plan: &TopologyPlan,
+        committed: impl Iterator<Item = (&'m str, &'m str)>,
+        end_ms: Option<i64>,
+    ) -> usize {
         let Some(order) = self.order_plan(plan) else { return 0 };
         let with_group = |(topic, metadata)| {
             // The timers of a task without ordered input follow its own records.
@@ -39,7 +51,12 @@ impl Topology {
                     .is_some_and(|sub| sub.source_topics.contains_key::<str>(topic))
             };
             let (_, group) = order.subtopologies.iter().find(|(id, _)| reads(*id))?;
-            Some((*group, CommitMetadata::decode(metadata).ok()?.progress()?))
+            let metadata = CommitMetadata::decode(metadata).ok()?;
+            let mut progress = metadata.progress()?;
+            let elapsed_ms =
+                end_ms.filter(|end_ms| metadata.cutover_ms().is_some_and(|cutover_ms| *end_ms >= cutover_ms));
+            progress.highest_ms = progress.highest_ms.max(elapsed_ms.unwrap_or(-1));
+            Some((*group, progress))
         };
         let (tasks, mut highest) = (Vec::from_iter(committed.filter_map(with_group)), BTreeMap::new());
         for (group, progress) in &tasks {
@@ -97,6 +114,14 @@ impl StreamThreadCore {
         let (mut highest, mut of_topics) = (BTreeMap::<u32, i64>::new(), BTreeMap::new());
         let mut slowest_inputs = BTreeMap::new();
         let delivered_ms = trusted_ms.map(|now_ms| now_ms.saturating_sub(self.topology.time.max_input_delay_ms));
+        let written_until_ms = trusted_ms.and_then(|now_ms| self.written_until_ms(now_ms));
+        // In log time, a partition need not stand still: whatever is written later has a later source time.
+        let (is_log_time, delivered_ms) = match self.cutover_ms() {
+            Some(cutover_ms) => (written_until_ms >= Some(cutover_ms), written_until_ms.and(delivered_ms)),
+            None => (false, delivered_ms),
+        };
+        // Before the cut-over, a fast wall clock must not promise a time that the log has yet to reach.
+        let promised = |time_ms: i64| time_ms.min(written_until_ms.unwrap_or(i64::MAX));
         let tasks = self.connected_tasks(&order);
         let has_only_history = self.has_only_history(response);
         for (task, group, inputs) in &tasks {
@@ -135,20 +160,25 @@ impl StreamThreadCore {
                         all.min().unwrap_or((i64::MIN, *task))
                     });
                     let (read_to, held_ms) = pending.map_or((offset, i64::MAX), |held| (held.read_to, held.time_ms));
-                    let segments = self.processing.polls.ordered.entry(input.clone()).or_default();
+                    let segments = self.processing.polls.segments.entry(input.clone()).or_default();
                     segments.observe(end, writers_ms, read_to).min(held_ms)
                 } else {
                     let is_committed = offset >= end;
                     let written = metadata.written().filter(|_| is_committed);
                     let written_by_ms = written.map(|written| if has_only_history { 0 } else { written.by_ms });
-                    let idle_ms = match is_bound {
-                        true => i64::MAX,
-                        false => self.idle_time_ms(input, end, written_by_ms, delivered_ms, finished_ms),
+                    let idle_ms = match written_until_ms {
+                        _ if is_bound || self.topology.time.max_input_delay_ms < 0 => i64::MAX,
+                        Some(time_ms) if is_log_time => time_ms,
+                        _ => promised(self.idle_time_ms(input, end, written_by_ms, delivered_ms, finished_ms)),
                     };
                     idle.insert(input.clone(), idle_ms);
                     let watermark_ms = idle_ms.max(metadata.partition_time_ms.unwrap_or(i64::MIN));
                     // Source time never decreases within a partition.
-                    let head_ms = pending.map_or(i64::MIN, |held| held.time_ms);
+                    let mut head_ms = pending.map_or(i64::MIN, |held| held.time_ms);
+                    if is_log_time {
+                        let segments = self.processing.polls.segments.entry(input.clone()).or_default();
+                        head_ms = head_ms.max(segments.observe(end, idle_ms, offset));
+                    }
                     if is_committed { watermark_ms } else { head_ms }
                 };
                 inputs_ms = inputs_ms.min(input_ms);
@@ -161,7 +191,8 @@ impl StreamThreadCore {
             ends: Rc::new(ends),
             writers: Rc::new(writers),
             idle,
-            delivered_ms,
+            delivered_ms: delivered_ms.map(promised),
+            elapsed_ms: self.elapsed_ms(written_until_ms),
             slowest_inputs,
             slowest_writers: of_topics,
         };
@@ -170,6 +201,7 @@ impl StreamThreadCore {
                 task.on_watermarks(&watermarks, highest.get(group).copied().unwrap_or(-1))?;
             }
         }
+        self.refine_broker_time(finished_ms);
         Ok(())
     }
 
@@ -209,9 +241,6 @@ impl StreamThreadCore {
         finished_ms: i64,
     ) -> i64 {
         let delay_ms = self.topology.time.max_input_delay_ms;
-        if delay_ms < 0 {
-            return i64::MAX;
-        }
         let stillness = self.processing.polls.inputs.entry(input.clone());
         let stillness = stillness.or_insert_with(|| history::Stillness::new(end, finished_ms));
         let since_ms = stillness.observe(end, finished_ms, written_by_ms, delay_ms);

@@ -9,7 +9,7 @@ use crate::processor::TaskCounters;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, RestoreFailure, Restored};
 use crate::runtime::slot::Slot;
-use crate::task::{Task, TaskLimits, TaskSeed};
+use crate::task::{Task, TaskInput, TaskLimits, TaskSeed};
 
 impl StreamThreadCore {
     pub(super) fn start_restore(&mut self, task: TaskId) -> Option<Effect> {
@@ -186,6 +186,9 @@ impl StreamThreadCore {
             ends: self.settings.ends.is_some(),
         };
         let copy = self.start_ups.copy_topic.clone().map(|topic| (topic, inputs.clone()));
+        let is_stored =
+            |input: &TaskInput| input.metadata().and_then(|metadata| metadata.cutover_ms()) == self.cutover_ms();
+        let commits_at_once = self.needs_broker_time() || !inputs.iter().all(is_stored);
         let mut task = Task::new(TaskSeed {
             id,
             tracing: self.settings.tracing.clone(),
@@ -209,6 +212,7 @@ impl StreamThreadCore {
             join_checks: Some(&self.start_ups.join_checks),
             repeats: self.is_at_least_once(),
             order: self.order.as_ref().map(|order| (order, &*self.plan)),
+            cutover_ms: self.cutover_ms(),
         })?;
         if let Some((topic, inputs)) = copy {
             task.copy_offsets_to(topic, &inputs);
@@ -222,7 +226,7 @@ impl StreamThreadCore {
             task.commit_start_of(input);
             self.commit.request();
         }
-        if self.renews_marks(id) && !self.claims() {
+        if (commits_at_once || self.renews_marks(id)) && !self.claims() {
             for input in &partitions {
                 task.commit_start_of(&input.topic_partition);
             }

@@ -19,6 +19,14 @@ const TIMER_POLL_MS: i64 = 1_000;
 const WARN_EVERY_MS: i64 = 60_000;
 
 impl super::Order {
+    /// Returns the time from the last poll to the next. In log time, that poll is the first to find the timer due. The polls for
+    /// a timer that is overdue become rarer, because the task is then waiting for a backlog or for another task.
+    fn timer_poll_ms(&self) -> i64 {
+        let distance_ms = |elapsed_ms: i64| self.timer_ms.saturating_sub(elapsed_ms).saturating_abs();
+        let interval_ms = self.elapsed_ms.map_or(TIMER_POLL_MS, distance_ms);
+        interval_ms.clamp(WAITING_POLL_MS, TIMER_POLL_MS)
+    }
+
     /// Returns whether a record or timer must wait for the end of a hold. Heads are still read, so the watermark reaches
     /// the hold's time and the tasks downstream process everything before it.
     fn holds(&self, next: &Next, queues: &[PartitionQueue]) -> bool {
@@ -65,14 +73,14 @@ impl Task {
             match next.filter(|_| done < budget && !is_cut) {
                 None => break,
                 Some(Next::ReadHead(at)) => {
-                    self.read_head(at)?;
+                    self.place_head(at)?;
                     self.note_rejection(at);
                     self.cx.forward_bad_records()?;
                     continue;
                 }
                 Some(Next::Record(at)) => {
                     self.advance_to_head(at);
-                    self.process_measured(at, is_traced)?;
+                    self.process_placed(at, is_traced)?;
                 }
                 Some(Next::Timers(time_ms)) => {
                     if time_ms > self.cx.source.time_ms {
@@ -94,13 +102,30 @@ impl Task {
         Ok(done)
     }
 
+    /// Processes the head of a queue, which is still unread if it was placed by its log time.
+    #[inline]
+    fn process_placed(&mut self, at: usize, is_traced: bool) -> ProcessResult {
+        let is_read = |task: &Task| {
+            task.queues
+                .get(at)
+                .is_some_and(|queue| queue.head_timestamp_ms.is_some())
+        };
+        if !is_read(self) {
+            self.read_head(at)?;
+            if !is_read(self) {
+                return self.cx.forward_bad_records();
+            }
+        }
+        self.process_measured(at, is_traced)
+    }
+
     /// Notes whether reading the head of a queue has rejected it.
     fn note_rejection(&mut self, at: usize) {
         let input = self.order.as_mut().and_then(|order| order.inputs.get_mut(at));
         let (Some(input), Some(queue)) = (input, self.queues.get(at)) else {
             return;
         };
-        if queue.head_timestamp_ms.is_none() && queue.reorder.is_none() && input.rank.is_some() {
+        if queue.head_source_ms.is_none() && queue.reorder.is_none() && input.rank.is_some() {
             input.rejecting_since_ms.get_or_insert(self.cx.now_ms);
         } else if input.rejecting_since_ms.take().is_some() {
             input.polled = None;
@@ -109,7 +134,7 @@ impl Task {
 
     /// Advances source time to the head of a queue, or counts the head as out of order.
     fn advance_to_head(&mut self, at: usize) {
-        let (Some(order), Some(queue)) = (&mut self.order, self.queues.get(at)) else {
+        let (Some(order), Some(queue)) = (&mut self.order, self.queues.get_mut(at)) else {
             return;
         };
         let Some(rank) = order.inputs.get(at).and_then(|input| input.rank) else {
@@ -134,12 +159,26 @@ impl Task {
                 .is_none_or(|warned_ms| self.cx.now_ms - warned_ms >= WARN_EVERY_MS)
             {
                 order.warned_ms = Some(self.cx.now_ms);
+                let remedy = match self.cx.log_time_ms() {
+                    Some(_) => {
+                        "Check that the inputs have LogAppendTime, and that the brokers' clocks agree within max.input.delay.ms"
+                    }
+                    None => "Use processing.order=log_time, or raise max.input.delay.ms if producers are this slow",
+                };
                 tracing::warn!(
                     topic_partition = %queue.topic_partition, source_time_ms = time_ms, reached_ms, total = count.get(),
                     "a record arrived after its source time had passed, so results can differ from a replay; \
-                     processing it now. Raise max.input.delay.ms if producers are this slow"
+                     processing it now. {remedy}"
                 );
             }
+        }
+        if self
+            .cx
+            .source
+            .cutover_ms
+            .is_some_and(|cutover_ms| time_ms >= cutover_ms)
+        {
+            queue.partition_time_ms = queue.partition_time_ms.max(time_ms);
         }
         self.cx.advance_source_time(time_ms);
     }
@@ -164,6 +203,11 @@ impl Task {
         self.queues.iter().any(waits)
     }
 
+    /// Makes the task commit, with a copy of its offsets, if it has unprocessed records or a timer up to `time_ms`.
+    pub(crate) fn touch_if_waiting(&mut self, time_ms: i64) {
+        self.touched |= self.has_unprocessed() || self.order.as_ref().is_some_and(|order| order.timer_ms <= time_ms);
+    }
+
     pub(in crate::task) fn progress(&self) -> Option<TaskProgress> {
         self.order.as_ref().map(|order| order.progress(&self.cx, &self.queues))
     }
@@ -182,12 +226,14 @@ impl Task {
         let is_near_pause = order.alignment.needs_poll(self.cx.source.written_bytes);
         match order.is_ahead || ((can_wait || is_near_pause) && self.has_unprocessed()) {
             true => Some(WAITING_POLL_MS),
-            false => (order.timer_ms < i64::MAX || order.is_rejecting()).then_some(TIMER_POLL_MS),
+            false => (order.timer_ms < i64::MAX || order.is_rejecting()).then(|| order.timer_poll_ms()),
         }
     }
 
     pub(crate) fn on_watermarks(&mut self, watermarks: &Watermarks, highest_ms: i64) -> ProcessResult {
         let Some(order) = &mut self.order else { return Ok(()) };
+        order.elapsed_ms = watermarks.elapsed_ms;
+        let highest_ms = highest_ms.max(watermarks.elapsed_ms.unwrap_or(-1));
         let end_of = |queue: &PartitionQueue| watermarks.ends.get(&queue.topic_partition).copied();
         let ends: Rc<[i64]> = self.queues.iter().map(|queue| end_of(queue).unwrap_or(0)).collect();
         for (input, queue) in order.inputs.iter_mut().zip(&mut self.queues) {

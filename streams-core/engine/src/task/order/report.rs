@@ -51,7 +51,7 @@ impl Order {
         match &queue.reorder {
             _ if !self.has_readers => None,
             Some(reorder) => reorder.pending(),
-            None => (queues.len() > 1 && queue.head_timestamp_ms.is_some()).then(|| Pending {
+            None => (queues.len() > 1 && queue.head_source_ms.is_some()).then(|| Pending {
                 read_to: queue.position(),
                 time_ms: queue.source_time_ms(),
             }),

@@ -52,6 +52,11 @@ pub(super) fn of_store(fact: &str, (old, new): (Option<&str>, Option<&str>)) -> 
             "the new retention applies from now on, and expired rows are not recovered; update retention.ms or \
              min.compaction.lag.ms of an existing changelog manually (bin/kafka-configs.sh)",
         ),
+        definition if definition.starts_with("definition.") && old.is_some() => (
+            NeedsReset,
+            "the stored rows were computed with the old definition, and would be mixed with others; keep it, and add the new \
+             one under another name (docs/guide, \"Changing a meter\")",
+        ),
         "place" => (Compatible, "the rows will be restored from the changelog once"),
         "from" => (
             Compatible,

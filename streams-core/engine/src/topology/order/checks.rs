@@ -1,4 +1,4 @@
-//! Rejects the topologies that `processing.order=event_time` cannot run.
+//! Rejects the topologies that cannot run in event-time or log-time order.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::{OrderPlan, read_topics, written_topic};
 use crate::TaskId;
 use crate::codec::{CommitMetadata, Cursor, SourceTime, TaskProgress};
+use crate::config::ProcessingOrder;
 use crate::topology::{NodeKind, STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 
 impl Topology {
@@ -26,10 +27,11 @@ impl Topology {
             };
             if self.operator_clocks.iter().any(|clock| clock.node == node.name) {
                 return Err(TopologyError::Invalid(format!(
-                    "processing.order=event_time cannot order the input of {}: it depends on {cause}, whose records \
+                    "processing.order={} cannot order the input of {}: it depends on {cause}, whose records \
                      return to the tasks that caused them. If two branches of one stream are joined or merged, call \
                      `repartition()` on both. After a foreign-key join, write the result to a topic and read that; or \
                      use processing.order=arrival",
+                    self.time.order.name(),
                     node.name
                 )));
             }
@@ -40,7 +42,7 @@ impl Topology {
     }
 }
 
-pub(super) fn check_metadata_size(sub: &SubtopologyPlan) -> Result<(), TopologyError> {
+pub(super) fn check_metadata_size(sub: &SubtopologyPlan, order: ProcessingOrder) -> Result<(), TopologyError> {
     let mut metadata = CommitMetadata::default();
     metadata.set_progress(TaskProgress {
         time_ms: 0,
@@ -59,14 +61,18 @@ pub(super) fn check_metadata_size(sub: &SubtopologyPlan) -> Result<(), TopologyE
     );
     metadata.set_cursor(Cursor { read_to: 0, key }, 0);
     metadata.set_buffered_bytes(0);
+    if order == ProcessingOrder::LogTime {
+        metadata.set_cutover_ms(0);
+    }
     let keys = sub.operator_clocks.iter().chain(metadata.entries.keys());
     let length = CommitMetadata::encoded_length(keys.map(|key| &**key).chain([STANDING]));
     if length <= CommitMetadata::MAX_CHARACTERS {
         return Ok(());
     }
     Err(TopologyError::Invalid(format!(
-        "with processing.order=event_time, the offset metadata of sub-topology {} needs {length} characters, but brokers accept \
+        "with processing.order={}, the offset metadata of sub-topology {} needs {length} characters, but brokers accept \
          {}; use shorter names for its windowed stores",
+        order.name(),
         sub.id,
         CommitMetadata::MAX_CHARACTERS
     )))

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 /// How long a partition that has not been polled before must be seen to stand still, at most, in milliseconds.
 const MIN_OBSERVED_MS: i64 = 1_000;
-/// The most polls that are remembered for an ordered partition.
+/// The most polls that are remembered for a partition.
 const MAX_SEGMENTS: usize = 64;
 
 /// Tracks since when nothing has been written to a partition of an input topic.
@@ -43,7 +43,7 @@ impl Stillness {
     }
 }
 
-/// Lower bounds for the source times in an ordered partition, by offset. Under steady traffic, the partition's reader has
+/// Lower bounds for the source times in a partition, by offset. Under steady traffic, the partition's reader has
 /// never committed the latest high watermark, but it has passed an earlier one.
 #[derive(Default)]
 pub(in crate::runtime) struct Segments {

@@ -1,0 +1,67 @@
+//! Reads the stores whose values are computed by queries.
+
+use streams_state::{Direction, PageOf, StorePage, StoreQuery};
+
+use super::driver::TopologyTestDriver;
+use crate::TaskId;
+use crate::error::{BoxError, Error, ProcessResult};
+use crate::query::{ComputedValues, QueryRow, RowSerdes, StoreRequest};
+use crate::stores::ValueAndTimestamp;
+
+pub(super) fn query_failed(error: impl ToString) -> Box<Error> {
+    let message = error.to_string();
+    Box::new(Error::Topics { message })
+}
+
+impl TopologyTestDriver {
+    fn computed(&self, store: &str) -> Option<&ComputedValues> {
+        self.process.topology.store(store)?.factory.computed_values()
+    }
+
+    /// Returns the serdes of a store if its values are computed and have these types.
+    pub(super) fn computed_serdes<K: 'static, V: 'static>(&self, store: &str) -> Option<RowSerdes<K, V>> {
+        let (key, value) = self.computed(store)?.serdes.typed()?;
+        Some(RowSerdes::new(store, store, key, value))
+    }
+
+    /// Returns the row of one key, or all rows, from the uncommitted state of each task.
+    pub(super) fn computed_rows<K: 'static, V: 'static>(
+        &mut self,
+        serdes: &RowSerdes<K, V>,
+        key: Option<Vec<u8>>,
+    ) -> ProcessResult<Vec<(K, ValueAndTimestamp<V>)>> {
+        let (store, mut rows) = (serdes.store(), Vec::new());
+        let Some(computed) = self.computed(store).cloned() else { return Ok(rows) };
+        let (from, to, direction) = (key.clone(), key, Direction::Forward);
+        let query = StoreQuery::Range { from, to, direction };
+        let mut tasks: Vec<TaskId> = self.core.status().tasks.iter().map(|task| task.id).collect();
+        let owners = self.plan().subtopologies.iter().filter(|sub| sub.stores.iter().any(|name| **name == *store));
+        tasks.retain(|task| owners.clone().any(|sub| *task == TaskId::new(sub.id, task.partition)));
+        for task in tasks {
+            let mut ask = |store: &str, query: &StoreQuery, page: &PageOf| -> Result<StorePage, BoxError> {
+                let mut request = StoreRequest::new(store, query.clone());
+                request.page = page.clone();
+                Ok(self.core.query(task, &request).ok_or("the task is not running")??)
+            };
+            let mut position = Some(PageOf::default());
+            while let Some(mut at) = position.take() {
+                let mut page = ask(store, &query, &at).map_err(query_failed)?;
+                computed.apply(&mut page, &mut ask).map_err(query_failed)?;
+                for row in page.rows {
+                    let (time, value) = row.value.split_first_chunk().ok_or_else(|| query_failed("a row is too short"))?;
+                    let row = QueryRow {
+                        key: row.key,
+                        value: value.to_vec(),
+                        timestamp_ms: Some(i64::from_be_bytes(*time)),
+                        start_ms: None,
+                        end_ms: None,
+                    };
+                    rows.push(serdes.key_value(&row).map_err(query_failed)?);
+                }
+                at.after = page.next;
+                position = at.after.is_some().then_some(at);
+            }
+        }
+        Ok(rows)
+    }
+}
