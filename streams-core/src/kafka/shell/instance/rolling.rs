@@ -106,7 +106,7 @@ impl Rollout {
         let file = directory.folder().join(LAST_RUN);
         let last_run = match std::fs::read_to_string(&file) {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
-            text => Some(text.map_err(|error| refused(format!("failed to read {}: {error}", file.display())))?),
+            text => Some(text.map_err(|error| inaccessible(&file, &error))?),
         };
         let topology = TopologyLock::of(&inner.topology).map_err(Error::from)?;
         let deploy = RollingDeploy::new(&inner.config, topology).map_err(failed)?;
@@ -162,7 +162,7 @@ impl Rollout {
             file.sync_all()?;
             std::fs::rename(&temporary, &self.file)
         });
-        written.map_err(|error| refused(format!("failed to write {}: {error}", self.file.display())))
+        written.map_err(|error| inaccessible(&self.file, &error))
     }
 
     /// Aborts the transactions of this instance's earlier stream threads and removes them from the group, so that the
@@ -369,6 +369,15 @@ fn warn_superseded() {
 
 fn refused(message: String) -> Box<Error> {
     Box::new(Error::Config { message })
+}
+
+/// Unlike a refusal, this can pass, so a supervisor should start the process again.
+fn inaccessible(file: &std::path::Path, error: &std::io::Error) -> Box<Error> {
+    let message = format!(
+        "failed to access {}: {error}; check the disk of state.dir",
+        file.display()
+    );
+    Box::new(Error::Topics { message })
 }
 
 fn failed(error: UpgradeError) -> Box<Error> {
