@@ -63,7 +63,8 @@ fn contains(actual: &Value, expected: &Value) -> bool {
     match (actual, expected) {
         (Value::Object(actual), Value::Object(expected)) => {
             let has = |(name, expected)| actual.get(name).is_some_and(|actual| contains(actual, expected));
-            !expected.is_empty() && expected.iter().all(has)
+            // An empty expectation must not match everything.
+            (!expected.is_empty() || actual.is_empty()) && expected.iter().all(has)
         }
         (Value::Array(actual), Value::Array(expected)) => {
             actual.len() == expected.len() && actual.iter().zip(expected).all(|(a, b)| contains(a, b))

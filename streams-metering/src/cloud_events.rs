@@ -1,25 +1,26 @@
 //! `CloudEvents` 1.0, in structured JSON and in the binary mode of the Kafka protocol binding.
 
-use std::borrow::Cow;
-use std::collections::BTreeMap;
+mod properties;
 
+use std::borrow::Cow;
+
+use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use base64::{Engine, alphabet};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use streams_dsl::{BoxError, DefaultSerde, Headers, Serde, SerdeError};
 
+use self::properties::{Doubts, flatten};
 use crate::error::{ensure, quoted};
-use crate::{Decimal, Error, Event, Message, Time, UsageEvent};
+use crate::event::{Decoded, Details};
+use crate::{Error, Event, Message, Time, UsageEvent};
 
 const VOID: &str = "metering.void";
 const AMEND: &str = "metering.amend";
 /// The largest record value. An amendment holds two events.
 const MAX_BYTES: usize = 256 * 1024;
-/// The deepest nesting of objects in `data`.
-const MAX_DEPTH: usize = 16;
-/// The longest name of a property, with the names of its parents.
-const MAX_PATH_BYTES: usize = 512;
 
-/// The value of a record that holds a `CloudEvent`. `subject` is the customer, and `data` is a JSON object.
+/// The value of a record that holds a `CloudEvent`. `subject` is the customer. Only data that is a JSON object has properties.
 ///
 /// A record with the header `ce_specversion` is in binary mode, unless its content type is
 /// `application/cloudevents+json`. An event without `time` has its record's timestamp.
@@ -57,8 +58,8 @@ struct Envelope<'a> {
     time: Option<String>,
     #[serde(borrow)]
     data: Option<&'a RawValue>,
-    #[serde(borrow)]
-    data_base64: Option<&'a RawValue>,
+    data_base64: Option<String>,
+    datacontenttype: Option<String>,
 }
 
 /// The data of a void or an amendment.
@@ -72,7 +73,11 @@ struct Correction<'a> {
 
 impl UsageEvent for CloudEvent {
     fn to_message(&self, headers: &Headers, timestamp: Time) -> Result<Message, BoxError> {
-        Ok(envelope(without_bom(&self.0), headers)?.into_message(timestamp)?)
+        Ok(self.decode(headers, timestamp)?.message)
+    }
+
+    fn decode(&self, headers: &Headers, timestamp: Time) -> Result<Decoded, BoxError> {
+        Ok(envelope(without_bom(&self.0), headers)?.decode(timestamp)?)
     }
 }
 
@@ -107,12 +112,9 @@ fn envelope<'a>(value: &'a [u8], headers: &Headers) -> Result<Envelope<'a>, Erro
         kind: header("ce_type")?,
         subject: header("ce_subject")?,
         time: header("ce_time")?,
-        data: if value.is_empty() {
-            None
-        } else {
-            parse(value, "`data`")?
-        },
+        data: object_in(value, &content_type)?,
         data_base64: None,
+        datacontenttype: None,
     })
 }
 
@@ -120,84 +122,101 @@ fn parse<'a, T: Deserialize<'a>>(json: &'a [u8], what: &str) -> Result<T, Error>
     serde_json::from_slice(json).map_err(|error| Error(format!("cannot read {what}: {error}")))
 }
 
-impl Envelope<'_> {
-    fn into_message(mut self, timestamp: Time) -> Result<Message, Error> {
+impl<'a> Envelope<'a> {
+    fn decode(mut self, timestamp: Time) -> Result<Decoded, Error> {
         let is_amendment = match self.kind.as_deref() {
             Some(VOID) => false,
             Some(AMEND) => true,
-            _ => return self.into_event(Some(timestamp)).map(Message::Usage),
+            _ => {
+                let (event, nanos, doubts) = self.into_event(Some(timestamp))?;
+                let (message, source) = (Message::Usage(event), String::new());
+                return Ok(Decoded {
+                    message,
+                    details: Details { nanos, source },
+                    doubts,
+                });
+            }
         };
-        let data = self.data.take().map_or("{}", RawValue::get);
-        let Correction { original, replacement } = parse(data.as_bytes(), "the correction's `data`")?;
+        let data = self.take_data()?;
+        let Correction { original, replacement } =
+            parse(data.as_deref().unwrap_or("{}").as_bytes(), "the correction's `data`")?;
         ensure!(
             replacement.is_some() == is_amendment,
             "{AMEND} needs `data.replacement`, and {VOID} must not have it"
         );
-        let Event { id, time, .. } = self.into_event(Some(timestamp))?;
-        Ok(Message::Correction {
+        let (Event { source, id, time, .. }, ..) = self.into_event(Some(timestamp))?;
+        // The time that counts is the one that was stored with the id.
+        let (original, ..) = original.into_event(Some(time))?;
+        let (replacement, nanos, doubts) = match replacement.map(|event| event.into_event(None)).transpose()? {
+            Some((event, nanos, doubts)) => (Some(event), nanos, doubts),
+            None => Default::default(),
+        };
+        let message = Message::Correction {
             id,
             time,
-            // The time that counts is the one that was stored with the id.
-            original: original.into_event(Some(time))?,
-            replacement: replacement.map(|event| event.into_event(None)).transpose()?,
+            original,
+            replacement,
+        };
+        Ok(Decoded {
+            message,
+            details: Details { nanos, source },
+            doubts,
         })
     }
 
-    fn into_event(self, default_time: Option<Time>) -> Result<Event, Error> {
-        let version = self.specversion.unwrap_or_default();
+    /// Returns the data if it is a JSON object.
+    fn take_data(&mut self) -> Result<Option<Cow<'a, str>>, Error> {
+        let data = self.data.take().map(RawValue::get);
+        let Some(base64) = self.data_base64.take() else {
+            return Ok(data.filter(|json| json.starts_with('{')).map(Cow::Borrowed));
+        };
+        ensure!(
+            data.is_none(),
+            "the event has both `data` and `data_base64`; send one of them"
+        );
+        let config = GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent);
+        let bytes =
+            GeneralPurpose::new(&alphabet::STANDARD, config).decode(base64.split_whitespace().collect::<String>());
+        let bytes = bytes.map_err(|error| Error(format!("`data_base64` is not Base64: {error}")))?;
+        let content_type = self.datacontenttype.take().unwrap_or_default();
+        Ok(object_in(&bytes, &content_type)?.map(|object| object.get().to_owned().into()))
+    }
+
+    /// Returns the event, the nanoseconds of its time, and its ambiguous properties.
+    fn into_event(mut self, default_time: Option<Time>) -> Result<(Event, u32, Doubts), Error> {
+        let version = self.specversion.take().unwrap_or_default();
         ensure!(
             version == "1.0",
             "`specversion` is {}; set it to \"1.0\"",
             quoted(&version)
         );
-        ensure!(
-            self.data_base64.is_none(),
-            "`data_base64` is not supported; send a JSON object in `data`"
-        );
-        let time = self.time.map(|time| time.parse()).transpose()?.or(default_time);
-        let mut data = BTreeMap::new();
-        if let Some(object) = self.data {
-            flatten(object, "", 0, &mut data)?;
-        }
-        Ok(Event {
+        let time = self.time.as_deref().map(Time::parse_exactly).transpose()?;
+        let time = time.or(default_time.map(|time| (time, 0)));
+        let (time, nanos) = time.ok_or_else(|| Error("the replacement has no `time`; set it".to_owned()))?;
+        let (data, doubts) = self
+            .take_data()?
+            .as_deref()
+            .map(flatten)
+            .transpose()?
+            .unwrap_or_default();
+        let event = Event {
             source: self.source.unwrap_or_default(),
             id: self.id.unwrap_or_default(),
             kind: self.kind.unwrap_or_default(),
             customer: self.subject.unwrap_or_default(),
-            time: time.ok_or_else(|| Error("the replacement has no `time`; set it".to_owned()))?,
+            time,
             data,
-        })
+        };
+        Ok((event, nanos, doubts))
     }
 }
 
-/// Adds the properties of a JSON object in a form that does not depend on how the producer formats JSON.
-fn flatten(object: &RawValue, prefix: &str, depth: usize, data: &mut BTreeMap<String, String>) -> Result<(), Error> {
-    ensure!(
-        depth < MAX_DEPTH && prefix.len() <= MAX_PATH_BYTES,
-        "`data` is nested too deeply; use at most {MAX_DEPTH} levels and {MAX_PATH_BYTES} bytes for a path"
-    );
-    let properties: BTreeMap<Cow<'_, str>, &RawValue> = parse(object.get().as_bytes(), "`data` as an object")?;
-    for (name, value) in properties {
-        let (name, json) = (format!("{prefix}{name}"), value.get());
-        let text = match json.bytes().next() {
-            Some(b'n') => continue,
-            Some(b'{') => {
-                flatten(value, &format!("{name}."), depth + 1, data)?;
-                continue;
-            }
-            Some(b'"') => parse(json.as_bytes(), "`data`")?,
-            Some(b'[') => parse::<serde_json::Value>(json.as_bytes(), "`data`")?.to_string(),
-            _ if json.bytes().all(|byte| byte.is_ascii_digit()) => json.to_owned(),
-            _ => json
-                .parse::<Decimal>()
-                .map_or_else(|_| json.to_owned(), |number| number.normalized().to_string()),
-        };
-        ensure!(
-            !data.contains_key(&name),
-            "`data` has {} twice; rename one",
-            quoted(&name)
-        );
-        data.insert(name, text);
+/// Returns the JSON object in the bytes of an event's data. Data of any other kind has no properties.
+fn object_in<'a>(bytes: &'a [u8], content_type: &str) -> Result<Option<&'a RawValue>, Error> {
+    let bytes = without_bom(bytes);
+    if !bytes.trim_ascii_start().starts_with(b"{") {
+        return Ok(None);
     }
-    Ok(())
+    let is_json = content_type.is_empty() || content_type.to_ascii_lowercase().contains("json");
+    parse(bytes, "`data`").or_else(|error| if is_json { Err(error) } else { Ok(None) })
 }

@@ -3,14 +3,10 @@
 use serde::{Deserialize, Serialize};
 use streams_dsl::{DefaultSerde, Json};
 
-use crate::error::{check_name, ensure};
-use crate::{Error, Grant, Meter, Plan, Schedule, Time};
-
-/// The largest command, in bytes of JSON.
-const MAX_BYTES: usize = 64 * 1024;
+use crate::{Grant, Plan, Schedule, Time};
 
 /// A record of the accounts topic, in JSON. Use the customer as its key, to keep the commands in order. An immediate
-/// retry has no further effect.
+/// retry has no further effect. [`AccountCommand`](crate::AccountCommand) has further options.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Command {
     /// The customer.
@@ -30,7 +26,7 @@ impl DefaultSerde for Command {
 pub enum Action {
     /// Starts or changes the subscription. The current period ends at `at`.
     Subscribe {
-        /// When the change takes effect. It may be in the future, but not before usage that is already metered.
+        /// When the change takes effect. It can be in the past or in the future.
         at: Time,
         /// The billing periods.
         schedule: Schedule,
@@ -39,7 +35,7 @@ pub enum Action {
     },
     /// Ends the subscription, and withdraws the changes that are scheduled after its end.
     Cancel {
-        /// When it ends, with the same limits as for a change.
+        /// When it ends.
         at: Time,
     },
     /// Adds credits.
@@ -63,34 +59,4 @@ pub struct Subscription {
     pub schedule: Schedule,
     /// The plan.
     pub plan: Plan,
-}
-
-impl Command {
-    pub(crate) fn parse(json: &[u8], meters: &[Meter]) -> Result<Command, Error> {
-        let bytes = json.len();
-        ensure!(
-            bytes <= MAX_BYTES,
-            "the command has {bytes} bytes; use at most {MAX_BYTES}"
-        );
-        let command: Command = serde_json::from_slice(crate::cloud_events::without_bom(json))
-            .map_err(|error| Error(format!("invalid command: {error}")))?;
-        check_name("`customer`", &command.customer)?;
-        match &command.action {
-            Action::Subscribe { at, plan, .. } => at.check("`at`").and_then(|()| plan.check(meters))?,
-            Action::Cancel { at } => at.check("`at`")?,
-            Action::Grant(_) => {}
-            Action::Rerate { period, plan, .. } => period.check("`period`").and_then(|()| plan.check(meters))?,
-        }
-        Ok(command)
-    }
-
-    /// Returns when the command is processed: when it was written, or just before it takes effect if that is earlier.
-    pub(crate) fn processing_time(&self, written: Time) -> Time {
-        match &self.action {
-            Action::Subscribe { at, .. } | Action::Cancel { at } | Action::Grant(Grant { starts: at, .. }) => {
-                written.min(at.plus(-1)).max(Time(0))
-            }
-            Action::Rerate { .. } => written,
-        }
-    }
 }

@@ -13,7 +13,7 @@ pub struct Grant {
     pub id: String,
     /// The amount.
     pub amount: Decimal,
-    /// Grants are used by ascending priority, then by earliest expiry, then in the order in which they were added.
+    /// Grants are used by ascending priority, then by earliest expiry.
     #[serde(default)]
     pub priority: i32,
     /// The first event time that the grant pays for.
@@ -52,7 +52,7 @@ impl Drawn {
 }
 
 impl Grant {
-    fn is_valid(&self, time: Time) -> bool {
+    pub(crate) fn is_valid(&self, time: Time) -> bool {
         self.starts <= time && self.expires.is_none_or(|expires| time < expires)
     }
 }
@@ -129,15 +129,7 @@ impl Credits {
         drawn.grants.retain(|(_, taken)| taken.is_positive());
     }
 
-    /// Returns the first start or expiry of a grant after `time`.
-    pub(crate) fn next_change(&self, time: Time) -> Option<Time> {
-        let changes = self.iter().flat_map(|(grant, _)| [Some(grant.starts), grant.expires]);
-        changes.flatten().filter(|change| *change > time).min()
-    }
-
-    /// Removes the grants that expired before `time`.
-    pub(crate) fn remove_expired(&mut self, time: Time) {
-        self.0
-            .retain(|balance| balance.grant.expires.is_none_or(|expires| expires >= time));
+    pub(crate) fn of(balances: impl Iterator<Item = (Grant, Decimal)>) -> Self {
+        Credits(balances.map(|(grant, left)| Balance { grant, left }).collect())
     }
 }

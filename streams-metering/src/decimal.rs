@@ -150,7 +150,7 @@ impl Decimal {
             parts.push((&share - &(&part * &total), part));
         }
         let mut left = &amount - &parts.iter().map(|(_, part)| part).sum();
-        let unit = Decimal(BigDecimal::new(1.into(), places.into()));
+        let unit = Decimal::unit(down);
         let mut by_remainder: Vec<_> = parts.iter_mut().collect();
         by_remainder.sort_by(|a, b| b.0.cmp(&a.0));
         for (_, part) in by_remainder {
@@ -163,10 +163,9 @@ impl Decimal {
         Ok(parts.into_iter().map(signed).collect())
     }
 
-    /// Returns text that sorts like the value. The value must be within the limits of parsing.
-    pub(crate) fn sort_key(&self) -> String {
-        let offset = BigInt::from(10).pow(2 * MAX_DIGITS as u32);
-        format!("{:057}", self.units(MAX_DIGITS) + offset)
+    /// Returns the smallest positive result of a rounding.
+    pub(crate) fn unit(rounding: Rounding) -> Decimal {
+        Decimal(BigDecimal::new(1.into(), rounding.places.into()))
     }
 
     /// Returns the value times 10^`scale`. `scale` must be at least the number of decimal places.
@@ -220,7 +219,7 @@ impl FromStr for Decimal {
 
 impl fmt::Display for Decimal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Accounts are written at every commit, and `BigDecimal` allocates several times to format a number.
+        // Each reading is written as text, and `BigDecimal` allocates several times to format a number.
         let (units, scale) = self.0.as_bigint_and_scale();
         if let (Some(units), Ok(places @ 0..=18), None) =
             (units.to_u64(), u32::try_from(scale), f.width().or(f.precision()))

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use streams_dsl::{BoxError, DefaultSerde, Headers};
 
-use crate::error::{check_name, ensure};
-use crate::{Error, Time};
+use crate::error::{check_name, ensure, quoted};
+use crate::{Error, Meter, Time};
 
-/// The most bytes in the names and values of an event's data.
-const MAX_DATA_BYTES: usize = 64 * 1024;
+/// The most bytes in an event's source and id and in the names and values of its data. An amendment holds two in one record.
+pub(crate) const MAX_DATA_BYTES: usize = 384 * 1024;
 
 /// Something that a customer used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,21 +71,81 @@ pub trait UsageEvent: DefaultSerde {
     /// # Errors
     /// An error sends the record to the rejects stream with the error's message.
     fn to_message(&self, headers: &Headers, timestamp: Time) -> Result<Message, BoxError>;
+
+    /// Like [`to_message`](Self::to_message), with what a [`Message`] cannot hold.
+    #[doc(hidden)]
+    fn decode(&self, headers: &Headers, timestamp: Time) -> Result<Decoded, BoxError> {
+        Ok(Decoded {
+            message: self.to_message(headers, timestamp)?,
+            details: Details::default(),
+            doubts: Vec::new(),
+        })
+    }
+}
+
+/// A record of the usage topic.
+pub struct Decoded {
+    pub(crate) message: Message,
+    pub(crate) details: Details,
+    /// The properties of the new event that are ambiguous, each with another value that it could have.
+    pub(crate) doubts: Vec<(String, Option<String>)>,
+}
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Details {
+    /// The part of the new event's time below a millisecond.
+    pub(crate) nanos: u32,
+    /// The source of a correction, within which its id is unique.
+    pub(crate) source: String,
+}
+
+impl Decoded {
+    /// Checks the message, and that no meter's reading depends on an ambiguous property.
+    pub(crate) fn check(&self, meters: &[Meter]) -> Result<(), Error> {
+        self.message.check()?;
+        let event = match &self.message {
+            Message::Usage(event) => Some(event),
+            Message::Correction { replacement, .. } => replacement.as_ref(),
+        };
+        let Some(mut event) = event.filter(|_| !self.doubts.is_empty()).cloned() else {
+            return Ok(());
+        };
+        let readings = Meter::read_all(meters, &event);
+        for (name, other) in &self.doubts {
+            let value = event.data.remove(name);
+            event.data.extend(other.clone().map(|other| (name.clone(), other)));
+            ensure!(
+                Meter::read_all(meters, &event) == readings,
+                "`data` has {} twice, or with half of a surrogate pair, and a meter reads it; send it once and whole",
+                quoted(name)
+            );
+            event.data.extend(value.map(|value| (name.clone(), value)));
+        }
+        Ok(())
+    }
 }
 
 impl Event {
     fn check(&self) -> Result<(), Error> {
-        check_name("the event's source", &self.source)?;
-        check_name("the event's id", &self.id)?;
+        ensure!(
+            !self.source.is_empty(),
+            "the event's source is missing or empty; set it"
+        );
+        ensure!(!self.id.is_empty(), "the event's id is missing or empty; set it");
         check_name("the event's type", &self.kind)?;
         check_name("the event's customer (`subject` in CloudEvents)", &self.customer)?;
         self.time.check("the event's time")?;
-        let bytes: usize = self.data.iter().map(|(name, value)| name.len() + value.len() + 1).sum();
+        let bytes = self.bytes();
         ensure!(
             bytes <= MAX_DATA_BYTES,
-            "the event's data has {bytes} bytes; send at most {MAX_DATA_BYTES}"
+            "the event has {bytes} bytes; send at most {MAX_DATA_BYTES}"
         );
         Ok(())
+    }
+
+    pub(crate) fn bytes(&self) -> usize {
+        let data = self.data.iter().map(|(name, value)| name.len() + value.len() + 2);
+        self.source.len() + self.id.len() + data.sum::<usize>()
     }
 }
 
@@ -103,7 +163,7 @@ impl Message {
         }
     }
 
-    pub(crate) fn check(&self) -> Result<(), Error> {
+    fn check(&self) -> Result<(), Error> {
         self.event().check()?;
         let Message::Correction {
             id,
@@ -114,7 +174,10 @@ impl Message {
         else {
             return Ok(());
         };
-        check_name("the correction's id", id)?;
+        ensure!(
+            (1..=MAX_DATA_BYTES / 4).contains(&id.len()),
+            "the correction's id is missing, empty or too long; set it"
+        );
         time.check("the correction's time")?;
         if let Some(replacement) = replacement {
             replacement.check()?;

@@ -10,9 +10,9 @@ use crate::{Decimal, Error, Rounding, Time};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Level {
     /// The level after all changes.
-    last: Decimal,
+    pub(crate) last: Decimal,
     /// The sum of each change times the milliseconds of the period that passed before it.
-    moment: Decimal,
+    pub(crate) moment: Decimal,
 }
 
 impl Level {
@@ -29,17 +29,7 @@ impl Level {
     /// # Errors
     /// Fails if the period is empty.
     pub fn mean(&self, period: &Range<Time>, rounding: Rounding) -> Result<Decimal, Error> {
-        self.mean_over(period, period, rounding)
-    }
-
-    /// Returns the mean over `whole` of a level that counts only during `period`.
-    pub(crate) fn mean_over(
-        &self,
-        period: &Range<Time>,
-        whole: &Range<Time>,
-        rounding: Rounding,
-    ) -> Result<Decimal, Error> {
-        let length = |range: &Range<Time>| Decimal::from(range.end.0.saturating_sub(range.start.0).max(0));
-        (&(&self.last * &length(period)) - &self.moment).divide(&length(whole), rounding)
+        let length = Decimal::from(period.end.0.saturating_sub(period.start.0).max(0));
+        (&(&self.last * &length) - &self.moment).divide(&length, rounding)
     }
 }

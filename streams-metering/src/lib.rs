@@ -15,6 +15,8 @@
 //! ```
 #![forbid(unsafe_code)]
 
+mod account;
+mod account_command;
 mod cloud_events;
 mod command;
 mod credits;
@@ -23,28 +25,31 @@ mod error;
 mod event;
 mod ledger;
 mod level;
+mod lines;
 mod meter;
 mod output;
 mod pipeline;
 mod plan;
 mod price;
+mod rating;
 mod schedule;
 mod thresholds;
 mod time;
 
+pub use account::{Account, Counts, Period, PeriodState};
+pub use account_command::{AccountAction, AccountCommand, GrantScope, GrantTerms, PricePlan};
 pub use cloud_events::CloudEvent;
 pub use command::{Action, Command, Subscription};
 pub use credits::{Credits, Drawn, Grant};
 pub use decimal::{Decimal, Rounding, RoundingMode};
 pub use error::Error;
 pub use event::{Event, Message, UsageEvent};
-pub use ledger::{Account, Counts, Period, PeriodState};
 pub use level::Level;
 pub use meter::{Group, Meter};
 pub use output::{
-    Alert, Conflict, Line, LineKind, OffsetRange, Origin, Reject, RejectReason, Statement, StatementKind,
+    Alert, Conflict, Line, LineKind, LinePage, OffsetRange, Origin, Reject, RejectReason, Statement, StatementKind,
 };
-pub use pipeline::{ACCOUNTS_STORE, Metered, Metering, PERIODS_STORE};
+pub use pipeline::{ACCOUNTS_STORE, LINES_STORE, Metered, Metering, PERIODS_STORE};
 pub use plan::{Charge, Plan};
 pub use price::{Adjustments, Blocks, Item, Percentage, Price, Quantity, Tier};
 pub use schedule::{Schedule, Unit, local_days};
@@ -52,7 +57,9 @@ pub use streams_dsl::Zone;
 pub use thresholds::{Levels, Threshold};
 pub use time::Time;
 
-/// The Rust blocks of the guide's chapter, as doctests.
+/// The Rust blocks of the guide's chapters, as doctests.
 #[cfg(doctest)]
 #[doc = include_str!("../.docs/guide/src/metering.md")]
+#[doc = include_str!("../.docs/guide/src/metering-plans.md")]
+#[doc = include_str!("../.docs/guide/src/metering-bills.md")]
 pub struct Guide;

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{MAX_NAME_BYTES, check_name, ensure, quoted};
-use crate::{Charge, Decimal, Error, Event};
+use crate::{Charge, Decimal, Error, Event, Time};
 
 /// The values of a meter's dimensions, by name. A dimension that the event lacks is absent.
 pub type Group = BTreeMap<String, String>;
 
 /// Aggregates a property of events over each billing period.
 ///
-/// A meter's name identifies its stored totals: to change what it aggregates, give it a new name.
+/// An application refuses to start if a meter was changed or removed. Instead, [retire](Self::retired_at) it and add another.
 ///
 /// ```
 /// use streams_metering::Meter;
@@ -27,11 +27,15 @@ pub struct Meter {
     name: String,
     aggregation: Aggregation,
     property: String,
+    types: Vec<String>,
     filters: Vec<Arc<dyn Fn(&Event) -> bool + Send + Sync>>,
     dimensions: Vec<String>,
+    starts: Option<Time>,
+    retires: Option<Time>,
+    is_optional: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Aggregation {
     Count,
     Sum,
@@ -43,8 +47,29 @@ pub(crate) enum Aggregation {
     Level,
 }
 
+impl Aggregation {
+    /// Returns the name of the meter's constructor. Stored keys and definitions contain it.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Count => "count",
+            Self::Sum => "sum",
+            Self::Min => "min",
+            Self::Max => "max",
+            Self::Mean => "mean",
+            Self::Latest => "latest",
+            Self::Distinct => "distinct",
+            Self::Level => "level",
+        }
+    }
+
+    /// Returns whether the quantity is the value of one event.
+    pub(crate) fn is_extreme(self) -> bool {
+        matches!(self, Self::Min | Self::Max | Self::Latest)
+    }
+}
+
 /// What one meter read from one event.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Reading {
     pub(crate) meter: String,
     pub(crate) group: Group,
@@ -99,7 +124,7 @@ impl Meter {
     }
 
     /// Takes the time-weighted mean of a level, to 12 decimal places. The property is the change of the level, which
-    /// starts at zero and carries over between periods. A period that is cut short gets its share of the mean.
+    /// starts at zero and carries over between periods. In a period that is cut short, the price of the mean is prorated.
     #[must_use]
     pub fn level(name: &str, property: &str) -> Self {
         Meter::new(name, Aggregation::Level, property)
@@ -110,16 +135,20 @@ impl Meter {
             name: name.to_owned(),
             aggregation,
             property: property.to_owned(),
+            types: Vec::new(),
             filters: Vec::new(),
             dimensions: Vec::new(),
+            starts: None,
+            retires: None,
+            is_optional: false,
         }
     }
 
     /// Reads only events of this type.
     #[must_use]
-    pub fn of_type(self, kind: &str) -> Self {
-        let kind = kind.to_owned();
-        self.filter(move |event| event.kind == kind)
+    pub fn of_type(mut self, kind: &str) -> Self {
+        self.types.push(kind.to_owned());
+        self
     }
 
     /// Reads only events that pass `keep`. It must depend on nothing but the event.
@@ -136,10 +165,53 @@ impl Meter {
         self
     }
 
+    /// Reads only events from this time on. A meter that is added to a running application then counts the same in a replay.
+    #[must_use]
+    pub fn starting_at(mut self, time: Time) -> Self {
+        self.starts = Some(time);
+        self
+    }
+
+    /// Reads only events before this time. Plans can still name the meter.
+    #[must_use]
+    pub fn retired_at(mut self, time: Time) -> Self {
+        self.retires = Some(time);
+        self
+    }
+
+    /// Skips the events that lack the property, instead of rejecting them for all meters.
+    #[must_use]
+    pub fn optional(mut self) -> Self {
+        self.is_optional = true;
+        self
+    }
+
     /// Returns the name.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
+    }
+
+    pub(crate) fn aggregation(&self) -> Aggregation {
+        self.aggregation
+    }
+
+    /// Returns the facts that later releases of an application must keep. They can add to them.
+    pub(crate) fn definitions(&self) -> Vec<(String, String)> {
+        let mut text = format!("{}({:?})", self.aggregation.name(), self.property);
+        for (method, texts) in [("of_type", &self.types), ("group_by", &self.dimensions)] {
+            let texts = Vec::from_iter(std::collections::BTreeSet::from_iter(texts));
+            text.extend((!texts.is_empty()).then(|| format!(".{method}({texts:?})")));
+        }
+        text.extend((!self.filters.is_empty()).then_some(".filter(..)"));
+        text.extend(self.starts.map(|time| format!(".starting_at({time})")));
+        let facts = [
+            ("meter", Some(text)),
+            ("retired", self.retires.map(|time| time.to_string())),
+            ("optional", self.is_optional.then(|| true.to_string())),
+        ];
+        let named = |(kind, text): (&str, Option<String>)| Some((format!("{kind}.{}", self.name), text?));
+        facts.into_iter().filter_map(named).collect()
     }
 
     pub(crate) fn check_all(meters: &[Meter]) -> Result<(), Error> {
@@ -168,10 +240,24 @@ impl Meter {
         Ok(())
     }
 
-    /// Returns the readings of the meters that select `event`.
+    /// Returns the readings of the meters that select `event` at its time.
     pub(crate) fn read_all(meters: &[Meter], event: &Event) -> Result<Vec<Reading>, Error> {
-        let selects = |meter: &&Meter| meter.filters.iter().all(|keep| keep(event));
-        meters.iter().filter(selects).map(|meter| meter.read(event)).collect()
+        let time = Some(event.time);
+        let is_active = |meter: &&Meter| meter.starts <= time && (meter.retires.is_none() || time < meter.retires);
+        let selected = meters.iter().filter(is_active).filter(|meter| meter.selects(event));
+        selected.map(|meter| meter.read(event)).collect()
+    }
+
+    /// Returns the readings that the meters may have taken from `event` in an earlier release of the application.
+    pub(crate) fn read_possible(meters: &[Meter], event: &Event) -> Vec<Reading> {
+        let selected = meters.iter().filter(|meter| meter.selects(event));
+        selected.filter_map(|meter| meter.read(event).ok()).collect()
+    }
+
+    fn selects(&self, event: &Event) -> bool {
+        self.types.iter().all(|kind| *kind == event.kind)
+            && self.filters.iter().all(|keep| keep(event))
+            && !(self.is_optional && self.aggregation != Aggregation::Count && !event.data.contains_key(&self.property))
     }
 
     fn read(&self, event: &Event) -> Result<Reading, Error> {

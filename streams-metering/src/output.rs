@@ -3,19 +3,22 @@
 use serde::{Deserialize, Serialize};
 use streams_dsl::{DefaultSerde, Json};
 
-use crate::{Decimal, Group, Message, Time};
+use crate::{Decimal, Group, Item, Message, Time};
 
 /// What a customer owes for a period, or a change to it. A period's bill is its final statement plus its corrections.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Statement {
-    /// `CUSTOMER/START/` followed by `draft`, `final`, `correction-N` or `preview-PARTITION-OFFSET`. A replay gives the
-    /// same ids.
+    /// `CUSTOMER/START/` followed by `draft`, `final`, `correction-N` or `preview-PARTITION-OFFSET`. A named subscription
+    /// has `START@NAME`. A replay gives the same ids.
     pub id: String,
     /// The kind.
     pub kind: StatementKind,
     /// The customer.
     pub customer: String,
+    /// The subscription, or `None` for the unnamed one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subscription: Option<String>,
     /// The start of the period.
     pub start: Time,
     /// The end of the period, exclusive.
@@ -24,12 +27,28 @@ pub struct Statement {
     pub currency: String,
     /// The lines. In a correction or a preview, they and the amounts below are differences.
     pub lines: Vec<Line>,
+    /// If this is not zero, the lines are summarized by charge, and [`LINES_STORE`](crate::LINES_STORE) has them all in this
+    /// many pages.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub detail_pages: usize,
     /// The sum of the lines.
     pub total: Decimal,
     /// The part of the total that credits paid.
     pub credits: Decimal,
     /// The total minus the credits.
     pub due: Decimal,
+}
+
+fn is_zero(pages: &usize) -> bool {
+    *pages == 0
+}
+
+/// Some of the lines of a large [`Statement`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LinePage {
+    /// The lines.
+    pub lines: Vec<Line>,
 }
 
 /// The stage of a [`Statement`].
@@ -66,6 +85,13 @@ pub struct Line {
     pub plan_version: u32,
     /// The ranges of the usage topic that contain all of the line's events in the period.
     pub offsets: Vec<OffsetRange>,
+    /// The index of the plan's charge that prices it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub charge: Option<usize>,
+    /// The units, packages and fees at each price, before the charge's adjustments. The first line of a pooled charge has those
+    /// of all its lines.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub items: Vec<Item>,
 }
 
 /// What a [`Line`] charges for.
@@ -93,21 +119,21 @@ pub struct OffsetRange {
     pub last: i64,
 }
 
-/// A threshold's level was reached. Each level fires once per period, even if usage falls and rises again.
+/// A threshold's level was reached, or the balance is low. Each level fires once per period, even if usage falls and rises again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Alert {
-    /// `CUSTOMER/START/THRESHOLD/LEVEL`.
+    /// `CUSTOMER/START/THRESHOLD/LEVEL`, where a named subscription has `START@NAME`, or `CUSTOMER/START/low_balance/GRANT`.
     pub id: String,
     /// The customer.
     pub customer: String,
-    /// The start of the period.
+    /// The start of the period, or of the grant.
     pub start: Time,
-    /// The threshold's name.
+    /// The threshold's name, or `low_balance`.
     pub threshold: String,
     /// The level.
     pub level: Decimal,
-    /// The usage or spend that reached it.
+    /// The usage, spend or balance that reached it.
     pub value: Decimal,
 }
 
@@ -122,7 +148,7 @@ pub struct Origin {
     pub offset: i64,
 }
 
-/// An event or a command that had no effect.
+/// An event or a command that had no effect, or a command that was [adjusted](RejectReason::Adjusted).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Reject {
@@ -153,17 +179,19 @@ pub enum RejectReason {
     UnknownOriginal,
     /// The event waited for a subscription until the end of the horizon.
     NoSubscription,
-    /// The customer's account has reached a size limit.
+    /// The customer's account had reached a size limit. Only earlier releases have such limits.
     Limit,
     /// A command cannot be applied to the account.
     Refused,
+    /// A command was applied, but from a later time than it asks for. The message names that time.
+    Adjusted,
 }
 
 /// An event or a correction that reuses an id with different content. It is not billed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Conflict {
-    /// The later of the two messages.
+    /// The later of the two messages, without an event's data if that is very large.
     pub message: Message,
     /// Where its record is.
     pub origin: Origin,
@@ -176,7 +204,15 @@ macro_rules! json_by_default {
         }
     )*};
 }
-json_by_default!(Statement, Alert, Reject, Conflict, crate::Account, crate::Period);
+json_by_default!(
+    Statement,
+    LinePage,
+    Alert,
+    Reject,
+    Conflict,
+    crate::Account,
+    crate::Period
+);
 
 impl Reject {
     pub(crate) fn new(reason: RejectReason, message: impl ToString, customer: &str, origin: &Origin) -> Self {

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::error::{check_name, ensure};
 use crate::{Adjustments, Decimal, Error, Group, Meter, Price, Rounding, Threshold};
 
-/// The largest plan, in bytes of JSON. An account holds several plans and must fit in one changelog record.
+/// The largest plan, in bytes of JSON.
 const MAX_BYTES: usize = 16 * 1024;
 
 /// One version of a price plan. Its fee and its minimums are prorated by time if a period is cut short.
@@ -18,7 +18,7 @@ pub struct Plan {
     pub version: u32,
     /// The currency of all amounts. It is copied to statements and never converted.
     pub currency: String,
-    /// How each line is rounded. The default is [`Rounding::CENTS`].
+    /// How each line is rounded. In a command's JSON the default is the currency's minor unit, or else [`Rounding::CENTS`].
     #[serde(default)]
     pub rounding: Rounding,
     /// A fixed fee for each period.
@@ -74,7 +74,16 @@ impl Plan {
         self.minimum
             .iter()
             .try_for_each(|minimum| minimum.check("the minimum"))?;
-        for charge in &self.charges {
+        for (index, charge) in self.charges.iter().enumerate() {
+            let first = self
+                .charge(&charge.meter, &charge.when)
+                .map_or(index, |(first, _)| first);
+            ensure!(
+                first == index,
+                "charge {} of the plan can never apply, because charge {} matches all its lines; put the more specific one first",
+                index + 1,
+                first + 1
+            );
             let meter = find(meters, &charge.meter)?;
             meter.check_charge(charge)?;
             charge.price.check(None)?;

@@ -101,7 +101,7 @@ pub struct Quantity {
 }
 
 /// A part of an amount: a number of units, packages or fees at one price.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
     /// How many.
     pub quantity: Decimal,
@@ -117,6 +117,21 @@ impl Quantity {
             ..Quantity::default()
         }
     }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.events == 0 && self.units.is_zero()
+    }
+}
+
+impl<'a> FromIterator<&'a Quantity> for Quantity {
+    fn from_iter<I: IntoIterator<Item = &'a Quantity>>(quantities: I) -> Self {
+        quantities.into_iter().fold(Quantity::default(), |mut sum, quantity| {
+            sum.units += &quantity.units;
+            sum.events += quantity.events;
+            sum.event_fees += &quantity.event_fees;
+            sum
+        })
+    }
 }
 
 impl Item {
@@ -124,6 +139,14 @@ impl Item {
     #[must_use]
     pub fn amount(&self) -> Decimal {
         &self.quantity * &self.unit_price
+    }
+
+    /// Adds an item to the one with its price.
+    pub(crate) fn add_to(items: &mut Vec<Item>, item: Item) {
+        match items.iter_mut().find(|known| known.unit_price == item.unit_price) {
+            Some(known) => known.quantity += &item.quantity,
+            None => items.push(item),
+        }
     }
 }
 
@@ -203,19 +226,25 @@ impl Price {
     /// # Errors
     /// As [`amount`](Self::amount).
     pub fn difference(&self, billed: &Quantity, now: &Quantity) -> Result<Vec<Item>, Error> {
-        let mut items: Vec<Item> = Vec::new();
-        for (quantity, sign) in [(billed, Decimal::from(-1)), (now, Decimal::from(1))] {
-            self.check(Some(&quantity.units))?;
+        [billed, now]
+            .into_iter()
+            .try_for_each(|quantity| self.check(Some(&quantity.units)))?;
+        let mut items = self.items(Some(billed), now);
+        items.retain(|item| !item.unit_price.is_zero());
+        Ok(items)
+    }
+
+    /// Returns the items of `through` minus those of `before`, with the units that are free.
+    pub(crate) fn items(&self, before: Option<&Quantity>, through: &Quantity) -> Vec<Item> {
+        let mut items = Vec::new();
+        for (quantity, sign) in before.map(|before| (before, -1)).into_iter().chain([(through, 1)]) {
             self.each_item(quantity, &mut |count, unit_price| {
-                let (quantity, unit_price) = (count * &sign, unit_price.clone());
-                match items.iter_mut().find(|item| item.unit_price == unit_price) {
-                    Some(item) => item.quantity += &quantity,
-                    None => items.push(Item { quantity, unit_price }),
-                }
+                let (quantity, unit_price) = (count * &sign.into(), unit_price.clone());
+                Item::add_to(&mut items, Item { quantity, unit_price });
             });
         }
-        items.retain(|item| !item.amount().is_zero());
-        Ok(items)
+        items.retain(|item| !item.quantity.is_zero());
+        items
     }
 
     /// Returns the amount of a price that has passed [`check`](Self::check).
@@ -235,6 +264,7 @@ impl Price {
 
     fn each_item(&self, quantity: &Quantity, item: &mut dyn FnMut(&Decimal, &Decimal)) {
         let (units, one) = (&quantity.units, Decimal::from(1));
+        let fees = |count: i64, fee: &Decimal| Decimal::from(if fee.is_zero() { 0 } else { count });
         match self {
             Price::PerUnit(price) => item(units, price),
             Price::Graduated(tiers) => {
@@ -242,7 +272,7 @@ impl Price {
                 for tier in tiers {
                     let top = tier.up_to.as_ref().map_or(units, |up_to| up_to.min(units));
                     item(&(top - below), &tier.unit);
-                    item(&one, &tier.flat);
+                    item(&fees(1, &tier.flat), &tier.flat);
                     if top == units {
                         break;
                     }
@@ -252,7 +282,7 @@ impl Price {
             Price::Volume(tiers) => {
                 if let Some(tier) = Tier::containing(tiers, units) {
                     item(units, &tier.unit);
-                    item(&one, &tier.flat);
+                    item(&fees(1, &tier.flat), &tier.flat);
                 }
             }
             Price::Package { size, price, free } => item(&whole_blocks(&(units - free), size), price),
@@ -267,7 +297,7 @@ impl Price {
             Price::Percentage(_) if self.per_event().is_some() => item(&quantity.event_fees, &one),
             Price::Percentage(percentage) => {
                 item(units, &one.percent(&percentage.percent));
-                item(&quantity.events.into(), &percentage.per_event);
+                item(&fees(quantity.events, &percentage.per_event), &percentage.per_event);
             }
         }
     }
@@ -343,7 +373,7 @@ fn whole_blocks(units: &Decimal, size: &Decimal) -> Decimal {
     blocks.unwrap_or_default().max(Decimal::default())
 }
 
-pub(crate) fn clamp(amount: Decimal, min: &Option<Decimal>, max: &Option<Decimal>) -> Decimal {
+fn clamp(amount: Decimal, min: &Option<Decimal>, max: &Option<Decimal>) -> Decimal {
     match (min, max) {
         (Some(min), _) if amount < *min => min.clone(),
         (_, Some(max)) if amount > *max => max.clone(),

@@ -14,7 +14,7 @@ const MAX_REPEATS: i32 = 1_000;
 pub struct Threshold {
     /// The name, which is unique in the plan.
     pub name: String,
-    /// The meter whose quantity, summed over its groups, is watched. `None` watches the period's total amount.
+    /// The meter whose quantity, summed over its groups, is watched. `None` watches the amount that has accrued in the period.
     #[serde(default)]
     pub meter: Option<String>,
     /// The levels.
@@ -48,6 +48,21 @@ impl Levels {
         crossed.sort();
         crossed.dedup();
         crossed
+    }
+
+    /// Returns the first level above `level`, if there is one.
+    pub(crate) fn next_above(&self, level: &Decimal) -> Option<Decimal> {
+        let fixed = self.levels.iter().filter(|next| *next > level).min().cloned();
+        fixed.or_else(|| {
+            let (step, base) = (
+                self.then_every.as_ref()?,
+                self.levels.iter().max().cloned().unwrap_or_default(),
+            );
+            let steps = (level - &base)
+                .divide(step, Rounding::new(RoundingMode::Floor, 0))
+                .ok()?;
+            Some(&(&base + step) + &(&steps * step))
+        })
     }
 }
 

@@ -23,6 +23,20 @@ impl Time {
         zone.rules().to_datetime(self.timestamp()).date().to_string()
     }
 
+    /// Parses RFC 3339, and also returns the nanoseconds below a millisecond.
+    pub(crate) fn parse_exactly(text: &str) -> Result<(Time, u32), Error> {
+        let time = text.trim().parse::<Timestamp>().map_err(|_| {
+            let text = quoted(text);
+            Error(format!(
+                "{text} is not an RFC 3339 time; write it with an offset, like 2026-01-31T12:00:00Z"
+            ))
+        })?;
+        Ok((
+            Time(time.as_millisecond()),
+            time.subsec_nanosecond().unsigned_abs() % 1_000_000,
+        ))
+    }
+
     pub(crate) fn plus(self, ms: i64) -> Time {
         Time(self.0.saturating_add(ms).min(Time::MAX.0))
     }
@@ -45,13 +59,7 @@ impl FromStr for Time {
 
     /// Parses RFC 3339. Digits below a millisecond are cut off.
     fn from_str(text: &str) -> Result<Self, Error> {
-        let time = text.trim().parse::<Timestamp>().map_err(|_| {
-            let text = quoted(text);
-            Error(format!(
-                "{text} is not an RFC 3339 time; write it with an offset, like 2026-01-31T12:00:00Z"
-            ))
-        })?;
-        Ok(Time(time.as_millisecond()))
+        Time::parse_exactly(text).map(|(time, _)| time)
     }
 }
 

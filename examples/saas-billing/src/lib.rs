@@ -23,6 +23,7 @@ pub fn topology(prefix: &str) -> anyhow::Result<Topology> {
         .meter(Meter::count("requests").of_type("completion"))
         .meter(Meter::sum("cloud_cost", "cost").of_type("cloud_cost"))
         .grace(6 * HOUR)
+        .horizon(70 * DAY)
         .attach::<CloudEvent>(&builder, &topic("usage"), &topic("accounts"))?;
     metered.statements.to(&topic("statements"));
     metered.alerts.to(&topic("alerts"));

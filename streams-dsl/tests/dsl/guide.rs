@@ -33,8 +33,10 @@ fn every_chapter_is_in_the_summary_and_its_examples_are_tests() {
         .map(str::to_owned)
         .collect();
     // The chapters about crates above this one are tested there.
-    assert!(include_str!("../../../streams-metering/src/lib.rs").contains("/guide/src/metering.md\")]"));
-    tested.insert("metering.md".to_owned());
+    for chapter in ["metering.md", "metering-plans.md", "metering-bills.md"] {
+        assert!(include_str!("../../../streams-metering/src/lib.rs").contains(&format!("/guide/src/{chapter}\")]")));
+        tested.insert(chapter.to_owned());
+    }
     assert!(include_str!("../../../streams-serdes/src/lib.rs").contains("/guide/src/formats.md\")]"));
     tested.insert("formats.md".to_owned());
     for chapter in ["app.md", "testing.md"] {

@@ -1,132 +1,276 @@
-//! Applies commands to an account.
+//! Applies commands to a contract.
 
-use super::books::{Books, Output};
-use super::{Account, PeriodState, Stored};
+use super::Fallible;
+use super::rows::{Book, Table, time_key};
+use super::settle::Emit;
+use super::window::PeriodRow;
 use crate::error::ensure;
-use crate::{Action, Decimal, Error, Grant, Origin, Plan, RejectReason, Subscription, Time};
+use crate::pipeline::wire::digest;
+use crate::rating::{Contract, Credit, Cycle, Terms};
+use crate::{
+    AccountAction, AccountCommand, Error, GrantTerms, Origin, PricePlan, RejectReason, StatementKind, Time, lines,
+};
 
-// These limits keep an account's row, and the work for one record, small.
-const MAX_TERMS: usize = 8;
-const MAX_TERMS_AND_PERIODS: usize = 16;
-const MAX_GRANTS: usize = 200;
-const MAX_PERIODS_IN_GRACE: i64 = 10;
+/// Each past period gets its statements in the command's transaction.
 const MAX_PAST_PERIODS: i64 = 10_000;
+/// The draws of a period must fit in one record.
+const MAX_GRANT_BYTES: usize = 800_000;
 
-impl Account {
-    pub(super) fn execute(&mut self, books: &mut Books<'_>, action: Action, origin: &Origin) -> Stored {
-        let result = match action {
-            Action::Subscribe { at, schedule, plan } => {
-                self.change_terms(books, at, Some(Subscription { schedule, plan }))?
-            }
-            Action::Cancel { at } => self.change_terms(books, at, None)?,
-            Action::Grant(grant) => self.grant(grant),
-            Action::Rerate { period, plan, apply } => {
-                let at = self.find_period(books, period)?;
-                self.rerate(books, at, plan, (!apply).then_some(origin))
-            }
-        };
-        if let Err(error) = result {
-            books.reject(RejectReason::Refused, error, origin);
-        }
-        Ok(())
-    }
+/// A command that is being applied to a contract.
+struct Change<'a> {
+    contract: &'a mut Contract,
+    subscription: String,
+    id: String,
+    /// The time that the command asks for.
+    asked: Time,
+    /// That time, or the earliest one at which the account can still change.
+    at: Time,
+}
 
-    fn change_terms(
-        &mut self,
-        books: &mut Books<'_>,
-        at: Time,
-        subscription: Option<Subscription>,
-    ) -> Stored<Result<(), Error>> {
-        let in_force = self.terms.iter().rfind(|(from, _)| *from <= at);
-        // A future term is kept even if it changes nothing, because another one may be scheduled before it.
-        if in_force.is_some_and(|(from, current)| *current == subscription && (*from == at || at <= books.now)) {
-            return Ok(Ok(()));
-        }
-        if let Err(error) = self.check_terms(books, at, subscription.as_ref()) {
-            return Ok(Err(error));
-        }
-        self.terms
-            .retain(|(from, _)| *from < at || (*from > at && subscription.is_some()));
-        let position = self.terms.partition_point(|(from, _)| *from < at);
-        self.terms.insert(position, (at, subscription));
+/// The time from which a command has changed the contract, if it has.
+type Changed = Result<Option<Time>, Error>;
 
-        // Nothing from `at` on is billed or drafted, so those periods can be opened again.
-        for mut period in self.periods.extract_if(.., |period| period.start >= at) {
-            self.credits.charge(&mut period.drawn, &Decimal::default(), at);
-            self.outside_periods.add(&period.counts);
+impl Book<'_> {
+    pub(super) fn execute(&mut self, json: &[u8], origin: &Origin, written: Time) -> Fallible {
+        let command = AccountCommand::parse(json)?;
+        let (mut progress, now) = (self.progress()?, self.now());
+        let is_rerate = matches!(command.action, AccountAction::Rerate { .. });
+        if (is_rerate || progress.deferred_at.is_some()) && written > now {
+            // A replay loads the commands first. The period to re-rate does not exist yet, and later commands keep their order.
+            let position = [&origin.partition.to_be_bytes()[..], &origin.offset.to_be_bytes()].concat();
+            self.put(
+                &self.key(Table::Deferred, &[&time_key(written), &position]),
+                &(json, origin, written),
+            )?;
+            progress.deferred_at = Some(progress.deferred_at.map_or(written, |due| due.min(written)));
+            return self.put_progress(progress);
         }
-        self.opened_until = self.opened_until.min(at);
-        let next_change = self.changes().map(|(from, _)| *from).find(|from| *from >= at);
-        let last = self.periods.last_mut();
-        if let Some(period) = last.filter(|period| period.state == PeriodState::Open && period.end >= at) {
-            period.end_by(next_change.unwrap_or(Time::MAX));
-            self.credits.charge(&mut period.drawn, &period.total, period.start);
-            self.opened_until = period.end;
-        }
-        self.reopen(books, at).map(Ok)
-    }
-
-    fn check_terms(&self, books: &Books<'_>, at: Time, subscription: Option<&Subscription>) -> Result<(), Error> {
-        let earliest = self.locked_until;
-        ensure!(
-            at >= earliest,
-            "the change at {at} is before usage that is already metered; use {earliest} or later, or re-rate the period"
-        );
-        let Some(Subscription { schedule, .. }) = subscription else {
-            ensure!(!self.terms.is_empty(), "the customer has no subscription to cancel");
+        let id = command.id.unwrap_or_default();
+        let is_of_grant = matches!(command.action, AccountAction::Grant(_) | AccountAction::Revoke { .. });
+        let id_key = (!is_of_grant && !id.is_empty()).then(|| self.key(Table::CommandIds, &[&digest::<12>([&*id])]));
+        if id_key.as_ref().map_or(Ok(None), |key| self.rows.get(key))?.is_some() {
             return Ok(());
-        };
-        let terms = self.terms.iter().filter(|(from, _)| *from != at).count();
-        ensure!(
-            terms < MAX_TERMS,
-            "the customer has {MAX_TERMS} current or scheduled subscriptions; send this one when the next has ended"
-        );
-        ensure!(
-            terms + self.periods.len() < MAX_TERMS_AND_PERIODS,
-            "the subscription has changed too often; send this change after the grace period"
-        );
-        ensure!(
-            books.settings.grace_ms / schedule.typical_ms() <= MAX_PERIODS_IN_GRACE,
-            "the grace period spans more than {MAX_PERIODS_IN_GRACE} periods; use longer periods"
-        );
-        ensure!(
-            (books.now.0 - at.0) / schedule.typical_ms() <= MAX_PAST_PERIODS,
-            "{at} is more than {MAX_PAST_PERIODS} periods ago; start the subscription later"
-        );
-        Ok(())
-    }
-
-    fn grant(&mut self, grant: Grant) -> Result<(), Error> {
-        ensure!(
-            self.credits.iter().filter(|(known, _)| known.id != grant.id).count() < MAX_GRANTS,
-            "the customer has {MAX_GRANTS} grants; give grants an expiry, after which they are removed"
-        );
-        self.credits.add(grant)
-    }
-
-    /// Re-rates the period at a position, or only previews that for the command at `preview`.
-    fn rerate(
-        &mut self,
-        books: &mut Books<'_>,
-        at: Option<usize>,
-        plan: Plan,
-        preview: Option<&Origin>,
-    ) -> Result<(), Error> {
-        let period = at.and_then(|at| self.periods.get_mut(at));
-        let period = period.ok_or_else(|| Error("no period that is still kept contains this time".to_owned()))?;
-        let mut rerated = period.with_plan(plan)?;
-        match preview {
-            Some(origin) => {
-                let total = rerated.total.clone();
-                self.credits.clone().charge(&mut rerated.drawn, &total, period.start);
-                let statement = period.preview(books, &rerated, origin);
-                books.output.push(Output::Statement(statement));
-            }
-            None => {
-                *period = rerated;
-                self.credits.charge(&mut period.drawn, &period.total, period.start);
-            }
         }
+        let past_grant = if is_of_grant {
+            self.rows.get(&self.key(Table::PastGrants, &[id.as_bytes()]))?
+        } else {
+            None
+        };
+        let past_grant: Option<GrantTerms> = past_grant.map(|json| serde_json::from_slice(&json)).transpose()?;
+
+        let stored = self.contract()?;
+        let (mut contract, asked) = (stored.clone(), command.action.time().unwrap_or(written));
+        // A period that straddles the start of what is kept must still end after it.
+        let is_straddled = stored.first_start(progress.kept_from) < progress.kept_from;
+        let at = asked
+            .max(progress.kept_from.plus(is_straddled.into()))
+            .max(stored.migrated_until);
+        let mut change = Change {
+            contract: &mut contract,
+            subscription: command.subscription.unwrap_or_default(),
+            id,
+            asked,
+            at,
+        };
+        let mut is_preview = false;
+        let changed = match command.action {
+            AccountAction::Subscribe {
+                schedule,
+                plan,
+                keep_period,
+                ..
+            } => {
+                let is_recent = (now.max(written).0 - at.0) / schedule.typical_ms() <= MAX_PAST_PERIODS;
+                let terms = Terms {
+                    cycle: Cycle::Schedule(schedule),
+                    plan,
+                    keeps_period: keep_period,
+                };
+                match is_recent {
+                    true => change.set_terms(Some(terms)),
+                    false => Err(Error(format!(
+                        "{at} is more than {MAX_PAST_PERIODS} periods ago; start the subscription later"
+                    ))),
+                }
+            }
+            AccountAction::Cancel { .. } => change.set_terms(None),
+            AccountAction::Grant(terms) => change.grant(terms, past_grant),
+            AccountAction::Revoke { .. } if past_grant.is_some() => Ok(None),
+            AccountAction::Revoke { .. } => change.revoke(),
+            AccountAction::Rerate { plan, apply, .. } => {
+                is_preview = !apply;
+                change.rerate(plan, progress.kept_from, now)
+            }
+        };
+        let subscription = change.subscription;
+        let from = match changed {
+            Ok(from) => from,
+            Err(error) => {
+                self.reject(RejectReason::Refused, error, origin);
+                return Ok(());
+            }
+        };
+        id_key.map_or(Ok(()), |key| self.put(&key, &true))?;
+        let Some(from) = from else { return Ok(()) };
+        if is_preview {
+            return self.preview([&stored, &contract], (from, &subscription), origin);
+        }
+        if at > asked && !is_rerate {
+            let message = format!(
+                "the account cannot change before {at}, so the command takes effect then instead of at {asked}"
+            );
+            self.reject(RejectReason::Adjusted, message, origin);
+        }
+        if from.plus(self.settings.horizon_ms) < now {
+            // More of an imported history is likely to follow.
+            progress.expires_at = progress.expires_at.max(Some(now.plus(self.settings.horizon_ms)));
+            self.put_progress(progress)?;
+        }
+        self.put_contract(&stored, &contract)?;
+        self.align(&contract, from)?;
+        // The period that ends there can grow, and periods of the old contract may be gone.
+        self.note_change(stored.uncut_before(from.plus(-1), Time(0)));
+        self.settle(Emit::Everything)
+    }
+
+    /// Executes the deferred commands that are due.
+    pub(super) fn execute_deferred(&mut self) -> Fallible {
+        let mut next = None;
+        for (key, row) in self.all(Table::Deferred, &[])? {
+            let (json, origin, written): (Vec<u8>, Origin, Time) = postcard::from_bytes(&row)?;
+            if written > self.now() {
+                next = Some(written);
+                break;
+            }
+            self.rows.put(&self.key(Table::Deferred, &[&key]), None)?;
+            self.execute(&json, &origin, written)?;
+        }
+        let mut progress = self.progress()?;
+        progress.deferred_at = next;
+        self.put_progress(progress)
+    }
+
+    /// Emits the difference between two contracts in one period.
+    fn preview(&mut self, contracts: [&Contract; 2], (start, subscription): (Time, &str), origin: &Origin) -> Fallible {
+        // The draws of all earlier periods that are not final count too.
+        let from = start.min(self.progress()?.open_from);
+        let [old, new] = contracts.map(|contract| -> Fallible<_> {
+            let window = self.window(contract, from)?;
+            let mut periods = self.rate(contract, &window, true)?.0.into_iter();
+            let period = periods.find(|period| (period.range.start, &*period.subscription) == (start, subscription));
+            Ok(period.ok_or("the period to preview is not rated")?)
+        });
+        let (old, new) = (old?, new?);
+        let name = format!("preview-{}-{}", origin.partition, origin.offset);
+        let (lines, credits) = (
+            lines::difference(&old.lines, &new.lines),
+            &new.drawn.credits() - &old.drawn.credits(),
+        );
+        self.emit(&PeriodRow::new(&old), (StatementKind::Preview, &name), &lines, &credits);
         Ok(())
+    }
+}
+
+impl Change<'_> {
+    fn set_terms(&mut self, terms: Option<Terms>) -> Changed {
+        let (name, at) = (&self.subscription, self.at);
+        let timeline = self.contract.subscriptions.entry(name.clone()).or_default();
+        ensure!(
+            terms.is_some() || !timeline.terms.is_empty(),
+            "the customer has no subscription{} to cancel",
+            if name.is_empty() {
+                String::new()
+            } else {
+                format!(" {name:?}")
+            }
+        );
+        let is_shifted = self.asked < at;
+        let is_retry = match is_shifted {
+            true => Terms::is_same(timeline.at(at), terms.as_ref()),
+            false => timeline.terms.get(&at) == Some(&terms),
+        };
+        let withdraws = terms.is_none() && timeline.terms.range(at.plus(1)..).next().is_some();
+        if is_retry && !withdraws {
+            return Ok(None);
+        }
+        ensure!(
+            !is_shifted || timeline.last_change(at) <= Some(self.asked),
+            "the subscription has changed again since {}, and cannot change before {at}; use that time or a later one",
+            self.asked
+        );
+        timeline.change(at, terms);
+        Ok(Some(at))
+    }
+
+    fn grant(&mut self, terms: GrantTerms, past: Option<GrantTerms>) -> Changed {
+        let (id, at) = (&self.id, self.at);
+        if let Some(known) = past
+            .as_ref()
+            .or(self.contract.grants.get(id).map(|credit| &credit.terms))
+        {
+            ensure!(*known == terms, "another grant has the id {id:?}; use a new id");
+            return Ok(None);
+        }
+        let expires = terms.expires.unwrap_or(Time::MAX);
+        ensure!(
+            self.asked < expires,
+            "the grant {id:?} expires before it starts; correct its times"
+        );
+        ensure!(
+            at < expires,
+            "the account cannot change before {at}, when the grant {id:?} has expired; let it expire later"
+        );
+        ensure!(
+            self.contract.grants.keys().map(|id| id.len() + 16).sum::<usize>() < MAX_GRANT_BYTES,
+            "the customer has too many grants in the periods that are kept; send fewer and larger ones"
+        );
+        let credit = Credit::new(terms, self.subscription.clone(), at);
+        self.contract.grants.insert(id.clone(), credit);
+        Ok(Some(at))
+    }
+
+    fn revoke(&mut self) -> Changed {
+        let credit = self.contract.grants.get_mut(&self.id);
+        let credit = credit.ok_or_else(|| Error(format!("the customer has no grant {:?} to revoke", self.id)))?;
+        let at = self.at.max(credit.starts);
+        Ok((at < credit.valid().end).then(|| *credit.revoked.insert(at)))
+    }
+
+    /// Returns the start of the period.
+    fn rerate(&mut self, plan: PricePlan, kept_from: Time, now: Time) -> Changed {
+        let spans = self.contract.spans(self.asked.max(kept_from), self.asked.min(now));
+        let span = spans.iter().find(|span| span.subscription == self.subscription);
+        let span = span.ok_or_else(|| Error("no period that is still kept contains this time".to_owned()))?;
+        let (old, range) = (&span.plan_at(span.range.start).plan, span.range.clone());
+        ensure!(
+            plan.plan.currency == old.currency,
+            "the period is billed in {:?}; re-rate it in the same currency",
+            old.currency
+        );
+        let with_bounds = |plan: &crate::Plan, meter: &str| {
+            let charges = plan.charges.iter().filter(|charge| charge.meter == meter);
+            Vec::from_iter(charges.map(|charge| (charge.when.clone(), charge.price.per_event().cloned())))
+        };
+        for charge in plan
+            .plan
+            .charges
+            .iter()
+            .filter(|charge| charge.price.per_event().is_some())
+        {
+            ensure!(
+                range.start >= self.contract.migrated_until
+                    || with_bounds(old, &charge.meter) == with_bounds(&plan.plan, &charge.meter),
+                "the price of {:?} has new bounds per event, and this period has totals of an earlier release; reprocess the input",
+                charge.meter
+            );
+        }
+        let timeline = self
+            .contract
+            .subscriptions
+            .entry(self.subscription.clone())
+            .or_default();
+        timeline.rerated.retain(|start, _| !range.contains(start));
+        timeline.rerated.insert(range.start, (range.end, plan));
+        Ok(Some(range.start))
     }
 }

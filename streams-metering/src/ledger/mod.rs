@@ -1,71 +1,170 @@
-//! The processor that keeps each customer's account.
+//! The processor that keeps each customer's facts, and issues what their rating gives.
+//!
+//! The stores and their keys are described in [`rows`].
 
-mod account;
-mod books;
+mod alerts;
 mod commands;
-mod period;
-mod tally;
+mod contract;
+mod expiry;
+mod migration;
+mod query;
+mod rows;
+mod settle;
+mod slices;
+mod statements;
+mod tallies;
 mod usage;
+mod window;
 
+use std::rc::Rc;
 use std::sync::Arc;
+use std::time::Duration;
 
 use streams_dsl::prelude::*;
+use streams_dsl::queries::ComputedValues;
+use streams_dsl::serdes::Utf8;
 
-pub use self::account::{Account, Counts};
-pub(crate) use self::books::add_stores;
-use self::books::{Books, Output, TIMERS_STORE};
-pub use self::period::{Period, PeriodState};
-use crate::pipeline::wire::Entry;
-use crate::pipeline::{Metering, now};
-use crate::{Alert, Command, Reject, Statement, Time};
+use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
+use self::rows::{AccountRow, AccountRowSerde, Book, Head, LEDGER_STORE, StoreRows};
+use self::settle::Emit;
+use crate::pipeline::wire::{Entry, Usage};
+use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};
+use crate::rating::{Fact, FactKind};
+use crate::{Account, Alert, LinePage, Meter, Period, Reject, Statement, Time};
 
 pub(crate) const ALERTS: SideOutput<String, Alert> = SideOutput::new("metering-alerts");
 pub(crate) const REJECTS: SideOutput<String, Reject> = SideOutput::new("metering-rejects");
 
+const TIMERS_STORE: &str = "metering-timers";
+/// The id of the timer that ends a batch of late changes. The account's own timer has the id 0.
+const CORRECTIONS_TIMER: i64 = 1;
+
 type Context<'a> = ProcessorContext<'a, String, Statement>;
-type Stored<T = ()> = streams_dsl::ProcessResult<T>;
+type Fallible<T = ()> = Result<T, BoxError>;
+
+/// What a change of an account causes outside its own rows.
+enum Output {
+    Statement(Statement),
+    Alert(Alert),
+    Reject(Reject),
+    Timer(Timer),
+    /// A row of the final periods, with its expiry.
+    Period(String, Option<Box<Period>>, Time),
+    /// A page of a statement's lines, with its expiry.
+    Page(String, LinePage, Time),
+}
+
+/// Adds the ledger's stores and returns their names.
+pub(crate) fn add_stores(builder: &StreamsBuilder, settings: &Arc<Metering>) -> [&'static str; 7] {
+    fn before_zero(key: &[u8]) -> Option<&[u8]> {
+        key.split(|byte| *byte == 0).next()
+    }
+    fn before_slashes<const N: usize>(key: &[u8]) -> Option<&[u8]> {
+        key.rsplitn(N + 1, |byte| *byte == b'/').nth(N)
+    }
+    let (ttl, shared) = (
+        Duration::from_millis(settings.horizon_ms.unsigned_abs()),
+        Arc::clone(settings),
+    );
+    let view = ComputedValues::new((String::shared(), Account::shared()), move |key, row, rows| {
+        query::account(&shared, key, row, rows)
+    });
+    let accounts = Stores::key_value_with::<String, _>(ACCOUNTS_STORE, Utf8, AccountRowSerde)
+        .computing(view)
+        .with_definitions(settings.meters.iter().flat_map(Meter::definitions).collect());
+    let ledger = Stores::key_value::<Vec<u8>, Vec<u8>>(LEDGER_STORE);
+    builder
+        .add_state_store(accounts.caching(true).partitioned_by_key())
+        .add_state_store(ledger.caching(true).partitioned_by(before_zero))
+        .add_state_store(Stores::ttl::<String, Period>(PERIODS_STORE, ttl).partitioned_by(before_slashes::<1>))
+        .add_state_store(Stores::ttl::<String, LinePage>(LINES_STORE, ttl).partitioned_by(before_slashes::<3>))
+        .add_state_store(Stores::ttl::<Vec<u8>, Member>(MEMBERS_STORE, ttl).partitioned_by(before_zero))
+        .add_state_store(Stores::key_value::<Vec<u8>, Usage>(PENDING_STORE).partitioned_by(before_zero))
+        .add_state_store(Stores::timers::<String>(TIMERS_STORE));
+    [
+        ACCOUNTS_STORE,
+        PERIODS_STORE,
+        MEMBERS_STORE,
+        PENDING_STORE,
+        TIMERS_STORE,
+        LEDGER_STORE,
+        LINES_STORE,
+    ]
+}
+
+struct Handles {
+    accounts: Rc<KeyValueStore<String, AccountRow>>,
+    ledger: Rc<KeyValueStore<Vec<u8>, Vec<u8>>>,
+    periods: Rc<TtlStore<String, Period>>,
+    lines: Rc<TtlStore<String, LinePage>>,
+    old: OldStores,
+    billed: metrics::Counter,
+}
 
 pub(crate) struct Ledger {
     settings: Arc<Metering>,
-    stores: Option<books::Handles>,
+    stores: Option<Handles>,
 }
 
 impl Processor<String, Entry, String, Statement> for Ledger {
-    fn init(&mut self, cx: &mut Context<'_>) -> Result<(), BoxError> {
+    fn init(&mut self, cx: &mut Context<'_>) -> Fallible {
         cx.restamp_rejected_outputs();
-        self.stores = Some(books::Handles::new(cx)?);
+        self.settings.warn_of_order(cx.processing_order());
+        self.stores = Some(Handles {
+            accounts: cx.key_value_store(ACCOUNTS_STORE)?,
+            ledger: cx.key_value_store(LEDGER_STORE)?,
+            periods: cx.ttl_store(PERIODS_STORE)?,
+            lines: cx.ttl_store(LINES_STORE)?,
+            old: OldStores {
+                members: cx.ttl_store(MEMBERS_STORE)?,
+                pending: cx.key_value_store(PENDING_STORE)?,
+            },
+            billed: counter("billed"),
+        });
         Ok(())
     }
 
-    fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, String, Entry>) -> Result<(), BoxError> {
-        let (customer, now) = (record.key, now(cx));
+    fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, String, Entry>) -> Fallible {
+        let (customer, now, is_log_time) = (record.key, now(cx), cx.log_time_ms().is_some());
         match record.value {
+            Entry::Facts(facts) => self.book(cx, customer, facts),
+            Entry::Change { remove, add } => {
+                let parts = [(remove, FactKind::Voided), (add, FactKind::Added)];
+                let facts = parts
+                    .into_iter()
+                    .filter_map(|(usage, kind)| Some(usage.clone()?.into_fact(kind)));
+                self.book(cx, customer, &Vec::from_iter(facts))
+            }
             Entry::Reject(reject, None) => cx.forward_side(&REJECTS, Record::new(customer, reject, now.0)),
-            Entry::Reject(reject, Some(time)) => self.update(cx, customer, now, |account, books| {
-                books.output.push(Output::Reject(reject.clone()));
-                account.count(books, *time, |counts| &mut counts.rejected)
+            Entry::Reject(reject, Some(time)) => self.update(cx, customer, now, |book| {
+                book.output.push(Output::Reject(reject.clone()));
+                book.count(*time, |counts| &mut counts.rejected, is_log_time)
             }),
-            Entry::Conflict(time) => self.update(cx, customer, now, |account, books| {
-                account.count(books, *time, |counts| &mut counts.rejected)
+            Entry::Conflict(time) => self.update(cx, customer, now, |book| {
+                book.count(*time, |counts| &mut counts.rejected, is_log_time)
             }),
-            Entry::Duplicate(time) => self.update(cx, customer, now, |account, books| {
-                account.count(books, *time, |counts| &mut counts.duplicate)
+            Entry::Duplicate(time) => self.update(cx, customer, now, |book| {
+                book.count(*time, |counts| &mut counts.duplicate, is_log_time)
             }),
-            Entry::Change { remove, add } => self.update(cx, customer, now, |account, books| {
-                remove.iter().try_for_each(|usage| account.remove(books, usage))?;
-                add.iter().try_for_each(|usage| account.add(books, usage))
-            }),
-            Entry::Command(json, origin) => {
-                let command: Command = serde_json::from_slice(crate::cloud_events::without_bom(json))?;
-                self.update(cx, customer, now, |account, books| {
-                    account.execute(books, command.action, origin)
-                })
+            Entry::Command(json, origin) => self.update(cx, customer, now, |book| book.execute(json, origin, now)),
+            Entry::WrittenCommand(json, origin, written) => {
+                self.update(cx, customer, now, |book| book.execute(json, origin, *written))
             }
         }
     }
 
-    fn on_timer(&mut self, cx: &mut Context<'_>, timer: Record<'_, String, Timer>) -> Result<(), BoxError> {
-        self.update(cx, timer.key, Time(timer.value.at_ms), |_, _| Ok(()))
+    fn on_timer(&mut self, cx: &mut Context<'_>, timer: Record<'_, String, Timer>) -> Fallible {
+        self.update(cx, timer.key, Time(timer.value.at_ms), |book| {
+            book.settle(Emit::Everything)?;
+            let (progress, now) = (book.progress()?, book.now());
+            let is_due = |due: Option<Time>| due.is_some_and(|due| due <= now);
+            is_due(progress.deferred_at)
+                .then(|| book.execute_deferred())
+                .transpose()?;
+            is_due(progress.pending_at).then(|| book.reject_pending()).transpose()?;
+            is_due(progress.expires_at).then(|| book.expire()).transpose()?;
+            Ok(())
+        })
     }
 }
 
@@ -75,46 +174,77 @@ impl Ledger {
         Ledger { settings, stores }
     }
 
-    /// Brings an account to the time `now`, changes it, sets its timer and emits what results.
+    fn stores(&self) -> Fallible<&Handles> {
+        Ok(self.stores.as_ref().ok_or("the ledger is not initialized")?)
+    }
+
+    fn book(&self, cx: &mut Context<'_>, customer: &String, mut facts: &[Fact]) -> Fallible {
+        let (stores, now, is_log_time) = (self.stores()?, now(cx), cx.log_time_ms().is_some());
+        if let [void, rest @ ..] = facts
+            && void.kind == FactKind::Voided
+            && stores.old.take_rejected(cx, customer, void)?
+        {
+            facts = rest;
+        }
+        self.update(cx, customer, now, |book| {
+            stores.billed.increment(book.book(facts, is_log_time)?);
+            Ok(())
+        })
+    }
+
+    /// Changes an account at the time `now`, and emits what results.
     fn update(
         &self,
         cx: &mut Context<'_>,
         customer: &String,
         now: Time,
-        change: impl FnOnce(&mut Account, &mut Books<'_>) -> Stored,
-    ) -> Result<(), BoxError> {
-        let stores = self.stores.as_ref().ok_or("the ledger is not initialized")?;
-        let (mut output, mut timer) = (Vec::new(), None);
-        stores
-            .accounts
-            .update(cx, customer, Record::new(&(), &(), now.0), |cx, row| {
-                let mut value = row.map_or_else(Account::default, |row| row.value);
-                let mut books = Books {
+        change: impl FnOnce(&mut Book<'_>) -> Fallible,
+    ) -> Fallible {
+        let (stores, mut output, mut result) = (self.stores()?, Vec::new(), Ok(()));
+        let record = Record::new(customer, &(), now.0);
+        stores.accounts.update(cx, customer, record, |cx, row| {
+            let (mut head, json) = match row.map(|row| row.value) {
+                Some(AccountRow::Head(head)) => (head, None),
+                Some(AccountRow::Json(json)) => (Head::default(), Some(json)),
+                None => (Head::default(), None),
+            };
+            head.as_of = head.as_of.max(now);
+            let old = json
+                .as_ref()
+                .map(|json| stores.old.take(cx, &stores.periods, (customer, json)));
+            let mut book = Book {
+                rows: &mut StoreRows {
                     cx,
-                    stores,
-                    settings: &self.settings,
-                    customer,
-                    now: now.max(value.as_of),
-                    output: &mut output,
-                };
-                if value.is_due(books.now) {
-                    value.advance(&mut books)?;
-                }
-                change(&mut value, &mut books)?;
-                value.advance(&mut books)?;
-                timer = value.move_timer(&books);
-                let timestamp_ms = books.now.0;
-                Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
-            })?;
-        if let Some(at) = timer {
-            cx.timers(TIMERS_STORE)?.set(cx, customer, Timer::event_time(at.0))?;
-        }
-        for output in &output {
-            let record = Record::new(customer, &(), now.0);
+                    store: &stores.ledger,
+                    now,
+                },
+                settings: &self.settings,
+                customer,
+                head: &mut head,
+                output: &mut output,
+            };
+            let migrated = old.map_or(Ok(()), |old| book.migrate(old?));
+            let json = json.filter(|_| migrated.is_err());
+            result = migrated.and_then(|()| change(&mut book));
+            let (timestamp_ms, value) = (head.as_of.0, json.map_or(AccountRow::Head(head), AccountRow::Json));
+            Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
+        })?;
+        result?;
+        let is_own_timer = |output: &Output| matches!(output, Output::Timer(timer) if timer.id == 0);
+        let last_timer = output.iter().rposition(is_own_timer);
+        for (index, output) in output.iter().enumerate() {
             match output {
                 Output::Statement(statement) => cx.forward(record.with_value(statement))?,
                 Output::Alert(alert) => cx.forward_side(&ALERTS, record.with_value(alert))?,
                 Output::Reject(reject) => cx.forward_side(&REJECTS, record.with_value(reject))?,
+                Output::Timer(_) if is_own_timer(output) && Some(index) != last_timer => {}
+                Output::Timer(timer) => cx.timers(TIMERS_STORE)?.set(cx, customer, *timer)?,
+                Output::Period(id, period, until) => {
+                    stores.periods.put_until(cx, id, period.as_deref(), until.0, record)?;
+                }
+                Output::Page(key, page, until) => {
+                    stores.lines.put_until(cx, key, Some(page), until.0, record)?;
+                }
             }
         }
         Ok(())

@@ -6,17 +6,24 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use streams_dsl::prelude::*;
 
-use super::wire::{Entry, EventKey, Received, Usage, binary_by_default, digest};
+use super::horizon::Horizon;
+use super::wire::{Entry, EventKey, Received, binary_by_default, digest};
 use super::{Metering, counter, now};
+use crate::event::Details;
+use crate::meter::Reading;
+use crate::rating::{Fact, FactKind};
 use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time};
 
 pub(super) const IDS_STORE: &str = "metering-ids";
 pub(super) const CONFLICTS: SideOutput<String, Conflict> = SideOutput::new("metering-conflicts");
 
+/// A conflict leaves out the data of a larger event, so that its JSON fits in a record.
+const MAX_CONFLICT_BYTES: usize = 72 * 1024;
+
 type Context<'a> = ProcessorContext<'a, String, Entry>;
 type Content = [u8; 8];
 
-/// The row of an id. Its timestamp is the event time at which it was written.
+/// The row of an id. Its timestamp is the time at which it was written, or the event's if that is later.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(super) struct Seen {
     first: Content,
@@ -26,7 +33,7 @@ pub(super) struct Seen {
     /// The row's timestamp minus the event's time.
     delay_ms: i64,
 }
-binary_by_default!(Seen);
+binary_by_default!(1: Seen);
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 enum State {
@@ -46,7 +53,7 @@ impl Seen {
 }
 
 pub(super) fn key_of(event: &Event) -> EventKey {
-    digest([&event.source, &event.id])
+    digest([&*event.source, &event.id])
 }
 
 /// Returns the event's key from the key of a row. A correction's row has its own hash after it.
@@ -57,50 +64,97 @@ pub(super) fn event_key(row: &[u8]) -> Option<&[u8]> {
 /// Returns the hash of what a retry must repeat.
 fn content_of(event: &Event) -> Content {
     let data = event.data.iter().flat_map(|(name, value)| [name, value]);
-    digest([&event.kind, &event.customer].into_iter().chain(data))
+    digest(
+        [&event.kind, &event.customer]
+            .into_iter()
+            .chain(data)
+            .map(String::as_str),
+    )
 }
 
-fn checksum(usage: &Usage) -> Result<[u8; 4], BoxError> {
-    let mut readings: Vec<_> = usage.readings.iter().collect();
+fn checksum<'a>(readings: impl Iterator<Item = &'a Reading>) -> Result<[u8; 4], BoxError> {
+    let mut readings = Vec::from_iter(readings);
     readings.sort_by_key(|reading| &reading.meter);
-    Ok(crc32fast::hash(&postcard::to_stdvec(&readings)?).to_be_bytes())
+    Ok(crc32fast::hash(&postcard::to_extend(&readings, Vec::with_capacity(128))?).to_be_bytes())
+}
+
+/// Returns the readings that have this checksum. Meters may have been added or retired since they were taken.
+fn billed_readings(possible: Vec<Reading>, wanted: [u8; 4]) -> Result<Option<Vec<Reading>>, BoxError> {
+    // New meters are usually the last ones. Any choice among the last 16 is tried, and any number of them.
+    let count = possible.len();
+    let masks = (1..1_usize << count.min(16)).map(|omitted| (count, omitted));
+    let is_kept = |index: usize, (kept, omitted): (usize, usize)| {
+        index < kept && (omitted >> (count - 1 - index).min(16)) & 1 == 0
+    };
+    let subset = |choice| {
+        (0..)
+            .zip(&possible)
+            .filter(move |(index, _)| is_kept(*index, choice))
+            .map(|(_, reading)| reading)
+    };
+    for choice in (1..=count).rev().map(|kept| (kept, 0)).chain(masks) {
+        if checksum(subset(choice))? == wanted {
+            return Ok(Some(subset(choice).cloned().collect()));
+        }
+    }
+    Ok(None)
 }
 
 pub(super) struct Dedupe {
     settings: Arc<Metering>,
     duplicates: metrics::Counter,
+    /// Both are known from the first record on.
+    state: Option<(Rc<TtlStore<Vec<u8>, Seen>>, Horizon)>,
 }
 
 impl Dedupe {
     pub(super) fn new(settings: &Arc<Metering>) -> Self {
-        let (settings, duplicates) = (Arc::clone(settings), counter("duplicate"));
-        Dedupe { settings, duplicates }
+        Dedupe {
+            settings: Arc::clone(settings),
+            duplicates: counter("duplicate"),
+            state: None,
+        }
     }
 }
 
 impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
     fn init(&mut self, cx: &mut Context<'_>) -> Result<(), BoxError> {
         cx.restamp_rejected_outputs();
+        Horizon::keep(cx);
+        self.state = None;
         Ok(())
     }
 
     fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, Vec<u8>, Received>) -> Result<(), BoxError> {
-        let (message, origin) = match record.value {
-            Received::Message(message, origin) => (&**message, origin),
+        let now = now(cx);
+        let (message, origin, details) = match record.value {
+            Received::Detailed(message, origin, details) => (&**message, origin, details),
+            Received::Message(message, origin) => (&**message, origin, &Details::default()),
             Received::Reject(reject) => {
                 counter("rejected").increment(1);
                 let entry = Entry::Reject(reject.clone(), None);
-                return Ok(cx.forward(Record::new(&reject.customer, &entry, now(cx).0))?);
+                return Ok(cx.forward(Record::new(&reject.customer, &entry, now.0))?);
+            }
+        };
+        let (ids, horizon) = match &mut self.state {
+            Some(state) => &*state,
+            empty => {
+                let ids = cx.ttl_store::<Vec<u8>, Seen>(IDS_STORE)?;
+                let sampled_ms = ids.first_lifetime_ms(cx)?;
+                empty.insert((ids, Horizon::open(cx, now, self.settings.horizon_ms, sampled_ms)))
             }
         };
         let mut call = Call {
-            ids: cx.ttl_store(IDS_STORE)?,
-            now: now(cx),
             cx,
-            dedupe: self,
+            settings: &self.settings,
+            duplicates: &self.duplicates,
+            ids,
+            now,
+            oldest: horizon.start(now),
             key: record.key,
             message,
             origin,
+            details,
         };
         match message {
             Message::Usage(event) => call.usage(event),
@@ -114,15 +168,21 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
     }
 }
 
+type Refusal = (RejectReason, String);
+
 /// The processing of one message.
 struct Call<'a, 'cx> {
     cx: &'a mut Context<'cx>,
-    dedupe: &'a Dedupe,
-    ids: Rc<TtlStore<Vec<u8>, Seen>>,
+    settings: &'a Metering,
+    duplicates: &'a metrics::Counter,
+    ids: &'a TtlStore<Vec<u8>, Seen>,
     now: Time,
+    /// The start of the horizon.
+    oldest: Time,
     key: &'a Vec<u8>,
     message: &'a Message,
     origin: &'a Origin,
+    details: &'a Details,
 }
 
 impl Call<'_, '_> {
@@ -130,69 +190,97 @@ impl Call<'_, '_> {
         let content = content_of(event);
         if let Some((seen, time)) = self.get(self.key)? {
             if content == seen.first || Some(content) == seen.current() {
-                self.dedupe.duplicates.increment(1);
+                self.duplicates.increment(1);
                 return self.send(event, &Entry::Duplicate(time));
             }
             self.conflict()?;
             return self.send(event, &Entry::Conflict(event.time));
         }
         // A rejected event leaves no row, so that it can be repaired and sent again with the same id.
-        let usage = match self.measure(event, event.time) {
-            Ok(usage) => usage,
+        let fact = match self.measure(event) {
+            Ok(fact) => fact,
             Err(reject) => return self.reject(reject, Some(event.time)),
         };
-        self.put(self.key, content, State::Original, &usage)?;
-        let (remove, add) = (None, Some(usage));
-        self.send(event, &Entry::Change { remove, add })
+        self.put(self.key, content, State::Original, &fact)?;
+        self.send(event, &Entry::Facts(vec![fact]))
     }
 
-    fn correction(&mut self, id: &String, original: &Event, replacement: Option<&Event>) -> Result<(), BoxError> {
-        let own_key = [self.key.as_slice(), &digest::<12>([id])].concat();
-        let own_content = digest([&format!("{:?}", (content_of(original), replacement.map(content_of)))]);
-        match self.get(&own_key)? {
-            Some((seen, _)) if seen.first != own_content => return self.conflict(),
+    fn correction(&mut self, id: &str, original: &Event, replacement: Option<&Event>) -> Result<(), BoxError> {
+        let own_content = digest([&*format!("{:?}", (content_of(original), replacement.map(content_of)))]);
+        // Format 1 has left out the source.
+        let [own_key, old_key] =
+            [digest::<12>([&*self.details.source, id]), digest([id])].map(|own| [&self.key[..], &own].concat());
+        let is_own = |(seen, _): &(Seen, Time)| seen.first == own_content;
+        match self.get(&own_key)?.or(self.get(&old_key)?.filter(is_own)) {
+            Some(row) if !is_own(&row) => return self.conflict(),
             Some(_) => {
-                self.dedupe.duplicates.increment(1);
+                self.duplicates.increment(1);
                 return Ok(());
             }
             None => {}
         }
         let known = self.get(self.key)?;
-        let Some((seen, time)) = known.filter(|(seen, _)| seen.current() == Some(content_of(original))) else {
-            let message = "no event with this id and content is billed; send the original as it was last accepted";
-            return self.reject((RejectReason::UnknownOriginal, message.to_owned()), None);
-        };
-        let add = replacement.map(|event| self.measure(event, event.time)).transpose();
-        let (remove, add) = match (self.measure(original, time), add) {
-            (Ok(remove), Ok(add)) => (remove, add),
+        let add = replacement.map(|event| self.measure(event)).transpose();
+        let ((first, void), add) = match (self.void(original, known)?, add) {
+            (Ok(void), Ok(add)) => (void, add),
             (Err(reject), _) | (_, Err(reject)) => return self.reject(reject, None),
         };
-        if checksum(&remove)? != seen.readings {
-            let message = "the meters have changed since the original was billed; correct it with a new event";
-            return self.reject((RejectReason::UnknownOriginal, message.to_owned()), None);
-        }
         let state = replacement.map_or(State::Voided, |event| State::Amended(content_of(event)));
-        self.put(self.key, seen.first, state, add.as_ref().unwrap_or(&remove))?;
-        self.put(&own_key, own_content, State::Original, &remove)?;
+        self.put(self.key, first, state, add.as_ref().unwrap_or(&void))?;
+        self.put(&own_key, own_content, State::Original, add.as_ref().unwrap_or(&void))?;
         counter("correction").increment(1);
-        let remove = Some(remove);
         match replacement.filter(|event| event.customer != original.customer) {
-            None => self.send(original, &Entry::Change { remove, add }),
+            None => self.send(original, &Entry::Facts([void].into_iter().chain(add).collect())),
             Some(event) => {
-                self.send(original, &Entry::Change { remove, add: None })?;
-                self.send(event, &Entry::Change { remove: None, add })
+                self.send(original, &Entry::Facts(vec![void]))?;
+                self.send(event, &Entry::Facts(Vec::from_iter(add)))
             }
         }
     }
 
-    fn measure(&self, event: &Event, time: Time) -> Result<Usage, (RejectReason, String)> {
-        let settings = &self.dedupe.settings;
-        let oldest = self.now.plus(1 - settings.horizon_ms);
+    /// Returns the content that an id first had, and the fact that takes back what `original` has billed.
+    fn void(
+        &self,
+        original: &Event,
+        known: Option<(Seen, Time)>,
+    ) -> Result<Result<(Content, Fact), Refusal>, BoxError> {
+        let time = known.map_or(original.time, |(_, time)| time);
+        if time < self.oldest {
+            let message = format!(
+                "the original's time {time} is beyond the horizon, which starts at {}, so it can no longer be voided or \
+                 amended; settle it with a grant, and consider a longer horizon",
+                self.oldest
+            );
+            return Ok(Err((RejectReason::TooOld, message)));
+        }
+        let unknown = |message: &str| Err((RejectReason::UnknownOriginal, message.to_owned()));
+        let Some((seen, _)) = known.filter(|(seen, _)| seen.current() == Some(content_of(original))) else {
+            return Ok(unknown(
+                "no event with this id and content is billed; send the original as it was last accepted",
+            ));
+        };
+        let original = Event {
+            time,
+            ..original.clone()
+        };
+        Ok(
+            match billed_readings(Meter::read_possible(&self.settings.meters, &original), seen.readings)? {
+                Some(readings) => Ok((seen.first, self.fact(FactKind::Voided, time, readings))),
+                None => {
+                    unknown("a meter's filter has changed since the original was billed; correct it with a new event")
+                }
+            },
+        )
+    }
+
+    fn measure(&self, event: &Event) -> Result<Fact, Refusal> {
+        let (time, oldest) = (event.time, self.oldest);
         if time < oldest {
             let message = format!("the event's time {time} is beyond the horizon, which starts at {oldest}");
             return Err((RejectReason::TooOld, message + "; bill it as a new event"));
         }
-        let readings = Meter::read_all(&settings.meters, event).map_err(|error| (RejectReason::Invalid, error.0))?;
+        let readings =
+            Meter::read_all(&self.settings.meters, event).map_err(|error| (RejectReason::Invalid, error.0))?;
         if readings.is_empty() {
             let message = format!(
                 "no meter selects this event of type {:?}; add one and resend it",
@@ -200,12 +288,19 @@ impl Call<'_, '_> {
             );
             return Err((RejectReason::NoMeter, message));
         }
-        Ok(Usage {
+        Ok(self.fact(FactKind::Added, time, readings))
+    }
+
+    fn fact(&self, kind: FactKind, time: Time, readings: Vec<Reading>) -> Fact {
+        Fact {
+            kind,
             key: self.key.as_slice().try_into().unwrap_or_default(),
             time,
+            nanos: self.details.nanos,
+            partition: self.origin.partition,
+            offset: self.origin.offset,
             readings,
-            origin: self.origin.clone(),
-        })
+        }
     }
 
     /// Returns a row and its event's time.
@@ -214,24 +309,26 @@ impl Call<'_, '_> {
         Ok(row.map(|row| (row.value, Time(row.timestamp_ms - row.value.delay_ms))))
     }
 
-    fn put(&mut self, key: &Vec<u8>, first: Content, state: State, usage: &Usage) -> Result<(), BoxError> {
+    fn put(&mut self, key: &Vec<u8>, first: Content, state: State, fact: &Fact) -> Result<(), BoxError> {
+        // An event from the future is within the horizon for longer.
+        let written = self.now.max(fact.time);
         let seen = Seen {
             first,
             state,
-            readings: checksum(usage)?,
-            delay_ms: self.now.0 - usage.time.0,
+            readings: checksum(fact.readings.iter())?,
+            delay_ms: written.0 - fact.time.0,
         };
-        self.ids
-            .put(self.cx, key, Some(&seen), Record::new(&(), &(), self.now.0))?;
+        let (until, record) = (written.plus(self.settings.horizon_ms), Record::new(&(), &(), written.0));
+        self.ids.put_until(self.cx, key, Some(&seen), until.0, record)?;
         Ok(())
     }
 
     fn send(&mut self, event: &Event, entry: &Entry) -> Result<(), BoxError> {
-        let record = Record::new(&event.customer, entry, self.message.time().0);
-        Ok(self.cx.forward(record)?)
+        let timestamp_ms = self.cx.log_time_ms().unwrap_or(self.message.time().0);
+        Ok(self.cx.forward(Record::new(&event.customer, entry, timestamp_ms))?)
     }
 
-    fn reject(&mut self, (reason, message): (RejectReason, String), time: Option<Time>) -> Result<(), BoxError> {
+    fn reject(&mut self, (reason, message): Refusal, time: Option<Time>) -> Result<(), BoxError> {
         counter("rejected").increment(1);
         let event = self.message.event();
         let reject = Reject::new(reason, message, &event.customer, self.origin);
@@ -240,7 +337,20 @@ impl Call<'_, '_> {
 
     fn conflict(&mut self) -> Result<(), BoxError> {
         counter("rejected").increment(1);
-        let (message, origin) = (self.message.clone(), self.origin.clone());
+        let (mut message, origin) = (self.message.clone(), self.origin.clone());
+        let events = match &mut message {
+            Message::Usage(event) => [Some(event), None],
+            Message::Correction {
+                original, replacement, ..
+            } => [Some(original), replacement.as_mut()],
+        };
+        for event in events
+            .into_iter()
+            .flatten()
+            .filter(|event| event.bytes() > MAX_CONFLICT_BYTES)
+        {
+            event.data.clear();
+        }
         let (customer, conflict) = (&self.message.event().customer, Conflict { message, origin });
         self.cx
             .forward_side(&CONFLICTS, Record::new(customer, &conflict, self.now.0))

@@ -1,7 +1,7 @@
 //! Reads the two input topics. A record that cannot be read becomes a reject and advances no clock.
 
 use std::cell::Cell;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use streams_dsl::prelude::*;
 use streams_dsl::serdes::{Bytes, OptionSerde};
@@ -9,7 +9,7 @@ use streams_dsl::{SharedSerde, TaskContext};
 
 use super::wire::{Entry, Received};
 use super::{Metering, counter, dedupe, now, step};
-use crate::{Command, Message, Origin, Reject, RejectReason, Time, UsageEvent};
+use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEvent};
 
 const EXCERPT_BYTES: usize = 4 * 1024;
 
@@ -39,19 +39,23 @@ impl<V: 'static, T: 'static> Serde<Decoded<V, T>> for DecodedSerde<V> {
 }
 
 /// Returns the records of the usage topic, keyed by the hash of their id.
-pub(super) fn usage<E: UsageEvent>(builder: &StreamsBuilder, topic: &str) -> KStream<Vec<u8>, Received> {
-    let decode = |record: &Record<'_, Raw, E>| {
-        let message = record.value.to_message(record.headers, Time(record.timestamp_ms))?;
-        message.check()?;
-        Ok((message.time(), message))
+pub(super) fn usage<E: UsageEvent>(
+    builder: &StreamsBuilder,
+    topic: &str,
+    settings: &Arc<Metering>,
+) -> KStream<Vec<u8>, Received> {
+    let settings = Arc::clone(settings);
+    let decode = move |record: &Record<'_, Raw, E>| {
+        let decoded = record.value.decode(record.headers, Time(record.timestamp_ms))?;
+        decoded.check(&settings.meters)?;
+        Ok((decoded.message.time(), (decoded.message, decoded.details)))
     };
-    let received = counter("received");
-    let accept = move |message: Message, origin| {
-        received.increment(1);
-        (
-            dedupe::key_of(message.event()).to_vec(),
-            Received::Message(Box::new(message), origin),
-        )
+    // The application installs its recorder after it has built the topology.
+    let received = OnceLock::new();
+    let accept = move |(message, details): (Message, _), origin| {
+        received.get_or_init(|| counter("received")).increment(1);
+        let key = dedupe::key_of(message.event()).to_vec();
+        (key, Received::Detailed(Box::new(message), origin, details))
     };
     let reject = |reject: Reject| {
         counter("received").increment(1);
@@ -64,11 +68,14 @@ pub(super) fn usage<E: UsageEvent>(builder: &StreamsBuilder, topic: &str) -> KSt
 pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Metering>) -> KStream<String, Entry> {
     let settings = Arc::clone(settings);
     let decode = move |record: &Record<'_, Raw, Vec<u8>>| {
-        let command = Command::parse(record.value, &settings.meters)?;
-        let time = command.processing_time(Time(record.timestamp_ms));
-        Ok((time, (command.customer, record.value.clone())))
+        let (command, written) = (AccountCommand::parse(record.value)?, Time(record.timestamp_ms));
+        command.check(&settings.meters)?;
+        Ok((
+            command.processing_time(written),
+            (command.customer, record.value.clone(), written),
+        ))
     };
-    let accept = |(customer, json), origin| (customer, Entry::Command(json, origin));
+    let accept = |(customer, json, written), origin| (customer, Entry::WrittenCommand(json, origin, written));
     let reject = |reject| (String::new(), Entry::Reject(reject, None));
     read(builder, ("accounts", topic), decode, accept, reject)
 }
@@ -112,7 +119,12 @@ impl<V, T, K2, V2, F: Fn(T, Origin) -> (K2, V2) + 'static> Processor<Raw, Decode
     ) -> Result<(), BoxError> {
         let result = record.value.result.take().ok_or("the record was not decoded")?;
         let (key, value) = self.0(result, origin(cx));
-        Ok(cx.forward(Record::new(&key, &value, record.timestamp_ms))?)
+        // In log-time order, only the times inside the value matter.
+        Ok(cx.forward(Record::new(
+            &key,
+            &value,
+            cx.log_time_ms().unwrap_or(record.timestamp_ms),
+        ))?)
     }
 }
 

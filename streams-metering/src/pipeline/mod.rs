@@ -1,10 +1,11 @@
 //! The topology: read, repartition by id, deduplicate, repartition by customer, book.
 
 mod dedupe;
+mod horizon;
 mod input;
 pub(crate) mod wire;
 
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 use std::time::Duration;
 
 use streams_dsl::prelude::*;
@@ -18,13 +19,19 @@ use crate::{Alert, Conflict, Error, Meter, Reject, Statement, Time, UsageEvent};
 pub const ACCOUNTS_STORE: &str = "metering-accounts";
 /// The store of final [`Period`](crate::Period)s by `CUSTOMER/START`, as in the ids of statements.
 pub const PERIODS_STORE: &str = "metering-periods";
+/// The store of the [`LinePage`](crate::LinePage)s of large statements, by the statement's id, a slash and the page's number
+/// in six digits, from `000001`. A page is kept for two horizons.
+pub const LINES_STORE: &str = "metering-lines";
 
-/// The definition of a metering pipeline. Run it with `processing.order=event_time` and exactly-once.
+/// The definition of a metering pipeline. Run it with `processing.order=log_time` and exactly-once.
 #[derive(Clone)]
 pub struct Metering {
     pub(crate) meters: Vec<Meter>,
     pub(crate) horizon_ms: i64,
     pub(crate) grace_ms: i64,
+    pub(crate) slice_facts: u32,
+    pub(crate) usage_topic: String,
+    warning: Arc<Once>,
 }
 
 /// The outputs of a metering pipeline, keyed by customer. Write each of them to a topic.
@@ -47,6 +54,9 @@ impl Default for Metering {
             meters: Vec::new(),
             horizon_ms: millis(35 * DAY),
             grace_ms: millis(HOUR),
+            slice_facts: 32_768,
+            usage_topic: String::new(),
+            warning: Arc::new(Once::new()),
         }
     }
 }
@@ -65,7 +75,7 @@ impl Metering {
         self
     }
 
-    /// Sets how long, in event time, ids are remembered and events can arrive, be corrected or wait for a subscription.
+    /// Sets how long ids are remembered and events can arrive, be corrected or wait for a subscription.
     #[must_use]
     pub fn horizon(mut self, horizon: Duration) -> Self {
         self.horizon_ms = millis(horizon);
@@ -79,15 +89,23 @@ impl Metering {
         self
     }
 
+    /// Sets how many facts fill a slice of the ledger, so that a test can split slices with few events.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn slice_facts(mut self, facts: u16) -> Self {
+        self.slice_facts = facts.max(1).into();
+        self
+    }
+
     /// Adds the pipeline to `builder`. It reads events of type `E` from `usage_topic` and
-    /// [`Command`](crate::Command)s from `accounts_topic`; both may have any keys and any number of partitions.
+    /// [`AccountCommand`](crate::AccountCommand)s from `accounts_topic`; both may have any keys and any number of partitions.
     /// A topology can have one pipeline.
     ///
     /// # Errors
     /// Fails if there is no meter, if two meters have the same name, or if the horizon is not longer than the grace
     /// period.
     pub fn attach<E: UsageEvent>(
-        self,
+        mut self,
         builder: &StreamsBuilder,
         usage_topic: &str,
         accounts_topic: &str,
@@ -100,11 +118,13 @@ impl Metering {
         );
         let ids = Stores::ttl::<Vec<u8>, Seen>(IDS_STORE, Duration::from_millis(horizon_ms.unsigned_abs()));
         builder.add_state_store(ids.partitioned_by(dedupe::event_key));
-        let ledger_stores = ledger::add_stores(builder, &self);
-
+        builder
+            .require_history(accounts_topic)
+            .load_history_first(accounts_topic);
+        usage_topic.clone_into(&mut self.usage_topic);
         let settings = Arc::new(self);
-        let shared = Arc::clone(&settings);
-        let deduplicated = input::usage::<E>(builder, usage_topic)
+        let (ledger_stores, shared) = (ledger::add_stores(builder, &settings), Arc::clone(&settings));
+        let deduplicated = input::usage::<E>(builder, usage_topic, &settings)
             .repartition_with(Repartitioned::named("metering-by-id"))
             .process_with(move || Dedupe::new(&shared), step("dedupe").store(IDS_STORE));
         let booked = deduplicated
@@ -121,6 +141,23 @@ impl Metering {
             statements: booked,
         })
     }
+
+    /// Returns until when the rows of a period that ends at `end` are kept. It is a horizon later than the last moment at which
+    /// deduplication lets a change pass, because that step has its own clock.
+    pub(crate) fn expiry(&self, end: Time) -> Time {
+        end.plus(2 * self.horizon_ms)
+    }
+
+    pub(crate) fn warn_of_order(&self, order: ProcessingOrder) {
+        if order == ProcessingOrder::EventTime {
+            self.warning.call_once(|| {
+                tracing::warn!(
+                    "metering runs with processing.order=event_time, in which late senders make a replay differ and no period \
+                     closes without input; set processing.order=log_time (docs/guide, \"Time and order\")"
+                );
+            });
+        }
+    }
 }
 
 /// Names a processor that does not hold back the watermark.
@@ -132,9 +169,10 @@ fn millis(duration: Duration) -> i64 {
     i64::try_from(duration.as_millis()).unwrap_or(i64::MAX)
 }
 
-/// Returns the event time that a processor has reached.
+/// Returns the log time, or else the event time that a processor has reached.
 pub(crate) fn now<K, V>(cx: &ProcessorContext<'_, K, V>) -> Time {
-    Time(cx.watermark_ms().unwrap_or_default().max(cx.stream_time_ms()))
+    let reached = || cx.watermark_ms().unwrap_or_default().max(cx.stream_time_ms());
+    Time(cx.log_time_ms().unwrap_or_else(reached))
 }
 
 /// Returns the series of `metering-events-total` for one outcome.

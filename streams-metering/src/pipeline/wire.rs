@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use streams_dsl::SerdeError;
 
+use crate::event::Details;
 use crate::meter::Reading;
+use crate::rating::{Fact, FactKind};
 use crate::{Message, Origin, Reject, Time};
-
-const VERSION: u8 = 1;
 
 /// The first 96 bits of the SHA-256 of an event's source and id.
 pub(crate) type EventKey = [u8; 12];
@@ -18,14 +18,16 @@ pub(crate) type EventKey = [u8; 12];
 /// A record of the usage topic, repartitioned to the task that deduplicates its id.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Received {
+    /// Only format 1 writes it.
     Message(Box<Message>, Origin),
     Reject(Reject),
+    Detailed(Box<Message>, Origin, Details),
 }
 
 /// Something to book in a customer's account.
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Entry {
-    /// New usage, a void, or with both parts an amendment.
+    /// The form of `Facts` in format 1.
     Change { remove: Option<Usage>, add: Option<Usage> },
     /// A retry of the event at this time.
     Duplicate(Time),
@@ -33,21 +35,39 @@ pub(crate) enum Entry {
     Conflict(Time),
     /// A reject, with the event's time if it counts in a period.
     Reject(Reject, Option<Time>),
-    /// The JSON of a valid command.
+    /// The form of `WrittenCommand` in format 1.
     Command(Vec<u8>, Origin),
+    /// New usage, a void, or an amendment's void and replacement.
+    Facts(Vec<Fact>),
+    /// The JSON of a valid command, and its record's timestamp.
+    WrittenCommand(Vec<u8>, Origin, Time),
 }
 
-/// What the meters read from one event.
+/// What the meters read from one event, in format 1.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Usage {
-    pub(crate) key: EventKey,
-    pub(crate) time: Time,
-    pub(crate) readings: Vec<Reading>,
-    pub(crate) origin: Origin,
+    key: EventKey,
+    time: Time,
+    readings: Vec<Reading>,
+    origin: Origin,
+}
+
+impl Usage {
+    pub(crate) fn into_fact(self, kind: FactKind) -> Fact {
+        Fact {
+            kind,
+            key: self.key,
+            time: self.time,
+            nanos: 0,
+            partition: self.origin.partition,
+            offset: self.origin.offset,
+            readings: self.readings,
+        }
+    }
 }
 
 /// Returns the first `N` bytes of the SHA-256 of a list of texts.
-pub(crate) fn digest<'a, const N: usize>(texts: impl IntoIterator<Item = &'a String>) -> [u8; N] {
+pub(crate) fn digest<'a, const N: usize>(texts: impl IntoIterator<Item = &'a str>) -> [u8; N] {
     let mut hasher = Sha256::new();
     for text in texts {
         hasher.update((text.len() as u32).to_be_bytes());
@@ -57,15 +77,16 @@ pub(crate) fn digest<'a, const N: usize>(texts: impl IntoIterator<Item = &'a Str
     std::array::from_fn(|_| bytes.next().unwrap_or_default())
 }
 
-pub(crate) struct Binary<T>(PhantomData<fn() -> T>);
+/// Writes `VERSION`. Each version only appends variants to the one before, so all earlier ones are read too.
+pub(crate) struct Binary<T, const VERSION: u8>(PhantomData<fn() -> T>);
 
-impl<T> Default for Binary<T> {
+impl<T, const VERSION: u8> Default for Binary<T, VERSION> {
     fn default() -> Self {
         Binary(PhantomData)
     }
 }
 
-impl<T: Serialize + DeserializeOwned + 'static> streams_dsl::Serde<T> for Binary<T> {
+impl<T: Serialize + DeserializeOwned + 'static, const VERSION: u8> streams_dsl::Serde<T> for Binary<T, VERSION> {
     fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         out.push(VERSION);
         postcard::to_io(value, out).map_err(convert::<T>)?;
@@ -74,7 +95,9 @@ impl<T: Serialize + DeserializeOwned + 'static> streams_dsl::Serde<T> for Binary
 
     fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<T, SerdeError> {
         match bytes.and_then(<[u8]>::split_first) {
-            Some((&VERSION, rest)) => postcard::from_bytes(rest).map_err(convert::<T>),
+            Some((version, rest)) if (1..=VERSION).contains(version) => {
+                postcard::from_bytes(rest).map_err(convert::<T>)
+            }
             // Unlike a conversion error, this cannot be skipped by a handler.
             _ => Err(SerdeError::Unavailable {
                 message: format!(
@@ -87,6 +110,10 @@ impl<T: Serialize + DeserializeOwned + 'static> streams_dsl::Serde<T> for Binary
     fn format(&self) -> String {
         format!("metering {VERSION}")
     }
+
+    fn older_formats(&self) -> Vec<String> {
+        (1..VERSION).map(|version| format!("metering {version}")).collect()
+    }
 }
 
 fn convert<T>(error: postcard::Error) -> SerdeError {
@@ -98,11 +125,12 @@ fn convert<T>(error: postcard::Error) -> SerdeError {
 
 /// Makes [`Binary`] the default serde of types.
 macro_rules! binary_by_default {
-    ($($name:ty),*) => {$(
+    ($version:literal: $($name:ty),*) => {$(
         impl streams_dsl::DefaultSerde for $name {
-            type Serde = $crate::pipeline::wire::Binary<Self>;
+            type Serde = $crate::pipeline::wire::Binary<Self, $version>;
         }
     )*};
 }
 pub(crate) use binary_by_default;
-binary_by_default!(Received, Entry, Usage);
+binary_by_default!(1: Usage);
+binary_by_default!(2: Received, Entry);

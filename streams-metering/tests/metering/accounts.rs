@@ -1,4 +1,4 @@
-//! Pending usage, credits, thresholds, counts and limits.
+//! Pending usage, credits, thresholds and counts.
 
 use serde_json::json;
 use streams_metering::*;
@@ -26,7 +26,7 @@ fn usage_waits_for_its_subscription_until_the_horizon() {
     let counts = service.account().outside_periods;
     assert_eq!(
         (counts.received, counts.voided, counts.rejected, counts.pending),
-        (2, 1, 1, 0)
+        (1, 0, 1, 0)
     );
 }
 
@@ -110,36 +110,6 @@ fn each_level_fires_once_per_period() {
         "02/quota/10",
     ];
     assert_eq!(ids, expected.map(|id| format!("acme/2026-{id}")));
-}
-
-#[test]
-fn too_many_groups_are_rejected_before_a_row_outgrows_its_changelog() {
-    let mut service = Service::new(Metering::new().meter(Meter::sum("units", "units").group_by(["name"])));
-    service.command("01-01", &subscribe("01-01", per_unit("1")));
-    let named = |id: usize| {
-        event(
-            &id.to_string(),
-            "01-02",
-            json!({"units": 1, "name": format!("{id}{}", "\u{1}".repeat(250))}),
-        )
-    };
-    let records: Vec<_> = (0..250).map(|id| named(id).to_string()).collect();
-    let records = records
-        .iter()
-        .map(|value| (Some(&b"key"[..]), Some(value.as_bytes()), time("01-02").0));
-    service.driver.pipe_all("usage", records).unwrap();
-    let rejects = service.rejects();
-    assert!(!rejects.is_empty() && rejects.iter().all(|reason| *reason == RejectReason::Limit));
-
-    // A void of an event that was never billed takes nothing back.
-    service.send(&correction("1", time("01-03"), &named(249), None));
-    service.pass("02-02");
-    assert_eq!(service.totals(), [format!("01-01/final {}.00", 250 - rejects.len())]);
-    let periods = service
-        .driver
-        .broker()
-        .read_committed("billing-metering-periods-changelog");
-    assert!(periods[0].1.value.as_ref().unwrap().len() < 1_000_000);
 }
 
 #[test]
@@ -252,25 +222,6 @@ fn a_level_follows_its_changes_between_subscriptions() {
         ["01-01/final 10.00", "03-01/final 18.00", "04-01/final 34.00"]
     );
     assert_eq!(service.rejects(), [RejectReason::NoSubscription]);
-
-    // Every new period copies the levels, so their number is limited.
-    for pool in 0..50 {
-        service.send(&event(&pool.to_string(), "05-03", json!({"units": 1, "pool": pool})));
-    }
-    assert!(service.rejects().contains(&RejectReason::Limit));
-    service.send(&event("known", "05-03", json!({"units": 1, "pool": 0})));
-    assert_eq!(service.rejects(), []);
-}
-
-#[test]
-fn frequent_plan_changes_are_refused_before_the_account_grows_too_large() {
-    let mut service = Service::summing();
-    for minute in 10..50 {
-        let at = format!("01-01T00:{minute}");
-        service.command(&at, &subscribe(&at, per_unit(&minute.to_string())));
-    }
-    assert!(service.rejects().contains(&RejectReason::Refused));
-    assert!(service.account().periods.len() <= 16);
 }
 
 #[test]

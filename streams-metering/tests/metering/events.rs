@@ -102,7 +102,7 @@ fn a_bad_event_is_rejected_with_its_cause_and_can_be_sent_again() {
         event[name] = value;
         event.to_string()
     };
-    let nested = format!("{}1{}", "{\"a\":".repeat(50), "}".repeat(50));
+    let wide = format!("{{\"{}\":{{{}\"b\":1}}}}", "a".repeat(9_000), "\"b\":1,".repeat(9_000));
     let cases = [
         (String::new(), "not a JSON object"),
         (format!("[{}]", units("a", "01-02", 1)), "one CloudEvent per record"),
@@ -115,22 +115,19 @@ fn a_bad_event_is_rejected_with_its_cause_and_can_be_sent_again() {
         (with("time", "2029-01-01T00:00:00Z".into()), "max.time.ahead.ms"),
         (with("type", "ping".into()), "no meter"),
         (with("type", "metering.void".into()), "missing field `original`"),
-        (with("data", "text".into()), "as an object"),
+        (with("data", "text".into()), "needs \"units\""),
         (with("data", json!({})), "needs \"units\""),
         (with("data", json!({"units": "1,5"})), "not a decimal number"),
         (with("data", json!({"units": "NaN"})), "not a decimal number"),
         (with("data", json!({"units": "1e999999999"})), "not a decimal number"),
         (with("data", json!({"units": 1e30})), "more than 28 digits"),
-        (with("data", json!({"units": 1, "a.b": 1, "a": {"b": 2}})), "twice"),
-        (
-            with("data", json!({"units": 1, "text": "x".repeat(70_000)})),
-            "at most 65536",
-        ),
+        (structured("a", r#"{"units": 7, "units": 7000}"#), "twice"),
+        (with("data_base64", "e30=".into()), "send one of them"),
         (
             with("data", json!({"units": 1, "text": "x".repeat(900_000)})),
             "at most 262144",
         ),
-        (structured("a", &nested), "nested too deeply"),
+        (structured("a", &wide), "fewer or shorter"),
     ];
     let mut service = Service::subscribed(per_unit("1"));
     for (offset, (event, cause)) in (0..).zip(cases) {
@@ -145,6 +142,72 @@ fn a_bad_event_is_rejected_with_its_cause_and_can_be_sent_again() {
     service.send(&units("a", "01-02", 1));
     assert_eq!(service.lines(), ["units 1 1.00"]);
     assert_eq!(service.totals(), [""; 0]);
+}
+
+#[test]
+fn valid_cloud_events_are_counted() {
+    let mut service = Service::new(Metering::new().meter(Meter::count("units")));
+    service.command("01-01", &subscribe("01-01", per_unit("1")));
+    let nested = format!("{}1{}", "{\"a\":".repeat(500), "}".repeat(500));
+    let names = Vec::from_iter((0..2_000).map(|name| format!("\"{name}\":1")));
+    let long_paths = format!("{{\"{}\":{{{}}}}}", "a".repeat(100), names.join(","));
+    let unused = r#"{"a.b": 1, "a": {"b": 2}, "cut": "\ud83d", "\ud83d": ["\ud83d"], "n": 1, "n": 2}"#;
+    let data = [
+        "\"<much wow=\\\"xml\\\"/>\"",
+        "[1, 2]",
+        "1.5",
+        "true",
+        "null",
+        unused,
+        &nested,
+        &long_paths,
+    ];
+    let mut events = Vec::from_iter((0..).zip(data).map(|(id, data)| structured(&format!("{id}"), data)));
+    events.push(structured("bytes", "\"AP8=\"").replace("\"data\"", "\"data_base64\""));
+    events.push(structured(&"i".repeat(5_000), "{}").replace("api", &"https://example.com/".repeat(500)));
+    for event in &events {
+        service.write("usage", time("01-02"), event.as_bytes(), Headers::empty());
+    }
+    for (id, value) in [("text", &b"{not JSON"[..]), ("binary", b"\xff\0"), ("empty", b"")] {
+        let mut headers = Headers::default();
+        let attributes = [
+            ("specversion", "1.0"),
+            ("source", "api"),
+            ("type", "call"),
+            ("subject", "acme"),
+            ("id", id),
+        ];
+        for (name, value) in attributes {
+            headers.add(&format!("ce_{name}"), Some(value.as_bytes()));
+        }
+        headers.add("content-type", Some(b"application/octet-stream"));
+        service.write("usage", time("01-02"), value, &headers);
+    }
+    assert_eq!(service.read::<Reject>("rejects"), []);
+    assert_eq!(service.lines(), ["units 13 13.00"]);
+}
+
+#[test]
+fn json_in_base64_is_read() {
+    let mut service = Service::subscribed(per_unit("1"));
+    let event = structured("a", "\"eyJ1bml0cyI6IDd9\"").replace("\"data\"", "\"data_base64\"");
+    for event in [event, structured("a", r#"{"units": 7}"#)] {
+        service.write("usage", time("01-02"), event.as_bytes(), Headers::empty());
+    }
+    assert_eq!(service.lines(), ["units 7 7.00"]);
+    assert_eq!(service.account().periods[0].counts.duplicate, 1);
+}
+
+#[test]
+fn correction_ids_are_unique_within_their_source() {
+    let mut service = Service::subscribed(per_unit("1"));
+    let (first, second) = (units("a", "01-02", 1), units("a", "01-02", 2));
+    service.send(&first);
+    service.send(&correction("1", time("01-03"), &first, Some(&second)));
+    let mut void = correction("1", time("01-04"), &second, None);
+    void["source"] = "finance".into();
+    service.send(&void);
+    assert_eq!(service.lines(), [""; 0]);
 }
 
 #[test]

@@ -40,10 +40,19 @@ pub(crate) fn correction(id: &str, at: Time, original: &Value, replacement: Opti
 
 /// Returns a plan that charges `price` for the meter `units`, with further fields.
 pub(crate) fn plan(price: Value, more: Value) -> Value {
-    let mut plan =
-        json!({"name": "pro", "version": 1, "currency": "USD", "charges": [{"meter": "units", "price": price}]});
-    plan.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    plan
+    with(
+        json!({"name": "pro", "version": 1, "currency": "USD", "charges": [{"meter": "units", "price": price}]}),
+        more,
+    )
+}
+
+/// Returns an object with further fields.
+pub(crate) fn with(mut object: Value, more: Value) -> Value {
+    object
+        .as_object_mut()
+        .unwrap()
+        .extend(more.as_object().unwrap().clone());
+    object
 }
 
 pub(crate) fn per_unit(price: &str) -> Value {
@@ -53,6 +62,16 @@ pub(crate) fn per_unit(price: &str) -> Value {
 pub(crate) fn subscribe(at: &str, plan: Value) -> Value {
     let schedule = json!({"anchor": "2026-01-01", "zone": "UTC", "unit": "month"});
     json!({"customer": "acme", "action": "subscribe", "at": time(at), "schedule": schedule, "plan": plan})
+}
+
+pub(crate) fn topology(metering: Metering) -> Topology {
+    let builder = StreamsBuilder::new();
+    let metered = metering.attach::<CloudEvent>(&builder, "usage", "accounts").unwrap();
+    metered.statements.to("statements");
+    metered.alerts.to("alerts");
+    metered.rejects.to("rejects");
+    metered.conflicts.to("conflicts");
+    builder.build().unwrap()
 }
 
 impl Service {
@@ -68,19 +87,42 @@ impl Service {
     }
 
     pub(crate) fn new(metering: Metering) -> Service {
-        let builder = StreamsBuilder::new();
-        let metered = metering.attach::<CloudEvent>(&builder, "usage", "accounts").unwrap();
-        metered.statements.to("statements");
-        metered.alerts.to("alerts");
-        metered.rejects.to("rejects");
-        metered.conflicts.to("conflicts");
-        let config = StreamsConfig::new("billing", "localhost:9092").processing_order(ProcessingOrder::EventTime);
-        let options = DriverOptions {
-            partitions: [("usage".to_owned(), 3), ("accounts".to_owned(), 2)].into(),
-            now_ms: time("2030-01-01T00:00:00Z").0,
+        Service::in_order(metering, ProcessingOrder::EventTime)
+    }
+
+    pub(crate) fn in_order(metering: Metering, order: ProcessingOrder) -> Service {
+        Service::partitioned(metering, order, 3)
+    }
+
+    pub(crate) fn partitioned(metering: Metering, order: ProcessingOrder, partitions: i32) -> Service {
+        Service::tuned(metering, order, partitions, |options| {
+            options.settings.cache_bytes = 1 << 20
+        })
+    }
+
+    pub(crate) fn tuned(
+        metering: Metering,
+        order: ProcessingOrder,
+        partitions: i32,
+        tune: impl FnOnce(&mut DriverOptions),
+    ) -> Service {
+        let config = StreamsConfig::new("billing", "localhost:9092").processing_order(order);
+        let mut options = DriverOptions {
+            partitions: [
+                ("usage".to_owned(), partitions),
+                ("accounts".to_owned(), partitions.min(2)),
+            ]
+            .into(),
+            // Log time passes up to the wall clock.
+            now_ms: if order == ProcessingOrder::LogTime {
+                0
+            } else {
+                time("2030-01-01T00:00:00Z").0
+            },
             ..DriverOptions::of(&config)
         };
-        let topology = builder.build().unwrap().with_time_settings(&config);
+        tune(&mut options);
+        let topology = topology(metering).with_time_settings(&config);
         let driver = TopologyTestDriver::new(&topology, options).unwrap();
         Service { driver, ticks: 0 }
     }
@@ -131,6 +173,20 @@ impl Service {
             .filter(|statement| statement.kind != StatementKind::Draft)
             .map(shown)
             .collect()
+    }
+
+    /// Returns all final statements and corrections so far.
+    pub(crate) fn statements(&self) -> Vec<Statement> {
+        let records = self.driver.broker().read_committed("statements").into_iter();
+        let statements =
+            records.map(|(_, record)| serde_json::from_slice::<Statement>(&record.value.unwrap()).unwrap());
+        let is_billed =
+            |statement: &Statement| matches!(statement.kind, StatementKind::Final | StatementKind::Correction);
+        statements.filter(is_billed).collect()
+    }
+
+    pub(crate) fn due(&self) -> Decimal {
+        self.statements().iter().map(|statement| &statement.due).sum()
     }
 
     pub(crate) fn rejects(&mut self) -> Vec<RejectReason> {

@@ -3,8 +3,10 @@
 
 mod accounts;
 mod batch;
+mod cases;
 mod events;
 mod functions;
 mod harness;
+mod releases;
 mod statements;
 mod stored;

@@ -119,23 +119,6 @@ fn a_scheduled_plan_applies_by_event_time_and_fees_are_prorated() {
 }
 
 #[test]
-fn a_change_before_metered_usage_is_refused() {
-    let mut service = Service::subscribed(per_unit("1"));
-    service.send(&units("a", "01-10", 1));
-    service.command("01-12", &subscribe("01-10", per_unit("2")));
-    let [reject] = &service.read::<Reject>("rejects")[..] else {
-        panic!("expected one reject")
-    };
-    assert!(
-        reject.message.contains("use 2026-01-10T00:00:00.001Z or later"),
-        "{reject:?}"
-    );
-    service.command("01-12", &subscribe("01-11", per_unit("2")));
-    service.pass("01-12");
-    assert_eq!(service.totals(), ["01-01/final 1.00"]);
-}
-
-#[test]
 fn re_rating_shows_the_difference_before_it_is_applied() {
     let mut service = Service::subscribed(per_unit("1"));
     service.send(&units("a", "01-10", 20));

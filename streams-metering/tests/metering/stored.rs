@@ -1,8 +1,10 @@
-//! Pins the bytes of the internal topics. Later releases must still read what `stored.txt` shows.
+//! The stored formats. Later releases must still read what the fixtures show.
 
 use std::fmt::Write;
 
-use serde_json::json;
+use base64::prelude::*;
+use serde_json::{Value, json};
+use streams_dsl::prelude::*;
 use streams_metering::*;
 
 use crate::harness::*;
@@ -44,5 +46,108 @@ fn the_internal_topics_keep_their_format() {
             writeln!(text, "  {key} => {value}|").unwrap();
         }
     }
-    expect_test::expect_file!["stored.txt"].assert_eq(&text);
+    expect_test::expect_file!["format-2.txt"].assert_eq(&text);
+}
+
+/// Starts with the changelogs that commit `cc7ad39a` had written by 20 February, and returns the rest of the fixture. That has
+/// the later input, and what that commit emits for it.
+fn migrated() -> (Service, Vec<Value>) {
+    let others = [
+        Meter::sum,
+        Meter::min,
+        Meter::max,
+        Meter::mean,
+        Meter::latest,
+        Meter::distinct,
+        Meter::level,
+    ];
+    let names = ["sum", "min", "max", "mean", "latest", "distinct", "level"];
+    let meters = others.iter().zip(names).map(|(new, name)| new(name, "units"));
+    let metering = meters.fold(Metering::new().horizon(70 * DAY), Metering::meter);
+    let mut service = Service::partitioned(metering, ProcessingOrder::EventTime, 1);
+    let mut rest = Vec::new();
+    for line in include_str!("format-1.txt").lines() {
+        let row: Value = serde_json::from_str(line).unwrap();
+        let Some(topic) = row["changelog"].as_str() else {
+            rest.push(row);
+            continue;
+        };
+        let [key, value, expiry] = ["key", "value", "dies-at"]
+            .map(|name| row[name].as_str().map(|text| BASE64_STANDARD.decode(text).unwrap()));
+        let mut headers = Headers::default();
+        if let Some(expiry) = &expiry {
+            headers.add("dies-at", Some(expiry));
+        }
+        let written = service.driver.pipe(
+            topic,
+            key.as_deref(),
+            value.as_deref(),
+            row["time"].as_i64().unwrap(),
+            &headers,
+        );
+        written.unwrap();
+    }
+    service.driver.restart().unwrap();
+    (service, rest)
+}
+
+#[test]
+fn format_1_continues_as_its_release_does() {
+    let (mut service, rest) = migrated();
+    let before = service.account();
+    service.send(&event("unread", "02-20", json!({})));
+    let after = service.account();
+    assert_eq!(service.totals(), [""; 0]);
+    let shown = |account: &Account| {
+        Vec::from_iter(
+            account.periods[0]
+                .lines()
+                .into_iter()
+                .map(|line| (line.quantity, line.amount, line.offsets)),
+        )
+    };
+    assert_eq!(shown(&before), shown(&after));
+
+    for row in rest.iter().filter(|row| row["input"].is_string()) {
+        let (topic, value) = (row["input"].as_str().unwrap(), row["value"].to_string());
+        service.write(
+            topic,
+            Time(row["time"].as_i64().unwrap()),
+            value.as_bytes(),
+            Headers::empty(),
+        );
+    }
+    let mut statements = Vec::from_iter(
+        service
+            .statements()
+            .iter()
+            .map(|it| format!("{} {} {}", it.id, it.total, it.credits)),
+    );
+    statements.sort();
+    assert_eq!(
+        statements,
+        Vec::from_iter(rest.iter().filter_map(|row| row["statement"].as_str()))
+    );
+    let alerts = Vec::from_iter(service.read::<Alert>("alerts").into_iter().map(|alert| alert.id));
+    assert_eq!(
+        alerts,
+        Vec::from_iter(rest.iter().filter_map(|row| row["alert"].as_str()))
+    );
+    assert_eq!(service.rejects(), [RejectReason::Invalid]);
+}
+
+#[test]
+fn a_cut_inside_migrated_usage_applies_at_its_end() {
+    let (mut service, _) = migrated();
+    service.pass("02-21");
+    service.command(
+        "02-21",
+        &json!({"customer": "acme", "action": "cancel", "at": time("02-12")}),
+    );
+    let rejects = service.read::<Reject>("rejects");
+    assert!(
+        rejects[0].reason == RejectReason::Adjusted && rejects[0].message.contains("2026-02-15T00:00:00.001Z"),
+        "{rejects:?}"
+    );
+    assert_eq!(service.statements().pop().unwrap().end, Time(time("02-15").0 + 1));
 }

@@ -8,6 +8,7 @@ fn topology() -> Result<Topology, BoxError> {
     let metered = Metering::new()
         .meter(Meter::sum("tokens", "tokens"))
         .grace(6 * HOUR)
+        .horizon(70 * DAY)
         .attach::<CloudEvent>(&builder, "usage", "accounts")?;
     metered.statements.to("statements");
     metered.rejects.to("rejects");

@@ -1,0 +1,307 @@
+//! The commands of the accounts topic, with all their options.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
+use serde_json::Value;
+use streams_dsl::{DefaultSerde, Json};
+
+use crate::error::{check_name, ensure};
+use crate::{Action, Command, Decimal, Error, Meter, Plan, Schedule, Time};
+
+/// The largest command, in bytes of JSON.
+const MAX_BYTES: usize = 64 * 1024;
+
+/// A record of the accounts topic, in JSON. Use the customer as its key, to keep the commands in order.
+///
+/// A [`Command`] converts into it, and has the same JSON:
+///
+/// ```
+/// use streams_metering::{AccountCommand, Action, Command};
+/// let at = "2026-04-16T00:00:00Z".parse()?;
+/// let mut cancel = AccountCommand::from(Command { customer: "acme".into(), action: Action::Cancel { at } });
+/// cancel.subscription = Some("support".into());
+/// # Ok::<(), streams_metering::Error>(())
+/// ```
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct AccountCommand {
+    /// The customer.
+    pub customer: String,
+    /// The id of the grant, or else an id that is unique among the customer's commands. A repeated id has no effect. A command
+    /// without a time needs one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub id: Option<String>,
+    /// Which of the customer's subscriptions is meant. `None` is the unnamed one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subscription: Option<String>,
+    /// What to do.
+    #[serde(flatten)]
+    pub action: AccountAction,
+}
+
+impl DefaultSerde for AccountCommand {
+    type Serde = Json<Self>;
+}
+
+/// What an [`AccountCommand`] does. Its name is in the JSON field `action`. A time can be in the past or in the future; `None`
+/// is the timestamp of the command's record.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "action", rename_all = "snake_case", deny_unknown_fields)]
+#[non_exhaustive]
+pub enum AccountAction {
+    /// Starts or changes a subscription.
+    #[non_exhaustive]
+    Subscribe {
+        /// When the change takes effect.
+        at: Option<Time>,
+        /// The billing periods.
+        schedule: Schedule,
+        /// The plan.
+        plan: PricePlan,
+        /// Whether the current period continues, with its tiers, caps and distinct values. Otherwise it ends at `at`, as it
+        /// also does if the currency changes.
+        #[serde(default)]
+        keep_period: bool,
+    },
+    /// Ends a subscription, and withdraws the changes that are scheduled after its end.
+    #[non_exhaustive]
+    Cancel {
+        /// When it ends.
+        at: Option<Time>,
+    },
+    /// Adds credits.
+    Grant(GrantTerms),
+    /// Ends the grant whose id is the command's. It no longer pays for anything from `at` on.
+    #[non_exhaustive]
+    Revoke {
+        /// When it ends. Its start, or any earlier time, takes it back entirely.
+        at: Option<Time>,
+    },
+    /// Prices one period under another plan.
+    #[non_exhaustive]
+    Rerate {
+        /// Any time in the period.
+        period: Time,
+        /// The plan.
+        plan: PricePlan,
+        /// If false, which is the default, a preview shows the difference and nothing changes.
+        #[serde(default)]
+        apply: bool,
+    },
+}
+
+/// What a grant pays for, and when.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct GrantTerms {
+    /// The amount.
+    pub amount: Decimal,
+    /// Grants are used by ascending priority, then by earliest expiry.
+    #[serde(default)]
+    pub priority: i32,
+    /// The first event time that the grant pays for. `None` is the timestamp of the command's record.
+    pub starts: Option<Time>,
+    /// The first event time that it no longer pays for.
+    pub expires: Option<Time>,
+    /// The currency of the charges that it pays. `None` is that of the plan when it starts, or else of the first plan after that.
+    pub currency: Option<String>,
+    /// The charges that it pays.
+    #[serde(default)]
+    pub scope: GrantScope,
+    /// Whether each period of the command's subscription gets the amount again. It is prorated like a fee, and expires with
+    /// the period.
+    #[serde(default)]
+    pub recurring: bool,
+    /// Raises one alert if the customer's balance falls to this amount while the grant is valid.
+    pub low_balance: Option<Decimal>,
+}
+
+/// The charges that a grant pays.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum GrantScope {
+    /// Every line of a statement.
+    #[default]
+    All,
+    /// Only usage: neither the fee nor the shortfall below the plan's minimum.
+    Usage,
+}
+
+/// A [`Plan`] whose charges can be pooled. In JSON it is a plan, and such a charge has `"pooled": true`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PricePlan {
+    /// The plan.
+    pub plan: Plan,
+    /// The indexes of the charges whose tiers and bounds apply to the sum of their lines.
+    pub pooled: BTreeSet<usize>,
+}
+
+impl From<Plan> for PricePlan {
+    fn from(plan: Plan) -> Self {
+        let pooled = BTreeSet::new();
+        PricePlan { plan, pooled }
+    }
+}
+
+/// Returns the charges in the JSON of a plan, with their indexes.
+fn charges_of(plan: &mut Value) -> impl Iterator<Item = (usize, &mut serde_json::Map<String, Value>)> {
+    let charges = plan.get_mut("charges").and_then(Value::as_array_mut);
+    let charges = charges.into_iter().flatten().enumerate();
+    charges.filter_map(|(index, charge)| Some((index, charge.as_object_mut()?)))
+}
+
+impl Serialize for PricePlan {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut json = serde_json::to_value(&self.plan).map_err(ser::Error::custom)?;
+        for (_, charge) in charges_of(&mut json).filter(|(index, _)| self.pooled.contains(index)) {
+            charge.insert("pooled".to_owned(), true.into());
+        }
+        json.serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for PricePlan {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (mut json, mut pooled) = (Value::deserialize(deserializer)?, BTreeSet::new());
+        for (index, charge) in charges_of(&mut json) {
+            let flag = charge.remove("pooled").map_or(Ok(false), bool::deserialize);
+            pooled.extend(flag.map_err(de::Error::custom)?.then_some(index));
+        }
+        let has_rounding = json.get("rounding").is_some();
+        let mut plan = Plan::deserialize(json).map_err(de::Error::custom)?;
+        let currency = || iso_currency::Currency::from_code(&plan.currency.to_ascii_uppercase());
+        if let Some(places) = (!has_rounding)
+            .then(currency)
+            .flatten()
+            .and_then(|code| code.exponent())
+        {
+            plan.rounding.places = i8::try_from(places).map_err(de::Error::custom)?;
+        }
+        Ok(PricePlan { plan, pooled })
+    }
+}
+
+impl From<Command> for AccountCommand {
+    fn from(Command { customer, action }: Command) -> Self {
+        let (mut id, subscription) = (None, None);
+        let action = match action {
+            Action::Subscribe { at, schedule, plan } => AccountAction::Subscribe {
+                at: Some(at),
+                schedule,
+                plan: plan.into(),
+                keep_period: false,
+            },
+            Action::Cancel { at } => AccountAction::Cancel { at: Some(at) },
+            Action::Grant(grant) => {
+                let terms = GrantTerms::of(&grant);
+                id = Some(grant.id);
+                AccountAction::Grant(terms)
+            }
+            Action::Rerate { period, plan, apply } => {
+                let plan = plan.into();
+                AccountAction::Rerate { period, plan, apply }
+            }
+        };
+        AccountCommand {
+            customer,
+            id,
+            subscription,
+            action,
+        }
+    }
+}
+
+impl GrantTerms {
+    pub(crate) fn of(grant: &crate::Grant) -> Self {
+        GrantTerms {
+            amount: grant.amount.clone(),
+            priority: grant.priority,
+            starts: Some(grant.starts),
+            expires: grant.expires,
+            currency: None,
+            scope: GrantScope::All,
+            recurring: false,
+            low_balance: None,
+        }
+    }
+}
+
+impl AccountCommand {
+    /// Returns a command that ends a grant at `at`, or else when it is written.
+    #[must_use]
+    pub fn revoke(customer: &str, grant: &str, at: Option<Time>) -> Self {
+        AccountCommand {
+            customer: customer.to_owned(),
+            id: Some(grant.to_owned()),
+            subscription: None,
+            action: AccountAction::Revoke { at },
+        }
+    }
+
+    pub(crate) fn parse(json: &[u8]) -> Result<Self, Error> {
+        let bytes = json.len();
+        ensure!(
+            bytes <= MAX_BYTES,
+            "the command has {bytes} bytes; use at most {MAX_BYTES}"
+        );
+        serde_json::from_slice(crate::cloud_events::without_bom(json))
+            .map_err(|error| Error(format!("invalid command: {error}")))
+    }
+
+    /// Checks everything that does not depend on the account.
+    pub(crate) fn check(&self, meters: &[Meter]) -> Result<(), Error> {
+        check_name("`customer`", &self.customer)?;
+        if let Some(name) = &self.subscription {
+            check_name("`subscription`", name)?;
+            ensure!(
+                !name.contains('/'),
+                "`subscription` is {name:?}; use a name without `/`"
+            );
+        }
+        let is_of_grant = matches!(self.action, AccountAction::Grant(_) | AccountAction::Revoke { .. });
+        match (&self.id, self.action.time()) {
+            (Some(id), _) => check_name("`id`", id)?,
+            (None, _) if is_of_grant => check_name("the `id` of the grant", "")?,
+            (None, time) => ensure!(
+                time.is_some(),
+                "a command without `at` needs an `id`, so that a retry has no effect; set one of them"
+            ),
+        }
+        self.action
+            .time()
+            .map_or(Ok(()), |time| time.check("the command's time"))?;
+        match &self.action {
+            AccountAction::Subscribe { plan, .. } | AccountAction::Rerate { plan, .. } => plan.plan.check(meters),
+            AccountAction::Cancel { .. } | AccountAction::Revoke { .. } => Ok(()),
+            AccountAction::Grant(grant) => {
+                grant.amount.check("the amount of a grant")?;
+                let (low_balance, currency) = (grant.low_balance.as_ref(), grant.currency.as_ref());
+                low_balance.map_or(Ok(()), |amount| amount.check("`low_balance`"))?;
+                currency.map_or(Ok(()), |currency| check_name("the grant's currency", currency))
+            }
+        }
+    }
+
+    /// Returns the command's place in event-time order: when it was written, or just before it takes effect if that is earlier.
+    pub(crate) fn processing_time(&self, written: Time) -> Time {
+        match (&self.action, self.action.time()) {
+            (AccountAction::Rerate { .. }, _) | (_, None) => written,
+            (_, Some(at)) => written.min(at.plus(-1)).max(Time(0)),
+        }
+    }
+}
+
+impl AccountAction {
+    /// Returns the time that the command states.
+    pub(crate) fn time(&self) -> Option<Time> {
+        match self {
+            Self::Subscribe { at, .. } | Self::Cancel { at } | Self::Revoke { at } => *at,
+            Self::Grant(grant) => grant.starts,
+            Self::Rerate { period, .. } => Some(*period),
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! Stores a contract as one row per clause, so that a change writes only its own.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::Fallible;
+use super::rows::{Book, Table, time_key};
+use crate::rating::{Contract, Credit, Terms};
+use crate::{PricePlan, Time};
+
+/// Each starts with the name of its subscription or grant.
+#[derive(PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Clause {
+    Terms(String, Time, Option<Terms>),
+    Rerated(String, Time, (Time, PricePlan)),
+    Moved(String, (Time, Time)),
+    Grant(String, Credit),
+    MigratedUntil(Time),
+}
+
+fn clauses(contract: &Contract) -> BTreeMap<Vec<u8>, Clause> {
+    let key = |kind: u8, name: &str, time| [&[kind], name.as_bytes(), &[0], &time_key(time)].concat();
+    let mut clauses = BTreeMap::new();
+    for (name, timeline) in &contract.subscriptions {
+        for (from, terms) in &timeline.terms {
+            clauses.insert(
+                key(b't', name, *from),
+                Clause::Terms(name.clone(), *from, terms.clone()),
+            );
+        }
+        for (start, plan) in &timeline.rerated {
+            clauses.insert(
+                key(b'r', name, *start),
+                Clause::Rerated(name.clone(), *start, plan.clone()),
+            );
+        }
+        clauses.extend(
+            timeline
+                .moved
+                .map(|moved| (key(b'm', name, Time(0)), Clause::Moved(name.clone(), moved))),
+        );
+    }
+    for (id, credit) in &contract.grants {
+        clauses.insert(key(b'g', id, Time(0)), Clause::Grant(id.clone(), credit.clone()));
+    }
+    if contract.migrated_until > Time(0) {
+        clauses.insert(vec![b'u'], Clause::MigratedUntil(contract.migrated_until));
+    }
+    clauses
+}
+
+impl Book<'_> {
+    pub(super) fn contract(&mut self) -> Fallible<Contract> {
+        let mut contract = Contract::default();
+        for (_, json) in self.all(Table::Contract, &[])? {
+            let timelines = &mut contract.subscriptions;
+            match serde_json::from_slice(&json)? {
+                Clause::Terms(name, from, terms) => drop(timelines.entry(name).or_default().terms.insert(from, terms)),
+                Clause::Rerated(name, start, plan) => {
+                    drop(timelines.entry(name).or_default().rerated.insert(start, plan))
+                }
+                Clause::Moved(name, moved) => timelines.entry(name).or_default().moved = Some(moved),
+                Clause::Grant(id, credit) => drop(contract.grants.insert(id, credit)),
+                Clause::MigratedUntil(time) => contract.migrated_until = time,
+            }
+        }
+        Ok(contract)
+    }
+
+    pub(super) fn put_contract(&mut self, stored: &Contract, contract: &Contract) -> Fallible {
+        if stored == contract {
+            return Ok(());
+        }
+        let mut stored = clauses(stored);
+        for (key, clause) in clauses(contract) {
+            if stored.remove(&key).as_ref() != Some(&clause) {
+                self.rows
+                    .put(&self.key(Table::Contract, &[&key]), Some(serde_json::to_vec(&clause)?))?;
+            }
+        }
+        stored
+            .keys()
+            .try_for_each(|key| self.rows.put(&self.key(Table::Contract, &[key]), None))
+    }
+}

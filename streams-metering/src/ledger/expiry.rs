@@ -1,0 +1,158 @@
+//! Rejects usage that has waited for the whole horizon, and removes what is no longer kept.
+
+use std::collections::BTreeMap;
+
+use super::Fallible;
+use super::rows::{Book, Table};
+use super::slices::Slice;
+use super::window::{PeriodRow, period_key};
+use crate::meter::Aggregation;
+use crate::pipeline::counter;
+use crate::rating::{Contract, Fact, FactKind, Opening};
+use crate::{RejectReason, Time};
+
+/// A timer stops after it has handled this many rows or events, and continues a millisecond later.
+const STEP: usize = 10_000;
+
+impl Book<'_> {
+    pub(super) fn reject_pending(&mut self) -> Fallible {
+        let (mut next, mut rejected) = (None, 0);
+        for slice in self.slices_from(Time(0))? {
+            match slice.pending_until(self.settings.horizon_ms) {
+                Some(due) if due <= self.now() && rejected < STEP => rejected += self.reject_slice(slice)?,
+                due => next = next.into_iter().chain(due).min(),
+            }
+        }
+        let mut progress = self.progress()?;
+        progress.pending_at = next;
+        self.put_progress(progress)
+    }
+
+    /// Rejects the events of a slice, and returns their number. Their changes of levels stay.
+    fn reject_slice(&mut self, mut slice: Slice) -> Fallible<usize> {
+        let (mut kept, mut waiting) = (Vec::new(), BTreeMap::<_, Vec<Fact>>::new());
+        for fact in self.facts_by_time(&slice)? {
+            match fact.kind {
+                FactKind::Added => waiting.entry((fact.time, fact.key)).or_default().push(fact),
+                FactKind::Voided => drop(waiting.get_mut(&(fact.time, fact.key)).and_then(Vec::pop)),
+                FactKind::Unbilled | FactKind::Opening { .. } => kept.push(fact),
+            }
+        }
+        let events = std::mem::take(&mut slice.counts.billed);
+        for mut fact in waiting.into_values().flatten() {
+            let message = "no subscription covers the event's time; subscribe the customer and send it again with the \
+                           current time (its changes of levels already count)";
+            self.reject_fact(&fact, RejectReason::NoSubscription, message);
+            fact.kind = FactKind::Unbilled;
+            fact.readings
+                .retain(|reading| reading.aggregation == Aggregation::Level);
+            kept.extend(Some(fact).filter(|fact| !fact.readings.is_empty()));
+        }
+        counter("released").increment(events);
+        (slice.counts.rejected, slice.has_rejected) = (slice.counts.rejected + events, true);
+        kept.sort_by_key(|fact| fact.time);
+        self.repack(&slice, &kept, |_| (slice.range.clone(), false))?;
+        Ok(usize::try_from(events)?)
+    }
+
+    /// Removes what precedes the first period or pending event that is still kept. The account must be settled.
+    pub(super) fn expire(&mut self) -> Fallible {
+        let (stored, mut progress, settings) = (self.contract()?, self.progress()?, self.settings);
+        let (slices, limit) = (self.slices_from(Time(0))?, self.now().plus(-2 * settings.horizon_ms));
+        let mut kept = stored.spans(progress.kept_from, limit);
+        kept.retain(|span| span.whole.end > limit);
+        let pending = slices.iter().filter(|slice| slice.pending_until(0).is_some());
+        let starts = kept
+            .iter()
+            .map(|span| span.range.start)
+            .chain(pending.map(|slice| slice.range.start));
+        let kept_from = starts.fold(limit, Time::min).max(progress.kept_from);
+        if kept_from > progress.kept_from {
+            self.freeze(&stored, kept_from)?;
+            progress.kept_from = kept_from;
+        }
+
+        // A period that is still kept needs its usage, and the plans of the other subscriptions, from its start.
+        let (first, mut contract) = (stored.first_start(kept_from), stored.clone());
+        for (id, credit) in contract.forget_before(first, kept_from) {
+            let key = self.key(Table::PastGrants, &[id.as_bytes()]);
+            self.rows.put(&key, Some(serde_json::to_vec(&credit.terms)?))?;
+        }
+        self.put_contract(&stored, &contract)?;
+
+        let (mut ends, mut deleted) = (Vec::new(), 0);
+        let straddling = Vec::from_iter(
+            stored
+                .spans(kept_from, kept_from)
+                .iter()
+                .map(|span| period_key(span.range.start, span.subscription)),
+        );
+        for (key, row) in self.all(Table::Periods, &[])? {
+            let row: PeriodRow = postcard::from_bytes(&row)?;
+            if row.start >= kept_from || straddling.contains(&key) {
+                ends.push(row.end);
+            } else {
+                self.rows.put(&self.key(Table::Periods, &[&key]), None)?;
+                self.delete_all(Table::Issued, &key)?;
+            }
+        }
+        for slice in slices {
+            if slice.range.end > first {
+                ends.push(slice.range.end);
+            } else if deleted < STEP {
+                deleted += self.delete_slice(&slice)?;
+                if !slice.is_covered {
+                    progress.outside.add(&slice.outcomes());
+                }
+            }
+        }
+        let next = kept.iter().map(|span| span.whole.end).min().or(ends.into_iter().min());
+        // What pending usage holds back is tried again after a while.
+        let later = |end: Time| {
+            if end > limit {
+                settings.expiry(end)
+            } else {
+                self.now().plus(settings.horizon_ms)
+            }
+        };
+        progress.expires_at = if deleted >= STEP {
+            Some(self.now())
+        } else {
+            next.map(later)
+        };
+        self.put_progress(progress)
+    }
+
+    /// Records the draws before `time` of the periods that straddle it, because the others that share their grants are removed.
+    fn freeze(&mut self, contract: &Contract, time: Time) -> Fallible {
+        if contract.first_start(time) == time {
+            return Ok(());
+        }
+        let mut window = self.window(contract, time)?;
+        window.range.end = time;
+        for period in self
+            .rate(contract, &window, false)?
+            .0
+            .into_iter()
+            .filter(|period| period.range.end > time)
+        {
+            let Some(row) = window
+                .rows
+                .get_mut(&period_key(period.range.start, &period.subscription))
+            else {
+                continue;
+            };
+            if row.opening.as_ref().is_none_or(|opening| opening.until < time) {
+                row.opening = Some(Opening {
+                    until: time,
+                    changed: None,
+                    total: period.spend,
+                    charges: period.charges,
+                    is_issued: row.opening.as_ref().is_some_and(|opening| opening.is_issued),
+                });
+                self.put_period_row(row)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,300 @@
+//! The layout of a customer's rows, and access to them from a task or a query.
+
+use std::ops::RangeInclusive;
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use streams_dsl::TaskContext;
+use streams_dsl::prelude::*;
+use streams_dsl::queries::TaskRows;
+
+use super::Fallible;
+use super::slices::Slice;
+use crate::pipeline::Metering;
+use crate::pipeline::wire::Binary;
+use crate::rating::Headroom;
+use crate::{Counts, Time};
+
+/// All rows of an account besides its [`Head`]. A key is the customer, a zero byte, a [`Table`] and the rest.
+pub(super) const LEDGER_STORE: &str = "metering-ledger";
+
+/// The facts of one transaction share a row up to this size.
+const MAX_PAGE_BYTES: usize = 16 * 1024;
+
+/// The kinds of rows. Times and numbers in keys are big-endian. A period's key is its start, its subscription and a zero byte.
+#[derive(Clone, Copy)]
+#[repr(u8)]
+pub(super) enum Table {
+    /// The one [`Progress`].
+    Progress = b'a',
+    /// The clauses of the contract, as JSON.
+    Contract = b'c',
+    /// The digests of the ids of commands.
+    CommandIds = b'd',
+    /// Pages of facts, by slice and number.
+    Facts = b'f',
+    /// The lines of a final statement with its corrections, by period and page, as JSON.
+    Issued = b'i',
+    /// The value of each level after all changes, by the digest of its line.
+    Levels = b'l',
+    /// What has been emitted for each period.
+    Periods = b'p',
+    /// Commands that wait for the time at which they were written.
+    Deferred = b'q',
+    /// Slices by their start.
+    Slices = b's',
+    /// Tallies by slice and the digest of their line. Each is followed by the counts of its distinct values.
+    Tallies = b't',
+    /// The stated terms of grants that are spent or have expired, by id, as JSON.
+    PastGrants = b'x',
+}
+
+/// The part of an account that each event changes: the row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Head {
+    pub(super) as_of: Time,
+    /// The slice of the last event. It is newer than that slice's row.
+    pub(super) slice: Option<Slice>,
+    /// The number of slices that were ever created.
+    pub(super) slices: u32,
+    /// The end of the last period with a final statement.
+    pub(super) final_until: Time,
+    /// The earliest change that waits for its correction.
+    pub(super) changed_from: Option<Time>,
+    pub(super) headroom: Headroom,
+}
+
+/// How far time has moved an account.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Progress {
+    /// All periods that start earlier are final.
+    pub(super) open_from: Time,
+    /// What happened earlier can no longer be changed.
+    pub(super) kept_from: Time,
+    /// The counts of the events outside periods whose slices are gone.
+    pub(super) outside: Counts,
+    /// When to look for pending usage that has reached the horizon.
+    pub(super) pending_at: Option<Time>,
+    /// When to look for expired periods.
+    pub(super) expires_at: Option<Time>,
+    /// When the first deferred command is due.
+    pub(super) deferred_at: Option<Time>,
+    pub(super) timer: Option<Time>,
+}
+
+type Keys = (RangeInclusive<Vec<u8>>, Direction);
+type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Fallible<bool>;
+
+/// The rows of [`LEDGER_STORE`].
+pub(super) trait Rows {
+    /// Passes keys and values to `visit` until it returns `false`.
+    fn scan(&mut self, keys: Keys, visit: Visit<'_>) -> Fallible;
+
+    fn get(&mut self, key: &Vec<u8>) -> Fallible<Option<Vec<u8>>> {
+        let mut found = None;
+        self.scan((key.clone()..=key.clone(), Direction::Forward), &mut |_, value| {
+            found = Some(value.to_vec());
+            Ok(false)
+        })?;
+        Ok(found)
+    }
+
+    fn put(&mut self, _key: &Vec<u8>, _value: Option<Vec<u8>>) -> Fallible {
+        Err("a query cannot change the ledger".into())
+    }
+
+    /// Extends a row if that costs no further changelog record, and returns whether it did.
+    fn append(&mut self, _key: &Vec<u8>, _bytes: &[u8]) -> Fallible<bool> {
+        Ok(false)
+    }
+}
+
+impl Rows for TaskRows<'_> {
+    fn scan(&mut self, keys: Keys, visit: Visit<'_>) -> Fallible {
+        TaskRows::scan(self, LEDGER_STORE, keys, visit)
+    }
+}
+
+pub(super) struct StoreRows<'a> {
+    pub(super) cx: &'a mut TaskContext,
+    pub(super) store: &'a KeyValueStore<Vec<u8>, Vec<u8>>,
+    pub(super) now: Time,
+}
+
+impl Rows for StoreRows<'_> {
+    fn scan(&mut self, (keys, direction): Keys, visit: Visit<'_>) -> Fallible {
+        for row in self
+            .store
+            .range(self.cx, Some(keys.start()), Some(keys.end()), direction)?
+        {
+            let (key, row) = row?;
+            if !visit(&key, &row.value)? {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn get(&mut self, key: &Vec<u8>) -> Fallible<Option<Vec<u8>>> {
+        Ok(self.store.get(self.cx, key)?.map(|row| row.value))
+    }
+
+    fn put(&mut self, key: &Vec<u8>, value: Option<Vec<u8>>) -> Fallible {
+        self.store.put(self.cx, key, value, Record::new(&(), &(), self.now.0))?;
+        Ok(())
+    }
+
+    fn append(&mut self, key: &Vec<u8>, bytes: &[u8]) -> Fallible<bool> {
+        let mut has_room = false;
+        if self.store.is_pending(self.cx, key)? {
+            self.store
+                .update(self.cx, key, Record::new(&(), &(), self.now.0), |_, mut row| {
+                    if let Some(page) = row.as_mut().filter(|page| page.value.len() < MAX_PAGE_BYTES) {
+                        page.value.extend_from_slice(bytes);
+                        has_room = true;
+                    }
+                    Ok(Some(row))
+                })?;
+        }
+        Ok(has_room)
+    }
+}
+
+/// One customer's rows during one record, timer or query.
+pub(super) struct Book<'a> {
+    pub(super) rows: &'a mut dyn Rows,
+    pub(super) settings: &'a Metering,
+    pub(super) customer: &'a str,
+    pub(super) head: &'a mut Head,
+    pub(super) output: &'a mut Vec<super::Output>,
+}
+
+pub(super) fn time_key(time: Time) -> [u8; 8] {
+    time.0.max(0).to_be_bytes()
+}
+
+impl Book<'_> {
+    pub(super) fn now(&self) -> Time {
+        self.head.as_of
+    }
+
+    /// Returns a key. A customer's name has no zero byte.
+    pub(super) fn key(&self, table: Table, parts: &[&[u8]]) -> Vec<u8> {
+        let mut key = Vec::with_capacity(self.customer.len() + 24);
+        key.extend_from_slice(self.customer.as_bytes());
+        key.extend([0, table as u8]);
+        parts.iter().for_each(|part| key.extend_from_slice(part));
+        key
+    }
+
+    pub(super) fn get<T: DeserializeOwned>(&mut self, key: &Vec<u8>) -> Fallible<Option<T>> {
+        Ok(self
+            .rows
+            .get(key)?
+            .map(|bytes| postcard::from_bytes(&bytes))
+            .transpose()?)
+    }
+
+    pub(super) fn put<T: Serialize>(&mut self, key: &Vec<u8>, value: &T) -> Fallible {
+        self.rows.put(key, Some(postcard::to_stdvec(value)?))
+    }
+
+    /// Visits the rows from the key `from` to the last one that starts with `through`, with the part of each key after its
+    /// table.
+    pub(super) fn scan(
+        &mut self,
+        table: Table,
+        (from, through): (&[u8], &[u8]),
+        direction: Direction,
+        mut visit: impl FnMut(&[u8], &[u8]) -> Fallible<bool>,
+    ) -> Fallible {
+        // No key continues with more than a digest's length of these bytes, because text has none.
+        let keys = self.key(table, &[from])..=self.key(table, &[through, &[u8::MAX; 24]]);
+        let skipped = self.customer.len() + 2;
+        let mut visit = |key: &[u8], value: &[u8]| visit(key.get(skipped..).unwrap_or_default(), value);
+        self.rows.scan((keys, direction), &mut visit)
+    }
+
+    /// Returns the rows whose keys start with `prefix`.
+    pub(super) fn all(&mut self, table: Table, prefix: &[u8]) -> Fallible<Vec<(Vec<u8>, Vec<u8>)>> {
+        let mut rows = Vec::new();
+        self.scan(table, (prefix, prefix), Direction::Forward, |key, value| {
+            rows.push((key.to_vec(), value.to_vec()));
+            Ok(true)
+        })?;
+        Ok(rows)
+    }
+
+    /// Deletes the rows whose keys start with `prefix`, and returns their number.
+    pub(super) fn delete_all(&mut self, table: Table, prefix: &[u8]) -> Fallible<usize> {
+        let rows = self.all(table, prefix)?;
+        for (key, _) in &rows {
+            self.rows.put(&self.key(table, &[key]), None)?;
+        }
+        Ok(rows.len())
+    }
+
+    pub(super) fn progress(&mut self) -> Fallible<Progress> {
+        Ok(self.get(&self.key(Table::Progress, &[]))?.unwrap_or_default())
+    }
+
+    /// Stores the progress, and sets the account's timer to the first time that it names.
+    pub(super) fn put_progress(&mut self, mut progress: Progress) -> Fallible {
+        let (stored, due) = (
+            self.progress()?,
+            [
+                progress.timer,
+                progress.pending_at,
+                progress.expires_at,
+                progress.deferred_at,
+            ],
+        );
+        // A timer that is no longer needed fires without effect.
+        progress.timer = due.into_iter().flatten().min().map(|due| due.max(self.now().plus(1)));
+        if let Some(due) = progress.timer.filter(|due| stored.timer != Some(*due)) {
+            self.output.push(super::Output::Timer(Timer::event_time(due.0)));
+        }
+        match progress == stored {
+            true => Ok(()),
+            false => self.put(&self.key(Table::Progress, &[]), &progress),
+        }
+    }
+}
+
+/// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+pub(super) enum AccountRow {
+    Head(Head),
+    /// A whole account in format 1, which its next change migrates.
+    Json(Vec<u8>),
+}
+
+pub(super) struct AccountRowSerde;
+
+const HEAD_VERSION: u8 = 2;
+
+impl Serde<AccountRow> for AccountRowSerde {
+    fn serialize(&self, topic: &str, row: &AccountRow, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        match row {
+            AccountRow::Head(head) => return Binary::<_, HEAD_VERSION>::default().serialize(topic, head, out),
+            AccountRow::Json(json) => out.extend_from_slice(json),
+        }
+        Ok(true)
+    }
+
+    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<AccountRow, SerdeError> {
+        match bytes {
+            Some(json @ [b'{', ..]) => Ok(AccountRow::Json(json.to_vec())),
+            _ => Binary::<_, HEAD_VERSION>::default()
+                .deserialize(topic, bytes)
+                .map(AccountRow::Head),
+        }
+    }
+
+    fn format(&self) -> String {
+        format!("metering {HEAD_VERSION}")
+    }
+
+    fn older_formats(&self) -> Vec<String> {
+        vec![crate::Account::shared().format()]
+    }
+}

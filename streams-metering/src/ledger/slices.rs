@@ -1,0 +1,356 @@
+//! Keeps the facts of usage in slices of event time.
+//!
+//! No slice straddles a change of period, plan or grant, so that rating needs only its tallies. A slice is also small, so that a
+//! backdated change splits it quickly.
+
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+use streams_dsl::Direction;
+
+use super::Fallible;
+use super::rows::{Book, Table, time_key};
+use crate::pipeline::counter;
+use crate::rating::{Contract, Fact, FactKind};
+use crate::{Counts, Time};
+
+/// Usage without a subscription has a slice per day, which waits as a whole.
+const DAY_MS: i64 = 86_400_000;
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Slice {
+    pub(super) id: u32,
+    pub(super) range: Range<Time>,
+    /// Whether it is in a period.
+    pub(super) is_covered: bool,
+    /// It has totals of format 1, which cannot be split.
+    pub(super) is_migrated: bool,
+    /// Some of its events were rejected after they had waited for a subscription.
+    pub(super) has_rejected: bool,
+    /// The times of its facts.
+    times: Range<Time>,
+    /// Outside periods, when its last event arrived or its period was cancelled.
+    pub(super) waits_since: Time,
+    facts: u32,
+    pub(super) pages: u32,
+    /// The facts and the pages that the stored tallies contain.
+    pub(super) folded: (u32, u32),
+    /// Outside periods, `billed` counts the pending events.
+    pub(super) counts: Counts,
+}
+
+impl Slice {
+    pub(super) fn unfolded(&self) -> u32 {
+        self.facts - self.folded.0
+    }
+
+    pub(super) fn mark_folded(&mut self) {
+        self.folded = (self.facts, self.pages);
+    }
+
+    /// Returns when its pending events are rejected. By then their ids are forgotten, so they can be sent again.
+    pub(super) fn pending_until(&self, horizon_ms: i64) -> Option<Time> {
+        let since = self.waits_since.max(self.times.end.plus(-1));
+        (!self.is_covered && self.counts.billed > 0).then(|| since.plus(horizon_ms))
+    }
+
+    /// Returns the counts as an account shows them.
+    pub(super) fn outcomes(&self) -> Counts {
+        let mut counts = self.counts;
+        if !self.is_covered {
+            counts.pending = std::mem::take(&mut counts.billed);
+        }
+        counts
+    }
+
+    fn note(&mut self, fact: &Fact) {
+        let first = if self.facts == 0 {
+            fact.time
+        } else {
+            self.times.start.min(fact.time)
+        };
+        (self.times, self.facts) = (first..self.times.end.max(fact.time.plus(1)), self.facts + 1);
+        let counts = &mut self.counts;
+        match fact.kind {
+            FactKind::Added => (counts.received, counts.billed) = (counts.received + 1, counts.billed + 1),
+            FactKind::Voided => (counts.billed, counts.voided) = (counts.billed.saturating_sub(1), counts.voided + 1),
+            FactKind::Unbilled | FactKind::Opening { .. } => {}
+        }
+    }
+}
+
+impl Book<'_> {
+    /// Makes the slice of `time` the head's, and returns it. Returns `None` if that time is no longer kept.
+    pub(super) fn slice_at(&mut self, time: Time) -> Fallible<Option<&mut Slice>> {
+        if !self
+            .head
+            .slice
+            .as_ref()
+            .is_some_and(|slice| slice.range.contains(&time))
+        {
+            if time < self.progress()?.kept_from {
+                return Ok(None);
+            }
+            self.park()?;
+            let previous = self.next_slice(time, Direction::Reverse)?;
+            self.head.slice = Some(match previous {
+                Some(slice) if slice.range.contains(&time) => slice,
+                _ => self.create_slice(time, previous.map_or(Time(0), |slice| slice.range.end))?,
+            });
+        }
+        Ok(self.head.slice.as_mut())
+    }
+
+    fn create_slice(&mut self, time: Time, earliest: Time) -> Fallible<Slice> {
+        let contract = self.contract()?;
+        let (mut range, is_covered) = contract.segment(time);
+        let next = self.next_slice(time, Direction::Forward)?;
+        range = range.start.max(earliest)..range.end.min(next.map_or(Time::MAX, |slice| slice.range.start));
+        if !is_covered {
+            let day = Time(time.0 - time.0.rem_euclid(DAY_MS));
+            range = range.start.max(day)..range.end.min(day.plus(DAY_MS));
+            let mut progress = self.progress()?;
+            progress.expires_at.get_or_insert(self.settings.expiry(range.end));
+            self.put_progress(progress)?;
+        }
+        let mut slice = self.new_slice(range, is_covered);
+        slice.is_migrated = is_covered && time < contract.migrated_until;
+        self.put_slice_row(&slice)?;
+        Ok(slice)
+    }
+
+    fn new_slice(&mut self, range: Range<Time>, is_covered: bool) -> Slice {
+        self.head.slices += 1;
+        Slice {
+            id: self.head.slices,
+            range,
+            is_covered,
+            ..Slice::default()
+        }
+    }
+
+    /// Returns the first slice that starts at `time` or beyond it in a direction.
+    fn next_slice(&mut self, time: Time, direction: Direction) -> Fallible<Option<Slice>> {
+        let (time, mut found) = (time_key(time), None);
+        let keys: (&[u8], &[u8]) = if direction == Direction::Forward {
+            (&time, &[])
+        } else {
+            (&[], &time)
+        };
+        self.scan(Table::Slices, keys, direction, |_, row| {
+            found = Some(postcard::from_bytes(row)?);
+            Ok(false)
+        })?;
+        Ok(found)
+    }
+
+    /// Returns the slices that end after `time`, in order.
+    pub(super) fn slices_from(&mut self, time: Time) -> Fallible<Vec<Slice>> {
+        let (mut slices, newest) = (Vec::new(), self.head.slice.clone());
+        self.scan(Table::Slices, (&[], &[]), Direction::Reverse, |_, row| {
+            let stored: Slice = postcard::from_bytes(row)?;
+            let slice = newest
+                .as_ref()
+                .filter(|newest| newest.id == stored.id)
+                .cloned()
+                .unwrap_or(stored);
+            let is_wanted = slice.range.end > time;
+            slices.extend(is_wanted.then_some(slice));
+            Ok(is_wanted)
+        })?;
+        slices.reverse();
+        Ok(slices)
+    }
+
+    /// Moves the head's slice to its row.
+    fn park(&mut self) -> Fallible {
+        self.head
+            .slice
+            .take()
+            .map_or(Ok(()), |slice| self.put_slice_row(&slice))
+    }
+
+    /// Stores a slice whose start has not changed.
+    pub(super) fn put_slice(&mut self, slice: Slice) -> Fallible {
+        match &mut self.head.slice {
+            Some(newest) if newest.id == slice.id => *newest = slice,
+            _ => self.put_slice_row(&slice)?,
+        }
+        Ok(())
+    }
+
+    fn put_slice_row(&mut self, slice: &Slice) -> Fallible {
+        self.put(&self.key(Table::Slices, &[&time_key(slice.range.start)]), slice)
+    }
+
+    fn delete_slice_row(&mut self, slice: &Slice) -> Fallible {
+        self.head.slice.take_if(|newest| newest.id == slice.id);
+        self.rows
+            .put(&self.key(Table::Slices, &[&time_key(slice.range.start)]), None)
+    }
+
+    /// Deletes a slice with its facts and tallies, and returns the number of rows.
+    pub(super) fn delete_slice(&mut self, slice: &Slice) -> Fallible<usize> {
+        self.delete_slice_row(slice)?;
+        let id = slice.id.to_be_bytes();
+        Ok(1 + self.delete_all(Table::Facts, &id)? + self.delete_all(Table::Tallies, &id)?)
+    }
+
+    /// Adds a fact to the head's slice, which must contain its time. A full slice ends before a fact that is later than all of
+    /// its own. Earlier facts can double it before it is split.
+    pub(super) fn add_fact(&mut self, fact: &Fact) -> Fallible {
+        let mut slice = self.head.slice.take().ok_or("the fact has no slice")?;
+        let full = self.settings.slice_facts;
+        let (is_full, is_last) = (slice.facts >= full && !slice.is_migrated, fact.time >= slice.times.end);
+        if is_full && is_last {
+            let end = std::mem::replace(&mut slice.range.end, fact.time);
+            self.fold(&mut slice)?;
+            self.put_slice_row(&slice)?;
+            slice = self.new_slice(fact.time..end, slice.is_covered);
+            self.put_slice_row(&slice)?;
+        }
+        let was_waiting = slice.counts.billed > 0;
+        self.append(&mut slice, fact)?;
+        self.change_levels(fact)?;
+        if !slice.is_covered && fact.kind == FactKind::Added {
+            slice.waits_since = self.now();
+            if !was_waiting {
+                self.watch_pending(&slice)?;
+            }
+        }
+        // A tally cannot take back its extreme by itself.
+        let voids_extreme =
+            fact.kind == FactKind::Voided && fact.readings.iter().any(|reading| reading.aggregation.is_extreme());
+        if voids_extreme || self.is_batch_complete(&slice) {
+            self.fold(&mut slice)?;
+        }
+        if is_full && slice.facts >= 2 * full && slice.times.end > slice.times.start.plus(1) {
+            let facts = self.facts_by_time(&slice)?;
+            let median = facts.get(facts.len() / 2).map_or(slice.times.start, |fact| fact.time);
+            let (cut, is_covered) = (median.max(slice.times.start.plus(1)), slice.is_covered);
+            let half = |time| (if time < cut { Time(0)..cut } else { cut..Time::MAX }, is_covered);
+            return self.repack(&slice, &facts, half).map(drop);
+        }
+        self.head.slice = Some(slice);
+        Ok(())
+    }
+
+    /// Facts are added to the stored tallies in batches, so that most events write none.
+    fn is_batch_complete(&self, slice: &Slice) -> bool {
+        slice.unfolded() > self.settings.slice_facts / 16 + 1
+    }
+
+    fn append(&mut self, slice: &mut Slice, fact: &Fact) -> Fallible {
+        let bytes = postcard::to_extend(fact, Vec::with_capacity(128))?;
+        let key = |page: u32| self.key(Table::Facts, &[&slice.id.to_be_bytes(), &page.to_be_bytes()]);
+        let last = (slice.pages > slice.folded.1).then(|| key(slice.pages - 1));
+        if !last.map_or(Ok(false), |last| self.rows.append(&last, &bytes))? {
+            let key = self.key(Table::Facts, &[&slice.id.to_be_bytes(), &slice.pages.to_be_bytes()]);
+            self.rows.put(&key, Some(bytes))?;
+            slice.pages += 1;
+        }
+        slice.note(fact);
+        Ok(())
+    }
+
+    /// Returns the facts of a slice from a page on, in the order of their arrival.
+    pub(super) fn facts(&mut self, slice: &Slice, page: u32) -> Fallible<Vec<Fact>> {
+        let (id, mut facts) = (slice.id.to_be_bytes(), Vec::new());
+        if page < slice.pages {
+            let from = [id, page.to_be_bytes()].concat();
+            self.scan(Table::Facts, (&from, &id), Direction::Forward, |_, mut page| {
+                while !page.is_empty() {
+                    let (fact, rest) = postcard::take_from_bytes(page)?;
+                    facts.push(fact);
+                    page = rest;
+                }
+                Ok(true)
+            })?;
+        }
+        Ok(facts)
+    }
+
+    /// Returns the facts of a slice by time. A void stays after its event.
+    pub(super) fn facts_by_time(&mut self, slice: &Slice) -> Fallible<Vec<Fact>> {
+        let mut facts = self.facts(slice, 0)?;
+        facts.sort_by_key(|fact| fact.time);
+        Ok(facts)
+    }
+
+    /// Replaces a slice by one for each segment that has any of `facts`, which are sorted by time. Returns the new slices.
+    pub(super) fn repack(
+        &mut self,
+        old: &Slice,
+        facts: &[Fact],
+        segment: impl Fn(Time) -> (Range<Time>, bool),
+    ) -> Fallible<Vec<Slice>> {
+        self.delete_slice(old)?;
+        let (mut slices, mut rest, mut uncounted) = (Vec::new(), facts, old.counts);
+        while slices.is_empty() || !rest.is_empty() {
+            let (range, is_covered) = segment(rest.first().map_or(old.range.start, |fact| fact.time));
+            let mut slice = self.new_slice(
+                range.start.max(old.range.start)..range.end.min(old.range.end),
+                is_covered,
+            );
+            (slice.has_rejected, slice.waits_since) = (old.has_rejected, old.waits_since);
+            let (own, later) = rest.split_at(rest.partition_point(|fact| fact.time < range.end));
+            own.iter().try_for_each(|fact| self.append(&mut slice, fact))?;
+            if self.is_batch_complete(&slice) || slice.counts.voided > 0 {
+                self.fold(&mut slice)?;
+            }
+            uncounted.combine(&slice.counts, u64::saturating_sub);
+            slices.push(slice);
+            rest = later;
+        }
+        // Retries and rejects are not facts, so they stay with the first part.
+        slices.iter_mut().take(1).for_each(|first| first.counts.add(&uncounted));
+        slices.iter().try_for_each(|slice| self.put_slice_row(slice))?;
+        Ok(slices)
+    }
+
+    /// Fits the slices that end after `from` to a contract that has changed, and is already stored.
+    pub(super) fn align(&mut self, contract: &Contract, from: Time) -> Fallible {
+        for old in self.slices_from(from)? {
+            let (segment, is_covered) = contract.segment(if old.facts > 0 {
+                old.times.start
+            } else {
+                old.range.start
+            });
+            let range = segment.start.max(old.range.start)..segment.end.min(old.range.end);
+            if (&range, is_covered) == (&old.range, old.is_covered) {
+                continue;
+            }
+            let slices = if old.times.end > range.end {
+                let facts = self.facts_by_time(&old)?;
+                self.repack(&old, &facts, |time| contract.segment(time))?
+            } else {
+                self.delete_slice_row(&old)?;
+                vec![Slice {
+                    range,
+                    is_covered,
+                    ..old.clone()
+                }]
+            };
+            for mut slice in slices {
+                let events = slice.counts.billed;
+                if slice.is_covered && !old.is_covered {
+                    counter("released").increment(events);
+                    counter("billed").increment(events);
+                } else if old.is_covered && !slice.is_covered {
+                    counter("held").increment(events);
+                    slice.waits_since = self.now();
+                    self.watch_pending(&slice)?;
+                }
+                self.put_slice_row(&slice)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn watch_pending(&mut self, slice: &Slice) -> Fallible {
+        let mut progress = self.progress()?;
+        let due = slice.pending_until(self.settings.horizon_ms);
+        progress.pending_at = progress.pending_at.into_iter().chain(due).min();
+        self.put_progress(progress)
+    }
+}

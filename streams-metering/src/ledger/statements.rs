@@ -1,0 +1,202 @@
+//! Issues statements. A correction is the rating of today's facts minus what was issued.
+
+use super::rows::{Book, Table};
+use super::window::{PeriodRow, Window};
+use super::{Fallible, Output};
+use crate::account::{Detail, LineTotal};
+use crate::pipeline::wire::digest;
+use crate::rating::{Contract, Rated};
+use crate::{Decimal, Drawn, Group, Line, LinePage, Period, PeriodState, Statement, StatementKind, lines};
+
+impl Book<'_> {
+    /// Emits the statements of a period that are due.
+    pub(super) fn issue(
+        &mut self,
+        contract: &mut Contract,
+        row: &mut PeriodRow,
+        period: &Rated,
+        window: &Window,
+    ) -> Fallible {
+        let is_closed = self.now() >= period.range.end.plus(self.settings.grace_ms);
+        if self.now() < period.range.end || (row.state != PeriodState::Open && !is_closed) {
+            return Ok(());
+        }
+        if row.state == PeriodState::Final && row.currency != period.plan.currency {
+            self.correct(contract, row, &[], &Drawn::default())?;
+        }
+        (row.end, row.rounding) = (period.range.end, period.plan.rounding);
+        row.currency.clone_from(&period.plan.currency);
+        if row.state == PeriodState::Open {
+            row.state = PeriodState::Draft;
+            self.emit(
+                row,
+                (StatementKind::Draft, "draft"),
+                &period.lines,
+                &period.drawn.credits(),
+            );
+        }
+        if !is_closed {
+            return Ok(());
+        }
+        if row.state == PeriodState::Draft {
+            row.state = PeriodState::Final;
+            self.emit(
+                row,
+                (StatementKind::Final, "final"),
+                &period.lines,
+                &period.drawn.credits(),
+            );
+            self.put_issued(row, &[], &period.lines)?;
+            note_draws(contract, row, &period.drawn);
+        } else {
+            self.correct(contract, row, &period.lines, &period.drawn)?;
+        }
+        self.head.final_until = self.head.final_until.max(row.end);
+
+        let shown = self.period(row, period, window);
+        let published = digest([serde_json::to_string(&shown)?.as_str()]);
+        if row.published.replace(published) != Some(published) {
+            let until = self.settings.expiry(period.whole.end);
+            self.output
+                .push(Output::Period(shown.id.clone(), Some(Box::new(shown)), until));
+        }
+        Ok(())
+    }
+
+    /// Takes back what was issued for a period that no longer exists.
+    pub(super) fn withdraw(&mut self, contract: &mut Contract, row: &mut PeriodRow) -> Fallible {
+        if row.published.take().is_some() {
+            self.correct(contract, row, &[], &Drawn::default())?;
+            self.output
+                .push(Output::Period(row.id(self.customer), None, self.now()));
+        }
+        Ok(())
+    }
+
+    fn correct(&mut self, contract: &mut Contract, row: &mut PeriodRow, lines: &[Line], drawn: &Drawn) -> Fallible {
+        let pages = self.all(Table::Issued, &row.key())?;
+        let mut issued = Vec::new();
+        for (_, json) in &pages {
+            issued.extend(serde_json::from_slice::<Vec<Line>>(json)?);
+        }
+        let (changes, credits) = (
+            lines::difference(&issued, lines),
+            &drawn.credits() - &row.drawn.credits(),
+        );
+        if !changes.is_empty() || !credits.is_zero() {
+            row.corrections += 1;
+            let name = format!("correction-{}", row.corrections);
+            self.emit(row, (StatementKind::Correction, &name), &changes, &credits);
+            self.put_issued(row, &pages, lines)?;
+        }
+        note_draws(contract, row, drawn);
+        Ok(())
+    }
+
+    /// Replaces the `stored` pages of a period's issued lines.
+    pub(super) fn put_issued(&mut self, row: &PeriodRow, stored: &[(Vec<u8>, Vec<u8>)], lines: &[Line]) -> Fallible {
+        let pages = lines::pages(lines);
+        for number in 0..pages.len().max(stored.len()) {
+            let json = pages.get(number).map(serde_json::to_vec).transpose()?;
+            if json.as_ref() != stored.get(number).map(|(_, json)| json) {
+                let key = self.key(Table::Issued, &[&row.key(), &u32::try_from(number)?.to_be_bytes()]);
+                self.rows.put(&key, json)?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn emit(
+        &mut self,
+        row: &PeriodRow,
+        (kind, name): (StatementKind, &str),
+        lines: &[Line],
+        credits: &Decimal,
+    ) {
+        let id = format!("{}/{name}", row.id(self.customer));
+        let pages = Some(lines::pages(lines))
+            .filter(|pages| pages.len() > 1)
+            .unwrap_or_default();
+        for (number, page) in (1..).zip(&pages) {
+            let (page, until) = (LinePage { lines: page.to_vec() }, self.settings.expiry(self.now()));
+            self.output.push(Output::Page(format!("{id}/{number:06}"), page, until));
+        }
+        // Adding a rounded zero gives all amounts the plan's decimal places.
+        let zero = Decimal::default().round(row.rounding);
+        let (total, credits) = (&zero + &lines.iter().map(|line| &line.amount).sum(), &zero + credits);
+        self.output.push(Output::Statement(Statement {
+            id,
+            kind,
+            customer: self.customer.to_owned(),
+            subscription: name_of(row),
+            start: row.start,
+            end: row.end,
+            currency: row.currency.clone(),
+            lines: if pages.is_empty() {
+                lines.to_vec()
+            } else {
+                lines::summary(lines)
+            },
+            detail_pages: pages.len(),
+            due: &total - &credits,
+            total,
+            credits,
+        }));
+    }
+
+    /// Returns a period as queries show it.
+    pub(super) fn period(&self, row: &PeriodRow, period: &Rated, window: &Window) -> Period {
+        let is_large = lines::pages(&period.lines).len() > 1;
+        let by_meter = period.totals.chunk_by(|a, b| a.meter == b.meter).filter_map(|totals| {
+            Some(LineTotal {
+                meter: totals.first()?.meter.clone(),
+                group: Group::new(),
+                quantity: totals.iter().map(|total| &total.quantity).collect(),
+                priced: None,
+                offsets: Vec::new(),
+                state: None,
+            })
+        });
+        Period {
+            id: row.id(self.customer),
+            subscription: name_of(row),
+            start: period.range.start,
+            end: period.range.end,
+            state: if self.now() < period.range.end {
+                PeriodState::Open
+            } else {
+                row.state
+            },
+            total: period.lines.iter().map(|line| &line.amount).sum(),
+            drawn: period.drawn.clone(),
+            counts: window.counts(&period.range),
+            plan: period.plan.clone(),
+            whole: period.whole.clone(),
+            usage: if is_large {
+                by_meter.collect()
+            } else {
+                period.totals.clone()
+            },
+            corrections: row.corrections,
+            detail: Detail::Lines {
+                lines: if is_large {
+                    lines::summary(&period.lines)
+                } else {
+                    period.lines.clone()
+                },
+            },
+        }
+    }
+}
+
+fn name_of(row: &PeriodRow) -> Option<String> {
+    Some(row.subscription.clone()).filter(|name| !name.is_empty())
+}
+
+fn note_draws(contract: &mut Contract, row: &mut PeriodRow, drawn: &Drawn) {
+    if row.drawn != *drawn {
+        contract.note_draws(&row.drawn, row.end, -1);
+        contract.note_draws(drawn, row.end, 1);
+        row.drawn = drawn.clone();
+    }
+}

@@ -1,0 +1,128 @@
+//! The stored aggregates of facts. They are only a cache: the facts of a slice give its tallies again.
+
+use streams_dsl::Direction;
+
+use super::Fallible;
+use super::rows::{Book, Table};
+use super::slices::Slice;
+use crate::Decimal;
+use crate::meter::Aggregation;
+use crate::pipeline::wire::digest;
+use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, Usage};
+
+type LineDigest = [u8; 12];
+
+fn line_digest(line: &LineKey) -> LineDigest {
+    let (aggregation, group) = (line.aggregation.name(), line.group.iter());
+    let group = group.flat_map(|(name, value)| [name.as_str(), value]);
+    digest([aggregation, &line.meter].into_iter().chain(group))
+}
+
+impl Book<'_> {
+    /// Adds a fact's changes to the levels.
+    pub(super) fn change_levels(&mut self, fact: &Fact) -> Fallible {
+        for reading in fact
+            .readings
+            .iter()
+            .filter(|reading| reading.aggregation == Aggregation::Level)
+        {
+            let line = LineKey::of(reading);
+            let key = self.key(Table::Levels, &[&line_digest(&line)]);
+            let mut level = self
+                .get(&key)?
+                .map_or_else(Decimal::default, |(_, level): (LineKey, _)| level);
+            match fact.kind {
+                FactKind::Voided => level -= &reading.value,
+                _ => level += &reading.value,
+            }
+            match level.is_zero() {
+                true => self.rows.put(&key, None)?,
+                false => self.put(&key, &(line, level))?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the slice's new facts to its stored tallies.
+    pub(super) fn fold(&mut self, slice: &mut Slice) -> Fallible {
+        let (contract, id) = (self.contract()?, slice.id.to_be_bytes());
+        let bounds = contract.event_bounds(slice.range.start);
+        let mut incomplete = Vec::new();
+        for (line, mut tally) in Tally::all(&self.facts(slice, slice.folded.1)?, &bounds) {
+            let key = self.key(Table::Tallies, &[&id, &line_digest(&line)]);
+            for (member, count) in std::mem::take(&mut tally.members) {
+                let key = [&key, &[0][..], member.as_bytes()].concat();
+                let count = count + self.get::<i64>(&key)?.unwrap_or(0);
+                self.put(&key, &count)?;
+            }
+            let known = if slice.folded.0 > 0 {
+                self.get::<(LineKey, Tally)>(&key)?
+            } else {
+                None
+            };
+            if let Some((_, mut known)) = known {
+                if !known.merge(tally, line.aggregation) || known.bounds() != bounds(&line) {
+                    incomplete.push((key, line));
+                    continue;
+                }
+                tally = known;
+            }
+            self.put(&key, &(line, tally))?;
+        }
+        if !incomplete.is_empty() {
+            let all = Tally::all(&self.facts(slice, 0)?, &bounds);
+            for (key, line) in incomplete {
+                self.put(&key, &all.get_key_value(&line).ok_or("a tally has no facts")?)?;
+            }
+        }
+        slice.mark_folded();
+        Ok(())
+    }
+
+    /// Returns the tallies of all the facts of a slice, as `contract` prices them.
+    fn tallies(&mut self, slice: &Slice, contract: &Contract) -> Fallible<Tallies> {
+        let (id, mut stored) = (slice.id.to_be_bytes(), Vec::<(LineKey, Tally)>::new());
+        if slice.folded.0 > 0 {
+            self.scan(Table::Tallies, (&id, &id), Direction::Forward, |key, row| {
+                match (key.get(id.len() + size_of::<LineDigest>() + 1..), stored.last_mut()) {
+                    (Some(member), Some((_, tally))) => {
+                        tally
+                            .members
+                            .insert(String::from_utf8(member.to_vec())?, postcard::from_bytes(row)?);
+                    }
+                    _ => stored.push(postcard::from_bytes(row)?),
+                }
+                Ok(true)
+            })?;
+        }
+        let bounds = contract.event_bounds(slice.range.start);
+        let mut tallies = Tally::all(&self.facts(slice, slice.folded.1)?, &bounds);
+        for (line, mut tally) in stored {
+            let is_complete = tallies
+                .remove(&line)
+                .is_none_or(|later| tally.merge(later, line.aggregation));
+            match bounds(&line) {
+                bounds if is_complete && bounds == tally.bounds() => {}
+                None if is_complete => tally.fees = None,
+                _ => return Ok(Tally::all(&self.facts(slice, 0)?, &bounds)),
+            }
+            tallies.insert(line, tally);
+        }
+        Ok(tallies)
+    }
+
+    /// Returns the usage in `slices`, which must be all from some time on.
+    pub(super) fn usage(&mut self, slices: &[Slice], contract: &Contract) -> Fallible<Usage> {
+        let mut usage = Usage::new();
+        for slice in slices {
+            for (line, tally) in self.tallies(slice, contract)? {
+                usage.entry(line).or_default().tallies.push((slice.range.start, tally));
+            }
+        }
+        for (_, row) in self.all(Table::Levels, &[])? {
+            let (line, level) = postcard::from_bytes(&row)?;
+            usage.entry(line).or_default().level = level;
+        }
+        Ok(usage)
+    }
+}

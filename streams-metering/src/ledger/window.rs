@@ -1,0 +1,153 @@
+//! Rates the periods of an account from some time on.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+use streams_dsl::Direction;
+
+use super::Fallible;
+use super::rows::{Book, Table, time_key};
+use super::slices::Slice;
+use crate::rating::{self, Balance, Contract, Facts, Opening, Rated};
+use crate::{Counts, Decimal, Drawn, PeriodState, Rounding, Time};
+
+/// What has been emitted for a period. The row stays if a backdated command removes the period, so that no id is used again.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(super) struct PeriodRow {
+    pub(super) start: Time,
+    pub(super) subscription: String,
+    /// The end, currency and rounding of the last statement.
+    pub(super) end: Time,
+    pub(super) currency: String,
+    pub(super) rounding: Rounding,
+    pub(super) state: PeriodState,
+    pub(super) corrections: u32,
+    /// The highest level that each threshold has reported.
+    pub(super) peaks: BTreeMap<String, Decimal>,
+    /// The draws of the final statement with its corrections.
+    pub(super) drawn: Drawn,
+    pub(super) opening: Option<Opening>,
+    /// The digest of its row in the store of final periods.
+    pub(super) published: Option<[u8; 8]>,
+}
+
+/// The periods that a change at some time can affect.
+pub(super) struct Window {
+    /// The periods that end after its start are rated, up to its end.
+    pub(super) range: Range<Time>,
+    /// The rows of those periods and of removed ones, by their keys.
+    pub(super) rows: BTreeMap<Vec<u8>, PeriodRow>,
+    /// All slices from the start of the first period on.
+    pub(super) slices: Vec<Slice>,
+    /// That start.
+    first: Time,
+}
+
+pub(super) fn period_key(start: Time, subscription: &str) -> Vec<u8> {
+    [&time_key(start), subscription.as_bytes(), &[0]].concat()
+}
+
+impl PeriodRow {
+    pub(super) fn new(period: &Rated) -> Self {
+        PeriodRow {
+            start: period.range.start,
+            subscription: period.subscription.clone(),
+            end: period.range.end,
+            currency: period.plan.currency.clone(),
+            rounding: period.plan.rounding,
+            state: PeriodState::Open,
+            corrections: 0,
+            peaks: BTreeMap::new(),
+            drawn: Drawn::default(),
+            opening: None,
+            published: None,
+        }
+    }
+
+    pub(super) fn key(&self) -> Vec<u8> {
+        period_key(self.start, &self.subscription)
+    }
+
+    pub(super) fn id(&self, customer: &str) -> String {
+        match &*self.subscription {
+            "" => format!("{customer}/{}", self.start),
+            name => format!("{customer}/{}@{name}", self.start),
+        }
+    }
+}
+
+impl Window {
+    /// Returns the counts of the events in a period.
+    pub(super) fn counts(&self, period: &Range<Time>) -> Counts {
+        let first = self.slices.partition_point(|slice| slice.range.start < period.start);
+        let slices = self
+            .slices
+            .iter()
+            .skip(first)
+            .take_while(|slice| slice.range.start < period.end);
+        let mut counts = Counts::default();
+        slices.for_each(|slice| counts.add(&slice.outcomes()));
+        counts
+    }
+}
+
+impl Book<'_> {
+    /// Returns the periods from `from` on, with all that overlap them, because they draw on the same grants.
+    pub(super) fn window(&mut self, contract: &Contract, from: Time) -> Fallible<Window> {
+        let from = contract.uncut_before(from, self.progress()?.kept_from);
+        let (first, mut rows) = (contract.first_start(from), BTreeMap::new());
+        let straddling = contract.spans(from, from);
+        self.scan(
+            Table::Periods,
+            (&time_key(first), &[]),
+            Direction::Forward,
+            |key, row| {
+                let row: PeriodRow = postcard::from_bytes(row)?;
+                let mut spans = straddling.iter();
+                if row.start >= from
+                    || spans.any(|span| (span.range.start, span.subscription) == (row.start, &row.subscription))
+                {
+                    rows.insert(key.to_vec(), row);
+                }
+                Ok(true)
+            },
+        )?;
+        Ok(Window {
+            range: from..Time::MAX,
+            rows,
+            slices: self.slices_from(first)?,
+            first,
+        })
+    }
+
+    /// Rates a window's periods from today's facts, whatever was issued for them.
+    pub(super) fn rate(
+        &mut self,
+        contract: &Contract,
+        window: &Window,
+        is_detailed: bool,
+    ) -> Fallible<(Vec<Rated>, Vec<Balance>)> {
+        let mut contract = Cow::Borrowed(contract);
+        for row in window.rows.values().filter(|row| !row.drawn.grants.is_empty()) {
+            contract.to_mut().note_draws(&row.drawn, row.end, -1);
+        }
+        let spans = contract.spans(window.first, self.now().min(window.range.end.plus(-1)));
+        let rows = spans
+            .iter()
+            .map(|span| window.rows.get(&period_key(span.range.start, span.subscription)));
+        let facts = Facts {
+            contract: &contract,
+            range: window.range.clone(),
+            spans: &spans,
+            openings: rows.map(|row| row?.opening.as_ref()).collect(),
+            usage: &self.usage(&window.slices, &contract)?,
+        };
+        Ok(rating::rate(&facts, self.now(), is_detailed))
+    }
+
+    pub(super) fn put_period_row(&mut self, row: &PeriodRow) -> Fallible {
+        self.put(&self.key(Table::Periods, &[&row.key()]), row)
+    }
+}

@@ -1,0 +1,80 @@
+//! Remembers that the horizon was shorter, because the ids of that time still expire early.
+
+use streams_dsl::TaskContext;
+
+use crate::Time;
+
+/// An event's time can be this far ahead of its arrival.
+const AHEAD_MS: i64 = 86_400_000;
+
+/// Reads a number from the task's committed clocks. Those only grow, so it is the difference of two.
+fn get(cx: &mut TaskContext, name: &str) -> i64 {
+    let [up, down] = ['+', '-'].map(|sign| cx.operator_time(&format!("~{name}{sign}")));
+    cx.observed(up).max(0) - cx.observed(down).max(0)
+}
+
+fn set(cx: &mut TaskContext, name: &str, value: i64) {
+    let change = value - get(cx, name);
+    let clock = cx.operator_time(&format!("~{name}{}", if change < 0 { '-' } else { '+' }));
+    if change != 0 {
+        cx.advance_clock(clock, cx.observed(clock).max(0) + change.abs());
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Horizon {
+    current_ms: i64,
+    /// The horizon of the events up to a time.
+    shorter: (Time, i64),
+}
+
+const NAMES: [&str; 3] = ["horizon", "shorter", "grown"];
+
+impl Horizon {
+    /// Makes the task's commits keep the clocks.
+    pub(super) fn keep(cx: &mut TaskContext) {
+        for name in NAMES {
+            get(cx, name);
+        }
+    }
+
+    /// Records the configured horizon. `sampled_ms` is the lifetime of a stored id, for state that has no record.
+    pub(super) fn open(cx: &mut TaskContext, now: Time, current_ms: i64, sampled_ms: Option<i64>) -> Self {
+        let [recorded_ms, mut shorter_ms, mut grown_ms] = NAMES.map(|name| get(cx, name));
+        let previous_ms = if recorded_ms > 0 {
+            recorded_ms
+        } else {
+            sampled_ms.unwrap_or(current_ms)
+        };
+        if previous_ms < current_ms {
+            let is_recent = shorter_ms > 0 && grown_ms + AHEAD_MS + current_ms > now.0;
+            (shorter_ms, grown_ms) = (
+                if is_recent {
+                    shorter_ms.min(previous_ms)
+                } else {
+                    previous_ms
+                },
+                now.0,
+            );
+        }
+        for (name, value) in NAMES.into_iter().zip([current_ms, shorter_ms, grown_ms]) {
+            set(cx, name, value);
+        }
+        let until = if shorter_ms > 0 {
+            Time(grown_ms + AHEAD_MS)
+        } else {
+            Time(-1)
+        };
+        Horizon {
+            current_ms,
+            shorter: (until, shorter_ms.min(current_ms)),
+        }
+    }
+
+    /// Returns the earliest time of an event whose id is certainly remembered.
+    pub(super) fn start(&self, now: Time) -> Time {
+        let (until, shorter_ms) = self.shorter;
+        now.plus(1 - self.current_ms)
+            .max(now.plus(1 - shorter_ms).min(until.plus(1)))
+    }
+}

@@ -1,0 +1,313 @@
+//! What a customer has agreed to over time, and the periods that follow from it.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Credit, LineKey};
+use crate::{Percentage, PricePlan, Schedule, Time};
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Cycle {
+    Schedule(Schedule),
+    /// The one period of terms that were reconstructed from an earlier release's state, as scheduled, and its real start.
+    Once(Range<Time>, Time),
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Terms {
+    pub(crate) cycle: Cycle,
+    pub(crate) plan: PricePlan,
+    pub(crate) keeps_period: bool,
+}
+
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Timeline {
+    /// The terms from each time on. `None` is a cancellation.
+    pub(crate) terms: BTreeMap<Time, Option<Terms>>,
+    /// By the start of a period: a plan that replaces its own up to some time.
+    pub(crate) rerated: BTreeMap<Time, (Time, PricePlan)>,
+    /// A key of `terms` that was moved up to the first period that is kept, and the time at which those terms began.
+    pub(crate) moved: Option<(Time, Time)>,
+}
+
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Contract {
+    /// By name, which is empty for the unnamed one.
+    pub(crate) subscriptions: BTreeMap<String, Timeline>,
+    pub(crate) grants: BTreeMap<String, Credit>,
+    /// Before this time, the usage is known only as an earlier release's totals, which cannot be cut.
+    pub(crate) migrated_until: Time,
+}
+
+/// A billing period, in parts with one plan each.
+pub(crate) struct Span<'c> {
+    pub(crate) subscription: &'c str,
+    pub(crate) range: Range<Time>,
+    /// The period as the schedule has it, over which fees and minimums are prorated.
+    pub(crate) whole: Range<Time>,
+    pub(crate) parts: Vec<(Range<Time>, &'c PricePlan)>,
+    first_plan: &'c PricePlan,
+}
+
+impl<'c> Span<'c> {
+    /// Returns the plan of the last part that has started by `time`.
+    pub(crate) fn plan_at(&self, time: Time) -> &'c PricePlan {
+        let part = self.parts.iter().rfind(|(part, _)| part.start <= time);
+        part.map_or(self.first_plan, |(_, plan)| plan)
+    }
+}
+
+impl Cycle {
+    fn period_of(&self, time: Time) -> Range<Time> {
+        match self {
+            Cycle::Schedule(schedule) => schedule.period_of(time),
+            Cycle::Once(period, _) => period.clone(),
+        }
+    }
+}
+
+impl Terms {
+    pub(crate) fn is_same(a: Option<&Terms>, b: Option<&Terms>) -> bool {
+        a.map(|terms| (&terms.cycle, &terms.plan)) == b.map(|terms| (&terms.cycle, &terms.plan))
+    }
+}
+
+impl Timeline {
+    pub(crate) fn at(&self, time: Time) -> Option<&Terms> {
+        self.terms.range(..=time).next_back()?.1.as_ref()
+    }
+
+    /// Returns when the terms that are in force at `time` began.
+    pub(crate) fn last_change(&self, time: Time) -> Option<Time> {
+        let (from, _) = self.terms.range(..=time).next_back()?;
+        Some(
+            self.moved
+                .filter(|(key, _)| key == from)
+                .map_or(*from, |(_, began)| began),
+        )
+    }
+
+    /// Sets the terms from `at` to the next change. Terms that change nothing are kept, because others may be put before them.
+    /// A cancellation also withdraws all later changes.
+    pub(crate) fn change(&mut self, at: Time, terms: Option<Terms>) {
+        if terms.is_none() {
+            self.terms.split_off(&at);
+        }
+        if !Terms::is_same(self.at(at), terms.as_ref()) || terms.is_none() {
+            let next = self
+                .terms
+                .range(at.plus(1)..)
+                .next()
+                .map_or(Time::MAX, |(from, _)| *from);
+            self.rerated.retain(|start, (until, _)| {
+                if *start < at {
+                    *until = at.min(*until);
+                }
+                !(at..next).contains(start)
+            });
+        }
+        self.terms.insert(at, terms);
+    }
+
+    /// Returns the terms that differ from their predecessor.
+    fn changes(&self) -> Vec<(Time, Option<&Terms>)> {
+        let mut changes = Vec::from_iter(self.terms.iter().map(|(from, terms)| (*from, terms.as_ref())));
+        changes.dedup_by(|next, previous| Terms::is_same(next.1, previous.1));
+        changes
+    }
+
+    /// Returns the periods that end after `from` and start by `until`.
+    pub(crate) fn spans<'c>(&'c self, subscription: &'c str, from: Time, until: Time) -> Vec<Span<'c>> {
+        let (changes, mut spans) = (self.changes(), Vec::new());
+        let end_of = |at: usize| changes.get(at + 1).map_or(Time::MAX, |(from, _)| *from);
+        let (mut at, mut start) = (0, Time(0));
+        while let Some(&(since, terms)) = changes.get(at) {
+            start = start.max(since);
+            if start > until {
+                break;
+            }
+            let Some(mut terms) = terms.filter(|_| start < end_of(at)) else {
+                at += 1;
+                continue;
+            };
+            let whole = terms.cycle.period_of(start.max(from.min(end_of(at).plus(-1))));
+            start = start.max(whole.start);
+            let (first, mut parts) = ((start, &terms.plan), Vec::new());
+            loop {
+                let end = whole.end.min(end_of(at));
+                parts.push((start..end, &terms.plan));
+                start = end;
+                let continues =
+                    |next: &&Terms| next.keeps_period && next.plan.plan.currency == terms.plan.plan.currency;
+                match changes.get(at + 1).and_then(|(_, next)| next.filter(continues)) {
+                    Some(next) if end < whole.end => (at, terms) = (at + 1, next),
+                    _ => break,
+                }
+            }
+            if start <= first.0 {
+                // The schedule has no further period.
+                (at, start) = (at + 1, first.0);
+            } else if start > from && first.0 <= until {
+                spans.push(self.span(subscription, whole, parts, first.1));
+            }
+        }
+        spans
+    }
+
+    fn span<'c>(
+        &'c self,
+        subscription: &'c str,
+        whole: Range<Time>,
+        mut parts: Vec<(Range<Time>, &'c PricePlan)>,
+        mut first_plan: &'c PricePlan,
+    ) -> Span<'c> {
+        let (starts, ends) = (
+            parts.first().map(|(part, _)| part.start),
+            parts.last().map(|(part, _)| part.end),
+        );
+        let range = starts.unwrap_or(whole.start)..ends.unwrap_or(whole.end);
+        // A backdated command may have moved the start.
+        let rerated = self.rerated.range(range.clone()).next().map(|(_, rerated)| rerated);
+        if let Some((until, plan)) = rerated.filter(|(_, plan)| plan.plan.currency == first_plan.plan.currency) {
+            let until = range.end.min(*until);
+            parts.retain_mut(|(part, _)| {
+                part.start = part.start.max(until);
+                !part.is_empty()
+            });
+            parts.insert(0, (range.start..until, plan));
+            first_plan = plan;
+        }
+        Span {
+            subscription,
+            range,
+            whole,
+            parts,
+            first_plan,
+        }
+    }
+
+    /// Forgets what precedes the period that contains `time`, or else `time` itself.
+    fn forget_before(&mut self, time: Time) {
+        let start = self.spans("", time, time).first().map_or(time, |span| span.range.start);
+        if self.terms.range(..=start).count() < 2
+            && self.rerated.range(..start).next().is_none()
+            && self.moved.is_none()
+        {
+            return;
+        }
+        self.moved = self.last_change(start).map(|began| (start, began)).or(self.moved);
+        let in_force = self.terms.range(..=start).next_back().map(|(_, terms)| terms.clone());
+        (self.terms, self.rerated) = (self.terms.split_off(&start), self.rerated.split_off(&start));
+        self.terms.extend(in_force.map(|terms| (start, terms)));
+    }
+}
+
+impl Contract {
+    /// Returns the periods that end after `from` and start by `until`, in the order of their starts.
+    pub(crate) fn spans(&self, from: Time, until: Time) -> Vec<Span<'_>> {
+        let timelines = self.subscriptions.iter();
+        let mut spans = Vec::from_iter(timelines.flat_map(|(name, timeline)| timeline.spans(name, from, until)));
+        spans.sort_by_key(|span| span.range.start);
+        spans
+    }
+
+    /// Returns the earliest start of the periods that contain `time`, or else `time`.
+    pub(crate) fn first_start(&self, time: Time) -> Time {
+        self.spans(time, time).first().map_or(time, |span| span.range.start)
+    }
+
+    /// Returns the last time from `floor` to `time` that no period straddles, or else `floor`.
+    pub(crate) fn uncut_before(&self, mut time: Time, floor: Time) -> Time {
+        while time > floor {
+            match self.first_start(time) {
+                start if start < time => time = start,
+                _ => return time,
+            }
+        }
+        floor
+    }
+
+    /// Forgets the terms before `first`. Removes and returns the grants that can pay for nothing from `kept_from` on.
+    pub(crate) fn forget_before(&mut self, first: Time, kept_from: Time) -> BTreeMap<String, Credit> {
+        let (mut past, first_id) = (BTreeMap::new(), first.to_string());
+        for (id, mut credit) in std::mem::take(&mut self.grants) {
+            if credit.starts < first && credit.currency.is_none() {
+                credit.currency = self
+                    .currency_from(credit.starts, &credit.subscription)
+                    .map(str::to_owned);
+            }
+            if credit.terms.recurring {
+                credit.used.retain(|id, _| id.rsplit('/').next() >= Some(&first_id));
+            }
+            let is_spent = credit.used.get(&id) == Some(&credit.terms.amount) && credit.valid().end == Time::MAX;
+            let is_past = (is_spent && credit.starts <= kept_from) || credit.valid().end <= kept_from;
+            match is_past && credit.drawn_until <= kept_from {
+                true => past.insert(id, credit),
+                false => self.grants.insert(id, credit),
+            };
+        }
+        self.subscriptions
+            .values_mut()
+            .for_each(|timeline| timeline.forget_before(first));
+        past
+    }
+
+    /// Returns the times at which a grant starts or ends.
+    pub(super) fn grant_cuts(&self) -> impl Iterator<Item = Time> {
+        let ranges = self
+            .grants
+            .values()
+            .map(Credit::valid)
+            .filter(|valid| !valid.is_empty());
+        let cuts = ranges.flat_map(|valid| [valid.start, valid.end]);
+        cuts.filter(|cut| *cut >= self.migrated_until)
+    }
+
+    /// Returns the range around `time` in which no period, plan or grant changes, and whether a subscription covers it.
+    pub(crate) fn segment(&self, time: Time) -> (Range<Time>, bool) {
+        let spans = self.spans(time, time);
+        let parts = spans.iter().flat_map(|span| &span.parts);
+        let changes = self.subscriptions.values().flat_map(Timeline::changes);
+        let cuts = parts
+            .flat_map(|(part, _)| [part.start, part.end])
+            .chain(changes.map(|(from, _)| from))
+            .chain(self.grant_cuts())
+            .chain([self.migrated_until]);
+        let segment = cuts.fold(Time(0)..Time::MAX, |segment, cut| match cut <= time {
+            true => segment.start.max(cut)..segment.end,
+            false => segment.start..segment.end.min(cut),
+        });
+        (segment, !spans.is_empty())
+    }
+
+    /// Returns a function that gives the bounds per event by which a line's usage at `time` is priced, if there are any.
+    pub(crate) fn event_bounds<'c>(&'c self, time: Time) -> impl Fn(&LineKey) -> Option<&'c Percentage> + use<'c> {
+        let mut spans = self.spans(time, time);
+        spans.sort_by_key(|span| precedence(span.subscription));
+        let plans = Vec::from_iter(spans.iter().map(|span| &span.plan_at(time).plan));
+        move |line| {
+            let (_, charge) = plans.iter().find_map(|plan| plan.charge(&line.meter, &line.group))?;
+            charge.price.per_event()
+        }
+    }
+
+    /// Returns the currency of the plan that is in force at `time`, or else of the first one after it. That of `subscription`
+    /// is preferred.
+    pub(crate) fn currency_from(&self, time: Time, subscription: &str) -> Option<&str> {
+        let first = self.subscriptions.iter().filter_map(|(name, timeline)| {
+            let mut later = timeline.terms.range(time..);
+            let in_force = timeline.at(time).map(|terms| (time, terms));
+            let (from, terms) = in_force.or_else(|| later.find_map(|(from, terms)| Some((*from, terms.as_ref()?))))?;
+            Some((from, name != subscription, &*terms.plan.plan.currency))
+        });
+        first.min().map(|(.., currency)| currency)
+    }
+}
+
+/// Returns a subscription's rank among those that could charge a reading: the named ones by name, then the unnamed one.
+pub(super) fn precedence(subscription: &str) -> (bool, &str) {
+    (subscription.is_empty(), subscription)
+}

@@ -1,0 +1,299 @@
+//! Pays the costs of all periods from the grants, in the order of event time.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Contract, Opening, Span};
+use crate::{Decimal, Drawn, Grant, GrantScope, GrantTerms, Time};
+
+/// A grant in an account.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Credit {
+    /// As the command has stated them.
+    pub(crate) terms: GrantTerms,
+    pub(crate) subscription: String,
+    pub(crate) starts: Time,
+    pub(crate) revoked: Option<Time>,
+    /// The currency that it took from terms which have since expired.
+    pub(crate) currency: Option<String>,
+    /// What issued statements have drawn, by the id of the [`Balance`].
+    pub(crate) used: BTreeMap<String, Decimal>,
+    /// The end of the last period that has drawn on it.
+    pub(crate) drawn_until: Time,
+    /// The start of the last balance for which it has raised its alert.
+    pub(crate) alerted: Option<Time>,
+}
+
+/// What is left of a grant, or of one period's amount of a recurring grant.
+pub(crate) struct Balance {
+    /// For a recurring grant, its id is followed by a slash and the start of the period.
+    pub(crate) grant: Grant,
+    /// The id of the [`Credit`].
+    pub(crate) credit: String,
+    /// `None` while the customer has no plan.
+    pub(crate) currency: Option<String>,
+    pub(crate) left: Decimal,
+    scope: GrantScope,
+}
+
+/// The price of a period up to some point.
+#[derive(Default)]
+pub(super) struct Cost {
+    pub(super) fee: Decimal,
+    pub(super) usage: Decimal,
+    pub(super) shortfall: Decimal,
+}
+
+/// The parts of a cost, in the order in which they are paid.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Part {
+    Fee,
+    Usage,
+    Shortfall,
+}
+
+/// The amounts that a period has charged, oldest first, each with the id of the balance that paid it.
+pub(crate) type Charges = Vec<(Option<String>, Decimal)>;
+
+#[derive(Default)]
+struct Payments {
+    currency: String,
+    charges: Charges,
+    /// A negative cost for which there was nothing to reverse. It offsets the next charges.
+    surplus: Decimal,
+}
+
+pub(super) struct Wallet {
+    /// In the order of use.
+    balances: Vec<Balance>,
+    periods: Vec<Payments>,
+    /// The costs of the segments: a time in the segment, the part, the period and the amount.
+    costs: Vec<(Time, Part, usize, Decimal)>,
+}
+
+impl Cost {
+    pub(super) fn total(&self) -> Decimal {
+        &(&self.fee + &self.usage) + &self.shortfall
+    }
+}
+
+impl Balance {
+    /// Returns what is left of the balances in a currency that are valid at `time`. `None` stands for any currency.
+    pub(crate) fn total(balances: &[Balance], time: Time, currency: Option<&str>) -> Decimal {
+        let counts = |balance: &&Balance| {
+            balance.grant.is_valid(time) && currency.is_none_or(|currency| balance.is_in(currency))
+        };
+        balances.iter().filter(counts).map(|balance| &balance.left).sum()
+    }
+
+    fn is_in(&self, currency: &str) -> bool {
+        self.currency
+            .as_ref()
+            .is_some_and(|own| own.eq_ignore_ascii_case(currency))
+    }
+}
+
+impl Credit {
+    pub(crate) fn new(terms: GrantTerms, subscription: String, starts: Time) -> Self {
+        Credit {
+            terms,
+            subscription,
+            starts,
+            revoked: None,
+            currency: None,
+            used: BTreeMap::new(),
+            drawn_until: Time(0),
+            alerted: None,
+        }
+    }
+
+    /// Returns the event times that it pays for.
+    pub(crate) fn valid(&self) -> Range<Time> {
+        self.starts
+            ..self
+                .terms
+                .expires
+                .into_iter()
+                .chain(self.revoked)
+                .fold(Time::MAX, Time::min)
+    }
+
+    fn balance(&self, id: &str, period: Option<&Span<'_>>, contract: &Contract) -> Balance {
+        let (mut valid, mut amount) = (self.valid(), self.terms.amount.clone());
+        let currency = self.terms.currency.as_deref().or(self.currency.as_deref());
+        if let Some(span @ Span { range, whole, .. }) = period {
+            let plan = &span.plan_at(range.start).plan;
+            if range != whole {
+                let share = &amount * &(range.end.0 - range.start.0).into();
+                amount = share
+                    .divide(&(whole.end.0 - whole.start.0).into(), plan.rounding)
+                    .unwrap_or_default();
+            }
+            valid = valid.start.max(range.start)..valid.end.min(range.end);
+        }
+        let grant = Grant {
+            id: period.map_or_else(|| id.to_owned(), |span| format!("{id}/{}", span.range.start)),
+            amount,
+            priority: self.terms.priority,
+            starts: valid.start,
+            expires: Some(valid.end).filter(|end| *end < Time::MAX),
+        };
+        let currency = currency.or_else(|| contract.currency_from(self.starts, &self.subscription));
+        Balance {
+            left: self
+                .used
+                .get(&grant.id)
+                .map_or_else(|| grant.amount.clone(), |used| &grant.amount - used),
+            grant,
+            credit: id.to_owned(),
+            currency: currency.map(str::to_owned),
+            scope: self.terms.scope,
+        }
+    }
+}
+
+impl Contract {
+    /// Adds the draws of an issued statement to the grants' `used` amounts, or with `sign` -1 takes them out.
+    pub(crate) fn note_draws(&mut self, drawn: &Drawn, until: Time, sign: i32) {
+        for (id, amount) in &drawn.grants {
+            let recurring = id.rsplit_once('/').filter(|_| !self.grants.contains_key(id));
+            if let Some(credit) = self.grants.get_mut(recurring.map_or(id.as_str(), |(id, _)| id)) {
+                *credit.used.entry(id.clone()).or_default() += &(amount * &sign.into());
+                credit.used.retain(|_, used| !used.is_zero());
+                credit.drawn_until = credit.drawn_until.max(until);
+            }
+        }
+    }
+}
+
+impl Wallet {
+    pub(super) fn new(contract: &Contract, spans: &[Span<'_>]) -> Self {
+        let mut balances = Vec::new();
+        for (id, credit) in &contract.grants {
+            // A revocation does not change the order in which earlier costs were paid.
+            let expires = credit.terms.expires.unwrap_or(Time::MAX);
+            if credit.terms.recurring {
+                let own = spans.iter().filter(|span| span.subscription == credit.subscription);
+                let each = own.map(|span| (expires.min(span.range.end), credit.balance(id, Some(span), contract)));
+                balances.extend(each.filter(|(_, balance)| balance.grant.is_valid(balance.grant.starts)));
+            } else {
+                balances.push((expires, credit.balance(id, None, contract)));
+            }
+        }
+        balances.sort_by_key(|(expires, balance)| {
+            let Balance { grant, scope, .. } = balance;
+            (grant.priority, *expires, *scope == GrantScope::All, grant.starts)
+        });
+        let payments = |span: &Span<'_>| Payments {
+            currency: span.plan_at(span.range.start).plan.currency.clone(),
+            ..Payments::default()
+        };
+        Wallet {
+            balances: balances.into_iter().map(|(_, balance)| balance).collect(),
+            periods: spans.iter().map(payments).collect(),
+            costs: Vec::new(),
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.balances.is_empty()
+    }
+
+    /// Starts a period with the draws of its opening. The difference to today's `cost` of that part arises at `time`.
+    pub(super) fn open(&mut self, period: usize, opening: &Opening, time: Time, cost: &Cost) {
+        let Some(payments) = self.periods.get_mut(period) else {
+            return;
+        };
+        for (id, amount) in &opening.charges {
+            id.iter().for_each(|id| refund(&mut self.balances, id, &-amount));
+        }
+        payments.charges.clone_from(&opening.charges);
+        payments.surplus = (-&opening.total).max(Decimal::default());
+        self.costs
+            .push((time, Part::Usage, period, &cost.total() - &opening.total));
+    }
+
+    /// Adds the cost of the segment that starts at `from`: the price `through` its end minus the price `before` it.
+    pub(super) fn charge(&mut self, period: usize, from: Time, before: &Cost, through: &Cost) {
+        self.costs.extend([
+            (from, Part::Fee, period, &through.fee - &before.fee),
+            (from, Part::Usage, period, &through.usage - &before.usage),
+            (from, Part::Shortfall, period, &through.shortfall - &before.shortfall),
+        ]);
+    }
+
+    /// Returns how each period is paid, and what is left.
+    pub(super) fn pay(mut self) -> (Vec<Charges>, Vec<Balance>) {
+        self.costs.sort_by_key(|(time, part, ..)| (*time, *part));
+        for (time, part, period, amount) in self.costs {
+            match self.periods.get_mut(period) {
+                Some(payments) if amount.is_negative() => payments.reverse(-&amount, &mut self.balances),
+                Some(payments) if amount.is_positive() => payments.draw(amount, (time, part), &mut self.balances),
+                _ => {}
+            }
+        }
+        (
+            self.periods.into_iter().map(|period| period.charges).collect(),
+            self.balances,
+        )
+    }
+}
+
+fn refund(balances: &mut [Balance], id: &str, amount: &Decimal) {
+    if let Some(balance) = balances.iter_mut().find(|balance| balance.grant.id == id) {
+        balance.left += amount;
+    }
+}
+
+/// Takes as much as possible from both amounts, and returns it.
+fn take(a: &mut Decimal, b: &mut Decimal) -> Decimal {
+    let taken = (&*b).min(a).clone();
+    *a -= &taken;
+    *b -= &taken;
+    taken
+}
+
+impl Payments {
+    fn draw(&mut self, mut amount: Decimal, (time, part): (Time, Part), balances: &mut [Balance]) {
+        take(&mut amount, &mut self.surplus);
+        for balance in balances.iter_mut().filter(|balance| balance.left.is_positive()) {
+            if !amount.is_positive() {
+                return;
+            }
+            let is_in_scope = part == Part::Usage || balance.scope == GrantScope::All;
+            if is_in_scope && balance.grant.is_valid(time) && balance.is_in(&self.currency) {
+                self.charges
+                    .push((Some(balance.grant.id.clone()), take(&mut amount, &mut balance.left)));
+            }
+        }
+        self.charges.push((None, amount));
+    }
+
+    /// Takes back earlier charges, the latest first.
+    fn reverse(&mut self, mut amount: Decimal, balances: &mut [Balance]) {
+        for (id, charged) in self.charges.iter_mut().rev() {
+            let taken = take(&mut amount, charged);
+            id.iter().for_each(|id| refund(balances, id, &taken));
+        }
+        self.surplus += &amount;
+    }
+}
+
+/// Adds up charges by grant.
+pub(super) fn drawn(charges: &Charges) -> Drawn {
+    let (mut drawn, mut positions) = (Drawn::default(), BTreeMap::new());
+    for (id, amount) in charges.iter().filter(|(_, amount)| amount.is_positive()) {
+        let Some(id) = id else {
+            drawn.overage += amount;
+            continue;
+        };
+        let position = *positions.entry(id).or_insert(drawn.grants.len());
+        match drawn.grants.get_mut(position) {
+            Some((_, taken)) => *taken += amount,
+            None => drawn.grants.push((id.clone(), amount.clone())),
+        }
+    }
+    drawn
+}

@@ -1,0 +1,124 @@
+//! How much usage can be added before an alert may be due.
+//!
+//! An event subtracts an upper bound of its effect, in constant time. Only when no room is left is the account rated, which raises
+//! the alerts and computes the room again. So an alert is raised by exactly the event that reaches its level.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::measure::MEAN;
+use super::{Fact, FactKind, Span};
+use crate::meter::Aggregation;
+use crate::{Decimal, Price, Rounding, RoundingMode};
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Headroom {
+    spend: Option<Decimal>,
+    /// By meter.
+    quantities: BTreeMap<String, Decimal>,
+    /// By priced meter: the most that a unit and an event can cost, or `None` if that has no bound.
+    prices: BTreeMap<String, Option<(Decimal, Decimal)>>,
+    has_volume_price: bool,
+    /// A timer rates the account as its levels accrue.
+    pub(crate) accrues: bool,
+}
+
+impl Headroom {
+    pub(crate) fn is_unlimited(&self) -> bool {
+        self.spend.is_none() && self.quantities.is_empty()
+    }
+
+    /// Returns whether a meter's usage can reach a limit.
+    pub(crate) fn watches(&self, meter: &str) -> bool {
+        self.quantities.contains_key(meter) || self.prices.contains_key(meter)
+    }
+
+    /// Limits the growth of a meter's quantity, or of the spend.
+    pub(crate) fn limit(&mut self, meter: Option<&String>, room: Decimal) {
+        let known = match meter {
+            Some(meter) => self.quantities.entry(meter.clone()).or_insert_with(|| room.clone()),
+            None => self.spend.get_or_insert_with(|| room.clone()),
+        };
+        *known = room.min(known.clone());
+    }
+
+    /// Notes the prices of these periods, if the spend is limited.
+    pub(crate) fn note_prices(&mut self, spans: &[Span<'_>]) {
+        for Span { parts, .. } in spans.iter().filter(|_| self.spend.is_some()) {
+            for (plan, charge) in parts
+                .iter()
+                .flat_map(|(_, plan)| plan.plan.charges.iter().map(move |charge| (plan, charge)))
+            {
+                self.has_volume_price |= matches!(charge.price, Price::Volume(_));
+                // A line is rounded in each part of the period.
+                let rounding = &Decimal::unit(plan.plan.rounding) * &(parts.len() as u64).into();
+                let own = bounds(&charge.price).map(|(per_unit, per_event)| (per_unit, &per_event + &rounding));
+                let known = self.prices.entry(charge.meter.clone()).or_insert_with(|| own.clone());
+                *known = known.take().zip(own).map(|(a, b)| (a.0.max(b.0), a.1.max(b.1)));
+            }
+        }
+    }
+
+    /// Subtracts the most that a fact can add, and returns whether room is left.
+    pub(crate) fn take(&mut self, fact: &Fact) -> bool {
+        for reading in &fact.readings {
+            let (quantity, price) = (self.quantities.get_mut(&reading.meter), self.prices.get(&reading.meter));
+            if quantity.is_none() && price.is_none() {
+                continue;
+            }
+            // A count, a sum and a level grow by the value. Any other quantity grows at most to the value.
+            let is_bounded = match reading.aggregation {
+                Aggregation::Count | Aggregation::Sum | Aggregation::Distinct | Aggregation::Max => true,
+                Aggregation::Level => self.accrues,
+                Aggregation::Min | Aggregation::Mean | Aggregation::Latest => !self.has_volume_price,
+            };
+            // Less usage can cost more, under a volume price.
+            if !is_bounded || fact.kind != FactKind::Added || (reading.value.is_negative() && self.has_volume_price) {
+                return false;
+            }
+            let growth = reading.value.clone().max(Decimal::default());
+            quantity.into_iter().for_each(|room| *room -= &growth);
+            match (&mut self.spend, price) {
+                (Some(room), Some(Some((per_unit, per_event)))) => *room -= &(&(per_unit * &growth) + per_event),
+                (Some(_), Some(None)) => return false,
+                _ => {}
+            }
+        }
+        self.spend
+            .iter()
+            .chain(self.quantities.values())
+            .all(Decimal::is_positive)
+    }
+}
+
+/// Returns the most that a unit adds to a price, and the most that an event adds besides.
+fn bounds(price: &Price) -> Option<(Decimal, Decimal)> {
+    let per_unit = |price: &Decimal, size| price.divide(size, Rounding::new(RoundingMode::Ceil, MEAN.places)).ok();
+    Some(match price {
+        Price::PerUnit(price) => (price.clone(), Decimal::default()),
+        Price::Graduated(tiers) | Price::Volume(tiers) => {
+            let highest = tiers.iter().map(|tier| &tier.unit).max()?.clone();
+            // A volume price can rise for all units at once.
+            let rises = tiers
+                .iter()
+                .zip(tiers.iter().skip(1))
+                .any(|(tier, next)| next.unit > tier.unit);
+            (!rises || matches!(price, Price::Graduated(_))).then_some(())?;
+            (highest, tiers.iter().map(|tier| &tier.flat).sum())
+        }
+        Price::Package { size, price, .. } => (per_unit(price, size)?, price.clone()),
+        Price::GraduatedBlocks(tiers) => {
+            let highest = tiers.iter().map(|tier| per_unit(&tier.price, &tier.size)).max()??;
+            (highest, tiers.iter().map(|tier| &tier.price).sum())
+        }
+        Price::VolumeBlocks(_) => return None,
+        Price::Percentage(percentage) => {
+            let least = percentage.min.clone().unwrap_or_default();
+            (
+                Decimal::from(1).percent(&percentage.percent),
+                least.max(percentage.per_event.clone()),
+            )
+        }
+    })
+}

@@ -1,0 +1,142 @@
+//! Rating: from a customer's contract and usage to the lines and credit draws of each period.
+//!
+//! It is a pure function. It reads no store and no clock, and knows nothing of the order in which the facts arrived.
+
+mod contract;
+mod credits;
+mod headroom;
+mod measure;
+mod pricing;
+mod tally;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+
+pub(crate) use self::contract::{Contract, Cycle, Span, Terms, Timeline};
+pub(crate) use self::credits::{Balance, Charges, Credit};
+use self::credits::{Cost, Wallet};
+pub(crate) use self::headroom::Headroom;
+use self::pricing::{Cutoff, Pricing};
+pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, Usage};
+use crate::account::LineTotal;
+use crate::{Decimal, Drawn, Line, Plan, Time};
+
+/// What was charged for the first part of a period, by an earlier release or together with periods that have expired.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Opening {
+    pub(crate) until: Time,
+    /// When a difference to today's price of that part arises, if not at its end.
+    #[serde(skip)]
+    pub(crate) changed: Option<Time>,
+    pub(crate) total: Decimal,
+    pub(crate) charges: Charges,
+    /// The earlier release has issued a statement, so the period keeps that release's rule for levels.
+    pub(crate) is_issued: bool,
+}
+
+/// A period as of a moment.
+pub(crate) struct Rated {
+    pub(crate) subscription: String,
+    pub(crate) range: Range<Time>,
+    /// The period as the schedule has it.
+    pub(crate) whole: Range<Time>,
+    /// The plan in force, or the last one.
+    pub(crate) plan: Plan,
+    /// What has accrued.
+    pub(crate) spend: Decimal,
+    /// The accrued quantity of each meter.
+    pub(crate) quantities: BTreeMap<String, Decimal>,
+    /// The meters that are levels, and so accrue without events.
+    pub(crate) levels: Vec<String>,
+    /// How the accrued amount is paid.
+    pub(crate) drawn: Drawn,
+    pub(crate) charges: Charges,
+    /// The lines that the period has at its end if nothing changes. Only ended periods and detailed ratings have them.
+    pub(crate) lines: Vec<Line>,
+    pub(crate) totals: Vec<LineTotal>,
+}
+
+/// The facts of a customer from some time on.
+pub(crate) struct Facts<'a> {
+    pub(crate) contract: &'a Contract,
+    /// The periods that end after its start are rated, as far as its end. One that straddles its start needs an opening. The
+    /// grants' `used` amounts must not include their draws.
+    pub(crate) range: Range<Time>,
+    /// Those periods and all that overlap them, in the order of their starts.
+    pub(crate) spans: &'a [Span<'a>],
+    /// One for each of them.
+    pub(crate) openings: Vec<Option<&'a Opening>>,
+    pub(crate) usage: &'a Usage,
+}
+
+/// Rates each period as of `now`, and returns what is then left of each grant.
+pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rated>, Vec<Balance>) {
+    let mut wallet = Wallet::new(facts.contract, facts.spans);
+    let owners = measure::Owners::new(facts.spans);
+    // Without grants, it does not matter when a cost arises.
+    let mut cuts = vec![facts.range.end];
+    if !wallet.is_empty() {
+        cuts.extend(owners.cuts().chain(facts.contract.grant_cuts()));
+        cuts.sort_unstable();
+        cuts.dedup();
+    }
+    let mut periods = Vec::new();
+    for (index, (span, opening)) in facts.spans.iter().zip(&facts.openings).enumerate() {
+        if span.range.end <= facts.range.start {
+            continue;
+        }
+        let pricing = Pricing {
+            span,
+            lines: owners.measure(index, span, facts.usage),
+            scales_levels_first: opening.is_some_and(|opening| opening.is_issued),
+        };
+        let (mut from, mut cost) = (span.range.start, Cost::default());
+        if let Some(opening) = opening {
+            let until = opening.until.min(span.range.end);
+            (from, cost) = (
+                until,
+                pricing.cost(Cutoff {
+                    until,
+                    now: now.max(until),
+                }),
+            );
+            wallet.open(index, opening, opening.changed.unwrap_or(until.plus(-1)), &cost);
+        }
+        while from < span.range.end.min(facts.range.end) && from <= now {
+            let next = cuts.get(cuts.partition_point(|cut| *cut <= from));
+            let until = next.map_or(span.range.end, |cut| span.range.end.min(*cut));
+            let through = pricing.cost(Cutoff { until, now });
+            wallet.charge(index, from, &cost, &through);
+            (from, cost) = (until, through);
+        }
+        let has_lines = is_detailed || now >= span.range.end;
+        let lines = if has_lines { pricing.lines() } else { Vec::new() };
+        let period = Rated {
+            subscription: span.subscription.to_owned(),
+            range: span.range.clone(),
+            whole: span.whole.clone(),
+            plan: span.plan_at(now).plan.clone(),
+            spend: cost.total(),
+            quantities: pricing.quantities(Cutoff { until: from, now }),
+            levels: pricing.levels(),
+            drawn: Drawn::default(),
+            charges: Charges::new(),
+            totals: if has_lines { pricing.totals(&lines) } else { Vec::new() },
+            lines,
+        };
+        periods.push((index, period));
+    }
+    let (mut charges, balances) = wallet.pay();
+    let paid = |(index, period): (usize, Rated)| {
+        let charges = charges.get_mut(index).map(std::mem::take).unwrap_or_default();
+        let drawn = credits::drawn(&charges);
+        Rated {
+            drawn,
+            charges,
+            ..period
+        }
+    };
+    (periods.into_iter().map(paid).collect(), balances)
+}
