@@ -1,6 +1,7 @@
 //! Event-time order, timers, side outputs and implausible timestamps, on the test driver.
 
 mod caches;
+mod log_time;
 mod sources;
 
 use streams_dsl::prelude::*;

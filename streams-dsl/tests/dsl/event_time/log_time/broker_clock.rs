@@ -1,0 +1,122 @@
+//! An instance whose clock is ahead of the brokers'. The test driver has only one clock, so these tests drive a core.
+
+use std::sync::Arc;
+
+use streams_core::codec::{CommitMetadata, offset_copy};
+use streams_core::runtime::{CoreParts, Effect, GroupIdentity, RuntimeSettings, StreamThreadCore};
+use streams_core::test_driver::{LogRecord, MemoryBroker, MemoryShell};
+use streams_core::topics::Topics;
+use streams_core::topology::InternalTopicDefaults;
+use streams_core::{TaskId, TopicPartition};
+use streams_state::TaskState;
+
+use super::*;
+
+const AHEAD_MS: i64 = 20_000;
+const STEP_MS: i64 = 50;
+
+struct Instance {
+    core: StreamThreadCore,
+    shell: MemoryShell,
+    broker: MemoryBroker,
+    broker_ms: i64,
+    /// How long the next commit takes before its records are appended, and afterwards.
+    delays_ms: (i64, i64),
+}
+
+impl Instance {
+    fn new(cutover_ms: Option<i64>, delays_ms: (i64, i64)) -> Self {
+        let topology = topology(cutover_ms, |b| tumbling(&events(b, "in")));
+        let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
+        let (mut broker, mut topics) = (MemoryBroker::default(), Topics::new("app"));
+        for topic in ["in", "out", "app-n-changelog", &offset_copy::topic_name("app")] {
+            broker.create_topic(topic, 1);
+            topics.set_partitions(topic, 1);
+        }
+        let parts = CoreParts {
+            settings: RuntimeSettings::default(),
+            topology: Arc::new(topology),
+            plan: Arc::new(plan),
+            topics: Arc::new(topics),
+            handlers: Arc::default(),
+            globals: Arc::default(),
+            opener: Box::new(|task: TaskId, specs| TaskState::in_memory(&task.to_string(), specs)),
+            kept: Arc::default(),
+            queries: Arc::default(),
+        };
+        let mut core = StreamThreadCore::new(parts, T + AHEAD_MS);
+        core.set_offset_copy(Some([1; 16]), &Default::default());
+        let member = GroupIdentity {
+            member_id: "member".to_owned(),
+            member_epoch: 1,
+        };
+        core.on_assigned(member, [TaskId::new(0, 0)]);
+        Instance {
+            core,
+            shell: MemoryShell::new("app-1"),
+            broker,
+            broker_ms: T,
+            delays_ms,
+        }
+    }
+
+    fn write(&mut self, event_ms: i64) {
+        let record = LogRecord {
+            offset: 0,
+            timestamp_ms: self.broker_ms,
+            key: Some(b"a".to_vec()),
+            value: Some(event_ms.to_be_bytes().to_vec()),
+            headers: Headers::default(),
+        };
+        let log = self.broker.log_mut(&TopicPartition::new("in", 0));
+        log.unwrap().append(record, None);
+    }
+
+    fn step(&mut self) {
+        self.broker_ms += STEP_MS;
+        let (core, now_ms) = (&mut self.core, self.broker_ms + AHEAD_MS);
+        core.accept(&mut self.shell.fetch(&self.broker, 100)).unwrap();
+        if let Some(request) = core.progress_request(now_ms) {
+            core.on_progress(Some(self.broker.progress(&request)), now_ms).unwrap();
+        }
+        core.process(now_ms, usize::MAX).unwrap();
+        while let Some(effect) = core.next_effect(self.broker_ms + AHEAD_MS).unwrap() {
+            if matches!(effect, Effect::Flush { .. }) {
+                let (before_ms, after_ms) = std::mem::take(&mut self.delays_ms);
+                self.broker_ms += before_ms + after_ms;
+                core.on_broker_time(self.broker_ms - after_ms, self.broker_ms + AHEAD_MS);
+            }
+            let now_ms = self.broker_ms + AHEAD_MS;
+            self.shell.perform(effect, core, &mut self.broker, now_ms).unwrap();
+        }
+    }
+}
+
+#[test]
+fn a_window_closes_by_the_brokers_clock_even_after_a_slow_commit() {
+    // The window's end, its grace period and `max.input.delay.ms`.
+    let due_ms = T + 62_000;
+    for delays_ms in [(0, 0), (200, 0), (0, 5_000), (5_000, 0)] {
+        let mut instance = Instance::new(None, delays_ms);
+        instance.write(T);
+        while instance.broker.read_committed("out").is_empty() && instance.broker_ms < due_ms + AHEAD_MS {
+            instance.step();
+        }
+        let late_ms = instance.broker_ms - due_ms;
+        assert!((0..=2 * STEP_MS).contains(&late_ms), "{delays_ms:?}: {late_ms}");
+    }
+}
+
+#[test]
+fn a_watermark_before_the_cutover_stays_behind_the_brokers_clock() {
+    let (mut instance, mut watermark_ms) = (Instance::new(Some(T + 40_000), (0, 0)), -1);
+    while instance.broker_ms < T + 30_000 {
+        // A task that drops all its input commits the time up to which that input is complete.
+        instance.write(-1);
+        instance.step();
+        let committed = instance.broker.committed(&TopicPartition::new("in", 0));
+        let progress = committed.and_then(|(_, text)| CommitMetadata::decode(text).unwrap().progress());
+        watermark_ms = progress.map_or(watermark_ms, |progress| progress.watermark_ms.max(watermark_ms));
+    }
+    assert!((T..T + 30_000).contains(&watermark_ms), "{}", watermark_ms - T);
+}
