@@ -50,6 +50,12 @@ impl Written {
                 .values_mut()
                 .flatten()
                 .for_each(|value| without_offset(scenario, value));
+            if store.ends_with("-subscription-store") {
+                latest
+                    .values_mut()
+                    .flatten()
+                    .for_each(|value| without_instruction(value));
+            }
             let numbered = scenario
                 .topology
                 .store(&store)
@@ -229,6 +235,12 @@ fn without_offset(scenario: &Scenario, value: &mut [u8]) {
     if buffered.is_ok_and(|buffered| scenario.sources.contains(buffered.context.topic.as_str())) {
         value.iter_mut().skip(8).take(8).for_each(|byte| *byte = 0);
     }
+}
+
+/// Clears the instruction in a foreign-key subscription. It depends on whether an earlier response was still pending, and only
+/// the subscription's first response uses it.
+fn without_instruction(value: &mut [u8]) {
+    value.iter_mut().skip(1).take(1).for_each(|byte| *byte = 0);
 }
 
 /// Merges rows whose keys differ only in their sequence number, keeping all values in order.
