@@ -37,12 +37,13 @@ pub(crate) fn optimized_call(args: &[String]) -> Invocation {
     program(args, cargo::optimized(&SIMULATED, &[]))
 }
 
-const SIMULATED: [&str; 6] = [
+pub(crate) const SIMULATED: [&str; 7] = [
     "streams-core-record",
     "streams-core-group",
     "streams-core-engine",
     "streams-state",
     "streams-dsl",
+    "streams-metering",
     "streams-testkit",
 ];
 

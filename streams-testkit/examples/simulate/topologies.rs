@@ -10,12 +10,18 @@ mod closing;
 mod joins;
 #[path = "topologies/kept.rs"]
 mod kept;
+#[path = "topologies/logged.rs"]
+mod logged;
+#[path = "topologies/metered.rs"]
+mod metered;
 #[path = "topologies/ordered.rs"]
 mod ordered;
 #[path = "topologies/plain.rs"]
 mod plain;
 #[path = "topologies/ranked.rs"]
 mod ranked;
+#[path = "topologies/senders.rs"]
+mod senders;
 #[path = "topologies/tables.rs"]
 mod tables;
 #[path = "topologies/timed.rs"]
@@ -45,7 +51,7 @@ pub(crate) struct Entry {
 
 /// Returns all topologies.
 pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
-    let lists: [&'static [Entry]; 12] = [
+    let lists: [&'static [Entry]; 13] = [
         &SIMPLE,
         &joins::ALL,
         &windowed::ALL,
@@ -58,6 +64,7 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Entry> {
         &calls::ALL,
         &ordered::ALL,
         &ranked::ALL,
+        &logged::ALL,
     ];
     lists.into_iter().flatten()
 }

@@ -186,6 +186,11 @@ impl ThreadIo for SimulatedIo<'_, '_> {
         *fetched = thread
             .consumer
             .fetch(&world.broker, world.profile.fetch_records.min(max_records));
+        for item in fetched.iter_mut() {
+            if let Fetched::Records(batch) = item {
+                batch.has_broker_times = world.scenario.is_log_time();
+            }
+        }
         #[cfg(test)]
         world.mutate_fetched(fetched, thread);
         thread.vain_rounds = if wait_ms == 0 { thread.vain_rounds + 1 } else { 0 };

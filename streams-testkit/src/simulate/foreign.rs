@@ -139,8 +139,9 @@ impl World<'_> {
         }
     }
 
-    /// Ends all open transactions of other producers.
+    /// Ends all open transactions of other producers, and replicates their records.
     pub(super) fn end_foreign(&mut self) {
+        self.replicate_all();
         self.foreign_ends(ForeignEnd::Commits);
         self.foreign_ends(ForeignEnd::Aborts);
         if self.hung_input.is_none() {

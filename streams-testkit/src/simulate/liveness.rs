@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use streams_core::TopicPartition;
-use streams_core::codec::{CommitMetadata, SOURCE_TIME_HEADER, SourceTime};
+use streams_core::codec::{CommitMetadata, Cursor, SOURCE_TIME_HEADER, SourceTime};
 use streams_core::test_driver::LogRecord;
 
 use super::world::World;
@@ -60,15 +60,8 @@ impl World<'_> {
             work.extend(timer_ms.map(|due_ms| (due_ms, true, at.clone(), offset)));
             let records = self.broker.log(&at)?.read_committed(offset, usize::MAX).0;
             if self.scenario.plan.reads_repartition(&at.topic) {
-                let cursor = metadata.cursor(offset);
-                for record in &records {
-                    let time = source_time(record);
-                    let is_processed = cursor.is_some_and(|cursor| {
-                        record.offset < cursor.read_to && time.is_none_or(|time| (time, record.offset) <= cursor.key)
-                    });
-                    let time_ms = time.map_or(i64::MIN, |time| time.time_ms);
-                    work.extend((!is_processed).then(|| (time_ms, false, at.clone(), record.offset)));
-                }
+                let records = unprocessed(&records, metadata.cursor(offset));
+                work.extend(records.map(|(time_ms, offset)| (time_ms, false, at.clone(), offset)));
                 continue;
             }
             let mut time_ms = metadata.partition_time_ms.unwrap_or(-1);
@@ -106,6 +99,17 @@ impl World<'_> {
             false => i64::MIN,
         }
     }
+}
+
+/// Returns the source times and offsets of the repartition records that a cursor does not cover.
+pub(super) fn unprocessed(records: &[LogRecord], cursor: Option<Cursor>) -> impl Iterator<Item = (i64, i64)> {
+    records.iter().filter_map(move |record| {
+        let time = source_time(record);
+        let is_processed = cursor.is_some_and(|cursor| {
+            record.offset < cursor.read_to && time.is_none_or(|time| (time, record.offset) <= cursor.key)
+        });
+        (!is_processed).then(|| (time.map_or(i64::MIN, |time| time.time_ms), record.offset))
+    })
 }
 
 fn source_time(record: &LogRecord) -> Option<SourceTime> {

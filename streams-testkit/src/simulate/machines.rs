@@ -42,6 +42,7 @@ impl World<'_> {
             send_bytes: self.profile.send_bytes,
             reset: self.reset(),
             guarantee: self.scenario.guarantee,
+            ends: self.log_time.ends.clone(),
             ..RuntimeSettings::default()
         }
     }
@@ -62,6 +63,7 @@ impl World<'_> {
     }
 
     pub(super) fn start(&mut self, instance: usize) {
+        self.set_clock(instance);
         let Some(machine) = self.instances.get_mut(instance) else {
             return;
         };
@@ -176,6 +178,7 @@ impl World<'_> {
         let member = self.new_member(machine, number, turn)?;
         let mut core = StreamThreadCore::new(self.parts(machine), clock_ms);
         core.set_offset_copy(Some([1; 16]), &Default::default());
+        core.set_end_time(self.log_time.end_ms);
         Ok(Box::new(Thread {
             key: Key {
                 instance,

@@ -22,6 +22,8 @@
 //! The same faults are injected without transactions ([`Simulation::guarantee`]). At-least-once must lose nothing,
 //! at-most-once must duplicate nothing, and a run that discarded no uncommitted work must be exact.
 //!
+//! In log-time order, the input's timestamps say when it is written, and each run must equal a replay of its input.
+//!
 //! Some runs inject one fatal fault that an application must not silently survive: its offsets expire or are reset, a
 //! changelog is truncated or recreated, or input is deleted before it was read. The application must then stop with an
 //! explanation, change nothing, and reach the exact result once the damage is undone.
@@ -54,15 +56,18 @@ mod fatal_faults;
 mod fates;
 mod fault_profile;
 mod fault_sequences;
+mod feed;
 mod foreign;
 mod group;
 mod heartbeats;
 mod inject;
 mod laws;
 mod liveness;
+mod log_time;
 mod machines;
 mod oracle;
 mod process;
+mod report;
 mod restorer;
 mod retention;
 mod run;
@@ -89,6 +94,7 @@ use self::laws::Law;
 pub use self::failure::SimulationFailure;
 pub use self::fault_profile::FaultCounts;
 pub use self::laws::Logs;
+pub use self::report::SimulationReport;
 pub use self::scenario::{Compare, InputRecord, Phases};
 pub use self::user_faults::UserFaults;
 pub use self::world::START_MS;
@@ -116,34 +122,6 @@ pub struct Simulation {
     expected: Vec<InputRecord>,
     /// The invariants that must hold at the end of each run.
     laws: Vec<Law>,
-}
-
-/// A summary of many runs.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SimulationReport {
-    /// Runs.
-    pub seeds: u64,
-    /// Faults by kind, over all runs.
-    pub faults: FaultCounts,
-    /// Output records compared.
-    pub records: u64,
-    /// Records that the run without faults dropped as late, once for each seed. Runs that agree may all have dropped them.
-    pub late_records: u64,
-    /// Virtual time, milliseconds.
-    pub virtual_ms: i64,
-}
-
-impl SimulationReport {
-    /// Adds another report.
-    pub fn add(&mut self, other: &SimulationReport) {
-        self.seeds += other.seeds;
-        self.records += other.records;
-        self.late_records += other.late_records;
-        self.virtual_ms += other.virtual_ms;
-        for (what, count) in &other.faults {
-            *self.faults.entry(what).or_default() += count;
-        }
-    }
 }
 
 /// Runs a topology with injected faults, once per seed, and compares the output with a fault-free run.
@@ -259,13 +237,17 @@ impl Simulation {
     /// In event-time order, requires that every record and timer that all inputs have passed is processed within this many
     /// milliseconds, once the faults have ended. A run then ends when nothing more is allowed, even if records wait for a
     /// quiet input. The event times must be the records' Kafka timestamps.
+    ///
+    /// In log-time order, the time counts from the log time of a record or timer plus `max.input.delay.ms`, and an idle
+    /// application must not commit. Both are checked from 12 s after the last fault, so `settle_ms` must be longer.
     #[must_use]
     pub fn live_within_ms(mut self, bound_ms: i64) -> Self {
         self.live_within_ms = Some(bound_ms);
         self
     }
 
-    /// Sets the virtual wall clock at the start, to test records from the future. See [`START_MS`] for the default.
+    /// Sets the virtual wall clock at the start, to test records from the future. See [`START_MS`] for the default. In
+    /// log-time order, input records with a later timestamp are written when the clock reaches it.
     #[must_use]
     pub fn start_ms(mut self, start_ms: i64) -> Self {
         self.start_ms = Some(start_ms);
@@ -386,8 +368,8 @@ impl Simulation {
             report.add(&SimulationReport {
                 seeds: 1,
                 faults: run.faults,
-                records: expected.records() as u64,
-                late_records: expected.late,
+                records: run.records,
+                late_records: run.late,
                 virtual_ms: run.virtual_ms,
             });
         }

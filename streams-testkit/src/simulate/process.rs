@@ -5,6 +5,7 @@ use std::sync::Arc;
 use streams_core::runtime::ThreadLoop;
 
 use streams_core::TopicPartition;
+use streams_core::codec::offset_copy;
 use streams_core::membership::{MembershipCommand, MembershipEvent};
 use streams_core::outbox::ANY_PARTITION;
 use streams_core::runtime::{FailureLog, GlobalCore, KeptStores, Reports, StreamThreadCore, Undelivered};
@@ -17,6 +18,7 @@ use streams_state::MemoryDisk;
 use super::ends::SIMULATED;
 use super::group::Membership;
 use super::restorer::Restorer;
+use super::scenario::APPLICATION_ID;
 use crate::Seeded;
 
 /// Names a stream thread in one life of its process.
@@ -179,6 +181,8 @@ pub(super) struct Producer {
     expired: Vec<Undelivered>,
     reports: Reports,
     reports_of: u32,
+    /// When the last copy of the offsets among those reports was appended.
+    pub(super) copied_ms: Option<i64>,
     pub(super) fenced: bool,
     /// Whether a commit or abort ended with an unknown outcome. Any further call may make librdkafka abort the process.
     pub(super) spent: bool,
@@ -194,6 +198,7 @@ impl Producer {
             expired: Vec::new(),
             reports: Reports::default(),
             reports_of: 0,
+            copied_ms: None,
             fenced: false,
             spent: false,
         }
@@ -259,11 +264,13 @@ impl Producer {
             None => broker.log_mut(at).map(|log| log.append(record, None)),
         };
         let (slot, epoch) = (queued.slot, queued.epoch);
+        let is_copy = *at.topic == offset_copy::topic_name(APPLICATION_ID);
         self.queue.remove(first);
         if self.reports_of != epoch {
             self.reports_of = epoch;
-            self.reports = Reports::default();
+            (self.reports, self.copied_ms) = (Reports::default(), None);
         }
+        self.copied_ms = is_copy.then_some(now_ms).or(self.copied_ms);
         self.reports.acknowledged += 1;
         if let (Some(offset), 1..) = (offset, slot) {
             self.reports.highest.insert(slot, offset);
@@ -324,6 +331,7 @@ impl Producer {
     /// Drops the unsent records and returns those that may have been in flight.
     pub(super) fn purge(&mut self) -> Vec<Queued> {
         self.expired.clear();
+        self.copied_ms = None;
         self.queue.drain(..).collect()
     }
 }

@@ -46,6 +46,10 @@ impl Simulation {
     }
 
     pub(super) fn expected(&self, scenario: &Scenario) -> Result<Written, String> {
+        if scenario.is_log_time() && self.expected.is_empty() {
+            // Each run has its own log times, and is compared with its own replay.
+            return Ok(Written::default());
+        }
         let mut profile = FaultProfile::calm();
         if self.at_once {
             profile.come_at_once();
@@ -114,7 +118,10 @@ impl Simulation {
             profile.come_at_once();
         }
         let phases = self.mixed_phases(seed);
-        let world = World::new(scenario, &phases, seed, profile, traced);
+        let mut world = World::new(scenario, &phases, seed, profile, traced);
+        if scenario.is_log_time() {
+            world.draw_log_time_faults();
+        }
         self.finish(world, expected)
     }
 
@@ -137,6 +144,10 @@ impl Simulation {
         world.arm_user_faults();
         world.run();
         world.end_user_faults();
+        let is_replayed = world.scenario.is_log_time() && world.failure.is_none();
+        let replayed = is_replayed.then(|| world.replay());
+        let replayed = replayed.and_then(|replayed| replayed.map_err(|what| world.fail(what)).ok());
+        let expected = replayed.as_ref().unwrap_or(expected);
         if world.failure.is_none() {
             let written = Written::of(&world);
             let compare = |topic: &str| self.comparison(topic);
@@ -149,8 +160,13 @@ impl Simulation {
                     written.breaks(expected, compare, guarantee, world.given_up > 0)
                 }
             };
+            let wrong = match is_replayed {
+                true => wrong.map(|what| format!("the run differs from its replay: {what}")),
+                false => wrong,
+            };
             let wrong = wrong.or_else(|| self.broken_law(&world));
-            let wrong = wrong.map(|what| what + &lateness(written.late, expected.late));
+            let note = (!is_replayed).then(|| lateness(written.late, expected.late));
+            let wrong = wrong.map(|what| what + &note.unwrap_or_default());
             let wrong = wrong.or_else(|| oracle::copy_differs(&world));
             if let Some(what) = wrong.or_else(|| oracle::stores_differ(&mut world)) {
                 world.fail(what);
@@ -159,6 +175,8 @@ impl Simulation {
         Run {
             result: world.failure.take().map_or(Ok(()), Err),
             faults: std::mem::take(&mut world.profile.counts),
+            records: expected.records() as u64,
+            late: expected.late,
             virtual_ms: world.now_ms - world.scenario.start_ms,
             trace: world.trace.into_lines(),
         }
@@ -169,6 +187,9 @@ impl Simulation {
 pub(super) struct Run {
     pub(super) result: Result<(), String>,
     pub(super) faults: FaultCounts,
+    /// The output records that were compared, and the records that the reference run dropped as late.
+    pub(super) records: u64,
+    pub(super) late: u64,
     pub(super) virtual_ms: i64,
     pub(super) trace: Vec<String>,
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use streams_core::config::ProcessingGuarantee;
+use streams_core::config::{ProcessingGuarantee, ProcessingOrder};
 use streams_core::membership::classic::TaskLayout;
 use streams_core::processor::ErrorHandlers;
 use streams_core::topics::Topics;
@@ -20,7 +20,7 @@ pub struct InputRecord {
     pub key: Option<Vec<u8>>,
     /// The value; `None` is null.
     pub value: Option<Vec<u8>>,
-    /// Event time, milliseconds since the Unix epoch.
+    /// Event time or, in log-time order, when the record is written. In milliseconds since the Unix epoch.
     pub timestamp_ms: i64,
     /// The headers.
     pub headers: Headers,
@@ -190,6 +190,17 @@ impl Scenario {
     /// Returns whether records are claimed before they are processed.
     pub(super) fn claims(&self) -> bool {
         self.guarantee == ProcessingGuarantee::AtMostOnce
+    }
+
+    pub(super) fn is_log_time(&self) -> bool {
+        self.topology.time.order == ProcessingOrder::LogTime
+    }
+
+    /// Returns whether the application reads a topic that only others write.
+    pub(super) fn is_input(&self, topic: &str) -> bool {
+        let mut subtopologies = self.plan.subtopologies.iter();
+        let is_written = subtopologies.any(|sub| sub.sink_topics.contains(topic) || sub.reads_repartition(topic));
+        !is_written && (self.sources.contains(topic) || self.plan.global.iter().any(|global| &*global.topic == topic))
     }
 
     pub(super) fn is_transactional(&self) -> bool {

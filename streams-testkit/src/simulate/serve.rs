@@ -381,6 +381,13 @@ impl World<'_> {
         {
             self.given_up += 1;
         }
+        if let Some(broker_ms) = thread
+            .producer
+            .copied_ms
+            .take_if(|_| matches!(outcome, Outcome::Flushed(_)))
+        {
+            thread.core.on_broker_time(broker_ms, clock_ms);
+        }
         self.note(|| format!("{} receives #{number}: {outcome:?}", thread.key));
         thread.core.on_outcome(outcome, clock_ms)
     }

@@ -61,6 +61,34 @@ impl World<'_> {
         if self.now_ms >= self.profile.until_ms && !self.healed && !self.is_struck() {
             self.heal();
         }
+        if self.scenario.is_log_time() {
+            let is_healthy = self.healed && self.hung_input.is_none() && self.is_settled();
+            self.watch_log_time(is_healthy);
+            // Timers keep firing for a while after the last record.
+            if self.is_all_fed() && self.now_ms - self.newest_ms().unwrap_or(0) > 5_000 && self.is_consumed() {
+                self.end_faults_soon();
+            }
+        } else {
+            self.watch_phase();
+        }
+        let quiet_ms = if self.profile.slow_for_ever {
+            SLOW_QUIET_MS
+        } else {
+            QUIET_MS
+        };
+        let last_input_ms = self.scenario.is_log_time().then(|| self.newest_ms()).flatten();
+        let since_ms = self.profile.until_ms.max(last_input_ms.unwrap_or(0));
+        if self.healed && self.hung_input.is_none() && self.now_ms - since_ms > quiet_ms {
+            self.fail(format!(
+                "livelock: not done {} s after the last fault. {}",
+                quiet_ms / 1_000,
+                self.show()
+            ));
+        }
+    }
+
+    /// Starts the next phase or ends the run once the application is quiet.
+    fn watch_phase(&mut self) {
         // A thread that has just received its tasks may still have wall-clock work to do.
         let is_settled = self.phase + 1 < self.phases.len() || self.is_settled();
         if !is_settled {
@@ -78,26 +106,14 @@ impl World<'_> {
             self.feed_phase();
         } else if quiet && self.phase + 1 >= self.phases.len() {
             self.done = self.healed && self.now_ms - self.settled_since_ms >= self.scenario.settle_ms;
-            if !self.healed
-                && !self.is_struck()
-                && self.profile.calamity.is_none()
-                && self.profile.until_ms > self.now_ms + 8_000
-            {
-                // There is no work left for faults to affect.
-                self.profile.until_ms = self.now_ms + 8_000;
-            }
+            self.end_faults_soon();
         }
-        let quiet_ms = if self.profile.slow_for_ever {
-            SLOW_QUIET_MS
-        } else {
-            QUIET_MS
-        };
-        if self.healed && self.hung_input.is_none() && self.now_ms - self.profile.until_ms > quiet_ms {
-            self.fail(format!(
-                "livelock: not done {} s after the last fault. {}",
-                quiet_ms / 1_000,
-                self.show()
-            ));
+    }
+
+    /// Shortens the time of faults, because there is no work left for them to affect.
+    fn end_faults_soon(&mut self) {
+        if !self.healed && !self.is_struck() && self.profile.calamity.is_none() {
+            self.profile.until_ms = self.profile.until_ms.min(self.now_ms + 8_000);
         }
     }
 

@@ -49,6 +49,7 @@ pub(super) enum Event {
     Replace(Key),
     LeaveOver(Key),
     Foreign(ForeignEnd),
+    Replicate(TopicPartition, u64),
     Strike,
     Plot(u32),
     Watch,
@@ -93,6 +94,7 @@ pub(super) struct World<'s> {
     pub(super) seen_end: i64,
     pub(super) committed_seen: BTreeMap<TopicPartition, i64>,
     pub(super) liveness: super::liveness::Liveness,
+    pub(super) log_time: super::log_time::LogTime,
     pub(super) foreign: Foreign,
     pub(super) ages: Ages,
     pub(super) harm: Option<Harm>,
@@ -165,6 +167,7 @@ impl<'s> World<'s> {
             seen_end: -1,
             committed_seen: BTreeMap::new(),
             liveness: Default::default(),
+            log_time: Default::default(),
             foreign: Foreign::default(),
             ages: Ages::default(),
             harm: None,
@@ -246,31 +249,6 @@ impl<'s> World<'s> {
         }
     }
 
-    pub(super) fn feed_phase(&mut self) {
-        let Some(phase) = self.phases.get(self.phase) else {
-            return;
-        };
-        let mut at_ms = self.now_ms;
-        // The inputs arrive all together, in a burst, or spread over the fault period.
-        let left_ms = u64::try_from(self.profile.until_ms - self.now_ms).unwrap_or(0);
-        let over_ms = [0, 2_000, left_ms / self.phases.len().max(1) as u64, left_ms / 2];
-        let over_ms = over_ms
-            .get(usize::try_from(self.rng.below(4)).unwrap_or(0))
-            .copied()
-            .unwrap_or(0);
-        let whole_ms = left_ms / (self.phases.len() - self.phase).max(1) as u64;
-        let over_ms = match (self.profile.at_once, self.profile.needs_work()) {
-            (true, _) => 0,
-            (_, true) => whole_ms,
-            _ => over_ms,
-        };
-        let pace = 2 * over_ms / (phase.len() as u64).max(1);
-        for number in 0..phase.len() {
-            at_ms += self.random_ms(pace + 1);
-            self.at(at_ms, Event::Feed(self.phase, number));
-        }
-    }
-
     fn handle(&mut self, event: Event) {
         match event {
             Event::Round(key, token) => self.round(key, token),
@@ -293,6 +271,7 @@ impl<'s> World<'s> {
             Event::Replace(key) => self.replace(key),
             Event::LeaveOver(key) => self.leave_over(key),
             Event::Foreign(end) => self.foreign_ends(end),
+            Event::Replicate(at, number) => self.replicate(&at, number),
             Event::Strike => self.strike(),
             Event::Plot(step) => self.play(step),
             Event::Watch => self.watch(),
@@ -345,37 +324,6 @@ impl<'s> World<'s> {
         {
             *slot = Some(thread);
         }
-    }
-
-    pub(super) fn feed(&mut self, phase: usize, number: usize) {
-        if self.holds_inputs_back() {
-            return self.held_back.push((phase, number));
-        }
-        let phases = self.phases;
-        let Some(record) = phases.get(phase).and_then(|phase| phase.get(number)) else {
-            return;
-        };
-        let count = self.broker.partitions(&record.topic).unwrap_or(1);
-        let partition = record
-            .key
-            .as_deref()
-            .map_or(0, |key| streams_core::murmur2::partition_for_key(key, count));
-        let topic_partition = TopicPartition::new(record.topic.as_str(), partition);
-        let log_record = LogRecord {
-            offset: 0,
-            timestamp_ms: record.timestamp_ms,
-            key: record.key.clone(),
-            value: record.value.clone(),
-            headers: record.headers.clone(),
-        };
-        match self.append_input(&topic_partition, log_record) {
-            Some(offset) => self.note(|| format!("input {topic_partition}@{offset}")),
-            None => self.fail(format!(
-                "the topology does not read {}; check the input's name",
-                record.topic
-            )),
-        }
-        self.fed += 1;
     }
 
     pub(super) fn arm_user_faults(&mut self) {

@@ -74,7 +74,12 @@ pub(super) fn ordered(rng: &mut Seeded, topology: Topology, inputs: Vec<InputRec
     with_config(rng, topology, inputs, &config)
 }
 
-fn with_config(rng: &mut Seeded, topology: Topology, inputs: Vec<InputRecord>, config: &StreamsConfig) -> Simulation {
+pub(super) fn with_config(
+    rng: &mut Seeded,
+    topology: Topology,
+    inputs: Vec<InputRecord>,
+    config: &StreamsConfig,
+) -> Simulation {
     let mut topology = topology.with_time_settings(config);
     topology.time.max_buffer_bytes = match rng.below(3) {
         0 => 1,
@@ -89,7 +94,7 @@ fn with_config(rng: &mut Seeded, topology: Topology, inputs: Vec<InputRecord>, c
 }
 
 /// Returns a key that depends on the value and the stage, so that every writer writes to every partition.
-fn key_of(value: &str, stage: u32) -> String {
+pub(super) fn key_of(value: &str, stage: u32) -> String {
     format!(
         "s{stage}-{}",
         value
@@ -99,7 +104,7 @@ fn key_of(value: &str, stage: u32) -> String {
     )
 }
 
-fn rekeyed(stream: &KStream<String, String>, stage: u32, partitions: i32) -> KStream<String, String> {
+pub(super) fn rekeyed(stream: &KStream<String, String>, stage: u32, partitions: i32) -> KStream<String, String> {
     let stream = stream.select_key(move |_, value| key_of(value, stage));
     stream.repartition_with(Repartitioned::default().partitions(partitions))
 }
@@ -132,11 +137,11 @@ fn single_reader(logs: &Logs, topic: &str) -> Vec<Read> {
     all
 }
 
-fn text(bytes: Option<&[u8]>) -> String {
+pub(super) fn text(bytes: Option<&[u8]>) -> String {
     String::from_utf8_lossy(bytes.unwrap_or_default()).into_owned()
 }
 
-fn equal<T: PartialEq + std::fmt::Debug>(what: &str, found: &T, expected: &T) -> Result<(), String> {
+pub(super) fn equal<T: PartialEq + std::fmt::Debug>(what: &str, found: &T, expected: &T) -> Result<(), String> {
     (found == expected)
         .then_some(())
         .ok_or_else(|| format!("{what}: {found:?}, but a single reader gives {expected:?}"))
