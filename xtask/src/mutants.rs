@@ -4,6 +4,7 @@
 //! All mutants are compiled into one program, and an environment variable enables one of them.
 
 mod list;
+mod log_time;
 mod order;
 
 use std::path::PathBuf;
@@ -31,7 +32,11 @@ pub fn broken(name: &str) -> bool {
 "#;
 
 fn all() -> impl Iterator<Item = &'static Mutant> {
-    ALL.iter().chain(&order::ORDER)
+    ALL.iter().chain(&order::ORDER).chain(&log_time::LOG_TIME)
+}
+
+fn is_among(mutants: &[Mutant], mutant: &Mutant) -> bool {
+    mutants.iter().any(|listed| listed.name == mutant.name)
 }
 
 /// Runs all mutants, or those named: `cargo xtask mutants [--list] [--seeds N] [--tests] [NAME...]`.
@@ -134,8 +139,10 @@ impl Copy {
     /// Returns the seed that detects the mutant, and the failure.
     fn seed(&self, mutant: &Mutant, seeds: &str) -> Result<Option<(String, String)>> {
         let mut arguments = vec!["--seeds".to_owned(), seeds.to_owned()];
-        if order::ORDER.iter().any(|ordered| ordered.name == mutant.name) {
+        if is_among(&order::ORDER, mutant) {
             arguments.extend(["--topology", "ordered-*"].map(str::to_owned));
+        } else if is_among(&log_time::LOG_TIME, mutant) {
+            arguments.extend(["--topology", "logged-*"].map(str::to_owned));
         }
         let call = simulate::optimized_call(&arguments);
         let output = self.output(mutant, &call)?;
@@ -154,24 +161,22 @@ impl Copy {
         Ok(Some((format!("seed {seed} ({topology})"), how.replace('|', "/"))))
     }
 
-    /// Returns the first unit test that fails with the mutant, in its own crate or else in the runtime.
+    /// Returns the first unit test that fails with the mutant, in its own crate or else in the runtime. The tests of log
+    /// time are in the DSL.
     fn test(&self, mutant: &Mutant) -> Result<Option<String>> {
+        if is_among(&log_time::LOG_TIME, mutant) {
+            return self.test_of(mutant, "streams-dsl", &["--test", "dsl", "log_time::"]);
+        }
         let package = mutant.file.split("/src/").next().unwrap_or_default().replace('/', "-");
-        match self.test_of(mutant, &package)? {
-            None if package == "streams-state" => self.test_of(mutant, "streams-core-engine"),
+        match self.test_of(mutant, &package, &["--lib"])? {
+            None if package == "streams-state" => self.test_of(mutant, "streams-core-engine", &["--lib"]),
             found => Ok(found),
         }
     }
 
-    fn test_of(&self, mutant: &Mutant, package: &str) -> Result<Option<String>> {
-        let call = Invocation::new([
-            "test",
-            "-p",
-            package,
-            "--no-default-features",
-            "--lib",
-            "--no-fail-fast",
-        ]);
+    fn test_of(&self, mutant: &Mutant, package: &str, target: &[&str]) -> Result<Option<String>> {
+        let call = Invocation::new(["test", "-p", package, "--no-default-features", "--no-fail-fast"]);
+        let call = call.args(target.iter().copied());
         let output = self.output(mutant, &call)?;
         let said = String::from_utf8_lossy(&output.stdout);
         let failed = said
