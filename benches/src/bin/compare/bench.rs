@@ -115,12 +115,16 @@ impl Bench {
         format!("{:03}-{mode}", self.applications.get())
     }
 
-    pub(crate) fn create_topic(&self, name: &str, partitions: i32) -> Result<()> {
+    pub(crate) fn create_topic(&self, name: &str, partitions: i32, configs: &[(&str, &str)]) -> Result<()> {
         let topic = TopicSpec {
             name: name.to_owned(),
             partitions,
             replication_factor: 1,
-            configs: Vec::new(),
+            configs: Vec::from_iter(
+                configs
+                    .iter()
+                    .map(|(key, value)| ((*key).to_owned(), (*value).to_owned())),
+            ),
         };
         for (_, created) in self.admin.create_topics(&[topic], LIMIT_MS)? {
             created?;

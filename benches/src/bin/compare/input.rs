@@ -37,6 +37,8 @@ pub(crate) enum Source {
     Metering,
     /// Nexmark events as JSON, keyed by auction or person.
     Nexmark,
+    /// Topics with `LogAppendTime`, which the suite fills itself.
+    Live,
 }
 
 /// The parameters that determine the input.
@@ -133,7 +135,7 @@ impl Generator {
     /// Writes the table or the subscriptions.
     pub(crate) fn prepare(&self, writer: &mut Writer) -> Result<()> {
         let (rows, padding) = match self.shape.source {
-            Source::Usage | Source::Nexmark => return Ok(()),
+            Source::Usage | Source::Nexmark | Source::Live => return Ok(()),
             Source::Metering => {
                 let subscribe = |n| self.subscribe(writer, &name("customer", n, 0), n, self.start_ms);
                 return (0..METERING_CUSTOMERS).try_for_each(subscribe);

@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods, reason = "a benchmark measures time")]
 #![allow(clippy::cast_precision_loss, reason = "counts of records and bytes")]
 
+mod alerts;
 mod bench;
 mod digest;
 mod input;
@@ -37,6 +38,12 @@ enum Suite {
     Guarantees,
     /// Event-time order against arrival order
     Order,
+    /// Log-time order against event-time order
+    LogTime,
+    /// From a usage event to its quota alert in log-time order, for several values of max.input.delay.ms
+    Alerts,
+    /// Exactly-once with the copy of the offsets against without it
+    OffsetCopy,
     /// Metering with ids that expire against ids that do not
     Expiry,
     /// Metering with 5 and 50 million ids in the deduplication store
@@ -94,6 +101,9 @@ fn main() -> Result<()> {
             Suite::Threads => suites::threads(&bench),
             Suite::Guarantees => suites::guarantees(&bench),
             Suite::Order => suites::order(&bench),
+            Suite::LogTime => suites::log_time(&bench),
+            Suite::Alerts => alerts::measure(&bench).map(|()| Vec::new())?,
+            Suite::OffsetCopy => suites::offset_copy(&bench),
             Suite::Expiry => suites::expiry(&bench),
             Suite::Ids => restore::ids(&bench).map(|()| Vec::new())?,
             Suite::Restore => restore::sums(&bench).map(|()| Vec::new())?,

@@ -54,6 +54,9 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
         run.write(warm_up)?;
         run.start()?.wait_until_running()?;
         run.wait_until_drained(records)?;
+        if row.entries.iter().any(|entry| !entry.copies_offsets) {
+            run.check_offset_copy()?;
+        }
         runs.push((run, Vec::new()));
     }
     for round in 1..=bench.options.rounds {

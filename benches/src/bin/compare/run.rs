@@ -10,13 +10,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use benches::raw::{Input, LIMIT_MS, settings};
 use streams_core::TopicPartition;
+use streams_core::codec::{CommitMetadata, offset_copy};
 use streams_core::fetch::Fetched;
 use streams_core::kafka::admin::{Isolation, OffsetSpec};
 use streams_core::kafka::consumer::BatchConsumer;
 
 use crate::bench::{Bench, Program, remove_directory};
 use crate::digest::{Digest, Output};
-use crate::input::{Generator, Shape, Writer};
+use crate::input::{Generator, Shape, Source, Writer};
 use crate::process::{PATIENCE, Process, Usage, finish};
 use crate::suites;
 
@@ -28,6 +29,8 @@ pub(crate) struct Entry {
     pub(crate) mode: &'static str,
     pub(crate) shape: Shape,
     pub(crate) threads: u32,
+    /// Whether this library can create the topic for the copy of its offsets. Otherwise it warns and runs without.
+    pub(crate) copies_offsets: bool,
     /// Streams settings, as `key=value`.
     pub(crate) settings: Vec<String>,
     /// Environment variables of the peers; see `tests/peers/README.md`.
@@ -75,11 +78,22 @@ pub(crate) struct Run<'a> {
 impl<'a> Run<'a> {
     /// Creates the topics and writes the table, if there is one.
     pub(crate) fn new(bench: &'a Bench, entry: &'a Entry) -> Result<Self> {
-        let id = bench.application_id(entry.mode);
+        let mut id = bench.application_id(entry.mode);
+        if !entry.copies_offsets {
+            // Brokers reject a new topic whose name differs from another's only in `_` for `.`.
+            bench.create_topic(&offset_copy::topic_name(&id.replace('-', ".")), 1, &[])?;
+            id = id.replace('-', "_");
+        }
+        let stamped = [("message.timestamp.type", "LogAppendTime")];
+        let of_inputs: &[_] = if entry.shape.source == Source::Live {
+            &stamped
+        } else {
+            &[]
+        };
         let (generator, output) = (Generator::new(entry.shape, &id, bench.start_ms), format!("{id}.out"));
-        bench.create_topic(&generator.input, entry.shape.partitions)?;
-        bench.create_topic(&output, entry.shape.partitions)?;
-        bench.create_topic(&generator.second, suites::PARTITIONS)?;
+        bench.create_topic(&generator.input, entry.shape.partitions, of_inputs)?;
+        bench.create_topic(&output, entry.shape.partitions, &[])?;
+        bench.create_topic(&generator.second, suites::PARTITIONS, of_inputs)?;
         let mut writer = Writer::new(&id, entry.shape.partitions)?;
         writer.transaction(|writer| generator.prepare(writer))?;
         // A read-committed request would wait for pending offsets.
@@ -153,7 +167,7 @@ impl<'a> Run<'a> {
         let quiet = Duration::from_millis(match self.entry.program {
             // Flink commits once per checkpoint.
             Program::Flink => 1_500,
-            _ if self.entry.is_in_event_time() => 1_000,
+            _ if self.entry.is_ordered() => 1_000,
             _ => 500,
         });
         let mut watched = self.watched()?;
@@ -188,15 +202,45 @@ impl<'a> Run<'a> {
         let ignores_second = self.entry.mode == "metering" && !matches!(self.entry.program, Program::Rust(_));
         for (name, count) in self.bench.topics(&self.id)? {
             let list = match name.as_str() {
+                name if name == offset_copy::topic_name(&self.id) => continue,
                 name if name == generator.second && ignores_second => continue,
                 name if name == generator.input || name == generator.second => &mut watched.consumed,
-                _ if self.entry.is_in_event_time() => &mut watched.written,
+                _ if self.entry.is_ordered() => &mut watched.written,
                 name if name == self.output || name.ends_with("-changelog") => continue,
                 _ => &mut watched.consumed,
             };
             list.extend((0..count).map(|partition| TopicPartition::new(name.as_str(), partition)));
         }
         Ok(watched)
+    }
+
+    /// Fails if an application of this library has a copy of its offsets although it should have none, or the reverse.
+    pub(crate) fn check_offset_copy(&self) -> Result<()> {
+        let has_copy = !self.bench.topics(&offset_copy::topic_name(&self.id))?.is_empty();
+        let expected = self.entry.copies_offsets;
+        ensure!(
+            has_copy == expected,
+            "{} has a copy of its offsets: {has_copy}",
+            self.id
+        );
+        Ok(())
+    }
+
+    /// Returns the number of records that the tasks have processed out of order, by their commits.
+    pub(crate) fn out_of_order_records(&self) -> Result<i64> {
+        // A task commits its count with each input, and each task of metering reads exactly one of these topics.
+        let mut topics = self.bench.topics(&self.id)?;
+        topics.retain(|(name, _)| *name == self.generator.input || name.ends_with("-repartition"));
+        let of_topic = |(name, count): (String, i32)| (0..count).map(move |at| TopicPartition::new(&*name, at));
+        let partitions = Vec::from_iter(topics.into_iter().flat_map(of_topic));
+        let mut count = 0;
+        for (at, committed) in self.offsets.committed(&partitions, LIMIT_MS)? {
+            let progress = committed.and_then(|it| CommitMetadata::decode(&it.metadata).ok()?.progress());
+            count += progress
+                .with_context(|| format!("{at} has no committed progress"))?
+                .out_of_order;
+        }
+        Ok(count)
     }
 
     fn committed(&self, partitions: &[TopicPartition]) -> Result<i64> {

@@ -10,7 +10,7 @@ pub(crate) const PARTITIONS: i32 = 4;
 pub(crate) const USAGE: Shape = shape(Source::Usage, 10_000);
 pub(crate) const METERING: Shape = shape(Source::Metering, 0);
 
-const fn shape(source: Source, keys: u64) -> Shape {
+pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
     Shape {
         source,
         partitions: PARTITIONS,
@@ -60,8 +60,14 @@ impl Entry {
             .setting("max.input.delay.ms", i64::MAX)
     }
 
-    pub(crate) fn is_in_event_time(&self) -> bool {
-        self.settings.iter().any(|it| it == "processing.order=event_time")
+    /// Uses log-time order. Polls advance the watermarks as usual, but stay 20 years behind, and so before the input.
+    fn in_log_time(self) -> Self {
+        self.setting("processing.order", "log_time")
+            .setting("max.input.delay.ms", 20 * 365 * 86_400_000_i64)
+    }
+
+    pub(crate) fn is_ordered(&self) -> bool {
+        self.settings.iter().any(|it| it.starts_with("processing.order="))
     }
 
     /// Returns the same workload for another program, with its default settings.
@@ -82,6 +88,7 @@ pub(crate) fn rust(bench: &Bench, mode: &'static str, shape: Shape) -> Entry {
         mode,
         shape,
         threads: 1,
+        copies_offsets: true,
         settings: Vec::new(),
         variables: Vec::new(),
     }
@@ -240,6 +247,36 @@ pub(crate) fn order(bench: &Bench) -> Vec<Row> {
         needs_closing: true,
         ..row("repartition-window", Table, 500_000, entries)
     }]
+}
+
+/// The Kafka timestamps are the event times, so both orders do the same work and must write the same results.
+pub(crate) fn log_time(bench: &Bench) -> Vec<Row> {
+    let entries = |mode, shape| {
+        let ours = rust(bench, mode, shape);
+        vec![
+            ours.clone().in_log_time().named("log time"),
+            ours.in_event_time().named("event time"),
+        ]
+    };
+    let rows = [
+        row("repartition-window", Table, 500_000, entries("rwindow", USAGE)),
+        row("metering", Bills, 150_000, entries("metering", METERING)),
+    ];
+    let closed = |row| Row {
+        needs_closing: true,
+        ..row
+    };
+    rows.map(closed).into()
+}
+
+pub(crate) fn offset_copy(bench: &Bench) -> Vec<Row> {
+    operators(bench, &["copy", "sum"], |ours| {
+        let without = Entry {
+            copies_offsets: false,
+            ..ours.clone()
+        };
+        vec![ours.named("with the copy"), without.named("no copy")]
+    })
 }
 
 pub(crate) fn expiry(bench: &Bench) -> Vec<Row> {
