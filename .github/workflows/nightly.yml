@@ -19,6 +19,7 @@ jobs:
         stages:
           - properties features docs msrv advisories sbom fuzz
           - simulator seeds seeds-classic differential
+          - ledger
           - chaos log-time release-upgrade
           - soak memory
           - slow example-guarantees examples-dsl examples-beyond browser

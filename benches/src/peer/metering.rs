@@ -7,14 +7,17 @@ use streams_metering::{CloudEvent, Meter, Metering};
 
 use crate::application::env;
 
-/// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default.
+/// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default, `GRACE_S` the grace period, and
+/// `GROUP_BY` a dimension of the input tokens.
 pub(super) fn topology(usage: &str, statements: &str, accounts: &str) -> anyhow::Result<Topology> {
     let builder = StreamsBuilder::new();
+    let dimension = env("GROUP_BY", "");
     let metered = Metering::new()
-        .meter(Meter::sum("input_tokens", "input_tokens"))
+        .meter(Meter::sum("input_tokens", "input_tokens").group_by(dimension.split_terminator(',')))
         .meter(Meter::sum("output_tokens", "output_tokens"))
         .meter(Meter::count("requests"))
         .horizon(Duration::from_secs(env("HORIZON_S", "3024000").parse()?))
+        .grace(Duration::from_secs(env("GRACE_S", "3600").parse()?))
         .attach::<CloudEvent>(&builder, usage, accounts)?;
     metered.statements.to(statements);
     // The benchmark's input has none of these, so any that appear make its outputs differ.

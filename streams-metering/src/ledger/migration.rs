@@ -244,6 +244,7 @@ impl Book<'_> {
             open_from: open.map_or(row.opened_until, |period| period.start),
             kept_from,
             outside,
+            pending_at: Some(now).filter(|_| row.outside_periods.pending > 0),
             expires_at: Some(self.settings.expiry(now)),
             ..self.progress()?
         };
@@ -281,7 +282,10 @@ impl Book<'_> {
             *levels.entry(LineKey::of(reading)).or_default() += &reading.value;
         }
         self.slice_at(fact.time)?;
-        self.add_fact(fact)
+        self.add_fact(fact)?;
+        // Pending usage has waited since its own time.
+        self.head.slice.iter_mut().for_each(|slice| slice.waits_since = Time(0));
+        Ok(())
     }
 
     /// Returns facts that add up to a total, given the levels before its period.

@@ -8,6 +8,7 @@ mod bench;
 mod digest;
 mod input;
 mod latency;
+mod ledger;
 mod process;
 mod report;
 mod restore;
@@ -48,6 +49,8 @@ enum Suite {
     Expiry,
     /// Metering with 5 and 50 million ids in the deduplication store
     Ids,
+    /// Metering with many lines, a million customers, and a backdated command for 10 million events
+    Ledger,
     /// A restore of 10 million keys into an empty directory
     Restore,
     /// Latency at 5,000 records per second
@@ -106,6 +109,7 @@ fn main() -> Result<()> {
             Suite::OffsetCopy => suites::offset_copy(&bench),
             Suite::Expiry => suites::expiry(&bench),
             Suite::Ids => restore::ids(&bench).map(|()| Vec::new())?,
+            Suite::Ledger => ledger::measure(&bench).map(|()| Vec::new())?,
             Suite::Restore => restore::sums(&bench).map(|()| Vec::new())?,
             Suite::Latency => latency::measure(&bench).map(|()| Vec::new())?,
             Suite::Backfill => run::backfill(&bench).map(|()| Vec::new())?,

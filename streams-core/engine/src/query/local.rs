@@ -227,14 +227,19 @@ impl LocalStores {
         query: &StoreQuery,
         page: &PageOf,
     ) -> Result<StoreAnswer, QueryError> {
-        Self::answer(self.place(store)?, (query, page), held.source.clone(), |store, query, page| {
-            held.snapshot.query(store, query, page).map_err(|error| match error {
-                StateError::Closed { .. } => QueryError::TakenBack {
-                    store: store.to_owned(),
-                },
-                error => self.unreadable(store, Some(held.source.partition), error),
-            })
-        })
+        Self::answer(
+            self.place(store)?,
+            (query, page),
+            held.source.clone(),
+            |store, query, page| {
+                held.snapshot.query(store, query, page).map_err(|error| match error {
+                    StateError::Closed { .. } => QueryError::TakenBack {
+                        store: store.to_owned(),
+                    },
+                    error => self.unreadable(store, Some(held.source.partition), error),
+                })
+            },
+        )
     }
 
     /// Returns whether a store partition receives the records of partition `at` of a topic.

@@ -29,14 +29,14 @@ pub use streams_state::{Direction, PageOf, StorePage, StoreQuery, StoreRow};
 pub use crate::codec::Position;
 pub use about::StoreInfo;
 pub use age::StandbyFreshness;
+#[doc(hidden)]
+pub use computed::{ComputedValues, TaskRows};
 pub use error::{QueryDecision, QueryError};
 pub use hosts::{HostInfo, HostMap, KeyQueryMetadata, StreamsMetadata};
 pub use local::{LocalStores, QueryEnvironment};
 pub use partitions::KeyRoute;
 pub use registry::{AssignedTasks, GroupContact, QueryRegistry, ServedTask};
 pub use rows::QueryRows;
-#[doc(hidden)]
-pub use computed::{ComputedValues, TaskRows};
 pub use serdes::{RowSerdes, StoreSerdes};
 pub use store::{KeyValueKind, ReadOnlyKeyValueStore, ReadOnlyStore, StoreView};
 pub use timed::{

@@ -31,11 +31,17 @@ impl TopologyTestDriver {
         key: Option<Vec<u8>>,
     ) -> ProcessResult<Vec<(K, ValueAndTimestamp<V>)>> {
         let (store, mut rows) = (serdes.store(), Vec::new());
-        let Some(computed) = self.computed(store).cloned() else { return Ok(rows) };
+        let Some(computed) = self.computed(store).cloned() else {
+            return Ok(rows);
+        };
         let (from, to, direction) = (key.clone(), key, Direction::Forward);
         let query = StoreQuery::Range { from, to, direction };
         let mut tasks: Vec<TaskId> = self.core.status().tasks.iter().map(|task| task.id).collect();
-        let owners = self.plan().subtopologies.iter().filter(|sub| sub.stores.iter().any(|name| **name == *store));
+        let owners = self
+            .plan()
+            .subtopologies
+            .iter()
+            .filter(|sub| sub.stores.iter().any(|name| **name == *store));
         tasks.retain(|task| owners.clone().any(|sub| *task == TaskId::new(sub.id, task.partition)));
         for task in tasks {
             let mut ask = |store: &str, query: &StoreQuery, page: &PageOf| -> Result<StorePage, BoxError> {
@@ -48,7 +54,10 @@ impl TopologyTestDriver {
                 let mut page = ask(store, &query, &at).map_err(query_failed)?;
                 computed.apply(&mut page, &mut ask).map_err(query_failed)?;
                 for row in page.rows {
-                    let (time, value) = row.value.split_first_chunk().ok_or_else(|| query_failed("a row is too short"))?;
+                    let (time, value) = row
+                        .value
+                        .split_first_chunk()
+                        .ok_or_else(|| query_failed("a row is too short"))?;
                     let row = QueryRow {
                         key: row.key,
                         value: value.to_vec(),

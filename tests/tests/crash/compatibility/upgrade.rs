@@ -66,7 +66,7 @@ fn upgrade(release: Release, protocols: &[&str]) {
             // Each event writes to more than ten changelogs.
             assert!(keeps_state || restored > 10 * KILL_AFTER.unsigned_abs(), "{id}");
             let results = app.results(0);
-            // In event-time order, the foreign-key join's responses are processed on arrival. They advance the stream time,
+            // In the old release's event-time order, the foreign-key join's responses advance the stream time on arrival,
             // by which the TTL store expires rows, so its results differ even between uninterrupted runs.
             let is_determined = |key: &String| order.is_none() || !key.starts_with("previous ");
             for (key, values) in expected.iter().filter(|(key, _)| is_determined(key)) {

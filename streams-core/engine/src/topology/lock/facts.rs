@@ -138,7 +138,11 @@ impl FactCollector<'_> {
         for (name, text) in definition.factory.definitions() {
             // A fact is one line, and its name ends at the first ` =`.
             let name = name.escape_debug().to_string().replace('=', "\\u{3d}");
-            put(&mut facts, &format!("definition.{name}"), text.replace(char::is_control, " "));
+            put(
+                &mut facts,
+                &format!("definition.{name}"),
+                text.replace(char::is_control, " "),
+            );
         }
         // The node that was added first populates the store; the others only read it.
         let filler = self.topology.nodes().iter().find(|node| node.stores.contains(name));

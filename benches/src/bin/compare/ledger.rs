@@ -1,0 +1,202 @@
+//! The metering ledger at its extremes, in log-time order: many lines, many customers, and a backdated command for many events.
+
+use std::fs;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, ensure};
+use benches::raw::Input;
+use jiff::Timestamp;
+use serde_json::{Value, json};
+use streams_core::fetch::Fetched;
+use streams_metering::{Decimal, Statement, StatementKind, Time};
+
+use crate::bench::Bench;
+use crate::input::{Source, Writer};
+use crate::process::PATIENCE;
+use crate::run::{Entry, Run};
+use crate::suites::{rust, shape};
+
+const DAY_MS: i64 = 86_400_000;
+
+pub(crate) fn measure(bench: &Bench) -> Result<()> {
+    let entry = rust(bench, "metering", shape(Source::Live, 0))
+        .setting("processing.order", "log_time")
+        .setting("memory.max.bytes", 1 << 30)
+        .variable("GROUP_BY", "model")
+        .variable("GRACE_S", 1);
+    let rows: [(_, fn(&Bench, &Entry) -> Result<()>); 3] = [("lines", lines), ("close", close), ("backdate", backdate)];
+    let mut chosen = rows.into_iter().filter(|(name, _)| bench.options.includes(name));
+    chosen.try_for_each(|(_, row)| row(bench, &entry))
+}
+
+fn now_ms() -> i64 {
+    Timestamp::now().as_millisecond()
+}
+
+fn command(writer: &mut Writer, topic: &str, customer: u64, mut command: Value) -> Result<()> {
+    let customer = format!("customer-{customer}");
+    command["customer"] = customer.as_str().into();
+    writer.keyed(topic, customer.as_bytes(), command.to_string().as_bytes(), now_ms())
+}
+
+/// Subscribes customers at 1 per request, for a period of 30 days that ends at `end_ms`.
+fn subscribe(run: &mut Run<'_>, customers: u64, end_ms: i64) -> Result<()> {
+    let charges = [("input_tokens", 0), ("requests", 1)]
+        .map(|(meter, price)| json!({"meter": meter, "price": {"per_unit": price}}));
+    let subscribe = json!({
+        "action": "subscribe",
+        "at": Time(end_ms - 30 * DAY_MS),
+        "schedule": {"anchor": Time(end_ms).to_string().trim_end_matches('Z'), "zone": "UTC", "unit": "day", "every": 30},
+        "plan": {"name": "requests", "version": 1, "currency": "USD", "charges": charges},
+    });
+    let topic = &run.generator.second;
+    run.writer.transaction(|writer| {
+        (0..customers).try_for_each(|customer| command(writer, topic, customer, subscribe.clone()))
+    })
+}
+
+/// Sends the events with these numbers. `describe` gives each one's customer, model and time.
+fn send(run: &mut Run<'_>, mut numbers: std::ops::Range<u64>, describe: impl Fn(u64) -> (u64, u64, i64)) -> Result<()> {
+    let topic = &run.generator.input;
+    run.writer.transaction(|writer| {
+        numbers.try_for_each(|id| {
+            let (customer, model, time_ms) = describe(id);
+            let event = format!(
+                r#"{{"specversion":"1.0","type":"completion","source":"gateway","id":"{id}","subject":"customer-{customer}","time":"{}","data":{{"model":"model-{model}","input_tokens":{},"output_tokens":9}}}}"#,
+                Time(time_ms),
+                id % 4_000
+            );
+            writer.keyed(topic, &id.to_be_bytes(), event.as_bytes(), time_ms)
+        })
+    })
+}
+
+/// Waits for `count` final statements. Returns their sum, and when the first statement of any kind arrived.
+fn finals(run: &mut Run<'_>, count: u64, patience: Duration) -> Result<(Decimal, Instant)> {
+    let (mut reader, mut fetched) = (Input::open(&run.output, "statements")?, Vec::new());
+    let (mut seen, mut sum, mut first, mut deadline) = (0, Decimal::default(), None, Instant::now() + patience);
+    while seen < count {
+        run.process()?.check_alive()?;
+        ensure!(
+            Instant::now() < deadline,
+            "only {seen} of {count} final statements have arrived"
+        );
+        reader.consumer.fetch(4_096, 20, &mut fetched)?;
+        for element in fetched.drain(..) {
+            let Fetched::Records(batch) = element else { continue };
+            deadline = Instant::now() + PATIENCE;
+            first.get_or_insert_with(Instant::now);
+            for value in batch.iter().filter_map(|record| record.value) {
+                let statement: Statement = serde_json::from_slice(value)
+                    .with_context(|| format!("not a statement: {}", String::from_utf8_lossy(value)))?;
+                if statement.kind == StatementKind::Final {
+                    seen += 1;
+                    sum += &statement.total;
+                }
+            }
+        }
+    }
+    Ok((sum, first.context("no statement has arrived")?))
+}
+
+/// Compares the CPU time per event of 20 customers with 600 lines each and with 3, in alternating rounds.
+fn lines(bench: &Bench, entry: &Entry) -> Result<()> {
+    let (events, mut runs) = (bench.options.scaled(200_000), Vec::new());
+    for models in [1, 598] {
+        let mut run = Run::new(bench, entry)?;
+        subscribe(&mut run, 20, now_ms() + DAY_MS)?;
+        run.start()?.wait_until_running()?;
+        runs.push((run, models, 0.0));
+    }
+    // Round 0 is the warm-up.
+    for round in 0..=u64::from(bench.options.rounds) {
+        for (run, models, cpu_s) in &mut runs {
+            let (before, time_ms) = (run.process()?.usage()?.total_s, now_ms());
+            let describe = |id| {
+                (
+                    id % 20,
+                    fastrand::Rng::with_seed(id).u64(..*models),
+                    time_ms + (id % events / 100).cast_signed(),
+                )
+            };
+            send(run, round * events..(round + 1) * events, describe)?;
+            run.wait_until_drained(events)?;
+            *cpu_s += if round > 0 {
+                run.process()?.usage()?.total_s - before
+            } else {
+                0.0
+            };
+        }
+    }
+    let (measured, few_s) = (
+        (events * u64::from(bench.options.rounds)) as f64,
+        runs.first().map_or(0.0, |run| run.2),
+    );
+    for (_, models, cpu_s) in runs {
+        println!(
+            "ledger lines={} cpu_us={:.1} ratio={:.2}",
+            models + 2,
+            cpu_s * 1e6 / measured,
+            cpu_s / few_s
+        );
+    }
+    Ok(())
+}
+
+/// Measures from the first draft to the last final statement of a million customers with one event each.
+fn close(bench: &Bench, entry: &Entry) -> Result<()> {
+    let (customers, mut run) = (bench.options.scaled(1_000_000), Run::new(bench, entry)?);
+    // The input must be written before the period ends.
+    let (start_ms, lead) = (
+        now_ms(),
+        Duration::from_secs(10) + Duration::from_micros(60 * customers),
+    );
+    let end_ms = start_ms + i64::try_from(lead.as_millis())?;
+    subscribe(&mut run, customers, end_ms)?;
+    send(&mut run, 0..customers, |id| (id, 0, start_ms))?;
+    run.start()?.wait_until_running()?;
+    let (sum, first) = finals(&mut run, customers, 10 * lead)?;
+    let seconds = first.elapsed().as_secs_f64();
+    ensure!(
+        sum == customers.into(),
+        "the statements have {sum} of {customers} requests"
+    );
+    let process = run.process()?;
+    let log = fs::read_to_string(&process.log)?;
+    let warnings = log
+        .lines()
+        .filter(|line| line.contains("WARN") || line.contains("ERROR"))
+        .count();
+    println!(
+        "ledger close customers={customers} seconds={seconds:.1} peak_mib={:.0} warnings={warnings}",
+        process.peak_mib()?
+    );
+    Ok(())
+}
+
+/// Cancels a subscription in the middle of ten million events. The CPU time of the whole process bounds that of its thread.
+fn backdate(bench: &Bench, entry: &Entry) -> Result<()> {
+    let (events, mut run) = (bench.options.scaled(10_000_000), Run::new(bench, entry)?);
+    let (start_ms, step_ms) = (now_ms() - 20 * DAY_MS, 19 * DAY_MS / events.cast_signed());
+    subscribe(&mut run, 1, start_ms + 29 * DAY_MS)?;
+    run.start()?.wait_until_running()?;
+    send(&mut run, 0..events, |id| {
+        (0, id % 10, start_ms + id.cast_signed() * step_ms)
+    })?;
+    run.wait_until_drained(events)?;
+
+    let (billed, before, topic) = (events * 2 / 3, run.process()?.usage()?.total_s, &run.generator.second);
+    let cancel = json!({"action": "cancel", "at": Time(start_ms + billed.cast_signed() * step_ms)});
+    let written = Instant::now();
+    run.writer.transaction(|writer| command(writer, topic, 0, cancel))?;
+    let (sum, first) = finals(&mut run, 1, PATIENCE)?;
+    let cpu_s = run.process()?.usage()?.total_s - before;
+    ensure!(sum == billed.into(), "the statement has {sum} of {billed} requests");
+    run.stop()?;
+    println!(
+        "ledger backdate events={events} cpu_s={cpu_s:.2} statement_after_s={:.2} disk_bytes_per_event={:.0}",
+        first.duration_since(written).as_secs_f64(),
+        run.disk_bytes() as f64 / events as f64
+    );
+    Ok(())
+}
