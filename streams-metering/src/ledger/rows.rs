@@ -86,6 +86,7 @@ type Keys = (RangeInclusive<Vec<u8>>, Direction);
 type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Fallible<bool>;
 
 /// The rows of [`LEDGER_STORE`].
+#[allow(clippy::ptr_arg, reason = "the store takes a reference to its key type")]
 pub(super) trait Rows {
     /// Passes keys and values to `visit` until it returns `false`.
     fn scan(&mut self, keys: Keys, visit: Visit<'_>) -> Fallible;
@@ -262,6 +263,7 @@ impl Book<'_> {
 }
 
 /// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+#[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 pub(super) enum AccountRow {
     Head(Head),
     /// A whole account in format 1, which its next change migrates.

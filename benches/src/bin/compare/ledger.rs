@@ -35,7 +35,8 @@ fn now_ms() -> i64 {
 
 fn command(writer: &mut Writer, topic: &str, customer: u64, mut command: Value) -> Result<()> {
     let customer = format!("customer-{customer}");
-    command["customer"] = customer.as_str().into();
+    let fields = command.as_object_mut().context("the command is not an object")?;
+    fields.insert("customer".to_owned(), customer.as_str().into());
     writer.keyed(topic, customer.as_bytes(), command.to_string().as_bytes(), now_ms())
 }
 

@@ -138,7 +138,7 @@ settings! {
     "processing.order" processing_order: ProcessingOrder = ProcessingOrder::Arrival, (value: ProcessingOrder) => value;
     /// Under `log_time`, records that were written before this instant are ordered by their event time. Default: the instant that
     /// the application has stored, if any. Not in Java.
-    "log.time.cutover" log_time_cutover: Option<std::time::SystemTime> = None, (value: std::time::SystemTime) => Some(value);
+    "log.time.cutover" log_time_cutover: Option<settings::PointInTime> = None, (value: settings::PointInTime) => Some(value);
     /// Under `event_time` and `log_time`, how long a quiet input partition is waited for, in milliseconds. Default 1,000. Not in Java.
     "max.input.delay.ms" max_input_delay_ms: i64 = 1_000, (value: i64) => value;
     /// How far an event time may be in the future, in milliseconds. Default: unlimited under `arrival`, otherwise 5 minutes.

@@ -1,7 +1,7 @@
 //! The value types of settings, with their parsing and formatting.
 
 use std::path::PathBuf;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use jiff::fmt::temporal::{SpanParser, SpanPrinter};
 use jiff::{SpanRelativeTo, Timestamp};
@@ -52,15 +52,18 @@ impl ProcessingOrder {
     }
 }
 
+#[allow(clippy::disallowed_types, reason = "the value of a setting, and no clock")]
+pub(super) type PointInTime = std::time::SystemTime;
+
 /// Accepts RFC 3339, such as `2026-03-01T00:00:00Z`, and milliseconds since the Unix epoch.
-impl Setting for SystemTime {
+impl Setting for PointInTime {
     fn from_text(text: &str) -> Result<Self, String> {
         let time = match text.parse() {
             Ok(ms) => Timestamp::from_millisecond(ms),
             Err(_) => text.parse(),
         };
         let time = time.ok().filter(|time| *time >= Timestamp::UNIX_EPOCH);
-        time.map(SystemTime::from)
+        time.map(PointInTime::from)
             .ok_or_else(|| format!("`{text}` is not an instant since 1970; write it like 2026-03-01T00:00:00Z"))
     }
 

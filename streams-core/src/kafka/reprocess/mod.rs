@@ -241,6 +241,7 @@ impl Reprocess {
     }
 
     /// Returns the cut-over that the live application has stored, or `None` if it does not run in log-time order.
+    #[allow(clippy::result_large_err, reason = "one call at the start")]
     fn live_cutover(&self) -> ProcessResult<Option<SystemTime>> {
         let mut live = self.config.clone();
         live.application_id.clone_from(&self.running);

@@ -1,4 +1,8 @@
 //! The metering pipeline in log-time order, across the end of a billing period: late commands, grants, late events and voids.
+#![allow(
+    clippy::indexing_slicing,
+    reason = "indexes are drawn below the lengths of constant arrays"
+)]
 
 use streams_dsl::prelude::*;
 use streams_metering::{CloudEvent, Meter, Metering, Time};

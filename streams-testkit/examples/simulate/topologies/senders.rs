@@ -1,4 +1,8 @@
 //! The input of the topologies in log-time order: senders that batch, lag, stop, retry and have wrong clocks.
+#![allow(
+    clippy::indexing_slicing,
+    reason = "indexes are drawn below the lengths of constant arrays"
+)]
 
 use std::time::{Duration, UNIX_EPOCH};
 

@@ -73,7 +73,7 @@ fn comparable(outputs: &Outputs) -> Outputs {
     for (key, values) in &mut outputs {
         let (topic, customer) = key.split_once(' ').unwrap();
         if topic == "rejects" {
-            // Pending usage is now rejected a day at a time.
+            // Pending usage is now rejected a day at a time, with other advice.
             values.sort_by_key(|reject| reject["origin"].to_string());
             values.iter_mut().for_each(|reject| reject["message"] = Value::Null);
         } else if topic == "statements" && customer[1..].parse::<u32>().unwrap() % 6 == 4 {
@@ -91,7 +91,13 @@ fn comparable(outputs: &Outputs) -> Outputs {
 }
 
 fn assert_same(actual: &Outputs, expected: &Outputs) {
-    let (actual, expected) = (&comparable(actual), &comparable(expected));
+    let (actual, mut expected) = (&comparable(actual), comparable(expected));
+    // Usage now waits for a horizon after its day's last arrival. For four events, that is after the end of the input.
+    for (key, rejects) in expected.iter_mut().filter(|(key, _)| key.starts_with("rejects")) {
+        let is_issued = |reject: &Value| actual[key].iter().any(|actual| actual["origin"] == reject["origin"]);
+        let waiting = rejects.extract_if(.., |reject| reject["reason"] == "no_subscription" && !is_issued(reject));
+        assert!(waiting.count() <= 4, "{key}");
+    }
     assert_eq!(Vec::from_iter(actual.keys()), Vec::from_iter(expected.keys()));
     for ((key, expected), actual) in expected.iter().zip(actual.values()) {
         for (actual, expected) in actual.iter().zip(expected) {
