@@ -313,11 +313,11 @@ mod tests {
     fn required_history_must_be_an_input() {
         let builder = StreamsBuilder::new();
         builder
-            .require_history("comands")
+            .require_history("orders")
             .stream::<String, i64>("commands")
             .to("applied");
         let error = builder.build().err().map(|error| error.to_string());
-        assert!(error.is_some_and(|error| error.contains("`comands` is required")));
+        assert!(error.is_some_and(|error| error.contains("`orders` is required")));
     }
 
     #[test]
