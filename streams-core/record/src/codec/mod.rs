@@ -37,8 +37,9 @@ pub use io::CodecError;
 pub use join::{JoinSide, TimestampedSideKey, decode_side_value, encode_side_value};
 pub use list::{ListEncoding, decode_list, encode_list};
 pub use position::Position;
+pub use source_time::{Cursor, SOURCE_TIME_HEADER, SourceTime, TaskProgress};
 #[doc(hidden)]
-pub use source_time::{Cursor, Pending, SOURCE_TIME_HEADER, SourceTime, TaskProgress, Written};
+pub use source_time::{Pending, Written};
 pub use streams_state::codec::{session_key::SessionKey, window_key::WindowKey};
 pub use value::{
     decode_headers_session, decode_headers_value, decode_timestamped, encode_headers_session, encode_headers_value,
