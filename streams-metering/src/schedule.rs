@@ -11,7 +11,7 @@ use crate::error::{ensure, quoted};
 use crate::{Error, Time};
 
 const HOUR_MS: i64 = 3_600_000;
-const DAY_MS: i64 = 24 * HOUR_MS;
+pub(crate) const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// Returns the number of local dates that a non-empty range touches, whatever their length in hours.
 #[must_use]

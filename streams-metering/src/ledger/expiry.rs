@@ -58,7 +58,7 @@ impl Book<'_> {
     /// Removes what precedes the first period or pending event that is still kept. The account must be settled.
     pub(super) fn expire(&mut self) -> Fallible {
         let (stored, mut progress, settings) = (self.contract()?, self.progress()?, self.settings);
-        let (slices, limit) = (self.slices_from(Time(0))?, self.now().plus(-2 * settings.horizon_ms));
+        let (slices, limit) = (self.slices_from(Time(0))?, settings.expired_until(self.now()));
         let mut kept = stored.spans(progress.kept_from, limit);
         kept.retain(|span| span.whole.end > limit);
         let pending = slices.iter().filter(|slice| slice.pending_until(0).is_some());

@@ -232,7 +232,7 @@ impl Book<'_> {
         let first = row.periods.first().map_or(row.opened_until, |period| period.start);
         let kept_from = first
             .min(row.locked_until)
-            .min(now.plus(-2 * self.settings.horizon_ms))
+            .min(self.settings.expired_until(now))
             .max(Time(0));
         let time = row.periods.last().map_or(kept_from, |period| period.end);
         for (line, change) in rest.into_iter().filter(|(_, change)| !change.is_zero()) {
@@ -274,11 +274,7 @@ impl Book<'_> {
     }
 
     fn add_old_fact(&mut self, fact: &Fact, levels: &mut Levels) -> Fallible {
-        for reading in fact
-            .readings
-            .iter()
-            .filter(|reading| reading.aggregation == Aggregation::Level)
-        {
+        for reading in fact.levels() {
             *levels.entry(LineKey::of(reading)).or_default() += &reading.value;
         }
         self.slice_at(fact.time)?;

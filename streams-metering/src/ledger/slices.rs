@@ -12,10 +12,8 @@ use super::Fallible;
 use super::rows::{Book, Table, time_key};
 use crate::pipeline::counter;
 use crate::rating::{Contract, Fact, FactKind};
+use crate::schedule::DAY_MS;
 use crate::{Counts, Time};
-
-/// Usage without a subscription has a slice per day, which waits as a whole.
-const DAY_MS: i64 = 86_400_000;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Slice {
@@ -107,6 +105,7 @@ impl Book<'_> {
         let next = self.next_slice(time, Direction::Forward)?;
         range = range.start.max(earliest)..range.end.min(next.map_or(Time::MAX, |slice| slice.range.start));
         if !is_covered {
+            // Usage without a subscription has a slice per day, which waits as a whole.
             let day = Time(time.0 - time.0.rem_euclid(DAY_MS));
             range = range.start.max(day)..range.end.min(day.plus(DAY_MS));
             let mut progress = self.progress()?;

@@ -6,7 +6,6 @@ use super::Fallible;
 use super::rows::{Book, Table};
 use super::slices::Slice;
 use crate::Decimal;
-use crate::meter::Aggregation;
 use crate::pipeline::wire::digest;
 use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, Usage};
 
@@ -21,11 +20,7 @@ fn line_digest(line: &LineKey) -> LineDigest {
 impl Book<'_> {
     /// Adds a fact's changes to the levels.
     pub(super) fn change_levels(&mut self, fact: &Fact) -> Fallible {
-        for reading in fact
-            .readings
-            .iter()
-            .filter(|reading| reading.aggregation == Aggregation::Level)
-        {
+        for reading in fact.levels() {
             let line = LineKey::of(reading);
             let key = self.key(Table::Levels, &[&line_digest(&line)]);
             let mut level = self

@@ -140,8 +140,8 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
             Some(state) => &*state,
             empty => {
                 let ids = cx.ttl_store::<Vec<u8>, Seen>(IDS_STORE)?;
-                let sampled_ms = ids.first_lifetime_ms(cx)?;
-                empty.insert((ids, Horizon::open(cx, now, self.settings.horizon_ms, sampled_ms)))
+                let horizon = Horizon::open(cx, now, self.settings.horizon_ms, &ids)?;
+                empty.insert((ids, horizon))
             }
         };
         let mut call = Call {

@@ -1,7 +1,8 @@
 //! Remembers that the horizon was shorter, because the ids of that time still expire early.
 
-use streams_dsl::TaskContext;
+use streams_dsl::{ProcessResult, TaskContext, TtlStore};
 
+use super::dedupe::Seen;
 use crate::Time;
 
 /// An event's time can be this far ahead of its arrival.
@@ -38,13 +39,18 @@ impl Horizon {
         }
     }
 
-    /// Records the configured horizon. `sampled_ms` is the lifetime of a stored id, for state that has no record.
-    pub(super) fn open(cx: &mut TaskContext, now: Time, current_ms: i64, sampled_ms: Option<i64>) -> Self {
+    /// Records the configured horizon. For state that has no record of it, the lifetime of a stored id shows the previous one.
+    pub(super) fn open(
+        cx: &mut TaskContext,
+        now: Time,
+        current_ms: i64,
+        ids: &TtlStore<Vec<u8>, Seen>,
+    ) -> ProcessResult<Self> {
         let [recorded_ms, mut shorter_ms, mut grown_ms] = NAMES.map(|name| get(cx, name));
         let previous_ms = if recorded_ms > 0 {
             recorded_ms
         } else {
-            sampled_ms.unwrap_or(current_ms)
+            ids.first_lifetime_ms(cx)?.unwrap_or(current_ms)
         };
         if previous_ms < current_ms {
             let is_recent = shorter_ms > 0 && grown_ms + AHEAD_MS + current_ms > now.0;
@@ -65,10 +71,10 @@ impl Horizon {
         } else {
             Time(-1)
         };
-        Horizon {
+        Ok(Horizon {
             current_ms,
             shorter: (until, shorter_ms.min(current_ms)),
-        }
+        })
     }
 
     /// Returns the earliest time of an event whose id is certainly remembered.

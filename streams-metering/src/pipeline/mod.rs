@@ -148,6 +148,11 @@ impl Metering {
         end.plus(2 * self.horizon_ms)
     }
 
+    /// Returns the latest end of a period whose [`expiry`](Self::expiry) has come by `now`.
+    pub(crate) fn expired_until(&self, now: Time) -> Time {
+        now.plus(-2 * self.horizon_ms)
+    }
+
     pub(crate) fn warn_of_order(&self, order: ProcessingOrder) {
         if order == ProcessingOrder::EventTime {
             self.warning.call_once(|| {

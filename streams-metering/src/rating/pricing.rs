@@ -378,13 +378,10 @@ impl<'a> Pricing<'a> {
             Vec::new()
         };
         for item in &mut items {
-            let is_whole = fraction.0 == fraction.1;
-            item.quantity = if is_whole {
-                item.quantity.clone()
-            } else {
-                scaled(&item.quantity, fraction, MEAN)
+            if fraction.0 != fraction.1 {
+                item.quantity = scaled(&item.quantity, fraction, MEAN);
             }
-            .normalized();
+            item.quantity = item.quantity.normalized();
         }
         (amount, items)
     }

@@ -78,6 +78,15 @@ pub(crate) struct LineUsage {
 
 pub(crate) type Usage = BTreeMap<LineKey, LineUsage>;
 
+impl Fact {
+    /// Returns its changes of levels.
+    pub(crate) fn levels(&self) -> impl Iterator<Item = &Reading> {
+        self.readings
+            .iter()
+            .filter(|reading| reading.aggregation == Aggregation::Level)
+    }
+}
+
 impl LineKey {
     pub(crate) fn of(reading: &Reading) -> Self {
         LineKey {
