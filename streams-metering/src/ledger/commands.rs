@@ -1,5 +1,7 @@
 //! Applies commands to a contract.
 
+use streams_dsl::Direction;
+
 use super::Fallible;
 use super::rows::{Book, Table, time_key};
 use super::settle::Emit;
@@ -13,8 +15,8 @@ use crate::{
 
 /// Each past period gets its statements in the command's transaction.
 const MAX_PAST_PERIODS: i64 = 10_000;
-/// The draws of a period must fit in one record.
-const MAX_GRANT_BYTES: usize = 800_000;
+/// The log time between two steps of a command that reads many facts. It leaves the task time for other customers.
+const STEP_INTERVAL_MS: i64 = 250;
 
 /// A command that is being applied to a contract.
 struct Change<'a> {
@@ -30,26 +32,40 @@ struct Change<'a> {
 /// The time from which a command has changed the contract, if it has.
 type Changed = Result<Option<Time>, Error>;
 
+/// The JSON of a command that waits, with its record's position and timestamp.
+type Deferred = (Vec<u8>, Origin, Time);
+
 impl Book<'_> {
+    /// Applies a command, or defers it. A customer's commands keep their order.
     pub(super) fn execute(&mut self, json: &[u8], origin: &Origin, written: Time) -> Fallible {
-        let command = AccountCommand::parse(json)?;
+        let (command, now) = (AccountCommand::parse(json)?, self.now());
+        let is_behind = self.progress()?.deferred_at.is_some()
+            && (written > now || self.first_deferred()?.is_some_and(|(_, (.., first))| first <= written));
+        // A replay loads the commands first, when the period to re-rate does not exist yet.
+        let due = if is_behind || (written > now && matches!(command.action, AccountAction::Rerate { .. })) {
+            written.max(now)
+        } else if self.apply(command, origin, written)? {
+            return Ok(());
+        } else {
+            now.plus(STEP_INTERVAL_MS)
+        };
+        let position = [&origin.partition.to_be_bytes()[..], &origin.offset.to_be_bytes()].concat();
+        let key = self.key(Table::Deferred, &[&time_key(written), &position]);
+        self.put(&key, &(json, origin, written))?;
+        let mut progress = self.progress()?;
+        progress.deferred_at = Some(progress.deferred_at.map_or(due, |known| known.min(due)));
+        self.put_progress(progress)
+    }
+
+    /// Returns `false` if the command needs another step before it can take effect.
+    fn apply(&mut self, command: AccountCommand, origin: &Origin, written: Time) -> Fallible<bool> {
         let (mut progress, now) = (self.progress()?, self.now());
         let is_rerate = matches!(command.action, AccountAction::Rerate { .. });
-        if (is_rerate || progress.deferred_at.is_some()) && written > now {
-            // A replay loads the commands first. The period to re-rate does not exist yet, and later commands keep their order.
-            let position = [&origin.partition.to_be_bytes()[..], &origin.offset.to_be_bytes()].concat();
-            self.put(
-                &self.key(Table::Deferred, &[&time_key(written), &position]),
-                &(json, origin, written),
-            )?;
-            progress.deferred_at = Some(progress.deferred_at.map_or(written, |due| due.min(written)));
-            return self.put_progress(progress);
-        }
         let id = command.id.unwrap_or_default();
         let is_of_grant = matches!(command.action, AccountAction::Grant(_) | AccountAction::Revoke { .. });
         let id_key = (!is_of_grant && !id.is_empty()).then(|| self.key(Table::CommandIds, &[&digest::<12>([&*id])]));
         if id_key.as_ref().map_or(Ok(None), |key| self.rows.get(key))?.is_some() {
-            return Ok(());
+            return Ok(true);
         }
         let past_grant = if is_of_grant {
             self.rows.get(&self.key(Table::PastGrants, &[id.as_bytes()]))?
@@ -107,13 +123,17 @@ impl Book<'_> {
             Ok(from) => from,
             Err(error) => {
                 self.reject(RejectReason::Refused, error, origin);
-                return Ok(());
+                return Ok(true);
             }
         };
+        if !from.map_or(Ok(true), |from| self.prepare(&contract, from))? {
+            return Ok(false);
+        }
         id_key.map_or(Ok(()), |key| self.put(&key, &true))?;
-        let Some(from) = from else { return Ok(()) };
+        let Some(from) = from else { return Ok(true) };
         if is_preview {
-            return self.preview([&stored, &contract], (from, &subscription), origin);
+            self.preview([&stored, &contract], (from, &subscription), origin)?;
+            return Ok(true);
         }
         if at > asked && !is_rerate {
             let message = format!(
@@ -130,21 +150,33 @@ impl Book<'_> {
         self.align(&contract, from)?;
         // The period that ends there can grow, and periods of the old contract may be gone.
         self.note_change(stored.uncut_before(from.plus(-1), Time(0)));
-        self.settle(Emit::Everything)
+        self.settle_under(&contract, Emit::Everything)?;
+        Ok(true)
+    }
+
+    fn first_deferred(&mut self) -> Fallible<Option<(Vec<u8>, Deferred)>> {
+        let mut first = None;
+        self.scan(Table::Deferred, (&[], &[]), Direction::Forward, |key, row| {
+            first = Some((key.to_vec(), postcard::from_bytes(row)?));
+            Ok(false)
+        })?;
+        Ok(first)
     }
 
     /// Executes the deferred commands that are due.
     pub(super) fn execute_deferred(&mut self) -> Fallible {
-        let mut next = None;
-        for (key, row) in self.all(Table::Deferred, &[])? {
-            let (json, origin, written): (Vec<u8>, Origin, Time) = postcard::from_bytes(&row)?;
+        let next = loop {
+            let Some((key, (json, origin, written))) = self.first_deferred()? else {
+                break None;
+            };
             if written > self.now() {
-                next = Some(written);
-                break;
+                break Some(written);
+            }
+            if !self.apply(AccountCommand::parse(&json)?, &origin, written)? {
+                break Some(self.now().plus(STEP_INTERVAL_MS));
             }
             self.rows.put(&self.key(Table::Deferred, &[&key]), None)?;
-            self.execute(&json, &origin, written)?;
-        }
+        };
         let mut progress = self.progress()?;
         progress.deferred_at = next;
         self.put_progress(progress)
@@ -219,10 +251,6 @@ impl Change<'_> {
         ensure!(
             at < expires,
             "the account cannot change before {at}, when the grant {id:?} has expired; let it expire later"
-        );
-        ensure!(
-            self.contract.grants.keys().map(|id| id.len() + 16).sum::<usize>() < MAX_GRANT_BYTES,
-            "the customer has too many grants in the periods that are kept; send fewer and larger ones"
         );
         let credit = Credit::new(terms, self.subscription.clone(), at);
         self.contract.grants.insert(id.clone(), credit);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::Fallible;
 use super::rows::{Book, Table};
 use super::slices::Slice;
-use super::window::{PeriodRow, period_key};
+use super::window::period_key;
 use crate::meter::Aggregation;
 use crate::pipeline::counter;
 use crate::rating::{Contract, Fact, FactKind, Opening};
@@ -87,12 +87,12 @@ impl Book<'_> {
                 .iter()
                 .map(|span| period_key(span.range.start, span.subscription)),
         );
-        for (key, row) in self.all(Table::Periods, &[])? {
-            let row: PeriodRow = postcard::from_bytes(&row)?;
+        for row in self.period_rows(Time(0))? {
+            let key = row.key();
             if row.start >= kept_from || straddling.contains(&key) {
                 ends.push(row.end);
             } else {
-                self.rows.put(&self.key(Table::Periods, &[&key]), None)?;
+                self.delete_all(Table::Periods, &key)?;
                 self.delete_all(Table::Issued, &key)?;
             }
         }

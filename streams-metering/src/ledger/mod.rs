@@ -125,7 +125,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
     }
 
     fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, String, Entry>) -> Fallible {
-        let (customer, now, is_log_time) = (record.key, now(cx), cx.log_time_ms().is_some());
+        let (customer, now) = (record.key, now(cx));
         match record.value {
             Entry::Facts(facts) => self.book(cx, customer, facts),
             Entry::Change { remove, add } => {
@@ -138,13 +138,13 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             Entry::Reject(reject, None) => cx.forward_side(&REJECTS, Record::new(customer, reject, now.0)),
             Entry::Reject(reject, Some(time)) => self.update(cx, customer, now, |book| {
                 book.output.push(Output::Reject(reject.clone()));
-                book.count(*time, |counts| &mut counts.rejected, is_log_time)
+                book.count(*time, |counts| &mut counts.rejected)
             }),
             Entry::Conflict(time) => self.update(cx, customer, now, |book| {
-                book.count(*time, |counts| &mut counts.rejected, is_log_time)
+                book.count(*time, |counts| &mut counts.rejected)
             }),
             Entry::Duplicate(time) => self.update(cx, customer, now, |book| {
-                book.count(*time, |counts| &mut counts.duplicate, is_log_time)
+                book.count(*time, |counts| &mut counts.duplicate)
             }),
             Entry::Command(json, origin) => self.update(cx, customer, now, |book| book.execute(json, origin, now)),
             Entry::WrittenCommand(json, origin, written) => {
@@ -179,7 +179,7 @@ impl Ledger {
     }
 
     fn book(&self, cx: &mut Context<'_>, customer: &String, mut facts: &[Fact]) -> Fallible {
-        let (stores, now, is_log_time) = (self.stores()?, now(cx), cx.log_time_ms().is_some());
+        let (stores, now) = (self.stores()?, now(cx));
         if let [void, rest @ ..] = facts
             && void.kind == FactKind::Voided
             && stores.old.take_rejected(cx, customer, void)?
@@ -187,7 +187,7 @@ impl Ledger {
             facts = rest;
         }
         self.update(cx, customer, now, |book| {
-            stores.billed.increment(book.book(facts, is_log_time)?);
+            stores.billed.increment(book.book(facts)?);
             Ok(())
         })
     }
@@ -201,7 +201,7 @@ impl Ledger {
         change: impl FnOnce(&mut Book<'_>) -> Fallible,
     ) -> Fallible {
         let (stores, mut output, mut result) = (self.stores()?, Vec::new(), Ok(()));
-        let record = Record::new(customer, &(), now.0);
+        let (record, can_wait) = (Record::new(customer, &(), now.0), cx.log_time_ms().is_some());
         stores.accounts.update(cx, customer, record, |cx, row| {
             let (mut head, json) = match row.map(|row| row.value) {
                 Some(AccountRow::Head(head)) => (head, None),
@@ -222,6 +222,7 @@ impl Ledger {
                 customer,
                 head: &mut head,
                 output: &mut output,
+                can_wait,
             };
             let migrated = old.map_or(Ok(()), |old| book.migrate(old?));
             let json = json.filter(|_| migrated.is_err());

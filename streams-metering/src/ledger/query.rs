@@ -22,6 +22,7 @@ pub(super) fn account(settings: &Metering, key: &[u8], row: &[u8], rows: &mut Ta
         customer: str::from_utf8(key)?,
         head: &mut head,
         output: &mut Vec::new(),
+        can_wait: false,
     };
     Ok(serde_json::to_vec(&book.account()?)?)
 }

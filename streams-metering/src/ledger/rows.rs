@@ -37,9 +37,9 @@ pub(super) enum Table {
     Issued = b'i',
     /// The value of each level after all changes, by the digest of its line.
     Levels = b'l',
-    /// What has been emitted for each period.
+    /// What has been emitted for each period. A large row continues under its key and a number.
     Periods = b'p',
-    /// Commands that wait for the time at which they were written.
+    /// Commands that wait for the time at which they were written, for their next step, or for another command.
     Deferred = b'q',
     /// Slices by their start.
     Slices = b's',
@@ -168,6 +168,8 @@ pub(super) struct Book<'a> {
     pub(super) customer: &'a str,
     pub(super) head: &'a mut Head,
     pub(super) output: &'a mut Vec<super::Output>,
+    /// Whether time passes without input, so that work can wait for a timer.
+    pub(super) can_wait: bool,
 }
 
 pub(super) fn time_key(time: Time) -> [u8; 8] {

@@ -26,11 +26,16 @@ impl Book<'_> {
     }
 
     pub(super) fn settle(&mut self, emit: Emit) -> Fallible {
-        let (stored, now, grace_ms) = (self.contract()?, self.now(), self.settings.grace_ms);
+        let stored = self.contract()?;
+        self.settle_under(&stored, emit)
+    }
+
+    pub(super) fn settle_under(&mut self, stored: &Contract, emit: Emit) -> Fallible {
+        let (now, grace_ms) = (self.now(), self.settings.grace_ms);
         let mut progress = self.progress()?;
         let changed_from = self.head.changed_from.take_if(|_| emit == Emit::Everything);
         let from = progress.open_from.min(changed_from.unwrap_or(now));
-        let mut window = self.window(&stored, from)?;
+        let mut window = self.window(stored, from)?;
         let spans = stored.spans(window.range.start, now);
 
         let is_watched = stored.grants.values().any(|credit| credit.terms.low_balance.is_some())
@@ -43,14 +48,14 @@ impl Book<'_> {
                 .iter_mut()
                 .filter(|slice| emit == Emit::Alerts && slice.unfolded() > MAX_UNFOLDED)
             {
-                self.fold(slice)?;
+                self.fold_under(stored, slice)?;
                 self.put_slice(slice.clone())?;
             }
             let mut contract = stored.clone();
             let levels = self.emit_due(&mut contract, &window, emit)?;
             self.head.headroom.note_prices(&spans);
             self.head.headroom.accrues = levels.iter().any(|meter| self.head.headroom.watches(meter));
-            self.put_contract(&stored, &contract)?;
+            self.put_contract(stored, &contract)?;
         }
 
         let (closed, open): (Vec<_>, Vec<_>) = spans.iter().partition(|span| span.range.end.plus(grace_ms) <= now);

@@ -38,6 +38,15 @@ pub(super) struct Slice {
 }
 
 impl Slice {
+    /// Returns the time of its first fact, or else the start of its range.
+    pub(super) fn start(&self) -> Time {
+        if self.facts > 0 {
+            self.times.start
+        } else {
+            self.range.start
+        }
+    }
+
     pub(super) fn unfolded(&self) -> u32 {
         self.facts - self.folded.0
     }
@@ -307,41 +316,59 @@ impl Book<'_> {
         Ok(slices)
     }
 
-    /// Fits the slices that end after `from` to a contract that has changed, and is already stored.
+    /// Splits and tallies the slices that end after `from` as a new contract needs them, which changes no rating under the stored
+    /// one. Returns `false` if it has stopped early, so that the task is not blocked.
+    pub(super) fn prepare(&mut self, contract: &Contract, from: Time) -> Fallible<bool> {
+        let mut read = 0;
+        for old in self.slices_from(from)?.into_iter().filter(|slice| slice.facts > 0) {
+            let is_cut = contract.segment(old.times.start).0.end < old.times.end;
+            if !is_cut && self.has_fees(&old, contract)? {
+                continue;
+            }
+            if self.can_wait && read > self.settings.slice_facts {
+                return Ok(false);
+            }
+            read += old.facts;
+            let slices = if is_cut {
+                let facts = self.facts_by_time(&old)?;
+                self.repack(&old, &facts, |time| (contract.segment(time).0, old.is_covered))?
+            } else {
+                vec![old]
+            };
+            for mut slice in slices {
+                if !self.has_fees(&slice, contract)? {
+                    self.add_fees(&mut slice, contract)?;
+                    self.put_slice(slice)?;
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    /// Fits the ranges of the [prepared](Self::prepare) slices that end after `from` to the contract, which is now stored.
     pub(super) fn align(&mut self, contract: &Contract, from: Time) -> Fallible {
         for old in self.slices_from(from)? {
-            let (segment, is_covered) = contract.segment(if old.facts > 0 {
-                old.times.start
-            } else {
-                old.range.start
-            });
+            let (segment, is_covered) = contract.segment(old.start());
             let range = segment.start.max(old.range.start)..segment.end.min(old.range.end);
             if (&range, is_covered) == (&old.range, old.is_covered) {
                 continue;
             }
-            let slices = if old.times.end > range.end {
-                let facts = self.facts_by_time(&old)?;
-                self.repack(&old, &facts, |time| contract.segment(time))?
-            } else {
-                self.delete_slice_row(&old)?;
-                vec![Slice {
-                    range,
-                    is_covered,
-                    ..old.clone()
-                }]
+            self.delete_slice_row(&old)?;
+            let (was_covered, events) = (old.is_covered, old.counts.billed);
+            let mut slice = Slice {
+                range,
+                is_covered,
+                ..old
             };
-            for mut slice in slices {
-                let events = slice.counts.billed;
-                if slice.is_covered && !old.is_covered {
-                    counter("released").increment(events);
-                    counter("billed").increment(events);
-                } else if old.is_covered && !slice.is_covered {
-                    counter("held").increment(events);
-                    slice.waits_since = self.now();
-                    self.watch_pending(&slice)?;
-                }
-                self.put_slice_row(&slice)?;
+            if is_covered && !was_covered {
+                counter("released").increment(events);
+                counter("billed").increment(events);
+            } else if was_covered && !is_covered {
+                counter("held").increment(events);
+                slice.waits_since = self.now();
+                self.watch_pending(&slice)?;
             }
+            self.put_slice_row(&slice)?;
         }
         Ok(())
     }

@@ -8,6 +8,8 @@ use crate::pipeline::wire::digest;
 use crate::rating::{Contract, Rated};
 use crate::{Decimal, Drawn, Group, Line, LinePage, Period, PeriodState, Statement, StatementKind, lines};
 
+const MAX_DRAWS: usize = 250;
+
 impl Book<'_> {
     /// Emits the statements of a period that are due.
     pub(super) fn issue(
@@ -168,7 +170,7 @@ impl Book<'_> {
                 row.state
             },
             total: period.lines.iter().map(|line| &line.amount).sum(),
-            drawn: period.drawn.clone(),
+            drawn: abridged(&period.drawn),
             counts: window.counts(&period.range),
             plan: period.plan.clone(),
             whole: period.whole.clone(),
@@ -187,6 +189,18 @@ impl Book<'_> {
             },
         }
     }
+}
+
+/// Returns draws that fit in a period's record: those past [`MAX_DRAWS`] are added up under an empty id.
+fn abridged(drawn: &Drawn) -> Drawn {
+    let mut drawn = drawn.clone();
+    if drawn.grants.len() > MAX_DRAWS {
+        let rest = drawn.grants.split_off(MAX_DRAWS);
+        drawn
+            .grants
+            .push((String::new(), rest.iter().map(|(_, amount)| amount).sum()));
+    }
+    drawn
 }
 
 fn name_of(row: &PeriodRow) -> Option<String> {

@@ -40,8 +40,12 @@ impl Book<'_> {
 
     /// Adds the slice's new facts to its stored tallies.
     pub(super) fn fold(&mut self, slice: &mut Slice) -> Fallible {
-        let (contract, id) = (self.contract()?, slice.id.to_be_bytes());
-        let bounds = contract.event_bounds(slice.range.start);
+        let contract = self.contract()?;
+        self.fold_under(&contract, slice)
+    }
+
+    pub(super) fn fold_under(&mut self, stored: &Contract, slice: &mut Slice) -> Fallible {
+        let (id, bounds) = (slice.id.to_be_bytes(), stored.event_bounds(slice.range.start));
         let mut incomplete = Vec::new();
         for (line, mut tally) in Tally::all(&self.facts(slice, slice.folded.1)?, &bounds) {
             let key = self.key(Table::Tallies, &[&id, &line_digest(&line)]);
@@ -56,7 +60,7 @@ impl Book<'_> {
                 None
             };
             if let Some((_, mut known)) = known {
-                if !known.merge(tally, line.aggregation) || known.bounds() != bounds(&line) {
+                if !known.merge(tally, line.aggregation) || !known.has_fees(bounds(&line)) {
                     incomplete.push((key, line));
                     continue;
                 }
@@ -74,8 +78,36 @@ impl Book<'_> {
         Ok(())
     }
 
-    /// Returns the tallies of all the facts of a slice, as `contract` prices them.
-    fn tallies(&mut self, slice: &Slice, contract: &Contract) -> Fallible<Tallies> {
+    /// Returns whether the stored tallies of a slice have the fees that `contract` charges per event.
+    pub(super) fn has_fees(&mut self, slice: &Slice, contract: &Contract) -> Fallible<bool> {
+        let time = slice.start();
+        let spans = contract.spans(time, time);
+        let mut charges = spans.iter().flat_map(|span| &span.plan_at(time).plan.charges);
+        if charges.all(|charge| charge.price.per_event().is_none()) {
+            return Ok(true);
+        }
+        let (bounds, stored) = (contract.event_bounds(time), self.stored_tallies(slice)?);
+        Ok(stored.iter().all(|(line, tally)| tally.has_fees(bounds(line))))
+    }
+
+    /// Adds those fees to the stored tallies, beside the ones of the stored contract.
+    pub(super) fn add_fees(&mut self, slice: &mut Slice, contract: &Contract) -> Fallible {
+        let old = self.contract()?;
+        self.fold_under(&old, slice)?;
+        let old_bounds = old.event_bounds(slice.range.start);
+        for (line, tally) in Tally::all(&self.facts(slice, 0)?, contract.event_bounds(slice.start())) {
+            let key = self.key(Table::Tallies, &[&slice.id.to_be_bytes(), &line_digest(&line)]);
+            let (_, mut stored): (LineKey, Tally) = self.get(&key)?.ok_or("a fact has no tally")?;
+            if !stored.has_fees(tally.fees.first().map(|(bounds, _)| bounds)) {
+                stored.fees.retain(|(bounds, _)| Some(bounds) == old_bounds(&line));
+                stored.fees.extend(tally.fees);
+                self.put(&key, &(line, stored))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn stored_tallies(&mut self, slice: &Slice) -> Fallible<Vec<(LineKey, Tally)>> {
         let (id, mut stored) = (slice.id.to_be_bytes(), Vec::<(LineKey, Tally)>::new());
         if slice.folded.0 > 0 {
             self.scan(Table::Tallies, (&id, &id), Direction::Forward, |key, row| {
@@ -90,17 +122,22 @@ impl Book<'_> {
                 Ok(true)
             })?;
         }
-        let bounds = contract.event_bounds(slice.range.start);
+        Ok(stored)
+    }
+
+    /// Returns the tallies of all the facts of a slice, as `contract` prices them.
+    fn tallies(&mut self, slice: &Slice, contract: &Contract) -> Fallible<Tallies> {
+        let bounds = contract.event_bounds(slice.start());
         let mut tallies = Tally::all(&self.facts(slice, slice.folded.1)?, &bounds);
-        for (line, mut tally) in stored {
+        for (line, mut tally) in self.stored_tallies(slice)? {
             let is_complete = tallies
                 .remove(&line)
                 .is_none_or(|later| tally.merge(later, line.aggregation));
-            match bounds(&line) {
-                bounds if is_complete && bounds == tally.bounds() => {}
-                None if is_complete => tally.fees = None,
-                _ => return Ok(Tally::all(&self.facts(slice, 0)?, &bounds)),
+            let wanted = bounds(&line);
+            if !is_complete || !tally.has_fees(wanted) {
+                return Ok(Tally::all(&self.facts(slice, 0)?, &bounds));
             }
+            tally.fees.retain(|(bounds, _)| Some(bounds) == wanted);
             tallies.insert(line, tally);
         }
         Ok(tallies)

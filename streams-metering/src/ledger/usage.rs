@@ -14,7 +14,7 @@ const CORRECTION_DELAY_MS: i64 = 5_000;
 
 impl Book<'_> {
     /// Books an event, a void, or the two halves of an amendment. Returns the number of events that it has billed.
-    pub(super) fn book(&mut self, facts: &[Fact], is_log_time: bool) -> Fallible<u64> {
+    pub(super) fn book(&mut self, facts: &[Fact]) -> Fallible<u64> {
         let (mut billed, mut late, mut has_room) = (0, None, true);
         for fact in facts {
             let is_beyond_horizon = fact.time.plus(self.settings.horizon_ms) <= self.now();
@@ -43,12 +43,12 @@ impl Book<'_> {
         if !has_room {
             self.settle(Emit::Alerts)?;
         }
-        late.map_or(Ok(()), |time| self.correct_from(time, is_log_time))?;
+        late.map_or(Ok(()), |time| self.correct_from(time))?;
         Ok(billed)
     }
 
     /// Counts a received event that has no other effect.
-    pub(super) fn count(&mut self, time: Time, outcome: fn(&mut Counts) -> &mut u64, is_log_time: bool) -> Fallible {
+    pub(super) fn count(&mut self, time: Time, outcome: fn(&mut Counts) -> &mut u64) -> Fallible {
         let mut one = Counts::default();
         (one.received, *outcome(&mut one)) = (1, 1);
         if self.settings.expiry(time) > self.now()
@@ -56,7 +56,7 @@ impl Book<'_> {
         {
             slice.counts.add(&one);
             return if time < self.head.final_until {
-                self.correct_from(time, is_log_time)
+                self.correct_from(time)
             } else {
                 Ok(())
             };
@@ -66,10 +66,10 @@ impl Book<'_> {
         self.put_progress(progress)
     }
 
-    /// Corrects the final statements from `time` on. Only log time passes without input, so no other order can wait.
-    fn correct_from(&mut self, time: Time, is_log_time: bool) -> Fallible {
+    /// Corrects the final statements from `time` on.
+    fn correct_from(&mut self, time: Time) -> Fallible {
         let is_waiting = self.note_change(time);
-        if !is_log_time {
+        if !self.can_wait {
             self.settle(Emit::Everything)?;
         } else if !is_waiting {
             let timer = Timer::event_time(self.now().plus(CORRECTION_DELAY_MS).0);
@@ -83,7 +83,7 @@ impl Book<'_> {
         let message = "the event's period is no longer kept; bill or correct it with a new event";
         self.reject_fact(fact, RejectReason::TooOld, message);
         match fact.kind {
-            FactKind::Added => self.count(Time(0), |counts| &mut counts.rejected, false),
+            FactKind::Added => self.count(Time(0), |counts| &mut counts.rejected),
             _ => Ok(()),
         }
     }

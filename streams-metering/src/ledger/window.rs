@@ -10,7 +10,7 @@ use streams_dsl::Direction;
 use super::Fallible;
 use super::rows::{Book, Table, time_key};
 use super::slices::Slice;
-use crate::rating::{self, Balance, Contract, Facts, Opening, Rated};
+use crate::rating::{self, Balance, Contract, Facts, Opening, Rated, Span};
 use crate::{Counts, Decimal, Drawn, PeriodState, Rounding, Time};
 
 /// What has been emitted for a period. The row stays if a backdated command removes the period, so that no id is used again.
@@ -97,23 +97,13 @@ impl Book<'_> {
     /// Returns the periods from `from` on, with all that overlap them, because they draw on the same grants.
     pub(super) fn window(&mut self, contract: &Contract, from: Time) -> Fallible<Window> {
         let from = contract.uncut_before(from, self.progress()?.kept_from);
-        let (first, mut rows) = (contract.first_start(from), BTreeMap::new());
-        let straddling = contract.spans(from, from);
-        self.scan(
-            Table::Periods,
-            (&time_key(first), &[]),
-            Direction::Forward,
-            |key, row| {
-                let row: PeriodRow = postcard::from_bytes(row)?;
-                let mut spans = straddling.iter();
-                if row.start >= from
-                    || spans.any(|span| (span.range.start, span.subscription) == (row.start, &row.subscription))
-                {
-                    rows.insert(key.to_vec(), row);
-                }
-                Ok(true)
-            },
-        )?;
+        let (first, straddling) = (contract.first_start(from), contract.spans(from, from));
+        let is_rated = |row: &PeriodRow| {
+            let is_own = |span: &Span<'_>| (span.range.start, span.subscription) == (row.start, &row.subscription);
+            row.start >= from || straddling.iter().any(is_own)
+        };
+        let rows = self.period_rows(first)?.into_iter().filter(is_rated);
+        let rows = rows.map(|row| (row.key(), row)).collect();
         Ok(Window {
             range: from..Time::MAX,
             rows,
@@ -147,7 +137,33 @@ impl Book<'_> {
         Ok(rating::rate(&facts, self.now(), is_detailed))
     }
 
+    /// Returns the rows of the periods that start at `from` or later.
+    pub(super) fn period_rows(&mut self, from: Time) -> Fallible<Vec<PeriodRow>> {
+        let mut rows = Vec::<(Vec<u8>, Vec<u8>)>::new();
+        self.scan(
+            Table::Periods,
+            (&time_key(from), &[]),
+            Direction::Forward,
+            |key, part| {
+                match rows.last_mut().filter(|(first, _)| key.starts_with(first)) {
+                    Some((_, bytes)) => bytes.extend_from_slice(part),
+                    None => rows.push((key.to_vec(), part.to_vec())),
+                }
+                Ok(true)
+            },
+        )?;
+        // Decoding ignores the last parts of a row that has shrunk.
+        rows.iter().map(|(_, bytes)| Ok(postcard::from_bytes(bytes)?)).collect()
+    }
+
+    /// Stores a row in parts of about 256 KiB, because it can have any number of draws.
     pub(super) fn put_period_row(&mut self, row: &PeriodRow) -> Fallible {
-        self.put(&self.key(Table::Periods, &[&row.key()]), row)
+        let (bytes, key) = (postcard::to_stdvec(row)?, row.key());
+        for (number, part) in (0_u32..).zip(bytes.chunks(64 + 8 * self.settings.slice_facts as usize)) {
+            let suffix = if number > 0 { &number.to_be_bytes()[..] } else { &[] };
+            self.rows
+                .put(&self.key(Table::Periods, &[&key, suffix]), Some(part.to_vec()))?;
+        }
+        Ok(())
     }
 }

@@ -54,8 +54,8 @@ pub(crate) struct Tally {
     pub(super) moment: Decimal,
     /// The minimum, the maximum or the latest value. Only the latest has its time, in milliseconds and nanoseconds.
     pub(super) extreme: Option<(Time, u32, Decimal)>,
-    /// What the events cost under a percentage with bounds per event.
-    pub(crate) fees: Option<(Percentage, Decimal)>,
+    /// What the events cost under percentages with bounds per event. Rating gets only the one that is in force.
+    pub(crate) fees: Vec<(Percentage, Decimal)>,
     pub(super) offsets: Vec<OffsetRange>,
     /// How often each distinct value occurs. Each has a row of its own.
     #[serde(skip)]
@@ -111,7 +111,7 @@ impl Tally {
             let line = lines.entry((&reading.meter, &reading.group, reading.aggregation));
             let (_, tally, candidates) = line.or_insert_with(|| {
                 let key = LineKey::of(reading);
-                let fees = bounds(&key).map(|bounds| (bounds.clone(), Decimal::default()));
+                let fees = Vec::from_iter(bounds(&key).map(|bounds| (bounds.clone(), Decimal::default())));
                 (
                     key,
                     Tally {
@@ -151,7 +151,7 @@ impl Tally {
         self.events += events;
         self.sum += &signed(&reading.value);
         OffsetRange::merge(&mut self.offsets, offsets);
-        if let Some((bounds, sum)) = &mut self.fees {
+        for (bounds, sum) in &mut self.fees {
             *sum += &match &fact.kind {
                 FactKind::Opening { fees, .. } => fees.clone().unwrap_or_default(),
                 _ => signed(&bounds.fee(&reading.value)),
@@ -181,9 +181,9 @@ impl Tally {
         }
     }
 
-    /// Returns the percentage by which its events are priced one by one.
-    pub(crate) fn bounds(&self) -> Option<&Percentage> {
-        self.fees.as_ref().map(|(bounds, _)| bounds)
+    /// Returns whether it knows what its events cost under a percentage with bounds per event, if there is one.
+    pub(crate) fn has_fees(&self, wanted: Option<&Percentage>) -> bool {
+        wanted.is_none_or(|wanted| self.fees.iter().any(|(bounds, _)| bounds == wanted))
     }
 
     /// Adds the tally of later facts. Returns `false` if they void the extreme, which only all facts can then give.
@@ -196,8 +196,10 @@ impl Tally {
         self.sum += &later.sum;
         self.moment += &later.moment;
         self.extreme = best(self.extreme.take(), later.extreme, aggregation);
-        let fees = self.fees.take().zip(later.fees).filter(|(own, later)| own.0 == later.0);
-        self.fees = fees.map(|((bounds, own), (_, later))| (bounds, &own + &later));
+        self.fees.retain_mut(|(bounds, sum)| {
+            let later = later.fees.iter().find(|(other, _)| other == bounds);
+            later.inspect(|(_, fees)| *sum += fees).is_some()
+        });
         OffsetRange::merge(&mut self.offsets, &later.offsets);
         for (member, count) in later.members {
             *self.members.entry(member).or_default() += count;

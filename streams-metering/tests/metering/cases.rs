@@ -372,6 +372,52 @@ fn spent_grants_count_towards_no_limit() {
 }
 
 #[test]
+fn a_period_draws_on_any_number_of_grants() {
+    let grants = (0..260).map(|id| ("04-01", grant("04-01", 1, json!({"id": format!("{id:0250}")}))));
+    let steps = Vec::from_iter([april(json!({}))].into_iter().chain(grants).chain([used("04-02", 300)]));
+    // Small slices also make the parts of a stored row small.
+    let metering = Metering::new().meter(sum()).slice_facts(100);
+    let mut service = run(ProcessingOrder::LogTime, metering, &steps, "05-02");
+    service.write(
+        "usage",
+        time("05-03"),
+        units("late", "04-03", 5).to_string().as_bytes(),
+        Headers::empty(),
+    );
+    service.pass("05-04");
+    assert_eq!((service.due(), service.rejects()), (number("45"), vec![]));
+    let id = format!("acme/{}", time("04-01"));
+    let period = service.driver.ttl_value::<String, Period>(PERIODS_STORE, &id);
+    let drawn = period.unwrap().unwrap().value.drawn;
+    assert_eq!((drawn.grants.len(), drawn.credits()), (251, number("260")));
+}
+
+#[test]
+fn a_large_backdated_change_takes_steps_and_keeps_the_order_of_commands() {
+    let days = Vec::from_iter((1..=28).map(|day| format!("04-{day:02}")));
+    let percentage = |max: i64| priced(json!({"percentage": {"percent": 10, "max": max}}), json!({}));
+    let mut steps = vec![april(percentage(5))];
+    steps.extend(days.iter().map(|day| used(day, 100)));
+    let rerate = json!({"period": time("04-01"), "plan": plan(json!({}), percentage(3))});
+    let commands = [
+        command("rerate", rerate),
+        change("04-01", percentage(7)),
+        cancel("04-21"),
+    ];
+    steps.extend(commands.map(|command| ("05-02", command)));
+    for order in [ProcessingOrder::LogTime, ProcessingOrder::EventTime] {
+        let metering = Metering::new().meter(sum()).slice_facts(3);
+        let mut service = run(order, metering, &steps, "05-02");
+        let mut totals = service.totals();
+        assert_eq!(totals.len() == 1, order == ProcessingOrder::LogTime, "{totals:?}");
+        service.pass("05-03");
+        totals.extend(service.totals());
+        let amounts = Vec::from_iter(totals.iter().filter_map(|total| total.rsplit(' ').next()));
+        assert_eq!(amounts, ["140.00", "-56.00", "56.00", "-56.00"], "{order:?}");
+    }
+}
+
+#[test]
 fn included_credit_recurs_and_pays_only_usage() {
     let credit = grant("04-01", 20, json!({"scope": "usage", "recurring": true}));
     let steps = [

@@ -1,5 +1,6 @@
 //! The metering ledger at its extremes, in log-time order: many lines, many customers, and a backdated command for many events.
 
+use std::collections::VecDeque;
 use std::fs;
 use std::time::{Duration, Instant};
 
@@ -40,17 +41,20 @@ fn command(writer: &mut Writer, topic: &str, customer: u64, mut command: Value) 
     writer.keyed(topic, customer.as_bytes(), command.to_string().as_bytes(), now_ms())
 }
 
-/// Subscribes customers at 1 per request, for a period of 30 days that ends at `end_ms`.
-fn subscribe(run: &mut Run<'_>, customers: u64, end_ms: i64) -> Result<()> {
+/// Returns a subscription at 1 per request, for a period of 30 days that ends at `end_ms`.
+fn subscription(end_ms: i64) -> Value {
     let charges = [("input_tokens", 0), ("requests", 1)]
         .map(|(meter, price)| json!({"meter": meter, "price": {"per_unit": price}}));
-    let subscribe = json!({
+    json!({
         "action": "subscribe",
         "at": Time(end_ms - 30 * DAY_MS),
         "schedule": {"anchor": Time(end_ms).to_string().trim_end_matches('Z'), "zone": "UTC", "unit": "day", "every": 30},
         "plan": {"name": "requests", "version": 1, "currency": "USD", "charges": charges},
-    });
-    let topic = &run.generator.second;
+    })
+}
+
+fn subscribe(run: &mut Run<'_>, customers: u64, end_ms: i64) -> Result<()> {
+    let (topic, subscribe) = (&run.generator.second, subscription(end_ms));
     run.writer.transaction(|writer| {
         (0..customers).try_for_each(|customer| command(writer, topic, customer, subscribe.clone()))
     })
@@ -72,9 +76,23 @@ fn send(run: &mut Run<'_>, mut numbers: std::ops::Range<u64>, describe: impl Fn(
     })
 }
 
+/// Returns the statements that arrive within 10 ms.
+fn statements(reader: &mut Input) -> Result<Vec<Statement>> {
+    let (mut fetched, mut statements) = (Vec::new(), Vec::new());
+    reader.consumer.fetch(4_096, 10, &mut fetched)?;
+    for element in fetched {
+        let Fetched::Records(batch) = element else { continue };
+        for value in batch.iter().filter_map(|record| record.value) {
+            let statement = serde_json::from_slice(value);
+            statements.push(statement.with_context(|| format!("not a statement: {}", String::from_utf8_lossy(value)))?);
+        }
+    }
+    Ok(statements)
+}
+
 /// Waits for `count` final statements. Returns their sum, and when the first statement of any kind arrived.
 fn finals(run: &mut Run<'_>, count: u64, patience: Duration) -> Result<(Decimal, Instant)> {
-    let (mut reader, mut fetched) = (Input::open(&run.output, "statements")?, Vec::new());
+    let mut reader = Input::open(&run.output, "statements")?;
     let (mut seen, mut sum, mut first, mut deadline) = (0, Decimal::default(), None, Instant::now() + patience);
     while seen < count {
         run.process()?.check_alive()?;
@@ -82,18 +100,12 @@ fn finals(run: &mut Run<'_>, count: u64, patience: Duration) -> Result<(Decimal,
             Instant::now() < deadline,
             "only {seen} of {count} final statements have arrived"
         );
-        reader.consumer.fetch(4_096, 20, &mut fetched)?;
-        for element in fetched.drain(..) {
-            let Fetched::Records(batch) = element else { continue };
+        for statement in statements(&mut reader)? {
             deadline = Instant::now() + PATIENCE;
             first.get_or_insert_with(Instant::now);
-            for value in batch.iter().filter_map(|record| record.value) {
-                let statement: Statement = serde_json::from_slice(value)
-                    .with_context(|| format!("not a statement: {}", String::from_utf8_lossy(value)))?;
-                if statement.kind == StatementKind::Final {
-                    seen += 1;
-                    sum += &statement.total;
-                }
+            if statement.kind == StatementKind::Final {
+                seen += 1;
+                sum += &statement.total;
             }
         }
     }
@@ -175,29 +187,71 @@ fn close(bench: &Bench, entry: &Entry) -> Result<()> {
     Ok(())
 }
 
-/// Cancels a subscription in the middle of ten million events. The CPU time of the whole process bounds that of its thread.
+/// Backdates commands of a customer with ten million events. Meanwhile another customer asks for a preview every 50 ms, and
+/// the spread of its waits shows how long the thread was blocked.
 fn backdate(bench: &Bench, entry: &Entry) -> Result<()> {
     let (events, mut run) = (bench.options.scaled(10_000_000), Run::new(bench, entry)?);
     let (start_ms, step_ms) = (now_ms() - 20 * DAY_MS, 19 * DAY_MS / events.cast_signed());
-    subscribe(&mut run, 1, start_ms + 29 * DAY_MS)?;
+    subscribe(&mut run, 2, start_ms + 29 * DAY_MS)?;
     run.start()?.wait_until_running()?;
     send(&mut run, 0..events, |id| {
         (0, id % 10, start_ms + id.cast_signed() * step_ms)
     })?;
     run.wait_until_drained(events)?;
-
-    let (billed, before, topic) = (events * 2 / 3, run.process()?.usage()?.total_s, &run.generator.second);
-    let cancel = json!({"action": "cancel", "at": Time(start_ms + billed.cast_signed() * step_ms)});
-    let written = Instant::now();
-    run.writer.transaction(|writer| command(writer, topic, 0, cancel))?;
-    let (sum, first) = finals(&mut run, 1, PATIENCE)?;
-    let cpu_s = run.process()?.usage()?.total_s - before;
-    ensure!(sum == billed.into(), "the statement has {sum} of {billed} requests");
-    run.stop()?;
     println!(
-        "ledger backdate events={events} cpu_s={cpu_s:.2} statement_after_s={:.2} disk_bytes_per_event={:.0}",
-        first.duration_since(written).as_secs_f64(),
+        "ledger disk_bytes_per_event={:.0}",
         run.disk_bytes() as f64 / events as f64
     );
+
+    let (billed, monthly) = (events * 2 / 3, subscription(start_ms + 29 * DAY_MS));
+    let (mut bounds, mut hourly) = (monthly.clone(), monthly.clone());
+    bounds["plan"]["charges"][0]["price"] = json!({"percentage": {"percent": "0", "max": "1"}});
+    hourly["schedule"] = json!({"anchor": "2025-01-01", "zone": "UTC", "unit": "hour"});
+    let at = |event: u64| Time(start_ms + event.cast_signed() * step_ms);
+    let grant = json!({"action": "grant", "id": "g", "amount": 1, "starts": at(events / 3)});
+    let cancel = json!({"action": "cancel", "at": at(billed)});
+    let (mut reader, mut sum) = (Input::open(&run.output, "statements")?, Decimal::default());
+    for (name, backdated) in [
+        ("grant", grant),
+        ("bounds", bounds),
+        ("cancel", cancel),
+        ("hourly", hourly),
+    ] {
+        // The customer's own preview follows the command, and so shows that it is done.
+        let preview = json!({"action": "rerate", "period": at(0), "plan": monthly["plan"]});
+        let (began, mut asked, mut waits) = (Instant::now(), VecDeque::new(), Vec::new());
+        let (mut unsent, mut done) = (Some([backdated, preview.clone()]), None);
+        while done.is_none() || !asked.is_empty() {
+            run.process()?.check_alive()?;
+            ensure!(began.elapsed() < 10 * PATIENCE, "the command {name} has not finished");
+            if done.is_none() {
+                let topic = &run.generator.second;
+                run.writer.transaction(|writer| {
+                    let mut own = unsent.take().into_iter().flatten();
+                    own.try_for_each(|own| command(writer, topic, 0, own))?;
+                    command(writer, topic, 1, preview.clone())
+                })?;
+                asked.push_back(Instant::now());
+            }
+            let until = Instant::now() + Duration::from_millis(50);
+            while Instant::now() < until {
+                for statement in statements(&mut reader)? {
+                    match (statement.kind, &*statement.customer) {
+                        (StatementKind::Preview, "customer-0") => done = Some(began.elapsed()),
+                        (StatementKind::Preview, _) => waits.extend(asked.pop_front().map(|at| at.elapsed())),
+                        (StatementKind::Draft, _) => {}
+                        _ => sum += &statement.total,
+                    }
+                }
+            }
+        }
+        let spread = waits.iter().max().zip(waits.iter().min()).map(|(max, min)| *max - *min);
+        println!(
+            "ledger backdate command={name} events={events} blocked_s={:.2} done_after_s={:.1}",
+            spread.context("no preview has arrived")?.as_secs_f64(),
+            done.unwrap_or_default().as_secs_f64()
+        );
+    }
+    ensure!(sum == billed.into(), "the statements have {sum} of {billed} requests");
     Ok(())
 }
