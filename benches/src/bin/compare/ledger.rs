@@ -204,9 +204,20 @@ fn backdate(bench: &Bench, entry: &Entry) -> Result<()> {
     );
 
     let (billed, monthly) = (events * 2 / 3, subscription(start_ms + 29 * DAY_MS));
-    let (mut bounds, mut hourly) = (monthly.clone(), monthly.clone());
-    bounds["plan"]["charges"][0]["price"] = json!({"percentage": {"percent": "0", "max": "1"}});
-    hourly["schedule"] = json!({"anchor": "2025-01-01", "zone": "UTC", "unit": "hour"});
+    let changed = |field: &str, value: Value| -> Result<Value> {
+        let mut command = monthly.clone();
+        *command.pointer_mut(field).context("the command has no such field")? = value;
+        Ok(command)
+    };
+    let bounds = changed(
+        "/plan/charges/0/price",
+        json!({"percentage": {"percent": "0", "max": "1"}}),
+    )?;
+    let hourly = changed(
+        "/schedule",
+        json!({"anchor": "2025-01-01", "zone": "UTC", "unit": "hour"}),
+    )?;
+    let preview = json!({"action": "rerate", "period": Time(start_ms), "plan": monthly.get("plan")});
     let at = |event: u64| Time(start_ms + event.cast_signed() * step_ms);
     let grant = json!({"action": "grant", "id": "g", "amount": 1, "starts": at(events / 3)});
     let cancel = json!({"action": "cancel", "at": at(billed)});
@@ -218,7 +229,6 @@ fn backdate(bench: &Bench, entry: &Entry) -> Result<()> {
         ("hourly", hourly),
     ] {
         // The customer's own preview follows the command, and so shows that it is done.
-        let preview = json!({"action": "rerate", "period": at(0), "plan": monthly["plan"]});
         let (began, mut asked, mut waits) = (Instant::now(), VecDeque::new(), Vec::new());
         let (mut unsent, mut done) = (Some([backdated, preview.clone()]), None);
         while done.is_none() || !asked.is_empty() {
