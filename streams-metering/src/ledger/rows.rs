@@ -19,7 +19,7 @@ use crate::{Counts, Time};
 pub(super) const LEDGER_STORE: &str = "metering-ledger";
 
 /// The facts of one transaction share a row up to this size.
-const MAX_PAGE_BYTES: usize = 16 * 1024;
+pub(super) const MAX_PAGE_BYTES: usize = 16 * 1024;
 
 /// The kinds of rows. Times and numbers in keys are big-endian. A period's key is its start, its subscription and a zero byte.
 #[derive(Clone, Copy)]

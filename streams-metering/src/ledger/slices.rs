@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::Direction;
 
 use super::Fallible;
-use super::rows::{Book, Table, time_key};
+use super::rows::{Book, MAX_PAGE_BYTES, Table, time_key};
 use crate::pipeline::counter;
 use crate::rating::{Contract, Fact, FactKind};
 use crate::schedule::DAY_MS;
@@ -253,12 +253,28 @@ impl Book<'_> {
         let key = |page: u32| self.key(Table::Facts, &[&slice.id.to_be_bytes(), &page.to_be_bytes()]);
         let last = (slice.pages > slice.folded.1).then(|| key(slice.pages - 1));
         if !last.map_or(Ok(false), |last| self.rows.append(&last, &bytes))? {
-            let key = self.key(Table::Facts, &[&slice.id.to_be_bytes(), &slice.pages.to_be_bytes()]);
-            self.rows.put(&key, Some(bytes))?;
-            slice.pages += 1;
+            self.add_page(slice, bytes)?;
         }
         slice.note(fact);
         Ok(())
+    }
+
+    fn append_all(&mut self, slice: &mut Slice, facts: &[Fact]) -> Fallible {
+        let mut page = Vec::new();
+        for (number, fact) in (1..).zip(facts) {
+            page = postcard::to_extend(fact, page)?;
+            slice.note(fact);
+            if page.len() >= MAX_PAGE_BYTES || number == facts.len() {
+                self.add_page(slice, std::mem::take(&mut page))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add_page(&mut self, slice: &mut Slice, page: Vec<u8>) -> Fallible {
+        let key = self.key(Table::Facts, &[&slice.id.to_be_bytes(), &slice.pages.to_be_bytes()]);
+        slice.pages += 1;
+        self.rows.put(&key, Some(page))
     }
 
     /// Returns the facts of a slice from a page on, in the order of their arrival.
@@ -302,9 +318,10 @@ impl Book<'_> {
             );
             (slice.has_rejected, slice.waits_since) = (old.has_rejected, old.waits_since);
             let (own, later) = rest.split_at(rest.partition_point(|fact| fact.time < range.end));
-            own.iter().try_for_each(|fact| self.append(&mut slice, fact))?;
+            self.append_all(&mut slice, own)?;
             if self.is_batch_complete(&slice) || slice.counts.voided > 0 {
-                self.fold(&mut slice)?;
+                let stored = self.contract()?;
+                self.fold_facts(&stored, &mut slice, own)?;
             }
             uncounted.combine(&slice.counts, u64::saturating_sub);
             slices.push(slice);
@@ -325,7 +342,7 @@ impl Book<'_> {
             if !is_cut && self.has_fees(&old, contract)? {
                 continue;
             }
-            if self.can_wait && read > self.settings.slice_facts {
+            if self.can_wait && read > 0 && read + old.facts > self.settings.slice_facts {
                 return Ok(false);
             }
             read += old.facts;

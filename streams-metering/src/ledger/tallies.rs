@@ -45,9 +45,14 @@ impl Book<'_> {
     }
 
     pub(super) fn fold_under(&mut self, stored: &Contract, slice: &mut Slice) -> Fallible {
+        let unfolded = self.facts(slice, slice.folded.1)?;
+        self.fold_facts(stored, slice, &unfolded)
+    }
+
+    pub(super) fn fold_facts(&mut self, stored: &Contract, slice: &mut Slice, unfolded: &[Fact]) -> Fallible {
         let (id, bounds) = (slice.id.to_be_bytes(), stored.event_bounds(slice.range.start));
         let mut incomplete = Vec::new();
-        for (line, mut tally) in Tally::all(&self.facts(slice, slice.folded.1)?, &bounds) {
+        for (line, mut tally) in Tally::all(unfolded, &bounds) {
             let key = self.key(Table::Tallies, &[&id, &line_digest(&line)]);
             for (member, count) in std::mem::take(&mut tally.members) {
                 let key = [&key, &[0][..], member.as_bytes()].concat();
