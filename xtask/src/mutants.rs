@@ -114,6 +114,13 @@ impl Copy {
     /// Copies a file with its mutants inserted. An unchanged file is skipped, so that it is not compiled again.
     fn take_over(&self, file: &str) -> Result<()> {
         let (from, to) = (self.root.join(file), self.sources.join(file));
+        if let Some(folder) = to.parent() {
+            std::fs::create_dir_all(folder).with_context(|| format!("make {}", folder.display()))?;
+        }
+        if from.is_dir() && !to.exists() {
+            let link = std::fs::read_link(&from).with_context(|| format!("read the link {}", from.display()))?;
+            return std::os::unix::fs::symlink(link, &to).with_context(|| format!("link {}", to.display()));
+        }
         let Ok(bytes) = std::fs::read(&from) else {
             return Ok(()); // deleted and not committed yet
         };
@@ -124,16 +131,13 @@ impl Copy {
         if std::fs::read(&to).is_ok_and(|there| there == bytes) {
             return Ok(());
         }
-        if let Some(folder) = to.parent() {
-            std::fs::create_dir_all(folder).with_context(|| format!("make {}", folder.display()))?;
-        }
         std::fs::write(&to, bytes).with_context(|| format!("write {}", to.display()))
     }
 
-    fn output(&self, mutant: &Mutant, call: &Invocation) -> Result<Output> {
+    fn output(&self, mutant: &str, call: &Invocation) -> Result<Output> {
         let mut process = call.process();
         process.current_dir(&self.sources).env("CARGO_TARGET_DIR", &self.target);
-        process.env(SWITCH, mutant.name).output().context("cargo runs")
+        process.env(SWITCH, mutant).output().context("cargo runs")
     }
 
     /// Returns the seed that detects the mutant, and the failure.
@@ -145,7 +149,7 @@ impl Copy {
             arguments.extend(["--topology", "logged-*"].map(str::to_owned));
         }
         let call = simulate::optimized_call(&arguments);
-        let output = self.output(mutant, &call)?;
+        let output = self.output(mutant.name, &call)?;
         let said = String::from_utf8_lossy(&output.stderr);
         if output.status.success() {
             return Ok(None);
@@ -177,12 +181,16 @@ impl Copy {
     fn test_of(&self, mutant: &Mutant, package: &str, target: &[&str]) -> Result<Option<String>> {
         let call = Invocation::new(["test", "-p", package, "--no-default-features", "--no-fail-fast"]);
         let call = call.args(target.iter().copied());
-        let output = self.output(mutant, &call)?;
+        let output = self.output(mutant.name, &call)?;
         let said = String::from_utf8_lossy(&output.stdout);
         let failed = said
             .lines()
             .filter_map(|line| line.strip_prefix("test ")?.strip_suffix(" ... FAILED"));
-        Ok(failed.min().map(|test| format!("{package} {test}")))
+        let Some(test) = failed.min() else { return Ok(None) };
+        if !self.output("", &call.args([test]))?.status.success() {
+            bail!("the test {test} of {package} fails without a mutant; fix it first");
+        }
+        Ok(Some(format!("{package} {test}")))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::World;
 use super::nodes::{copy, merge};
+use super::windows::by_minute;
 use crate::TopicPartition;
 use crate::codec::{CommitMetadata, Cursor, SourceTime};
 use crate::config::{ProcessingOrder, StreamsConfig};
@@ -32,6 +33,26 @@ fn a_topic_that_is_no_longer_ordered_is_refused_until_it_is_drained() {
     world.start();
     let error = world.run(|_, _| false).unwrap_err().to_string();
     assert!(error.contains("already processed"), "{error}");
+}
+
+#[test]
+fn a_window_changelog_is_purged_of_expired_rows_only() {
+    const DAY_MS: i64 = 86_400_000;
+    let mut world = ordered(by_minute());
+    (world.now_ms, world.settings.purge_interval_ms) = (100 * DAY_MS, 0);
+    world.start();
+    // The changelog keeps a row for a day after it has expired.
+    for (time_ms, kept_ms) in [
+        (DAY_MS, vec![DAY_MS]),
+        (DAY_MS + 3_600_000, vec![DAY_MS, DAY_MS + 3_600_000]),
+        (3 * DAY_MS, vec![3 * DAY_MS]),
+    ] {
+        world.feed([("a", time_ms)]);
+        world.run_to_end();
+        world.run_to_end();
+        let rows = world.all("app-counts-changelog");
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| row.1)), kept_ms);
+    }
 }
 
 #[test]

@@ -20,7 +20,7 @@ struct Instance {
     shell: MemoryShell,
     broker: MemoryBroker,
     broker_ms: i64,
-    /// How long the next commit takes before its records are appended, and afterwards.
+    /// Until the input is committed, how long a commit takes before its records are appended, and afterwards.
     delays_ms: (i64, i64),
 }
 
@@ -82,7 +82,9 @@ impl Instance {
         core.process(now_ms, usize::MAX).unwrap();
         while let Some(effect) = core.next_effect(self.broker_ms + AHEAD_MS).unwrap() {
             if matches!(effect, Effect::Flush { .. }) {
-                let (before_ms, after_ms) = std::mem::take(&mut self.delays_ms);
+                let committed = self.broker.committed(&TopicPartition::new("in", 0));
+                let is_slow = committed.is_none_or(|(offset, _)| *offset == 0);
+                let (before_ms, after_ms) = if is_slow { self.delays_ms } else { (0, 0) };
                 self.broker_ms += before_ms + after_ms;
                 core.on_broker_time(self.broker_ms - after_ms, self.broker_ms + AHEAD_MS);
             }
