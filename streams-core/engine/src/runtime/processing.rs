@@ -169,7 +169,7 @@ impl StreamThreadCore {
     }
 
     /// Returns whether processing must wait for the in-flight commit, because tasks are being revoked or the next epoch
-    /// has used up its memory. A shell that executes effects asynchronously should then wait for the outcome.
+    /// is full. A shell that executes effects asynchronously should then wait for the outcome.
     #[must_use]
     pub fn waits_for_commit(&self) -> bool {
         /// The maximum output buffered during a commit, in multiples of one send. It is what a pass-through topology
@@ -184,6 +184,7 @@ impl StreamThreadCore {
             .commit
             .is_too_slow_to_pipeline(self.settings.transaction_timeout_ms);
         let waits = self.changes_tasks() || self.claims() || (self.is_transactional() && slow);
-        self.is_committing() && (waits || self.is_full() || much() || self.has_ordered_output())
+        let has_no_room = self.commit.epoch_size().room() == 0;
+        self.is_committing() && (waits || has_no_room || self.is_full() || much() || self.has_ordered_output())
     }
 }

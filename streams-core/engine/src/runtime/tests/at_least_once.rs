@@ -536,7 +536,17 @@ fn rule_1_16_a_delivery_timeout_makes_epochs_smaller() {
         total: 1,
     };
     answer_at(&mut world, outcome, |effect| matches!(effect, Effect::Flush { .. }));
-    assert!(world.core().status().most_records.is_some());
+    let limit = world.core().status().most_records.unwrap();
+
+    // The thread sleeps if the next epoch fills up during a commit.
+    world.run_to(is_offsets);
+    let process = world.process.as_mut().unwrap();
+    let mut fetched = process.shell.fetch(&world.broker, RECORDS);
+    process.core.accept(&mut fetched).unwrap();
+    assert!(!process.core.waits_for_commit());
+    assert_eq!(process.core.process(world.now_ms, RECORDS).unwrap(), limit);
+    assert!(process.core.waits_for_commit());
+    answer(&mut world, Outcome::Done).unwrap();
     run_to_end(&mut world);
     assert!(copies(&world).iter().all(|copies| *copies >= 1));
 }
