@@ -8,6 +8,7 @@ mod sinks;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+pub(crate) use sinks::with_sink_marks;
 pub use sinks::{
     SinkCluster, SinkMark, add_sink_marks, committed_sink_mark, load_sink_marks, set_sink_mark, sink_mark, task_starts,
 };

@@ -68,18 +68,24 @@ pub fn load_sink_marks(committed: &[(TopicPartition, Option<(i64, String)>)]) {
 /// Adds the marks to offsets that are about to be committed.
 pub fn add_sink_marks(offsets: &mut [CommittedOffset]) {
     for offset in offsets {
-        with_link(|link| {
-            let marks = link.marks.inputs.get(&offset.topic_partition);
-            let marks = marks.filter(|marks| !marks.is_empty())?;
-            let mut metadata = CommitMetadata::decode(&offset.metadata).ok()?;
-            // The next epoch may already have advanced a mark.
-            for (id, mark) in marks {
-                metadata.mark_sink(*id, mark.next_offset.min(offset.offset));
-            }
-            offset.metadata = metadata.encode().ok()?;
-            Some(())
-        });
+        if let Some(Ok(metadata)) = with_sink_marks(offset).map(|metadata| metadata.encode()) {
+            offset.metadata = metadata;
+        }
     }
+}
+
+/// Returns an offset's metadata with the marks of its partition, or `None` if it has none.
+pub(crate) fn with_sink_marks(offset: &CommittedOffset) -> Option<CommitMetadata> {
+    with_link(|link| {
+        let marks = link.marks.inputs.get(&offset.topic_partition);
+        let marks = marks.filter(|marks| !marks.is_empty())?;
+        let mut metadata = CommitMetadata::decode(&offset.metadata).ok()?;
+        // The next epoch may already have advanced a mark.
+        for (id, mark) in marks {
+            metadata.mark_sink(*id, mark.next_offset.min(offset.offset));
+        }
+        Some(metadata)
+    })
 }
 
 /// Returns a number that changes whenever this thread starts tasks.

@@ -237,13 +237,9 @@ impl Audit<'_> {
         topics.filter(|topic| self.reader_of(topic).is_none() && self.offsets.0.keys().any(|at| *at.topic == **topic))
     }
 
-    /// Returns whether `topic` is named like a repartition topic of this application. Foreign-key joins have their own names.
+    /// Returns whether `topic` is named like a repartition topic of this application.
     fn is_repartition(&self, topic: &str) -> bool {
-        let name = topic.strip_prefix(&format!("{}-", self.plan.application_id));
-        name.is_some_and(|name| {
-            name.ends_with("-repartition")
-                || (name.ends_with("-topic") && name.to_lowercase().contains("subscription-"))
-        })
+        crate::topology::is_repartition_name(&self.plan.application_id, topic)
     }
 
     /// Returns the instructions for an upgrade.

@@ -8,6 +8,7 @@ use crate::TopicPartition;
 use crate::codec::CommitMetadata;
 use crate::codec::offset_copy::{CopyWriter, SavedOffset};
 use crate::error::{Error, ProcessResult};
+use crate::external::with_sink_marks;
 
 /// The topic that receives the copies.
 #[derive(Clone, Debug)]
@@ -70,7 +71,8 @@ impl Task {
                 let (_, slot) = self.changelogs.iter().find(|(logged, _)| *logged == store)?;
                 Some((&*spec.name, rows.get(slot).copied().unwrap_or(0)))
             });
-            let saved = SavedOffset::new(offset.offset, metadata.clone(), rows);
+            let metadata = with_sink_marks(offset).unwrap_or_else(|| metadata.clone());
+            let saved = SavedOffset::new(offset.offset, metadata, rows);
             let saved = saved.of_topic(copy.topic.input_ids.get(&*offset.topic_partition.topic).copied());
             let (key, value) = writer.encode(&offset.topic_partition, saved);
             self.cx.output_topic(&copy.topic.name);

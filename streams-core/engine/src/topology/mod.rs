@@ -53,4 +53,4 @@ pub use plan::{ChangelogPlan, GlobalPlan, InternalTopic, SubtopologyPlan, Topolo
 pub use resolve::ResolvedTopics;
 pub use topic_config::InternalTopicDefaults;
 #[doc(hidden)]
-pub use validate::{check_name, is_generated};
+pub use validate::{check_name, is_generated, is_repartition_name};

@@ -310,6 +310,15 @@ fn unknown(node: &str, what: &'static str, name: &str) -> TopologyError {
 #[path = "validate_tests.rs"]
 mod tests;
 
+/// Returns whether `topic` is named like a repartition topic of the application. Foreign-key joins have their own names.
+#[doc(hidden)]
+pub fn is_repartition_name(application_id: &str, topic: &str) -> bool {
+    let name = topic.strip_prefix(application_id).filter(|name| name.starts_with('-'));
+    name.is_some_and(|name| {
+        name.ends_with("-repartition") || (name.ends_with("-topic") && name.to_lowercase().contains("subscription-"))
+    })
+}
+
 /// Returns whether the DSL has generated this name of a store or an internal topic, given without the application id.
 #[doc(hidden)]
 pub fn is_generated(name: &str) -> bool {

@@ -133,8 +133,7 @@ impl RedriveCheck {
         for (place, metadata) in committed {
             let is_own = *place == letter.place;
             let is_repartition = place.topic != letter.place.topic
-                && place.topic.starts_with(&self.application_id)
-                && place.topic.ends_with("-repartition");
+                && crate::topology::is_repartition_name(&self.application_id, &place.topic);
             // The steps of the record's own sub-topology see it in its own partition only.
             let is_in_reach = |key: &str, step: &str| {
                 let is_other_task = !is_own && own.is_some_and(|own| own.entries.contains_key(key));

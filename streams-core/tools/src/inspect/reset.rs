@@ -58,7 +58,8 @@ impl OwnTopics {
     ) -> Self {
         let prefix = format!("{application_id}-");
         let looks_own = |topic: &str| {
-            topic.starts_with(&prefix) && (topic.ends_with("-changelog") || topic.ends_with("-repartition"))
+            (topic.starts_with(&prefix) && topic.ends_with("-changelog"))
+                || crate::topology::is_repartition_name(application_id, topic)
         };
         let mut sorted = OwnTopics::default();
         let mut changelogs = BTreeSet::new();
@@ -151,6 +152,18 @@ mod tests {
             "an input that is a changelog is no own topic"
         );
         assert_eq!(topics.doubtful, set(&["billing-eu-bill-changelog"]));
+    }
+
+    #[test]
+    fn the_topics_of_a_foreign_key_join_are_internal() {
+        let names = [
+            "billing-plan-subscription-registration-topic",
+            "billing-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic",
+        ];
+        let outline = names.map(|name| format!("0 repartition {name}"));
+        let existing = &set(&names) | &set(&["billing-input-topic"]);
+        let topics = OwnTopics::of("billing", &outline, &[], &existing, &set(&[]));
+        assert_eq!((topics.own, topics.doubtful), (set(&names), set(&[])));
     }
 
     #[test]

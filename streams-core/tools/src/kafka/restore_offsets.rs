@@ -10,6 +10,7 @@ use crate::codec::CodecError;
 use crate::codec::offset_copy::{CopyReader, SavedOffsets, topic_name};
 use crate::config::StreamsConfig;
 use crate::inspect::{MovedOffset, ResetPlan};
+use crate::topology::is_repartition_name;
 use crate::upgrade::GroupOffset;
 
 /// A tool that restores the offsets of an application whose group was deleted, has expired, or had its offsets set
@@ -169,9 +170,8 @@ impl Clients {
         let partitions = Vec::from_iter(copies.keys().cloned());
         let starts = BTreeMap::from_iter(self.offsets(&partitions, OffsetSpec::Earliest)?);
         let ends = BTreeMap::from_iter(self.offsets(&partitions, OffsetSpec::Latest)?);
-        let prefix = format!("{}-", self.config.application_id);
         for (at, saved) in copies {
-            let is_purged = at.topic.starts_with(&prefix) && at.topic.ends_with("-repartition");
+            let is_purged = is_repartition_name(&self.config.application_id, &at.topic);
             let cause = match (starts.get(at), ends.get(at)) {
                 (_, Some(end)) if *end < saved.offset => format!("ends at offset {end}"),
                 (Some(start), _) if is_purged && *start > saved.offset => format!("was processed up to offset {start}"),

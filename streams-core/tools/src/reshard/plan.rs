@@ -143,7 +143,7 @@ impl Planner<'_> {
         }
         let is_internal = |topic: &str| {
             self.plan.topics.values().any(|(old, _)| old == topic)
-                || (topic.starts_with(application_id) && topic.ends_with("-repartition"))
+                || crate::topology::is_repartition_name(application_id, topic)
         };
         before.retain(|topic| !is_internal(topic));
         if let (Some(old), Some(new)) = (before.difference(&now).next(), now.difference(&before).next()) {

@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use streams_core::config::{GroupProtocol, ProcessingGuarantee};
-use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, set_offsets};
+use streams_core::kafka::group::{EmptyGroupOutcome, GroupTarget, delete_group, set_offsets};
+use streams_core::kafka::restore_offsets::RestoreOffsets;
 use streams_core::record::GroupOffset;
 use streams_dsl::prelude::*;
 use streams_dsl::{ErrorHandlers, LogAndContinue};
@@ -268,6 +269,23 @@ fn a_restore_of_any_partition_stops_the_sink() {
     export.reset_as_advised(&export.run().unwrap_err());
     export.run().unwrap();
     assert_eq!(export.numbers(), Vec::from_iter(0..30));
+}
+
+#[test]
+fn a_restore_is_noticed_after_the_loss_of_the_group() {
+    let server = postgres();
+    let export = Export::new(&server, MIGRATIONS.len());
+    export.send(0, 0..10);
+    export.run().unwrap();
+    let group = GroupTarget::new(broker().bootstrap(), &*export.id);
+    let is_deleted = || Ok(delete_group(&group).unwrap() == EmptyGroupOutcome::Done);
+    wait_until("the group to be deleted", LIMIT, is_deleted).unwrap();
+    RestoreOffsets::new(export.config()).apply().unwrap();
+    export.restore(0, 5, 5);
+    export.send(0, 10..20);
+    export.reset_as_advised(&export.run().unwrap_err());
+    export.run().unwrap();
+    assert_eq!(export.numbers(), Vec::from_iter(0..20));
 }
 
 #[test]

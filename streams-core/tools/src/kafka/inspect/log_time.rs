@@ -32,9 +32,7 @@ impl Inspector {
         });
         let inputs = planned.unwrap_or_else(|| {
             // The offsets of a classic group do not show which topics are internal.
-            let is_internal = |name: &str| {
-                name.starts_with(&format!("{id}-")) && (name.ends_with("-repartition") || name.ends_with("-topic"))
-            };
+            let is_internal = |name: &str| crate::topology::is_repartition_name(id, name);
             let inputs = (facts.topics.iter())
                 .filter(|topic| is_log_time && topic.role == Role::Input && !is_internal(&topic.name));
             inputs.map(|topic| InputNeeds::in_log_time(&topic.name)).collect()
