@@ -16,7 +16,7 @@ use crate::{
 /// Each past period gets its statements in the command's transaction.
 const MAX_PAST_PERIODS: i64 = 10_000;
 /// The log time between two steps of a command that reads many facts. It leaves the task time for other customers.
-const STEP_INTERVAL_MS: i64 = 250;
+const STEP_INTERVAL_MS: i64 = 500;
 
 /// A command that is being applied to a contract.
 struct Change<'a> {
