@@ -67,6 +67,8 @@ const WORK: i64 = 200;
 const CALM: Duration = Duration::from_secs(3);
 /// The timeout for catching up and verifying on a busy host.
 const VERIFY_LIMIT: Duration = Duration::from_secs(420);
+/// A round that takes longer to catch up after its last fault keeps its logs.
+const SLOW_RECOVERY: Duration = Duration::from_secs(120);
 
 /// One round: all that it needs to be repeated.
 #[derive(Clone, Copy, Debug)]
@@ -170,13 +172,16 @@ fn run(round: Round) -> (String, Met) {
         folder: &folder,
     };
     println!("{}; logs: {}", round.command(), folder.display());
-    let report = suffer(round, &schedule, &folder);
+    let (report, met, recovery) = suffer(round, &schedule, &folder);
     drop(explained);
-    std::fs::remove_dir_all(&folder).unwrap();
-    report
+    match recovery > SLOW_RECOVERY {
+        true => println!("the recovery took {recovery:.0?}; see {}", folder.display()),
+        false => std::fs::remove_dir_all(&folder).unwrap(),
+    }
+    (report, met)
 }
 
-fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met) {
+fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Duration) {
     let timeline = Timeline::begin(folder);
     let mut brokers = brokers(round.brokers);
     timeline.tell(format!("{} brokers run", round.brokers));
@@ -217,12 +222,14 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met) {
     }
     let met = all_lanes(&mut instances, &mut brokers, &disks, billing.as_ref(), schedule, end);
     timeline.tell("nothing goes wrong any more");
+    let faults_ended = timeline.elapsed();
     assert_eq!(
         brokers.forgotten_markers(),
         0,
         "this Kafka has broken transactions (KAFKA-20734)"
     );
     let windows = ordered::verify(&kafka, &mut instances, VERIFY_LIMIT);
+    timeline.tell("the windows are verified");
     let bills = billing.map(|billing| format!(", {}", billing.verify(&kafka, &mut instances, VERIFY_LIMIT)));
     verify(&mut instances, main, relational, round.test, &timeline);
     compare(round, &kafka);
@@ -233,7 +240,7 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met) {
         bills.unwrap_or_default()
     );
     timeline.tell(&report);
-    (report, met)
+    (report, met, timeline.elapsed() - faults_ended)
 }
 
 /// Kills an instance that has done some work, and requires that a task resumes from its standby.

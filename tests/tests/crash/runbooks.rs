@@ -169,9 +169,7 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
         assert!(!found.is_empty(), "changes.md has no commands for {name}");
         found
     };
-    section("Rolling deploy")
-        .into_iter()
-        .for_each(|block| shell.run(block));
+    section("Rolling deploy").into_iter().for_each(|block| shell.run(block));
     process.terminate(LIMIT).unwrap();
     section("Topology change")
         .into_iter()
