@@ -356,7 +356,12 @@ impl World<'_> {
             let hanging = thread.core.status().hanging;
             hanging.iter().any(|found| found.topic_partition == topic_partition)
         });
-        if !told {
+        // Without idleness, the reader may be waiting for another input before it gets to the transaction.
+        let committed = self.broker.committed(&topic_partition).map_or(0, |(offset, _)| *offset);
+        let log = self.broker.log(&topic_partition);
+        let waits_earlier = self.scenario.topology.time.max_input_delay_ms == i64::MAX
+            && log.is_some_and(|log| committed < log.last_stable_offset());
+        if !told && !waits_earlier {
             let what = format!(
                 "the hanging transaction in {topic_partition} was not reported. {}",
                 self.show()
