@@ -39,6 +39,12 @@ const SLICE_MS: i32 = 1_000;
 /// The pause before retrying a call that failed immediately with a retriable error.
 const RETRY_PAUSE_MS: u64 = 10;
 
+/// How many metadata responses must lack a partition before a record for it fails. A broker's metadata can lag.
+const MAX_PARTITION_DENIALS: u32 = 20;
+
+/// The pause between those requests.
+const METADATA_PAUSE: Duration = Duration::from_millis(250);
+
 /// The default time that a send may wait for space in librdkafka's queue.
 pub const DEFAULT_SEND_WAIT_MS: u64 = 60_000;
 
@@ -262,6 +268,36 @@ impl TransactionalProducer {
             ));
         }
         let opaque = pack(epoch, record.slot);
+        match self.enqueue(topic, record, opaque) {
+            Err(error) if error.code == code::UNKNOWN_PARTITION => self.produce_when_known(topic, record, opaque),
+            taken => taken,
+        }
+    }
+
+    /// Retries a record for a partition that librdkafka does not know. It refreshes its metadata on its own schedule,
+    /// so the caller can learn of a new partition minutes earlier.
+    fn produce_when_known(&self, topic: &Topic, record: &OutRecord<'_>, opaque: u64) -> Result<(), NativeError> {
+        let deadline = Deadline::after_ms(self.send_wait_ms);
+        let mut denials = 0;
+        loop {
+            let refreshed = topic.refresh_metadata(native_ms(deadline.remaining_ms()));
+            match self.enqueue(topic, record, opaque) {
+                Err(error) if error.code == code::UNKNOWN_PARTITION => {
+                    denials += u32::from(refreshed.is_ok());
+                    if denials == MAX_PARTITION_DENIALS || deadline.has_passed() {
+                        return Err(NativeError {
+                            retriable: refreshed.is_err(),
+                            ..error
+                        });
+                    }
+                    thread::sleep(METADATA_PAUSE);
+                }
+                taken => return taken,
+            }
+        }
+    }
+
+    fn enqueue(&self, topic: &Topic, record: &OutRecord<'_>, opaque: u64) -> Result<(), NativeError> {
         match topic.produce(record, opaque) {
             Err(error) if error.code == code::QUEUE_FULL => {
                 self.buffer_metrics.waiting.set(1.0);

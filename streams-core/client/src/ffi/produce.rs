@@ -104,6 +104,23 @@ impl Topic {
         }
         sent
     }
+
+    /// Fetches the topic's metadata, which updates the partitions that this handle accepts.
+    pub(crate) fn refresh_metadata(&self, timeout_ms: i32) -> Result<(), NativeError> {
+        let (client, mut metadata) = (self.client.as_ptr(), ptr::null());
+        // SAFETY: client and topic are alive. On success `metadata` is our own copy.
+        unsafe {
+            check(sys::rd_kafka_metadata(
+                client,
+                0,
+                self.topic.as_ptr(),
+                &raw mut metadata,
+                timeout_ms.max(0),
+            ))?;
+            b::rd_kafka_metadata_destroy(metadata);
+        }
+        Ok(())
+    }
 }
 
 impl Drop for Topic {

@@ -245,6 +245,20 @@ fn a_partition_that_does_not_exist_is_refused() {
 }
 
 #[test]
+fn a_new_partition_is_written_at_once() {
+    let topic = topic("edge-grown", 1, &[]);
+    let mut producer = TransactionalProducer::new(config(&[])).unwrap();
+    let epoch = producer.begin().unwrap();
+    producer.send_all(&numbers(&topic, 0, 0..1, 0)).unwrap();
+    producer.flush(LIMIT_MS).unwrap();
+    // The producer's own metadata stays as it is for five minutes.
+    crate::topics::grow(&topic, 3);
+    producer.send_all(&numbers(&topic, 2, 1..2, 0)).unwrap();
+    producer.flush(LIMIT_MS).unwrap();
+    assert_eq!(producer.reports(epoch).acked, 2);
+}
+
+#[test]
 fn a_full_queue_is_waited_for() {
     let topic = topic("edge-full", 1, &[]);
     let mut producer = TransactionalProducer::new(config(&[("queue.buffering.max.messages", "1000")])).unwrap();
