@@ -39,11 +39,11 @@ const SLICE_MS: i32 = 1_000;
 /// The pause before retrying a call that failed immediately with a retriable error.
 const RETRY_PAUSE_MS: u64 = 10;
 
-/// How many metadata responses must lack a partition before a record for it fails. A broker's metadata can lag.
-const MAX_PARTITION_DENIALS: u32 = 20;
+/// How long the brokers' metadata must lack a partition before a record for it fails.
+const METADATA_LAG_MS: u64 = 5_000;
 
-/// The pause between those requests.
-const METADATA_PAUSE: Duration = Duration::from_millis(250);
+/// The pause between the metadata requests in that time.
+const METADATA_PAUSE_MS: u64 = 250;
 
 /// The default time that a send may wait for space in librdkafka's queue.
 pub const DEFAULT_SEND_WAIT_MS: u64 = 60_000;
@@ -277,21 +277,15 @@ impl TransactionalProducer {
     /// Retries a record for a partition that librdkafka does not know. It refreshes its metadata on its own schedule,
     /// so the caller can learn of a new partition minutes earlier.
     fn produce_when_known(&self, topic: &Topic, record: &OutRecord<'_>, opaque: u64) -> Result<(), NativeError> {
-        let deadline = Deadline::after_ms(self.send_wait_ms);
-        let mut denials = 0;
+        let (deadline, mut has_response) = (Deadline::after_ms(METADATA_LAG_MS), false);
         loop {
-            let refreshed = topic.refresh_metadata(native_ms(deadline.remaining_ms()));
+            has_response |= topic.refresh_metadata(native_ms(deadline.remaining_ms())).is_ok();
             match self.enqueue(topic, record, opaque) {
-                Err(error) if error.code == code::UNKNOWN_PARTITION => {
-                    denials += u32::from(refreshed.is_ok());
-                    if denials == MAX_PARTITION_DENIALS || deadline.has_passed() {
-                        return Err(NativeError {
-                            retriable: refreshed.is_err(),
-                            ..error
-                        });
-                    }
-                    thread::sleep(METADATA_PAUSE);
+                Err(error) if error.code == code::UNKNOWN_PARTITION && deadline.has_passed() => {
+                    let retriable = !has_response;
+                    return Err(NativeError { retriable, ..error });
                 }
+                Err(error) if error.code == code::UNKNOWN_PARTITION => self.shared.wait_progress(METADATA_PAUSE_MS),
                 taken => return taken,
             }
         }
