@@ -126,7 +126,7 @@ impl<K: 'static, V: 'static> KStream<K, V> {
             let name = graph.names.node(Step::LeftJoin, joined.name.as_deref());
             let node = graph.add(name, &[self.node], Processor::using(factory, uses));
             if let Some(added) = graph.node_mut(node) {
-                added.flags.value_changing = true;
+                (added.flags.value_changing, added.flags.takes_null_keys) = (true, is_left);
             }
             node
         });

@@ -80,6 +80,9 @@ impl Outcome {
             if how >= Compared::ByKey {
                 records.sort_by_key(key);
             }
+            if how == Compared::AsMultiset {
+                records.sort_by_key(ToString::to_string);
+            }
             if how == Compared::LastOfKey {
                 let of_one = |one: &Value, other: &Value| {
                     key(one) == key(other) && number(one, "after") == number(other, "after")

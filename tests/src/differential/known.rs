@@ -31,6 +31,8 @@ pub(crate) enum Compared {
     InOrder,
     /// In their order for each key: that between keys is the cause.
     ByKey,
+    /// In any order within each step.
+    AsMultiset,
     /// The last one of each key in each step.
     LastOfKey,
 }
@@ -322,6 +324,78 @@ pub(crate) const KNOWN: &[Known] = &[
         remove: |case| remove_setting(case, HANDLER),
     },
     Known {
+        id: "closed-session-in-cache",
+        reason: "Java merges a record with a closed session for as long as its cache has that session. Here a closed \
+                 session is final, as in Java without a cache.",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| case.pointer(CACHE).is_some() && any_call(case, |call| window_kind(call) == Some("session")),
+        remove: |case| {
+            each_call(case, |call| {
+                if window_kind(call) == Some("session") {
+                    call["window"]["grace_ms"] = json!(1_000_000);
+                }
+            });
+        },
+    },
+    Known {
+        id: "in-memory-session-order",
+        reason: "Java's in-memory store emits final sessions with the same end by key, and its RocksDB store in another \
+                 order. Here both stores use the second.",
+        side: Side::Java,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| {
+            any_call(case, |call| window_kind(call) == Some("session"))
+                && any_call(case, |call| text(call, "op") == Some("emitOnClose"))
+        },
+        remove: |case| {
+            each_call(case, |call| {
+                if let (true, Some(call)) = (is_windowed_aggregate(call), call.as_object_mut()) {
+                    call.remove("type");
+                }
+            });
+        },
+    },
+    Known {
+        id: "full-buffer-stops",
+        reason: "A full suppression buffer that must shut down does so whatever the processing handler says. Java lets the \
+                 handler continue.",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| {
+            case.pointer(HANDLER).is_some() && any_call(case, |call| text(call, "full") == Some("shutdown"))
+        },
+        remove: |case| remove_setting(case, HANDLER),
+    },
+    Known {
+        id: "repartition-stays-below-process-values",
+        reason: "Java's optimizer moves a repartition above `processValues`, whose values can have another type (KAFKA-19668).",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::InOrder,
+        applies: |case| {
+            case.pointer(OPTIMIZATION).is_some() && any_call(case, |call| text(call, "op") == Some("processValues"))
+        },
+        remove: |case| remove_setting(case, OPTIMIZATION),
+    },
+    Known {
+        id: "merged-into-a-join",
+        reason: "Merged streams from several sub-topologies interleave in any order, so a join of them emits the same pairs \
+                 in another order.",
+        side: Side::Both,
+        refusal: None,
+        compared: Compared::AsMultiset,
+        applies: |case| {
+            any_call(case, |call| {
+                text(call, "op") == Some("merge") && leads_to(case, call, is_stream_join)
+            })
+        },
+        remove: |_| (),
+    },
+    Known {
         id: "javas-optimizer-fails",
         reason: "Java's merging of repartition topics does not find the step that changed the keys where a split lies \
                  between (\"Found a null keyChangingChild node\"). Without optimization Java gives what we give.",
@@ -334,4 +408,5 @@ pub(crate) const KNOWN: &[Known] = &[
 ];
 
 const OPTIMIZATION: &str = "/config/topology.optimization";
+const CACHE: &str = "/config/statestore.cache.max.bytes";
 const HANDLER: &str = "/config/processing.exception.handler";

@@ -131,6 +131,18 @@ fn joins_of_tables_drop_null_keys_and_may_tell_a_delete_of_what_they_never_told(
 }
 
 #[test]
+fn a_null_key_passes_a_repartition_before_a_global_left_join() {
+    streams_dsl::testing::run(|b| {
+        let names = b.global_table::<Text, String>("names");
+        let orders = b.stream::<Text, Text>("orders").repartition();
+        let joined = orders.left_join_global(&names, |_, order| order.clone(), |_, order, _| order.clone());
+        joined.to("out");
+    })
+    .pipe("orders", [(None::<&str>, Some("tea"), streams_dsl::testing::at(0))])
+    .gives("out", [(None::<&str>, Some("tea"), streams_dsl::testing::at(0))]);
+}
+
+#[test]
 fn a_join_with_a_global_table_keeps_the_streams_key_needs_no_repartition_and_looks_up_the_mapped_one() {
     let builder = StreamsBuilder::new();
     let names = builder.global_table::<Text, String>("names");
