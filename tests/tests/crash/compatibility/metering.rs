@@ -67,8 +67,17 @@ fn amount(value: &Value) -> Option<Decimal> {
     value.as_str()?.parse().ok()
 }
 
+/// The customers whose credits can be drawn in other periods than the release draws them. The sum that is due stays.
+#[derive(Clone, Copy, PartialEq)]
+enum Redrawn {
+    /// The release drew March's minimum before February's usage.
+    LateSubscribers,
+    /// The release drew for a period's projected total, and January may still be open at the kill.
+    All,
+}
+
 /// Removes what differs by intent.
-fn comparable(outputs: &Outputs) -> Outputs {
+fn comparable(outputs: &Outputs, redrawn: Redrawn) -> Outputs {
     let mut outputs = outputs.clone();
     for (key, values) in &mut outputs {
         let (topic, customer) = key.split_once(' ').unwrap();
@@ -76,8 +85,7 @@ fn comparable(outputs: &Outputs) -> Outputs {
             // Pending usage is now rejected a day at a time, with other advice.
             values.sort_by_key(|reject| reject["origin"].to_string());
             values.iter_mut().for_each(|reject| reject["message"] = Value::Null);
-        } else if topic == "statements" && customer[1..].parse::<u32>().unwrap() % 6 == 4 {
-            // For a late subscriber, the release drew March's minimum before February's usage. The sum that is due stays.
+        } else if topic == "statements" && (redrawn == Redrawn::All || customer[1..].parse::<u32>().unwrap() % 6 == 4) {
             let billed = values.iter().filter(|statement| statement["kind"] != "draft");
             let due = Vec::from_iter(billed.map(|statement| amount(&statement["due"]).unwrap()));
             for statement in values.iter_mut() {
@@ -90,8 +98,8 @@ fn comparable(outputs: &Outputs) -> Outputs {
     outputs
 }
 
-fn assert_same(actual: &Outputs, expected: &Outputs) {
-    let (actual, mut expected) = (&comparable(actual), comparable(expected));
+fn assert_same(actual: &Outputs, expected: &Outputs, redrawn: Redrawn) {
+    let (actual, mut expected) = (&comparable(actual, redrawn), comparable(expected, redrawn));
     // Usage now waits for a horizon after its day's last arrival. For four events, that is after the end of the input.
     for (key, rejects) in expected.iter_mut().filter(|(key, _)| key.starts_with("rejects")) {
         let is_issued = |reject: &Value| actual[key].iter().any(|actual| actual["origin"] == reject["origin"]);
@@ -128,7 +136,7 @@ fn continue_from_fixture(state_dir: &str) -> u64 {
         id: FIXTURE_ID,
     };
     let (outputs, restored) = finish(&service, &stored.path().join(state_dir));
-    assert_same(&outputs, &released_outputs());
+    assert_same(&outputs, &released_outputs(), Redrawn::LateSubscribers);
     restored
 }
 
@@ -181,7 +189,7 @@ fn slow_the_switch_to_log_time_loses_and_doubles_nothing() {
             values.truncate(expected.len());
         }
     }
-    assert_same(&outputs, &expected);
+    assert_same(&outputs, &expected, Redrawn::LateSubscribers);
 }
 
 /// Kills the release while it works through a backlog, and compares the current code's output with an uninterrupted run.
@@ -212,6 +220,6 @@ pub(super) fn upgrade_under_load(program: &Path) {
 
         let (outputs, restored) = finish(&service, if keeps_state { &old_state } else { &empty_state }.path());
         println!("metering-{id}: killed with {backlog} offsets to process, restored {restored} changelog records");
-        assert_same(&outputs, &expected);
+        assert_same(&outputs, &expected, Redrawn::All);
     }
 }
