@@ -78,6 +78,10 @@ mod absent {
             match self.0 {}
         }
 
+        pub(crate) fn expire_packed_rows(&self, _: usize, _: i64) {
+            match self.0 {}
+        }
+
         pub(crate) fn merge_eagerly(&self, _: usize, _: bool) {
             match self.0 {}
         }

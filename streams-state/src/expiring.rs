@@ -4,6 +4,10 @@
 //! |---|---|---|
 //! | expiry index | `00`, time 8, key | nothing |
 //! | the row | `01`, key | time 8, value |
+//! | a pack | `02`, time 8, the first key | in memory, its keys, each after a length of 4 bytes |
+//!
+//! A *packed* row has the top bit of its time set, and no entry in the index. It belongs to a pack, which expires with the last of
+//! its rows. RocksDB drops such rows when it compacts, and a store in memory drops them with their pack.
 
 use std::ops::Bound;
 
@@ -15,18 +19,26 @@ use crate::store::KeyValueStore;
 pub const NEVER_MS: i64 = i64::MAX;
 const INDEX: u8 = 0;
 pub(crate) const ROW: u8 = 1;
+pub(crate) const PACK: u8 = 2;
+/// The mark in the stored time of a packed row.
+pub(crate) const PACKED: i64 = i64::MIN;
+
+type PackKeys = Box<dyn Iterator<Item = Result<Box<[u8]>, StateError>>>;
 
 /// A store of expiring rows on top of a dedicated [`KeyValueStore`]. Times are milliseconds of event time, and the
 /// caller supplies the current time.
 #[derive(Debug)]
 pub struct Expiring<S> {
     rows: S,
+    /// Whether compactions drop the packed rows.
+    pub(crate) is_compacted: bool,
 }
 
 impl<S: KeyValueStore> Expiring<S> {
     /// Creates an expiring store on top of `rows`.
     pub fn new(rows: S) -> Self {
-        Self { rows }
+        let is_compacted = false;
+        Self { rows, is_compacted }
     }
 
     /// Writes a row that expires at `dies_at_ms` (at least 0; [`NEVER_MS`] for never), replacing its previous value and
@@ -35,12 +47,85 @@ impl<S: KeyValueStore> Expiring<S> {
     /// # Errors
     /// The storage could not be read or written.
     pub fn put(&mut self, key: &[u8], value: Option<&[u8]>, dies_at_ms: i64) -> Result<(), StateError> {
-        let dies_at_ms = dies_at_ms.max(0);
-        let row_key = row_key(key);
-        let mut before = None;
-        self.rows.get(&row_key, &mut |row| {
-            before = row.and_then(split_row).map(|(dies_at_ms, _)| dies_at_ms)
-        })?;
+        let before = self.stored_time(key)?.filter(|time_ms| time_ms & PACKED == 0);
+        self.replace(key, before, value, dies_at_ms)
+    }
+
+    /// Like [`put`](Self::put), without its lookup, for a key that has no row, not even an expired one.
+    #[doc(hidden)]
+    pub fn insert(&mut self, key: &[u8], value: Option<&[u8]>, dies_at_ms: i64) -> Result<(), StateError> {
+        self.replace(key, None, value, dies_at_ms)
+    }
+
+    /// Like [`insert`](Self::insert), for a row that the caller then lists in a [pack](Self::put_pack).
+    #[doc(hidden)]
+    pub fn insert_packed(&mut self, key: &[u8], value: &[u8], dies_at_ms: i64) -> Result<(), StateError> {
+        let time = (dies_at_ms.max(0) | PACKED).to_be_bytes();
+        self.rows.put(&row_key(key), Some(&[&time, value].concat()))
+    }
+
+    /// Records a pack of these rows. Its key starts with the time by which all of them have expired.
+    #[doc(hidden)]
+    pub fn put_pack<'k>(&mut self, pack: &[u8], keys: impl Iterator<Item = &'k [u8]>) -> Result<(), StateError> {
+        let mut listed = Vec::new();
+        for key in keys.take_while(|_| !self.is_compacted) {
+            listed.extend(u32::try_from(key.len()).unwrap_or(u32::MAX).to_be_bytes());
+            listed.extend(key);
+        }
+        self.rows.put(&pack_key(pack), Some(&listed))
+    }
+
+    /// Removes a pack and, in memory, those of its rows that have not been written again.
+    #[doc(hidden)]
+    pub fn remove_pack(&mut self, pack: &[u8]) -> Result<(), StateError> {
+        let mut listed = Vec::new();
+        if !self.is_compacted {
+            let mut read = |keys: Option<&[u8]>| listed.extend(keys.unwrap_or_default());
+            self.rows.get(&pack_key(pack), &mut read)?;
+        }
+        let mut rest = &listed[..];
+        while let Some((length, keys)) = rest.split_first_chunk()
+            && let Some((key, after)) = keys.split_at_checked(u32::from_be_bytes(*length) as usize)
+        {
+            if self
+                .stored_time(key)?
+                .is_some_and(|time_ms| is_packed_until(time_ms, pack_time_ms(pack)))
+            {
+                self.rows.put(&row_key(key), None)?;
+            }
+            rest = after;
+        }
+        self.rows.put(&pack_key(pack), None)
+    }
+
+    /// Returns the keys of the packs that expire at or after `from_ms`, earliest first.
+    #[doc(hidden)]
+    pub fn packs_from(&mut self, from_ms: i64) -> Result<PackKeys, StateError> {
+        let start = pack_key(&from_ms.max(0).to_be_bytes());
+        let rows = self
+            .rows
+            .range(Bound::Included(&start), Bound::Unbounded, Direction::Forward)?;
+        Ok(Box::new(rows.map(|row| {
+            row.map(|(key, _)| key.get(1..).unwrap_or_default().into())
+        })))
+    }
+
+    fn stored_time(&self, key: &[u8]) -> Result<Option<i64>, StateError> {
+        let mut time_ms = None;
+        self.rows
+            .get(&row_key(key), &mut |row| time_ms = row.and_then(stored_time))?;
+        Ok(time_ms)
+    }
+
+    /// `before` is the time of the key's entry in the index.
+    fn replace(
+        &mut self,
+        key: &[u8],
+        before: Option<i64>,
+        value: Option<&[u8]>,
+        dies_at_ms: i64,
+    ) -> Result<(), StateError> {
+        let (dies_at_ms, row_key) = (dies_at_ms.max(0), row_key(key));
         if let Some(before_ms) = before.filter(|before| *before != NEVER_MS)
             && (value.is_none() || before_ms != dies_at_ms)
         {
@@ -171,7 +256,28 @@ pub(crate) fn index_key(dies_at_ms: i64, key: &[u8]) -> Vec<u8> {
 
 pub(crate) fn split_row(row: &[u8]) -> Option<(i64, &[u8])> {
     let (dies_at, value) = row.split_first_chunk::<8>()?;
-    Some((i64::from_be_bytes(*dies_at), value))
+    Some((i64::from_be_bytes(*dies_at) & !PACKED, value))
+}
+
+pub(crate) fn pack_key(pack: &[u8]) -> Vec<u8> {
+    [&[PACK], pack].concat()
+}
+
+/// Returns the time by which all rows of a pack have expired.
+#[must_use]
+#[doc(hidden)]
+pub fn pack_time_ms(pack: &[u8]) -> i64 {
+    stored_time(pack).unwrap_or(0)
+}
+
+/// Returns the time at the start of a row, with its mark.
+pub(crate) fn stored_time(row: &[u8]) -> Option<i64> {
+    row.first_chunk().copied().map(i64::from_be_bytes)
+}
+
+/// Returns whether a stored time is that of a packed row which has expired by `now_ms`.
+pub(crate) fn is_packed_until(stored_ms: i64, now_ms: i64) -> bool {
+    stored_ms & PACKED != 0 && stored_ms & !PACKED <= now_ms
 }
 
 /// Parses a stored row. Returns `None` for an entry of the expiry index.
@@ -224,6 +330,30 @@ mod tests {
         store.put(b"a", None, 0).unwrap();
         assert_eq!(dead(&mut store, NEVER_MS), [b"b".to_vec()]);
         assert_eq!(dead(&mut store, -1), Vec::<Vec<u8>>::new());
+    }
+
+    #[test]
+    fn a_pack_takes_only_its_unchanged_rows_with_it() {
+        let (mut store, pack) = (Expiring::new(MemoryStore::new()), 20_i64.to_be_bytes());
+        let keys: [&[u8]; 3] = [b"a", b"b", b"c"];
+        keys.iter().for_each(|key| store.insert_packed(key, b"1", 20).unwrap());
+        store.put_pack(&pack, keys.into_iter()).unwrap();
+        store.put(b"b", Some(b"2"), 20).unwrap();
+        store.insert_packed(b"c", b"3", 21).unwrap();
+        assert_eq!(dead(&mut store, 30), [b"b".to_vec()]);
+        assert_eq!(
+            [20, 21].map(|from_ms| store.packs_from(from_ms).unwrap().count()),
+            [1, 0]
+        );
+        store.remove_pack(&pack).unwrap();
+        let left = [(b"b".to_vec(), b"2".to_vec(), 20), (b"c".to_vec(), b"3".to_vec(), 21)];
+        assert_eq!(
+            (
+                all(&mut store, Direction::Forward),
+                store.packs_from(0).unwrap().count()
+            ),
+            (left.to_vec(), 0)
+        );
     }
 
     proptest! {

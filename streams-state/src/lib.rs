@@ -65,6 +65,8 @@ pub use directory::{
     TaskDirectory,
 };
 pub use error::{BoxError, StateError};
+#[doc(hidden)]
+pub use expiring::pack_time_ms;
 pub use expiring::{DeadKeys, Expiring, ExpiringRows, NEVER_MS};
 pub use held::HeldSnapshot;
 pub use memory::MemoryStore;
@@ -80,6 +82,8 @@ pub use session::{SessionIter, SessionLayout, SessionRow, Sessions};
 pub use snapshot::{StateReader, StateSnapshot};
 pub use spec::{PROPERTY_NAMES, Statistic, StoreId, StoreKind, StoreSpec};
 pub use store::{KeyValueStore, KeyValueStoreExt, SessionStore, WindowStore, WindowStoreExt};
+#[doc(hidden)]
+pub use task::ExpiringChange;
 pub use task::{MemoryStores, RestoredRow, StoreView, TaskState};
 pub use versioned::{Version, VersionLayout, VersionPut, VersionRow, Versioned};
 pub use window::{WindowIter, WindowLayout, WindowRow, Windowed};

@@ -60,6 +60,8 @@ mod operations;
 mod other_brokers;
 #[path = "broker/outages.rs"]
 mod outages;
+#[path = "broker/packing.rs"]
+mod packing;
 #[path = "broker/page.rs"]
 mod page;
 #[path = "broker/permissions.rs"]

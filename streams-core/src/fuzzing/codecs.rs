@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use super::{Target, law, read_back};
 use crate::codec::offset_copy::{CopyReader, CopyWriter, SavedOffset};
+use crate::codec::pack::{self, PackWriter};
+use crate::codec::row_pack::{self, RowPack};
 use crate::codec::{
     BufferedValue, CommitMetadata, Instruction, JoinSide, ListEncoding, Position, RecordContext, Subscription,
     SubscriptionResponse, TimestampedSideKey, combined_key, decode_change, decode_headers, decode_headers_session,
@@ -12,6 +14,8 @@ use crate::codec::{
     split_combined_key,
 };
 use crate::config::StreamsConfig;
+use crate::fetch::{PartitionBatch, PartitionId};
+use crate::output::OutRecord;
 use crate::serde::Utf8;
 use crate::stores::{Layout, WindowLayout};
 use crate::upgrade::{GroupOffset, SavedGroup};
@@ -36,6 +40,8 @@ pub(super) const TARGETS: &[Target] = targets! {
     "table_change" table_change, table_change_seeds;
     "commit_metadata" commit_metadata, commit_metadata_seeds;
     "offset_copy" offset_copy, offset_copy_seeds;
+    "pack" packed_records, || vec![vec![10, 12, 2, 4, 2, b'k', 1, 2, 2, b'h', 0, 1, 4, 2, 4, 1, 2, b'v', 0]];
+    "row_pack" packed_rows, || vec![vec![10, 40, 2, b'a', 2, b'v', 2, 3, 2, b'b', 2, b'v']];
     "subscription" subscription, subscription_seeds;
     "subscription_response" subscription_response, subscription_response_seeds;
     "combined_key" foreign_key, || combined_key(b"foreign", b"primary").into_iter().collect();
@@ -216,6 +222,43 @@ fn offset_copy_seeds() -> Vec<Vec<u8>> {
             .encode(&crate::TopicPartition::new("in", 0), saved)
             .1,
     ]
+}
+
+fn packed_records(bytes: &[u8]) -> Result<(), String> {
+    let repacked = |bytes: &[u8]| {
+        let [mut fetched, mut batch] = [(); 2].map(|()| PartitionBatch::new(PartitionId(0), 0));
+        fetched
+            .push(7, 0, -1, None, Some(bytes), [pack::HEADER])
+            .then_some(())?;
+        pack::unpack_into(&fetched.get(0)?, &mut batch).ok()?;
+        let mut writer = PackWriter::default();
+        for record in batch.iter() {
+            let record = OutRecord {
+                topic: 0,
+                partition: 0,
+                timestamp_ms: record.timestamp_ms,
+                key: record.key,
+                value: record.value,
+                headers: record.headers,
+                slot: 0,
+            };
+            writer.push(&record, usize::MAX);
+        }
+        Some((batch.len(), writer.value().to_vec()))
+    };
+    read_back(repacked(bytes), |(_, value)| repacked(value))
+}
+
+fn packed_rows(bytes: &[u8]) -> Result<(), String> {
+    let Ok(rows) = row_pack::rows(bytes) else {
+        return Ok(());
+    };
+    let mut pack = RowPack::default();
+    rows.iter().for_each(|row| pack.push(*row));
+    law(
+        row_pack::rows(pack.value()) == Ok(rows),
+        "packed rows are read back as they were",
+    )
 }
 
 fn subscription(bytes: &[u8]) -> Result<(), String> {

@@ -82,6 +82,12 @@ impl Graph {
         for topic in &self.required_history {
             topology.require_history(topic);
         }
+        for topic in &self.partial_results {
+            topology.declare_partial_results(topic);
+        }
+        for topic in &self.packed_topics {
+            topology.pack_by_default(topic);
+        }
         for topic in &self.history_first {
             topology.load_history_first(topic);
         }

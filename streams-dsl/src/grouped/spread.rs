@@ -37,7 +37,8 @@ impl<K: Clone + 'static, V: 'static> KGroupedStream<K, V> {
     ///
     /// The parts are distributed over the partitions of a repartition topic, aggregated separately and then merged.
     /// With caching, each part emits at most one update per key and commit, so the merging task processes `parts`
-    /// updates instead of every record.
+    /// updates instead of every record. In event-time and log-time order, that holds only if the result goes to a topic without
+    /// passing another store, processor or repartition; otherwise the start logs a warning.
     ///
     /// A record's part is its offset modulo `parts`, which is even and stable across replays. Order is preserved only
     /// within a part, so the aggregate must not depend on it.
@@ -151,6 +152,7 @@ impl<K: Clone + 'static, V: 'static> SpreadKGroupedStream<K, V> {
                 .store(Step::Aggregate.prefix(), materialized.name.as_deref())
         });
         let part_name = format!("{name}-parts");
+        builder.with(|graph| graph.partial_results.push(format!("{name}-repartition")));
 
         let part_key: SharedSerde<Part<K>> = Arc::new(PartOfKey(Arc::clone(&key)));
         let grouped = Grouped::with(Arc::clone(&part_key), Arc::clone(&self.grouped.value)).with_name(&part_name);

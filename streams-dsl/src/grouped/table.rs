@@ -1,6 +1,7 @@
 //! Grouped tables: `count`, `reduce` and `aggregate` with an adder and a subtractor.
 
 use std::rc::Rc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use streams_core::processor::{
@@ -46,6 +47,7 @@ pub struct KGroupedTable<K, V> {
     pub(crate) name: Option<String>,
     /// The named repartition's node, which all aggregations share.
     pub(crate) repartition: Arc<Mutex<Option<NodeId>>>,
+    pub(crate) drops_unchanged: Arc<AtomicBool>,
 }
 
 /// Applies a value to an aggregate. `None` means no row.
@@ -57,6 +59,26 @@ struct Functions<K, V, A> {
 }
 
 impl<K: 'static, V: 'static> KGroupedTable<K, V> {
+    /// Drops the updates that leave a row's group and value as they were, before they are repartitioned. All aggregations of
+    /// this grouping then emit fewer updates. Their values are the same, if the subtractor undoes the adder.
+    ///
+    /// ```
+    /// use streams_dsl::{prelude::*, testing::*};
+    /// run(|b| {
+    ///     let tiers = b.table::<String, i64>("spent").group_by(|_account, cents| ("gold".to_owned(), *cents / 100));
+    ///     tiers.drop_unchanged().reduce(|_, new, sum| sum + new, |_, old, sum| sum - old, "points").to_stream().to("points")
+    /// })
+    /// .pipe("spent", [("a", 100, at(0)), ("a", 150, at(1)), ("a", 200, at(2))])
+    /// .gives("points", [("gold", 1, at(0)), ("gold", 2, at(2))]);
+    /// ```
+    ///
+    /// Not in Java.
+    #[must_use]
+    pub fn drop_unchanged(self) -> Self {
+        self.drops_unchanged.store(true, Ordering::Relaxed);
+        self
+    }
+
     /// Counts the rows of each group. As in Java, a group that becomes empty has a count of 0.
     ///
     /// Java counterpart: `KGroupedTable.count`. See [`KTable::group_by`] for an example.

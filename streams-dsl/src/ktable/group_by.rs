@@ -1,5 +1,6 @@
 //! `group_by` for tables: each row belongs to one group and moves when its group key changes.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use streams_core::processor::{AnyNode, Children, Downstream, DropReason, NodeBuilder, NodeFactory, TaskContext};
@@ -44,7 +45,9 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         grouped: Grouped<K2, V2>,
     ) -> KGroupedTable<K2, V2> {
         let (key, value) = (grouped.key.resolve(None), grouped.value.resolve(None));
-        let factory = factory(self.key.clone(), key.clone(), value.clone(), Arc::new(select));
+        let drops_unchanged = Arc::new(AtomicBool::new(false));
+        let serdes = (self.key.clone(), key.clone(), value.clone());
+        let factory = factory(serdes, Arc::clone(&drops_unchanged), Arc::new(select));
         let node = self.builder.with(|graph| {
             let name = graph.names.node(Step::TableSelect, grouped.name.as_deref());
             (self.ask_old)(graph, true);
@@ -56,15 +59,15 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             key,
             value,
             name: grouped.name,
+            drops_unchanged,
             repartition: Arc::new(Mutex::new(None)),
         }
     }
 }
 
 fn factory<K: 'static, V: 'static, K2: 'static, V2: 'static, F>(
-    from: SharedSerde<K>,
-    key: SharedSerde<K2>,
-    value: SharedSerde<V2>,
+    (from, key, value): (SharedSerde<K>, SharedSerde<K2>, SharedSerde<V2>),
+    drops_unchanged: Arc<AtomicBool>,
     select: Arc<F>,
 ) -> Arc<dyn NodeFactory>
 where
@@ -77,6 +80,7 @@ where
             from: Arc::clone(&from),
             key: Arc::clone(&key),
             value: Arc::clone(&value),
+            drops_unchanged: drops_unchanged.load(Ordering::Relaxed),
             select: Arc::clone(&select),
         };
         Ok(AnyNode::new::<K, Change<V>>(std::rc::Rc::new(node)))
@@ -90,6 +94,7 @@ struct Select<K, K2, V2, F> {
     from: SharedSerde<K>,
     key: SharedSerde<K2>,
     value: SharedSerde<V2>,
+    drops_unchanged: bool,
     select: Arc<F>,
 }
 
@@ -107,11 +112,11 @@ impl<K: 'static, K2: 'static, V2: 'static, F> Select<K, K2, V2, F> {
         }
     }
 
-    /// Compares group keys by their serialized bytes, as stores do.
-    fn is_same(&self, one: &K2, other: &K2) -> Result<bool, SerdeError> {
+    /// Compares by serialized bytes, as stores do.
+    fn is_same<T: 'static>(&self, serde: &SharedSerde<T>, one: &T, other: &T) -> Result<bool, SerdeError> {
         let (mut first, mut second) = (Vec::new(), Vec::new());
-        self.key.serialize(&self.name, one, &mut first)?;
-        self.key.serialize(&self.name, other, &mut second)?;
+        serde.serialize(&self.name, one, &mut first)?;
+        serde.serialize(&self.name, other, &mut second)?;
         Ok(first == second)
     }
 }
@@ -136,12 +141,18 @@ where
             let new = change.new.as_ref().map(|row| self.group(record.key, row)).transpose();
             let (ungrouped, new) = (new.as_ref().err().copied(), new.ok().flatten());
             let same = match (&old, &new) {
-                (Some((old, _)), Some((new, _))) => self.is_same(old, new)?,
+                (Some((old, _)), Some((new, _))) => self.is_same(&self.key, old, new)?,
                 _ => false,
             };
-            Ok((old, new, same, ungrouped))
+            let is_dropped = match (&old, &new) {
+                (Some((_, old)), Some((_, new))) if same && self.drops_unchanged => {
+                    self.is_same(&self.value, old, new)?
+                }
+                _ => false,
+            };
+            Ok((!is_dropped).then_some((old, new, same, ungrouped)))
         })?;
-        let Some((old, new, same, ungrouped)) = groups else {
+        let Some((old, new, same, ungrouped)) = groups.flatten() else {
             return Ok(());
         };
         if let Some(reason) = ungrouped {

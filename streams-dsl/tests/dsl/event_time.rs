@@ -346,3 +346,28 @@ fn a_window_behind_a_foreign_key_join_is_refused_in_event_time_order() {
     });
     assert_eq!(started, [Ok(()), Err(true)]);
 }
+
+#[test]
+fn a_pack_that_cannot_be_read_is_never_skipped() {
+    let pack = [10, 12, 2, 4, 2, b'k', 2, b'v', 0];
+    for (order, value, cause) in [
+        (ProcessingOrder::Arrival, &pack[..], "cannot be read in arrival order"),
+        (ProcessingOrder::EventTime, &pack[..8], "is truncated"),
+    ] {
+        let (builder, config) = (
+            StreamsBuilder::new(),
+            StreamsConfig::new("app", "").processing_order(order),
+        );
+        builder
+            .stream::<String, String>("in")
+            .repartition_with(Repartitioned::named("r"))
+            .to("out");
+        let topology = builder.build().unwrap().with_time_settings(&config);
+        let mut driver = TopologyTestDriver::new(&topology, DriverOptions::default()).unwrap();
+        let headers = Headers::from_iter([streams_core::codec::pack::HEADER]);
+        let error = driver
+            .pipe("app-r-repartition", None, Some(value), 0, &headers)
+            .unwrap_err();
+        assert!(error.to_string().contains(cause), "{error}");
+    }
+}

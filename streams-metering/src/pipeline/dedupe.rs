@@ -318,8 +318,8 @@ impl Call<'_, '_> {
             readings: checksum(fact.readings.iter())?,
             delay_ms: written.0 - fact.time.0,
         };
-        let (until, record) = (written.plus(self.settings.horizon_ms), Record::new(&(), &(), written.0));
-        self.ids.put_until(self.cx, key, Some(&seen), until.0, record)?;
+        let until = written.plus(self.settings.horizon_ms);
+        self.ids.put_packed(self.cx, key, &seen, (written.0, until.0))?;
         Ok(())
     }
 

@@ -120,7 +120,9 @@ impl Metering {
         builder.add_state_store(ids.partitioned_by(dedupe::event_key));
         builder
             .require_history(accounts_topic)
-            .load_history_first(accounts_topic);
+            .load_history_first(accounts_topic)
+            .pack_by_default("metering-by-id-repartition")
+            .pack_by_default("metering-by-customer-repartition");
         usage_topic.clone_into(&mut self.usage_topic);
         let settings = Arc::new(self);
         let (ledger_stores, shared) = (ledger::add_stores(builder, &settings), Arc::clone(&settings));

@@ -96,6 +96,52 @@ fn an_id_that_may_be_forgotten_is_rejected_and_its_row_is_deleted() {
 }
 
 #[test]
+fn ids_are_logged_restored_and_expired_in_packs() {
+    let metering = Metering::new().meter(Meter::sum("units", "units"));
+    let mut service = Service::tuned(metering, ProcessingOrder::EventTime, 1, |options| {
+        options.commit_each = false
+    });
+    service.command("01-01", &subscribe("01-01", per_unit("1")));
+    let mut events = Vec::from_iter((0..600).map(|id| units(&id.to_string(), "01-02", 1)));
+    events.push(correction("void", time("01-02"), &events[599], None));
+    let send_all = |service: &mut Service| {
+        let pipe = |driver: &mut TopologyTestDriver| {
+            let (mut values, written) = (events.iter().map(ToString::to_string), time("01-02").0);
+            values.try_for_each(|value| driver.pipe("usage", None, Some(value.as_bytes()), written, Headers::empty()))
+        };
+        service.driver.with_backlog(pipe).unwrap();
+    };
+    let records = |service: &Service, topic| {
+        service
+            .driver
+            .broker()
+            .read_committed(&format!("billing-metering-{topic}"))
+    };
+    send_all(&mut service);
+    let counts =
+        ["by-id-repartition", "ids-changelog", "by-customer-repartition"].map(|topic| records(&service, topic).len());
+    assert!(counts.iter().all(|count| (2..=12).contains(count)), "{counts:?}");
+
+    service.driver.restart().unwrap();
+    send_all(&mut service);
+    assert_eq!(
+        (service.lines(), service.rejects()),
+        (vec!["units 599 599.00".to_owned()], vec![])
+    );
+
+    service.send(&units("later", "02-20", 1));
+    let mut live = std::collections::BTreeSet::new();
+    for (_, record) in records(&service, "ids-changelog") {
+        assert!(if record.value.is_some() {
+            live.insert(record.key)
+        } else {
+            live.remove(&record.key)
+        });
+    }
+    assert_eq!(live.len(), 1);
+}
+
+#[test]
 fn a_bad_event_is_rejected_with_its_cause_and_can_be_sent_again() {
     let with = |name: &str, value: serde_json::Value| {
         let mut event = units("a", "01-02", 1);

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use streams_core::TopicPartition;
+use streams_core::codec::pack::Address;
 use streams_core::external::{self, SinkCluster, SinkMark};
 use streams_core::record::GroupOffset;
 use tokio::time::Instant;
@@ -79,6 +80,13 @@ impl Checks<'_> {
         partition: i32,
         next_offset: i64,
     ) -> Result<Option<Input>, OutboxError> {
+        if Address::of(next_offset - 1).is_packed() {
+            return Err(self.mismatch(
+                "it received a packed repartition record, which has no offset of its own. Write the records to a topic and let \
+                 the sink read that, or use an `Inbox`"
+                    .to_owned(),
+            ));
+        }
         let at = TopicPartition::new(self.topic, partition);
         let Some(SinkMark {
             next_offset: mark,

@@ -9,6 +9,7 @@ mod checkpoint_tests;
 #[cfg(test)]
 mod crash_tests;
 mod error;
+mod expiry;
 mod iter;
 mod offline;
 mod open;
@@ -60,6 +61,8 @@ pub(crate) struct Database {
     scope: Scope,
     /// The layout of each store's SST files.
     layouts: Vec<options::TableLayout>,
+    /// One for each store. Only those of expiring stores have an effect.
+    expiries: Vec<expiry::Expiry>,
     read_options: ReadOptions,
     /// The options that it was opened with, if they keep statistics.
     statistics: Option<rocksdb::Options>,
@@ -104,6 +107,12 @@ impl Database {
 
     pub(crate) fn path(&self) -> &Path {
         &self.scope.path
+    }
+
+    pub(crate) fn expire_packed_rows(&self, family: usize, time_ms: i64) {
+        if let Some(expiry) = self.expiries.get(family) {
+            expiry.advance(time_ms);
+        }
     }
 
     pub(crate) fn batch(&self) -> Batch {

@@ -10,11 +10,12 @@ use rocksdb::{ColumnFamilyDescriptor, DB, DEFAULT_COLUMN_FAMILY_NAME, ReadOption
 
 use super::bulk::remove_left_over;
 use super::error::{CORRUPT, OpenError, Scope};
+use super::expiry::Expiry;
 use super::options::TableLayout;
 use super::{Database, Families, OpenDb, Opened};
 use crate::directory::TaskLease;
 use crate::error::StateError;
-use crate::spec::StoreSpec;
+use crate::spec::{StoreKind, StoreSpec};
 
 /// Opens a task's database with one column family per store, creating any that are missing.
 pub(crate) fn open(lease: &Arc<TaskLease>, task: &str, stores: &[&StoreSpec]) -> Result<Opened, StateError> {
@@ -75,10 +76,18 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
             families.push(family);
         }
     }
+    let expiries = Vec::from_iter(stores.iter().map(|_| Expiry::new()));
     let descriptors = families.iter().map(|name| {
-        let store = stores.iter().find(|store| family_name(&store.name) == *name);
-        let layout = store.map_or(TableLayout::Metadata, |store| TableLayout::of(store));
-        ColumnFamilyDescriptor::new(name, shared.family_options(tasks, layout))
+        let store = stores
+            .iter()
+            .zip(&expiries)
+            .find(|(store, _)| family_name(&store.name) == *name);
+        let layout = store.map_or(TableLayout::Metadata, |(store, _)| TableLayout::of(store));
+        let mut options = shared.family_options(tasks, layout);
+        if let Some((_, expiry)) = store.filter(|(store, _)| matches!(store.kind, StoreKind::Expiring { .. })) {
+            expiry.install(&mut options);
+        }
+        ColumnFamilyDescriptor::new(name, options)
     });
     let db = DB::open_cf_descriptors(&options, &scope.path, descriptors).map_err(|error| scope.open_error(error))?;
     let db = OpenDb::try_new(db, |db| {
@@ -97,6 +106,7 @@ fn try_open(lease: &Arc<TaskLease>, scope: &Scope, stores: &[&StoreSpec]) -> Res
         db,
         scope: scope.clone(),
         layouts: stores.iter().map(|store| TableLayout::of(store)).collect(),
+        expiries,
         read_options: ReadOptions::default(),
         statistics: shared.statistics.then_some(options),
         snapshots: AtomicUsize::new(0),

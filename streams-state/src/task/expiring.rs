@@ -8,7 +8,7 @@ use std::ops::Bound;
 use super::key_layout::Layout;
 use super::{RestoredRow, StoreView, TaskState};
 use crate::error::StateError;
-use crate::expiring::{Expiring, NEVER_MS, ROW, index_key, split_row};
+use crate::expiring::{Expiring, NEVER_MS, PACK, PACKED, ROW, index_key, pack_key, pack_time_ms, stored_time};
 use crate::metadata::StoreMetadata;
 use crate::overlay::Change;
 use crate::range::Direction;
@@ -27,6 +27,17 @@ pub(super) enum IndexProgress {
     Complete,
 }
 
+/// A changelog record of an expiring store. A row is its key, value and expiry time.
+#[derive(Debug)]
+pub enum ExpiringChange<'r> {
+    /// One row, or its tombstone.
+    Row(&'r [u8], Option<&'r [u8]>, i64),
+    /// A pack's key and its rows.
+    Pack(&'r [u8], Vec<(&'r [u8], Vec<u8>, i64)>),
+    /// The tombstone of a pack.
+    PackExpired(&'r [u8]),
+}
+
 impl TaskState {
     /// Returns a view of an expiring store.
     ///
@@ -34,7 +45,10 @@ impl TaskState {
     /// Unknown store, or not an expiring store.
     pub fn expiring(&mut self, id: StoreId) -> Result<Expiring<StoreView<'_>>, StateError> {
         self.shape.expiring(id)?;
-        Ok(Expiring::new(self.view(id)?))
+        let is_compacted = matches!(self.shape.store(id)?.1, Place::Durable(_));
+        let mut rows = Expiring::new(self.view(id)?);
+        rows.is_compacted = is_compacted;
+        Ok(rows)
     }
 
     /// Returns an expiring store's default time to live, or `None` for other kinds. Its changelog records have expiry
@@ -59,23 +73,79 @@ impl TaskState {
         records: impl IntoIterator<Item = (&'r [u8], Option<&'r [u8]>, i64)>,
         metadata: StoreMetadata,
     ) -> Result<(), StateError> {
-        let place = self.shape.store(id)?.1;
+        let row = |(key, value, expires_ms)| ExpiringChange::Row(key, value, expires_ms);
+        self.restore_expiring_changes(id, &Vec::from_iter(records.into_iter().map(row)), metadata)
+    }
+
+    /// Like [`restore_expiring`](Self::restore_expiring), for a changelog that can have packs.
+    #[doc(hidden)]
+    pub fn restore_expiring_changes(
+        &mut self,
+        id: StoreId,
+        changes: &[ExpiringChange<'_>],
+        metadata: StoreMetadata,
+    ) -> Result<(), StateError> {
         if self.defers_index(id)? {
-            self.check_idle(id)?;
-            self.store_mut(id)?.index = IndexProgress::NotStarted;
-            let row = |(key, value, expires_ms): (_, _, i64)| RestoredRow {
-                key,
-                time_ms: Some(expires_ms.max(0)),
-                value,
-            };
-            return self.restore_in_bulk(id, place, Layout::Expiring, records.into_iter().map(row), metadata);
+            self.restore_expiring_in_bulk(id, changes, metadata)?;
+        } else {
+            self.restore_gathered(id, metadata, |state| {
+                let mut rows = state.expiring(id)?;
+                changes.iter().try_for_each(|change| match change {
+                    ExpiringChange::Row(key, value, expires_ms) => rows.put(key, *value, *expires_ms),
+                    ExpiringChange::Pack(pack, packed) => {
+                        for (key, value, expires_ms) in packed {
+                            rows.insert_packed(key, value, *expires_ms)?;
+                        }
+                        rows.put_pack(pack, packed.iter().map(|(key, ..)| *key))
+                    }
+                    ExpiringChange::PackExpired(pack) => rows.remove_pack(pack),
+                })
+            })?;
         }
-        self.restore_gathered(id, metadata, |state| {
-            let mut rows = state.expiring(id)?;
-            records
-                .into_iter()
-                .try_for_each(|(key, value, dies_at_ms)| rows.put(key, value, dies_at_ms))
-        })
+        for change in changes {
+            if let ExpiringChange::PackExpired(pack) = change {
+                self.expire_packed_rows(id, pack_time_ms(pack));
+            }
+        }
+        Ok(())
+    }
+
+    fn restore_expiring_in_bulk(
+        &mut self,
+        id: StoreId,
+        changes: &[ExpiringChange<'_>],
+        metadata: StoreMetadata,
+    ) -> Result<(), StateError> {
+        self.check_idle(id)?;
+        let (place, store, mut rows) = (self.shape.store(id)?.1, self.store_mut(id)?, Vec::new());
+        store.index = IndexProgress::NotStarted;
+        let row = |key, value, time_ms| RestoredRow {
+            key,
+            time_ms: Some(time_ms),
+            value,
+        };
+        for change in changes {
+            match change {
+                ExpiringChange::Row(key, value, expires_ms) => rows.push(row(*key, *value, (*expires_ms).max(0))),
+                ExpiringChange::Pack(pack, packed) => {
+                    store.bulk.add(&pack_key(pack), Some(&[]));
+                    for (key, value, expires_ms) in packed {
+                        rows.push(row(*key, Some(&value[..]), (*expires_ms).max(0) | PACKED));
+                    }
+                }
+                ExpiringChange::PackExpired(pack) => store.bulk.add(&pack_key(pack), None),
+            }
+        }
+        self.restore_in_bulk(id, place, Layout::Expiring, rows, metadata)
+    }
+
+    /// Lets compactions drop the packed rows that have expired by `time_ms`. That is not part of an epoch, so the time must be
+    /// committed.
+    #[doc(hidden)]
+    pub fn expire_packed_rows(&self, id: StoreId, time_ms: i64) {
+        if let (Ok((_, Place::Durable(family))), Some(database)) = (self.shape.store(id), &self.database) {
+            database.expire_packed_rows(*family, time_ms);
+        }
     }
 
     /// Returns whether the store is in a full restore that builds the expiry index at its end.
@@ -99,12 +169,15 @@ impl TaskState {
         };
         let file_bytes = self.file_bytes(id)?;
         let start = start.as_ref().map(|key| &**key);
-        let rows = self.view(id)?.range(start, Bound::Unbounded, Direction::Forward)?;
+        let rows = self
+            .view(id)?
+            .range(start, Bound::Excluded(&[PACK]), Direction::Forward)?;
         let store = self.store_mut(id)?;
         for row in rows {
             let (stored_key, row) = row?;
-            if let (Some(key), Some((expires_ms, _))) = (stored_key.get(1..), split_row(&row))
+            if let (Some(key), Some(expires_ms)) = (stored_key.get(1..), stored_time(&row))
                 && expires_ms != NEVER_MS
+                && expires_ms & PACKED == 0
             {
                 store.bulk.add(&index_key(expires_ms, key), Some(&[]));
             }

@@ -34,6 +34,7 @@ use crate::spec::{StoreId, StoreSpec};
 use crate::sst_writers::{Gathering, SstWriterPool};
 use crate::store::KeyValueStore;
 
+pub use expiring::ExpiringChange;
 pub use memory_stores::MemoryStores;
 pub use restore::RestoredRow;
 pub use view::StoreView;

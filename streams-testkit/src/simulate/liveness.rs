@@ -6,7 +6,9 @@
 use std::collections::BTreeMap;
 
 use streams_core::TopicPartition;
-use streams_core::codec::{CommitMetadata, Cursor, SOURCE_TIME_HEADER, SourceTime};
+use streams_core::codec::pack::{self, Address};
+use streams_core::codec::{CommitMetadata, Processed, SOURCE_TIME_HEADER, SourceTime};
+use streams_core::fetch::{FetchedRecord, PartitionBatch, PartitionId};
 use streams_core::test_driver::LogRecord;
 
 use super::world::World;
@@ -60,7 +62,7 @@ impl World<'_> {
             work.extend(timer_ms.map(|due_ms| (due_ms, true, at.clone(), offset)));
             let records = self.broker.log(&at)?.read_committed(offset, usize::MAX).0;
             if self.scenario.plan.reads_repartition(&at.topic) {
-                let records = unprocessed(&records, metadata.cursor(offset));
+                let records = unprocessed(&records, metadata.processed(offset));
                 work.extend(records.map(|(time_ms, offset)| (time_ms, false, at.clone(), offset)));
                 continue;
             }
@@ -102,16 +104,42 @@ impl World<'_> {
 }
 
 /// Returns the source times and offsets of the repartition records that a cursor does not cover.
-pub(super) fn unprocessed(records: &[LogRecord], cursor: Option<Cursor>) -> impl Iterator<Item = (i64, i64)> {
-    records.iter().filter_map(move |record| {
-        let time = source_time(record);
-        let is_processed = cursor.is_some_and(|cursor| {
-            record.offset < cursor.read_to && time.is_none_or(|time| (time, record.offset) <= cursor.key)
-        });
-        (!is_processed).then(|| (time.map_or(i64::MIN, |time| time.time_ms), record.offset))
-    })
+pub(super) fn unprocessed(records: &[LogRecord], cursor: Option<Processed>) -> impl Iterator<Item = (i64, i64)> {
+    records
+        .iter()
+        .flat_map(source_times)
+        .filter_map(move |(time, address)| {
+            let is_processed = cursor
+                .is_some_and(|cursor| address <= cursor.last && time.is_none_or(|time| (time, address) <= cursor.key));
+            (!is_processed).then(|| (time.map_or(i64::MIN, |time| time.time_ms), address.offset))
+        })
 }
 
-fn source_time(record: &LogRecord) -> Option<SourceTime> {
-    SourceTime::decode(record.headers.last(SOURCE_TIME_HEADER)?.value.as_deref()?)
+/// Returns the source time and address of a record, or of each record of a pack.
+fn source_times(record: &LogRecord) -> Vec<(Option<SourceTime>, Address)> {
+    let [mut fetched, mut batch] = [(); 2].map(|()| PartitionBatch::new(PartitionId(0), 0));
+    let headers = record
+        .headers
+        .iter()
+        .map(|header| (&*header.key, header.value.as_deref()));
+    let _ = fetched.push(
+        record.offset,
+        0,
+        -1,
+        record.key.as_deref(),
+        record.value.as_deref(),
+        headers,
+    );
+    // The reader of a malformed pack fails the run.
+    let _ = fetched
+        .iter()
+        .try_for_each(|record| pack::unpack_into(&record, &mut batch));
+    let of = |record: FetchedRecord<'_>| {
+        let header = record.headers.filter(|(name, _)| *name == SOURCE_TIME_HEADER).last();
+        (
+            header.and_then(|(_, value)| SourceTime::decode(value?)),
+            Address::of(record.offset),
+        )
+    };
+    batch.iter().map(of).collect()
 }

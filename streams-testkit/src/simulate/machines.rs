@@ -179,6 +179,10 @@ impl World<'_> {
         let mut core = StreamThreadCore::new(self.parts(machine), clock_ms);
         core.set_offset_copy(Some([1; 16]), &Default::default());
         core.set_end_time(self.log_time.end_ms);
+        // The third instance has yet to get the setting.
+        if let Some(max_bytes) = self.pack_bytes.filter(|_| instance != 2) {
+            core.pack_all(max_bytes);
+        }
         Ok(Box::new(Thread {
             key: Key {
                 instance,

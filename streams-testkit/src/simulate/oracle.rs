@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 
 use streams_core::TopicPartition;
 use streams_core::codec::BufferedValue;
+use streams_core::codec::row_pack;
+use streams_core::fetch::{FetchedRecord, PartitionId};
 use streams_core::processor::DropReason;
-use streams_core::test_driver::LogRecord;
+use streams_core::test_driver::{LogRecord, batch_of};
 use streams_state::{StoreKind, StoreSpec};
 
 use super::scenario::{Compare, InputRecord, Scenario};
@@ -45,7 +47,7 @@ impl Written {
             .iter()
             .map(|topic| (topic.to_string(), world.broker.read_committed(topic)));
         let changelogs = changelogs(scenario).map(|(_, store, topic)| {
-            let mut latest = latest(&history(world, &topic));
+            let mut latest = latest(&Vec::from_iter(history(world, &topic).into_iter().flat_map(unpacked)));
             latest
                 .values_mut()
                 .flatten()
@@ -165,6 +167,20 @@ pub(super) fn history(world: &World<'_>, topic: &str) -> Vec<(i32, LogRecord)> {
         Some(records.into_iter().map(move |record| (partition, record)))
     });
     each.flatten().collect()
+}
+
+/// Returns the rows of a pack, or the record itself. Which rows share a pack, and so its tombstone, depends on the commits.
+fn unpacked((partition, record): (i32, LogRecord)) -> Vec<(i32, LogRecord)> {
+    let batch = batch_of(PartitionId(0), 0, std::slice::from_ref(&record));
+    let Some(rows) = batch.get(0).and_then(|record| row_pack::as_records(&record)) else {
+        return vec![(partition, record)];
+    };
+    let of = |row: FetchedRecord<'_>| LogRecord {
+        key: row.key.map(<[u8]>::to_vec),
+        value: row.value.map(<[u8]>::to_vec),
+        ..record.clone()
+    };
+    rows.iter().map(|row| (partition, of(row))).collect()
 }
 
 /// Returns the last value of each key, omitting deleted keys.

@@ -80,6 +80,8 @@ pub(super) struct World<'s> {
     queue: BTreeMap<(i64, u64), Event>,
     pub(super) broker: MemoryBroker,
     pub(super) group: Group,
+    /// The largest pack, in the seeds whose threads pack every ordered topic.
+    pub(super) pack_bytes: Option<usize>,
     pub(super) coordinator_away: bool,
     pub(super) instances: Vec<Instance>,
     pub(super) calls: BTreeMap<u64, Call>,
@@ -153,6 +155,7 @@ impl<'s> World<'s> {
             queue: BTreeMap::new(),
             broker,
             group,
+            pack_bytes: [64, 16 << 10].get((seed % 5) as usize).copied(),
             coordinator_away: false,
             instances: (0..profile.instances).map(Instance::new).collect(),
             calls: BTreeMap::new(),

@@ -2,7 +2,7 @@
 
 use super::list::Mutant;
 
-pub(super) const ORDER: [Mutant; 27] = [
+pub(super) const ORDER: [Mutant; 30] = [
     Mutant {
         name: "hold-watermark",
         rule: "11",
@@ -80,16 +80,40 @@ pub(super) const ORDER: [Mutant; 27] = [
         rule: "11",
         what: "a new record below the cursor counts as processed",
         file: "streams-core/engine/src/task/reorder.rs",
-        old: "if offset >= self.released_to.read_to {",
-        new: "if (!BROKEN || time.is_none()) && offset >= self.released_to.read_to {",
+        old: "if address > self.released_to.last {",
+        new: "if (!BROKEN || time.is_none()) && address > self.released_to.last {",
     },
     Mutant {
         name: "release-while-rereading",
         rule: "11",
         what: "records are released before a restart has read up to the cursor again",
         file: "streams-core/engine/src/task/reorder.rs",
-        old: "if self.read_to >= self.released_to.read_to {",
-        new: "if BROKEN || self.read_to >= self.released_to.read_to {",
+        old: "if self.read_to > self.released_to.last.offset {",
+        new: "if BROKEN || self.read_to > self.released_to.last.offset {",
+    },
+    Mutant {
+        name: "cursor-skips-pack",
+        rule: "11",
+        what: "after a restart, a pack that is partly processed counts as processed",
+        file: "streams-core/record/src/codec/source_time.rs",
+        old: "if last.is_packed() || at.is_packed() {",
+        new: "if !BROKEN && (last.is_packed() || at.is_packed()) {",
+    },
+    Mutant {
+        name: "overtake-pack",
+        rule: "11",
+        what: "a record without a partition is sent before the packs that precede it",
+        file: "streams-core/engine/src/runtime/packing.rs",
+        old: "for (_, open) in of_topic {",
+        new: "for (_, open) in of_topic.filter(|_| !BROKEN) {",
+    },
+    Mutant {
+        name: "send-packed-twice",
+        rule: "11",
+        what: "a task's records are sent both in packs and alone",
+        file: "streams-core/engine/src/runtime/packing.rs",
+        old: "|packer| !packer.tasks.contains(",
+        new: "|packer| BROKEN || !packer.tasks.contains(",
     },
     Mutant {
         name: "no-rewind",

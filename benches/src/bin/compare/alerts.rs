@@ -50,12 +50,15 @@ fn one(bench: &Bench, delay_ms: u32, seconds: u64) -> Result<()> {
     subscribe(&mut run)?;
     run.start()?.wait_until_running()?;
     let ticks = WARM_UP_TICKS + u32::try_from(bench.options.scaled(seconds))? * 1_000 / TICK_MS;
+    let cpu_before_s = run.process()?.usage()?.total_s;
     let (mut reader, input) = (Input::open(&run.output, "alerts")?, &run.generator.input);
     let (sent, received) = thread::scope(|scope| {
         let sender = scope.spawn(|| send(input, ticks));
         let received = receive(&mut reader, ticks);
         anyhow::Ok((sender.join().ok().context("the sender panicked")??, received?))
     })?;
+    // Four senders write one event per tick.
+    let cpu_us = (run.process()?.usage()?.total_s - cpu_before_s) * 1e6 / f64::from(4 * ticks);
     let mut times_ms = Vec::new();
     for (tick, sent) in (0..).zip(sent).skip(WARM_UP_TICKS as usize) {
         let alert = (customer("prompt", tick), (tick / CUSTOMERS + 1).to_string());
@@ -66,7 +69,7 @@ fn one(bench: &Bench, delay_ms: u32, seconds: u64) -> Result<()> {
     let at = |percent: usize| times_ms.get((times_ms.len() - 1) * percent / 100).copied();
     let [p50, p99, max] = [50, 99, 100].map(|percent| at(percent).unwrap_or(f64::NAN));
     println!(
-        "alerts delay={delay_ms}ms measured={} p50={p50:.0}ms p99={p99:.0}ms max={max:.0}ms p99_above_delay={:.0}ms out_of_order={}",
+        "alerts delay={delay_ms}ms measured={} p50={p50:.0}ms p99={p99:.0}ms max={max:.0}ms p99_above_delay={:.0}ms out_of_order={} cpu_us={cpu_us:.0}",
         times_ms.len(),
         p99 - f64::from(delay_ms),
         run.out_of_order_records()?

@@ -9,6 +9,7 @@ use jiff::Timestamp;
 use nexmark::config::NexmarkConfig;
 use nexmark::event::{Event, Person};
 use serde_json::json;
+use streams_core::codec::row_pack::{self, RowPack};
 use streams_core::kafka::producer::TransactionalProducer;
 use streams_core::murmur2::partition_for_key;
 use streams_core::output::OutputBuffer;
@@ -19,7 +20,6 @@ const HOUR_MS: i64 = 3_600_000;
 pub(crate) const METERING_START_MS: i64 = 1_735_689_600_000;
 /// The time between two metering events.
 pub(crate) const METERING_STEP_MS: i64 = 50;
-const METERING_CUSTOMERS: u64 = 1_000;
 /// The customers that the orders of a foreign-key join refer to.
 const ORDER_CUSTOMERS: u64 = 10_000;
 /// Keys and customers that only advance time start with this. Their output is not compared.
@@ -33,7 +33,7 @@ pub(crate) enum Source {
     UsageAndPlans,
     /// The same values keyed by order, with a table of customers.
     Orders,
-    /// CloudEvents without keys, 2 % of them sent twice, with subscriptions.
+    /// CloudEvents without keys, 2 % of them sent twice, with a subscription for each key.
     Metering,
     /// Nexmark events as JSON, keyed by auction or person.
     Nexmark,
@@ -89,6 +89,20 @@ impl Writer {
         self.send((topic, partition), Some(key), value, time_ms)
     }
 
+    pub(crate) fn row_pack(&mut self, (topic, partition): (&str, i32), pack: &RowPack) -> Result<()> {
+        let (topic, key, value) = (self.buffer.topic(topic), pack.key(), Some(pack.value()));
+        self.buffer.push(
+            topic,
+            partition,
+            pack.timestamp_ms(),
+            Some(&key),
+            value,
+            [row_pack::HEADER],
+            0,
+        )?;
+        self.send_buffer()
+    }
+
     fn send(&mut self, (topic, partition): (&str, i32), key: Option<&[u8]>, value: &[u8], time_ms: i64) -> Result<()> {
         let topic = self.buffer.topic(topic);
         self.buffer.push(topic, partition, time_ms, key, Some(value), [], 0)?;
@@ -138,7 +152,7 @@ impl Generator {
             Source::Usage | Source::Nexmark | Source::Live => return Ok(()),
             Source::Metering => {
                 let subscribe = |n| self.subscribe(writer, &name("customer", n, 0), n, self.start_ms);
-                return (0..METERING_CUSTOMERS).try_for_each(subscribe);
+                return (0..self.shape.keys).try_for_each(subscribe);
             }
             Source::UsageAndPlans => (self.shape.keys, self.shape.key_padding),
             Source::Orders => (ORDER_CUSTOMERS, 0),
@@ -228,7 +242,7 @@ impl Generator {
     }
 
     fn write_event(&mut self, writer: &mut Writer, number: u64) -> Result<()> {
-        let customer = name("customer", self.random.u64(..METERING_CUSTOMERS), 0);
+        let customer = name("customer", self.random.u64(..self.shape.keys), 0);
         let time_ms = self.time_ms(number, METERING_STEP_MS);
         let event = self.cloud_event(&customer, time_ms)?;
         for _ in 0..if number.is_multiple_of(50) { 2 } else { 1 } {

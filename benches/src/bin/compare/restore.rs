@@ -6,13 +6,15 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use benches::raw::Input;
 use fastrand::Rng;
+use streams_core::codec::row_pack::{self, PackedRow, RowPack};
+use streams_core::murmur2::partition_for_key;
 
 use crate::bench::{Bench, Program, remove_directory};
 use crate::digest::Output;
 use crate::input::{METERING_START_MS, METERING_STEP_MS, Shape};
 use crate::process::finish;
 use crate::run::Run;
-use crate::suites::{METERING, USAGE, rust};
+use crate::suites::{METERING, PARTITIONS, USAGE, rust};
 
 const RESTORE_LIMIT: Duration = Duration::from_secs(3_600);
 
@@ -91,20 +93,38 @@ pub(crate) fn ids(bench: &Bench) -> Result<()> {
 /// Appends ids to the changelog that are older than all events; 50 million cover 29 days. Each is a copy of a real row
 /// with a new key and new hashes: the 8 bytes after the version, and the 4 bytes after the state.
 fn add_ids(run: &mut Run<'_>, ids: u64) -> Result<()> {
-    let (changelog, mut row) = (format!("{}-metering-ids-changelog", run.id), Vec::new());
+    const IDS_PER_PACK: i64 = 250;
+    let (changelog, mut value) = (format!("{}-metering-ids-changelog", run.id), Vec::new());
     Input::open(&changelog, "ids")?.read_to_end(|batch| {
-        if let Some(value) = batch.iter().find_map(|record| record.value) {
-            row = value.to_vec();
+        if let Some(row) = batch
+            .iter()
+            .find_map(|record| row_pack::rows(record.value?).ok()?.pop())
+        {
+            value = row.value.to_vec();
         }
     })?;
     let (mut random, mut key) = (Rng::with_seed(ids), [0; 12]);
+    let mut packs = [(); PARTITIONS as usize].map(|()| RowPack::default());
     run.writer.transaction(|writer| {
-        (1..=ids.cast_signed()).rev().try_for_each(|age| {
+        for age in (1..=ids.cast_signed()).rev() {
             random.fill(&mut key);
             for hash in [1..9, 10..14] {
-                random.fill(row.get_mut(hash).context("the id store has no row to copy")?);
+                random.fill(value.get_mut(hash).context("the id store has no row to copy")?);
             }
-            writer.keyed(&changelog, &key, &row, METERING_START_MS - age * METERING_STEP_MS)
-        })
+            let timestamp_ms = METERING_START_MS - age * METERING_STEP_MS;
+            let pack = packs.get_mut(partition_for_key(&key, PARTITIONS) as usize);
+            pack.context("no such partition")?.push(PackedRow {
+                key: &key,
+                value: &value,
+                timestamp_ms,
+                expires_ms: timestamp_ms + 35 * 86_400_000,
+            });
+            if (age - 1) % (IDS_PER_PACK * i64::from(PARTITIONS)) == 0 {
+                for (partition, pack) in (0..).zip(std::mem::take(&mut packs)) {
+                    writer.row_pack((&changelog, partition), &pack)?;
+                }
+            }
+        }
+        Ok(())
     })
 }

@@ -30,7 +30,7 @@ pub(crate) enum Extra {
     Recovery,
     /// Open files, idle CPU and the time to restart.
     Footprint,
-    /// The ids left in the changelog of metering's deduplication store.
+    /// The packs left in the changelog of metering's deduplication store.
     Ids,
 }
 
@@ -126,7 +126,7 @@ fn measure_extra(run: &mut Run<'_>, extra: Extra, records: u64) -> Result<String
         }
         Extra::Ids => {
             let ids = Digest::read(&format!("{}-metering-ids-changelog", run.id), Output::Table)?;
-            format!("{} ids in the changelog", ids.items)
+            format!("{} packs of ids in the changelog", ids.items)
         }
     })
 }

@@ -8,7 +8,7 @@ use crate::run::Entry;
 
 pub(crate) const PARTITIONS: i32 = 4;
 pub(crate) const USAGE: Shape = shape(Source::Usage, 10_000);
-pub(crate) const METERING: Shape = shape(Source::Metering, 0);
+pub(crate) const METERING: Shape = shape(Source::Metering, 1_000);
 
 pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
     Shape {
@@ -66,6 +66,11 @@ impl Entry {
             .setting("max.input.delay.ms", 20 * 365 * 86_400_000_i64)
     }
 
+    /// Uses `App`'s order, and the packing of a generated service.
+    fn like_a_service(self) -> Self {
+        self.in_event_time().setting("repartition.packing", true)
+    }
+
     pub(crate) fn is_ordered(&self) -> bool {
         self.settings.iter().any(|it| it.starts_with("processing.order="))
     }
@@ -117,12 +122,15 @@ fn operators(bench: &Bench, names: &[&str], entries: impl Fn(Entry) -> Vec<Entry
         .collect()
 }
 
-fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> Row {
-    let entries = entries(rust(bench, "metering", METERING).in_event_time());
-    Row {
-        needs_closing: true,
-        ..row("metering", Bills, 150_000, entries)
-    }
+fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> [Row; 2] {
+    [("metering", METERING.keys), ("metering-100k", 100_000)].map(|(name, keys)| {
+        let ours = rust(bench, "metering", Shape { keys, ..METERING }).in_event_time();
+        let entries = entries(ours.setting("memory.max.bytes", 512 << 20));
+        Row {
+            needs_closing: true,
+            ..row(name, Bills, 150_000, entries)
+        }
+    })
 }
 
 fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
@@ -146,7 +154,12 @@ pub(crate) fn java(bench: &Bench) -> Vec<Row> {
         [ours, java, tuned].into_iter().chain(baseline).collect()
     };
     let mut rows = operators(bench, &[], entries);
-    rows.push(metering(bench, entries));
+    let ordered = entries(rust(bench, "rsum", USAGE).like_a_service());
+    rows.push(Row {
+        needs_closing: true,
+        ..row("repartition-sum-ordered", Table, 500_000, ordered)
+    });
+    rows.extend(metering(bench, entries));
     rows
 }
 
@@ -158,7 +171,7 @@ pub(crate) fn flink(bench: &Bench) -> Vec<Row> {
     let query = |name| {
         let ours = Entry {
             program: Program::Rust(bench.program("nexmark")),
-            ..rust(bench, name, shape(Source::Nexmark, 0)).in_event_time()
+            ..rust(bench, name, shape(Source::Nexmark, 0)).like_a_service()
         };
         let (output, records) = match name {
             "q0" | "q1" | "q2" => (Stream, 400_000),
@@ -174,11 +187,7 @@ pub(crate) fn flink(bench: &Bench) -> Vec<Row> {
     let queries = [
         "q0", "q1", "q2", "q3", "q4", "q5", "q7", "q8", "q11", "q15", "q17", "q18",
     ];
-    queries
-        .into_iter()
-        .map(query)
-        .chain([metering(bench, entries)])
-        .collect()
+    queries.into_iter().map(query).chain(metering(bench, entries)).collect()
 }
 
 pub(crate) fn partitions(bench: &Bench) -> Vec<Row> {
@@ -280,7 +289,7 @@ pub(crate) fn offset_copy(bench: &Bench) -> Vec<Row> {
 }
 
 pub(crate) fn expiry(bench: &Bench) -> Vec<Row> {
-    let row = metering(bench, |ours| {
+    let [row, _] = metering(bench, |ours| {
         let short = ours.clone().variable("HORIZON_S", 3_700);
         vec![short.named("3,700 s"), ours.named("35 days")]
     });

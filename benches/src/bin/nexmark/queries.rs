@@ -96,6 +96,7 @@ fn average_winning_bids(events: &Events) -> Results {
                 i64::try_from(lot.0.best_price).unwrap_or(i64::MAX),
             )
         })
+        .drop_unchanged()
         .aggregate(
             || Packed([0; 2]),
             |_, price, total| Packed(add(total.0, &[*price, 1], 1)),
@@ -191,6 +192,7 @@ fn daily_statistics(events: &Events) -> Results {
         .group_by_key()
         .reduce(|_, bid, bids| Packed(add(bids.0, &bid.0, 1)), "ids")
         .group_by(contribution)
+        .drop_unchanged()
         .reduce(
             |_, id, day| Packed(add(day.0, &id.0, 1)),
             |_, id, day| Packed(add(day.0, &id.0, -1)),

@@ -144,6 +144,9 @@ settings! {
     /// How far an event time may be in the future, in milliseconds. Default: unlimited under `arrival`, otherwise 5 minutes.
     /// Not in Java.
     "max.time.ahead.ms" max_time_ahead_ms: Option<i64> = None, (value: i64) => Some(value);
+    /// Under `event_time` and `log_time`, whether a Kafka record of a repartition topic holds many records. Default: only in the
+    /// topics of `streams-metering`. Not in Java.
+    "repartition.packing" repartition_packing: Option<bool> = None, (value: bool) => Some(value);
     /// The group protocol that assigns tasks. Default `auto`; Java's is `classic`.
     "group.protocol" group_protocol: GroupProtocol = GroupProtocol::Auto, (value: GroupProtocol) => value;
     /// The longest time between commits, ms. Default 30,000 in arrival order without exactly-once, else 100.

@@ -10,8 +10,10 @@ mod log_check;
 mod rows;
 mod stall;
 
-use streams_state::{RestoredRow, StateError, StoreMetadata, TaskState};
+use streams_state::{ExpiringChange, RestoredRow, StateError, StoreMetadata, TaskState};
 
+use crate::codec::CodecError;
+use crate::codec::row_pack::{self, PackedRow};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchedRecord, PartitionBatch};
 use crate::restore::job::ChangelogRestore;
@@ -175,19 +177,46 @@ fn apply_expiring<'r>(
     records: impl Iterator<Item = FetchedRecord<'r>>,
     (position, ttl_ms): (i64, i64),
 ) -> ProcessResult<u64> {
-    let row = |record: FetchedRecord<'r>| {
-        let stored = stored_value(true, record.timestamp_ms, record.value);
-        let dies_at_ms = crate::stores::dies_at(&record).unwrap_or(record.timestamp_ms.saturating_add(ttl_ms));
-        Some((record.key?, stored, dies_at_ms))
+    let is_pack = |record: &FetchedRecord<'_>| row_pack::is_pack(record.headers.clone());
+    let with_row = |record: FetchedRecord<'r>| {
+        let value = record.value.filter(|_| !is_pack(&record));
+        (stored_value(true, record.timestamp_ms, value), record)
     };
-    let rows: Vec<_> = records.filter_map(row).collect();
-    let metadata = under_way(changelog, position);
-    let changes = rows
-        .iter()
-        .map(|(key, value, dies_at_ms)| (*key, value.as_deref(), *dies_at_ms));
-    let applied = state.restore_expiring(changelog.store, changes, metadata);
+    let (records, mut changes, mut count) = (Vec::from_iter(records.map(with_row)), Vec::new(), 0);
+    for (stored, record) in &records {
+        let key = record.key.unwrap_or_default();
+        changes.push(match record.value {
+            _ if !is_pack(record) => {
+                let dies_at_ms = crate::stores::dies_at(record).unwrap_or(record.timestamp_ms.saturating_add(ttl_ms));
+                count += 1;
+                ExpiringChange::Row(key, stored.as_deref(), dies_at_ms)
+            }
+            None => ExpiringChange::PackExpired(key),
+            Some(value) => {
+                let rows =
+                    row_pack::rows(value).map_err(|error| unreadable_pack(state, changelog, record.offset, &error))?;
+                let stored = |row: PackedRow<'r>| {
+                    (
+                        row.key,
+                        [&row.timestamp_ms.to_be_bytes(), row.value].concat(),
+                        row.expires_ms,
+                    )
+                };
+                count += rows.len() as u64;
+                ExpiringChange::Pack(key, rows.into_iter().map(stored).collect())
+            }
+        });
+    }
+    let applied = state.restore_expiring_changes(changelog.store, &changes, under_way(changelog, position));
     applied.map_err(|error| failed(state, error))?;
-    Ok(rows.len() as u64)
+    Ok(count)
+}
+
+#[cold]
+fn unreadable_pack(state: &TaskState, changelog: &ChangelogRestore, offset: i64, error: &CodecError) -> Box<Error> {
+    let (store, at) = (changelog.name.clone(), &changelog.topic_partition);
+    let reason = format!("cannot read offset {offset} of {at}: {error}; check that this is the right topic");
+    failed(state, StateError::InvalidSpec { store, reason })
 }
 
 /// Ends a replay at the position reached, which is at the target or, because of markers, after it.

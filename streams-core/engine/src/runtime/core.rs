@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::commit::CommitState;
 use super::membership::Membership;
+use super::packing::Packer;
 use super::partitions::Partitions;
 use super::processing::Processing;
 use super::producer::ProducerState;
@@ -16,7 +17,6 @@ use super::startup::StartUps;
 use super::status::{CoreTotals, Measurements};
 use super::step::Step;
 use crate::TaskId;
-use crate::output::OutputBuffer;
 use crate::partitioning::JoinChecks;
 use crate::processor::ErrorHandlers;
 use crate::query::QueryRegistry;
@@ -44,6 +44,7 @@ pub struct StreamThreadCore {
     pub(super) commit: CommitState,
     pub(super) logins: super::LoginWatch,
     pub(super) membership: Membership,
+    pub(super) packer: Packer,
     pub(super) partitions: Partitions,
     pub(super) processing: Processing,
     pub(super) producer: ProducerState,
@@ -62,6 +63,7 @@ impl StreamThreadCore {
             commit: CommitState::new(now_ms),
             logins: super::LoginWatch::default(),
             membership: Membership::new(parts.queries.join()),
+            packer: Packer::new(order.as_deref()),
             partitions: Partitions::default(),
             processing: Processing::new(&parts.plan, parts.settings.ends.is_some() && order.is_none()),
             order,
@@ -95,17 +97,12 @@ impl StreamThreadCore {
         self.settings.max_uncommitted_bytes = max_uncommitted_bytes;
     }
 
-    /// Returns every non-empty output buffer, with the commit epoch that delivery reports must carry. The shell sends
-    /// them and then calls [`outboxes_sent`](Self::outboxes_sent).
-    pub fn outboxes(&self) -> impl Iterator<Item = &OutputBuffer> {
-        self.running().map(Task::outbox).filter(|outbox| !outbox.is_empty())
-    }
-
     /// Records that the output buffers were passed to the producer.
     pub fn outboxes_sent(&mut self) {
         self.count_in_flight();
         // One task may have used the entire budget, but the tasks cannot all keep a buffer of that size.
         let keep_bytes = self.settings.max_uncommitted_bytes / self.tasks.len().max(1);
+        self.packer.clear(keep_bytes);
         for slot in self.tasks.values_mut() {
             if let Slot::Running(task) = slot {
                 task.outbox_sent(keep_bytes);

@@ -10,6 +10,7 @@ mod global;
 mod guards;
 mod logins;
 mod membership;
+mod packing;
 mod partitions;
 mod planning;
 mod processing;

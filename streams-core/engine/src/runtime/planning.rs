@@ -33,6 +33,9 @@ impl StreamThreadCore {
                 return Ok(None);
             }
             if let Some(effect) = self.effect_of(&step, now_ms)? {
+                if step == Step::Send {
+                    self.pack(now_ms)?;
+                }
                 if !matches!(effect, Effect::Restore(_)) {
                     self.in_flight = Some(step);
                 }

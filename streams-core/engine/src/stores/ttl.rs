@@ -1,15 +1,18 @@
 //! A typed store whose rows expire individually, with a tombstone in the changelog. Not in Java.
 
+mod packs;
+
 use crate::processor::GuardedSerde;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use streams_state::{Direction, ExpiringRows};
+use streams_state::{Direction, Expiring, ExpiringRows, StateError, StoreView};
 
 use super::decode::{read_stored_value, unreadable};
 use super::key_check;
 use super::managed::{ManagedStore, StoreBuilder, ValueAndTimestamp};
+use crate::codec::row_pack::{PackedRow, RowPack};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::FetchedRecord;
 use crate::metrics::meters::{OpenIterator, StoreOp};
@@ -19,7 +22,7 @@ use crate::{Headers, Record};
 
 /// The changelog header with a row's expiry time, if it differs from the store's default: eight bytes, big-endian, in
 /// milliseconds since the Unix epoch.
-pub const DIES_AT_HEADER: &str = "dies-at";
+pub const DIES_AT_HEADER: &str = crate::codec::row_pack::EXPIRY_HEADER;
 
 /// A commit removes at most this many expired rows more than it writes. The others wait, invisible, for the next one.
 const EXTRA_REMOVALS: usize = 10_000;
@@ -43,6 +46,12 @@ pub struct TtlStore<K, V> {
     earliest_ms: Cell<i64>,
     /// The number of rows written since the last flush.
     written: Cell<usize>,
+    /// The last key that had no row, not even an expired one, and the state's write count at that time.
+    absent: Cell<Option<(Vec<u8>, u64)>>,
+    /// The packed rows that are not logged yet.
+    open_pack: RefCell<RowPack>,
+    /// No pack expires before this time.
+    earliest_pack_ms: Cell<i64>,
 }
 
 impl<K: 'static, V: 'static> TtlStore<K, V> {
@@ -57,6 +66,9 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             buffer: RefCell::default(),
             earliest_ms: Cell::new(0),
             written: Cell::new(0),
+            absent: Cell::new(None),
+            open_pack: RefCell::default(),
+            earliest_pack_ms: Cell::new(0),
         }
     }
 
@@ -94,6 +106,24 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         dies_at_ms: i64,
         record: Record<'_, KR, VR>,
     ) -> ProcessResult<bool> {
+        self.put_row(cx, (key, value), (record.timestamp_ms, dies_at_ms), false)
+    }
+
+    /// Like [`put_until`](Self::put_until), but cheaper for a key that [`get`](Self::get) has just not found: the row shares its
+    /// changelog record and its tombstone with others. Such a row must not be deleted, because a restore could bring it back
+    /// until it expires. No key of the store may be 8 bytes longer than another.
+    #[doc(hidden)]
+    pub fn put_packed(&self, cx: &mut TaskContext, key: &K, value: &V, times_ms: (i64, i64)) -> ProcessResult<bool> {
+        self.put_row(cx, (key, Some(value)), times_ms, self.base.changelog.is_some())
+    }
+
+    fn put_row(
+        &self,
+        cx: &mut TaskContext,
+        (key, value): (&K, Option<&V>),
+        (timestamp_ms, dies_at_ms): (i64, i64),
+        may_pack: bool,
+    ) -> ProcessResult<bool> {
         let meter = &self.base.meter;
         let started = meter.start();
         let Some(key) = self.base.encode_key(cx, &self.key, key)? else {
@@ -101,7 +131,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         };
         let mut row = self.buffer.take();
         row.clear();
-        row.extend_from_slice(&record.timestamp_ms.to_be_bytes());
+        row.extend_from_slice(&timestamp_ms.to_be_bytes());
         let present = match value {
             Some(value) => self
                 .value
@@ -109,23 +139,49 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
                 .map_err(|source| self.base.unwritable(cx, "value", source))?,
             None => false,
         };
-        self.write(cx, &key, present.then_some(row.as_slice()), dies_at_ms)?;
-        if present {
-            self.earliest_ms.set(self.earliest_ms.get().min(dies_at_ms));
-            self.written.set(self.written.get() + 1);
+        let writes = cx.state.write_count(self.base.id);
+        let is_new = self
+            .absent
+            .take()
+            .is_some_and(|(absent, then)| then == writes && absent == key);
+        let (stored, plain) = (present.then_some(&row[..]), row.get(8..).filter(|_| present));
+        if let Some(value) = plain.filter(|_| is_new && may_pack) {
+            self.with_rows(cx, |rows| rows.insert_packed(&key, &row, dies_at_ms))?;
+            self.pack(
+                cx,
+                PackedRow {
+                    key: &key,
+                    value,
+                    timestamp_ms,
+                    expires_ms: dies_at_ms,
+                },
+            )?;
+        } else {
+            // The open pack may have an earlier version of the row.
+            self.close_pack(cx)?;
+            self.with_rows(cx, |rows| match is_new {
+                true => rows.insert(&key, stored, dies_at_ms),
+                false => rows.put(&key, stored, dies_at_ms),
+            })?;
+            if present {
+                self.earliest_ms.set(self.earliest_ms.get().min(dies_at_ms));
+                self.written.set(self.written.get() + 1);
+            }
+            self.log(cx, &key, plain, (timestamp_ms, dies_at_ms))?;
         }
-        let plain = present.then(|| row.get(8..).unwrap_or_default());
-        self.log(cx, &key, plain, (record.timestamp_ms, dies_at_ms))?;
         *self.buffer.borrow_mut() = row;
         meter.done(StoreOp::Put, started);
         Ok(true)
     }
 
-    fn write(&self, cx: &mut TaskContext, key: &[u8], row: Option<&[u8]>, dies_at_ms: i64) -> ProcessResult {
-        let (task, id) = (cx.task(), self.base.id);
-        let mut rows = cx.state().expiring(id).map_err(|source| Error::state(task, source))?;
-        rows.put(key, row, dies_at_ms)
-            .map_err(|source| Error::state(task, source))
+    fn with_rows<R>(
+        &self,
+        cx: &mut TaskContext,
+        work: impl FnOnce(&mut Expiring<StoreView<'_>>) -> Result<R, StateError>,
+    ) -> ProcessResult<R> {
+        let task = cx.task();
+        let done = cx.state().expiring(self.base.id).and_then(|mut rows| work(&mut rows));
+        done.map_err(|source| Error::state(task, source))
     }
 
     /// Writes the bare value to the changelog. The expiry time is included only if it cannot be derived from the
@@ -158,13 +214,15 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             return Ok(None);
         };
         let (task, id, now_ms) = (cx.task(), self.base.id, cx.stream_time_ms());
-        let mut row = None;
+        let (mut row, mut is_absent) = (None, false);
         let rows = cx.state().expiring(id).map_err(|source| Error::state(task, source))?;
         rows.get(&key, &mut |found| {
+            is_absent = found.is_none();
             let living = found.filter(|(_, dies_at_ms)| *dies_at_ms > now_ms);
             row = living.map(|(row, _)| decode(&self.value, &self.base.topic, row));
         })
         .map_err(|source| Error::state(task, source))?;
+        self.absent.set(is_absent.then(|| (key, cx.state.write_count(id))));
         meter.done(StoreOp::Get, started);
         row.transpose()
             .map_err(|source| unreadable(task, &self.base.name, &source))
@@ -225,12 +283,14 @@ impl<K: 'static, V: 'static> ManagedStore for TtlStore<K, V> {
 
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
         let (task, id, now_ms) = (cx.task(), self.base.id, cx.outlived(TaskContext::stream_time_ms));
+        self.close_pack(cx)?;
+        self.expire_packs(cx, now_ms)?;
         let mut rows = cx.state().expiring(id).map_err(|source| Error::state(task, source))?;
         let expired = rows.expired_between(self.earliest_ms.get(), now_ms);
         let mut expired = expired.map_err(|source| Error::state(task, source))?;
         for key in expired.by_ref().take(EXTRA_REMOVALS + self.written.take()) {
             let key = key.map_err(|source| Error::state(task, source))?;
-            self.write(cx, &key, None, 0)?;
+            self.with_rows(cx, |rows| rows.put(&key, None, 0))?;
             self.log(cx, &key, None, (now_ms, 0))?;
         }
         self.earliest_ms.set(expired.reached_ms());
@@ -238,7 +298,7 @@ impl<K: 'static, V: 'static> ManagedStore for TtlStore<K, V> {
     }
 
     fn is_dirty(&self) -> bool {
-        false
+        !self.open_pack.borrow().value().is_empty()
     }
 
     fn evict(&self, _: &mut TaskContext) -> ProcessResult {

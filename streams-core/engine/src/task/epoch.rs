@@ -135,7 +135,7 @@ impl Task {
                 metadata.set_cutover_ms(cutover_ms);
             }
             if let Some(reorder) = &queue.reorder {
-                metadata.set_cursor(reorder.cursor(), offset);
+                metadata.set_processed(reorder.cursor(), offset);
                 metadata.set_buffered_bytes(reorder.bytes());
             }
             self.mark_changelogs(metadata, &|_| None);

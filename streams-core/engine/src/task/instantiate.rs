@@ -396,8 +396,9 @@ fn make_queues(
             .and_then(|node| topology.nodes().get(*node))
             .map_or("", |node| &*node.name);
         let meters = (meters.node(name), meters.topic(name, topic, Direction::Consumed));
+        let is_repartition = plan.reads_repartition(topic);
         let mut queue = PartitionQueue::new(input.topic_partition, input.id, source, input.start_offset, meters);
-        queue.partition_time_ms = *time;
+        (queue.partition_time_ms, queue.is_repartition) = (*time, is_repartition);
         queue.committed = input.committed.map(|(offset, _)| offset);
         queues.push(queue);
     }

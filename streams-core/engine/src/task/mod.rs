@@ -15,6 +15,7 @@ mod order;
 mod purge;
 mod queue;
 mod reorder;
+mod unpack;
 
 use std::rc::Rc;
 
@@ -110,7 +111,9 @@ impl Task {
         self.order
             .iter_mut()
             .for_each(|order| order.alignment.set_buffer_bytes(max_buffer_bytes));
+        let task = self.id;
         let queue = self.queue_mut(batch.partition)?;
+        let batch = unpack::unpacked(task, queue, batch)?;
         if let Some(tracing) = tracing {
             tracing.polled(&queue.topic_partition, &batch);
         }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::TaskInput;
 use super::alignment::Alignment;
 use super::queue::PartitionQueue;
-use super::reorder::{Polled, ReorderBuffer};
+use super::reorder::{Polled, ReorderBuffer, offset_of};
 use crate::codec::{TaskProgress, Written};
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::processor::TaskContext;
@@ -181,7 +181,7 @@ impl Order {
             });
             if order.ordered_topics.contains(topic) {
                 let committed = input.committed.as_ref().zip(input.metadata());
-                let cursor = committed.and_then(|((offset, _), metadata)| metadata.cursor(*offset));
+                let cursor = committed.and_then(|((offset, _), metadata)| metadata.processed(*offset));
                 let writers = OrderPlan::writers_of(topic, plan, cx.topics());
                 queue.reorder = Some(Box::new(ReorderBuffer::new(input.start_offset, cursor, writers)));
             }
@@ -223,7 +223,10 @@ impl Order {
 
     /// Returns the index of an input that can still deliver a record before the given head.
     fn blocker(&self, queues: &[PartitionQueue], (time_ms, rank, first): (i64, i64, usize)) -> Option<usize> {
-        let offset = queues.get(first)?.head().map(|(batch, index)| batch.offset(index))?;
+        let offset = queues
+            .get(first)?
+            .head()
+            .map(|(batch, index)| offset_of(batch, index))?;
         let blocks = |(at, other_rank, queue): &(usize, i64, &PartitionQueue)| {
             let is_after = |other_ms| (other_ms, *other_rank) >= (time_ms, rank);
             let is_passed = |(watermark_ms, polled): (i64, &Polled)| {

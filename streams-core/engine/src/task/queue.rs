@@ -67,6 +67,8 @@ pub(crate) struct PartitionQueue {
     pub(super) checks_future: bool,
     /// Its topic is also a table's changelog, so a restore reads every record of it.
     pub(super) is_changelog: bool,
+    /// It reads a repartition topic, which can have packs.
+    pub(super) is_repartition: bool,
     /// Sorts an ordered repartition topic. The queue then holds the released records, which are not in offset order.
     pub(super) reorder: Option<Box<ReorderBuffer>>,
 }
@@ -116,6 +118,7 @@ impl PartitionQueue {
             held_from: None,
             checks_future: false,
             is_changelog: false,
+            is_repartition: false,
             reorder: None,
         }
     }

@@ -1,7 +1,7 @@
 //! Sorts a repartition partition's records by source time, and releases them once no writer can send an earlier one.
 //!
 //! The buffer has no store or changelog: the topic is its log. A commit stores an offset at or below the lowest
-//! unprocessed one, and a [`Cursor`] that identifies the processed records above it. A full buffer evicts its latest
+//! unprocessed one, and a cursor that identifies the [`Processed`] records above it. A full buffer evicts its latest
 //! records and rereads them later. It never pauses its partition, because the slowest writer's records may come last.
 
 #[cfg(test)]
@@ -11,7 +11,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 use crate::TaskId;
-use crate::codec::{Cursor, Pending, SOURCE_TIME_HEADER, SourceTime};
+use crate::codec::pack::Address;
+use crate::codec::{Pending, Processed, SOURCE_TIME_HEADER, SourceTime};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{PartitionBatch, PartitionId};
 
@@ -22,7 +23,7 @@ const MOST_FENCES: usize = 256;
 /// The memory of a buffered record's index entry.
 const ENTRY_BYTES: usize = 64;
 
-type Key = (SourceTime, i64);
+type Key = (SourceTime, Address);
 type Stored = (Rc<PartitionBatch>, usize);
 
 /// Below every key. Records without a header have it, so they are released on arrival.
@@ -57,7 +58,7 @@ struct Released {
     time_ms: i64,
     is_out_of_order: bool,
     /// The cursor once it is processed.
-    cursor: Cursor,
+    cursor: Processed,
 }
 
 pub(crate) struct ReorderBuffer {
@@ -81,15 +82,15 @@ pub(crate) struct ReorderBuffer {
     released: VecDeque<Released>,
     /// For each batch of released records: the number that are not processed, and its lowest offset.
     chunks: VecDeque<(usize, i64)>,
-    released_to: Cursor,
-    processed_to: Cursor,
+    released_to: Processed,
+    processed_to: Processed,
 }
 
 impl ReorderBuffer {
-    pub(crate) fn new(start_offset: i64, cursor: Option<Cursor>, writers: impl IntoIterator<Item = TaskId>) -> Self {
-        let cursor = cursor.unwrap_or(Cursor {
-            read_to: start_offset,
-            key: (UNORDERED, 0),
+    pub(crate) fn new(start_offset: i64, cursor: Option<Processed>, writers: impl IntoIterator<Item = TaskId>) -> Self {
+        let cursor = cursor.unwrap_or(Processed {
+            last: Address::whole(start_offset - 1),
+            key: (UNORDERED, Address::whole(0)),
         });
         ReorderBuffer {
             records: BTreeMap::new(),
@@ -109,11 +110,11 @@ impl ReorderBuffer {
         }
     }
 
-    /// Takes a fetched batch and returns the records that this releases, in order.
+    /// Takes a fetched batch, whose packs are unpacked, and returns the records that this releases, in order.
     pub(crate) fn accept(&mut self, batch: PartitionBatch, max_bytes: usize) -> ProcessResult<Vec<PartitionBatch>> {
         let (batch, mut ready) = (Rc::new(batch), Vec::new());
         for index in 0..batch.len() {
-            let offset = batch.offset(index);
+            let address @ Address { offset, .. } = Address::of(batch.offset(index));
             let header = batch
                 .headers(index)
                 .filter(|(name, _)| *name == SOURCE_TIME_HEADER)
@@ -121,12 +122,11 @@ impl ReorderBuffer {
             let time = header.and_then(|(_, value)| SourceTime::decode(value?));
             time.into_iter().for_each(|time| self.note_writer(time, offset));
             self.read_to = offset + 1;
-            let key = (time.unwrap_or(UNORDERED), offset);
+            let key = (time.unwrap_or(UNORDERED), address);
             if time.is_none() || key <= self.released_to.key {
-                // A record below the cursor's offset was already released. One at or above it has missed its place in
-                // the order.
-                if offset >= self.released_to.read_to {
-                    self.released_to.read_to = offset + 1;
+                // A record up to the cursor's address was already released. A later one has missed its place in the order.
+                if address > self.released_to.last {
+                    self.released_to.last = address;
                     self.note_released(key, time.is_some());
                     ready.push((Rc::clone(&batch), index));
                 }
@@ -134,7 +134,7 @@ impl ReorderBuffer {
                 self.records.insert(key, (Rc::clone(&batch), index));
             }
         }
-        self.batches.push((Rc::clone(&batch), batch.offset(0)));
+        self.batches.push((Rc::clone(&batch), offset_of(&batch, 0)));
         drop(batch);
         let released = self.release(ready)?;
         if self.bytes() > max_bytes {
@@ -173,7 +173,7 @@ impl ReorderBuffer {
 
     fn release(&mut self, mut ready: Vec<Stored>) -> ProcessResult<Vec<PartitionBatch>> {
         // The cursor must not pass a record that has not been read again.
-        if self.read_to >= self.released_to.read_to {
+        if self.read_to > self.released_to.last.offset {
             let reached = self.fences.iter().take_while(|fence| fence.end <= self.read_to).count();
             let fence = self.fences.drain(..reached).next_back();
             if let Some(OrderFence { end, writers, polled }) = fence {
@@ -189,7 +189,7 @@ impl ReorderBuffer {
         let mut batches = Vec::new();
         for chunk in ready.chunks(CHUNK_RECORDS) {
             batches.extend(copy(chunk, false)?);
-            let offsets = chunk.iter().map(|(batch, index)| batch.offset(*index));
+            let offsets = chunk.iter().map(|(batch, index)| offset_of(batch, *index));
             self.chunks.extend(offsets.min().map(|lowest| (chunk.len(), lowest)));
         }
         drop(ready);
@@ -200,13 +200,13 @@ impl ReorderBuffer {
     /// Releases the records before `watermark_ms`, up to the first whose offset is not below `end`.
     fn release_below(&mut self, watermark_ms: i64, end: i64, ready: &mut Vec<Stored>) {
         while let Some(first) = self.records.first_entry() {
-            let key @ (time, offset) = *first.key();
-            if time.time_ms >= watermark_ms || offset >= end {
+            let key @ (time, address) = *first.key();
+            if time.time_ms >= watermark_ms || address.offset >= end {
                 return;
             }
             ready.push(first.remove());
-            self.released_to = Cursor {
-                read_to: self.released_to.read_to.max(offset + 1),
+            self.released_to = Processed {
+                last: self.released_to.last.max(address),
                 key,
             };
             self.note_released(key, false);
@@ -232,8 +232,8 @@ impl ReorderBuffer {
             if bytes <= keep_bytes || kept.is_empty() {
                 kept.push((key, (batch, index)));
             } else {
-                let (lowest, offset) = self.forgotten.unwrap_or((key, key.1));
-                self.forgotten = Some((lowest.min(key), offset.min(key.1)));
+                let (lowest, offset) = self.forgotten.unwrap_or((key, key.1.offset));
+                self.forgotten = Some((lowest.min(key), offset.min(key.1.offset)));
             }
         }
         let (keys, stored): (Vec<Key>, Vec<Stored>) = kept.into_iter().unzip();
@@ -243,7 +243,7 @@ impl ReorderBuffer {
             let records = (0..batch.len()).zip(keys.by_ref());
             self.records
                 .extend(records.map(|(index, key)| (key, (Rc::clone(&batch), index))));
-            let lowest = (0..batch.len()).map(|index| batch.offset(index)).min();
+            let lowest = (0..batch.len()).map(|index| offset_of(&batch, index)).min();
             self.batches.extend(lowest.map(|lowest| (batch, lowest)));
         }
         Ok(())
@@ -328,7 +328,7 @@ impl ReorderBuffer {
         released.fold(self.lowest_unreleased_offset(), i64::min)
     }
 
-    pub(crate) fn cursor(&self) -> Cursor {
+    pub(crate) fn cursor(&self) -> Processed {
         self.processed_to
     }
 
@@ -341,6 +341,11 @@ impl ReorderBuffer {
         let batches: usize = self.batches.iter().map(|(batch, _)| batch.heap_bytes()).sum();
         batches + self.records.len() * ENTRY_BYTES
     }
+}
+
+/// Returns the offset from which a record can be fetched.
+pub(super) fn offset_of(batch: &PartitionBatch, index: usize) -> i64 {
+    Address::of(batch.offset(index)).offset
 }
 
 /// Copies records into new batches, with or without their source-time header.

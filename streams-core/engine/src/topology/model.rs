@@ -280,6 +280,9 @@ pub struct Topology {
     #[doc(hidden)]
     pub time: super::TimeSettings,
     pub(crate) history: super::history::History,
+    /// See [`declare_partial_results`](Self::declare_partial_results).
+    pub(crate) partial_results: std::collections::BTreeSet<String>,
+    pub(crate) packing: super::order::Packing,
     /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,
     /// The options that its builder used. `None` for a manually built topology.

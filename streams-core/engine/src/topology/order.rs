@@ -58,11 +58,22 @@ impl TimeSettings {
     }
 }
 
+/// Which repartition topics are packed.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Packing {
+    /// `repartition.packing`.
+    setting: Option<bool>,
+    /// Their names without the application id.
+    by_default: BTreeSet<String>,
+}
+
 /// How a topology is ordered. Topic names are full names.
 #[derive(Debug, Default)]
 pub(crate) struct OrderPlan {
     /// The repartition topics whose records carry their source time.
     pub(crate) ordered_topics: BTreeSet<Arc<str>>,
+    /// Those of them whose records are [packed](crate::codec::pack).
+    pub(crate) packed_topics: BTreeSet<Arc<str>>,
     /// The repartition topics on a cycle. Their records are processed on arrival, or their tasks would wait for each other.
     pub(crate) cyclic_topics: BTreeSet<Arc<str>>,
     /// By input topic. At equal source times lower stages go first, so that a table goes before the records that look it up.
@@ -165,12 +176,20 @@ impl OrderPlan {
 }
 
 impl Topology {
-    /// Returns the topology with the time settings of `config`: `processing.order`, `log.time.cutover`, `max.input.delay.ms`
-    /// and `max.time.ahead.ms`. Use it for the test driver and the simulator. `KafkaStreams` always applies its own configuration.
+    /// Returns the topology with the time settings of `config`: `processing.order`, `log.time.cutover`, `max.input.delay.ms`,
+    /// `max.time.ahead.ms` and `repartition.packing`. Use it for the test driver and the simulator. `KafkaStreams` always applies its own configuration.
     #[must_use]
     pub fn with_time_settings(mut self, config: &StreamsConfig) -> Self {
         self.time = TimeSettings::of(config);
         self.history.cutover_ms = config.log_time_cutover_ms();
+        self.packing.setting = config.repartition_packing;
+        self
+    }
+
+    /// Packs the records of a repartition topic unless `repartition.packing` is false. `topic` lacks the application id.
+    #[doc(hidden)]
+    pub fn pack_by_default(&mut self, topic: &str) -> &mut Self {
+        self.packing.by_default.insert(topic.to_owned());
         self
     }
 
@@ -199,11 +218,25 @@ impl Topology {
             ));
         };
         let topics = Vec::from_iter(order.cyclic_topics.iter().map(|topic| &**topic)).join(", ");
-        (!topics.is_empty()).then(|| {
+        let of_cycles = (!topics.is_empty()).then(|| {
             format!(
                 "records of {topics} are processed in arrival order, because they return to the tasks that caused them"
             )
-        })
+        });
+        let unrelieved = self
+            .partial_result_topics(plan)
+            .into_iter()
+            .filter(|(_, only_merges)| !only_merges);
+        let of_spreads = unrelieved.map(|(topic, _)| {
+            format!(
+                "spread_over sends every update through {topic} and so relieves no hot key, because a store, processor or \
+                 repartition downstream depends on their order; write its result to a topic and read that"
+            )
+        });
+        of_cycles
+            .into_iter()
+            .chain(of_spreads)
+            .reduce(|all, next| format!("{all}. Also, {next}"))
     }
 
     /// Returns `None` in arrival order.
@@ -217,6 +250,11 @@ impl Topology {
             cyclic_topics,
             ..OrderPlan::default()
         };
+        let is_packed = |topic: &&Arc<str>| {
+            let by_default = self.packing.by_default.contains(own_name(topic, plan));
+            self.packing.setting.unwrap_or(by_default)
+        };
+        order.packed_topics = order.ordered_topics.iter().filter(is_packed).cloned().collect();
         order.subtopologies = sorted(plan, &order.ordered_topics);
         let mut topic_holds: BTreeMap<Arc<str>, Hold> = BTreeMap::new();
         for node in self.in_order(plan, &order.subtopologies) {
@@ -264,7 +302,7 @@ impl Topology {
         let is_omitted = defaults.topic_configs.get(ORDER_MARK.0).is_some_and(String::is_empty);
         let mark = if is_omitted { "" } else { ORDER_MARK.1 };
         for sub in &mut plan.subtopologies {
-            checks::check_metadata_size(sub, self.time.order)?;
+            checks::check_metadata_size(sub, self.time.order, !order.packed_topics.is_empty())?;
             let topics = sub.repartition_sources.iter_mut();
             for topic in topics.filter(|topic| order.ordered_topics.contains(&topic.name)) {
                 topic.configs.insert(ORDER_MARK.0.to_owned(), mark.to_owned());
@@ -335,4 +373,9 @@ fn sorted(plan: &TopologyPlan, ordered_topics: &BTreeSet<Arc<str>>) -> Vec<(u32,
         }
     }
     done.into_iter().map(|(sub, group)| (sub.id, group)).collect()
+}
+
+/// Returns the name of an internal topic without the application id.
+fn own_name<'t>(topic: &'t str, plan: &TopologyPlan) -> &'t str {
+    topic.get(plan.application_id.len() + 1..).unwrap_or_default()
 }

@@ -123,6 +123,14 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Reads a varint length (−1 for null) and that many bytes.
+    pub(super) fn field(&mut self) -> Result<Option<&'a [u8]>, CodecError> {
+        match self.varint()? {
+            -1 => Ok(None),
+            length => self.bytes(self.length(length)?).map(Some),
+        }
+    }
+
     /// Reads a four-byte length and that many bytes of UTF-8.
     pub(super) fn text(&mut self) -> Result<&'a str, CodecError> {
         let length = self.i32()?;
@@ -173,6 +181,19 @@ pub(super) fn put_varlong(value: i64, out: &mut Vec<u8>) {
         raw >>= 7;
     }
     out.push(raw as u8);
+}
+
+pub(super) fn put_length(length: usize, out: &mut Vec<u8>) {
+    put_varlong(i64::try_from(length).unwrap_or(i64::MAX), out);
+}
+
+/// Appends a varint length, −1 for null, and the bytes.
+pub(super) fn put_field(bytes: Option<&[u8]>, out: &mut Vec<u8>) {
+    let Some(bytes) = bytes else {
+        return put_varlong(-1, out);
+    };
+    put_length(bytes.len(), out);
+    out.extend_from_slice(bytes);
 }
 
 /// Converts a length to the wire format's signed 32 bits.

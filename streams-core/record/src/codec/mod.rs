@@ -16,11 +16,15 @@ mod join;
 mod list;
 #[doc(hidden)]
 pub mod offset_copy;
+#[doc(hidden)]
+pub mod pack;
 mod position;
 #[cfg(test)]
 mod property_tests;
 #[doc(hidden)]
 pub mod record_size;
+#[doc(hidden)]
+pub mod row_pack;
 mod source_time;
 mod value;
 
@@ -39,7 +43,7 @@ pub use list::{ListEncoding, decode_list, encode_list};
 pub use position::Position;
 pub use source_time::{Cursor, SOURCE_TIME_HEADER, SourceTime, TaskProgress};
 #[doc(hidden)]
-pub use source_time::{Pending, Written};
+pub use source_time::{Pending, Processed, Written};
 pub use streams_state::codec::{session_key::SessionKey, window_key::WindowKey};
 pub use value::{
     decode_headers_session, decode_headers_value, decode_timestamped, encode_headers_session, encode_headers_value,

@@ -1,6 +1,7 @@
 //! The byte formats of event-time and log-time order: a header on repartition records, and entries in the offset metadata.
 
 use super::CommitMetadata;
+use super::pack::Address;
 use crate::TaskId;
 
 /// The header that carries a [`SourceTime`]. Sinks of ordered repartition topics add it, and their sources remove it.
@@ -10,6 +11,8 @@ const VERSION: u8 = 1;
 const PREFIX: char = '@';
 /// The entry of `log.time.cutover`. It belongs to the whole application, so it has no prefix.
 const CUTOVER: &str = "cutover:";
+/// The entry with the indexes of a cursor's two addresses, if either is in a pack.
+const INDEXES: &str = "@index";
 
 /// The position of a repartition record in event-time order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,6 +80,16 @@ pub struct Cursor {
     pub read_to: i64,
     /// The highest processed source time and offset.
     pub key: (SourceTime, i64),
+}
+
+/// A [`Cursor`] that can point into a [pack](super::pack).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct Processed {
+    /// The highest processed address.
+    pub last: Address,
+    /// The highest processed source time and address.
+    pub key: (SourceTime, Address),
 }
 
 /// The records of a partition that a task has read but not processed.
@@ -166,6 +179,32 @@ impl CommitMetadata {
                 offset.saturating_add(self.entry("@last")?),
             ),
         })
+    }
+
+    /// Like [`set_cursor`](Self::set_cursor), with the indexes of packed records.
+    #[doc(hidden)]
+    pub fn set_processed(&mut self, Processed { last, key: (time, at) }: Processed, offset: i64) {
+        let (read_to, key) = (last.offset + 1, (time, at.offset));
+        self.set_cursor(Cursor { read_to, key }, offset);
+        if last.is_packed() || at.is_packed() {
+            self.entries
+                .insert(INDEXES.into(), last.index * Address::INDEXES + at.index);
+        }
+    }
+
+    /// Like [`cursor`](Self::cursor), with the indexes of packed records.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn processed(&self, offset: i64) -> Option<Processed> {
+        let Cursor {
+            read_to,
+            key: (time, at),
+        } = self.cursor(offset)?;
+        let [mut last, mut at] = [read_to.saturating_sub(1), at].map(Address::whole);
+        if let Some(indexes) = self.entry(INDEXES) {
+            (last.index, at.index) = (indexes / Address::INDEXES, indexes % Address::INDEXES);
+        }
+        Some(Processed { last, key: (time, at) })
     }
 
     /// Adds the pending records of the partition whose committed offset is `offset`.

@@ -95,6 +95,37 @@ fn with_the_cache_on_a_part_sends_one_update_a_commit() {
 }
 
 #[test]
+fn in_order_parts_are_cached_unless_the_result_is_regrouped() {
+    let run = |build: fn(&StreamsBuilder)| {
+        let (builder, config) = (StreamsBuilder::new(), StreamsConfig::new("app", ""));
+        build(&builder);
+        let config = config.processing_order(ProcessingOrder::EventTime);
+        let topology = builder.build().unwrap().with_time_settings(&config);
+        let warning = topology.order_warning(&topology.plan("app", &Default::default()).unwrap());
+        let mut driver = TopologyTestDriver::new(&topology, options(1 << 20)).unwrap();
+        let records = (0..1_000).map(|n| ("hot", 1_i64, n));
+        let input = TestInput::<String, i64>::of("in");
+        driver.with_backlog(|driver| input.pipe_all(driver, records)).unwrap();
+        let sums = TestOutput::<String, i64>::of("out").read_values_to_list(&mut driver);
+        assert_eq!(sums.unwrap().pop(), Some(1_000));
+        (driver.read_all("app-sums-repartition").len(), warning)
+    };
+    let (updates, warning) = run(sums);
+    assert!(
+        (4..=40).contains(&updates) && warning.is_none(),
+        "{updates}, {warning:?}"
+    );
+    let (updates, warning) = run(|builder| {
+        let grouped = builder.stream::<String, i64>("in").group_by_key().spread_over(4);
+        let all = grouped.count("sums").group_by(|_, sum| ("all".to_owned(), *sum));
+        let all = all.reduce(|_, new, sum| sum + new, |_, old, sum| sum - old, "all");
+        all.to_stream().to("out");
+    });
+    assert_eq!(updates, 1_000);
+    assert!(warning.unwrap().contains("through app-sums-repartition"));
+}
+
+#[test]
 fn a_null_aggregate_takes_its_part_away_and_the_last_one_the_row() {
     run(|b| {
         let grouped = b.stream::<String, i64>("in").group_by_key().spread_over(2);

@@ -1,4 +1,4 @@
-//! Distinct counts in a zone per key, and the top rows of a table, in event-time order.
+//! Distinct counts in a zone per key, the top rows of a table, and sums in two phases, in event-time order.
 
 use streams_dsl::prelude::*;
 use streams_dsl::{Zoned, ZonedWindows};
@@ -7,11 +7,36 @@ use streams_testkit::simulate::{Compare, Simulation};
 
 use super::{Entry, built, ordered, records, some};
 
-pub(super) const ALL: [Entry; 1] = [Entry {
-    name: "ordered-ranks",
-    share: 2,
-    make: ranks,
-}];
+pub(super) const ALL: [Entry; 2] = [
+    Entry {
+        name: "ordered-ranks",
+        share: 2,
+        make: ranks,
+    },
+    Entry {
+        name: "ordered-spread",
+        share: 1,
+        make: spread,
+    },
+];
+
+/// The parts are cached, so only the last count of each key is the same in every run.
+fn spread(rng: &mut Seeded) -> Simulation {
+    let topology = built(|b| {
+        let counts = b
+            .stream::<String, String>("in")
+            .group_by_key()
+            .spread_over(3)
+            .count("counts");
+        counts
+            .to_stream()
+            .map_values(|_, count| format!("{count:?}"))
+            .to("counts");
+    });
+    let count = some(rng);
+    let inputs = records(rng, "in", count, 0, 2_000);
+    ordered::ordered(rng, topology, inputs).compare(Compare::Latest)
+}
 
 fn ranks(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {

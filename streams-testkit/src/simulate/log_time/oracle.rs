@@ -37,7 +37,7 @@ impl World<'_> {
             let (offset, metadata) = self.committed_metadata(&at);
             let records = self.broker.log(&at)?.read_committed(offset, usize::MAX).0;
             let record_ms = match self.scenario.plan.reads_repartition(&at.topic) {
-                true => unprocessed(&records, metadata.cursor(offset))
+                true => unprocessed(&records, metadata.processed(offset))
                     .map(|(time_ms, _)| time_ms)
                     .min(),
                 false => records

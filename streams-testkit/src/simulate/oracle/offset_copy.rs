@@ -23,7 +23,7 @@ pub(in crate::simulate) fn copy_differs(world: &World<'_>) -> Option<String> {
         // A task derives its watermark again. The other parts decide what is processed.
         let essence = |offset: i64, metadata: CommitMetadata| {
             let order = (
-                metadata.cursor(offset),
+                metadata.processed(offset),
                 metadata.progress().map(|progress| progress.time_ms),
             );
             let mut clocks = metadata.without_order().without_marks();

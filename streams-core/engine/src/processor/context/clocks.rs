@@ -171,6 +171,10 @@ impl TaskContext {
         }
     }
 
+    pub(crate) fn committed_stream_time_ms(&self) -> i64 {
+        self.clocks.committed_stream_time_ms
+    }
+
     /// Runs `ask`, which determines the rows that have expired. Under at-least-once it sees the committed clocks:
     /// records after the last commit may be read again and must find the same rows as before.
     pub(crate) fn outlived<R>(&mut self, ask: impl FnOnce(&Self) -> R) -> R {

@@ -15,7 +15,7 @@ const CHECK_AGAIN_MS: i64 = 5;
 pub(super) struct InFlight {
     records: usize,
     bytes: usize,
-    /// The average size of the records that were sent last.
+    /// The average size of the records that were sent last, before they were packed.
     record_bytes: usize,
     /// The acknowledged bytes, decaying over `RECENT_MS`.
     recent_bytes: usize,
@@ -27,7 +27,6 @@ impl InFlight {
     fn sent(&mut self, records: usize, bytes: usize) {
         self.records = self.records.saturating_add(records);
         self.bytes = self.bytes.saturating_add(bytes);
-        self.record_bytes = bytes.checked_div(records).unwrap_or(self.record_bytes);
     }
 
     fn report(&mut self, unacknowledged: usize, now_ms: i64) {
@@ -67,7 +66,10 @@ impl StreamThreadCore {
     /// Counts the output buffers as sent.
     pub(in crate::runtime) fn count_in_flight(&mut self) {
         let (records, bytes) = (self.outboxes().map(|outbox| outbox.len()).sum(), self.outbox_bytes());
-        self.processing.in_flight.sent(records, bytes);
+        let unpacked: usize = self.running().map(|task| task.outbox().len()).sum();
+        let in_flight = &mut self.processing.in_flight;
+        in_flight.sent(records, bytes);
+        in_flight.record_bytes = bytes.checked_div(unpacked).unwrap_or(in_flight.record_bytes);
     }
 
     /// Returns how many records may be processed before more output is acknowledged.
@@ -92,7 +94,7 @@ mod tests {
     /// were acknowledged, and the longest time that one waited, in milliseconds.
     fn run(per_ms: usize) -> (usize, usize) {
         let (mut in_flight, mut queued, mut acknowledged, mut longest_ms) = (InFlight::default(), 0_usize, 0, 0_usize);
-        in_flight.sent(1, 1_000);
+        in_flight.record_bytes = 1_000;
         for now_ms in (0..60_000).step_by(10) {
             let delivered = queued.min(10 * per_ms);
             (queued, acknowledged) = (queued - delivered, acknowledged + delivered);

@@ -26,6 +26,27 @@ fn batch(log: &Log, offsets: std::ops::Range<i64>) -> PartitionBatch {
     batch
 }
 
+/// Returns the offsets as packs of `size` records each.
+fn packs(log: &Log, offsets: std::ops::Range<i64>, size: i64) -> PartitionBatch {
+    let (records, mut packs) = (batch(log, offsets.start * size..offsets.end * size), batch(log, 0..0));
+    for (record, at) in records.iter().zip(offsets.start * size..) {
+        let number = if size == 1 {
+            at
+        } else {
+            10_i64.pow(18) + at / size * 10_000 + at % size
+        };
+        assert!(packs.push(number, at, -1, None, None, record.headers));
+    }
+    packs
+}
+
+/// Returns the places in the log of records that [`packs`] has made.
+fn places(batches: ProcessResult<Vec<PartitionBatch>>) -> Vec<i64> {
+    let batches = batches.unwrap();
+    let records = batches.iter().flat_map(PartitionBatch::iter);
+    records.map(|record| record.timestamp_ms).collect()
+}
+
 fn fence(end: i64, watermark_ms: i64) -> OrderFence {
     let writers = Rc::new(writers().map(|writer| (writer, watermark_ms)).collect());
     let polled = Polled {
@@ -106,13 +127,14 @@ fn an_unknown_writer_is_waited_for_only_if_it_writes_after_the_first_poll() {
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(7), ..ProptestConfig::default() })]
 
-    /// Reads a log under crashes and rewinds. With `lies`, watermarks pass records that are still to come.
+    /// Reads a log of packs under crashes and rewinds. With `lies`, watermarks pass records that are still to come.
     #[test]
     fn each_record_is_processed_once_and_in_order_unless_a_watermark_lies(
         steps in prop::collection::vec((0..WRITERS, 0..4_i64), 1..40),
         actions in prop::collection::vec(0..8_u8, 0..150),
         max_bytes in prop::sample::select(vec![1, 800, usize::MAX]),
         lies: bool,
+        size in 1..5_i64,
     ) {
         let mut times = [0; WRITERS as usize];
         let mut advance = |(writer, step): &(i32, i64)| {
@@ -120,7 +142,7 @@ proptest! {
             (*writer, times[*writer as usize])
         };
         let log: Vec<_> = steps.iter().map(&mut advance).collect();
-        let end = log.len() as i64;
+        let end = log.len() as i64 / size;
         let (mut buffer, mut next) = (ReorderBuffer::new(0, None, writers()), 0);
         let (mut queue, mut processed) = (VecDeque::new(), Vec::new());
         for action in actions.into_iter().chain((0..4_000).map(|round| [0, 3, 5][round % 3])) {
@@ -128,17 +150,19 @@ proptest! {
             match action {
                 0..=2 if next < end => {
                     let to = end.min(next + 1 + i64::from(action));
-                    queue.extend(offsets(&buffer.accept(batch(&log, next..to), max_bytes).unwrap()));
+                    queue.extend(places(buffer.accept(packs(&log, next..to, size), max_bytes)));
                     next = to;
                 }
-                3 => queue.extend(offsets(&buffer.add_fence(fence(end, i64::MAX)).unwrap())),
-                4 if lies => queue.extend(offsets(&buffer.add_fence(fence(next, i64::MAX)).unwrap())),
+                3 => queue.extend(places(buffer.add_fence(fence(end, i64::MAX)))),
+                4 if lies => queue.extend(places(buffer.add_fence(fence(next, i64::MAX)))),
                 5 | 6 if !queue.is_empty() => {
                     processed.extend(queue.pop_front());
                     buffer.pop();
                 }
                 7 => {
-                    (buffer, next) = (ReorderBuffer::new(position, Some(buffer.cursor()), writers()), position);
+                    let mut metadata = crate::codec::CommitMetadata::default();
+                    metadata.set_processed(buffer.cursor(), position);
+                    (buffer, next) = (ReorderBuffer::new(position, metadata.processed(position), writers()), position);
                     queue.clear();
                 }
                 _ => {}
@@ -149,7 +173,7 @@ proptest! {
             prop_assert!(buffer.position() >= position, "the committed offset went back");
         }
         prop_assert_eq!(buffer.position(), end);
-        let mut expected: Vec<i64> = (0..end).collect();
+        let mut expected: Vec<i64> = (0..end * size).collect();
         match lies {
             true => processed.sort_unstable(),
             false => expected.sort_by_key(|offset| (log[*offset as usize].1, log[*offset as usize].0)),

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use super::{OrderPlan, read_topics, written_topic};
 use crate::TaskId;
-use crate::codec::{CommitMetadata, Cursor, SourceTime, TaskProgress};
+use crate::codec::pack::Address;
+use crate::codec::{CommitMetadata, Processed, SourceTime, TaskProgress};
 use crate::config::ProcessingOrder;
 use crate::topology::{NodeKind, STANDING, SubtopologyPlan, Topology, TopologyError, TopologyPlan};
 
@@ -42,7 +43,11 @@ impl Topology {
     }
 }
 
-pub(super) fn check_metadata_size(sub: &SubtopologyPlan, order: ProcessingOrder) -> Result<(), TopologyError> {
+pub(super) fn check_metadata_size(
+    sub: &SubtopologyPlan,
+    order: ProcessingOrder,
+    packs: bool,
+) -> Result<(), TopologyError> {
     let mut metadata = CommitMetadata::default();
     metadata.set_progress(TaskProgress {
         time_ms: 0,
@@ -52,14 +57,9 @@ pub(super) fn check_metadata_size(sub: &SubtopologyPlan, order: ProcessingOrder)
         highest_ms: 0,
         out_of_order: 0,
     });
-    let key = (
-        SourceTime {
-            time_ms: 0,
-            writer: TaskId::new(0, 0),
-        },
-        0,
-    );
-    metadata.set_cursor(Cursor { read_to: 0, key }, 0);
+    let (time_ms, writer, last) = (0, TaskId::new(0, 0), Address::of(if packs { i64::MAX } else { 0 }));
+    let key = (SourceTime { time_ms, writer }, last);
+    metadata.set_processed(Processed { last, key }, 0);
     metadata.set_buffered_bytes(0);
     if order == ProcessingOrder::LogTime {
         metadata.set_cutover_ms(0);

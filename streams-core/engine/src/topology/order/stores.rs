@@ -6,8 +6,10 @@ use std::sync::Arc;
 
 use streams_state::StoreKind;
 
-use super::{read_topics, written_topic};
-use crate::topology::{ChangelogKind, NodeDefinition, NodeKind, StoreDefinition, Topology, TopologyPlan};
+use super::{own_name, read_topics, written_topic};
+use crate::topology::{
+    ChangelogKind, NodeDefinition, NodeKind, StoreDefinition, SubtopologyPlan, Topology, TopologyPlan,
+};
 
 impl Topology {
     /// Returns the stage of each input topic: 0 if it is read as a table, and otherwise a number above the stages of all
@@ -58,17 +60,42 @@ impl Topology {
             .collect()
     }
 
+    /// Declares that a repartition topic carries partial results, each of which replaces the last one of its part. A cache can
+    /// then merge them in any order of processing. `topic` lacks the application id.
+    #[doc(hidden)]
+    pub fn declare_partial_results(&mut self, topic: &str) -> &mut Self {
+        self.partial_results.insert(topic.to_owned());
+        self
+    }
+
+    /// Returns the topics of partial results, each with whether its reader does nothing but merge them and write the result.
+    pub(super) fn partial_result_topics<'p>(&self, plan: &'p TopologyPlan) -> Vec<(&'p Arc<str>, bool)> {
+        let only_merges = |sub: &SubtopologyPlan| {
+            let nodes = || sub.nodes.iter().filter_map(|at| self.nodes.get(*at));
+            nodes().filter(|node| !node.stores.is_empty()).count() == 1
+                && !nodes().any(|node| self.delays.contains_key(&node.name))
+                && sub.source_topics.len() == 1
+                && sub.repartition_sinks.is_empty()
+        };
+        let readers = plan.subtopologies.iter();
+        let topics = readers.flat_map(|sub| sub.repartition_sources.iter().map(move |topic| (&topic.name, sub)));
+        let declared = topics.filter(|(topic, _)| self.partial_results.contains(own_name(topic, plan)));
+        declared.map(|(topic, sub)| (topic, only_merges(sub))).collect()
+    }
+
     pub(super) fn immediate_stores(
         &self,
         plan: &TopologyPlan,
         ordered_topics: &BTreeSet<Arc<str>>,
     ) -> BTreeSet<Arc<str>> {
+        let partial = self.partial_result_topics(plan);
+        let needs_each_update = |topic: Arc<str>| ordered_topics.contains(&topic) && !partial.contains(&(&topic, true));
         // The nodes with a descendant whose results depend on the order of its input. Children come after their parents.
         let mut feeding: BTreeSet<&Arc<str>> = BTreeSet::new();
         for node in self.nodes.iter().rev() {
             let is_sensitive = !node.stores.is_empty()
                 || self.delays.contains_key(&node.name)
-                || written_topic(node, plan).is_some_and(|topic| ordered_topics.contains(&topic));
+                || written_topic(node, plan).is_some_and(needs_each_update);
             if is_sensitive || feeding.contains(&node.name) {
                 feeding.extend(&node.parents);
             }

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use super::{HEADS_MS, InspectError, Inspector};
 use crate::TopicPartition;
-use crate::fetch::FetchedRecord;
+use crate::codec::pack::{self, Address};
+use crate::codec::row_pack;
+use crate::fetch::{FetchedRecord, PartitionBatch, PartitionId};
 use crate::inspect::{Audit, BlockingProducer, IdField, Ledger, LogEnds, RecordState};
 use crate::kafka::admin::Isolation;
 use crate::kafka::at_time::offsets_at;
@@ -71,6 +73,16 @@ pub struct ReadRecord {
 }
 
 impl ReadRecord {
+    /// Returns the records or rows of a pack, or the record itself if it is none or a malformed one.
+    fn unpacked(record: &FetchedRecord<'_>) -> Vec<Self> {
+        let mut batch = PartitionBatch::new(PartitionId(0), 0);
+        let is_unpacked = pack::is_pack(record) && pack::unpack_into(record, &mut batch).is_ok();
+        match is_unpacked.then_some(batch).or_else(|| row_pack::as_records(record)) {
+            Some(batch) => batch.iter().map(|record| Self::of(&record)).collect(),
+            None => vec![Self::of(record)],
+        }
+    }
+
     fn of(record: &FetchedRecord<'_>) -> Self {
         let headers = record.headers.clone();
         ReadRecord {
@@ -138,15 +150,20 @@ impl Inspector {
                 ends.iter().map(|(_, ends)| ends.last_stable_offset).collect(),
             ),
         };
+        let is_before_start = |record: &ReadRecord| match part.from {
+            ReadFrom::Offset(number) if Address::of(number).is_packed() => {
+                Address::of(record.offset) < Address::of(number)
+            }
+            _ => false,
+        };
         let mut read: BTreeMap<i32, Vec<ReadRecord>> = BTreeMap::new();
         if part.limit > 0 {
             self.clients
                 .read_between(&starts, &until, isolation, |partition, record| {
                     let records = read.entry(partition.partition).or_default();
-                    let record = ReadRecord::of(&record);
-                    if is_wanted(&record) {
-                        records.push(record);
-                    }
+                    let found = ReadRecord::unpacked(&record).into_iter();
+                    records.extend(found.filter(|record| !is_before_start(record) && is_wanted(record)));
+                    records.truncate(part.limit);
                     Ok(records.len() < part.limit)
                 })?;
         }
@@ -261,7 +278,7 @@ impl Inspector {
             })?);
         }
         let start = |ends: &LogEnds| match from {
-            ReadFrom::Offset(offset) => offset.clamp(ends.start, ends.high_watermark),
+            ReadFrom::Offset(offset) => Address::of(offset).offset.clamp(ends.start, ends.high_watermark),
             ReadFrom::Last(count) => (ends.high_watermark - count).max(ends.start),
             ReadFrom::Beginning | ReadFrom::Since(_) => ends.start,
         };
@@ -276,7 +293,7 @@ impl Inspector {
         let (Some(first), Some(last)) = (records.first(), records.last()) else {
             return Ok(());
         };
-        let (first, last) = (first.offset, last.offset);
+        let [first, last] = [first, last].map(|record| Address::of(record.offset).offset);
         let target = &self.clients.target;
         let producers = producers_of(target, partition)?;
         let open = producers.iter().filter(|producer| producer.txn_start_offset >= 0);
@@ -289,7 +306,7 @@ impl Inspector {
             ledger.end_of_log();
         }
         for record in records {
-            let found = ledger.look(record.offset);
+            let found = ledger.look(Address::of(record.offset).offset);
             record.state = found.map_or(RecordState::Unknown, |(state, _)| state);
             record.producer_id = found.map(|(_, producer_id)| producer_id);
         }

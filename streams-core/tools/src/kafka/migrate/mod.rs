@@ -190,6 +190,8 @@ impl Changelog<'_> {
             self.read(read_to, end, |record| {
                 let key = record.key.unwrap_or_default();
                 match record.value {
+                    // Only metering's ids are packed, and they have one format.
+                    Some(_) if crate::codec::row_pack::is_pack(record.headers.clone()) => None,
                     Some(value) if !self.serdes.is_current(value) => old.insert(key.to_vec(), record.offset),
                     _ => old.remove(key),
                 };

@@ -85,16 +85,23 @@ fn each_record(
         .collect();
     let from = clients.offsets(&partitions, OffsetSpec::Earliest)?;
     let (mut rows, mut result) = (moving.rows(), Ok(()));
+    let mut copy = |at: &TopicPartition, record: &FetchedRecord<'_>| {
+        let moved = rows.next(at, record);
+        take(record, moved.map_err(|found| ReshardError::Obstacles(vec![found]))?)?;
+        store.records += 1;
+        if store.records.is_multiple_of(TELL_EVERY) {
+            tell(&store);
+        }
+        Ok(())
+    };
+    let can_pack = matches!(moving.store.spec.kind, streams_state::StoreKind::Expiring { .. });
     clients.read_while(&from, |at, record| {
         if result.is_ok() {
-            let moved = rows
-                .next(at, &record)
-                .map_err(|found| ReshardError::Obstacles(vec![found]));
-            result = moved.and_then(|moved| take(&record, moved));
-            store.records += 1;
-            if store.records.is_multiple_of(TELL_EVERY) {
-                tell(&store);
-            }
+            // The rows of a pack go to different partitions.
+            result = match can_pack.then(|| crate::codec::row_pack::as_records(&record)).flatten() {
+                Some(packed) => packed.iter().try_for_each(|row| copy(at, &row)),
+                None => copy(at, &record),
+            };
         }
         Ok(result.is_ok())
     })?;
