@@ -47,10 +47,11 @@ pub(super) fn version_row_seeds() -> Vec<Vec<u8>> {
 }
 
 pub(super) fn expiring_row(bytes: &[u8]) -> Result<(), String> {
+    let mark = crate::expiring::stored_time(bytes).unwrap_or(0) & crate::expiring::PACKED;
     match crate::expiring::split_row(bytes) {
         Some((dies_at_ms, value)) => law(
-            [&dies_at_ms.to_be_bytes()[..], value].concat() == bytes,
-            "a row that dies is written as it was read",
+            dies_at_ms >= 0 && [&(dies_at_ms | mark).to_be_bytes()[..], value].concat() == bytes,
+            "an expiring row is written as it was read",
         ),
         None => Ok(()),
     }
