@@ -20,7 +20,7 @@ pub(super) const ALL: [Entry; 2] = [
     },
 ];
 
-/// The parts are cached, so only the last count of each key is the same in every run.
+/// The parts are cached and depend on offsets, so only the last count of each key is the same in every run.
 fn spread(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let counts = b
@@ -35,7 +35,8 @@ fn spread(rng: &mut Seeded) -> Simulation {
     });
     let count = some(rng);
     let inputs = records(rng, "in", count, 0, 2_000);
-    ordered::ordered(rng, topology, inputs).compare(Compare::Latest)
+    let simulation = ordered::ordered(rng, topology, inputs).compare(Compare::ByLaw);
+    simulation.compare_topic("counts", Compare::Latest)
 }
 
 fn ranks(rng: &mut Seeded) -> Simulation {

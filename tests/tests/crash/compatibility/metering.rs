@@ -81,14 +81,25 @@ fn comparable(outputs: &Outputs, redrawn: Redrawn) -> Outputs {
     let mut outputs = outputs.clone();
     for (key, values) in &mut outputs {
         let (topic, customer) = key.split_once(' ').unwrap();
+        let is_late = || customer[1..].parse::<u32>().unwrap() % 6 == 4;
         if topic == "rejects" {
             // Pending usage is now rejected a day at a time, with other advice.
             values.sort_by_key(|reject| reject["origin"].to_string());
             values.iter_mut().for_each(|reject| reject["message"] = Value::Null);
-        } else if topic == "statements" && (redrawn == Redrawn::All || customer[1..].parse::<u32>().unwrap() % 6 == 4) {
+        } else if topic == "statements" && (redrawn == Redrawn::All || is_late()) {
             let billed = values.iter().filter(|statement| statement["kind"] != "draft");
             let due = Vec::from_iter(billed.map(|statement| amount(&statement["due"]).unwrap()));
+            let mut ids = std::collections::BTreeSet::new();
             for statement in values.iter_mut() {
+                let id = statement["id"].as_str().unwrap().to_owned();
+                if redrawn == Redrawn::All && is_late() {
+                    // The release left out the offsets of usage that was voided while it was pending.
+                    let lines = statement["lines"].as_array_mut().unwrap();
+                    lines.iter_mut().for_each(|line| line["offsets"] = Value::Null);
+                }
+                // A correction of credits alone also takes a number.
+                statement["id"] = id.trim_end_matches(|c: char| c.is_ascii_digit()).into();
+                assert!(ids.insert(id), "repeated: {statement}");
                 (statement["credits"], statement["due"]) = (Value::Null, Value::Null);
             }
             values.retain(|statement| statement["lines"] != json!([]));
