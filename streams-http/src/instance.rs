@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use axum::http::Request;
-use streams_core::kafka::ConditionKind;
 use streams_core::metrics::DroppedRecords;
 use streams_core::topology::TopologyLock;
 
@@ -71,10 +70,7 @@ pub async fn expired_outputs(
     }
     let status: Result<Status, _> = serde_json::from_slice(&get(url, "status.json", security, timeout).await?);
     let status = status.map_err(|error| hopeless(format!("the status of {url} is invalid: {error}")))?;
-    let expired = status
-        .conditions
-        .into_iter()
-        .filter(|it| it.kind == ConditionKind::ExpiredOutput.name());
+    let expired = status.conditions.into_iter().filter(|it| it.kind == "expired-output");
     Ok(expired.map(|it| (it.subject, it.message)).collect())
 }
 
