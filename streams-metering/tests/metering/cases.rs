@@ -594,7 +594,10 @@ fn a_command_before_what_is_kept_reports_its_time() {
 
 /// Bills one unit for each of many lines on both sides of a month's end.
 fn many_lines(lines: usize, partitions: i32) {
-    let mut service = Service::partitioned(Metering::new().meter(sum()), ProcessingOrder::LogTime, partitions);
+    let metering = Metering::new().meter(sum());
+    let mut service = Service::tuned(metering, ProcessingOrder::LogTime, partitions, |options| {
+        (options.settings.cache_bytes, options.commit_each) = (1 << 20, false);
+    });
     service.command("03-31", &april(json!({})).1);
     for at in ["04-30", "05-01T00:10"] {
         let ids = Vec::from_iter((0..lines).map(|line| format!("{at}-{line}")));
