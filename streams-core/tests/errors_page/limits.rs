@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use super::project_file;
 
 /// Limits of formats and of tools that end, which nobody meets in a running application.
-const OTHERS: [&str; 17] = [
+const OTHERS: [&str; 18] = [
+    "streams-core/record/src/codec/pack.rs MAX_RECORDS",
     "streams-core/record/src/codec/record_size.rs MOST_BESIDE",
     "streams-core/record/src/codec/commit_metadata.rs MAX_CHARACTERS",
     "streams-core/group/src/membership/classic/leader.rs MOST_ANSWER_MS",
