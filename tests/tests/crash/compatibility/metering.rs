@@ -97,8 +97,10 @@ fn comparable(outputs: &Outputs, redrawn: Redrawn) -> Outputs {
                     let lines = statement["lines"].as_array_mut().unwrap();
                     lines.iter_mut().for_each(|line| line["offsets"] = Value::Null);
                 }
-                // A correction of credits alone also takes a number.
-                statement["id"] = id.trim_end_matches(|c: char| c.is_ascii_digit()).into();
+                if redrawn == Redrawn::All {
+                    // A correction of credits alone also takes a number.
+                    statement["id"] = id.trim_end_matches(|c: char| c.is_ascii_digit()).into();
+                }
                 assert!(ids.insert(id), "repeated: {statement}");
                 (statement["credits"], statement["due"]) = (Value::Null, Value::Null);
             }
