@@ -25,6 +25,7 @@
 #![forbid(unsafe_code)]
 
 mod assess;
+mod buckets;
 mod budget;
 mod bulk_rows;
 pub mod codec;

@@ -151,6 +151,11 @@ impl RangeIter {
         }
     }
 
+    /// Adds the rows of an unused iterator whose range does not overlap this one's.
+    pub(crate) fn add_disjoint(&mut self, other: RangeIter) {
+        self.layers.extend(other.layers);
+    }
+
     /// Returns the next row, borrowed until the next call.
     ///
     /// # Errors

@@ -2,6 +2,7 @@
 
 use std::ops::Bound;
 
+use crate::buckets::{bucketed, rows_of_key};
 use crate::codec::session_key::SessionKey;
 use crate::codec::window_key::bucket_of;
 use crate::error::StateError;
@@ -84,12 +85,6 @@ impl SessionSlice {
     }
 }
 
-fn bucketed(bucket: u64, inside: &[u8]) -> Vec<u8> {
-    let mut bytes = bucket.to_be_bytes().to_vec();
-    bytes.extend_from_slice(inside);
-    bytes
-}
-
 /// A [`SessionStore`] over a [`KeyValueStore`].
 #[derive(Debug)]
 pub struct Sessions<S> {
@@ -103,7 +98,13 @@ impl<S: KeyValueStore> Sessions<S> {
         Self { rows, layout }
     }
 
-    fn slice(&mut self, slice: SessionSlice) -> Result<SessionIter, StateError> {
+    pub(crate) fn slice(&mut self, slice: SessionSlice) -> Result<SessionIter, StateError> {
+        let [from, to] = [slice.from_end_ms, slice.to_end_ms].map(|ms| bucket_of(ms, self.layout.segment_interval_ms));
+        if let Some(last) = slice.last()
+            && let Some(rows) = rows_of_key(&mut self.rows, from..=to, (&slice.first(), &last), Direction::Forward)?
+        {
+            return Ok(SessionIter::new(rows, slice));
+        }
         let (lower, upper) = slice.bounds(&self.layout);
         let rows = self
             .rows

@@ -4,6 +4,7 @@ mod iter;
 
 use std::ops::Bound;
 
+use crate::buckets::rows_of_key;
 use crate::codec::window_key::{MAX_SEQUENCE, WindowKey, bucket_of};
 use crate::error::StateError;
 use crate::range::Direction;
@@ -148,6 +149,12 @@ impl<S: KeyValueStore> WindowStore for Windowed<S> {
         direction: Direction,
     ) -> Result<WindowIter, StateError> {
         let slice = WindowSlice::new(lower, upper, from_ms, to_ms);
+        let [first, last] = [from_ms, to_ms].map(|time_ms| bucket_of(time_ms, self.layout.segment_interval_ms));
+        if let Some(bounds) = slice.of_one_key()
+            && let Some(rows) = rows_of_key(&mut self.rows, first..=last, bounds, direction)?
+        {
+            return Ok(WindowIter::new(rows, slice));
+        }
         let range = slice.local_range(&self.layout);
         let until = range.until.as_deref().map_or(Bound::Unbounded, Bound::Excluded);
         let rows = self.rows.range(Bound::Included(&range.from), until, direction)?;

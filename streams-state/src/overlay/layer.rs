@@ -167,9 +167,21 @@ impl Layer {
 
     /// Returns the slots sorted by key. Writing in this order makes insertion cheaper.
     fn in_order(&self) -> Vec<u32> {
-        let mut order: Vec<u32> = (0..self.slots.len() as u32).collect();
-        order.sort_unstable_by(|a, b| self.key(*a).cmp(self.key(*b)));
-        order
+        let (slots, first) = (0..self.slots.len() as u32, self.key(0));
+        let common = |shared: usize, slot| {
+            let pairs = first.iter().zip(self.key(slot)).take(shared);
+            pairs.take_while(|(a, b)| a == b).count()
+        };
+        // The eight bytes after the keys' common start decide most comparisons, without a visit to the arena.
+        let shared = slots.clone().fold(first.len(), common);
+        let abbreviated = |slot| {
+            let mut bytes = self.key(slot).iter().skip(shared);
+            let number = std::array::from_fn(|_| bytes.next().copied().unwrap_or(0));
+            (u64::from_be_bytes(number), slot)
+        };
+        let mut order = Vec::from_iter(slots.map(abbreviated));
+        order.sort_unstable_by(|a, b| a.0.cmp(&b.0).then_with(|| self.key(a.1).cmp(self.key(b.1))));
+        order.into_iter().map(|(_, slot)| slot).collect()
     }
 
     pub(super) fn min_key(&self) -> Option<&[u8]> {

@@ -6,6 +6,7 @@ use rocksdb::{DB, DBRawIteratorWithThreadMode, ReadOptions};
 use self_cell::self_cell;
 
 use super::{Database, DatabaseSnapshot};
+use crate::buckets::filter_prefix;
 use crate::error::StateError;
 use crate::range::{Cursor, Direction, KeyRange, LayerRow};
 
@@ -56,6 +57,9 @@ impl RocksCursor {
         direction: Direction,
     ) -> Result<Self, StateError> {
         let mut options = ReadOptions::default();
+        // Only a range within one prefix can use the prefix filters.
+        let prefix = filter_prefix(&range.from).zip(range.until.as_ref());
+        options.set_total_order_seek(!prefix.is_some_and(|(prefix, until)| until.starts_with(prefix)));
         if !range.from.is_empty() {
             options.set_iterate_lower_bound(range.from.clone());
         }

@@ -10,6 +10,8 @@ mod checkpoint_tests;
 mod crash_tests;
 mod error;
 mod expiry;
+#[cfg(test)]
+mod filter_tests;
 mod iter;
 mod offline;
 mod open;
@@ -149,7 +151,9 @@ impl Database {
 
     /// Returns the store's last key, or `None` if it is empty.
     fn last_key(&self, family: usize) -> Result<Option<Vec<u8>>, StateError> {
-        let mut iterator = self.db().raw_iterator_cf(self.family(family)?);
+        let mut options = ReadOptions::default();
+        options.set_total_order_seek(true);
+        let mut iterator = self.db().raw_iterator_cf_opt(self.family(family)?, options);
         iterator.seek_to_last();
         iterator.status().map_err(|error| self.scope.error("read", error))?;
         Ok(iterator.key().map(<[u8]>::to_vec))

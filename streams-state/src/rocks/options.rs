@@ -4,9 +4,10 @@
 
 use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, Cache, DBCompressionType, DataBlockIndexType, LogLevel, Options,
-    WriteBufferManager, WriteOptions,
+    SliceTransform, WriteBufferManager, WriteOptions,
 };
 
+use crate::buckets::filter_prefix;
 use crate::budget::MemoryBudget;
 use crate::spec::{StoreKind, StoreSpec};
 
@@ -27,16 +28,19 @@ const MANIFEST_BYTES: usize = 4 << 20;
 const LEVEL_0_FILES: u64 = 4;
 /// RocksDB's default.
 const LARGEST_FILE: u64 = 64 << 20;
+/// A smaller block cache cannot be expected to hold the filters and indexes of whole files.
+const SMALL_CACHE_BYTES: u64 = 64 << 20;
 
-/// The layout of a store's SST files. RocksDB reads files of either layout.
+/// The layout of a store's SST files. RocksDB reads files of any layout.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) enum TableLayout {
     /// The fastest lookups while the filters and indexes fit in the block cache.
     #[default]
     Default,
-    /// For very many small rows, such as deduplication ids. Filters and indexes are partitioned, so that a cache miss reads
-    /// 4 KiB instead of a whole file's filter. Data blocks are larger and have no hash index, which saves disk space.
+    /// For very many small rows, such as deduplication ids. Data blocks are larger and have no hash index, which saves disk space.
     Compact,
+    /// Like `Default`, with filters that also serve the scans of one key in a time bucket.
+    Buckets,
     /// Like `Default`, but without a memtable filter: for the metadata and for stores that the topology no longer has.
     Metadata,
 }
@@ -45,6 +49,7 @@ impl TableLayout {
     pub(super) fn of(store: &StoreSpec) -> Self {
         match store.kind {
             StoreKind::Expiring { .. } => Self::Compact,
+            StoreKind::Window { .. } | StoreKind::Session { .. } => Self::Buckets,
             _ => Self::Default,
         }
     }
@@ -145,25 +150,35 @@ impl SharedMemory {
         // Charge index and filter blocks to the shared memory limit. Those of level 0 are pinned.
         table.set_cache_index_and_filter_blocks(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);
-        match layout {
-            TableLayout::Default | TableLayout::Metadata => {
-                table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
-                table.set_data_block_hash_ratio(0.75);
-            }
-            TableLayout::Compact => {
-                table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
-                table.set_partition_filters(true);
-                table.set_block_size(16 << 10);
-            }
+        if matches!(layout, TableLayout::Compact) {
+            table.set_block_size(16 << 10);
+        } else {
+            table.set_data_block_index_type(DataBlockIndexType::BinaryAndHash);
+            table.set_data_block_hash_ratio(0.75);
+        }
+        // A cache miss then reads 4 KiB instead of a whole file's filter or index.
+        if matches!(layout, TableLayout::Compact) || self.storage_bytes < SMALL_CACHE_BYTES {
+            table.set_index_type(BlockBasedIndexType::TwoLevelIndexSearch);
+            table.set_partition_filters(true);
         }
         table.set_format_version(5);
-        let mut options = Options::default();
+        // An epoch's rows are written in order, so the search for each one's place starts from the one before.
+        let options = Options::default().get_options_from_string("memtable_insert_with_hint_prefix_extractor=capped:0");
+        let mut options = options.unwrap_or_default();
+        if matches!(layout, TableLayout::Buckets) {
+            // The files record this name, and RocksDB ignores their prefix filters under another.
+            options.set_prefix_extractor(SliceTransform::create(
+                "bucket-and-key-1",
+                |key| filter_prefix(key).unwrap_or(key),
+                Some(|key| filter_prefix(key).is_some()),
+            ));
+        }
         options.set_block_based_table_factory(&table);
         options.set_write_buffer_size(usize::try_from(self.memtable_bytes).unwrap_or(usize::MAX));
         options.set_max_write_buffer_number(3);
         options.set_compression_type(DBCompressionType::Lz4);
         options.set_level_compaction_dynamic_level_bytes(true);
-        if matches!(layout, TableLayout::Default) {
+        if matches!(layout, TableLayout::Default | TableLayout::Buckets) {
             // Each compaction of level 0 rewrites the next level, so that level must not be much larger. RocksDB's
             // default of 256 MiB assumes flushes of 64 MiB.
             let level_0_bytes = LEVEL_0_FILES * self.memtable_bytes.min(log_bytes(tasks));
@@ -196,7 +211,6 @@ fn background_jobs(cpus: usize) -> i32 {
 pub(super) fn write_options() -> WriteOptions {
     let mut options = WriteOptions::default();
     options.set_sync(false);
-    options.set_memtable_insert_hint_per_batch(true);
     options
 }
 

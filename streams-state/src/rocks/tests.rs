@@ -274,7 +274,7 @@ fn damaged_and_missing_files_are_put_aside() {
 }
 
 /// Writes the memtable to a file.
-fn flush(state: &TaskState) {
+pub(super) fn flush(state: &TaskState) {
     let database = state.database().unwrap();
     database.db().flush_cf(database.family(0).unwrap()).unwrap();
 }

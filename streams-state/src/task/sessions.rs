@@ -3,7 +3,7 @@
 use super::{StoreView, TaskState};
 use crate::codec::session_key::SessionKey;
 use crate::error::StateError;
-use crate::session::{SessionIter, Sessions};
+use crate::session::{SessionIter, SessionSlice, Sessions};
 use crate::spec::StoreId;
 use crate::store::{KeyValueStore, SessionStore};
 
@@ -71,6 +71,24 @@ impl TaskState {
         to_start_ms: i64,
     ) -> Result<SessionIter, StateError> {
         self.sessions(id)?.find(key, from_end_ms, to_start_ms)
+    }
+
+    /// Like [`TaskState::session_find`], but cheaper, for a caller that also knows the latest end.
+    ///
+    /// # Errors
+    /// As [`TaskState::session_fetch`].
+    #[doc(hidden)]
+    pub fn session_find_ending(
+        &mut self,
+        id: StoreId,
+        key: &[u8],
+        ends_ms: std::ops::RangeInclusive<i64>,
+        to_start_ms: i64,
+    ) -> Result<SessionIter, StateError> {
+        self.sessions(id)?.slice(SessionSlice {
+            to_end_ms: *ends_ms.end(),
+            ..SessionSlice::of_key(key, *ends_ms.start(), to_start_ms)
+        })
     }
 
     /// Returns all sessions that end between two times (inclusive), ordered by time bucket, key, end and start.

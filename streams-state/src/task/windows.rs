@@ -58,6 +58,30 @@ impl TaskState {
         self.view(id)?.put(&local_key, Some(value))
     }
 
+    /// Returns the next sequence number for a key and start whose rows are numbered from 1 without gaps. It needs no scan.
+    ///
+    /// # Errors
+    /// As [`TaskState::window_fetch`].
+    #[doc(hidden)]
+    pub fn next_window_sequence(&self, id: StoreId, key: &[u8], start_ms: i64) -> Result<u32, StateError> {
+        let (layout, rows) = (self.shape.window(id)?, &self.store(id)?.overlay);
+        // Doubles the number until it is free, and then bisects.
+        let (mut taken, mut free) = (0_u32, u32::MAX);
+        while free - taken > 1 {
+            let sequence = taken + taken.clamp(1, (free - taken) / 2);
+            let row = WindowKey {
+                key,
+                start_ms,
+                sequence,
+            };
+            rows.get(&layout.local_key(&row), &mut |value| match value {
+                Some(_) => taken = sequence,
+                None => free = sequence,
+            })?;
+        }
+        Ok(free)
+    }
+
     /// Returns an upper bound of the stored window starts or session ends: the last millisecond of the newest time
     /// bucket, or -1 if the store is empty.
     ///

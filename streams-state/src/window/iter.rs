@@ -4,6 +4,7 @@
 use std::ops::Bound;
 
 use super::WindowLayout;
+use crate::buckets::bucketed;
 use crate::codec::window_key::{MAX_SEQUENCE, WindowKey, bucket_of};
 use crate::error::StateError;
 use crate::range::{Direction, KeyRange, RangeIter};
@@ -52,6 +53,12 @@ impl WindowSlice {
             first,
             last,
         }
+    }
+
+    /// Returns the bounds within a bucket, if one key is selected.
+    pub(crate) fn of_one_key(&self) -> Option<(&[u8], &[u8])> {
+        let is_one = matches!(&self.keys, (Bound::Included(key), Bound::Included(same)) if key == same);
+        Some((&self.first, self.last.as_deref().filter(|_| is_one)?))
     }
 
     pub(crate) fn local_range(&self, layout: &WindowLayout) -> KeyRange {
@@ -118,13 +125,6 @@ enum Detour {
     None,
     Seek(Vec<u8>),
     End,
-}
-
-fn bucketed(bucket: u64, inside: &[u8]) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(8 + inside.len());
-    bytes.extend_from_slice(&bucket.to_be_bytes());
-    bytes.extend_from_slice(inside);
-    bytes
 }
 
 /// Returns the greatest bytes, within a bucket, of a row with a key up to `key` and a start up to `to_ms`. A row of a

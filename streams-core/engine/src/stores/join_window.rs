@@ -64,6 +64,8 @@ pub struct JoinWindowStore<K, V> {
     clock: Cell<Option<OperatorTime>>,
     bucket_ms: Cell<i64>,
     recent: RefCell<RecentRows<CachedRow>>,
+    /// The store had no later row when it was opened, so those are numbered without gaps.
+    opened_until_ms: Cell<i64>,
     own_writes: OwnWrites,
     sampler: key_check::Sampler,
 }
@@ -80,6 +82,7 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             clock: Cell::new(None),
             bucket_ms: Cell::new(1),
             recent: RefCell::default(),
+            opened_until_ms: Cell::new(i64::MAX),
             sampler: key_check::Sampler::default(),
         }
     }
@@ -161,10 +164,15 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
             self.rows.base.id,
             self.find_recent(cx, key, time_ms, time_ms, next_after),
         );
-        let Some(sequence) = sequence else {
-            return self
-                .own_writes
-                .run(cx, |cx| cx.state().window_put(id, key, time_ms, Some(value)));
+        let sequence = match sequence {
+            Some(sequence) => sequence,
+            None if time_ms > self.opened_until_ms.get() && self.own_writes.are_all(cx) => {
+                cx.state().next_window_sequence(id, key, time_ms)?
+            }
+            None => {
+                let put = |cx: &mut TaskContext| cx.state().window_put(id, key, time_ms, Some(value));
+                return self.own_writes.run(cx, put);
+            }
         };
         let row = WindowKey {
             key,
@@ -229,6 +237,10 @@ impl<K: 'static, V: 'static> JoinWindowStore<K, V> {
         let Some(key) = self.rows.encode(cx, "key", &*self.key, key)? else {
             return Ok(rows);
         };
+        let to_ms = match self.own_writes.are_all(cx) {
+            true => to_ms.min(self.recent.borrow().latest_ms()),
+            false => to_ms,
+        };
         if from_ms > to_ms {
             return Ok(rows);
         }
@@ -254,11 +266,11 @@ impl<K: 'static, V: 'static> ManagedStore for JoinWindowStore<K, V> {
             of == id && matches!(spec.kind, StoreKind::Window { retain_duplicates, .. } if retain_duplicates)
         });
         // If this fails, every lookup reads the storage and reports the error.
-        if retains_duplicates
-            && self.rows.base.budget.max_bytes() > 0
-            && let Ok(latest_ms) = state.latest_window_ms(id)
-        {
-            self.change_recent(|recent| *recent = RecentRows::after(latest_ms));
+        if retains_duplicates && let Ok(latest_ms) = state.latest_window_ms(id) {
+            self.opened_until_ms.set(latest_ms);
+            if self.rows.base.budget.max_bytes() > 0 {
+                self.change_recent(|recent| *recent = RecentRows::after(latest_ms));
+            }
         }
     }
 

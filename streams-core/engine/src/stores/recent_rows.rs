@@ -57,6 +57,11 @@ impl<T: RecentRow> RecentRows<T> {
         self.bytes
     }
 
+    /// Returns a time that no row of the store is after.
+    pub(super) fn latest_ms(&self) -> i64 {
+        self.latest_ms.max(self.complete_after_ms)
+    }
+
     /// Lists a row, unless it is listed already.
     pub(super) fn insert(&mut self, key: &[u8], row: T) {
         let (time_ms, _) = row.order();
@@ -110,6 +115,6 @@ impl<T: RecentRow> RecentRows<T> {
 
     /// Frees all memory. Lookups scan the store until they have moved past the rows written so far.
     pub(super) fn clear(&mut self) {
-        *self = Self::after(self.latest_ms.max(self.complete_after_ms));
+        *self = Self::after(self.latest_ms());
     }
 }

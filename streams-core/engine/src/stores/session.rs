@@ -79,10 +79,13 @@ impl<K: 'static, V: 'static> TypedStore<SessionLayout<K>, V> {
         to_start_ms: i64,
     ) -> ProcessResult<Vec<(Window, V)>> {
         self.serialize_dirty(cx)?;
-        let task = cx.task();
+        let (task, to_end_ms) = match self.own_writes.are_all(cx) {
+            true => (cx.task(), self.cache.borrow().sessions.latest_ms()),
+            false => (cx.task(), i64::MAX),
+        };
         let mut rows = cx
             .state()
-            .session_find(self.base.id, key, from_end_ms, to_start_ms)
+            .session_find_ending(self.base.id, key, from_end_ms..=to_end_ms, to_start_ms)
             .map_err(|source| Error::state(task, source))?;
         let mut found = Vec::new();
         while let Some((session, value)) = rows.next_row().map_err(|source| Error::state(task, source))? {

@@ -1,0 +1,96 @@
+//! Scans of one key over many files, whose prefix filters must hide none of its rows.
+#![allow(clippy::unwrap_used)]
+
+use std::collections::BTreeSet;
+
+use super::tests::{directory, flush};
+use crate::{Direction, EpochMetadata, StoreSpec, TaskState};
+
+const BUCKET_MS: i64 = 60_000;
+/// The longer ones continue with bytes that look like times, so their rows lie between those of the shorter ones.
+const KEYS: [&[u8]; 9] = [
+    b"",
+    b"\0",
+    b"\0\0\0\0\0\0\0\x07",
+    b"a",
+    b"a\0",
+    b"a\0\0\0\0\0\0\x80",
+    b"a\0\0\0\0\0\x01\x10\0b",
+    b"ab",
+    b"b",
+];
+
+/// Writes a file for each of 12 epochs, and returns the rows by key and time.
+fn fill(state: &mut TaskState, put: impl Fn(&mut TaskState, &[u8], i64)) -> BTreeSet<(&'static [u8], i64)> {
+    let mut rows = BTreeSet::new();
+    for epoch in 0..12_i64 {
+        for (_, key) in (0..).zip(KEYS).filter(|(n, _)| (n * 5 + epoch * epoch) % 4 < 2) {
+            let time_ms = (epoch * 37_003 + 1_009 * i64::try_from(key.len()).unwrap()) % (3 * BUCKET_MS);
+            put(state, key, time_ms);
+            rows.insert((key, time_ms));
+        }
+        state.freeze().unwrap();
+        state.apply(&EpochMetadata::default()).unwrap();
+        flush(state);
+    }
+    rows
+}
+
+fn check(
+    spec: StoreSpec,
+    put: impl Fn(&mut TaskState, &[u8], i64),
+    scan: impl Fn(&mut TaskState, &[u8], i64, i64) -> Vec<i64>,
+) {
+    let root = tempfile::tempdir().unwrap();
+    let mut state = TaskState::open(&directory(root.path()), "0_0", vec![spec]).unwrap();
+    let rows = fill(&mut state, put);
+    for key in KEYS {
+        for (from_ms, to_ms) in [
+            (0, 3 * BUCKET_MS),
+            (30_000, 70_000),
+            (BUCKET_MS, 2 * BUCKET_MS),
+            (5, i64::MAX),
+        ] {
+            let expected = rows.range((key, from_ms)..=(key, to_ms)).map(|(_, time_ms)| *time_ms);
+            let found = scan(&mut state, key, from_ms, to_ms);
+            assert_eq!(found, Vec::from_iter(expected), "{key:?} from {from_ms}");
+        }
+    }
+}
+
+#[test]
+fn a_window_scan_finds_all_rows() {
+    for direction in [Direction::Forward, Direction::Reverse] {
+        check(
+            StoreSpec::window("s", 2 * BUCKET_MS, false),
+            |state, key, time_ms| {
+                let id = state.store_id("s").unwrap();
+                state.window_put(id, key, time_ms, Some(b"v")).unwrap();
+            },
+            |state, key, from_ms, to_ms| {
+                let rows = state.window_fetch_key(state.store_id("s").unwrap(), key, from_ms, to_ms, direction);
+                let mut times = Vec::from_iter(rows.unwrap().map(|row| row.unwrap().start_ms));
+                if direction == Direction::Reverse {
+                    times.reverse();
+                }
+                times
+            },
+        );
+    }
+}
+
+#[test]
+fn a_session_scan_finds_all_rows() {
+    check(
+        StoreSpec::session("s", 2 * BUCKET_MS),
+        |state, key, time_ms| {
+            state
+                .session_put(state.store_id("s").unwrap(), key, 0, time_ms, Some(b"v"))
+                .unwrap()
+        },
+        |state, key, from_ms, to_ms| {
+            let rows = state.session_find_ending(state.store_id("s").unwrap(), key, from_ms..=to_ms, 0);
+            rows.unwrap().map(|row| row.unwrap().end_ms).collect()
+        },
+    );
+}
