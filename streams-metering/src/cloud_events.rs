@@ -119,7 +119,9 @@ fn envelope<'a>(value: &'a [u8], headers: &Headers) -> Result<Envelope<'a>, Erro
 }
 
 fn parse<'a, T: Deserialize<'a>>(json: &'a [u8], what: &str) -> Result<T, Error> {
-    serde_json::from_slice(json).map_err(|error| Error(format!("cannot read {what}: {error}")))
+    // Text is validated once, instead of string by string.
+    let parsed = str::from_utf8(json).map_or_else(|_| serde_json::from_slice(json), serde_json::from_str);
+    parsed.map_err(|error| Error(format!("cannot read {what}: {error}")))
 }
 
 impl<'a> Envelope<'a> {

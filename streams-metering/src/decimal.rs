@@ -1,5 +1,6 @@
 //! Exact decimal numbers, rounding and allocation.
 
+use std::borrow::Cow;
 use std::fmt;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Mul, Neg, Sub, SubAssign};
@@ -200,6 +201,14 @@ impl Decimal {
             quoted(text)
         );
         Ok(Decimal(value))
+    }
+
+    /// Parses a number and returns its text, which for a plain integer is the input.
+    pub(crate) fn reformat(text: &str) -> Result<Cow<'_, str>, Error> {
+        match text.as_bytes() {
+            [b'1'..=b'9', rest @ ..] if rest.len() < 19 && rest.iter().all(u8::is_ascii_digit) => Ok(text.into()),
+            _ => Ok(text.parse::<Decimal>()?.to_string().into()),
+        }
     }
 
     /// Checks that a deserialized value is within the limits of parsing.

@@ -6,6 +6,8 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::{BoxError, DefaultSerde, Headers};
 
 use crate::error::{check_name, ensure, quoted};
+use crate::meter::Reading;
+use crate::pipeline::wire::transcode;
 use crate::{Error, Meter, Time};
 
 /// The most bytes in an event's source and id and in the names and values of its data. An amendment holds two in one record.
@@ -107,15 +109,20 @@ impl Decoded {
             Message::Usage(event) => Some(event),
             Message::Correction { replacement, .. } => replacement.as_ref(),
         };
-        let Some(mut event) = event.filter(|_| !self.doubts.is_empty()).cloned() else {
+        let Some(event) = event.filter(|_| !self.doubts.is_empty()) else {
             return Ok(());
         };
-        let readings = Meter::read_all(meters, &event);
+        // Numbers are compared by value.
+        let read = |event: &Event| {
+            let readings = Meter::read_all(meters, event)?;
+            Ok::<Option<Vec<Reading>>, Error>(transcode(&readings).ok())
+        };
+        let (readings, mut event) = (read(event), event.clone());
         for (name, other) in &self.doubts {
             let value = event.data.remove(name);
             event.data.extend(other.clone().map(|other| (name.clone(), other)));
             ensure!(
-                Meter::read_all(meters, &event) == readings,
+                read(&event) == readings,
                 "`data` has {} twice, or with half of a surrogate pair, and a meter reads it; send it once and whole",
                 quoted(name)
             );

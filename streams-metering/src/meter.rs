@@ -1,5 +1,6 @@
 //! Meters: what to read from events, and how to aggregate it.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -70,15 +71,18 @@ impl Aggregation {
 
 /// What one meter read from one event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Reading {
-    pub(crate) meter: String,
-    pub(crate) group: Group,
+pub(crate) struct Reading<Text: Ord = String, Number = Decimal> {
+    pub(crate) meter: Text,
+    pub(crate) group: BTreeMap<Text, Text>,
     pub(crate) aggregation: Aggregation,
     /// 1 for counts and distinct counts.
-    pub(crate) value: Decimal,
+    pub(crate) value: Number,
     /// The value that a distinct count counts.
-    pub(crate) member: String,
+    pub(crate) member: Text,
 }
+
+/// A reading that borrows from its meter and its event. It serializes as a [`Reading`] does.
+pub(crate) type ReadingRef<'a> = Reading<&'a str, Cow<'a, str>>;
 
 impl Meter {
     /// Counts events.
@@ -241,7 +245,7 @@ impl Meter {
     }
 
     /// Returns the readings of the meters that select `event` at its time.
-    pub(crate) fn read_all(meters: &[Meter], event: &Event) -> Result<Vec<Reading>, Error> {
+    pub(crate) fn read_all<'a>(meters: &'a [Meter], event: &'a Event) -> Result<Vec<ReadingRef<'a>>, Error> {
         let time = Some(event.time);
         let is_active = |meter: &&Meter| meter.starts <= time && (meter.retires.is_none() || time < meter.retires);
         let selected = meters.iter().filter(is_active).filter(|meter| meter.selects(event));
@@ -249,7 +253,7 @@ impl Meter {
     }
 
     /// Returns the readings that the meters may have taken from `event` in an earlier release of the application.
-    pub(crate) fn read_possible(meters: &[Meter], event: &Event) -> Vec<Reading> {
+    pub(crate) fn read_possible<'a>(meters: &'a [Meter], event: &'a Event) -> Vec<ReadingRef<'a>> {
         let selected = meters.iter().filter(|meter| meter.selects(event));
         selected.filter_map(|meter| meter.read(event).ok()).collect()
     }
@@ -260,7 +264,7 @@ impl Meter {
             && !(self.is_optional && self.aggregation != Aggregation::Count && !event.data.contains_key(&self.property))
     }
 
-    fn read(&self, event: &Event) -> Result<Reading, Error> {
+    fn read<'a>(&'a self, event: &'a Event) -> Result<ReadingRef<'a>, Error> {
         let property = &self.property;
         let text = || {
             let missing = || {
@@ -272,19 +276,19 @@ impl Meter {
             event.data.get(property).ok_or_else(missing)
         };
         let (value, member) = match self.aggregation {
-            Aggregation::Count => (1.into(), String::new()),
-            Aggregation::Distinct => (1.into(), short(property, text()?)?),
+            Aggregation::Count => ("1".into(), ""),
+            Aggregation::Distinct => ("1".into(), short(property, text()?)?),
             _ => {
-                let value = text()?.parse().map_err(|error| Error(format!("{property:?}: {error}")));
-                (value?, String::new())
+                let value = Decimal::reformat(text()?).map_err(|error| Error(format!("{property:?}: {error}")));
+                (value?, "")
             }
         };
-        let mut group = Group::new();
+        let mut group = BTreeMap::new();
         for (name, value) in self.dimensions.iter().filter_map(|name| event.data.get_key_value(name)) {
-            group.insert(name.clone(), short(name, value)?);
+            group.insert(&**name, short(name, value)?);
         }
         Ok(Reading {
-            meter: self.name.clone(),
+            meter: &self.name,
             group,
             aggregation: self.aggregation,
             value,
@@ -293,11 +297,11 @@ impl Meter {
     }
 }
 
-fn short(property: &str, value: &str) -> Result<String, Error> {
+fn short<'a>(property: &str, value: &'a str) -> Result<&'a str, Error> {
     ensure!(
         value.len() <= MAX_NAME_BYTES,
         "{property:?} has {} bytes; use at most {MAX_NAME_BYTES}",
         value.len()
     );
-    Ok(value.to_owned())
+    Ok(value)
 }

@@ -37,7 +37,7 @@ fn write_checked<T: serde::Serialize, E: ToString>(
 
 /// Defines a serde without settings from its `write` and `read` functions. `read` must not consume trailing bytes.
 macro_rules! serde_of {
-    ($(#[$doc:meta])* $name:ident, $format:literal, $($bounds:tt)+) => {
+    ($(#[$doc:meta])* $name:ident, $format:literal, $heap_bytes:expr, $($bounds:tt)+) => {
         $(#[$doc])*
         pub struct $name<T>(PhantomData<fn() -> T>);
 
@@ -79,6 +79,10 @@ macro_rules! serde_of {
                 read_whole(bytes, Self::read).map_err(|error| round_trip::with_frame_hint(error, bytes))
             }
 
+            fn heap_bytes(&self, value: &T) -> Option<usize> {
+                $heap_bytes(value)
+            }
+
             fn format(&self) -> String {
                 $format.to_owned()
             }
@@ -98,7 +102,7 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    MessagePack, "messagepack", serde::Serialize + serde::de::DeserializeOwned
+    MessagePack, "messagepack", streams_core::serde::heap_size, serde::Serialize + serde::de::DeserializeOwned
 }
 
 #[cfg(feature = "messagepack")]
@@ -135,7 +139,7 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Cbor, "cbor", serde::Serialize + serde::de::DeserializeOwned
+    Cbor, "cbor", streams_core::serde::heap_size, serde::Serialize + serde::de::DeserializeOwned
 }
 
 #[cfg(feature = "cbor")]
@@ -173,7 +177,7 @@ serde_of! {
     /// assert_eq!(pair, (7, true));
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Postcard, "postcard", serde::Serialize + serde::de::DeserializeOwned
+    Postcard, "postcard", streams_core::serde::heap_size, serde::Serialize + serde::de::DeserializeOwned
 }
 
 #[cfg(feature = "postcard")]
@@ -206,7 +210,7 @@ serde_of! {
     /// assert_eq!(name, "ann");
     /// # Ok::<(), streams_dsl::SerdeError>(())
     /// ```
-    Protobuf, "protobuf", prost::Message + Default
+    Protobuf, "protobuf", |_| None, prost::Message + Default
 }
 
 #[cfg(feature = "protobuf")]

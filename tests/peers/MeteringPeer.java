@@ -6,9 +6,9 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.*;
@@ -20,6 +20,7 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.*;
 import org.apache.kafka.streams.processor.api.*;
+import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
 
@@ -27,12 +28,13 @@ import org.apache.kafka.streams.state.Stores;
  * The metering benchmark on Kafka Streams: {@code run metering APP IN OUT}.
  *
  * <p>The pipeline parses CloudEvents, repartitions by id, deduplicates, repartitions by customer, and updates three meters and the
- * priced total of the customer's day. It leaves out the rest of what streams-metering does: ordering, expiry of ids, plans as data,
+ * priced total of the customer's day. It leaves out the rest of what streams-metering does: ordering, plans as data,
  * closing, corrections, credits and offset ranges.
  */
 public class MeteringPeer {
   static final ObjectMapper JSON = new ObjectMapper();
   static final long DAY_MS = 86_400_000;
+  static final long HORIZON_MS = 1_000 * Long.parseLong(System.getenv().getOrDefault("HORIZON_S", "3024000"));
   static final List<BigDecimal> PRICES = List.of(new BigDecimal("0.000003"), new BigDecimal("0.000015"), new BigDecimal("0.001"));
 
   public static void main(String[] args) throws Exception {
@@ -73,7 +75,7 @@ public class MeteringPeer {
 
   static Topology topology(String in, String out) {
     StreamsBuilder builder = new StreamsBuilder();
-    builder.addStateStore(Stores.keyValueStoreBuilder(Stores.persistentKeyValueStore("ids"), Serdes.Bytes(), Serdes.Long()));
+    builder.addStateStore(Stores.keyValueStoreBuilder(Stores.persistentKeyValueStore("ids"), Serdes.Bytes(), Serdes.ByteArray()));
     builder.stream(in, Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
         .map((key, json) -> read(parse(json)))
         .repartition(Repartitioned.with(Serdes.Bytes(), USAGE).withName("by-id"))
@@ -101,17 +103,28 @@ public class MeteringPeer {
   }
 
   static class Dedupe extends ContextualFixedKeyProcessor<Bytes, Usage, Usage> {
-    KeyValueStore<Bytes, Long> ids;
+    KeyValueStore<Bytes, byte[]> ids;
 
     @Override
     public void init(FixedKeyProcessorContext<Bytes, Usage> context) {
       super.init(context);
       ids = context.getStateStore("ids");
+      context.schedule(Duration.ofMillis(HORIZON_MS / 4), PunctuationType.STREAM_TIME, this::expire);
+    }
+
+    /** A few scans per horizon cost less than an index by time, or than the range reads of a window store. */
+    void expire(long now) {
+      try (KeyValueIterator<Bytes, byte[]> rows = ids.all()) {
+        rows.forEachRemaining(row -> {
+          if (ByteBuffer.wrap(row.value).getLong() < now - HORIZON_MS) ids.put(row.key, null);
+        });
+      }
     }
 
     @Override
     public void process(FixedKeyRecord<Bytes, Usage> record) {
-      if (ids.putIfAbsent(record.key(), record.value().content) == null) context().forward(record);
+      byte[] row = ByteBuffer.allocate(16).putLong(record.value().time).putLong(record.value().content).array();
+      if (ids.putIfAbsent(record.key(), row) == null) context().forward(record);
     }
   }
 

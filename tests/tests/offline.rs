@@ -20,6 +20,10 @@ mod costs;
 mod decoders;
 #[path = "offline/files.rs"]
 mod files;
+#[path = "offline/live.rs"]
+mod live;
+#[path = "offline/memory.rs"]
+mod memory;
 #[path = "offline/msk_iam.rs"]
 mod msk_iam;
 #[path = "offline/ops.rs"]

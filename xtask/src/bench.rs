@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use anyhow::Result;
 
-use crate::cargo::{self, Invocation, Metadata};
+use crate::cargo::{Invocation, Metadata};
 use crate::progress;
 use crate::setup;
 
@@ -29,21 +29,41 @@ pub(crate) fn calls() -> [Invocation; 2] {
     [build, run].map(|call| call.args(optimized()).env("CARGO_INCREMENTAL", "0"))
 }
 
-/// Optimizes all Rust code in the dev profile. The release profile would compile RocksDB and librdkafka again.
+/// The settings of a generated service's release profile, with those that cargo implies.
+const RELEASE: [&str; 5] = [
+    "opt-level=3",
+    "lto=true",
+    "codegen-units=1",
+    "debug-assertions=false",
+    "overflow-checks=false",
+];
+
+/// Gives the dev profile those settings. The release profile itself would compile RocksDB and librdkafka again.
 fn optimized() -> Vec<String> {
-    let ours = [
-        &cargo::LIBRARIES[..],
-        &["streams-core-client", "streams-serdes", "benches"],
-    ]
-    .concat();
-    // So would a change of these dependencies.
+    // So would a change of these dependencies, or of the settings for build scripts.
     let kept = ["libc", "libz-sys", "num_enum", "openssl-sys"].map(|name| format!("package.{name}.opt-level=0"));
-    let settings = kept.into_iter().chain(["opt-level=3".to_owned()]);
-    let dependencies =
-        Vec::from_iter(settings.flat_map(|setting| ["--config".to_owned(), format!("profile.dev.{setting}")]));
-    [
-        &dependencies[..],
-        &cargo::optimized(&ours, &["debug-assertions=false", "overflow-checks=false"]),
-    ]
-    .concat()
+    let scripts = ["debug-assertions", "overflow-checks"].map(|name| format!("build-override.{name}=true"));
+    let own = [RELEASE.as_slice(), &["package.streams-state.opt-level=3"]].concat();
+    let settings = kept
+        .into_iter()
+        .chain(scripts)
+        .chain(own.into_iter().map(str::to_owned));
+    Vec::from_iter(settings.flat_map(|setting| ["--config".to_owned(), format!("profile.dev.{setting}")]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_profile_is_the_templates() {
+        let template = include_str!("../../streams-cli/templates/Cargo.toml.in");
+        let lines = template.lines().skip_while(|line| *line != "[profile.release]").skip(1);
+        let settings = Vec::from_iter(
+            lines
+                .take_while(|line| !line.is_empty())
+                .map(|line| line.replace(' ', "")),
+        );
+        assert_eq!(settings, RELEASE.get(1..3).unwrap_or_default());
+    }
 }

@@ -43,10 +43,7 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     let threads = rest.first().cloned().unwrap_or_else(|| env("THREADS", "1"));
     let second = rest.get(1).cloned().unwrap_or_else(|| env("IN2", ""));
     let prepared = |mode: &str, app: &str, output: &str| {
-        let topology = match mode {
-            "metering" => metering::topology(input, output, &second)?,
-            _ => topology(mode, input, output, &second)?,
-        };
+        let topology = topology(mode, input, output, &second)?;
         if env("DESCRIBE", "0") != "0" {
             println!("{}", topology.describe());
         }

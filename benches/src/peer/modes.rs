@@ -48,6 +48,7 @@ fn duration(variable: &str, default_ms: u64) -> Duration {
 pub fn topology(mode: &str, input: &str, output: &str, second: &str) -> anyhow::Result<Topology> {
     let builder = StreamsBuilder::new();
     match mode {
+        "metering" => return super::metering::topology(input, output, second),
         "copy" => {
             builder.stream::<Option<Vec<u8>>, Option<Vec<u8>>>(input).to(output);
         }

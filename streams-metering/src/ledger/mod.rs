@@ -25,7 +25,7 @@ use streams_dsl::queries::ComputedValues;
 use streams_dsl::serdes::Utf8;
 
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
-use self::rows::{AccountRow, AccountRowSerde, Book, Head, LEDGER_STORE, StoreRows};
+use self::rows::{AccountRow, AccountRowSerde, Book, LEDGER_STORE, StoreRows};
 use self::settle::Emit;
 use crate::pipeline::wire::{Entry, Usage};
 use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};
@@ -127,6 +127,14 @@ impl Processor<String, Entry, String, Statement> for Ledger {
     fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, String, Entry>) -> Fallible {
         let (customer, now) = (record.key, now(cx));
         match record.value {
+            Entry::Added(fact) => self.update(cx, customer, now, |book| {
+                let billed = match book.add_plain(fact)? {
+                    true => 1,
+                    false => book.book(&[postcard::from_bytes(&fact.bytes)?])?,
+                };
+                self.stores()?.billed.increment(billed);
+                Ok(())
+            }),
             Entry::Facts(facts) => self.book(cx, customer, facts),
             Entry::Change { remove, add } => {
                 let parts = [(remove, FactKind::Voided), (add, FactKind::Added)];
@@ -205,8 +213,8 @@ impl Ledger {
         stores.accounts.update(cx, customer, record, |cx, row| {
             let (mut head, json) = match row.map(|row| row.value) {
                 Some(AccountRow::Head(head)) => (head, None),
-                Some(AccountRow::Json(json)) => (Head::default(), Some(json)),
-                None => (Head::default(), None),
+                Some(AccountRow::Json(json)) => (Box::default(), Some(json)),
+                None => (Box::default(), None),
             };
             head.as_of = head.as_of.max(now);
             let old = json

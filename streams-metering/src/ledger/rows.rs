@@ -18,9 +18,6 @@ use crate::{Counts, Time};
 /// All rows of an account besides its [`Head`]. A key is the customer, a zero byte, a [`Table`] and the rest.
 pub(super) const LEDGER_STORE: &str = "metering-ledger";
 
-/// The facts of one transaction share a row up to this size.
-pub(super) const MAX_PAGE_BYTES: usize = 16 * 1024;
-
 /// The kinds of rows. Times and numbers in keys are big-endian. A period's key is its start, its subscription and a zero byte.
 #[derive(Clone, Copy)]
 #[repr(u8)]
@@ -104,9 +101,9 @@ pub(super) trait Rows {
         Err("a query cannot change the ledger".into())
     }
 
-    /// Extends a row if that costs no further changelog record, and returns whether it did.
-    fn append(&mut self, _key: &Vec<u8>, _bytes: &[u8]) -> Fallible<bool> {
-        Ok(false)
+    /// Writes a page of facts, which is not worth caching.
+    fn put_page(&mut self, key: &Vec<u8>, page: Vec<u8>) -> Fallible {
+        self.put(key, Some(page))
     }
 }
 
@@ -145,19 +142,8 @@ impl Rows for StoreRows<'_> {
         Ok(())
     }
 
-    fn append(&mut self, key: &Vec<u8>, bytes: &[u8]) -> Fallible<bool> {
-        let mut has_room = false;
-        if self.store.is_pending(self.cx, key)? {
-            self.store
-                .update(self.cx, key, Record::new(&(), &(), self.now.0), |_, mut row| {
-                    if let Some(page) = row.as_mut().filter(|page| page.value.len() < MAX_PAGE_BYTES) {
-                        page.value.extend_from_slice(bytes);
-                        has_room = true;
-                    }
-                    Ok(Some(row))
-                })?;
-        }
-        Ok(has_room)
+    fn put_page(&mut self, key: &Vec<u8>, page: Vec<u8>) -> Fallible {
+        Ok(self.store.put_uncached(self.cx, key, page, self.now.0)?)
     }
 }
 
@@ -265,9 +251,8 @@ impl Book<'_> {
 }
 
 /// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
-#[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
 pub(super) enum AccountRow {
-    Head(Head),
+    Head(Box<Head>),
     /// A whole account in format 1, which its next change migrates.
     Json(Vec<u8>),
 }
@@ -292,6 +277,12 @@ impl Serde<AccountRow> for AccountRowSerde {
                 .deserialize(topic, bytes)
                 .map(AccountRow::Head),
         }
+    }
+
+    fn heap_bytes(&self, row: &AccountRow) -> Option<usize> {
+        let AccountRow::Head(head) = row else { return None };
+        let tail = head.slice.as_ref().map_or(0, |slice| slice.tail.capacity());
+        Some(size_of::<Head>() + tail + head.headroom.heap_bytes())
     }
 
     fn format(&self) -> String {

@@ -9,11 +9,17 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::Direction;
 
 use super::Fallible;
-use super::rows::{Book, MAX_PAGE_BYTES, Table, time_key};
+use super::rows::{Book, Table, time_key};
 use crate::pipeline::counter;
+use crate::pipeline::wire::{EncodedFact, encode};
 use crate::rating::{Contract, Fact, FactKind};
 use crate::schedule::DAY_MS;
 use crate::{Counts, Time};
+
+/// The newest facts stay in their slice up to this size, so that most events write only the account's row.
+const MAX_TAIL_BYTES: usize = 256;
+/// The size of the pages of a slice that is split.
+const MAX_PAGE_BYTES: usize = 16 * 1024;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Slice {
@@ -35,6 +41,9 @@ pub(super) struct Slice {
     pub(super) folded: (u32, u32),
     /// Outside periods, `billed` counts the pending events.
     pub(super) counts: Counts,
+    /// The facts after its pages. None is folded.
+    #[serde(with = "serde_bytes")]
+    pub(super) tail: Vec<u8>,
 }
 
 impl Slice {
@@ -70,15 +79,15 @@ impl Slice {
         counts
     }
 
-    fn note(&mut self, fact: &Fact) {
+    fn note(&mut self, kind: &FactKind, time: Time) {
         let first = if self.facts == 0 {
-            fact.time
+            time
         } else {
-            self.times.start.min(fact.time)
+            self.times.start.min(time)
         };
-        (self.times, self.facts) = (first..self.times.end.max(fact.time.plus(1)), self.facts + 1);
+        (self.times, self.facts) = (first..self.times.end.max(time.plus(1)), self.facts + 1);
         let counts = &mut self.counts;
-        match fact.kind {
+        match kind {
             FactKind::Added => (counts.received, counts.billed) = (counts.received + 1, counts.billed + 1),
             FactKind::Voided => (counts.billed, counts.voided) = (counts.billed.saturating_sub(1), counts.voided + 1),
             FactKind::Unbilled | FactKind::Opening { .. } => {}
@@ -204,6 +213,23 @@ impl Book<'_> {
         Ok(1 + self.delete_all(Table::Facts, &id)? + self.delete_all(Table::Tallies, &id)?)
     }
 
+    /// Adds new usage to the head's slice, if that is an ordinary one with room for it. Returns whether it did.
+    pub(super) fn add_encoded_fact(&mut self, fact: &EncodedFact) -> Fallible<bool> {
+        let full = self.settings.slice_facts;
+        let fits = |slice: &mut Slice| {
+            slice.range.contains(&fact.time) && slice.is_covered && !slice.is_migrated && slice.facts < full
+        };
+        let Some(mut slice) = self.head.slice.take_if(fits) else {
+            return Ok(false);
+        };
+        self.append(&mut slice, (&FactKind::Added, fact.time), &fact.bytes)?;
+        if self.is_batch_complete(&slice) {
+            self.fold(&mut slice)?;
+        }
+        self.head.slice = Some(slice);
+        Ok(true)
+    }
+
     /// Adds a fact to the head's slice, which must contain its time. A full slice ends before a fact that is later than all of
     /// its own. Earlier facts can double it before it is split.
     pub(super) fn add_fact(&mut self, fact: &Fact) -> Fallible {
@@ -218,7 +244,7 @@ impl Book<'_> {
             self.put_slice_row(&slice)?;
         }
         let was_waiting = slice.counts.billed > 0;
-        self.append(&mut slice, fact)?;
+        self.append(&mut slice, (&fact.kind, fact.time), &encode(fact)?)?;
         self.change_levels(fact)?;
         if !slice.is_covered && fact.kind == FactKind::Added {
             slice.waits_since = self.now();
@@ -248,22 +274,31 @@ impl Book<'_> {
         slice.unfolded() > self.settings.slice_facts / 16 + 1
     }
 
-    fn append(&mut self, slice: &mut Slice, fact: &Fact) -> Fallible {
-        let bytes = postcard::to_extend(fact, Vec::with_capacity(128))?;
-        let key = |page: u32| self.key(Table::Facts, &[&slice.id.to_be_bytes(), &page.to_be_bytes()]);
-        let last = (slice.pages > slice.folded.1).then(|| key(slice.pages - 1));
-        if !last.map_or(Ok(false), |last| self.rows.append(&last, &bytes))? {
-            self.add_page(slice, bytes)?;
+    fn append(&mut self, slice: &mut Slice, (kind, time): (&FactKind, Time), bytes: &[u8]) -> Fallible {
+        slice.tail.reserve_exact(bytes.len());
+        slice.tail.extend_from_slice(bytes);
+        slice.note(kind, time);
+        match slice.tail.len() {
+            ..MAX_TAIL_BYTES => Ok(()),
+            _ => self.store_tail(slice),
         }
-        slice.note(fact);
-        Ok(())
+    }
+
+    /// Moves the newest facts of a slice to a page.
+    pub(super) fn store_tail(&mut self, slice: &mut Slice) -> Fallible {
+        let tail = std::mem::take(&mut slice.tail);
+        if tail.is_empty() {
+            Ok(())
+        } else {
+            self.add_page(slice, tail)
+        }
     }
 
     fn append_all(&mut self, slice: &mut Slice, facts: &[Fact]) -> Fallible {
         let mut page = Vec::new();
         for (number, fact) in (1..).zip(facts) {
             page = postcard::to_extend(fact, page)?;
-            slice.note(fact);
+            slice.note(&fact.kind, fact.time);
             if page.len() >= MAX_PAGE_BYTES || number == facts.len() {
                 self.add_page(slice, std::mem::take(&mut page))?;
             }
@@ -274,23 +309,25 @@ impl Book<'_> {
     fn add_page(&mut self, slice: &mut Slice, page: Vec<u8>) -> Fallible {
         let key = self.key(Table::Facts, &[&slice.id.to_be_bytes(), &slice.pages.to_be_bytes()]);
         slice.pages += 1;
-        self.rows.put(&key, Some(page))
+        self.rows.put_page(&key, page)
     }
 
     /// Returns the facts of a slice from a page on, in the order of their arrival.
     pub(super) fn facts(&mut self, slice: &Slice, page: u32) -> Fallible<Vec<Fact>> {
         let (id, mut facts) = (slice.id.to_be_bytes(), Vec::new());
+        let mut decode = |_: &[u8], mut page: &[u8]| {
+            while !page.is_empty() {
+                let (fact, rest) = postcard::take_from_bytes(page)?;
+                facts.push(fact);
+                page = rest;
+            }
+            Ok(true)
+        };
         if page < slice.pages {
             let from = [id, page.to_be_bytes()].concat();
-            self.scan(Table::Facts, (&from, &id), Direction::Forward, |_, mut page| {
-                while !page.is_empty() {
-                    let (fact, rest) = postcard::take_from_bytes(page)?;
-                    facts.push(fact);
-                    page = rest;
-                }
-                Ok(true)
-            })?;
+            self.scan(Table::Facts, (&from, &id), Direction::Forward, &mut decode)?;
         }
+        decode(&[], &slice.tail)?;
         Ok(facts)
     }
 

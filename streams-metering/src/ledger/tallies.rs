@@ -46,6 +46,7 @@ impl Book<'_> {
 
     pub(super) fn fold_under(&mut self, stored: &Contract, slice: &mut Slice) -> Fallible {
         let unfolded = self.facts(slice, slice.folded.1)?;
+        self.store_tail(slice)?;
         self.fold_facts(stored, slice, &unfolded)
     }
 

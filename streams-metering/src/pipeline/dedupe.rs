@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::prelude::*;
 
 use super::horizon::Horizon;
-use super::wire::{Entry, EventKey, Received, binary_by_default, digest};
+use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default, digest, encode, transcode};
 use super::{Metering, counter, now};
 use crate::event::Details;
-use crate::meter::Reading;
+use crate::meter::ReadingRef;
 use crate::rating::{Fact, FactKind};
 use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time};
 
@@ -22,6 +22,7 @@ const MAX_CONFLICT_BYTES: usize = 72 * 1024;
 
 type Context<'a> = ProcessorContext<'a, String, Entry>;
 type Content = [u8; 8];
+type FactRef<'a> = Fact<ReadingRef<'a>>;
 
 /// The row of an id. Its timestamp is the time at which it was written, or the event's if that is later.
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -43,6 +44,24 @@ enum State {
 }
 
 impl Seen {
+    /// Writes the row of an event at `time`. One from the future is within the horizon for longer.
+    fn put(
+        (cx, ids, settings): (&mut Context<'_>, &TtlStore<Vec<u8>, Seen>, &Metering),
+        key: &Vec<u8>,
+        (first, state, readings): (Content, State, [u8; 4]),
+        time: Time,
+    ) -> Result<(), BoxError> {
+        let written = now(cx).max(time);
+        let seen = Seen {
+            first,
+            state,
+            readings,
+            delay_ms: written.0 - time.0,
+        };
+        ids.put_packed(cx, key, &seen, (written.0, written.plus(settings.horizon_ms).0))?;
+        Ok(())
+    }
+
     fn current(&self) -> Option<Content> {
         match self.state {
             State::Original => Some(self.first),
@@ -72,14 +91,54 @@ fn content_of(event: &Event) -> Content {
     )
 }
 
-fn checksum<'a>(readings: impl Iterator<Item = &'a Reading>) -> Result<[u8; 4], BoxError> {
+fn checksum<'a, 'r: 'a>(readings: impl Iterator<Item = &'a ReadingRef<'r>>) -> postcard::Result<[u8; 4]> {
     let mut readings = Vec::from_iter(readings);
-    readings.sort_by_key(|reading| &reading.meter);
-    Ok(crc32fast::hash(&postcard::to_extend(&readings, Vec::with_capacity(128))?).to_be_bytes())
+    readings.sort_by_key(|reading| reading.meter);
+    Ok(crc32fast::hash(&encode(&readings)?).to_be_bytes())
+}
+
+fn fact<'a>(
+    (kind, key, time): (FactKind, EventKey, Time),
+    (origin, details): (&Origin, &Details),
+    readings: Vec<ReadingRef<'a>>,
+) -> FactRef<'a> {
+    Fact {
+        kind,
+        key,
+        time,
+        nanos: details.nanos,
+        partition: origin.partition,
+        offset: origin.offset,
+        readings,
+    }
+}
+
+/// Reads the meters before the repartition, so that deduplication need not decode the event. Returns `None` for a correction,
+/// and for usage that will be rejected unless it is a retry.
+pub(super) fn measured(
+    meters: &[Meter],
+    key: EventKey,
+    message: &Message,
+    origin: &Origin,
+    details: &Details,
+) -> Option<Measured> {
+    let Message::Usage(event) = message else { return None };
+    let readings = Meter::read_all(meters, event).ok().filter(|all| !all.is_empty())?;
+    let fact = fact((FactKind::Added, key, event.time), (origin, details), readings);
+    Some(Measured {
+        customer: event.customer.clone(),
+        content: content_of(event),
+        checksum: checksum(fact.readings.iter()).ok()?,
+        fact: EncodedFact {
+            time: event.time,
+            bytes: encode(&fact).ok()?,
+        },
+        message: encode(message).ok()?,
+    })
 }
 
 /// Returns the readings that have this checksum. Meters may have been added or retired since they were taken.
-fn billed_readings(possible: Vec<Reading>, wanted: [u8; 4]) -> Result<Option<Vec<Reading>>, BoxError> {
+fn billed_readings(possible: Vec<ReadingRef<'_>>, wanted: [u8; 4]) -> Result<Option<Vec<ReadingRef<'_>>>, BoxError> {
     // New meters are usually the last ones. Any choice among the last 16 is tried, and any number of them.
     let count = possible.len();
     let masks = (1..1_usize << count.min(16)).map(|omitted| (count, omitted));
@@ -104,7 +163,20 @@ pub(super) struct Dedupe {
     settings: Arc<Metering>,
     duplicates: metrics::Counter,
     /// Both are known from the first record on.
-    state: Option<(Rc<TtlStore<Vec<u8>, Seen>>, Horizon)>,
+    state: Option<Opened>,
+}
+
+type Opened = (Rc<TtlStore<Vec<u8>, Seen>>, Horizon);
+
+fn open<'s>(state: &'s mut Option<Opened>, cx: &mut Context<'_>, settings: &Metering) -> Result<&'s Opened, BoxError> {
+    Ok(match state {
+        Some(state) => state,
+        empty => {
+            let (ids, now) = (cx.ttl_store::<Vec<u8>, Seen>(IDS_STORE)?, now(cx));
+            let horizon = Horizon::open(cx, now, settings.horizon_ms, &ids)?;
+            empty.insert((ids, horizon))
+        }
+    })
 }
 
 impl Dedupe {
@@ -114,6 +186,19 @@ impl Dedupe {
             duplicates: counter("duplicate"),
             state: None,
         }
+    }
+
+    /// Forwards usage with a new id within the horizon. Returns `false` and does nothing for any other.
+    fn pass_new(&mut self, cx: &mut Context<'_>, key: &Vec<u8>, usage: &Measured) -> Result<bool, BoxError> {
+        let ((ids, horizon), time) = (open(&mut self.state, cx, &self.settings)?, usage.fact.time);
+        if time < horizon.start(now(cx)) || ids.get(cx, key)?.is_some() {
+            return Ok(false);
+        }
+        let row = (usage.content, State::Original, usage.checksum);
+        Seen::put((cx, ids, &self.settings), key, row, time)?;
+        let (entry, timestamp_ms) = (Entry::Added(usage.fact.clone()), cx.log_time_ms().unwrap_or(time.0));
+        cx.forward(Record::new(&usage.customer, &entry, timestamp_ms))?;
+        Ok(true)
     }
 }
 
@@ -127,7 +212,22 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
 
     fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, Vec<u8>, Received>) -> Result<(), BoxError> {
         let now = now(cx);
+        let decoded: (Message, Origin, Details);
         let (message, origin, details) = match record.value {
+            Received::Measured(usage) => {
+                if self.pass_new(cx, record.key, usage)? {
+                    return Ok(());
+                }
+                let fact: FactRef<'_> = postcard::from_bytes(&usage.fact.bytes)?;
+                let (topic, partition, offset) = (self.settings.usage_topic.clone(), fact.partition, fact.offset);
+                let origin = Origin {
+                    topic,
+                    partition,
+                    offset,
+                };
+                decoded = (postcard::from_bytes(&usage.message)?, origin, Details::default());
+                (&decoded.0, &decoded.1, &decoded.2)
+            }
             Received::Detailed(message, origin, details) => (&**message, origin, details),
             Received::Message(message, origin) => (&**message, origin, &Details::default()),
             Received::Reject(reject) => {
@@ -136,14 +236,7 @@ impl Processor<Vec<u8>, Received, String, Entry> for Dedupe {
                 return Ok(cx.forward(Record::new(&reject.customer, &entry, now.0))?);
             }
         };
-        let (ids, horizon) = match &mut self.state {
-            Some(state) => &*state,
-            empty => {
-                let ids = cx.ttl_store::<Vec<u8>, Seen>(IDS_STORE)?;
-                let horizon = Horizon::open(cx, now, self.settings.horizon_ms, &ids)?;
-                empty.insert((ids, horizon))
-            }
-        };
+        let (ids, horizon) = open(&mut self.state, cx, &self.settings)?;
         let mut call = Call {
             cx,
             settings: &self.settings,
@@ -185,8 +278,8 @@ struct Call<'a, 'cx> {
     details: &'a Details,
 }
 
-impl Call<'_, '_> {
-    fn usage(&mut self, event: &Event) -> Result<(), BoxError> {
+impl<'a> Call<'a, '_> {
+    fn usage(&mut self, event: &'a Event) -> Result<(), BoxError> {
         let content = content_of(event);
         if let Some((seen, time)) = self.get(self.key)? {
             if content == seen.first || Some(content) == seen.current() {
@@ -202,10 +295,10 @@ impl Call<'_, '_> {
             Err(reject) => return self.reject(reject, Some(event.time)),
         };
         self.put(self.key, content, State::Original, &fact)?;
-        self.send(event, &Entry::Facts(vec![fact]))
+        self.book(event, &[fact])
     }
 
-    fn correction(&mut self, id: &str, original: &Event, replacement: Option<&Event>) -> Result<(), BoxError> {
+    fn correction(&mut self, id: &str, original: &'a Event, replacement: Option<&'a Event>) -> Result<(), BoxError> {
         let own_content = digest([&*format!("{:?}", (content_of(original), replacement.map(content_of)))]);
         // Format 1 has left out the source.
         let [own_key, old_key] =
@@ -221,7 +314,11 @@ impl Call<'_, '_> {
         }
         let known = self.get(self.key)?;
         let add = replacement.map(|event| self.measure(event)).transpose();
-        let ((first, void), add) = match (self.void(original, known)?, add) {
+        let as_billed = Event {
+            time: known.map_or(original.time, |(_, time)| time),
+            ..original.clone()
+        };
+        let ((first, void), add) = match (self.void(&as_billed, known.map(|(seen, _)| seen))?, add) {
             (Ok(void), Ok(add)) => (void, add),
             (Err(reject), _) | (_, Err(reject)) => return self.reject(reject, None),
         };
@@ -230,21 +327,24 @@ impl Call<'_, '_> {
         self.put(&own_key, own_content, State::Original, add.as_ref().unwrap_or(&void))?;
         counter("correction").increment(1);
         match replacement.filter(|event| event.customer != original.customer) {
-            None => self.send(original, &Entry::Facts([void].into_iter().chain(add).collect())),
+            None => self.book(original, &Vec::from_iter([void].into_iter().chain(add))),
             Some(event) => {
-                self.send(original, &Entry::Facts(vec![void]))?;
-                self.send(event, &Entry::Facts(Vec::from_iter(add)))
+                self.book(original, &[void])?;
+                self.book(event, add.as_slice())
             }
         }
     }
 
     /// Returns the content that an id first had, and the fact that takes back what `original` has billed.
-    fn void(
+    fn void<'e>(
         &self,
-        original: &Event,
-        known: Option<(Seen, Time)>,
-    ) -> Result<Result<(Content, Fact), Refusal>, BoxError> {
-        let time = known.map_or(original.time, |(_, time)| time);
+        original: &'e Event,
+        known: Option<Seen>,
+    ) -> Result<Result<(Content, FactRef<'e>), Refusal>, BoxError>
+    where
+        'a: 'e,
+    {
+        let time = original.time;
         if time < self.oldest {
             let message = format!(
                 "the original's time {time} is beyond the horizon, which starts at {}, so it can no longer be voided or \
@@ -254,17 +354,13 @@ impl Call<'_, '_> {
             return Ok(Err((RejectReason::TooOld, message)));
         }
         let unknown = |message: &str| Err((RejectReason::UnknownOriginal, message.to_owned()));
-        let Some((seen, _)) = known.filter(|(seen, _)| seen.current() == Some(content_of(original))) else {
+        let Some(seen) = known.filter(|seen| seen.current() == Some(content_of(original))) else {
             return Ok(unknown(
                 "no event with this id and content is billed; send the original as it was last accepted",
             ));
         };
-        let original = Event {
-            time,
-            ..original.clone()
-        };
         Ok(
-            match billed_readings(Meter::read_possible(&self.settings.meters, &original), seen.readings)? {
+            match billed_readings(Meter::read_possible(&self.settings.meters, original), seen.readings)? {
                 Some(readings) => Ok((seen.first, self.fact(FactKind::Voided, time, readings))),
                 None => {
                     unknown("a meter's filter has changed since the original was billed; correct it with a new event")
@@ -273,7 +369,7 @@ impl Call<'_, '_> {
         )
     }
 
-    fn measure(&self, event: &Event) -> Result<Fact, Refusal> {
+    fn measure(&self, event: &'a Event) -> Result<FactRef<'a>, Refusal> {
         let (time, oldest) = (event.time, self.oldest);
         if time < oldest {
             let message = format!("the event's time {time} is beyond the horizon, which starts at {oldest}");
@@ -291,16 +387,9 @@ impl Call<'_, '_> {
         Ok(self.fact(FactKind::Added, time, readings))
     }
 
-    fn fact(&self, kind: FactKind, time: Time, readings: Vec<Reading>) -> Fact {
-        Fact {
-            kind,
-            key: self.key.as_slice().try_into().unwrap_or_default(),
-            time,
-            nanos: self.details.nanos,
-            partition: self.origin.partition,
-            offset: self.origin.offset,
-            readings,
-        }
+    fn fact<'e>(&self, kind: FactKind, time: Time, readings: Vec<ReadingRef<'e>>) -> FactRef<'e> {
+        let key = self.key.as_slice().try_into().unwrap_or_default();
+        fact((kind, key, time), (self.origin, self.details), readings)
     }
 
     /// Returns a row and its event's time.
@@ -309,18 +398,13 @@ impl Call<'_, '_> {
         Ok(row.map(|row| (row.value, Time(row.timestamp_ms - row.value.delay_ms))))
     }
 
-    fn put(&mut self, key: &Vec<u8>, first: Content, state: State, fact: &Fact) -> Result<(), BoxError> {
-        // An event from the future is within the horizon for longer.
-        let written = self.now.max(fact.time);
-        let seen = Seen {
-            first,
-            state,
-            readings: checksum(fact.readings.iter())?,
-            delay_ms: written.0 - fact.time.0,
-        };
-        let until = written.plus(self.settings.horizon_ms);
-        self.ids.put_packed(self.cx, key, &seen, (written.0, until.0))?;
-        Ok(())
+    fn put(&mut self, key: &Vec<u8>, first: Content, state: State, fact: &FactRef<'_>) -> Result<(), BoxError> {
+        let row = (first, state, checksum(fact.readings.iter())?);
+        Seen::put((self.cx, self.ids, self.settings), key, row, fact.time)
+    }
+
+    fn book(&mut self, event: &Event, facts: &[FactRef<'_>]) -> Result<(), BoxError> {
+        self.send(event, &Entry::Facts(transcode(&facts)?))
     }
 
     fn send(&mut self, event: &Event, entry: &Entry) -> Result<(), BoxError> {

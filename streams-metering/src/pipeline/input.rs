@@ -9,6 +9,7 @@ use streams_dsl::{SharedSerde, TaskContext};
 
 use super::wire::{Entry, Received};
 use super::{Metering, counter, dedupe, now, step};
+use crate::event::Details;
 use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEvent};
 
 const EXCERPT_BYTES: usize = 4 * 1024;
@@ -44,7 +45,7 @@ pub(super) fn usage<E: UsageEvent>(
     topic: &str,
     settings: &Arc<Metering>,
 ) -> KStream<Vec<u8>, Received> {
-    let settings = Arc::clone(settings);
+    let (settings, shared) = (Arc::clone(settings), Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, E>| {
         let decoded = record.value.decode(record.headers, Time(record.timestamp_ms))?;
         decoded.check(&settings.meters)?;
@@ -52,10 +53,12 @@ pub(super) fn usage<E: UsageEvent>(
     };
     // The application installs its recorder after it has built the topology.
     let received = OnceLock::new();
-    let accept = move |(message, details): (Message, _), origin| {
+    let accept = move |(message, details): (Message, Details), origin: Origin| {
         received.get_or_init(|| counter("received")).increment(1);
-        let key = dedupe::key_of(message.event()).to_vec();
-        (key, Received::Detailed(Box::new(message), origin, details))
+        let key = dedupe::key_of(message.event());
+        let measured = dedupe::measured(&shared.meters, key, &message, &origin, &details);
+        let detailed = || Received::Detailed(Box::new(message), origin, details);
+        (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
     };
     let reject = |reject: Reject| {
         counter("received").increment(1);

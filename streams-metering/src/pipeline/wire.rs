@@ -22,6 +22,36 @@ pub(crate) enum Received {
     Message(Box<Message>, Origin),
     Reject(Reject),
     Detailed(Box<Message>, Origin, Details),
+    Measured(Measured),
+}
+
+/// Usage that the meters have read. If its id is new, no later step needs to decode more than this.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Measured {
+    pub(crate) customer: String,
+    pub(crate) content: [u8; 8],
+    pub(crate) checksum: [u8; 4],
+    pub(crate) fact: EncodedFact,
+    /// The encoded [`Message`].
+    #[serde(with = "serde_bytes")]
+    pub(crate) message: Vec<u8>,
+}
+
+/// A fact of new usage, in the form in which the ledger stores it.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct EncodedFact {
+    pub(crate) time: Time,
+    #[serde(with = "serde_bytes")]
+    pub(crate) bytes: Vec<u8>,
+}
+
+pub(crate) fn encode(value: &impl Serialize) -> postcard::Result<Vec<u8>> {
+    postcard::to_io(value, Vec::with_capacity(128))
+}
+
+/// Converts a value to another type with the same encoding.
+pub(crate) fn transcode<T: DeserializeOwned>(value: &impl Serialize) -> postcard::Result<T> {
+    postcard::from_bytes(&encode(value)?)
 }
 
 /// Something to book in a customer's account.
@@ -37,10 +67,12 @@ pub(crate) enum Entry {
     Reject(Reject, Option<Time>),
     /// The form of `WrittenCommand` in format 1.
     Command(Vec<u8>, Origin),
-    /// New usage, a void, or an amendment's void and replacement.
+    /// Usage, a void, or an amendment's void and replacement.
     Facts(Vec<Fact>),
     /// The JSON of a valid command, and its record's timestamp.
-    WrittenCommand(Vec<u8>, Origin, Time),
+    WrittenCommand(#[serde(with = "serde_bytes")] Vec<u8>, Origin, Time),
+    /// The usual form of `Facts` for new usage.
+    Added(EncodedFact),
 }
 
 /// What the meters read from one event, in format 1.

@@ -29,6 +29,12 @@ impl Headroom {
         self.spend.is_none() && self.quantities.is_empty()
     }
 
+    /// Estimates the heap memory, which is mostly the nodes of the maps.
+    pub(crate) fn heap_bytes(&self) -> usize {
+        let nodes = |entries: usize| entries.div_ceil(8);
+        1_000 * nodes(self.quantities.len()) + 1_500 * nodes(self.prices.len())
+    }
+
     /// Returns whether a meter's usage can reach a limit.
     pub(crate) fn watches(&self, meter: &str) -> bool {
         self.quantities.contains_key(meter) || self.prices.contains_key(meter)

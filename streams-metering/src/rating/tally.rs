@@ -10,7 +10,7 @@ use crate::{Decimal, Group, OffsetRange, Percentage, Time};
 
 /// Something that the ledger has learned about a customer's usage.
 #[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct Fact {
+pub(crate) struct Fact<R = Reading> {
     pub(crate) kind: FactKind,
     pub(crate) key: EventKey,
     pub(crate) time: Time,
@@ -19,7 +19,7 @@ pub(crate) struct Fact {
     /// The position of its record in the usage topic.
     pub(crate) partition: i32,
     pub(crate) offset: i64,
-    pub(crate) readings: Vec<Reading>,
+    pub(crate) readings: Vec<R>,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]

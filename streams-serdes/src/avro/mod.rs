@@ -167,6 +167,10 @@ impl Definition {
 }
 
 impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Avro<T> {
+    fn heap_bytes(&self, value: &T) -> Option<usize> {
+        streams_core::serde::heap_size(value)
+    }
+
     fn serialize(&self, topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         loop {
             let (known_unions, written) = (self.matches.len(), RefCell::default());

@@ -1,5 +1,7 @@
 import java.io.Serializable;
+import java.time.Duration;
 import org.apache.flink.api.common.functions.OpenContext;
+import org.apache.flink.api.common.state.StateTtlConfig;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
@@ -15,6 +17,7 @@ class Keyed<K, I, S, O> extends KeyedProcessFunction<K, I, O> {
 
   private final TypeInformation<S> type;
   private final Step<I, S, O> step;
+  private Duration ttl;
   private transient ValueState<S> state;
 
   Keyed(TypeInformation<S> type, Step<I, S, O> step) {
@@ -22,9 +25,17 @@ class Keyed<K, I, S, O> extends KeyedProcessFunction<K, I, O> {
     this.step = step;
   }
 
+  /** Makes the state expire by the wall clock, in a compaction filter. Flink has no time to live in event time. */
+  Keyed<K, I, S, O> expiring(Duration ttl) {
+    this.ttl = ttl;
+    return this;
+  }
+
   @Override
   public void open(OpenContext context) {
-    state = getRuntimeContext().getState(new ValueStateDescriptor<>("state", type));
+    ValueStateDescriptor<S> descriptor = new ValueStateDescriptor<>("state", type);
+    if (ttl != null) descriptor.enableTimeToLive(StateTtlConfig.newBuilder(ttl).build());
+    state = getRuntimeContext().getState(descriptor);
   }
 
   @Override

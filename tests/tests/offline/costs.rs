@@ -1,11 +1,11 @@
 //! Budgets for each operator's allocations and instructions per record. They cover the engine with in-memory stores and
 //! the test driver, in the unoptimized test build. After a deliberate change, copy the new figures from the failure.
 
-use streams_dsl::{DriverOptions, TopologyTestDriver};
+use streams_dsl::{DriverOptions, ProcessingOrder, StreamsConfig, TopologyTestDriver};
 
 /// The benchmark's mode, allocations per record, and instructions per record as a multiple of those of `copy`. Unlike
 /// the count itself, that multiple hardly depends on the compiler or the CPU.
-const COSTS: [(&str, f64, f64); 9] = [
+const COSTS: [(&str, f64, f64); 10] = [
     ("copy", 10.4, 1.0),
     ("sum", 8.8, 1.0),
     ("rsum", 15.2, 1.89),
@@ -13,8 +13,9 @@ const COSTS: [(&str, f64, f64); 9] = [
     ("suppress", 16.4, 1.98),
     ("session", 18.1, 2.26),
     ("join", 18.8, 2.15),
-    ("inner", 47.5, 3.42),
+    ("inner", 29.5, 2.69),
     ("fk", 19.6, 1.98),
+    ("metering", 48.4, 11.34),
 ];
 /// Less than one more allocation per record.
 const ALLOCATION_MARGIN: f64 = 0.5;
@@ -26,6 +27,11 @@ type Input = Vec<(String, String, i64)>;
 /// Returns a driver that has processed one batch, and the next batch.
 fn prepare(mode: &str) -> (TopologyTestDriver, Input) {
     let topology = benches::peer::topology(mode, "in", "out", "plans").unwrap();
+    let order = match mode {
+        "metering" => ProcessingOrder::EventTime,
+        _ => ProcessingOrder::Arrival,
+    };
+    let topology = topology.with_time_settings(&StreamsConfig::new("app", "").processing_order(order));
     let mut options = DriverOptions {
         commit_each: false,
         ..DriverOptions::default()
@@ -36,9 +42,19 @@ fn prepare(mode: &str) -> (TopologyTestDriver, Input) {
         let plans = (0..KEYS).map(|key| (format!("customer-{key}"), "plan".to_owned(), 0));
         pipe(&mut driver, "plans", &plans.collect());
     }
+    if mode == "metering" {
+        let terms = r#""action":"subscribe","at":"1970-01-01T00:00:00Z","schedule":{"anchor":"1970-01-01","zone":"UTC","unit":"month"},"plan":{"name":"a","version":1,"currency":"USD","charges":[]}"#;
+        let commands = (0..KEYS).map(|key| (String::new(), format!(r#"{{"customer":"customer-{key}",{terms}}}"#), 0));
+        pipe(&mut driver, "plans", &commands.collect());
+    }
     let record = |n: u32| {
         let customer = format!("customer-{}", n * n % 101 % KEYS);
-        let value = format!(r#"{{"customer":"{customer}","amount":{}}}"#, n % 7);
+        let value = match mode {
+            "metering" => format!(
+                r#"{{"specversion":"1.0","type":"a","source":"a","id":"{n}","subject":"{customer}","data":{{"input_tokens":{n},"output_tokens":7}}}}"#
+            ),
+            _ => format!(r#"{{"customer":"{customer}","amount":{}}}"#, n % 7),
+        };
         (customer, value, i64::from(n) * 100)
     };
     pipe(&mut driver, "in", &(0..RECORDS / 4).map(record).collect());
@@ -64,7 +80,11 @@ fn no_operator_allocates_more_than_its_budget() {
     let measured = COSTS.map(|(mode, budget, _)| {
         let (mut driver, input) = prepare(mode);
         let count = allocation_counter::measure(|| measured_batch(&mut driver, &input)).count_total;
-        assert!(!driver.read_all("out").is_empty(), "{mode} has no output");
+        let written = match mode {
+            "metering" => "app-metering-ledger-changelog",
+            _ => "out",
+        };
+        assert!(!driver.read_all(written).is_empty(), "{mode} has no output");
         (
             mode,
             f64::from(u32::try_from(count).unwrap()) / f64::from(RECORDS),
@@ -75,6 +95,33 @@ fn no_operator_allocates_more_than_its_budget() {
         .iter()
         .all(|(_, count, budget)| *count <= budget + ALLOCATION_MARGIN);
     assert!(is_within, "mode, allocations per record, budget: {measured:.1?}");
+}
+
+/// One commit for each event, as for a customer among very many.
+#[test]
+fn a_sparse_customer_writes_one_page_for_several_events() {
+    let (mut driver, input) = prepare("metering");
+    let written = |driver: &TopologyTestDriver| {
+        let topics = ["app-metering-accounts-changelog", "app-metering-ledger-changelog"];
+        let rows = Vec::from_iter(topics.iter().flat_map(|topic| driver.broker().read_committed(topic)));
+        let bytes = rows.iter().flat_map(|(_, row)| [&row.key, &row.value]).flatten();
+        (rows.len(), bytes.map(Vec::len).sum::<usize>())
+    };
+    let (before, events) = (written(&driver), &input[..100]);
+    for event in events {
+        let event = (
+            event.0.clone(),
+            event.1.replace("customer-", "customer-0\",\"was\":\""),
+            event.2,
+        );
+        pipe(&mut driver, "in", &vec![event]);
+    }
+    let after = written(&driver);
+    let (rows, bytes) = (after.0 - before.0, (after.1 - before.1) / events.len());
+    assert!(
+        (100..=127).contains(&rows) && bytes <= 300,
+        "{rows} rows, {bytes} bytes per event"
+    );
 }
 
 #[test]

@@ -1,7 +1,9 @@
-//! The time from a usage event to its quota alert in log-time order. The accounts topic is quiet, and other customers have
+//! Live metering in log-time order: its CPU time, and the time from a usage event to its quota alert.
+//! The accounts topic is quiet, and other customers have
 //! senders that batch, lag by hours or have a fast clock.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -16,52 +18,97 @@ use streams_metering::Alert;
 
 use crate::bench::Bench;
 use crate::input::Source;
-use crate::run::Run;
-use crate::suites::{PARTITIONS, rust, shape};
+use crate::run::{Entry, Run};
+use crate::suites::{PARTITIONS, baseline, rust, shape};
 
 /// The values of `max.input.delay.ms`, which are also the names of the rows.
 const DELAYS_MS: [u32; 5] = [1_000, 200, 50, 10, 0];
 const HOUR_MS: i64 = 3_600_000;
-/// Each tick has one measured event and one of each other sender.
 const TICK_MS: u32 = 10;
-/// The customers of each sender.
-const CUSTOMERS: u32 = 20;
+const TICKS_PER_SECOND: u32 = 1_000 / TICK_MS;
 const BATCH_TICKS: u32 = 600;
 const WARM_UP_TICKS: u32 = 500;
+/// The customers of the prompt sender, each of whose events raises an alert.
+const CUSTOMERS: u32 = 20;
 
-pub(crate) fn measure(bench: &Bench) -> Result<()> {
-    let is_chosen = |delay_ms: &u32| bench.options.includes(&delay_ms.to_string());
-    // Until the broker's JVM has compiled its transaction code, the benchmark would measure that compiler.
-    println!("warm-up:");
-    one(bench, 1_000, 60)?;
-    println!("measured:");
-    DELAYS_MS
-        .into_iter()
-        .filter(is_chosen)
-        .try_for_each(|delay_ms| one(bench, delay_ms, 30))
+#[derive(Clone, Copy)]
+struct Load {
+    /// The prompt sender has an event in one of so many ticks.
+    alert_ticks: u32,
+    /// The rate and the customers of each of the three other senders.
+    per_second: u32,
+    customers: u32,
 }
 
-fn one(bench: &Bench, delay_ms: u32, seconds: u64) -> Result<()> {
-    let entry = rust(bench, "metering", shape(Source::Live, 0))
-        .setting("processing.order", "log_time")
-        .setting("max.input.delay.ms", delay_ms)
-        .variable("ADAPTIVE", true);
-    let mut run = Run::new(bench, &entry)?;
-    subscribe(&mut run)?;
+/// 400 events per second, a quarter of which raise an alert.
+const ALERTS: Load = Load {
+    alert_ticks: 1,
+    per_second: 100,
+    customers: CUSTOMERS,
+};
+/// About 1,000 events per second for as many customers, with four alerts per second.
+const LIVE: Load = Load {
+    alert_ticks: 23,
+    per_second: 333,
+    customers: 333,
+};
+
+impl Load {
+    /// Returns the numbers of the events that each of the other senders has in a tick.
+    fn events_in(self, tick: u32) -> Range<u32> {
+        tick * self.per_second / TICKS_PER_SECOND..(tick + 1) * self.per_second / TICKS_PER_SECOND
+    }
+}
+
+fn entry(bench: &Bench) -> Entry {
+    let entry = rust(bench, "metering", shape(Source::Live, 0));
+    entry.setting("processing.order", "log_time").variable("ADAPTIVE", true)
+}
+
+/// Until the broker's JVM has compiled its transaction code, the benchmark would measure that compiler.
+fn warm_up(bench: &Bench) -> Result<()> {
+    one(bench, &entry(bench), "warm-up", ALERTS, 60)
+}
+
+pub(crate) fn measure(bench: &Bench) -> Result<()> {
+    warm_up(bench)?;
+    let is_chosen = |delay_ms: &u32| bench.options.includes(&delay_ms.to_string());
+    DELAYS_MS.into_iter().filter(is_chosen).try_for_each(|delay_ms| {
+        let entry = entry(bench).setting("max.input.delay.ms", delay_ms);
+        one(bench, &entry, &format!("delay={delay_ms}ms"), ALERTS, 30)
+    })
+}
+
+pub(crate) fn live(bench: &Bench) -> Result<()> {
+    warm_up(bench)?;
+    let ours = entry(bench);
+    let mut entries = Vec::from_iter(baseline(bench, &ours).into_iter().chain([ours]));
+    for _ in 0..bench.options.rounds {
+        entries.iter().try_for_each(|it| one(bench, it, it.name, LIVE, 30))?;
+        entries.reverse();
+    }
+    Ok(())
+}
+
+fn one(bench: &Bench, entry: &Entry, name: &str, load: Load, seconds: u64) -> Result<()> {
+    let mut run = Run::new(bench, entry)?;
+    subscribe(&mut run, load)?;
     run.start()?.wait_until_running()?;
-    let ticks = WARM_UP_TICKS + u32::try_from(bench.options.scaled(seconds))? * 1_000 / TICK_MS;
+    let ticks = WARM_UP_TICKS + u32::try_from(bench.options.scaled(seconds))? * TICKS_PER_SECOND;
+    let alerts = ticks.div_ceil(load.alert_ticks);
     let cpu_before_s = run.process()?.usage()?.total_s;
     let (mut reader, input) = (Input::open(&run.output, "alerts")?, &run.generator.input);
     let (sent, received) = thread::scope(|scope| {
-        let sender = scope.spawn(|| send(input, ticks));
-        let received = receive(&mut reader, ticks);
+        let sender = scope.spawn(|| send(input, load, ticks));
+        let received = receive(&mut reader, alerts);
         anyhow::Ok((sender.join().ok().context("the sender panicked")??, received?))
     })?;
-    // Four senders write one event per tick.
-    let cpu_us = (run.process()?.usage()?.total_s - cpu_before_s) * 1e6 / f64::from(4 * ticks);
+    let cpu_us =
+        (run.process()?.usage()?.total_s - cpu_before_s) * 1e6 / f64::from(alerts + 3 * load.events_in(ticks).start);
     let mut times_ms = Vec::new();
-    for (tick, sent) in (0..).zip(sent).skip(WARM_UP_TICKS as usize) {
-        let alert = (customer("prompt", tick), (tick / CUSTOMERS + 1).to_string());
+    for (number, sent) in (0..).zip(sent).skip((WARM_UP_TICKS / load.alert_ticks) as usize) {
+        let level = (number / CUSTOMERS + 1).to_string();
+        let alert = (format!("prompt-{}", number % CUSTOMERS), level);
         let received = received.get(&alert).with_context(|| format!("no alert {alert:?}"))?;
         times_ms.push(received.duration_since(sent).as_secs_f64() * 1e3);
     }
@@ -69,27 +116,29 @@ fn one(bench: &Bench, delay_ms: u32, seconds: u64) -> Result<()> {
     let at = |percent: usize| times_ms.get((times_ms.len() - 1) * percent / 100).copied();
     let [p50, p99, max] = [50, 99, 100].map(|percent| at(percent).unwrap_or(f64::NAN));
     println!(
-        "alerts delay={delay_ms}ms measured={} p50={p50:.0}ms p99={p99:.0}ms max={max:.0}ms p99_above_delay={:.0}ms out_of_order={} cpu_us={cpu_us:.0}",
+        "{name}: alerts={} p50={p50:.0}ms p99={p99:.0}ms max={max:.0}ms out_of_order={} cpu_us={cpu_us:.0}",
         times_ms.len(),
-        p99 - f64::from(delay_ms),
         run.out_of_order_records()?
     );
     Ok(())
 }
 
-fn customer(sender: &str, tick: u32) -> String {
-    format!("{sender}-{}", tick % CUSTOMERS)
+fn customers(sender: &str, load: Load) -> u32 {
+    if sender == "prompt" { CUSTOMERS } else { load.customers }
 }
 
 /// Subscribes all customers. Each event of the prompt sender reaches a new level of a quota.
-fn subscribe(run: &mut Run<'_>) -> Result<()> {
+fn subscribe(run: &mut Run<'_>, load: Load) -> Result<()> {
     let now_ms = Timestamp::now().as_millisecond();
     let since = Timestamp::from_millisecond(now_ms - 4 * HOUR_MS)?;
     let quota = json!([{"name": "quota", "meter": "requests", "at": {"levels": [1], "then_every": 1}}]);
     let senders = ["prompt", "batching", "lagging", "fast"];
     run.writer.transaction(|writer| {
-        for (sender, number) in senders.iter().flat_map(|it| (0..CUSTOMERS).map(move |n| (*it, n))) {
-            let name = customer(sender, number);
+        for (sender, number) in senders
+            .iter()
+            .flat_map(|it| (0..customers(it, load)).map(move |n| (*it, n)))
+        {
+            let name = format!("{sender}-{number}");
             let command = json!({
                 "customer": name,
                 "action": "subscribe",
@@ -113,7 +162,7 @@ fn subscribe(run: &mut Run<'_>) -> Result<()> {
 }
 
 /// Sends the events, and returns when each of the measured ones was due.
-fn send(topic: &str, ticks: u32) -> Result<Vec<Instant>> {
+fn send(topic: &str, load: Load, ticks: u32) -> Result<Vec<Instant>> {
     let mut producer = TransactionalProducer::new(settings("PRODUCER", &[("linger.ms", "2")]))?;
     producer.begin()?;
     let (mut buffer, began, began_ms) = (
@@ -125,20 +174,25 @@ fn send(topic: &str, ticks: u32) -> Result<Vec<Instant>> {
     for tick in 0..ticks {
         thread::sleep(due(tick).saturating_duration_since(Instant::now()));
         let batch = (tick.saturating_sub(BATCH_TICKS)..tick).filter(|_| tick.is_multiple_of(BATCH_TICKS));
-        let steady = [
-            ("prompt", tick, 0),
-            ("lagging", tick, -3 * HOUR_MS),
-            ("fast", tick, 240_000),
-        ];
-        for (sender, tick, ahead_ms) in steady.into_iter().chain(batch.map(|tick| ("batching", tick, 0))) {
-            let time_ms = began_ms + i64::from(tick * TICK_MS) + ahead_ms;
+        let prompt = tick.is_multiple_of(load.alert_ticks);
+        let prompt = prompt.then_some(("prompt", tick / load.alert_ticks, tick, 0));
+        let steady = [("lagging", tick, -3 * HOUR_MS), ("fast", tick, 240_000)];
+        let others = steady.into_iter().chain(batch.map(|tick| ("batching", tick, 0)));
+        let others = others.flat_map(|(sender, tick, ahead_ms)| {
+            load.events_in(tick).map(move |number| (sender, number, tick, ahead_ms))
+        });
+        for (sender, number, tick, ahead_ms) in prompt.into_iter().chain(others) {
+            let (time_ms, customer) = (
+                began_ms + i64::from(tick * TICK_MS) + ahead_ms,
+                number % customers(sender, load),
+            );
             let event = json!({
-                "specversion": "1.0", "type": "completion", "source": sender, "id": tick.to_string(),
-                "subject": customer(sender, tick), "time": Timestamp::from_millisecond(time_ms)?.to_string(),
+                "specversion": "1.0", "type": "completion", "source": sender, "id": number.to_string(),
+                "subject": format!("{sender}-{customer}"), "time": Timestamp::from_millisecond(time_ms)?.to_string(),
                 "data": {"input_tokens": 100, "output_tokens": 10},
             });
             // A customer's events share a partition, so the levels are reached in the order of the ticks.
-            let (topic, partition) = (buffer.topic(topic), i32::try_from(tick % CUSTOMERS)? % PARTITIONS);
+            let (topic, partition) = (buffer.topic(topic), i32::try_from(customer)? % PARTITIONS);
             buffer.push(
                 topic,
                 partition,
@@ -153,7 +207,7 @@ fn send(topic: &str, ticks: u32) -> Result<Vec<Instant>> {
         buffer.clear();
     }
     producer.flush(LIMIT_MS)?;
-    Ok((0..ticks).map(due).collect())
+    Ok((0..ticks).step_by(load.alert_ticks as usize).map(due).collect())
 }
 
 /// Returns when a read-committed consumer received the alert of each customer and level.

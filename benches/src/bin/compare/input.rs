@@ -171,7 +171,7 @@ impl Generator {
         match self.shape.source {
             Source::Metering => {
                 numbers.try_for_each(|n| self.write_event(writer, n))?;
-                self.advance_subscriptions(writer, self.time_ms(self.written, METERING_STEP_MS))
+                self.advance_second(writer, self.time_ms(self.written, METERING_STEP_MS))
             }
             Source::Nexmark => {
                 let config = NexmarkConfig {
@@ -183,7 +183,10 @@ impl Generator {
                     .zip(events)
                     .try_for_each(|(_, event)| self.write_nexmark(writer, &event))
             }
-            _ => numbers.try_for_each(|n| self.write_usage(writer, n)),
+            _ => {
+                numbers.try_for_each(|n| self.write_usage(writer, n))?;
+                self.advance_second(writer, self.time_ms(self.written, 1))
+            }
         }
     }
 
@@ -200,12 +203,9 @@ impl Generator {
                     Source::Nexmark => serde_json::to_string(&closing_person(time_ms))?,
                     _ => usage(CLOSING, 1),
                 };
-                let key = Some(CLOSING.as_bytes());
-                writer.send((&self.input, partition), key, value.as_bytes(), time_ms)?;
+                writer.keyed(&self.input, &self.closing_key(partition)?, value.as_bytes(), time_ms)?;
             }
-            if self.shape.source == Source::Metering {
-                self.advance_subscriptions(writer, time_ms)?;
-            }
+            self.advance_second(writer, time_ms)?;
         }
         Ok(())
     }
@@ -260,10 +260,19 @@ impl Generator {
         ))
     }
 
-    /// Writes to each partition of the subscriptions, because the benchmarks let no partition become idle.
-    fn advance_subscriptions(&self, writer: &mut Writer, time_ms: i64) -> Result<()> {
-        (0..u64::try_from(self.shape.partitions)?)
-            .try_for_each(|n| self.subscribe(writer, &format!("{CLOSING}-{time_ms}-{n}"), n, time_ms))
+    /// Writes to each partition of the table or the subscriptions, because the benchmarks let no partition become idle.
+    fn advance_second(&self, writer: &mut Writer, time_ms: i64) -> Result<()> {
+        (0..self.shape.partitions).try_for_each(|n| match self.shape.source {
+            Source::Metering => self.subscribe(writer, &format!("{CLOSING}-{time_ms}-{n}"), n.try_into()?, time_ms),
+            Source::UsageAndPlans | Source::Orders => writer.keyed(&self.second, &self.closing_key(n)?, b"{}", time_ms),
+            Source::Usage | Source::Nexmark | Source::Live => Ok(()),
+        })
+    }
+
+    fn closing_key(&self, partition: i32) -> Result<Vec<u8>> {
+        let mut keys = (0..u32::MAX).map(|n| format!("{CLOSING}-{n}").into_bytes());
+        let key = keys.find(|key| partition_for_key(key, self.shape.partitions) == partition);
+        key.context("no key belongs to the partition")
     }
 
     fn subscribe(&self, writer: &mut Writer, customer: &str, number: u64, time_ms: i64) -> Result<()> {

@@ -43,6 +43,8 @@ enum Suite {
     LogTime,
     /// From a usage event to its quota alert in log-time order, for several values of max.input.delay.ms
     Alerts,
+    /// The CPU time and the alerts' latency of metering at 1,000 events per second
+    Live,
     /// Exactly-once with the copy of the offsets against without it
     OffsetCopy,
     /// Metering with ids that expire against ids that do not
@@ -74,7 +76,7 @@ struct Options {
     /// Only these rows, separated by commas
     #[arg(long, value_delimiter = ',')]
     only: Vec<String>,
-    /// Adds another build of the `peer` program to the java and partitions suites
+    /// Adds another build of the `peer` program to the java, partitions, growth and live suites
     #[arg(long, value_name = "PROGRAM")]
     baseline: Option<PathBuf>,
     /// Keeps the CPUs from sleeping during the latency suite
@@ -106,6 +108,7 @@ fn main() -> Result<()> {
             Suite::Order => suites::order(&bench),
             Suite::LogTime => suites::log_time(&bench),
             Suite::Alerts => alerts::measure(&bench).map(|()| Vec::new())?,
+            Suite::Live => alerts::live(&bench).map(|()| Vec::new())?,
             Suite::OffsetCopy => suites::offset_copy(&bench),
             Suite::Expiry => suites::expiry(&bench),
             Suite::Ids => restore::ids(&bench).map(|()| Vec::new())?,

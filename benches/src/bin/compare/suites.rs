@@ -9,6 +9,8 @@ use crate::run::Entry;
 pub(crate) const PARTITIONS: i32 = 4;
 pub(crate) const USAGE: Shape = shape(Source::Usage, 10_000);
 pub(crate) const METERING: Shape = shape(Source::Metering, 1_000);
+/// A horizon within which one id expires for each new one.
+const SHORT_HORIZON_S: u32 = 3_700;
 
 pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
     Shape {
@@ -66,9 +68,10 @@ impl Entry {
             .setting("max.input.delay.ms", 20 * 365 * 86_400_000_i64)
     }
 
-    /// Uses `App`'s order, and the packing of a generated service.
+    /// Uses `App`'s order and commits, and the packing of a generated service.
     fn like_a_service(self) -> Self {
-        self.in_event_time().setting("repartition.packing", true)
+        let ordered = self.in_event_time().setting("repartition.packing", true);
+        ordered.variable("ADAPTIVE", true)
     }
 
     pub(crate) fn is_ordered(&self) -> bool {
@@ -122,9 +125,15 @@ fn operators(bench: &Bench, names: &[&str], entries: impl Fn(Entry) -> Vec<Entry
         .collect()
 }
 
-fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> [Row; 2] {
-    [("metering", METERING.keys), ("metering-100k", 100_000)].map(|(name, keys)| {
-        let ours = rust(bench, "metering", Shape { keys, ..METERING }).in_event_time();
+fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> [Row; 3] {
+    let rows = [
+        ("metering", METERING.keys, 35 * 86_400),
+        ("metering-expiry", METERING.keys, SHORT_HORIZON_S),
+        ("metering-100k", 100_000, 35 * 86_400),
+    ];
+    rows.map(|(name, keys, horizon_s)| {
+        let ours = rust(bench, "metering", Shape { keys, ..METERING }).like_a_service();
+        let ours = ours.variable("HORIZON_S", horizon_s);
         let entries = entries(ours.setting("memory.max.bytes", 512 << 20));
         Row {
             needs_closing: true,
@@ -133,7 +142,7 @@ fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> [Row; 2] {
     })
 }
 
-fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
+pub(crate) fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
     Some(Entry {
         name: "baseline",
         program: Program::Rust(bench.options.baseline.clone()?),
@@ -153,12 +162,12 @@ pub(crate) fn java(bench: &Bench) -> Vec<Row> {
         let (java, baseline) = (ours.on("Java", Program::Java(&[])), baseline(bench, &ours));
         [ours, java, tuned].into_iter().chain(baseline).collect()
     };
-    let mut rows = operators(bench, &[], entries);
-    let ordered = entries(rust(bench, "rsum", USAGE).like_a_service());
-    rows.push(Row {
-        needs_closing: true,
-        ..row("repartition-sum-ordered", Table, 500_000, ordered)
+    let mut rows = operators(bench, &[], |ours| {
+        let mut all: Vec<_> = entries(ours.clone().like_a_service());
+        all.push(ours.named("arrival order"));
+        all
     });
+    rows.iter_mut().for_each(|row| row.needs_closing = true);
     rows.extend(metering(bench, entries));
     rows
 }
@@ -217,10 +226,9 @@ pub(crate) fn growth(bench: &Bench) -> Vec<Row> {
     };
     let mut rows = operators(bench, &[], |ours| {
         let large = with_keys(&ours, keys).setting("memory.max.bytes", MEMORY_BYTES);
-        vec![
-            large.named("ten times the keys"),
-            with_keys(&ours, keys / 10).named("base"),
-        ]
+        let (base, baseline) = (with_keys(&ours, keys / 10).named("base"), baseline(bench, &large));
+        let both = [large.named("ten times the keys"), base];
+        both.into_iter().chain(baseline).collect()
     });
     rows.retain(|row| !["copy", "sum-1m-keys"].contains(&row.name.as_str()));
     for row in &mut rows {
@@ -289,8 +297,8 @@ pub(crate) fn offset_copy(bench: &Bench) -> Vec<Row> {
 }
 
 pub(crate) fn expiry(bench: &Bench) -> Vec<Row> {
-    let [row, _] = metering(bench, |ours| {
-        let short = ours.clone().variable("HORIZON_S", 3_700);
+    let [row, ..] = metering(bench, |ours| {
+        let short = ours.clone().variable("HORIZON_S", SHORT_HORIZON_S);
         vec![short.named("3,700 s"), ours.named("35 days")]
     });
     vec![Row {

@@ -255,6 +255,8 @@ impl<K: 'static, V: 'static> Sink<K, V> {
         self.count(cx, topic, copies, payload, record.timestamp_ms);
         if self.is_ordered {
             cx.source.written_bytes += copies * (payload as u64 + BUFFERED_OVERHEAD);
+        } else {
+            cx.source.has_results = true;
         }
         let timestamp_ms = match self.is_internal {
             true => record.timestamp_ms,

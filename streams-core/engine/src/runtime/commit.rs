@@ -90,6 +90,10 @@ impl CommitState {
         std::mem::replace(&mut self.had_turn, is_commit)
     }
 
+    pub(super) fn last_commit_ms(&self) -> i64 {
+        self.last_commit_ms
+    }
+
     pub(super) fn last_took_ms(&self) -> i64 {
         self.pace.took_ms
     }

@@ -59,6 +59,8 @@ impl StreamThreadCore {
     pub fn new(parts: CoreParts, now_ms: i64) -> Self {
         parts.queries.know_topics(&parts.plan, &parts.topics);
         let order = parts.topology.order_plan(&parts.plan).map(Arc::new);
+        let budget = CacheBudget::new(parts.settings.cache_bytes);
+        budget.limit_listed_keys(parts.settings.max_uncommitted_bytes);
         StreamThreadCore {
             commit: CommitState::new(now_ms),
             logins: super::LoginWatch::default(),
@@ -75,7 +77,7 @@ impl StreamThreadCore {
                 parts.globals,
                 JoinChecks::new(&parts.topology, &parts.plan),
             ),
-            budget: CacheBudget::new(parts.settings.cache_bytes),
+            budget,
             settings: parts.settings,
             topology: parts.topology,
             plan: parts.plan,
@@ -93,6 +95,7 @@ impl StreamThreadCore {
     /// caches and for uncommitted data. An oversized cache shrinks when its task next runs. Java: `resizeCache`.
     pub fn set_memory(&mut self, cache_bytes: usize, max_uncommitted_bytes: usize) {
         self.budget.set_max_bytes(cache_bytes);
+        self.budget.limit_listed_keys(max_uncommitted_bytes);
         self.settings.cache_bytes = cache_bytes;
         self.settings.max_uncommitted_bytes = max_uncommitted_bytes;
     }

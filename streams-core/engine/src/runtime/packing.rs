@@ -1,6 +1,6 @@
 //! Packs the records that a thread's tasks send to ordered repartition topics.
 //!
-//! The packs are derived from the tasks' output buffers for each send, and stand in for those buffers only during it. An abort
+//! The packs are derived from the tasks' output buffers for each send, and replace those buffers only during it. An abort
 //! therefore has nothing more to discard, and no pack spans two transactions.
 
 use std::collections::{BTreeMap, BTreeSet};

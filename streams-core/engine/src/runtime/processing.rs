@@ -6,6 +6,7 @@ mod in_flight;
 pub(super) mod in_time_order;
 mod log_time;
 pub(super) mod progress;
+mod steps;
 pub(super) mod waiting;
 mod watermarks;
 
@@ -36,6 +37,7 @@ pub(super) struct Processing {
     progress: progress::ProgressPolls,
     polls: watermarks::PollHistory,
     log_clock: log_time::LogClock,
+    steps: steps::Steps,
 }
 
 impl Processing {

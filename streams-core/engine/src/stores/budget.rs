@@ -3,6 +3,8 @@
 use std::cell::Cell;
 use std::cmp::Reverse;
 use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::ManagedStore;
 
@@ -11,6 +13,38 @@ use super::ManagedStore;
 pub struct CacheBudget {
     max_bytes: Cell<usize>,
     used_bytes: Cell<usize>,
+    pub(super) listed_keys: Arc<ListedKeys>,
+}
+
+/// The memory that the suppression buffers of a thread share for their keys. They need it even without a cache.
+#[derive(Debug)]
+pub(super) struct ListedKeys {
+    max_bytes: AtomicUsize,
+    buffers: AtomicUsize,
+}
+
+impl Default for ListedKeys {
+    fn default() -> Self {
+        ListedKeys {
+            max_bytes: usize::MAX.into(),
+            buffers: 0.into(),
+        }
+    }
+}
+
+impl ListedKeys {
+    pub(super) fn add_buffer(&self) {
+        self.buffers.fetch_add(1, Ordering::Relaxed);
+    }
+
+    pub(super) fn remove_buffer(&self) {
+        self.buffers.fetch_sub(1, Ordering::Relaxed);
+    }
+
+    /// Returns the bytes for one buffer.
+    pub(super) fn share(&self) -> usize {
+        self.max_bytes.load(Ordering::Relaxed) / self.buffers.load(Ordering::Relaxed).max(1)
+    }
 }
 
 impl CacheBudget {
@@ -19,8 +53,21 @@ impl CacheBudget {
     pub fn new(max_bytes: usize) -> Rc<Self> {
         Rc::new(CacheBudget {
             max_bytes: Cell::new(max_bytes),
-            used_bytes: Cell::new(0),
+            ..CacheBudget::default()
         })
+    }
+
+    /// Returns a budget of 0 for the same thread.
+    pub(crate) fn without_caching(&self) -> Rc<Self> {
+        Rc::new(CacheBudget {
+            listed_keys: Arc::clone(&self.listed_keys),
+            ..CacheBudget::default()
+        })
+    }
+
+    /// Limits the memory for the keys of suppression buffers.
+    pub(crate) fn limit_listed_keys(&self, max_bytes: usize) {
+        self.listed_keys.max_bytes.store(max_bytes, Ordering::Relaxed);
     }
 
     /// Returns the limit.

@@ -48,7 +48,8 @@ pub(crate) struct Slot<V> {
     pub(crate) unserialized: bool,
     /// Whether a scan has written the entry to the task's byte store since the last flush.
     pub(crate) written_for_scan: bool,
-    value_len: usize,
+    /// The number of updates since the last flush.
+    updates: u32,
     charged: usize,
     newer: u32,
     older: u32,
@@ -104,7 +105,7 @@ impl<V> Cache<V> {
     }
 
     /// Adds an entry for a key that has none.
-    pub(crate) fn insert(&mut self, key: &[u8], held: Held<V>, value_len: usize) -> u32 {
+    pub(crate) fn insert(&mut self, key: &[u8], held: Held<V>, value_bytes: usize) -> u32 {
         let slot = Slot {
             key: key.into(),
             held,
@@ -113,7 +114,7 @@ impl<V> Cache<V> {
             existed: false,
             unserialized: false,
             written_for_scan: false,
-            value_len,
+            updates: 0,
             charged: 0,
             newer: NONE,
             older: NONE,
@@ -135,7 +136,7 @@ impl<V> Cache<V> {
             slots.get(*at as usize).map_or(0, |slot| hash(&slot.key))
         });
         self.link_newest(at);
-        self.recharge(at, value_len);
+        self.recharge(at, value_bytes);
         at
     }
 
@@ -147,10 +148,10 @@ impl<V> Cache<V> {
         self.slots.get_mut(at as usize)
     }
 
-    /// Notes an update; the entry joins the dirty list at its first one since the last flush.
-    pub(crate) fn mark_dirty(&mut self, at: u32, origin: &RecordContext, timestamp_ms: i64, headers: &Headers) {
+    /// Notes an update; the entry joins the dirty list at its first one since the last flush. Returns the number of those updates.
+    pub(crate) fn mark_dirty(&mut self, at: u32, origin: &RecordContext, timestamp_ms: i64, headers: &Headers) -> u32 {
         let Some(slot) = self.slots.get_mut(at as usize) else {
-            return;
+            return 0;
         };
         if !std::mem::replace(&mut slot.unserialized, true) {
             self.to_serialize.push(at);
@@ -161,9 +162,12 @@ impl<V> Cache<V> {
                 let mut context = origin.without_raw();
                 context.move_to(origin, timestamp_ms, headers);
                 slot.context = Some(context);
+                slot.updates = 0;
                 self.dirty.push(at);
             }
         }
+        slot.updates = slot.updates.wrapping_add(1);
+        slot.updates
     }
 
     /// Starts a flush of the currently dirty entries, in the order they became dirty. Entries dirtied during the flush
@@ -245,11 +249,20 @@ impl<V> Cache<V> {
         None
     }
 
-    /// Updates an entry's memory charge once its serialized length is known.
-    pub(crate) fn recharge(&mut self, at: u32, value_len: usize) {
+    /// Updates an entry's memory charge, given the heap memory of its value.
+    pub(crate) fn recharge(&mut self, at: u32, value_bytes: usize) {
+        self.change_charge(at, value_bytes, |_, new| new);
+    }
+
+    /// Like [`recharge`](Self::recharge), but never lowers the charge.
+    pub(crate) fn raise_charge(&mut self, at: u32, value_bytes: usize) {
+        self.change_charge(at, value_bytes, usize::max);
+    }
+
+    fn change_charge(&mut self, at: u32, value_bytes: usize, choose: impl Fn(usize, usize) -> usize) {
         if let Some(slot) = self.slots.get_mut(at as usize) {
-            slot.value_len = value_len;
-            let charge = ENTRY_OVERHEAD_BYTES + slot.key.len() + size_of::<Slot<V>>() + value_len;
+            let fixed = ENTRY_OVERHEAD_BYTES + slot.key.len() + size_of::<Slot<V>>();
+            let charge = choose(slot.charged, fixed + value_bytes);
             self.charged = self.charged + charge - slot.charged;
             slot.charged = charge;
         }

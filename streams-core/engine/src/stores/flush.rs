@@ -6,7 +6,7 @@ use super::cache::{Cache, Held};
 use super::layout::Layout;
 use super::typed::TypedStore;
 use crate::error::{Error, ProcessResult};
-use crate::processor::{RecordContext, TaskContext};
+use crate::processor::{RecordContext, TaskContext, catch_user};
 use crate::{Change, Headers, Record};
 
 /// A row to write.
@@ -100,7 +100,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             Held::Value(_, time) | Held::Bytes(_, time) => {
                 let headers = cx.current.headers.clone();
                 let len = self.store_and_log(cx, key, held.into(), *time, &headers)?;
-                self.recharge(at, len);
+                self.recharge(at, self.heap_bytes(held, len));
                 Ok(true)
             }
             Held::Absent => {
@@ -238,8 +238,19 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         self.charging(cache, |cache| cache.remove(at));
     }
 
-    pub(super) fn recharge(&self, at: u32, len: usize) {
-        self.charging(&mut self.cache.borrow_mut(), |cache| cache.recharge(at, len));
+    /// Estimates the heap memory of a slot's contents, whose stored form has `len` bytes.
+    pub(super) fn heap_bytes(&self, held: &Held<V>, len: usize) -> usize {
+        match held {
+            Held::Value(value, _) if std::mem::needs_drop::<V>() => {
+                let estimate = catch_user(|| self.value_serde.heap_bytes(value));
+                estimate.ok().flatten().map_or(4 * len, |bytes| bytes.max(len))
+            }
+            _ => len,
+        }
+    }
+
+    pub(super) fn recharge(&self, at: u32, bytes: usize) {
+        self.charging(&mut self.cache.borrow_mut(), |cache| cache.recharge(at, bytes));
     }
 
     /// Changes the cache, and charges the difference in its size to the thread's budget.

@@ -52,6 +52,12 @@ pub trait ManagedStore {
         false
     }
 
+    /// Returns `true` if `flush` will forward changes.
+    #[doc(hidden)]
+    fn forwards_at_flush(&self) -> bool {
+        false
+    }
+
     /// Writes dirty entries to the task's state for readers between two records, without forwarding them.
     ///
     /// # Errors
@@ -216,7 +222,7 @@ pub trait StoreFactory: Send + Sync {
     /// Builds the store so that it forwards each update immediately. Event-time order needs this where the time of a
     /// cache flush could change a result. The default builds it with a cache budget of 0.
     fn build_forwarding_immediately(&self, builder: StoreBuilder) -> Rc<dyn ManagedStore> {
-        let budget = CacheBudget::new(0);
+        let budget = builder.budget.without_caching();
         self.build(StoreBuilder { budget, ..builder })
     }
 

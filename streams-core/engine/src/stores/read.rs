@@ -166,7 +166,10 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 }
                 at
             }
-            None => self.charging(&mut cache, |cache| cache.insert(key, held, len)),
+            None => {
+                let bytes = self.heap_bytes(&held, len);
+                self.charging(&mut cache, |cache| cache.insert(key, held, bytes))
+            }
         };
         Ok(at)
     }

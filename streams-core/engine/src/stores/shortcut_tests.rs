@@ -219,23 +219,40 @@ proptest! {
     }
 
     #[test]
-    fn a_suppress_buffer_its_state_and_its_changelog_agree(cache_bytes in cache_sizes(), steps in steps()) {
+    fn point_lookups_find_the_sequence_number_of_a_scan(rows in 0..70_u32) {
+        let mut cx = context(StoreSpec::window("s", 4 * STEP_MS, true));
+        let id = cx.state.store_id("s").unwrap();
+        for _ in 0..=rows {
+            let next = cx.state.next_window_sequence(id, b"key", 5).unwrap();
+            prop_assert_eq!(cx.state.window_put(id, b"key", 5, Some(b"value")).unwrap(), Some(next));
+        }
+    }
+
+    #[test]
+    fn a_suppress_buffer_its_state_and_its_changelog_agree(
+        cache_bytes in cache_sizes(),
+        key_bytes in prop::sample::select(vec![0, 400, 800, usize::MAX]),
+        steps in steps(),
+    ) {
         let mut cx = context(StoreSpec::key_value("s"));
         let open = |cx: &mut TaskContext| {
-            let buffer = SuppressBuffer::new(logged(cx, cache_bytes), i64::shared(), i64::shared());
+            let base = logged(cx, cache_bytes);
+            base.budget.limit_listed_keys(key_bytes);
+            let buffer = SuppressBuffer::new(base, i64::shared(), i64::shared());
             buffer.load(cx).unwrap();
             buffer
         };
         // By key: the buffer time, the newest value and the value before the first update.
         let (mut buffer, mut model) = (open(&mut cx), BTreeMap::<i64, (i64, i64, i64)>::new());
-        for (value, (operation, key, time_ms, _)) in (0..).zip(steps) {
+        for (value, (operation, key, time_ms, more)) in (0..).zip(steps) {
+            let (key, time_ms) = (3 * key + more, time_ms / 2);
             match operation {
-                0..9 => {
+                0..12 => {
                     let change = Change::new(Some(value), Some(-value));
                     buffer.put(&mut cx, time_ms, Record::new(&key, &change, time_ms)).unwrap();
                     model.entry(key).or_insert((time_ms, value, -value)).1 = value;
                 }
-                9..16 => {
+                12..16 => {
                     let first = model.iter().map(|(key, (time_ms, ..))| (*time_ms, *key)).min();
                     let expected = first.and_then(|(_, key)| model.remove_entry(&key));
                     let released = buffer.release_first(&mut cx).unwrap().map(|it| (it.key, it.change.new, it.change.old));
@@ -246,7 +263,7 @@ proptest! {
                     buffer.flush(&mut cx).unwrap();
                     let log = cx.outbox.iter().map(|record| (record.key.unwrap().to_vec(), record.value.map(<[u8]>::to_vec)));
                     let (log, id) = (BTreeMap::from_iter(log), cx.state.store_id("s").unwrap());
-                    for key in 0..3_i64 {
+                    for key in 0..9_i64 {
                         let logged = log.get(&key.to_be_bytes()[..]).cloned().flatten();
                         prop_assert_eq!(logged.is_some(), model.contains_key(&key));
                         prop_assert_eq!(logged, cx.state.get_vec(id, &key.to_be_bytes()).unwrap());
@@ -257,6 +274,8 @@ proptest! {
                 }
             }
             prop_assert_eq!(buffer.prior(&cx, &key).unwrap(), model.get(&key).map(|(.., prior)| Some(*prior)));
+            prop_assert_eq!((buffer.len(), buffer.first_time_ms()), (model.len(), model.values().map(|it| it.0).min()));
+            prop_assert_eq!(buffer.bytes() == 0, model.is_empty());
         }
     }
 }

@@ -3,9 +3,10 @@
 //! The changelog format is that of Java's `InMemoryTimeOrderedKeyValueChangeBuffer`. The rows are stored in the task's
 //! state, so a restart needs no replay. An update that is released before the next flush is neither stored nor logged.
 
+mod order;
+
 use std::any::Any;
 use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 use std::ops::Bound;
 use std::rc::Rc;
@@ -13,6 +14,7 @@ use std::rc::Rc;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use streams_state::Direction;
 
+use self::order::{Earliest, Entry, Key, Listed};
 use super::bytes::ByteRows;
 use super::managed::{ManagedStore, StoreBuilder};
 use super::own_writes::OwnWrites;
@@ -22,51 +24,21 @@ use crate::processor::{RecordContext, TaskContext};
 use crate::serde::SharedSerde;
 use crate::{Change, Headers, Record};
 
-type Key = Rc<[u8]>;
-
 /// The memory cost of an unwritten value in addition to its size as Java counts it.
 const UNWRITTEN_OVERHEAD_BYTES: usize = size_of::<BufferedValue>() + 64;
-
-/// A buffered key, without its value.
-#[derive(Clone, Copy)]
-struct Entry {
-    time_ms: i64,
-    /// The size as Java counts it.
-    size: usize,
-    /// The hash of the key's row in the task's state, if it has one.
-    stored: Option<u64>,
-    /// Whether the changelog has a row for the key.
-    is_logged: bool,
-}
 
 /// The in-memory part of a buffer.
 #[derive(Default)]
 struct Index {
-    by_time: BTreeSet<(i64, Key)>,
-    by_key: FxHashMap<Key, Entry>,
+    listed: Listed,
+    /// The number and the size of all entries.
+    len: usize,
     bytes: usize,
     /// The keys to log at the next flush.
     dirty: FxHashSet<Key>,
     /// Values that are newer than the task's state. They count towards the cache budget.
     unwritten: FxHashMap<Key, BufferedValue>,
     unwritten_bytes: usize,
-}
-
-impl Index {
-    fn insert(&mut self, key: Key, entry: Entry) {
-        self.bytes += entry.size;
-        match self.by_key.insert(Rc::clone(&key), entry) {
-            Some(before) => self.bytes -= before.size,
-            None => drop(self.by_time.insert((entry.time_ms, key))),
-        }
-    }
-
-    fn take_first(&mut self) -> Option<(Key, Entry)> {
-        let (_, key) = self.by_time.pop_first()?;
-        let entry = self.by_key.remove(&key)?;
-        self.bytes -= entry.size;
-        Some((key, entry))
-    }
 }
 
 /// An update released from the buffer.
@@ -91,6 +63,7 @@ pub struct SuppressBuffer<K, V> {
 impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     /// Creates the buffer for a task.
     pub fn new(base: StoreBuilder, key: SharedSerde<K>, value: SharedSerde<V>) -> Self {
+        base.budget.listed_keys.add_buffer();
         SuppressBuffer {
             own_writes: OwnWrites::new(base.id),
             rows: ByteRows::new(base),
@@ -106,27 +79,90 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     /// Fails if rows cannot be read.
     pub fn load(&self, cx: &mut TaskContext) -> ProcessResult {
         self.own_writes.open(cx);
+        let (mut found, mut len, mut bytes) = (self.earliest(), 0, 0);
+        self.scan_unlisted(cx, &[], |key, entry| {
+            (len, bytes) = (len + 1, bytes + entry.size);
+            found.offer(key, entry);
+            true
+        })?;
+        let mut index = self.index.borrow_mut();
+        (index.len, index.bytes) = (index.len + len, index.bytes + bytes);
+        index.listed.extend(found);
+        Ok(())
+    }
+
+    fn earliest(&self) -> Earliest {
+        Earliest::new(self.rows.base.budget.listed_keys.share() / 2)
+    }
+
+    /// Passes the keys from `from` on that are not listed to `visit`, until it returns `false`.
+    fn scan_unlisted(
+        &self,
+        cx: &mut TaskContext,
+        from: &[u8],
+        mut visit: impl FnMut(&[u8], Entry) -> bool,
+    ) -> ProcessResult {
         let rows = self
             .rows
-            .range(cx, Bound::Unbounded, Bound::Unbounded, Direction::Forward)?;
+            .range(cx, Bound::Included(from), Bound::Unbounded, Direction::Forward)?;
         for row in rows {
             let (key, bytes) = self.rows.state(cx, row)?;
-            let value = self.read(cx, &bytes)?;
-            let entry = Entry {
-                time_ms: value.time_ms,
-                size: size_of_entry(&key, &value),
-                stored: Some(hash(&bytes)),
-                is_logged: true,
-            };
-            self.index.borrow_mut().insert(key.into(), entry);
+            let is_listed = self.index.borrow().listed.by_key.contains_key(&*key);
+            if !is_listed && !visit(&key, self.entry_of(cx, &key, &bytes)?) {
+                break;
+            }
         }
         Ok(())
+    }
+
+    /// Lists the next keys if the buffer's first may not be listed.
+    fn refill(&self, cx: &mut TaskContext) -> ProcessResult {
+        let Some((time_ms, from)) = self.index.borrow().listed.gap() else {
+            return Ok(());
+        };
+        // Keys of one time are released in the store's order. If there are many, as in a window, this scan is short.
+        let mut found = self.earliest();
+        self.scan_unlisted(cx, &from, |key, entry| {
+            if entry.time_ms == time_ms {
+                found.offer(key, entry);
+            }
+            !found.is_full()
+        })?;
+        if !found.is_full() {
+            found = self.earliest();
+            self.scan_unlisted(cx, &[], |key, entry| {
+                found.offer(key, entry);
+                true
+            })?;
+        }
+        self.index.borrow_mut().listed.extend(found);
+        Ok(())
+    }
+
+    fn entry_of(&self, cx: &TaskContext, key: &[u8], row: &[u8]) -> ProcessResult<Entry> {
+        let value = self.read(cx, row)?;
+        Ok(Entry::of_row(value.time_ms, size_of_entry(key, &value), hash(row)))
+    }
+
+    /// Returns the entry of a buffered key, and its value if that had to be read.
+    fn find(&self, cx: &TaskContext, key: &[u8]) -> ProcessResult<Option<(Entry, Option<BufferedValue>)>> {
+        let listed = &self.index.borrow().listed;
+        let entry = listed.by_key.get(key).map(|entry| (*entry, None));
+        if entry.is_some() || listed.complete_until.is_none() {
+            return Ok(entry);
+        }
+        let Some(row) = self.rows.get(cx, key)? else {
+            return Ok(None);
+        };
+        let value = self.read(cx, &row)?;
+        let entry = Entry::of_row(value.time_ms, size_of_entry(key, &value), hash(&row));
+        Ok(Some((entry, Some(value))))
     }
 
     /// Returns the number of buffered keys.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.index.borrow().by_key.len()
+        self.index.borrow().len
     }
 
     /// Returns `true` if the buffer is empty.
@@ -144,7 +180,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     /// Returns the buffer time of the first entry, in ms since the Unix epoch.
     #[must_use]
     pub fn first_time_ms(&self) -> Option<i64> {
-        self.index.borrow().by_time.first().map(|(time, _)| *time)
+        self.index.borrow().listed.first_time_ms()
     }
 
     /// Buffers an update under `time_ms`. If the key is already buffered, its update is replaced, but it keeps its time
@@ -163,10 +199,10 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         let (old, new) = (encode(cx, &record.value.old)?, encode(cx, &record.value.new)?);
         let key = Key::from(key);
         self.accept_raw_writes(cx)?;
-        let before = self.index.borrow().by_key.get(&key).copied();
-        let (prior, time_ms) = match before {
-            Some(before) => (self.take_value(cx, &key, before)?.prior, before.time_ms),
-            None => (old.clone(), time_ms),
+        let (before, prior, time_ms) = match self.find(cx, &key)? {
+            Some((before, Some(value))) => (Some(before), value.prior, before.time_ms),
+            Some((before, None)) => (Some(before), self.take_value(cx, &key, before)?.prior, before.time_ms),
+            None => (None, old.clone(), time_ms),
         };
         let from = cx.record_context();
         let context = StoredContext {
@@ -199,10 +235,10 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         let keys = Vec::from_iter(self.index.borrow().unwritten.keys().cloned());
         for key in keys {
             let stored = self.rows.get(cx, &key)?.map(|bytes| hash(&bytes));
-            let entry = self.index.borrow().by_key.get(&key).copied();
+            let entry = self.index.borrow().listed.by_key.get(&key).copied();
             if let Some(entry) = entry.filter(|entry| entry.stored != stored) {
                 self.take_value(cx, &key, entry)?;
-                self.index.borrow_mut().insert(key, Entry { stored, ..entry });
+                self.index.borrow_mut().listed.insert(key, Entry { stored, ..entry });
             }
         }
         Ok(())
@@ -218,7 +254,9 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             // A dirty key without an entry was released, and its tombstone has not been logged yet.
             is_logged: before.map_or(was_dirty, |before| before.is_logged),
         };
-        index.insert(Rc::clone(&key), entry);
+        index.len += usize::from(before.is_none());
+        index.bytes = (index.bytes + entry.size).saturating_sub(before.map_or(0, |before| before.size));
+        index.listed.insert(Rc::clone(&key), entry);
         index.unwritten.insert(key, value);
         index.unwritten_bytes += entry.size + UNWRITTEN_OVERHEAD_BYTES;
         self.rows.base.budget.charge(0, entry.size + UNWRITTEN_OVERHEAD_BYTES);
@@ -246,6 +284,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             value.encode(&mut bytes).map_err(|e| self.rows.corrupted(cx, e))?;
             self.own_writes.run(cx, |cx| self.rows.put(cx, &key, Some(&bytes)))?;
             index
+                .listed
                 .by_key
                 .entry(key)
                 .and_modify(|entry| entry.stored = Some(hash(&bytes)));
@@ -259,14 +298,18 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     /// Fails if the entry cannot be read or deleted.
     pub fn release_first(&self, cx: &mut TaskContext) -> ProcessResult<Option<Released<K, V>>> {
         self.accept_raw_writes(cx)?;
-        let Some((key, entry)) = self.index.borrow_mut().take_first() else {
+        let Some((key, entry)) = self.index.borrow_mut().listed.take_first() else {
             return Ok(None);
         };
+        let mut index = self.index.borrow_mut();
+        (index.len, index.bytes) = (index.len.saturating_sub(1), index.bytes.saturating_sub(entry.size));
+        drop(index);
         self.measure();
         let waiting = self.take_value(cx, &key, entry)?;
         if entry.stored.is_some() {
             self.own_writes.run(cx, |cx| self.rows.put(cx, &key, None))?;
         }
+        self.refill(cx)?;
         let typed_key = self.rows.decode(cx, &*self.key, &key)?;
         match entry.is_logged {
             true => self.index.borrow_mut().dirty.insert(key),
@@ -305,11 +348,11 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
             return Ok(None);
         };
         self.accept_raw_writes(cx)?;
-        let index = self.index.borrow();
-        if !index.by_key.contains_key(key.as_slice()) {
+        let Some((_, stored)) = self.find(cx, &key)? else {
             return Ok(None);
-        }
-        let prior = match index.unwritten.get(key.as_slice()) {
+        };
+        let index = self.index.borrow();
+        let prior = match stored.as_ref().or(index.unwritten.get(key.as_slice())) {
             Some(value) => value.prior.clone(),
             None => self.stored_value(cx, &key)?.prior,
         };
@@ -359,8 +402,13 @@ impl<K: 'static, V: 'static> ManagedStore for SuppressBuffer<K, V> {
                 Some(row) => self.rows.log(cx, &key, Some(&row), now_ms, &version)?,
                 None => self.rows.log(cx, &key, None, now_ms, Headers::empty())?,
             }
-            index.by_key.entry(key).and_modify(|entry| entry.is_logged = true);
+            index
+                .listed
+                .by_key
+                .entry(key)
+                .and_modify(|entry| entry.is_logged = true);
         }
+        index.listed.shrink(self.rows.base.budget.listed_keys.share());
         Ok(())
     }
 
@@ -384,6 +432,8 @@ impl<K: 'static, V: 'static> ManagedStore for SuppressBuffer<K, V> {
 
 impl<K, V> Drop for SuppressBuffer<K, V> {
     fn drop(&mut self) {
-        self.rows.base.budget.charge(self.index.get_mut().unwritten_bytes, 0);
+        let budget = &self.rows.base.budget;
+        budget.charge(self.index.get_mut().unwritten_bytes, 0);
+        budget.listed_keys.remove_buffer();
     }
 }

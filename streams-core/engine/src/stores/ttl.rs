@@ -26,6 +26,8 @@ pub const DIES_AT_HEADER: &str = crate::codec::row_pack::EXPIRY_HEADER;
 
 /// A commit removes at most this many expired rows more than it writes. The others wait, invisible, for the next one.
 const EXTRA_REMOVALS: usize = 10_000;
+/// The expiry index is read at least once in this much stream time, which finds the rows of raw writes.
+const CHECK_EVERY_MS: i64 = 60_000;
 
 /// Returns the expiry time of a changelog record's row, if the record specifies one.
 pub(crate) fn dies_at(record: &FetchedRecord<'_>) -> Option<i64> {
@@ -44,6 +46,8 @@ pub struct TtlStore<K, V> {
     buffer: RefCell<Vec<u8>>,
     /// No row expires before this time. The store is recreated after an abort.
     earliest_ms: Cell<i64>,
+    /// When the expiry index is read next.
+    due_ms: Cell<i64>,
     /// The number of rows written since the last flush.
     written: Cell<usize>,
     /// The last key that had no row, not even an expired one, and the state's write count at that time.
@@ -65,6 +69,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             ttl_ms,
             buffer: RefCell::default(),
             earliest_ms: Cell::new(0),
+            due_ms: Cell::new(0),
             written: Cell::new(0),
             absent: Cell::new(None),
             open_pack: RefCell::default(),
@@ -165,6 +170,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             })?;
             if present {
                 self.earliest_ms.set(self.earliest_ms.get().min(dies_at_ms));
+                self.due_ms.set(self.due_ms.get().min(dies_at_ms));
                 self.written.set(self.written.get() + 1);
             }
             self.log(cx, &key, plain, (timestamp_ms, dies_at_ms))?;
@@ -215,13 +221,13 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         };
         let (task, id, now_ms) = (cx.task(), self.base.id, cx.stream_time_ms());
         let (mut row, mut is_absent) = (None, false);
-        let rows = cx.state().expiring(id).map_err(|source| Error::state(task, source))?;
-        rows.get(&key, &mut |found| {
-            is_absent = found.is_none();
-            let living = found.filter(|(_, dies_at_ms)| *dies_at_ms > now_ms);
-            row = living.map(|(row, _)| decode(&self.value, &self.base.topic, row));
-        })
-        .map_err(|source| Error::state(task, source))?;
+        self.with_rows(cx, |rows| {
+            rows.get(&key, &mut |found| {
+                is_absent = found.is_none();
+                let living = found.filter(|(_, dies_at_ms)| *dies_at_ms > now_ms);
+                row = living.map(|(row, _)| decode(&self.value, &self.base.topic, row));
+            })
+        })?;
         self.absent.set(is_absent.then(|| (key, cx.state.write_count(id))));
         meter.done(StoreOp::Get, started);
         row.transpose()
@@ -240,11 +246,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
         direction: Direction,
     ) -> ProcessResult<TtlIter<K, V>> {
         let (from, to) = (self.bound(cx, from)?, self.bound(cx, to)?);
-        let (task, id) = (cx.task(), self.base.id);
-        let mut rows = cx.state().expiring(id).map_err(|source| Error::state(task, source))?;
-        let rows = rows
-            .range(from.as_deref(), to.as_deref(), direction)
-            .map_err(|source| Error::state(task, source))?;
+        let rows = self.with_rows(cx, |rows| rows.range(from.as_deref(), to.as_deref(), direction))?;
         Ok(TtlIter {
             rows,
             now_ms: cx.stream_time_ms(),
@@ -252,7 +254,7 @@ impl<K: 'static, V: 'static> TtlStore<K, V> {
             value: self.value.clone(),
             topic: self.base.topic.clone(),
             store: self.base.name.clone(),
-            task,
+            task: cx.task(),
             _open: OpenIterator::new(&self.base.meter),
         })
     }
@@ -282,18 +284,27 @@ impl<K: 'static, V: 'static> ManagedStore for TtlStore<K, V> {
     }
 
     fn flush(&self, cx: &mut TaskContext) -> ProcessResult {
-        let (task, id, now_ms) = (cx.task(), self.base.id, cx.outlived(TaskContext::stream_time_ms));
+        let (task, now_ms) = (cx.task(), cx.outlived(TaskContext::stream_time_ms));
         self.close_pack(cx)?;
         self.expire_packs(cx, now_ms)?;
-        let mut rows = cx.state().expiring(id).map_err(|source| Error::state(task, source))?;
-        let expired = rows.expired_between(self.earliest_ms.get(), now_ms);
-        let mut expired = expired.map_err(|source| Error::state(task, source))?;
-        for key in expired.by_ref().take(EXTRA_REMOVALS + self.written.take()) {
+        let mut removals = EXTRA_REMOVALS + self.written.take();
+        if now_ms < self.due_ms.get() {
+            return Ok(());
+        }
+        let until_ms = now_ms.saturating_add(CHECK_EVERY_MS);
+        let mut keys = self.with_rows(cx, |rows| rows.expired_between(self.earliest_ms.get(), until_ms))?;
+        self.due_ms.set(until_ms);
+        while let Some(key) = keys.next() {
             let key = key.map_err(|source| Error::state(task, source))?;
+            if keys.reached_ms() > now_ms || removals == 0 {
+                self.due_ms.set(keys.reached_ms());
+                break;
+            }
+            removals -= 1;
             self.with_rows(cx, |rows| rows.put(&key, None, 0))?;
             self.log(cx, &key, None, (now_ms, 0))?;
         }
-        self.earliest_ms.set(expired.reached_ms());
+        self.earliest_ms.set(keys.reached_ms().min(now_ms));
         Ok(())
     }
 

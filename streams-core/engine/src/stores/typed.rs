@@ -19,7 +19,7 @@ use crate::error::{Error, ProcessResult};
 use crate::metrics::meters::StoreOp;
 use crate::processor::TaskContext;
 use crate::serde::{SerdeError, SharedSerde};
-use crate::{Change, Record};
+use crate::{Change, Headers, Record};
 
 /// The outcome of an update.
 #[derive(Debug)]
@@ -195,6 +195,34 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         })
     }
 
+    /// Writes a row without reading or caching it, for rows that are rarely read. The store must have no listener.
+    ///
+    /// # Errors
+    /// Fails if the row cannot be written.
+    #[doc(hidden)]
+    pub fn put_uncached(&self, cx: &mut TaskContext, key: &L::Key, value: V, timestamp_ms: i64) -> ProcessResult {
+        let Some(bytes) = self.encode(cx, key)? else {
+            return Ok(());
+        };
+        let is_cached = self.cache.borrow_mut().find(&bytes).is_some();
+        let written = match is_cached {
+            true => self
+                .put(cx, key, Some(value), Record::new(&(), &(), timestamp_ms))
+                .map(drop),
+            false => self
+                .store_and_log(
+                    cx,
+                    &bytes,
+                    Row::Value(&value, timestamp_ms),
+                    timestamp_ms,
+                    Headers::empty(),
+                )
+                .map(drop),
+        };
+        *self.key_buffer.borrow_mut() = bytes;
+        written
+    }
+
     fn update_cached<KR: ?Sized, VR: ?Sized>(
         &self,
         cx: &mut TaskContext,
@@ -223,7 +251,12 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 if let Some(slot) = cache.slot_mut(at) {
                     slot.held = after.map_or(Held::Absent, |after| Held::Value(after.value, after.timestamp_ms));
                 }
-                cache.mark_dirty(at, cx.record_context(), timestamp_ms, record.headers);
+                let updates = cache.mark_dirty(at, cx.record_context(), timestamp_ms, record.headers);
+                // The flush measures the value. Until then, a new or growing one must count too.
+                if std::mem::needs_drop::<V>() && (!had_row || (updates >= 16 && updates.is_power_of_two())) {
+                    let bytes = cache.slot(at).map_or(0, |slot| self.heap_bytes(&slot.held, 0));
+                    self.charging(&mut cache, |cache| cache.raise_charge(at, bytes));
+                }
                 meter.done(StoreOp::Put, started);
                 Ok(Update::Deferred)
             }
@@ -365,6 +398,10 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
 
     fn is_dirty(&self) -> bool {
         self.cache.borrow().is_dirty()
+    }
+
+    fn forwards_at_flush(&self) -> bool {
+        self.is_cached() && self.is_dirty() && self.listener.borrow().is_some()
     }
 
     fn show_dirty(&self, cx: &mut TaskContext) -> ProcessResult {

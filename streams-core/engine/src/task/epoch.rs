@@ -105,6 +105,7 @@ impl Task {
         // Records processed from now on belong to the next epoch, even while this one is being committed.
         self.touched = false;
         self.cx.commit_requested = false;
+        self.cx.source.has_results = false;
         Ok(TaskEpoch {
             offsets: offsets.into_iter().map(|(offset, _)| offset).collect(),
             operator_times,
@@ -246,7 +247,7 @@ impl Task {
         self.ahead = false;
         self.order
             .iter_mut()
-            .for_each(|order| order.committed(epoch.progress.clone()));
+            .for_each(|order| order.committed(epoch.progress.clone(), &self.queues, &epoch.offsets));
         self.cx.clocks_committed(&epoch.operator_times, epoch.stream_time_ms);
         for offset in &epoch.offsets {
             if let Some(queue) = self.queue_of(&offset.topic_partition) {

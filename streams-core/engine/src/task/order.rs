@@ -71,6 +71,8 @@ struct Input {
     rejecting_since_ms: Option<i64>,
     /// For an input topic: an offset, and when the records below it had been written.
     written: Option<(i64, Written)>,
+    /// The committed offset and its metadata.
+    committed: Option<(i64, String)>,
     /// It had no committed offset, so the records that it has at the start are history.
     is_new: bool,
 }
@@ -177,6 +179,7 @@ impl Order {
                 written: queue
                     .committed
                     .zip(input.metadata().and_then(|metadata| metadata.written())),
+                committed: input.committed.clone(),
                 is_new: input.committed.is_none(),
             });
             if order.ordered_topics.contains(topic) {
@@ -223,14 +226,11 @@ impl Order {
 
     /// Returns the index of an input that can still deliver a record before the given head.
     fn blocker(&self, queues: &[PartitionQueue], (time_ms, rank, first): (i64, i64, usize)) -> Option<usize> {
-        let offset = queues
-            .get(first)?
-            .head()
-            .map(|(batch, index)| offset_of(batch, index))?;
+        let (batch, index) = queues.get(first).filter(|_| queues.len() > 1)?.head()?;
         let blocks = |(at, other_rank, queue): &(usize, i64, &PartitionQueue)| {
             let is_after = |other_ms| (other_ms, *other_rank) >= (time_ms, rank);
             let is_passed = |(watermark_ms, polled): (i64, &Polled)| {
-                is_after(watermark_ms) && polled.ends.get(first).is_some_and(|end| offset < *end)
+                is_after(watermark_ms) && polled.ends.get(first).is_some_and(|end| offset_of(batch, index) < *end)
             };
             !is_after(queue.source_time_ms()) && !self.polled(*at, queue).is_some_and(is_passed)
         };

@@ -4,17 +4,19 @@
 //! unprocessed one, and a cursor that identifies the [`Processed`] records above it. A full buffer evicts its latest
 //! records and rereads them later. It never pauses its partition, because the slowest writer's records may come last.
 
+mod runs;
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
+use self::runs::Runs;
 use crate::TaskId;
 use crate::codec::pack::Address;
 use crate::codec::{Pending, Processed, SOURCE_TIME_HEADER, SourceTime};
 use crate::error::{Error, ProcessResult};
-use crate::fetch::{PartitionBatch, PartitionId};
+use crate::fetch::{MAX_BATCH_BYTES, PartitionBatch, PartitionId};
 
 /// Released records are copied into batches of this size, so that their memory is freed as they are processed.
 const CHUNK_RECORDS: usize = 1_000;
@@ -62,7 +64,7 @@ struct Released {
 }
 
 pub(crate) struct ReorderBuffer {
-    records: BTreeMap<Key, Stored>,
+    records: Runs,
     /// The batches of those records, each with its lowest offset.
     batches: Vec<(Rc<PartitionBatch>, i64)>,
     /// The next offset to arrive.
@@ -93,7 +95,7 @@ impl ReorderBuffer {
             key: (UNORDERED, Address::whole(0)),
         });
         ReorderBuffer {
-            records: BTreeMap::new(),
+            records: Runs::default(),
             batches: Vec::new(),
             read_to: start_offset,
             writers: writers.into_iter().map(|writer| (writer, i64::MIN)).collect(),
@@ -199,19 +201,17 @@ impl ReorderBuffer {
 
     /// Releases the records before `watermark_ms`, up to the first whose offset is not below `end`.
     fn release_below(&mut self, watermark_ms: i64, end: i64, ready: &mut Vec<Stored>) {
-        while let Some(first) = self.records.first_entry() {
-            let key @ (time, address) = *first.key();
-            if time.time_ms >= watermark_ms || address.offset >= end {
-                return;
-            }
-            ready.push(first.remove());
+        let stays = |(time, address): &Key| time.time_ms >= watermark_ms || address.offset >= end;
+        for (key @ (_, address), record) in self.records.take_until(stays) {
+            ready.push(record);
             self.released_to = Processed {
                 last: self.released_to.last.max(address),
                 key,
             };
             self.note_released(key, false);
         }
-        self.wants_rewind |= self.forgotten.is_some_and(|((time, _), _)| time.time_ms < watermark_ms);
+        let is_due = self.forgotten.is_some_and(|((time, _), _)| time.time_ms < watermark_ms);
+        self.wants_rewind |= is_due && self.records.first().is_none();
     }
 
     fn note_released(&mut self, (time, _): Key, is_out_of_order: bool) {
@@ -225,7 +225,7 @@ impl ReorderBuffer {
     /// Keeps the earliest records that fit into `keep_bytes`, at least one, in separate batches.
     fn shrink(&mut self, keep_bytes: usize) -> ProcessResult {
         let (mut kept, mut bytes) = (Vec::new(), 0);
-        for (key, (batch, index)) in std::mem::take(&mut self.records) {
+        for (key, (batch, index)) in self.records.take_until(|_| false) {
             let parts = [batch.key(index), batch.value(index)].into_iter();
             let parts = parts.chain(batch.headers(index).map(|(_, value)| value));
             bytes += 2 * ENTRY_BYTES + parts.flatten().map(<[u8]>::len).sum::<usize>();
@@ -240,9 +240,9 @@ impl ReorderBuffer {
         let mut keys = keys.into_iter();
         self.batches.clear();
         for batch in copy(&stored, true)?.into_iter().map(Rc::new) {
-            let records = (0..batch.len()).zip(keys.by_ref());
-            self.records
-                .extend(records.map(|(index, key)| (key, (Rc::clone(&batch), index))));
+            for (index, key) in (0..batch.len()).zip(keys.by_ref()) {
+                self.records.insert(key, (Rc::clone(&batch), index));
+            }
             let lowest = (0..batch.len()).map(|index| offset_of(&batch, index)).min();
             self.batches.extend(lowest.map(|lowest| (batch, lowest)));
         }
@@ -257,7 +257,7 @@ impl ReorderBuffer {
     /// Prepares to read the forgotten records again, and returns the offset to fetch from.
     pub(crate) fn rewind(&mut self) -> i64 {
         self.read_to = self.lowest_unreleased_offset();
-        self.records.clear();
+        self.records = Runs::default();
         self.batches.clear();
         self.writers.values_mut().for_each(|time_ms| *time_ms = i64::MIN);
         (self.forgotten, self.polled, self.wants_rewind) = (None, None, false);
@@ -310,8 +310,7 @@ impl ReorderBuffer {
     }
 
     fn lowest_unreleased_ms(&self) -> i64 {
-        let first = self.records.keys().next().copied();
-        let first = first.or(self.forgotten.map(|(key, _)| key));
+        let first = self.records.first().or(self.forgotten.map(|(key, _)| key));
         first.map_or(i64::MAX, |(time, _)| time.time_ms)
     }
 
@@ -334,7 +333,7 @@ impl ReorderBuffer {
 
     /// Returns whether records wait to be released.
     pub(crate) fn is_waiting(&self) -> bool {
-        !self.records.is_empty() || self.forgotten.is_some()
+        self.records.first().is_some() || self.forgotten.is_some()
     }
 
     pub(crate) fn bytes(&self) -> usize {
@@ -350,7 +349,11 @@ pub(super) fn offset_of(batch: &PartitionBatch, index: usize) -> i64 {
 
 /// Copies records into new batches, with or without their source-time header.
 fn copy(records: &[Stored], keeps_header: bool) -> ProcessResult<Vec<PartitionBatch>> {
-    let mut batches = vec![PartitionBatch::with_capacity(PartitionId(0), 0, records.len(), 0)];
+    let parts = records
+        .iter()
+        .flat_map(|(batch, index)| [batch.key(*index), batch.value(*index)]);
+    let bytes = parts.flatten().map(<[u8]>::len).sum::<usize>().min(MAX_BATCH_BYTES);
+    let mut batches = vec![PartitionBatch::with_capacity(PartitionId(0), 0, records.len(), bytes)];
     for record in records.iter().filter_map(|(batch, index)| batch.get(*index)) {
         let push = |batch: &mut PartitionBatch| {
             let headers = record.headers.clone();

@@ -81,6 +81,10 @@ impl<T: Serialize + DeserializeOwned + 'static> Serde<T> for Json<T> {
         from_json(bytes.ok_or_else(null_of::<T>)?)
     }
 
+    fn heap_bytes(&self, value: &T) -> Option<usize> {
+        super::heap_size(value)
+    }
+
     fn format(&self) -> String {
         "json".to_owned()
     }

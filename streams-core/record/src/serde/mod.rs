@@ -2,6 +2,7 @@
 
 mod change;
 mod format;
+mod heap_size;
 mod json;
 mod json_value;
 mod list;
@@ -21,6 +22,8 @@ use std::sync::Arc;
 
 pub use change::ChangeSerde;
 pub use format::{Format, short_type_name};
+#[doc(hidden)]
+pub use heap_size::heap_size;
 pub use json::Json;
 pub use list::List;
 pub use option::OptionSerde;
@@ -120,6 +123,12 @@ pub trait Serde<T>: Send + Sync + 'static {
     /// Returns the serialized size in bytes, if it is fixed. Lists of such elements are packed. Java recognizes them by
     /// class: short, integer, long, float, double and UUID.
     fn list_element_size(&self) -> Option<usize> {
+        None
+    }
+
+    /// Estimates the heap memory that a value owns, for the limit of the caches. Without an estimate, a cache assumes four
+    /// times the serialized length.
+    fn heap_bytes(&self, _value: &T) -> Option<usize> {
         None
     }
 

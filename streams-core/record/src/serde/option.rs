@@ -57,6 +57,10 @@ impl<T, S: Serde<T>> Serde<Option<T>> for OptionSerde<S> {
         self.0.list_element_size()
     }
 
+    fn heap_bytes(&self, value: &Option<T>) -> Option<usize> {
+        value.as_ref().map_or(Some(0), |value| self.0.heap_bytes(value))
+    }
+
     fn format(&self) -> String {
         self.0.format()
     }

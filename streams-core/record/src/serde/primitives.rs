@@ -174,6 +174,10 @@ macro_rules! as_is {
                 refill(into, bytes)
             }
 
+            fn heap_bytes(&self, value: &$type) -> Option<usize> {
+                Some(value.len())
+            }
+
             format_name!($format);
         }
 

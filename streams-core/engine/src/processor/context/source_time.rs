@@ -40,6 +40,8 @@ pub(crate) struct SourceClock {
     pub(crate) effective_ms: Option<i64>,
     /// The memory that the task's records in ordered topics take in reorder buffers, summed over its life.
     pub(crate) written_bytes: u64,
+    /// The open epoch has output for a topic that is not ordered.
+    pub(crate) has_results: bool,
     /// See [`TaskContext::restamp_rejected_outputs`].
     restamps_outputs: bool,
     followers: Vec<Follower>,
@@ -55,6 +57,7 @@ impl Default for SourceClock {
             latest_ms: i64::MAX,
             effective_ms: None,
             written_bytes: 0,
+            has_results: false,
             restamps_outputs: false,
             followers: Vec::new(),
         }

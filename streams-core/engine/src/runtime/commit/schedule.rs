@@ -74,7 +74,10 @@ impl StreamThreadCore {
     }
 
     fn adaptive_pause_ms(&self) -> i64 {
-        self.commit.pace.pause_ms(self.settings.commit_pipelined)
+        match self.can_commit_wait() {
+            true => self.settings.commit_interval_ms,
+            false => self.commit.pace.pause_ms(self.settings.commit_pipelined),
+        }
     }
 
     /// Call this after a transaction has ended and been applied. If the next one must wait for its markers, `watch` is
@@ -147,6 +150,7 @@ impl StreamThreadCore {
     /// from record to reader 24 instead of 32 ms, for the same CPU time). Returns `false` after slow user code caused a
     /// transaction timeout, because that code would run inside an open transaction again.
     fn is_commit_near(&self) -> bool {
-        self.settings.commit_adaptive && self.is_caught_up() && self.commit.epoch_size.limit().is_none()
+        let is_early = self.settings.commit_adaptive && self.is_caught_up() && !self.can_commit_wait();
+        is_early && self.commit.epoch_size.limit().is_none()
     }
 }

@@ -18,7 +18,7 @@ impl StreamThreadCore {
     /// Fails if a partition can no longer be read.
     pub fn accept(&mut self, fetched: &mut Vec<Fetched>) -> ProcessResult {
         self.processing.fetched_records = fetched.iter().map(Fetched::records).sum();
-        let max_buffer_bytes = self.partition_share_bytes().min(self.topology.time.max_buffer_bytes);
+        let max_buffer_bytes = self.reorder_share_bytes().min(self.topology.time.max_buffer_bytes);
         for item in fetched.drain(..) {
             match item {
                 Fetched::Records(batch) => match self.owner(batch.partition, batch.incarnation) {
@@ -66,6 +66,15 @@ impl StreamThreadCore {
 
     fn partition_share_bytes(&self) -> usize {
         self.settings.max_uncommitted_bytes / self.partitions.len().max(1)
+    }
+
+    /// Writers pause at half of this until a commit and a poll have passed, so small buffers cost throughput.
+    fn reorder_share_bytes(&self) -> usize {
+        let buffers: usize = self
+            .order
+            .as_ref()
+            .map_or(0, |_| self.running().map(Task::reorder_buffers).sum());
+        self.settings.max_uncommitted_bytes.saturating_mul(2) / buffers.max(1)
     }
 
     /// Returns the step that rewinds a partition whose reorder buffer has forgotten records.

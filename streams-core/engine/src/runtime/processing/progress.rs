@@ -29,7 +29,8 @@ const SLOW_POLL_MS: i64 = 1_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ProgressRequest {
-    /// Partitions whose committed offsets are read first. Offsets of open transactions do not count.
+    /// Partitions whose committed offsets are read first. Offsets of open transactions do not count. The thread leaves out those
+    /// that it knows.
     pub committed: Vec<TopicPartition>,
     /// Partitions whose high watermarks are read afterwards.
     pub ends: Vec<TopicPartition>,
@@ -54,6 +55,8 @@ pub(in crate::runtime) struct ProgressPolls {
     is_running: bool,
     /// Polls that start earlier do not advance time.
     trusted_from_ms: i64,
+    /// The committed offsets of the thread's own tasks at the start of the running poll.
+    known: Vec<(TopicPartition, i64, String)>,
     /// By sub-topology.
     upstream: BTreeMap<(u32, Awaited), Upstream>,
 }
@@ -134,8 +137,8 @@ impl StreamThreadCore {
             .flat_map(|task| [task.progress_interval_ms(), task.watermark_interval_ms()])
             .flatten()
             .min()?;
-        let is_early =
-            (self.processing.progress.last_started_ms).is_some_and(|started_ms| now_ms - started_ms < interval_ms);
+        let is_early = (self.processing.progress.last_started_ms)
+            .is_some_and(|started_ms| now_ms < self.next_poll_ms(started_ms, interval_ms));
         if is_early || self.processing.progress.is_running {
             return None;
         }
@@ -145,7 +148,8 @@ impl StreamThreadCore {
     /// Returns when the next poll for watermarks is due. The end of a running poll wakes the thread.
     pub(super) fn next_watermark_poll_ms(&self) -> Option<i64> {
         let polls = Some(&self.processing.progress).filter(|polls| self.order.is_some() && !polls.is_running)?;
-        Some(polls.last_started_ms? + self.running().filter_map(Task::watermark_interval_ms).min()?)
+        let interval_ms = self.running().filter_map(Task::watermark_interval_ms).min()?;
+        Some(self.next_poll_ms(polls.last_started_ms?, interval_ms))
     }
 
     /// Starts a poll whether or not one is due. Returns `None` if no task needs one.
@@ -180,8 +184,15 @@ impl StreamThreadCore {
             self.processing.progress.last_started_ms,
             self.processing.progress.is_running,
         ) = (Some(now_ms), true);
+        let (ends, mut known) = (ends.union(&committed).cloned().collect(), Vec::new());
+        for (partition, offset) in self.running().flat_map(Task::known_offsets) {
+            if committed.remove(partition) {
+                known.extend(offset.clone().map(|(offset, text)| (partition.clone(), offset, text)));
+            }
+        }
+        self.processing.progress.known = known;
         Some(ProgressRequest {
-            ends: ends.union(&committed).cloned().collect(),
+            ends,
             committed: committed.into_iter().collect(),
         })
     }
@@ -214,7 +225,12 @@ impl StreamThreadCore {
                 .map_or(RECONNECT_MS, |_| RECONNECT_MS.min(2 * took_ms));
             polls.trusted_from_ms = polls.trusted_from_ms.max(finished_ms + pause_ms);
         }
-        let Some(response) = response else { return Ok(()) };
+        let Some(mut response) = response else { return Ok(()) };
+        // An empty response says that nothing is known.
+        for (partition, offset, metadata) in polls.known.drain(..).filter(|_| !response.ends.is_empty()) {
+            response.committed.insert(partition.clone(), offset);
+            response.metadata.insert(partition, metadata);
+        }
         let mut is_trusted = started_ms >= polls.trusted_from_ms;
         self.update_watermarks(&response, is_trusted.then_some(started_ms), finished_ms)?;
         let (

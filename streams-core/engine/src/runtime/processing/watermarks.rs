@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use super::progress::ProgressResponse;
+use super::steps::Writer;
 use crate::codec::CommitMetadata;
 use crate::error::ProcessResult;
 use crate::runtime::core::StreamThreadCore;
@@ -112,9 +113,10 @@ impl StreamThreadCore {
         let Some(order) = self.order.clone() else { return Ok(()) };
         let (mut writers, mut idle, mut ends) = (BTreeMap::<TaskId, i64>::new(), BTreeMap::new(), BTreeMap::new());
         let (mut highest, mut of_topics) = (BTreeMap::<u32, i64>::new(), BTreeMap::new());
-        let mut slowest_inputs = BTreeMap::new();
+        let (mut slowest_inputs, mut with_readers) = (BTreeMap::new(), Vec::new());
         let delivered_ms = trusted_ms.map(|now_ms| now_ms.saturating_sub(self.topology.time.max_input_delay_ms));
-        let written_until_ms = trusted_ms.and_then(|now_ms| self.written_until_ms(now_ms));
+        let log_time = trusted_ms.and_then(|now_ms| Some((self.written_until_ms(now_ms)?, now_ms)));
+        let written_until_ms = log_time.map(|(time_ms, now_ms)| self.stepped_ms(time_ms, now_ms));
         // In log time, a partition need not stand still: whatever is written later has a later source time.
         let (is_log_time, delivered_ms) = match self.cutover_ms() {
             Some(cutover_ms) => (written_until_ms >= Some(cutover_ms), written_until_ms.and(delivered_ms)),
@@ -185,7 +187,22 @@ impl StreamThreadCore {
                 slowest = slowest.into_iter().chain([(input_ms, input)]).min();
             }
             slowest_inputs.extend(slowest.map(|(_, input)| (*task, input.clone())));
-            writers.insert(*task, committed_ms.max(timer_ms.min(inputs_ms)));
+            let watermark_ms = committed_ms.max(timer_ms.min(inputs_ms));
+            writers.insert(*task, watermark_ms);
+            let written = self
+                .plan
+                .subtopology(task.subtopology)
+                .map(|sub| &sub.repartition_sinks);
+            if written.is_some_and(|topics| !topics.is_disjoint(&order.ordered_topics)) {
+                with_readers.push(Writer {
+                    id: *task,
+                    watermark_ms,
+                    is_waiting: Some(watermark_ms) == written_until_ms,
+                });
+            }
+        }
+        if let Some((time_ms, started_ms)) = log_time.filter(|_| is_log_time) {
+            self.observe_writers(&with_readers, time_ms, started_ms);
         }
         let watermarks = Watermarks {
             ends: Rc::new(ends),

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use super::{Next, Watermarks};
+use crate::TopicPartition;
 use crate::codec::TaskProgress;
 use crate::error::ProcessResult;
 use crate::fetch::PartitionId;
@@ -212,6 +213,18 @@ impl Task {
         self.order.as_ref().map(|order| order.progress(&self.cx, &self.queues))
     }
 
+    /// Returns the committed offsets and their metadata that a progress poll need not read, because the task knows them.
+    pub(crate) fn known_offsets(&self) -> impl Iterator<Item = (&TopicPartition, &Option<(i64, String)>)> {
+        self.order
+            .iter()
+            .flat_map(|order| order.committed_offsets(&self.queues))
+    }
+
+    /// Returns whether the next commit can publish more than state and records of ordered topics.
+    pub(crate) fn has_results(&self) -> bool {
+        self.cx.source.has_results || (self.touched && self.stores.iter().any(|store| store.forwards_at_flush()))
+    }
+
     /// Returns whether the task's progress differs from the committed one, which other tasks may be waiting for.
     pub(crate) fn has_new_progress(&self) -> bool {
         self.order
@@ -262,6 +275,10 @@ impl Task {
         order.peer_input = slowest.and_then(|peer| watermarks.slowest_inputs.get(&peer).cloned());
         order.unblock();
         Ok(())
+    }
+
+    pub(crate) fn reorder_buffers(&self) -> usize {
+        self.queues.iter().filter(|queue| queue.reorder.is_some()).count()
     }
 
     /// Returns a partition that must be fetched again from an earlier offset.

@@ -1,10 +1,11 @@
 //! What an ordered task commits for the tasks downstream: its progress, and the state of each input.
 
 use super::Order;
+use crate::TopicPartition;
 use crate::codec::{CommitMetadata, Pending, TaskProgress, Written};
 use crate::processor::TaskContext;
-use crate::task::TaskInput;
 use crate::task::queue::PartitionQueue;
+use crate::task::{CommittedOffset, TaskInput};
 
 /// The parts of a commit that other tasks wait for.
 #[derive(Clone, Debug)]
@@ -73,7 +74,27 @@ impl Order {
         })
     }
 
-    pub(in crate::task) fn committed(&mut self, report: Option<Reported>) {
+    /// Returns each input's committed offset and metadata, unless the group may have others.
+    pub(in crate::task) fn committed_offsets<'a>(
+        &'a self,
+        queues: &'a [PartitionQueue],
+    ) -> impl Iterator<Item = (&'a TopicPartition, &'a Option<(i64, String)>)> {
+        let known = queues.iter().zip(&self.inputs);
+        let known = known.filter(|(queue, _)| !queue.start_is_uncommitted);
+        known.map(|(queue, input)| (&queue.topic_partition, &input.committed))
+    }
+
+    pub(in crate::task) fn committed(
+        &mut self,
+        report: Option<Reported>,
+        queues: &[PartitionQueue],
+        offsets: &[CommittedOffset],
+    ) {
+        for (queue, input) in queues.iter().zip(&mut self.inputs) {
+            if let Some(new) = offsets.iter().find(|new| new.topic_partition == queue.topic_partition) {
+                input.committed = Some((new.offset, new.metadata.clone()));
+            }
+        }
         self.highest_ms = report
             .as_ref()
             .map_or(self.highest_ms, |report| report.progress.highest_ms);

@@ -80,7 +80,7 @@ fn update(core: &mut StreamThreadCore, counts: BTreeMap<String, i32>) {
     core.set_topics(Arc::new(topics));
 }
 
-/// The partition counts of the upstream topics, read at the end of a progress poll. A poll that missed a new partition
+/// The partition counts of the polled topics, read at the end of a progress poll. A poll that missed a new partition
 /// would let time pass that partition's records.
 #[derive(Debug, Default)]
 pub(super) struct PolledCounts(BTreeMap<String, i32>);
@@ -88,7 +88,7 @@ pub(super) struct PolledCounts(BTreeMap<String, i32>);
 impl PolledCounts {
     /// Reads the counts. Without a response, the known counts are assumed.
     pub(super) fn read(consumer: &BatchConsumer, request: &ProgressRequest) -> Self {
-        let mut names: Vec<&str> = request.committed.iter().map(|at| &*at.topic).collect();
+        let mut names: Vec<&str> = request.ends.iter().map(|at| &*at.topic).collect();
         names.dedup();
         let described = consumer.metadata(&names, POLL_MS).unwrap_or_default().into_iter();
         let counts = described.filter_map(|(name, topic)| Some((name, topic.ok()?.partitions)));
