@@ -112,7 +112,7 @@ public class MeteringPeer {
       context.schedule(Duration.ofMillis(HORIZON_MS / 4), PunctuationType.STREAM_TIME, this::expire);
     }
 
-    /** A few scans per horizon cost less than an index by time, or than the range reads of a window store. */
+    /** Scans a few times per horizon, so that a new id needs neither an index entry nor the range read of a window store. */
     void expire(long now) {
       try (KeyValueIterator<Bytes, byte[]> rows = ids.all()) {
         rows.forEachRemaining(row -> {

@@ -197,13 +197,9 @@ fn is_cpp_feature(feature: &str) -> bool {
 }
 
 /// Returns the arguments that optimize these workspace packages. The C++ packages keep their profile.
-pub(crate) fn optimized(packages: &[&str], settings: &[&str]) -> Vec<String> {
-    let each = |name: &&str| {
-        let settings = settings.iter().chain(&["opt-level=3", "codegen-units=16"]);
-        settings
-            .map(|setting| format!("profile.dev.package.{name}.{setting}"))
-            .collect::<Vec<_>>()
-    };
+pub(crate) fn optimized(packages: &[&str]) -> Vec<String> {
+    let each =
+        |name| ["opt-level=3", "codegen-units=16"].map(|setting| format!("profile.dev.package.{name}.{setting}"));
     let settings = packages.iter().flat_map(each);
     settings.flat_map(|setting| ["--config".to_owned(), setting]).collect()
 }

@@ -34,7 +34,7 @@ pub(crate) fn call(args: &[String]) -> Invocation {
 
 /// Returns the call for thousands of seeds, with the workspace's crates optimized and their assertions enabled.
 pub(crate) fn optimized_call(args: &[String]) -> Invocation {
-    program(args, cargo::optimized(&SIMULATED, &[]))
+    program(args, cargo::optimized(&SIMULATED))
 }
 
 pub(crate) const SIMULATED: [&str; 7] = [

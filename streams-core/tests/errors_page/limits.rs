@@ -6,7 +6,9 @@ use std::path::{Path, PathBuf};
 use super::project_file;
 
 /// Limits of formats and of tools that end, which nobody meets in a running application.
-const OTHERS: [&str; 18] = [
+const OTHERS: [&str; 20] = [
+    "streams-core/record/src/serde/heap_size.rs MAX_DEPTH",
+    "streams-state/src/buckets.rs MAX_BUCKETS",
     "streams-core/record/src/codec/pack.rs MAX_RECORDS",
     "streams-core/record/src/codec/record_size.rs MOST_BESIDE",
     "streams-core/record/src/codec/commit_metadata.rs MAX_CHARACTERS",

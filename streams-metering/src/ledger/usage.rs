@@ -5,11 +5,10 @@ use streams_dsl::Timer;
 use super::rows::Book;
 use super::settle::Emit;
 use super::{CORRECTIONS_TIMER, Fallible, Output};
-use crate::meter::Aggregation;
 use crate::pipeline::counter;
 use crate::pipeline::wire::EncodedFact;
 use crate::rating::{Fact, FactKind};
-use crate::{Counts, Meter, Origin, Reject, RejectReason, Time};
+use crate::{Counts, Origin, Reject, RejectReason, Time};
 
 /// In log-time order, the late changes of this long share one correction.
 const CORRECTION_DELAY_MS: i64 = 5_000;
@@ -17,9 +16,8 @@ const CORRECTION_DELAY_MS: i64 = 5_000;
 impl Book<'_> {
     /// Books an event without decoding it, if it belongs to the head's slice and affects nothing else. Returns whether it did.
     pub(super) fn add_plain(&mut self, fact: &EncodedFact) -> Fallible<bool> {
-        let is_level = |meter: &Meter| meter.aggregation() == Aggregation::Level;
-        let is_watched = !self.head.headroom.is_unlimited() || self.settings.meters.iter().any(is_level);
-        Ok(!is_watched && fact.time >= self.head.final_until && self.add_encoded_fact(fact)?)
+        let is_plain = !fact.has_levels && fact.time >= self.head.final_until && self.head.headroom.is_unlimited();
+        Ok(is_plain && self.add_encoded_fact(fact)?)
     }
 
     /// Books an event, a void, or the two halves of an amendment. Returns the number of events that it has billed.

@@ -10,7 +10,7 @@ use super::horizon::Horizon;
 use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default, digest, encode, transcode};
 use super::{Metering, counter, now};
 use crate::event::Details;
-use crate::meter::ReadingRef;
+use crate::meter::{Aggregation, ReadingRef};
 use crate::rating::{Fact, FactKind};
 use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time};
 
@@ -131,6 +131,7 @@ pub(super) fn measured(
         checksum: checksum(fact.readings.iter()).ok()?,
         fact: EncodedFact {
             time: event.time,
+            has_levels: fact.readings.iter().any(|it| it.aggregation == Aggregation::Level),
             bytes: encode(&fact).ok()?,
         },
         message: encode(message).ok()?,

@@ -41,6 +41,7 @@ pub(crate) struct Measured {
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct EncodedFact {
     pub(crate) time: Time,
+    pub(crate) has_levels: bool,
     #[serde(with = "serde_bytes")]
     pub(crate) bytes: Vec<u8>,
 }

@@ -145,9 +145,13 @@ fn every_call_uses_the_dev_profile() -> Result<()> {
     for call in all_calls(&Metadata::read()?)? {
         let profiles = call.values_of("--profile");
         assert!(!call.has("--release") && !call.has("-r"), "{}", call.shown());
-        // The demo links a prebuilt RocksDB, and the broker needs none.
+        // The demo and the benchmarks link a prebuilt RocksDB, and the broker needs none.
         let is_demo = call == demo::call("build", None) || call == broker::call(None, &[]);
-        let expected = if is_demo { "demo" } else { "dev" };
+        let expected = match bench::calls().contains(&call) {
+            true => bench::PROFILE,
+            false if is_demo => "demo",
+            false => "dev",
+        };
         assert!(profiles.iter().all(|profile| *profile == expected), "{}", call.shown());
         // `cargo bench` alone would take the release profile.
         let is_bench = call.arguments().first().is_some_and(|sub| sub == "bench");

@@ -120,8 +120,8 @@ pub(super) const ORDER: [Mutant; 30] = [
         rule: "11",
         what: "a full buffer never reads the forgotten records again",
         file: "streams-core/engine/src/task/reorder.rs",
-        old: "self.wants_rewind |= self",
-        new: "self.wants_rewind |= !BROKEN && self",
+        old: "self.wants_rewind |= is_due",
+        new: "self.wants_rewind |= !BROKEN && is_due",
     },
     Mutant {
         name: "pass-forgotten",

@@ -1,6 +1,5 @@
-//! Live metering in log-time order: its CPU time, and the time from a usage event to its quota alert.
-//! The accounts topic is quiet, and other customers have
-//! senders that batch, lag by hours or have a fast clock.
+//! Live metering in log-time order: its CPU time, and the time from a usage event to its quota alert. The accounts topic is
+//! quiet, and other customers have senders that batch, lag by hours or have a fast clock.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -33,7 +32,7 @@ const CUSTOMERS: u32 = 20;
 
 #[derive(Clone, Copy)]
 struct Load {
-    /// The prompt sender has an event in one of so many ticks.
+    /// The ticks from one event of the prompt sender to the next.
     alert_ticks: u32,
     /// The rate and the customers of each of the three other senders.
     per_second: u32,
@@ -98,13 +97,12 @@ fn one(bench: &Bench, entry: &Entry, name: &str, load: Load, seconds: u64) -> Re
     let alerts = ticks.div_ceil(load.alert_ticks);
     let cpu_before_s = run.process()?.usage()?.total_s;
     let (mut reader, input) = (Input::open(&run.output, "alerts")?, &run.generator.input);
-    let (sent, received) = thread::scope(|scope| {
+    let ((sent, events), received) = thread::scope(|scope| {
         let sender = scope.spawn(|| send(input, load, ticks));
         let received = receive(&mut reader, alerts);
         anyhow::Ok((sender.join().ok().context("the sender panicked")??, received?))
     })?;
-    let cpu_us =
-        (run.process()?.usage()?.total_s - cpu_before_s) * 1e6 / f64::from(alerts + 3 * load.events_in(ticks).start);
+    let cpu_us = (run.process()?.usage()?.total_s - cpu_before_s) * 1e6 / events as f64;
     let mut times_ms = Vec::new();
     for (number, sent) in (0..).zip(sent).skip((WARM_UP_TICKS / load.alert_ticks) as usize) {
         let level = (number / CUSTOMERS + 1).to_string();
@@ -161,8 +159,8 @@ fn subscribe(run: &mut Run<'_>, load: Load) -> Result<()> {
     })
 }
 
-/// Sends the events, and returns when each of the measured ones was due.
-fn send(topic: &str, load: Load, ticks: u32) -> Result<Vec<Instant>> {
+/// Sends the events, and returns when each of the measured ones was due, and the number of all.
+fn send(topic: &str, load: Load, ticks: u32) -> Result<(Vec<Instant>, usize)> {
     let mut producer = TransactionalProducer::new(settings("PRODUCER", &[("linger.ms", "2")]))?;
     producer.begin()?;
     let (mut buffer, began, began_ms) = (
@@ -171,6 +169,7 @@ fn send(topic: &str, load: Load, ticks: u32) -> Result<Vec<Instant>> {
         Timestamp::now().as_millisecond(),
     );
     let due = |tick: u32| began + Duration::from_millis(u64::from(tick * TICK_MS));
+    let mut events = 0;
     for tick in 0..ticks {
         thread::sleep(due(tick).saturating_duration_since(Instant::now()));
         let batch = (tick.saturating_sub(BATCH_TICKS)..tick).filter(|_| tick.is_multiple_of(BATCH_TICKS));
@@ -204,10 +203,11 @@ fn send(topic: &str, load: Load, ticks: u32) -> Result<Vec<Instant>> {
             )?;
         }
         producer.send_all(&buffer)?;
+        events += buffer.len();
         buffer.clear();
     }
     producer.flush(LIMIT_MS)?;
-    Ok((0..ticks).step_by(load.alert_ticks as usize).map(due).collect())
+    Ok(((0..ticks).step_by(load.alert_ticks as usize).map(due).collect(), events))
 }
 
 /// Returns when a read-committed consumer received the alert of each customer and level.

@@ -122,6 +122,13 @@ pub(super) struct OpenRows {
     _open: OpenIterator,
 }
 
+impl OpenRows {
+    /// Returns the next row without copying it.
+    pub(super) fn next_row(&mut self) -> Result<Option<(&[u8], &[u8])>, StateError> {
+        self.rows.next_row()
+    }
+}
+
 impl Iterator for OpenRows {
     type Item = <RangeIter as Iterator>::Item;
 

@@ -64,7 +64,7 @@ pub struct JoinWindowStore<K, V> {
     clock: Cell<Option<OperatorTime>>,
     bucket_ms: Cell<i64>,
     recent: RefCell<RecentRows<CachedRow>>,
-    /// The store had no later row when it was opened, so those are numbered without gaps.
+    /// The latest time that a row could have when the store was opened. Later rows are numbered without gaps.
     opened_until_ms: Cell<i64>,
     own_writes: OwnWrites,
     sampler: key_check::Sampler,

@@ -26,6 +26,8 @@ use crate::{Change, Headers, Record};
 
 /// The memory cost of an unwritten value in addition to its size as Java counts it.
 const UNWRITTEN_OVERHEAD_BYTES: usize = size_of::<BufferedValue>() + 64;
+/// A scan for the keys of one time gives up if they are rarer than one in this many rows.
+const ROWS_PER_MATCH: u64 = 256;
 
 /// The in-memory part of a buffer.
 #[derive(Default)]
@@ -80,10 +82,13 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
     pub fn load(&self, cx: &mut TaskContext) -> ProcessResult {
         self.own_writes.open(cx);
         let (mut found, mut len, mut bytes) = (self.earliest(), 0, 0);
-        self.scan_unlisted(cx, &[], |key, entry| {
+        self.scan(cx, &[], |cx, key, _, row| {
+            let entry = self.entry_of(cx, key, row)?.0;
             (len, bytes) = (len + 1, bytes + entry.size);
-            found.offer(key, entry);
-            true
+            if found.wants(entry.time_ms, key) {
+                found.add(key, entry);
+            }
+            Ok(true)
         })?;
         let mut index = self.index.borrow_mut();
         (index.len, index.bytes) = (index.len + len, index.bytes + bytes);
@@ -95,20 +100,20 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         Earliest::new(self.rows.base.budget.listed_keys.share() / 2)
     }
 
-    /// Passes the keys from `from` on that are not listed to `visit`, until it returns `false`.
-    fn scan_unlisted(
+    /// Passes the key, the buffer time and the row of each entry from the key `from` on to `visit`, until it returns `false`.
+    fn scan(
         &self,
         cx: &mut TaskContext,
         from: &[u8],
-        mut visit: impl FnMut(&[u8], Entry) -> bool,
+        mut visit: impl FnMut(&TaskContext, &[u8], i64, &[u8]) -> ProcessResult<bool>,
     ) -> ProcessResult {
-        let rows = self
+        let mut rows = self
             .rows
             .range(cx, Bound::Included(from), Bound::Unbounded, Direction::Forward)?;
-        for row in rows {
-            let (key, bytes) = self.rows.state(cx, row)?;
-            let is_listed = self.index.borrow().listed.by_key.contains_key(&*key);
-            if !is_listed && !visit(&key, self.entry_of(cx, &key, &bytes)?) {
+        while let Some((key, row)) = self.rows.state(cx, rows.next_row())? {
+            // A row ends with its time.
+            let time_ms = row.last_chunk().map_or(i64::MIN, |time| i64::from_be_bytes(*time));
+            if !visit(cx, key, time_ms, row)? {
                 break;
             }
         }
@@ -117,31 +122,41 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
 
     /// Lists the next keys if the buffer's first may not be listed.
     fn refill(&self, cx: &mut TaskContext) -> ProcessResult {
-        let Some((time_ms, from)) = self.index.borrow().listed.gap() else {
+        let Some((first_ms, from)) = self.index.borrow().listed.gap() else {
             return Ok(());
         };
-        // Keys of one time are released in the store's order. If there are many, as in a window, this scan is short.
-        let mut found = self.earliest();
-        self.scan_unlisted(cx, &from, |key, entry| {
-            if entry.time_ms == time_ms {
-                found.offer(key, entry);
+        let offer = |found: &mut Earliest, cx: &TaskContext, key: &[u8], time_ms, row: &[u8]| -> ProcessResult {
+            if found.wants(time_ms, key) && !self.index.borrow().listed.by_key.contains_key(key) {
+                found.add(key, self.entry_of(cx, key, row)?.0);
             }
-            !found.is_full()
+            Ok(())
+        };
+        // Keys of one time are released in the store's order. If they are frequent, as in a window, a short scan finds enough.
+        let (mut found, mut patience) = (self.earliest(), 16 * ROWS_PER_MATCH);
+        self.scan(cx, &from, |cx, key, time_ms, row| {
+            if time_ms == first_ms {
+                offer(&mut found, cx, key, time_ms, row)?;
+                patience += ROWS_PER_MATCH;
+            }
+            patience -= 1;
+            Ok(!found.is_full() && patience > 0)
         })?;
         if !found.is_full() {
             found = self.earliest();
-            self.scan_unlisted(cx, &[], |key, entry| {
-                found.offer(key, entry);
-                true
+            self.scan(cx, &[], |cx, key, time_ms, row| {
+                offer(&mut found, cx, key, time_ms, row).map(|()| true)
             })?;
         }
         self.index.borrow_mut().listed.extend(found);
         Ok(())
     }
 
-    fn entry_of(&self, cx: &TaskContext, key: &[u8], row: &[u8]) -> ProcessResult<Entry> {
+    fn entry_of(&self, cx: &TaskContext, key: &[u8], row: &[u8]) -> ProcessResult<(Entry, BufferedValue)> {
         let value = self.read(cx, row)?;
-        Ok(Entry::of_row(value.time_ms, size_of_entry(key, &value), hash(row)))
+        Ok((
+            Entry::of_row(value.time_ms, size_of_entry(key, &value), hash(row)),
+            value,
+        ))
     }
 
     /// Returns the entry of a buffered key, and its value if that had to be read.
@@ -154,8 +169,7 @@ impl<K: 'static, V: 'static> SuppressBuffer<K, V> {
         let Some(row) = self.rows.get(cx, key)? else {
             return Ok(None);
         };
-        let value = self.read(cx, &row)?;
-        let entry = Entry::of_row(value.time_ms, size_of_entry(key, &value), hash(&row));
+        let (entry, value) = self.entry_of(cx, key, &row)?;
         Ok(Some((entry, Some(value))))
     }
 

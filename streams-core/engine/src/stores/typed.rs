@@ -11,7 +11,7 @@ use super::cache::{Cache, Held};
 use super::decode::{Decoder, read_stored_value, unreadable};
 use super::flush::Row;
 use super::key_check::{self, Sampler};
-use super::layout::Layout;
+use super::layout::{KeyValueLayout, Layout};
 use super::managed::{FlushListener, ManagedStore, StoreBuilder, ValueAndTimestamp};
 use super::own_writes::OwnWrites;
 use super::window::{LiveFrom, Retention};
@@ -195,34 +195,6 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
         })
     }
 
-    /// Writes a row without reading or caching it, for rows that are rarely read. The store must have no listener.
-    ///
-    /// # Errors
-    /// Fails if the row cannot be written.
-    #[doc(hidden)]
-    pub fn put_uncached(&self, cx: &mut TaskContext, key: &L::Key, value: V, timestamp_ms: i64) -> ProcessResult {
-        let Some(bytes) = self.encode(cx, key)? else {
-            return Ok(());
-        };
-        let is_cached = self.cache.borrow_mut().find(&bytes).is_some();
-        let written = match is_cached {
-            true => self
-                .put(cx, key, Some(value), Record::new(&(), &(), timestamp_ms))
-                .map(drop),
-            false => self
-                .store_and_log(
-                    cx,
-                    &bytes,
-                    Row::Value(&value, timestamp_ms),
-                    timestamp_ms,
-                    Headers::empty(),
-                )
-                .map(drop),
-        };
-        *self.key_buffer.borrow_mut() = bytes;
-        written
-    }
-
     fn update_cached<KR: ?Sized, VR: ?Sized>(
         &self,
         cx: &mut TaskContext,
@@ -372,6 +344,36 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
 
     pub(super) fn unreadable(&self, cx: &TaskContext, source: &SerdeError) -> Box<Error> {
         unreadable(cx.task(), &self.base.name, source)
+    }
+}
+
+impl<K: 'static, V: 'static> TypedStore<KeyValueLayout<K>, V> {
+    /// Writes a row without reading or caching it, for rows that are rarely read. The store must have no listener.
+    ///
+    /// # Errors
+    /// Fails if the row cannot be written.
+    #[doc(hidden)]
+    pub fn put_uncached(&self, cx: &mut TaskContext, key: &K, value: V, timestamp_ms: i64) -> ProcessResult {
+        let Some(bytes) = self.encode(cx, key)? else {
+            return Ok(());
+        };
+        let is_cached = self.cache.borrow_mut().find(&bytes).is_some();
+        let written = match is_cached {
+            true => self
+                .put(cx, key, Some(value), Record::new(&(), &(), timestamp_ms))
+                .map(drop),
+            false => self
+                .store_and_log(
+                    cx,
+                    &bytes,
+                    Row::Value(&value, timestamp_ms),
+                    timestamp_ms,
+                    Headers::empty(),
+                )
+                .map(drop),
+        };
+        *self.key_buffer.borrow_mut() = bytes;
+        written
     }
 }
 

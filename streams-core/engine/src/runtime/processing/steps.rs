@@ -78,7 +78,9 @@ impl StreamThreadCore {
         let (steps, usual_ms) = (&self.processing.steps, started_ms.saturating_add(interval_ms));
         match steps.next_ms {
             _ if started_ms >= steps.until_ms || interval_ms > self.step_ms() => usual_ms,
-            Some(next_ms) => next_ms,
+            Some(next_ms) if next_ms > started_ms => next_ms,
+            // The poll for that step has failed.
+            Some(_) => usual_ms,
             None if self.commit.last_commit_ms() > started_ms => self.commit.last_commit_ms(),
             // The poll should follow the commit.
             None if self.commit.is_closed() || !self.can_commit_wait() => started_ms + self.step_ms(),

@@ -114,11 +114,14 @@ impl Earliest {
         }
     }
 
-    pub(super) fn offer(&mut self, key: &[u8], entry: Entry) {
-        let is_beyond = |(time_ms, other): &Place| (entry.time_ms, key) > (*time_ms, other);
-        if self.left_out.as_ref().is_some_and(is_beyond) {
-            return;
-        }
+    /// Returns whether a key can be among the first.
+    pub(super) fn wants(&self, time_ms: i64, key: &[u8]) -> bool {
+        let is_before = |(other_ms, other): &Place| (time_ms, key) < (*other_ms, other);
+        self.left_out.as_ref().is_none_or(is_before)
+    }
+
+    /// Adds a key that it [wants](Self::wants).
+    pub(super) fn add(&mut self, key: &[u8], entry: Entry) {
         self.bytes += KEY_OVERHEAD_BYTES + key.len();
         self.kept
             .push(((entry.time_ms, key.into()), entry.size, entry.stored.unwrap_or(0)));
