@@ -102,7 +102,10 @@ fn a_longer_horizon_does_not_accept_forgotten_ids() {
 fn an_older_instance_books_the_levels_that_a_newer_one_has_read() {
     const TOPIC: &str = "billing-metering-by-id-repartition";
     let service = |meters: Vec<Meter>| Service::partitioned(metering(meters), ProcessingOrder::EventTime, 1);
-    let (mut old, mut new) = (service(vec![tokens()]), service(vec![tokens(), Meter::level("seats", "units")]));
+    let (mut old, mut new) = (
+        service(vec![tokens()]),
+        service(vec![tokens(), Meter::level("seats", "units")]),
+    );
     old.command("01-01", &subscribe("01-01", per_unit("1")));
     new.send(&units("a", "01-02", 500));
     new.send(&units("b", "01-03", 21));
@@ -113,6 +116,8 @@ fn an_older_instance_books_the_levels_that_a_newer_one_has_read() {
     }
     old.pass("01-04");
     let rows = old.driver.broker().read_committed("billing-metering-ledger-changelog");
-    let level = rows.iter().rfind(|(_, row)| row.key.as_ref().unwrap().starts_with(b"acme\0l"));
+    let level = rows
+        .iter()
+        .rfind(|(_, row)| row.key.as_ref().unwrap().starts_with(b"acme\0l"));
     assert!(level.unwrap().1.value.as_ref().unwrap().ends_with(b"521"));
 }
