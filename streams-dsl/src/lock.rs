@@ -50,7 +50,7 @@ pub enum CheckError {
         path: PathBuf,
     },
     /// The topology has changed.
-    #[error("the topology differs from {}: {report}\n{}", .path.display(), how_to_go_on(*.verdict))]
+    #[error("the topology differs from {}: {report}\n{}", .path.display(), next_steps(*.verdict))]
     Changed {
         /// The lockfile.
         path: PathBuf,
@@ -80,7 +80,7 @@ pub enum CheckError {
     Topology(#[from] TopologyError),
 }
 
-fn how_to_go_on(verdict: LockVerdict) -> String {
+fn next_steps(verdict: LockVerdict) -> String {
     match verdict {
         LockVerdict::Compatible => {
             format!("If this change is intended, regenerate the lockfile with {UPDATE}=1 and commit it.")

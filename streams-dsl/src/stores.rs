@@ -22,7 +22,7 @@ use crate::config::{Materialized, StoreSettings, store_settings};
 use crate::windows::millis;
 pub(crate) use of_operators::{join_window_store, suppress_buffer, unmatched_store};
 use special::{Special, SpecialFactory};
-use timed::{Life, TtlFactory, VersionedFactory};
+use timed::{Retention, TtlFactory, VersionedFactory};
 
 /// Constructors for the named stores that processors use. Add each store to the builder. Java counterpart: `Stores`.
 ///
@@ -148,7 +148,7 @@ pub struct StateStore<K, V> {
     /// Whether a DSL operator owns the store, in which case the topology's store settings apply.
     of_operation: bool,
     logs_headers: bool,
-    life: Life,
+    life: Retention,
     timestamped: bool,
     special: Option<Special<K, V>>,
     placement: Placement,
@@ -170,7 +170,7 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
             of_operation: false,
             placement: Placement::Unknown,
             logs_headers: false,
-            life: Life::Last,
+            life: Retention::Last,
             timestamped: true,
             special: None,
             computed: None,
@@ -190,9 +190,11 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
             placement: Placement::by_key(&key),
             store: materialized.store.clone(),
             of_operation: true,
-            life: materialized.history.map_or(Life::Last, |history| Life::Versions {
-                history_ms: millis(history),
-            }),
+            life: materialized
+                .history
+                .map_or(Retention::Last, |history| Retention::Versions {
+                    history_ms: millis(history),
+                }),
             ..StateStore::new(name, key, value, shape)
         }
     }
@@ -227,14 +229,14 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
 
     pub(crate) fn definition(self) -> StoreDefinition {
         let mut spec = match (self.shape, self.life) {
-            (Shape::KeyValue, Life::Versions { history_ms }) => StoreSpec::versioned(&*self.name, history_ms),
-            (Shape::KeyValue, Life::Ttl { ttl_ms }) => StoreSpec::expiring(&*self.name, ttl_ms),
+            (Shape::KeyValue, Retention::Versions { history_ms }) => StoreSpec::versioned(&*self.name, history_ms),
+            (Shape::KeyValue, Retention::Ttl { ttl_ms }) => StoreSpec::expiring(&*self.name, ttl_ms),
             (shape, _) => shape.spec(&self.name),
         };
         if self.store.in_memory == Some(true) {
             spec = spec.in_memory();
         }
-        let versioned = matches!(self.life, Life::Versions { .. });
+        let versioned = matches!(self.life, Retention::Versions { .. });
         let place_is_open = self.store.in_memory.is_none() && !versioned;
         let headers_of_deletes = self.of_operation && !versioned;
         let changelog = self
@@ -255,8 +257,8 @@ impl<K: 'static, V: 'static> StateStore<K, V> {
                 make,
                 timestamped,
             }),
-            (Shape::KeyValue, Life::Versions { .. }, None) => Arc::new(VersionedFactory { key, value }),
-            (Shape::KeyValue, Life::Ttl { ttl_ms }, None) => Arc::new(TtlFactory { key, value, ttl_ms }),
+            (Shape::KeyValue, Retention::Versions { .. }, None) => Arc::new(VersionedFactory { key, value }),
+            (Shape::KeyValue, Retention::Ttl { ttl_ms }, None) => Arc::new(TtlFactory { key, value, ttl_ms }),
             (shape, _, None) => Arc::new(TypedFactory {
                 key,
                 value,

@@ -23,7 +23,7 @@ pub(crate) const HOPS: &str = "x-streams-hops";
 /// The header with the remaining time for a query, in milliseconds.
 pub(crate) const TIMEOUT: &str = "x-streams-timeout-ms";
 /// The maximum response size. A page has 1 MiB of rows, and base64 adds a third.
-const MOST_BYTES: usize = 64 << 20;
+const MAX_BYTES: usize = 64 << 20;
 
 /// An HTTP client with a connection pool.
 #[derive(Clone)]
@@ -88,7 +88,7 @@ impl Caller {
             let response = self.client.request(request).await;
             let response = response.map_err(|error| failed(causes(&error)))?;
             let status = response.status();
-            let body = Limited::new(response.into_body(), MOST_BYTES).collect().await;
+            let body = Limited::new(response.into_body(), MAX_BYTES).collect().await;
             let body = body.map_err(|error| failed(error.to_string()))?.to_bytes();
             if status == StatusCode::OK {
                 return Ok(body);

@@ -18,7 +18,7 @@ use crate::wire::Ask;
 /// How long to wait for one instance before trying another.
 const ATTEMPT: Duration = Duration::from_secs(2);
 const FIRST_PAUSE: Duration = Duration::from_millis(10);
-const LONGEST_PAUSE: Duration = Duration::from_millis(300);
+const MAX_PAUSE: Duration = Duration::from_millis(300);
 
 /// The metadata cached from responses.
 #[derive(Debug, Default)]
@@ -190,7 +190,7 @@ impl StoresClient {
             }
             previous_error = Some(problem.error);
             tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(LONGEST_PAUSE);
+            pause = (pause * 2).min(MAX_PAUSE);
         }
     }
 }

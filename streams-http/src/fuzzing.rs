@@ -11,7 +11,7 @@ use streams_core::query::{StoreInfo, StoreRequest};
 use crate::caller::problem_of;
 use crate::json::{key_bytes, to_json};
 use crate::operations;
-use crate::routes::{MOST_ROWS, Wanted, page};
+use crate::routes::{MAX_ROWS, Wanted, page};
 use crate::wire::{Answer, Ask, Problem};
 
 /// The decoders of this crate.
@@ -19,12 +19,12 @@ pub const TARGETS: &[Target] = &[
     Target {
         name: "http_question",
         check: question,
-        seeds: question_seeds,
+        seeds: request_seeds,
     },
     Target {
         name: "http_answer",
         check: answer,
-        seeds: || valid(&ANSWERS, |seed| answer_of(seed).is_some()),
+        seeds: || valid(&ANSWERS, |seed| parse_response(seed).is_some()),
     },
     Target {
         name: "http_problem",
@@ -94,12 +94,12 @@ fn store(kind: &'static str) -> StoreInfo {
 }
 
 fn is_bounded(request: &StoreRequest) -> Result<(), String> {
-    law((1..=MOST_ROWS).contains(&request.page.rows), "a page is bounded")
+    law((1..=MAX_ROWS).contains(&request.page.rows), "a page is bounded")
 }
 
 fn request_of(body: &[u8]) -> Option<StoreRequest> {
     let Json(ask) = Json::<Ask>::from_bytes(body).ok()?;
-    Some(ask.request("store", MOST_ROWS))
+    Some(ask.request("store", MAX_ROWS))
 }
 
 fn question(bytes: &[u8]) -> Result<(), String> {
@@ -110,21 +110,23 @@ fn question(bytes: &[u8]) -> Result<(), String> {
     })
 }
 
-fn question_seeds() -> Vec<Vec<u8>> {
+fn request_seeds() -> Vec<Vec<u8>> {
     let bodies = QUERIES.map(|query| format!(r#"{{"rows":10,"query":{query}}}"#));
     valid(&bodies, |seed| request_of(seed).is_some())
 }
 
-fn answer_of(body: &[u8]) -> Option<Answer> {
+fn parse_response(body: &[u8]) -> Option<Answer> {
     serde_json::from_slice(body).ok()
 }
 
 fn answer(bytes: &[u8]) -> Result<(), String> {
-    let Some(answer) = answer_of(bytes) else { return Ok(()) };
+    let Some(answer) = parse_response(bytes) else {
+        return Ok(());
+    };
     let _ = page(&store("window"), answer.clone(), true);
     read_back(Some(answer.into_parts()), |(answer, host)| {
         let written = serde_json::to_vec(&Answer::of(answer.clone(), host.as_ref(), None)).ok()?;
-        answer_of(&written).map(Answer::into_parts)
+        parse_response(&written).map(Answer::into_parts)
     })
 }
 

@@ -15,9 +15,9 @@ use serde_json::{Value, json};
 use streams_core::operations::{Change, Changed, Operations};
 
 /// The header that identifies the caller in the log.
-const WHO: &str = "x-operator";
+const OPERATOR_HEADER: &str = "x-operator";
 /// The maximum length of that name.
-const MOST_NAME: usize = 100;
+const MAX_NAME_LENGTH: usize = 100;
 
 #[derive(Clone)]
 struct App {
@@ -98,10 +98,10 @@ async fn change(State(app): State<App>, headers: HeaderMap, body: Result<Json<Wa
         Err(error) => return problem(StatusCode::BAD_REQUEST, &error.body_text(), &[]),
     };
     let who = headers
-        .get(WHO)
+        .get(OPERATOR_HEADER)
         .and_then(|name| name.to_str().ok())
         .unwrap_or("anonymous");
-    let who = format!("{} over HTTP", who.chars().take(MOST_NAME).collect::<String>());
+    let who = format!("{} over HTTP", who.chars().take(MAX_NAME_LENGTH).collect::<String>());
     // Removing a thread blocks until it has stopped.
     let changed = tokio::task::spawn_blocking(move || {
         let mut changed = Vec::new();
@@ -114,17 +114,21 @@ async fn change(State(app): State<App>, headers: HeaderMap, body: Result<Json<Wa
         (changed, None)
     });
     match changed.await {
-        Ok((changed, None)) => Json(json!({ "changed": told(&changed) })).into_response(),
+        Ok((changed, None)) => Json(json!({ "changed": changes_json(&changed) })).into_response(),
         Ok((changed, Some(error))) => problem(StatusCode::CONFLICT, &error, &changed),
         Err(error) => problem(StatusCode::INTERNAL_SERVER_ERROR, &error.to_string(), &[]),
     }
 }
 
-fn told(changed: &[Changed]) -> Vec<Value> {
+fn changes_json(changed: &[Changed]) -> Vec<Value> {
     let one = |changed: &Changed| json!({ "what": changed.what, "old": changed.old, "new": changed.new });
     changed.iter().map(one).collect()
 }
 
 fn problem(status: StatusCode, error: &str, changed: &[Changed]) -> Response {
-    (status, Json(json!({ "error": error, "changed": told(changed) }))).into_response()
+    (
+        status,
+        Json(json!({ "error": error, "changed": changes_json(changed) })),
+    )
+        .into_response()
 }

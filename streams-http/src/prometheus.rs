@@ -24,7 +24,7 @@ use series::{Series, SeriesMaker};
 use text::Exposition;
 
 /// The default series limit: enough for several hundred tasks with one store each.
-const MOST_SERIES: usize = 50_000;
+const MAX_SERIES: usize = 50_000;
 /// Long enough for both servers of a Prometheus pair to scrape a task's final counts, and for a task to return quickly.
 const LINGER: Duration = Duration::from_secs(60);
 const REFUSED: &str = "kafka_streams_series_refused_total";
@@ -49,7 +49,7 @@ impl Default for PrometheusOptions {
         let histograms = METRICS.iter().filter(|metric| metric.kind == Kind::Histogram);
         let buckets = histograms.map(|metric| (metric.published_name(), metric.buckets().to_vec()));
         PrometheusOptions {
-            max_series: MOST_SERIES,
+            max_series: MAX_SERIES,
             linger: LINGER,
             buckets: buckets.collect(),
         }

@@ -23,11 +23,11 @@ use crate::search::Search;
 use crate::wire::{Answer, Ask, Bytes, Problem};
 
 /// The maximum number of forwards. One instance's view of the assignment may be older than another's.
-const MOST_HOPS: u32 = 2;
+const MAX_HOPS: u32 = 2;
 /// The default query timeout.
 const USUAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The maximum page size.
-pub(crate) const MOST_ROWS: usize = 10_000;
+pub(crate) const MAX_ROWS: usize = 10_000;
 /// The default page size.
 const USUAL_ROWS: usize = 100;
 
@@ -80,12 +80,12 @@ async fn answer(
 ) -> Result<Answer, Problem> {
     match Search::of(app, &request).await? {
         Some(search) => search.run(app, request, about, bounds).await,
-        None => answer_partition(app, request, about, bounds).await,
+        None => serve_partition(app, request, about, bounds).await,
     }
 }
 
 /// Serves a single-partition query locally, or forwards it.
-pub(crate) async fn answer_partition(
+pub(crate) async fn serve_partition(
     app: &Arc<App>,
     request: StoreRequest,
     (formats, partitions): (Option<(String, String)>, Option<i32>),
@@ -98,7 +98,7 @@ pub(crate) async fn answer_partition(
         Err(problem) => problem,
     };
     let decision = problem.decision();
-    if hops >= MOST_HOPS || decision == QueryDecision::GiveUp {
+    if hops >= MAX_HOPS || decision == QueryDecision::GiveUp {
         return Err(problem);
     }
     let mut hosts: Vec<HostInfo> = match decision {
@@ -165,7 +165,7 @@ async fn ask(
         );
         return Err(Problem::new(400, text));
     }
-    let request = ask.request(&store, MOST_ROWS);
+    let request = ask.request(&store, MAX_ROWS);
     let answer = answer(&app, request, (formats, info.partitions), bounds(&headers)).await;
     answer.map(Json)
 }
@@ -217,7 +217,7 @@ impl Wanted {
             partition,
             page: PageOf {
                 after,
-                rows: self.limit.unwrap_or(USUAL_ROWS).clamp(1, MOST_ROWS),
+                rows: self.limit.unwrap_or(USUAL_ROWS).clamp(1, MAX_ROWS),
                 ..PageOf::default()
             },
             freshness: Freshness {

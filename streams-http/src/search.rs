@@ -7,7 +7,7 @@ use streams_core::query::{KeyRoute, StoreQuery, StoreRequest};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use crate::routes::{App, answer_partition, blocking};
+use crate::routes::{App, blocking, serve_partition};
 use crate::wire::{Answer, Problem};
 
 /// The prefix of a `next` token that continues across partitions. The partition and its own `next` follow.
@@ -45,7 +45,7 @@ impl Search {
         let ask = |partition, after, end| {
             let (app, about, mut request) = (Arc::clone(app), about.clone(), request.clone());
             (request.partition, request.page.after) = (Some(partition), after);
-            async move { (partition, answer_partition(&app, request, about, (hops, end)).await) }
+            async move { (partition, serve_partition(&app, request, about, (hops, end)).await) }
         };
         let mut answers = Answers::new();
         // A `next` without the prefix was returned by the expected partition alone.

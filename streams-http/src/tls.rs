@@ -20,7 +20,7 @@ use crate::error::ServerError;
 /// The handshake timeout.
 const HANDSHAKE: Duration = Duration::from_secs(10);
 /// The maximum number of concurrent handshakes. Other connections wait in the listen backlog.
-const MOST_HANDSHAKES: usize = 256;
+const MAX_HANDSHAKES: usize = 256;
 /// The backoff after a failed `accept`, for example when file descriptors run out.
 const PAUSE: Duration = Duration::from_millis(100);
 
@@ -69,7 +69,7 @@ pub(crate) struct TlsListener {
 impl TlsListener {
     pub(crate) fn new(listener: TcpListener, acceptor: SslAcceptor) -> io::Result<Self> {
         let address = listener.local_addr()?;
-        let (began, sessions) = mpsc::channel(MOST_HANDSHAKES);
+        let (began, sessions) = mpsc::channel(MAX_HANDSHAKES);
         tokio::spawn(accept(listener, acceptor, began));
         Ok(TlsListener { sessions, address })
     }

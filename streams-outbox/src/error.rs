@@ -10,7 +10,7 @@ use tokio_postgres::error::SqlState;
 #[non_exhaustive]
 pub enum OutboxError {
     /// A PostgreSQL request failed. If it was a commit, the outcome is unknown: retry with the same event id.
-    #[error("{doing}: {}{}", told(source), advice(source))]
+    #[error("{doing}: {}{}", describe(source), advice(source))]
     Database {
         /// The operation that failed.
         doing: &'static str,
@@ -142,7 +142,7 @@ impl OutboxError {
 }
 
 /// Formats an error with the server's message, which `tokio_postgres::Error` exposes only as its source.
-fn told(error: &tokio_postgres::Error) -> String {
+fn describe(error: &tokio_postgres::Error) -> String {
     match error.as_db_error() {
         Some(error) => format!("{} ({})", Printable(error.message()), error.code().code()),
         None => {

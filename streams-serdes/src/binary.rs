@@ -9,7 +9,7 @@ use crate::errors::{append, convert, not_null};
 
 /// The maximum nesting depth, the same as for JSON.
 #[cfg(any(feature = "cbor", feature = "messagepack", feature = "postcard"))]
-const MOST_LEVELS: usize = 128;
+const MAX_DEPTH: usize = 128;
 
 fn read_whole<T>(mut bytes: &[u8], read: fn(&mut &[u8]) -> Result<T, SerdeError>) -> Result<T, SerdeError> {
     match (read(&mut bytes)?, bytes.len()) {
@@ -117,7 +117,7 @@ impl<T: serde::Serialize + serde::de::DeserializeOwned> MessagePack<T> {
         use rmp_serde::decode::Error;
         round_trip::read_limited(
             &mut rmp_serde::Deserializer::new(rest),
-            MOST_LEVELS,
+            MAX_DEPTH,
             |error| match error {
                 Error::InvalidMarkerRead(_) | Error::InvalidDataRead(_) => convert::<T>("the bytes end too early"),
                 Error::Syntax(message) => convert::<T>(crate::errors::without_data(&message)),
@@ -150,14 +150,14 @@ impl<T: serde::Serialize + serde::de::DeserializeOwned> Cbor<T> {
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         use ciborium::de::Error;
-        let read = ciborium::de::from_reader_with_recursion_limit(rest, MOST_LEVELS);
+        let read = ciborium::de::from_reader_with_recursion_limit(rest, MAX_DEPTH);
         let read = read.map(|round_trip::Unreserved(value)| value);
         read.map_err(|error| match error {
             Error::Io(_) => convert::<T>("the bytes end too early"),
             Error::Syntax(at) => convert::<T>(format!("invalid CBOR at byte {at}")),
             Error::Semantic(_, message) => convert::<T>(crate::errors::without_data(&message)),
             Error::RecursionLimitExceeded => {
-                convert::<T>(format!("the value is nested deeper than {MOST_LEVELS} levels"))
+                convert::<T>(format!("the value is nested deeper than {MAX_DEPTH} levels"))
             }
         })
     }
@@ -190,7 +190,7 @@ impl<T: serde::Serialize + serde::de::DeserializeOwned> Postcard<T> {
 
     fn read(rest: &mut &[u8]) -> Result<T, SerdeError> {
         let mut reader = postcard::Deserializer::from_bytes(rest);
-        let value = round_trip::read_limited(&mut reader, MOST_LEVELS, convert::<T>)?;
+        let value = round_trip::read_limited(&mut reader, MAX_DEPTH, convert::<T>)?;
         *rest = reader.finalize().map_err(convert::<T>)?;
         Ok(value)
     }

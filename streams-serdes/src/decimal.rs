@@ -4,7 +4,7 @@ use bigdecimal::BigDecimal;
 use bigdecimal::num_bigint::BigInt;
 
 /// The maximum number of digits and the maximum scale. Formatting takes quadratic time in the digits.
-pub(crate) const MOST_DECIMAL_DIGITS: u64 = 20_000;
+pub(crate) const MAX_DECIMAL_DIGITS: u64 = 20_000;
 
 /// The name of Debezium's struct for a numeric column without a declared scale.
 pub(crate) const VARIABLE_SCALE: &str = "io.debezium.data.VariableScaleDecimal";
@@ -14,7 +14,7 @@ pub(crate) fn from_unscaled(bytes: &[u8], scale: i64) -> Result<BigDecimal, &'st
         return Err("a decimal has no bytes");
     }
     // A byte holds 2.41 digits.
-    if bytes.len() as u64 * 12 / 5 > MOST_DECIMAL_DIGITS || scale.unsigned_abs() > MOST_DECIMAL_DIGITS {
+    if bytes.len() as u64 * 12 / 5 > MAX_DECIMAL_DIGITS || scale.unsigned_abs() > MAX_DECIMAL_DIGITS {
         return Err("a decimal has too many digits");
     }
     Ok(BigDecimal::new(BigInt::from_signed_bytes_be(bytes), scale))
@@ -22,7 +22,7 @@ pub(crate) fn from_unscaled(bytes: &[u8], scale: i64) -> Result<BigDecimal, &'st
 
 /// Returns `number` with exactly this scale. Never rounds.
 pub(crate) fn rescale(number: &BigDecimal, scale: i64) -> Result<BigDecimal, String> {
-    if number.fractional_digit_count().unsigned_abs().max(scale.unsigned_abs()) > MOST_DECIMAL_DIGITS {
+    if number.fractional_digit_count().unsigned_abs().max(scale.unsigned_abs()) > MAX_DECIMAL_DIGITS {
         return Err("a decimal has too many digits".to_owned());
     }
     let scaled = number.with_scale(scale);

@@ -17,11 +17,11 @@ use crate::{ObjectSnapshots, SnapshotError};
 /// The part size of multipart uploads.
 const PART: usize = 8 << 20;
 /// The number of parts of one file that are uploaded concurrently.
-const PARTS_AT_ONCE: usize = 2;
+const CONCURRENT_PARTS: usize = 2;
 /// The extension of immutable files.
 const UNCHANGING: &str = ".sst";
 /// The maximum number of cached hashes, which include those of deleted files.
-const MOST_HASHES: usize = 100_000;
+const MAX_HASHES: usize = 100_000;
 
 /// Cached hashes of immutable files, so that each is read once. Keyed by path, because tasks share file names.
 #[derive(Debug, Default)]
@@ -84,7 +84,7 @@ impl Hashes {
         let (hash, _) = hash(&file.path)?;
         if let Some(key) = key {
             let mut hashes = self.lock();
-            if hashes.len() >= MOST_HASHES {
+            if hashes.len() >= MAX_HASHES {
                 hashes.clear();
             }
             hashes.insert(key, hash.clone());
@@ -118,7 +118,7 @@ impl ObjectSnapshots {
                 break;
             }
             parts
-                .wait_for_capacity(PARTS_AT_ONCE)
+                .wait_for_capacity(CONCURRENT_PARTS)
                 .await
                 .map_err(SnapshotError::store)?;
             parts.put(part.into());

@@ -12,9 +12,9 @@ use crate::place::{Place, best_first};
 use crate::{ObjectSnapshots, SnapshotError};
 
 /// The number of concurrent downloads.
-const AT_ONCE: usize = 4;
+const CONCURRENCY: usize = 4;
 /// The maximum number of snapshots to try. The changelog is a better source than older ones.
-const MOST_LOOKED_AT: usize = 16;
+const MAX_CANDIDATES: usize = 16;
 
 impl ObjectSnapshots {
     pub(crate) async fn load_best(
@@ -26,7 +26,7 @@ impl ObjectSnapshots {
         let (task, place) = (wanted.owner.task, self.place(&wanted.owner));
         let mut failed = None;
         let snapshots = best_first(self.newest(&place.snapshots()).await?);
-        for object in snapshots.into_iter().take(MOST_LOOKED_AT) {
+        for object in snapshots.into_iter().take(MAX_CANDIDATES) {
             let snapshot = object.location.to_string();
             let manifest = match self.read(&object.location).await {
                 Ok(Some(manifest)) => manifest,
@@ -91,7 +91,7 @@ impl ObjectSnapshots {
                 }
                 brought
             });
-            let bytes = stream::iter(downloads).buffer_unordered(AT_ONCE);
+            let bytes = stream::iter(downloads).buffer_unordered(CONCURRENCY);
             bytes.try_fold(0, |sum, bytes| async move { Ok(sum + bytes) }).await
         };
         let brought = tokio::select! {

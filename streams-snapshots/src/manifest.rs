@@ -9,9 +9,9 @@ use streams_state::{STATE_FORMAT, StateMark, StoreMetadata};
 /// The newest format that this version reads.
 const FORMAT: u32 = 1;
 /// A sanity limit: a database has a few thousand files.
-const MOST_FILES: usize = 1_000_000;
+const MAX_FILES: usize = 1_000_000;
 /// The maximum length of a file name.
-const LONGEST_NAME: usize = 255;
+const MAX_NAME_LENGTH: usize = 255;
 
 /// The manifest of a snapshot or of an unfinished transfer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,7 +71,7 @@ impl Manifest {
                 "format {format} with state format {state} was written by a newer version"
             ));
         }
-        if manifest.files.len() > MOST_FILES {
+        if manifest.files.len() > MAX_FILES {
             return Err(format!("too many files: {}", manifest.files.len()));
         }
         for file in &manifest.files {
@@ -129,7 +129,7 @@ impl Manifest {
 /// Returns whether a name is safe to use as a file name within a directory.
 fn is_plain(name: &str) -> bool {
     let safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
-    !name.is_empty() && name.len() <= LONGEST_NAME && !name.starts_with('.') && name.chars().all(safe)
+    !name.is_empty() && name.len() <= MAX_NAME_LENGTH && !name.starts_with('.') && name.chars().all(safe)
 }
 
 pub(crate) fn hex(bytes: &[u8]) -> String {

@@ -13,9 +13,9 @@ use crate::place::Place;
 use crate::{ObjectSnapshots, SnapshotError, files};
 
 /// The number of concurrent uploads.
-const AT_ONCE: usize = 4;
+const CONCURRENCY: usize = 4;
 /// Progress is recorded after this many new bytes, so that the next attempt can reuse a failed one's uploads.
-const NOTED_EVERY: u64 = if cfg!(test) { 1 } else { 256 << 20 };
+const PROGRESS_BYTES: u64 = if cfg!(test) { 1 } else { 256 << 20 };
 
 /// Files by their content.
 type Known = HashMap<(String, u64), File>;
@@ -86,12 +86,12 @@ impl ObjectSnapshots {
                 sha256: sha256.clone(),
             })
         });
-        let mut uploads = stream::iter(uploads).buffer_unordered(AT_ONCE);
+        let mut uploads = stream::iter(uploads).buffer_unordered(CONCURRENCY);
         while let Some(file) = uploads.try_next().await? {
             saved.new_files += 1;
             saved.new_bytes += file.bytes;
             there.push(file);
-            if saved.new_bytes - noted >= NOTED_EVERY {
+            if saved.new_bytes - noted >= PROGRESS_BYTES {
                 noted = saved.new_bytes;
                 self.write(&note, &Manifest::of(snapshot.stores, there.clone())).await?;
             }

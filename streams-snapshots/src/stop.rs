@@ -10,7 +10,7 @@ use streams_core::snapshots::Transfer;
 use crate::SnapshotError;
 
 /// How often to check for cancellation.
-const LOOK: Duration = Duration::from_millis(50);
+const CHECK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Runs `work`, or aborts it with an error as soon as the transfer is cancelled.
 pub(crate) async fn unless_stopped<T>(
@@ -19,7 +19,7 @@ pub(crate) async fn unless_stopped<T>(
 ) -> Result<T, SnapshotError> {
     let stopped = async {
         while transfer.goes_on() {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
         }
     };
     match select(pin!(work), pin!(stopped)).await {

@@ -9,9 +9,9 @@ use crate::query::{PageOf, StorePage, StoreQuery};
 use crate::snapshot::StateSnapshot;
 
 /// The first commit after a snapshot has been held this long revokes it, because it keeps deleted data on disk.
-const MOST_MS: i64 = 60_000;
+const MAX_HOLD_MS: i64 = 60_000;
 /// The maximum number of held snapshots per task. Holding another revokes the oldest.
-const MOST: usize = 1_000;
+const MAX_SNAPSHOTS: usize = 1_000;
 
 type Slot = Mutex<Option<StateSnapshot>>;
 
@@ -39,7 +39,7 @@ impl HeldSnapshots {
         let input_offsets = snapshot.input_offsets_shared();
         let slot = Arc::new(Mutex::new(Some(snapshot)));
         list.held.retain(|(slot, _)| slot.strong_count() > 0);
-        if list.held.len() >= MOST {
+        if list.held.len() >= MAX_SNAPSHOTS {
             take_back(&list.held.remove(0).0);
         }
         list.held.push((Arc::downgrade(&slot), None));
@@ -55,7 +55,7 @@ impl HeldSnapshots {
         let mut list = lock(&self.0);
         list.held.retain_mut(|(slot, since_ms)| {
             let since_ms = *since_ms.get_or_insert(now_ms);
-            let keep = slot.strong_count() > 0 && now_ms.saturating_sub(since_ms) < MOST_MS;
+            let keep = slot.strong_count() > 0 && now_ms.saturating_sub(since_ms) < MAX_HOLD_MS;
             if !keep {
                 take_back(slot);
             }

@@ -10,7 +10,7 @@ use crate::budget::MemoryBudget;
 const LARGEST: usize = 64 << 20;
 const SMALLEST: usize = 128 << 10;
 /// The maximum number of threads that write files concurrently.
-const MOST_WRITERS: usize = 8;
+const MAX_WRITERS: usize = 8;
 
 /// The memory and writer threads that a process's full restores share.
 #[derive(Debug)]
@@ -20,7 +20,7 @@ pub(crate) struct SstWriterPool {
     /// The number of stores that are buffering rows.
     stores: AtomicUsize,
     writing: AtomicUsize,
-    most_writing: usize,
+    max_writers: usize,
 }
 
 /// A guard that is counted until it is dropped.
@@ -48,7 +48,7 @@ impl Default for SstWriterPool {
             bytes: usize::MAX,
             stores: AtomicUsize::new(0),
             writing: AtomicUsize::new(0),
-            most_writing: 0,
+            max_writers: 0,
         }
     }
 }
@@ -62,7 +62,7 @@ impl SstWriterPool {
             bytes: usize::try_from(budget.overlays()).unwrap_or(usize::MAX),
             stores: AtomicUsize::new(0),
             writing: AtomicUsize::new(0),
-            most_writing: cores.clamp(1, MOST_WRITERS),
+            max_writers: cores.clamp(1, MAX_WRITERS),
         }
     }
 
@@ -76,7 +76,7 @@ impl SstWriterPool {
 
     /// Reserves a writer slot, if one is free.
     fn place(self: &Arc<Self>) -> Option<Counted> {
-        let one_more = |writing: usize| (writing < self.most_writing).then_some(writing + 1);
+        let one_more = |writing: usize| (writing < self.max_writers).then_some(writing + 1);
         let taken = self
             .writing
             .fetch_update(Ordering::AcqRel, Ordering::Acquire, one_more)

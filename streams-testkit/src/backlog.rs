@@ -89,7 +89,7 @@ impl Backlog {
         if remaining == 0 || remaining > MARKERS {
             return Ok(remaining);
         }
-        let records = self.records_behind(&close)?;
+        let records = self.has_records_after(&close)?;
         Ok(if records { remaining } else { 0 })
     }
 
@@ -124,7 +124,7 @@ impl Backlog {
     }
 
     /// Returns whether any partition has a record after the given offset.
-    fn records_behind(&self, from: &[(String, i32, i64)]) -> Result<bool> {
+    fn has_records_after(&self, from: &[(String, i32, i64)]) -> Result<bool> {
         let what = || "read the uncommitted records".to_owned();
         let mut assignment = TopicPartitionList::new();
         for (topic, partition, offset) in from {

@@ -18,11 +18,11 @@ use crate::cargo::{self, Invocation, Metadata};
 use crate::{setup, simulate};
 
 /// The default number of seeds for each mutant.
-const MOST_SEEDS: &str = "10000";
+const MAX_SEEDS: &str = "10000";
 /// The variable that names the enabled mutant.
 const SWITCH: &str = "STREAMS_MUTANT";
 /// The switch, appended to each crate that has a mutant.
-const ASKS: &str = r#"
+const SWITCH_SOURCE: &str = r#"
 /// Whether a mutant is switched on.
 #[must_use]
 pub fn broken(name: &str) -> bool {
@@ -41,7 +41,7 @@ fn is_among(mutants: &[Mutant], mutant: &Mutant) -> bool {
 
 /// Runs all mutants, or those named: `cargo xtask mutants [--list] [--seeds N] [--tests] [NAME...]`.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
-    let (mut seeds, mut tests, mut names) = (MOST_SEEDS.to_owned(), false, Vec::new());
+    let (mut seeds, mut tests, mut names) = (MAX_SEEDS.to_owned(), false, Vec::new());
     let mut rest = args.iter();
     while let Some(word) = rest.next() {
         match word.as_str() {
@@ -210,7 +210,7 @@ fn with_mutants(file: &str, mut text: String) -> Result<String> {
         .strip_suffix("lib.rs")
         .is_some_and(|folder| all().any(|mutant| mutant.file.starts_with(folder)))
     {
-        text.push_str(ASKS);
+        text.push_str(SWITCH_SOURCE);
     }
     Ok(text)
 }

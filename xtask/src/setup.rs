@@ -164,7 +164,7 @@ fn report(tools: &[&'static Tool]) -> Vec<&'static Tool> {
 fn rust_components() -> Result<()> {
     let missing: Vec<&str> = [("cargo-fmt", "rustfmt"), ("cargo-clippy", "clippy")]
         .into_iter()
-        .filter(|(program, _)| find::program(program).is_none() && find::beside_cargo(program).is_none())
+        .filter(|(program, _)| find::program(program).is_none() && find::next_to_cargo(program).is_none())
         .map(|(_, component)| component)
         .collect();
     if missing.is_empty() {

@@ -8,7 +8,7 @@ use anyhow::{Result, anyhow, bail, ensure};
 use unicode_normalization::UnicodeNormalization as _;
 
 /// The maximum unpacked size of a file. The examples keep all records in memory.
-const MOST_BYTES: u64 = 128 << 20;
+const MAX_BYTES: u64 = 128 << 20;
 
 /// Returns the content of a plain file, a gzip file, or a zip archive with one CSV file.
 ///
@@ -38,16 +38,16 @@ pub fn read(path: &Path) -> Result<Vec<u8>> {
 
 fn read_limited(source: impl Read) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    source.take(MOST_BYTES + 1).read_to_end(&mut bytes)?;
+    source.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
     check_size(bytes.len() as u64)?;
     Ok(bytes)
 }
 
 fn check_size(bytes: u64) -> Result<()> {
     ensure!(
-        bytes <= MOST_BYTES,
+        bytes <= MAX_BYTES,
         "the file has more than {} MiB; split it",
-        MOST_BYTES >> 20
+        MAX_BYTES >> 20
     );
     Ok(())
 }

@@ -20,7 +20,7 @@ use crate::topics::Names;
 use crate::topology::{self, OnDeparture};
 
 /// How often the statistics are sampled.
-const LOOK: Duration = Duration::from_millis(100);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(100);
 /// The number of samples between progress lines.
 const PRINT_LOOKS: u64 = 10;
 
@@ -159,7 +159,7 @@ fn follow(streams: &KafkaStreams, taken: &AtomicU64, started: Instant) -> Statis
             return statistics;
         }
         looks += 1;
-        has_changed = streams.wait_for(LOOK, |new| new != state);
+        has_changed = streams.wait_for(SAMPLE_INTERVAL, |new| new != state);
         if has_changed {
             state = streams.state();
         }

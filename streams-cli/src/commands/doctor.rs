@@ -61,7 +61,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let topics = facts.topics.len();
     let mut text = match findings.is_empty() {
         true => format!("Checked {topics} topics, the group, its transactions and the settings: no problems found."),
-        false => findings.iter().map(told).collect::<Vec<_>>().join("\n\n"),
+        false => findings.iter().map(describe).collect::<Vec<_>>().join("\n\n"),
     };
     findings.extend(
         skipped
@@ -122,7 +122,7 @@ fn of_instance(
     Ok(runtime.block_on(streams_http::dropped_records(url, &security, INSTANCE_TIMEOUT))?)
 }
 
-fn told(finding: &Finding) -> String {
+fn describe(finding: &Finding) -> String {
     format!(
         "{} {}: {}\n  fix: {}\n  see: {} ({})",
         finding.severity.to_string().to_uppercase(),

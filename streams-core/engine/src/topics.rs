@@ -64,7 +64,7 @@ impl Topics {
     }
 
     /// Requests an unknown partition count, which may block on a broker. Returns `None` if the topic does not exist.
-    pub(crate) fn ask_for_partitions(&self, topic: &str) -> ProcessResult<Option<i32>> {
+    pub(crate) fn request_partitions(&self, topic: &str) -> ProcessResult<Option<i32>> {
         self.others.as_ref().map_or(Ok(None), |others| others.partitions(topic))
     }
 

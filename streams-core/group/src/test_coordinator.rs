@@ -209,7 +209,7 @@ impl ClassicCoordinator {
         }
         if self.state == State::Stable {
             self.write();
-            return self.tell(&id, led);
+            return self.send_join_response(&id, led);
         }
         self.joined(now_ms);
     }
@@ -220,8 +220,8 @@ impl ClassicCoordinator {
         let same = member.metadata == request.metadata;
         member.hear(connection, request, now_ms);
         match self.state {
-            State::Completing { .. } if same => self.tell(id, false),
-            State::Stable if same && !leads => self.tell(id, false),
+            State::Completing { .. } if same => self.send_join_response(id, false),
+            State::Stable if same && !leads => self.send_join_response(id, false),
             _ => self.joined(now_ms),
         }
     }
@@ -235,7 +235,7 @@ impl ClassicCoordinator {
     }
 
     /// Sends a member its join response.
-    fn tell(&mut self, id: &str, skip_assignment: bool) {
+    fn send_join_response(&mut self, id: &str, skip_assignment: bool) {
         let response = self.response(id, skip_assignment);
         let connection = self.members.get_mut(id).and_then(|member| member.joins.take());
         let answer = connection.map(|connection| (connection, HeldAnswer::Joined(response)));
@@ -259,7 +259,7 @@ impl ClassicCoordinator {
         }
     }
 
-    fn longest_rebalance_ms(&self) -> i64 {
+    fn max_rebalance_ms(&self) -> i64 {
         let all = self.members.values().map(|member| member.rebalance_ms);
         all.max().unwrap_or(0)
     }
@@ -274,7 +274,7 @@ impl ClassicCoordinator {
                     .extend(waits.map(|connection| (connection, synced(REBALANCING, Vec::new()))));
             }
         }
-        let until_ms = now_ms + self.longest_rebalance_ms();
+        let until_ms = now_ms + self.max_rebalance_ms();
         self.state = State::Preparing { until_ms };
         self.complete_if_all(now_ms);
     }
@@ -287,7 +287,7 @@ impl ClassicCoordinator {
 
     /// Starts a generation. Static members that have not rejoined are unchanged.
     fn complete(&mut self, now_ms: i64) {
-        let until_ms = now_ms + self.longest_rebalance_ms();
+        let until_ms = now_ms + self.max_rebalance_ms();
         let joins = |member: &Known| member.joins.is_some();
         if !self.members.is_empty() && !self.members.values().any(joins) {
             self.state = State::Preparing { until_ms };
@@ -307,7 +307,7 @@ impl ClassicCoordinator {
             if let Some(member) = self.members.get_mut(&id) {
                 (member.seen_ms, member.has_synced) = (now_ms, false);
             }
-            self.tell(&id, false);
+            self.send_join_response(&id, false);
         }
     }
 

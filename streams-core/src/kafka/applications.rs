@@ -11,7 +11,7 @@ use crate::error::{Error, ProcessResult};
 use crate::topology::Topology;
 
 /// The minimum memory of one application, in bytes.
-const LEAST_BYTES: u64 = 32 << 20;
+const MIN_BYTES: u64 = 32 << 20;
 
 /// Several applications in one process, under one memory limit. Each has its own group, threads, state and topology.
 /// `streams-http` serves them on one port (`StateServer::application`).
@@ -110,10 +110,10 @@ fn parts(total: u64, given: &[Option<i64>]) -> ProcessResult<Vec<u64>> {
     let taken: u64 = given.iter().flatten().sum();
     let others = given.iter().filter(|bytes| bytes.is_none()).count() as u64;
     let each = total.saturating_sub(taken) / others.max(1);
-    if taken > total || (others > 0 && each < LEAST_BYTES) {
+    if taken > total || (others > 0 && each < MIN_BYTES) {
         return Err(refused(format!(
             "a memory budget of {total} bytes is too small for {} applications: their memory.max.bytes settings total \
-             {taken}, which leaves {each} for each application without that setting, and the minimum is {LEAST_BYTES}",
+             {taken}, which leaves {each} for each application without that setting, and the minimum is {MIN_BYTES}",
             given.len()
         )));
     }

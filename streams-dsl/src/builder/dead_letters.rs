@@ -43,14 +43,14 @@ impl StreamsBuilder {
     /// Not in Java, where the headers must be parsed manually.
     pub fn dead_letters(&self, topic: &str) -> KStream<RawBytes, FailedRecord> {
         let letters = self.stream_with::<RawBytes, RawBytes>(topic, Consumed::default());
-        let factory = factory::<RawBytes, RawBytes, RawBytes, FailedRecord, _>(ReadLetters);
+        let factory = factory::<RawBytes, RawBytes, RawBytes, FailedRecord, _>(ReadDeadLetters);
         letters.step(Step::MapValues, factory, Keys::Kept(letters.key.clone()), None)
     }
 }
 
-struct ReadLetters(Parts<RawBytes, FailedRecord>);
+struct ReadDeadLetters(Parts<RawBytes, FailedRecord>);
 
-impl Downstream<RawBytes, RawBytes> for ReadLetters {
+impl Downstream<RawBytes, RawBytes> for ReadDeadLetters {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, RawBytes, RawBytes>) -> ProcessResult {
         if Redriven::default().read(record.headers) {
             return Ok(());

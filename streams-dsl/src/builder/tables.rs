@@ -8,7 +8,7 @@ use streams_core::serde::{DefaultSerde, OptionSerde};
 use super::StreamsBuilder;
 use crate::config::{Consumed, Materialized};
 use crate::graph::{GlobalTable, Kind, TableSource};
-use crate::ktable::{GlobalKTable, KTable, TableFlags, View, ask_stored, source_factory};
+use crate::ktable::{GlobalKTable, KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 
@@ -104,7 +104,7 @@ impl StreamsBuilder {
             };
             (graph.add(name, &[], Kind::TableSource(Box::new(table))), store_name)
         });
-        let ask_old = ask_stored(node, flags);
+        let request_old = request_old_if_stored(node, flags);
         let view = View::of_store(node, &store_name);
         KTable {
             builder: self.shared.clone(),
@@ -113,7 +113,7 @@ impl StreamsBuilder {
             value,
             sources: vec![node],
             view,
-            ask_old,
+            request_old,
             closing: None,
         }
     }

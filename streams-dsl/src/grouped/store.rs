@@ -12,7 +12,7 @@ use super::KGroupedStream;
 use super::emission::Clocks;
 use crate::config::Materialized;
 use crate::graph::{Graph, NodeId, Processor, Shared};
-use crate::ktable::{AskOld, KTable, StoreView, TableFlags, TableView, View};
+use crate::ktable::{KTable, RequestOld, StoreView, TableFlags, TableView, View};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 use crate::windows::Closing;
@@ -201,7 +201,7 @@ pub(super) fn made<KO, A>(
     let Added {
         node, sources, flags, ..
     } = added;
-    let ask_old: AskOld = Arc::new(move |_, _| {
+    let request_old: RequestOld = Arc::new(move |_, _| {
         flags.send_old();
         true
     });
@@ -212,7 +212,7 @@ pub(super) fn made<KO, A>(
         value,
         sources,
         view,
-        ask_old,
+        request_old,
         closing: None,
     }
 }

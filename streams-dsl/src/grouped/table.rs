@@ -17,7 +17,7 @@ use super::aggregate::before_and_time;
 use super::store::some_unless_null;
 use crate::config::Materialized;
 use crate::graph::{Companion, Graph, Kind, NodeId, Processor, Repartition, Shared};
-use crate::ktable::{AskOld, KTable, TableFlags, View};
+use crate::ktable::{KTable, RequestOld, TableFlags, View};
 use crate::names::Step;
 use crate::node::ForwardChanges;
 use crate::stores::{Shape, StateStore};
@@ -230,7 +230,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
             (node, source, store_name)
         });
         let view = View::of_store(node, &store_name);
-        let ask_old: AskOld = Arc::new(move |_, _| {
+        let request_old: RequestOld = Arc::new(move |_, _| {
             flags.send_old();
             true
         });
@@ -241,7 +241,7 @@ impl<K: 'static, V: 'static> KGroupedTable<K, V> {
             value,
             sources: vec![source],
             view,
-            ask_old,
+            request_old,
             closing: None,
         }
     }

@@ -227,7 +227,7 @@ pub(super) fn sizes<K>(
 ) -> (Shape, WindowEnds, Closing, Option<String>) {
     let (ends, needed_ms, bucket_ms, closing) = match windows {
         WindowKind::Time(windows) => {
-            let needed_ms = windows.size_ms().saturating_add(windows.closing().longest_lag_ms());
+            let needed_ms = windows.size_ms().saturating_add(windows.closing().max_lag_ms());
             // One bucket per window start stores windows that close together in key order, which is the emission order.
             let aligned = on_close.then(|| windows.advance_ms());
             (
@@ -238,7 +238,7 @@ pub(super) fn sizes<K>(
             )
         }
         WindowKind::Calendar(windows) => {
-            let needed_ms = windows.size_ms().saturating_add(windows.closing().longest_lag_ms());
+            let needed_ms = windows.size_ms().saturating_add(windows.closing().max_lag_ms());
             let apart = on_close.then(|| windows.advance_ms());
             (windows.ends(), needed_ms, apart, windows.closing())
         }

@@ -208,7 +208,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> Downstream<K, V> for Join
             .map(|waiting| cx.observe(waiting.clock, record.timestamp_ms));
         let (null_key, null_value) = (self.key.is_null(record.key), self.value.is_null(record.value));
         if self.keeps && null_key && !null_value {
-            return self.emit_alone(cx, record);
+            return self.emit_unstored(cx, record);
         }
         if null_key || null_value {
             cx.drop_record(DropReason::null(null_key));
@@ -255,7 +255,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
     /// Joins a record with its matches in time order. Returns whether there were any, or `None` if the handler skipped
     /// a failure.
     fn join(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult<Option<bool>> {
-        let (from_ms, to_ms) = self.windows.partners_of(self.side, record.timestamp_ms);
+        let (from_ms, to_ms) = self.windows.match_range(self.side, record.timestamp_ms);
         let mut partners = self.other.fetch(cx, record.key, from_ms, to_ms)?;
         let mut matched = false;
         while let Some((timestamp_ms, partner)) = partners.next(cx)? {
@@ -287,7 +287,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         record: Record<'_, K, V>,
     ) -> ProcessResult {
         if self.windows.is_closed(self.side, record.timestamp_ms, stream_time_ms) {
-            return self.emit_alone(cx, record);
+            return self.emit_unstored(cx, record);
         }
         let mut value = Vec::new();
         let written = self.value.serialize(waiting.store.topic(), record.value, &mut value);
@@ -299,7 +299,7 @@ impl<K: 'static, V: 'static, VO: 'static, V2: 'static> JoinNode<K, V, VO, V2> {
         }
     }
 
-    fn emit_alone(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
+    fn emit_unstored(&self, cx: &mut TaskContext, record: Record<'_, K, V>) -> ProcessResult {
         let joined = cx.call_user(&self.name, || (self.combine)(record.key, Some(record.value), None))?;
         match joined.flatten() {
             Some(joined) => self.children.forward(cx, record.with_value(&joined)),

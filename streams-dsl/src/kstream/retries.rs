@@ -176,7 +176,7 @@ where
         match called.and_then(|result| result) {
             Ok(value) if tier == 0 => self.done.forward(cx, record.with_value(&value)),
             Ok(value) => {
-                let headers = without_ours(record.headers);
+                let headers = without_retry_headers(record.headers);
                 self.done.forward(cx, record.with_value(&value).with_headers(&headers))
             }
             Err(error) => match self.retries.delays_ms.get(tier) {
@@ -220,7 +220,7 @@ impl<K: 'static, V: 'static, V2, F> Attempts<K, V, V2, F> {
             trace_id = crate::traces::TraceContext::trace_id_of(record.headers), attempt = attempt.number, delay_ms,
             result = "retried", "record scheduled for retry"
         );
-        let mut headers = without_ours(record.headers);
+        let mut headers = without_retry_headers(record.headers);
         let due_ms = cx.now_ms().saturating_add(delay_ms);
         headers.add(DUE_HEADER, Some(due_ms.to_string().as_bytes()));
         headers.add(EVENT_HEADER, Some(attempt.event_id.to_string().as_bytes()));
@@ -239,7 +239,7 @@ fn event_id(cx: &TaskContext, tier: usize, headers: &Headers) -> Option<EventId>
         .or_else(|| EventId::of_record(cx.record_context()))
 }
 
-fn without_ours(headers: &Headers) -> Headers {
+fn without_retry_headers(headers: &Headers) -> Headers {
     let mut own = headers.clone();
     [DUE_HEADER, EVENT_HEADER, ERROR_HEADER]
         .into_iter()

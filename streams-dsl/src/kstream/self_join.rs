@@ -65,16 +65,16 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
             return Ok(());
         }
         if null_key {
-            self.emit_alone(cx, record, JoinSide::Left)?;
+            self.emit_unstored(cx, record, JoinSide::Left)?;
             if self.join_type.keeps_right() {
-                return self.emit_alone(cx, record, JoinSide::Right);
+                return self.emit_unstored(cx, record, JoinSide::Right);
             }
             // The right side of a left join drops it.
             cx.drop_record(DropReason::NullKey);
             return Ok(());
         }
         let meets_itself = self.windows.hold_equal_times() && self.store.sees(cx, record.timestamp_ms);
-        let (from_ms, to_ms) = self.windows.partners_of(JoinSide::Left, record.timestamp_ms);
+        let (from_ms, to_ms) = self.windows.match_range(JoinSide::Left, record.timestamp_ms);
         let mut partners = self.store.fetch(cx, record.key, from_ms, to_ms)?;
         let mut is_alone = !meets_itself;
         while let Some((time, partner)) = partners.next(cx)? {
@@ -82,11 +82,11 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
             self.emit(cx, record, time, Some(record.value), Some(&partner))?;
         }
         if is_alone && self.join_type.keeps_left() {
-            self.emit_alone(cx, record, JoinSide::Left)?;
+            self.emit_unstored(cx, record, JoinSide::Left)?;
         }
         // A second pass reproduces the output order of a two-store join: the record acts as the right side, and matches
         // itself at its position in time order.
-        let (from_ms, to_ms) = self.windows.partners_of(JoinSide::Right, record.timestamp_ms);
+        let (from_ms, to_ms) = self.windows.match_range(JoinSide::Right, record.timestamp_ms);
         let mut partners = self.store.fetch(cx, record.key, from_ms, to_ms)?;
         let (mut is_alone, mut to_itself) = (!meets_itself, meets_itself);
         while let Some((time, partner)) = partners.next(cx)? {
@@ -100,7 +100,7 @@ impl<K: 'static, V: 'static, V2: 'static> Downstream<K, V> for SelfJoinNode<K, V
             self.emit(cx, record, record.timestamp_ms, Some(record.value), Some(record.value))?;
         }
         if is_alone && self.join_type.keeps_right() {
-            self.emit_alone(cx, record, JoinSide::Right)?;
+            self.emit_unstored(cx, record, JoinSide::Right)?;
         }
         Ok(())
     }
@@ -128,7 +128,7 @@ impl<K: 'static, V: 'static, V2: 'static> SelfJoinNode<K, V, V2> {
 
     /// Emits a record that is not stored because it has no key or is too late, as a two-store join would. Java drops it
     /// here.
-    fn emit_alone(&self, cx: &mut TaskContext, record: Record<'_, K, V>, side: JoinSide) -> ProcessResult {
+    fn emit_unstored(&self, cx: &mut TaskContext, record: Record<'_, K, V>, side: JoinSide) -> ProcessResult {
         match side {
             JoinSide::Left => self.emit(cx, record, record.timestamp_ms, Some(record.value), None),
             JoinSide::Right => self.emit(cx, record, record.timestamp_ms, None, Some(record.value)),

@@ -7,7 +7,7 @@ use streams_core::serde::{DefaultSerde, OptionSerde};
 use super::{KStream, RepartitionParts};
 use crate::config::Materialized;
 use crate::graph::Processor;
-use crate::ktable::{KTable, TableFlags, View, ask_stored, source_factory};
+use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::Step;
 use crate::stores::{Shape, StateStore};
 
@@ -89,7 +89,7 @@ impl<K: 'static, V: Clone + 'static> UpdatesOf<K, V> for KStream<K, Option<V>> {
             }
             (graph.add(name, &[parent], processor), store_name, parent)
         });
-        let ask_old = ask_stored(node, flags);
+        let request_old = request_old_if_stored(node, flags);
         let sources = if self.key_changed {
             vec![source]
         } else {
@@ -103,7 +103,7 @@ impl<K: 'static, V: Clone + 'static> UpdatesOf<K, V> for KStream<K, Option<V>> {
             value,
             sources,
             view,
-            ask_old,
+            request_old,
             closing: None,
         }
     }

@@ -12,7 +12,7 @@ use streams_core::{BoxError, Change, ProcessResult, Record};
 
 use super::source::TableFlags;
 use super::view::{TableView, View};
-use super::{AskOld, KTable};
+use super::{KTable, RequestOld};
 use crate::config::Materialized;
 use crate::graph::Processor;
 use crate::names::Step;
@@ -46,7 +46,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         let key = materialized.key.clone().unwrap_or_else(|| Arc::clone(&self.key));
         let stored = materialized.name.clone();
         let versioned = self.builder.with(|graph| graph.is_versioned(&self.view.stored_by));
-        let asked = rules.skip_absent && self.builder.with(|graph| (self.ask_old)(graph, false));
+        let asked = rules.skip_absent && self.builder.with(|graph| (self.request_old)(graph, false));
         if asked {
             flags.send_old();
         }
@@ -80,8 +80,8 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             };
             graph.add(name, &[self.node], kind)
         });
-        let (is_stored, parent) = (stored.is_some(), Arc::clone(&self.ask_old));
-        let ask_old: AskOld = Arc::new(move |graph, force| {
+        let (is_stored, parent) = (stored.is_some(), Arc::clone(&self.request_old));
+        let request_old: RequestOld = Arc::new(move |graph, force| {
             let sends = is_stored || parent(graph, force);
             if sends {
                 flags.send_old();
@@ -99,7 +99,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             value,
             sources: self.sources.clone(),
             view,
-            ask_old,
+            request_old,
             closing: self.closing,
         }
     }

@@ -50,7 +50,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
         let factory = factory(serdes, Arc::clone(&drops_unchanged), Arc::new(select));
         let node = self.builder.with(|graph| {
             let name = graph.names.node(Step::TableSelect, grouped.name.as_deref());
-            (self.ask_old)(graph, true);
+            (self.request_old)(graph, true);
             graph.add(name, &[self.node], Processor::stateless(factory))
         });
         KGroupedTable {

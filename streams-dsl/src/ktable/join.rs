@@ -8,7 +8,7 @@ use streams_core::serde::DefaultSerde;
 use super::join_node::{Combine, JoinedView, side};
 use super::source::TableFlags;
 use super::view::View;
-use super::{AskOld, KTable, merge};
+use super::{KTable, RequestOld, merge};
 use crate::config::Materialized;
 use crate::graph::{Companion, Processor};
 use crate::names::Step;
@@ -192,10 +192,10 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             let other_node = if same_builder { other.node } else { self.node };
             // Old values are needed to avoid deleting a result that never existed.
             if !needs.right {
-                (self.ask_old)(graph, true);
+                (self.request_old)(graph, true);
             }
             if !needs.left && same_builder {
-                (other.ask_old)(graph, true);
+                (other.request_old)(graph, true);
             }
             for stored_by in self.view.stored_by.iter().chain(&other.view.stored_by) {
                 graph.materialize(*stored_by);
@@ -235,8 +235,8 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             }
             node
         });
-        let (left_old, right_old) = (Arc::clone(&self.ask_old), Arc::clone(&other.ask_old));
-        let ask_old: AskOld = Arc::new(move |graph, _| {
+        let (left_old, right_old) = (Arc::clone(&self.request_old), Arc::clone(&other.request_old));
+        let request_old: RequestOld = Arc::new(move |graph, _| {
             left_old(graph, true);
             right_old(graph, true);
             flags.send_old();
@@ -253,7 +253,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             value,
             sources,
             view,
-            ask_old,
+            request_old,
             closing: Closing::later(self.closing, other.closing),
         }
     }

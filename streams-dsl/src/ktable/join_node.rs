@@ -22,7 +22,7 @@ pub(super) type Combine<K, V, VO, V2> = dyn Fn(&K, Option<&V>, Option<&VO>) -> O
 pub(super) fn side<K: 'static, V: 'static, VO: 'static, V2: 'static>(
     key: &SharedSerde<K>,
     partner: &View<K, VO>,
-    partner_needed: bool,
+    match_required: bool,
     combine: Arc<Combine<K, V, VO, V2>>,
     flags: Arc<TableFlags>,
 ) -> Arc<dyn NodeFactory> {
@@ -33,7 +33,7 @@ pub(super) fn side<K: 'static, V: 'static, VO: 'static, V2: 'static>(
             children: builder.children::<K, Change<V2>>()?,
             key: Arc::clone(&key),
             partner: (partner.open)(builder)?,
-            partner_needed,
+            match_required,
             combine: Arc::clone(&combine),
             sends_old: flags.sends_old(),
         };
@@ -46,7 +46,7 @@ struct Side<K, V, VO, V2> {
     children: Children<K, Change<V2>>,
     key: SharedSerde<K>,
     partner: Rc<dyn TableView<K, VO>>,
-    partner_needed: bool,
+    match_required: bool,
     combine: Arc<Combine<K, V, VO, V2>>,
     sends_old: bool,
 }
@@ -58,7 +58,7 @@ impl<K: 'static, V, VO, V2> Side<K, V, VO, V2> {
     /// Joins a change with the other table's row. Returns `None` if there is nothing to emit.
     fn join(&self, record: Record<'_, K, Change<V>>, row: Option<(&VO, i64)>) -> Result<Option<Joined<V2>>, BoxError> {
         let change = record.value;
-        if row.is_none() && (self.partner_needed || (change.new.is_none() && change.old.is_none())) {
+        if row.is_none() && (self.match_required || (change.new.is_none() && change.old.is_none())) {
             return Ok(None);
         }
         let time = row.map_or(record.timestamp_ms, |(_, time)| time.max(record.timestamp_ms));

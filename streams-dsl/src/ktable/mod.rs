@@ -30,10 +30,10 @@ pub(crate) use view::{StoreView, TableView, View};
 
 /// Requests that a table send old values with its changes; `true` materializes it if necessary. Returns whether it
 /// sends them.
-pub(crate) type AskOld = Arc<dyn Fn(&mut Graph, bool) -> bool + Send + Sync>;
+pub(crate) type RequestOld = Arc<dyn Fn(&mut Graph, bool) -> bool + Send + Sync>;
 
-/// Returns the `AskOld` of a table that has old values only if it is materialized.
-pub(crate) fn ask_stored(node: NodeId, flags: Arc<TableFlags>) -> AskOld {
+/// Returns the `RequestOld` of a table that has old values only if it is materialized.
+pub(crate) fn request_old_if_stored(node: NodeId, flags: Arc<TableFlags>) -> RequestOld {
     Arc::new(move |graph, force| {
         let sends = force || graph.is_materialized(node);
         if sends {
@@ -68,7 +68,7 @@ pub struct KTable<K, V> {
     pub(crate) value: SharedSerde<V>,
     pub(crate) sources: Vec<NodeId>,
     pub(crate) view: View<K, V>,
-    pub(crate) ask_old: AskOld,
+    pub(crate) request_old: RequestOld,
     /// The rule for closing windows, if the table is windowed.
     pub(crate) closing: Option<Closing>,
 }
@@ -82,7 +82,7 @@ impl<K, V> Clone for KTable<K, V> {
             value: Arc::clone(&self.value),
             sources: self.sources.clone(),
             view: self.view.clone(),
-            ask_old: Arc::clone(&self.ask_old),
+            request_old: Arc::clone(&self.request_old),
             closing: self.closing,
         }
     }

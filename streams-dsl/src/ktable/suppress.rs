@@ -11,7 +11,7 @@ use streams_core::stores::{Released, StoredBytes, SuppressBuffer};
 use streams_core::{Change, ProcessResult, Record};
 
 use super::view::{TableView, View};
-use super::{AskOld, KTable};
+use super::{KTable, RequestOld};
 use crate::config::{Suppressed, Until, WhenFull};
 use crate::graph::{Graph, Processor};
 use crate::names::Step;
@@ -59,7 +59,7 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             }),
         };
         let (node, store) = self.builder.with(|graph| {
-            (self.ask_old)(graph, true);
+            (self.request_old)(graph, true);
             self.check(graph, &suppressed);
             let (name, store) = match &suppressed.name {
                 Some(name) => (name.clone(), format!("{name}-store")),
@@ -81,11 +81,11 @@ impl<K: 'static, V: 'static> KTable<K, V> {
             graph.delay(node, delay_ms);
             (node, store)
         });
-        let ask_old: AskOld = Arc::new(|_, _| true);
+        let request_old: RequestOld = Arc::new(|_, _| true);
         KTable {
             node,
             view: self.view_past(store),
-            ask_old,
+            request_old,
             ..self.clone()
         }
     }

@@ -15,7 +15,7 @@ use streams_core::{BoxError, Change, Headers, ProcessResult, Record};
 
 use super::source::TableFlags;
 use super::view::{TableView, View};
-use super::{AskOld, KTable};
+use super::{KTable, RequestOld};
 use crate::config::{Connect, Materialized};
 use crate::graph::Processor;
 use crate::names::Step;
@@ -173,8 +173,8 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             };
             graph.add(name, &[self.node], kind)
         });
-        let (is_stored, parent) = (stored.is_some(), Arc::clone(&self.ask_old));
-        let ask_old: AskOld = Arc::new(move |graph, force| {
+        let (is_stored, parent) = (stored.is_some(), Arc::clone(&self.request_old));
+        let request_old: RequestOld = Arc::new(move |graph, force| {
             let sends = is_stored || parent(graph, force);
             if sends {
                 flags.send_old();
@@ -192,7 +192,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             value,
             sources: self.sources.clone(),
             view,
-            ask_old,
+            request_old,
             closing: self.closing,
         }
     }

@@ -13,7 +13,7 @@ use crate::windows::millis;
 
 /// The retention policy for a key's values.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Life {
+pub(super) enum Retention {
     /// Keeps the latest value indefinitely.
     Last,
     /// Keeps all versions within `history_ms`.
@@ -30,7 +30,7 @@ impl Stores {
     #[must_use]
     pub fn versioned<K: DefaultSerde, V: DefaultSerde>(name: &str, history: Duration) -> StateStore<K, V> {
         StateStore {
-            life: Life::Versions {
+            life: Retention::Versions {
                 history_ms: millis(history),
             },
             ..StateStore::new(name, K::shared(), V::shared(), Shape::KeyValue)
@@ -68,7 +68,7 @@ impl Stores {
     #[must_use]
     pub fn ttl<K: DefaultSerde, V: DefaultSerde>(name: &str, ttl: Duration) -> StateStore<K, V> {
         StateStore {
-            life: Life::Ttl { ttl_ms: millis(ttl) },
+            life: Retention::Ttl { ttl_ms: millis(ttl) },
             ..StateStore::new(name, K::shared(), V::shared(), Shape::KeyValue)
         }
     }

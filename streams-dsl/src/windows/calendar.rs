@@ -123,8 +123,8 @@ impl Calendar {
     }
 
     /// Returns the minimum distance between window starts.
-    pub(crate) fn least_ms(self) -> i64 {
-        self.0.unit.least_ms()
+    pub(crate) fn min_step_ms(self) -> i64 {
+        self.0.unit.min_step_ms()
     }
 
     /// Returns an error message if the zone is unknown.
@@ -163,7 +163,7 @@ impl Rules {
 }
 
 impl Unit {
-    pub(super) fn least_ms(self) -> i64 {
+    pub(super) fn min_step_ms(self) -> i64 {
         match self {
             Unit::Day => DAY_MS / 2,
             Unit::Week => 6 * DAY_MS,
@@ -346,7 +346,7 @@ mod tests {
                     }
                     let length = window.end_ms - window.start_ms;
                     assert!(length <= calendar.longest_ms(), "{calendar:?} {window:?}");
-                    assert!(length >= calendar.least_ms(), "{calendar:?} {window:?}");
+                    assert!(length >= calendar.min_step_ms(), "{calendar:?} {window:?}");
                     let next = calendar.window_of(window.end_ms);
                     assert_eq!(next.start_ms, window.end_ms, "{calendar:?}");
                     window = next;

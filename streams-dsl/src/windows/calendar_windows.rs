@@ -150,7 +150,7 @@ impl Enumerable for CalendarWindows {
     }
 
     fn advance_ms(&self) -> i64 {
-        self.calendar.least_ms()
+        self.calendar.min_step_ms()
     }
 
     fn starts_of(&self, first_end_ms: i64, last_end_ms: i64) -> Option<(i64, i64)> {
@@ -191,7 +191,7 @@ mod tests {
             assert!(closing.is_closed(end_ms, month_end + grace_ms), "{end_ms}");
         }
         assert!(!closing.is_closed(month_end + DAY_MS, month_end + grace_ms + 10 * DAY_MS));
-        assert!(closing.longest_lag_ms() >= month_end + grace_ms);
+        assert!(closing.max_lag_ms() >= month_end + grace_ms);
     }
 
     #[test]

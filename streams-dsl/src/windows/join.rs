@@ -130,7 +130,7 @@ impl JoinWindows {
 
     /// Returns the inclusive range of event times (ms) that match a record of `side`. The range can be empty and never
     /// starts before the epoch.
-    pub(crate) fn partners_of(&self, side: JoinSide, timestamp_ms: i64) -> (i64, i64) {
+    pub(crate) fn match_range(&self, side: JoinSide, timestamp_ms: i64) -> (i64, i64) {
         let (back, ahead) = match side {
             JoinSide::Left => (self.before_ms, self.after_ms),
             JoinSide::Right => (self.after_ms, self.before_ms),
@@ -194,8 +194,8 @@ mod tests {
                 .step_by(7)
                 .flat_map(|l| (0..300).step_by(3).map(move |r| (l, r)))
             {
-                let (from, to) = windows.partners_of(JoinSide::Left, left);
-                let (back_from, back_to) = windows.partners_of(JoinSide::Right, right);
+                let (from, to) = windows.match_range(JoinSide::Left, left);
+                let (back_from, back_to) = windows.match_range(JoinSide::Right, right);
                 let meet = (from..=to).contains(&right);
                 assert_eq!(meet, (back_from..=back_to).contains(&left), "{left} {right}");
                 let distance = right - left;

@@ -71,7 +71,7 @@ impl Closing {
 
     /// Returns how far a result can be behind stream time when its window closes. `span_ms` is the longest window.
     pub(crate) fn delay_ms(self, span_ms: i64) -> i64 {
-        self.longest_lag_ms()
+        self.max_lag_ms()
             .saturating_add(span_ms)
             .saturating_add(i64::from(self.end_is_inside))
     }
@@ -87,7 +87,7 @@ impl Closing {
     }
 
     /// Returns the maximum time between a window's end and its close.
-    pub(crate) fn longest_lag_ms(self) -> i64 {
+    pub(crate) fn max_lag_ms(self) -> i64 {
         let longest = self.calendar.map_or(0, Calendar::longest_ms);
         self.lag_ms.saturating_add(longest)
     }

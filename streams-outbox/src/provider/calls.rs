@@ -18,7 +18,7 @@ use crate::sql;
 /// The maximum number of open calls checked per reconciliation.
 const MAX_RECONCILED: i64 = 1_000;
 /// The maximum key length in bytes, well within PostgreSQL's index limit.
-const LONGEST_KEY: usize = 1_024;
+const MAX_KEY_BYTES: usize = 1_024;
 
 /// Settings for calls to a provider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,7 +77,7 @@ pub enum CallError {
     )]
     KeyReused(String),
     /// The key cannot be stored, so nothing was sent. Retrying does not help.
-    #[error("invalid idempotency key: it must be at most {LONGEST_KEY} bytes and contain no NUL; nothing was sent")]
+    #[error("invalid idempotency key: it must be at most {MAX_KEY_BYTES} bytes and contain no NUL; nothing was sent")]
     BadKey,
     /// A request or response cannot be converted to JSON.
     #[error("failed to convert a request or response to or from JSON: {0}")]
@@ -182,7 +182,7 @@ impl<P: Provider> Calls<P> {
         idempotency_key: &str,
         request: &P::Request,
     ) -> Result<P::Answer, CallError> {
-        if idempotency_key.len() > LONGEST_KEY || idempotency_key.contains('\0') {
+        if idempotency_key.len() > MAX_KEY_BYTES || idempotency_key.contains('\0') {
             return Err(CallError::BadKey);
         }
         let digest = Fingerprint::of(request)?;
@@ -214,7 +214,7 @@ impl<P: Provider> Calls<P> {
                 }
                 Ok(None) | Err(_) => self.within(self.provider.call(idempotency_key, request)).await,
             };
-            self.tell(&answer);
+            self.record_outcome(&answer);
             match answer {
                 Ok(answer) => {
                     self.end(client, idempotency_key, "done", Some(write_answer(&answer)?), None)
@@ -345,7 +345,7 @@ impl<P: Provider> Calls<P> {
         asked
     }
 
-    fn tell(&self, answer: &Result<P::Answer, ProviderError>) {
+    fn record_outcome(&self, answer: &Result<P::Answer, ProviderError>) {
         let mut breaker = self.breaker_locked();
         match answer {
             Ok(_) | Err(ProviderError::Refused(_)) => breaker.succeeded(),

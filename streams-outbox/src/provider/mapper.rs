@@ -14,9 +14,9 @@ use super::{CallError, Calls, Provider};
 use crate::{Database, OutboxError};
 
 /// The longest delay before a paused input retries, because another partition's trial call may have closed the breaker.
-const ASK_AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The time that a call may spend outside the provider: in PostgreSQL and waiting for a permit.
-const BESIDE: Duration = Duration::from_secs(30);
+const CALL_OVERHEAD: Duration = Duration::from_secs(30);
 
 /// An adapter from [`Calls`] to `KStream::map_async_with`. It sends each record's value as the request, and emits the
 /// provider's response, or `Err` with the reason for a rejection.
@@ -75,7 +75,7 @@ impl<K, P: Provider> ProviderMapper<K, P> {
     pub fn async_calls(&self) -> AsyncCalls {
         AsyncCalls::named(&self.calls.name)
             .concurrency(self.calls.settings.concurrency.max(1))
-            .timeout(self.limit().saturating_add(BESIDE))
+            .timeout(self.limit().saturating_add(CALL_OVERHEAD))
     }
 
     /// Returns the maximum duration of a call. Each attempt takes a lookup, a call and a doubling backoff.
@@ -83,7 +83,7 @@ impl<K, P: Provider> ProviderMapper<K, P> {
         let (settings, tries) = (&self.calls.settings, self.calls.settings.tries.max(1));
         let pause = settings.pause.saturating_mul(1 << (tries - 1).min(16));
         let each = settings.deadline.saturating_mul(2).saturating_add(pause);
-        each.saturating_mul(tries).saturating_add(BESIDE)
+        each.saturating_mul(tries).saturating_add(CALL_OVERHEAD)
     }
 
     async fn client(&self) -> Result<Arc<Client>, OutboxError> {
@@ -95,7 +95,7 @@ impl<K, P: Provider> ProviderMapper<K, P> {
     }
 
     /// Drops the connection, which may be silently dead or lead to a server that is now a standby.
-    fn connect_anew(&self) {
+    fn drop_connection(&self) {
         // A task that holds the lock for longer is already reconnecting.
         if let Ok(mut kept) = self.client.try_lock() {
             *kept = None;
@@ -118,20 +118,22 @@ impl<K: Send + 'static, P: Provider + 'static> AsyncMapper<K, P::Request> for Pr
             Ok(Ok(answer)) => return Ok(Ok(answer)),
             Ok(Err(error)) => error,
             Err(_) => {
-                self.connect_anew();
-                return Err(
-                    PauseInput::new(ASK_AGAIN, format!("the call did not finish within {:?}", self.limit())).into(),
-                );
+                self.drop_connection();
+                return Err(PauseInput::new(
+                    RETRY_DELAY,
+                    format!("the call did not finish within {:?}", self.limit()),
+                )
+                .into());
             }
         };
         let pause = match error {
             CallError::Refused(reason) => return Ok(Err(reason)),
             CallError::KeyReused(_) | CallError::BadKey | CallError::Json(_) => return Err(error.into()),
-            CallError::Paused { retry_ms } => Duration::from_millis(retry_ms.unsigned_abs()).min(ASK_AGAIN),
+            CallError::Paused { retry_ms } => Duration::from_millis(retry_ms.unsigned_abs()).min(RETRY_DELAY),
             CallError::Unknown { .. } => self.calls.settings.pause,
             CallError::Database(_) => {
-                self.connect_anew();
-                ASK_AGAIN
+                self.drop_connection();
+                RETRY_DELAY
             }
         };
         Err(PauseInput::new(pause, error.to_string()).into())

@@ -163,7 +163,7 @@ impl World {
         }
     }
 
-    fn carry_out(&mut self, relay: &mut Relay, effect: &Effect, robs: bool) -> Outcome {
+    fn execute(&mut self, relay: &mut Relay, effect: &Effect, robs: bool) -> Outcome {
         const FREE: Status = Status::Free { not_before_ms: 0 };
         match effect {
             Effect::TakeSlot => return Outcome::Slot(self.take(relay.id, robs)),
@@ -304,7 +304,7 @@ fn step(world: &mut World, relay: &mut Relay, next_id: &mut u32, fault: Fault) {
     let outcome = match fault {
         Fault::Before => Outcome::Failed,
         Fault::Dies => Outcome::Failed,
-        _ => world.carry_out(relay, &effect, matches!(fault, Fault::Robs)),
+        _ => world.execute(relay, &effect, matches!(fault, Fault::Robs)),
     };
     if dies {
         for slot in world.slots.iter_mut().filter(|slot| slot.owner == relay.id) {

@@ -70,7 +70,7 @@ impl RelayWorker {
     pub fn step(&mut self) -> Result<Effect, OutboxError> {
         let now_ms = self.now_ms();
         let effect = self.core.next(now_ms);
-        match guarded(|| self.carry_out(&effect)) {
+        match guarded(|| self.execute(&effect)) {
             Ok(outcome) => self.core.on(self.now_ms(), outcome),
             Err(error) if error.needs_a_decision() => return Err(error),
             Err(error) => {
@@ -93,7 +93,7 @@ impl RelayWorker {
         self.core.stop();
     }
 
-    fn carry_out(&mut self, effect: &Effect) -> Result<Outcome, OutboxError> {
+    fn execute(&mut self, effect: &Effect) -> Result<Outcome, OutboxError> {
         let (rows, log) = (&mut self.rows, &mut self.log);
         match effect {
             Effect::TakeSlot => self.runtime.block_on(rows.take_slot()),

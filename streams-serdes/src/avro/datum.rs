@@ -9,7 +9,7 @@ use super::schema::{Field, Kind, Logical, Schema, Type};
 use crate::errors::without_data;
 
 /// The maximum number of nested records, arrays and maps.
-const MOST_LEVELS: usize = 128;
+const MAX_DEPTH: usize = 128;
 
 pub(super) struct Datum<'a> {
     pub(super) of: &'a Type,
@@ -95,9 +95,9 @@ impl<'a> Datum<'a> {
 
 /// Returns the depth inside a record, array or map at `depth`.
 pub(super) fn deeper(depth: usize) -> Result<usize> {
-    match depth < MOST_LEVELS {
+    match depth < MAX_DEPTH {
         true => Ok(depth + 1),
-        false => Err(format!("the value is nested deeper than {MOST_LEVELS} levels").into()),
+        false => Err(format!("the value is nested deeper than {MAX_DEPTH} levels").into()),
     }
 }
 

@@ -70,7 +70,7 @@ impl Pairing<'_> {
             let mut others = self.branches.iter().filter(|other| !std::ptr::eq(**other, of));
             let is_guess = rules == Rules::Writer
                 && of.is_named()
-                && others.any(|other| other.is_named() && (named(other).is_some() || look_alike(of, other)));
+                && others.any(|other| other.is_named() && (named(other).is_some() || are_ambiguous(of, other)));
             let is_symbol = content == Content::Unit && matches!(of.kind, Kind::Enum { .. });
             (!is_guess && !is_symbol).then_some(name)
         });
@@ -135,7 +135,7 @@ pub(super) fn fields_of(of: &Type) -> &[Field] {
 }
 
 /// Returns whether one record could be read as the other.
-fn look_alike(one: &Type, other: &Type) -> bool {
+fn are_ambiguous(one: &Type, other: &Type) -> bool {
     let includes =
         |long: &[Field], short: &[Field]| short.iter().all(|field| long.iter().any(|f| f.name == field.name));
     match (&one.kind, &other.kind) {

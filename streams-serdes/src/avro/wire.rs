@@ -5,7 +5,7 @@ use super::schema::{Kind, Schema, Type};
 use crate::zigzag;
 
 /// The maximum number of zero-length array items, such as nulls, and record fields in one datum.
-const MOST_EMPTY_ITEMS: usize = 4_096;
+const MAX_EMPTY_ITEMS: usize = 4_096;
 
 /// The size at which a streamed block ends. Stored keys depend on it.
 const BLOCK_BYTES: usize = 1_024;
@@ -109,7 +109,7 @@ impl<'a> Decoder<'a> {
         if self.rest.len() == before {
             self.empty_items += items;
         }
-        if self.empty_items > MOST_EMPTY_ITEMS {
+        if self.empty_items > MAX_EMPTY_ITEMS {
             return Err("the value has too many zero-length items".into());
         }
         Ok(())

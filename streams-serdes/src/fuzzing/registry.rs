@@ -5,16 +5,16 @@ use streams_core::fuzzing::{Target, read_back, valid};
 
 use super::ORDER;
 use crate::avro::schema::Schema as AvroSchema;
-use crate::registry::http::{Config, Id, answer_of};
+use crate::registry::http::{Config, Id, parse_response};
 use crate::registry::{RegistryClient, RegistryError, Schema, SchemaRegistry, SchemaType};
 
 pub(super) const ANSWER: Target = Target {
     name: "registry_answer",
     check: |bytes| {
-        let _ = is_answer(bytes);
+        let _ = is_response(bytes);
         read_back(schema_of(bytes), |schema| schema_of(&serde_json::to_vec(schema).ok()?))
     },
-    seeds: || valid(&ANSWERS, is_answer),
+    seeds: || valid(&ANSWERS, is_response),
 };
 
 pub(super) const AVRO_SCHEMA: Target = Target {
@@ -44,17 +44,17 @@ const OLD_ORDER: &str = r#"{"type":"record","name":"Order","fields":[
 pub(super) const OLD_RECORD: &[u8] = b"\0\0\0\0\x02\x04hi\0\0\0\x3f\x02\x02a\x0e\0\x04\x01\x2c\x06\x02\x07\x02ab";
 
 fn schema_of(body: &[u8]) -> Option<Schema> {
-    answer_of("url", 200, body).ok()?.ok()
+    parse_response("url", 200, body).ok()?.ok()
 }
 
 /// Parses a body as the response to each request, and as an error.
-fn is_answer(body: &[u8]) -> bool {
+fn is_response(body: &[u8]) -> bool {
     let read = [
         schema_of(body).is_some(),
-        answer_of::<Id>("url", 200, body).is_ok(),
-        answer_of::<Config>("url", 200, body).is_ok(),
-        answer_of::<Vec<String>>("url", 200, body).is_ok(),
-        answer_of::<Id>("url", 404, body).is_ok(),
+        parse_response::<Id>("url", 200, body).is_ok(),
+        parse_response::<Config>("url", 200, body).is_ok(),
+        parse_response::<Vec<String>>("url", 200, body).is_ok(),
+        parse_response::<Id>("url", 404, body).is_ok(),
     ];
     read.contains(&true)
 }

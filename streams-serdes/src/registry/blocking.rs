@@ -18,7 +18,7 @@ const LAST_PAUSE: Duration = Duration::from_secs(2);
 /// How long to wait for a new schema to replicate between registry nodes.
 const REPLICATION: Duration = Duration::from_millis(500);
 /// The maximum number of direct and indirect references of a schema.
-const MOST_REFERENCES: usize = 1_000;
+const MAX_REFERENCES: usize = 1_000;
 
 /// A blocking Schema Registry handle that creates serdes and retries while the registry is unreachable.
 ///
@@ -159,9 +159,9 @@ impl SchemaRegistry {
             if !seen.insert(name) {
                 continue;
             }
-            if seen.len() > MOST_REFERENCES {
+            if seen.len() > MAX_REFERENCES {
                 return Err(RegistryError::Refused(format!(
-                    "a schema has more than {MOST_REFERENCES} references"
+                    "a schema has more than {MAX_REFERENCES} references"
                 )));
             }
             let used = self.ask(self.qualified(&subject), move |client, subject| async move {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{PoisonError, RwLock};
 
 /// The maximum number of schemas or topic ids that one serde caches.
-const MOST_REMEMBERED: usize = 1_000;
+const MAX_CACHED: usize = 1_000;
 
 pub(crate) struct Cache<K, V>(RwLock<BTreeMap<K, V>>);
 
@@ -25,7 +25,7 @@ impl<K: Ord, V: Clone> Cache<K, V> {
 
     pub(crate) fn insert(&self, key: K, value: V) {
         let mut known = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        if known.len() >= MOST_REMEMBERED {
+        if known.len() >= MAX_CACHED {
             // The lowest id is the oldest.
             known.pop_first();
         }

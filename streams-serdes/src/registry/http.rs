@@ -23,7 +23,7 @@ use super::{RegistryClient, RegistryError, Schema};
 
 const MEDIA_TYPE: &str = "application/vnd.schemaregistry.v1+json";
 /// The maximum response size.
-const MOST_ANSWER_BYTES: usize = 16 << 20;
+const MAX_RESPONSE_BYTES: usize = 16 << 20;
 /// The registry's error codes for an unknown subject, version and schema.
 const NOT_THERE: [u32; 3] = [40401, 40402, 40403];
 
@@ -153,7 +153,7 @@ impl HttpRegistry {
         let exchanged = tokio::time::timeout(ATTEMPT, self.exchange(&url, schema)).await;
         let exchanged = exchanged.map_err(|_| away(format!("no response within {} ms", ATTEMPT.as_millis())))?;
         let (status, body) = exchanged.map_err(|error| away(causes(&*error)))?;
-        let answer = answer_of(&url, status, &body)?;
+        let answer = parse_response(&url, status, &body)?;
         self.turn.store(turn, Ordering::Relaxed);
         Ok(answer)
     }
@@ -181,7 +181,7 @@ impl HttpRegistry {
         }
         let response = self.client.request(request.body(Full::from(body))?).await?;
         let status = response.status().as_u16();
-        let body = Limited::new(response.into_body(), MOST_ANSWER_BYTES).collect().await?;
+        let body = Limited::new(response.into_body(), MAX_RESPONSE_BYTES).collect().await?;
         Ok((status, body.to_bytes()))
     }
 }
@@ -269,7 +269,7 @@ impl std::fmt::Debug for HttpRegistry {
 }
 
 /// Parses a response. The inner error is the registry's own error response.
-pub(crate) fn answer_of<T: DeserializeOwned>(
+pub(crate) fn parse_response<T: DeserializeOwned>(
     url: &str,
     status: u16,
     body: &[u8],

@@ -126,7 +126,7 @@ pub(super) fn write_atomically(
 }
 
 /// Creates the directory and its parents, inaccessible to other users as in Java (`rwxr-x---`).
-pub(super) fn create_folder(folder: &Path) -> Result<(), StateError> {
+pub(super) fn create_private_dir(folder: &Path) -> Result<(), StateError> {
     let mut builder = std::fs::DirBuilder::new();
     builder.recursive(true);
     #[cfg(unix)]
@@ -181,10 +181,10 @@ pub(super) fn lock(folder: &Path) -> Result<DirectoryLock, StateError> {
 /// Returns the holder recorded in a lock file.
 pub(crate) fn holder(lock: &mut impl Read) -> String {
     /// A host's name has at most 253 characters.
-    const MOST_BYTES: u64 = 512;
+    const MAX_BYTES: u64 = 512;
     let mut text = Vec::new();
     // An unreadable file means an unknown holder.
-    let _ = lock.take(MOST_BYTES).read_to_end(&mut text);
+    let _ = lock.take(MAX_BYTES).read_to_end(&mut text);
     let text = String::from_utf8_lossy(&text);
     match text.lines().next().map(str::trim) {
         Some(line) if !line.is_empty() => line.to_owned(),
@@ -206,7 +206,7 @@ pub(super) fn host_name() -> String {
 }
 
 /// Returns a warning if the state is in a temporary directory, which may be wiped or held in memory.
-pub(super) fn temporary_folder_warning(state_dir: &Path) -> Option<String> {
+pub(super) fn temp_dir_warning(state_dir: &Path) -> Option<String> {
     let real = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_path_buf());
     let state_dir = real(state_dir);
     let known = ["/tmp", "/var/tmp", "/dev/shm", "/run"].map(PathBuf::from);

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::files::{create_folder, names};
+use super::files::{create_private_dir, names};
 use super::{StateDirectory, TaskLease};
 use crate::error::StateError;
 
@@ -51,7 +51,7 @@ impl StateDirectory {
         }
         drop(of_task);
         let folder = self.folder().join(name);
-        create_folder(&folder)?;
+        create_private_dir(&folder)?;
         Ok(Some(IncomingState {
             folder,
             task: task.to_owned(),

@@ -27,7 +27,7 @@ pub use incoming::IncomingState;
 pub(crate) use incoming::{is_from_copy, trust_copy};
 
 /// The name of this library's subdirectory in the application's directory. The number is the format version.
-pub(crate) const FOLDER: &str = "rust-v1";
+pub(crate) const DIRECTORY: &str = "rust-v1";
 
 /// The location and memory budget of a process's state.
 #[derive(Debug, Clone)]
@@ -88,9 +88,9 @@ impl StateDirectory {
     pub fn open(config: StateDirectoryConfig) -> Result<Arc<Self>, StateError> {
         files::refuse_java(&config.state_dir)?;
         files::check_application_id(&config.application_id)?;
-        let folder = config.state_dir.join(&config.application_id).join(FOLDER);
+        let folder = config.state_dir.join(&config.application_id).join(DIRECTORY);
         files::check_marker(&folder)?;
-        files::create_folder(&folder)?;
+        files::create_private_dir(&folder)?;
         let lock = files::lock(&folder)?;
         // Check again, now that the lock excludes other writers.
         if !files::check_marker(&folder)? {
@@ -106,7 +106,7 @@ impl StateDirectory {
             process_id: identity_file.process_id().to_owned(),
             origin,
         };
-        let mut warnings: Vec<String> = files::temporary_folder_warning(&config.state_dir).into_iter().collect();
+        let mut warnings: Vec<String> = files::temp_dir_warning(&config.state_dir).into_iter().collect();
         warnings.extend(identity.warning(&folder));
         for warning in &warnings {
             tracing::warn!(state_dir = %config.state_dir.display(), "{warning}");
@@ -130,7 +130,7 @@ impl StateDirectory {
     /// Returns `true` if the application has a state directory of this library. Creates and locks nothing.
     #[must_use]
     pub fn exists(config: &StateDirectoryConfig) -> bool {
-        config.state_dir.join(&config.application_id).join(FOLDER).is_dir()
+        config.state_dir.join(&config.application_id).join(DIRECTORY).is_dir()
     }
 
     /// Returns `<state.dir>/<application.id>/rust-v1`.

@@ -8,7 +8,7 @@ pub(super) struct Place {
 }
 
 const FIRST_CHUNK: usize = 4 << 10;
-const LARGEST_CHUNK: usize = 256 << 10;
+const MAX_CHUNK: usize = 256 << 10;
 
 /// An append-only store of byte strings: no allocation per string, nothing is moved.
 #[derive(Debug, Clone, Default)]
@@ -72,7 +72,7 @@ impl Arena {
         let next = self
             .chunks
             .last()
-            .map_or(FIRST_CHUNK, |chunk| (chunk.capacity() * 2).min(LARGEST_CHUNK));
+            .map_or(FIRST_CHUNK, |chunk| (chunk.capacity() * 2).min(MAX_CHUNK));
         let capacity = next.max(needed);
         self.allocated += capacity;
         self.chunks.push(Vec::with_capacity(capacity));

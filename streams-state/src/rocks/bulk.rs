@@ -9,7 +9,7 @@ use crate::bulk_rows::BulkRows;
 use crate::error::StateError;
 
 /// The directory in which files are written before they are ingested.
-const FOLDER: &str = "ingest";
+const DIRECTORY: &str = "ingest";
 
 /// The number of level-0 files that triggers a compaction: RocksDB's default, and the value during a restore.
 /// Compacting during a restore rewrites rows just before more files arrive. Both are below 20, where RocksDB slows down
@@ -19,7 +19,7 @@ const MERGED_FROM: (&str, &str) = ("4", "12");
 impl Database {
     /// Writes sorted rows to a file for [`ingest`](Self::ingest). `None` deletes.
     pub(crate) fn make_file(&self, family: usize, number: u64, rows: &BulkRows) -> Result<PathBuf, StateError> {
-        let folder = self.path().join(FOLDER);
+        let folder = self.path().join(DIRECTORY);
         let file = folder.join(format!("{family}-{number}.sst"));
         std::fs::create_dir_all(&folder).map_err(|error| StateError::io("create", &folder, error))?;
         let failed = |error| self.scope.error("write an SST file", error);
@@ -67,7 +67,7 @@ impl Database {
 
 /// Removes the files that a killed process left before it could ingest them.
 pub(super) fn remove_left_over(database: &Path) -> Result<(), StateError> {
-    let folder = database.join(FOLDER);
+    let folder = database.join(DIRECTORY);
     match std::fs::remove_dir_all(&folder) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(StateError::io("remove", &folder, error)),
         _ => Ok(()),

@@ -10,7 +10,7 @@ use super::open::family_name;
 use crate::codec::metadata::{MetadataRow, StoredLayout};
 use crate::codec::session_key::SessionKey;
 use crate::codec::window_key::WindowKey;
-use crate::directory::FOLDER;
+use crate::directory::DIRECTORY;
 use crate::error::StateError;
 use crate::metadata::StoreMetadata;
 
@@ -34,7 +34,7 @@ pub struct StoredTask {
     db: DB,
     stores: Vec<StoredStore>,
     input_offsets: BTreeMap<(String, i32), i64>,
-    _log: LogFolder,
+    _log: LogDirectory,
 }
 
 impl std::fmt::Debug for StoredTask {
@@ -79,7 +79,7 @@ impl StoredTask {
     /// # Errors
     /// Fails if the directory cannot be read.
     pub fn folders(state_dir: &Path, application_id: &str) -> Result<Vec<PathBuf>, StateError> {
-        let folder = state_dir.join(application_id).join(FOLDER);
+        let folder = state_dir.join(application_id).join(DIRECTORY);
         let entries = match std::fs::read_dir(&folder) {
             Ok(entries) => entries,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(Vec::new()),
@@ -110,7 +110,7 @@ impl StoredTask {
                 source: source.into(),
             }
         };
-        let log = LogFolder::new();
+        let log = LogDirectory::new();
         let mut options = Options::default();
         // RocksDB starts a new info log even in read-only mode. Keep it out of the application's directory.
         options.set_db_log_dir(&log.0);
@@ -281,9 +281,9 @@ fn row_of<'a>(kind: &str, key: &'a [u8], value: &'a [u8]) -> Option<StoredRow<'a
 }
 
 /// A temporary directory for RocksDB's info log, removed on drop.
-struct LogFolder(PathBuf);
+struct LogDirectory(PathBuf);
 
-impl LogFolder {
+impl LogDirectory {
     fn new() -> Self {
         static NEXT: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
         let number = NEXT.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
@@ -292,7 +292,7 @@ impl LogFolder {
     }
 }
 
-impl Drop for LogFolder {
+impl Drop for LogDirectory {
     fn drop(&mut self) {
         // It may never have been created.
         let _ = std::fs::remove_dir_all(&self.0);

@@ -16,7 +16,7 @@ use crate::spec::{StoreKind, StoreSpec};
 const LOG_BYTES: u64 = 32 << 20;
 const SMALLEST_LOG: u64 = 4 << 20;
 /// The maximum memtable size of one column family, within the shared limit.
-const LARGEST_MEMTABLE: u64 = 32 << 20;
+const MAX_MEMTABLE: u64 = 32 << 20;
 const SMALLEST_MEMTABLE: u64 = 1 << 20;
 /// RocksDB's default is up to a megabyte.
 const ARENA_BLOCK_BYTES: usize = 64 << 10;
@@ -27,7 +27,7 @@ const MANIFEST_BYTES: usize = 4 << 20;
 /// The number of flushed memtables that RocksDB compacts together (`level0_file_num_compaction_trigger`).
 const LEVEL_0_FILES: u64 = 4;
 /// RocksDB's default.
-const LARGEST_FILE: u64 = 64 << 20;
+const MAX_FILE_BYTES: u64 = 64 << 20;
 /// A smaller block cache cannot be expected to hold the filters and indexes of whole files.
 const SMALL_CACHE_BYTES: u64 = 64 << 20;
 
@@ -80,7 +80,7 @@ impl SharedMemory {
         // delays the writes of a store that has three full memtables or 20 files in level 0.
         let memtables =
             WriteBufferManager::new_write_buffer_manager_with_cache(bytes(budget.storage() / 2), false, cache.clone());
-        let memtable_bytes = (budget.storage() / 8).clamp(SMALLEST_MEMTABLE, LARGEST_MEMTABLE);
+        let memtable_bytes = (budget.storage() / 8).clamp(SMALLEST_MEMTABLE, MAX_MEMTABLE);
         Self {
             cache,
             memtables,
@@ -183,7 +183,7 @@ impl SharedMemory {
             // default of 256 MiB assumes flushes of 64 MiB.
             let level_0_bytes = LEVEL_0_FILES * self.memtable_bytes.min(log_bytes(tasks));
             options.set_max_bytes_for_level_base(level_0_bytes);
-            options.set_target_file_size_base((4 * level_0_bytes).min(LARGEST_FILE));
+            options.set_target_file_size_base((4 * level_0_bytes).min(MAX_FILE_BYTES));
         }
         // Lets a lookup skip the memtable search for a key that is not in it.
         if !matches!(layout, TableLayout::Metadata) {

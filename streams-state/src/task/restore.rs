@@ -106,7 +106,7 @@ impl TaskState {
         records: impl IntoIterator<Item = RestoredRow<'r>>,
         metadata: StoreMetadata,
     ) -> Result<(), StateError> {
-        self.look_at_writing(id)?;
+        self.check_writes(id)?;
         let bulk = &mut self.store_mut(id)?.bulk;
         let before = bulk.len();
         for record in records {
@@ -208,7 +208,7 @@ impl TaskState {
     }
 
     /// Checks whether a background write has failed.
-    fn look_at_writing(&mut self, id: StoreId) -> Result<(), StateError> {
+    fn check_writes(&mut self, id: StoreId) -> Result<(), StateError> {
         let store = self.store_mut(id)?;
         match store.writing.take() {
             Some(writing) if writing.is_done() => writing.wait().map_err(|unwritten| self.take_back(id, *unwritten)),
@@ -261,7 +261,7 @@ impl TaskState {
     }
 
     fn write_buffered(&mut self, id: StoreId) -> Result<(), StateError> {
-        self.look_at_writing(id)?;
+        self.check_writes(id)?;
         let place = self.shape.store(id)?.1;
         let store = self.store(id)?;
         if store.from_zero && store.bulk.len() > 0 {

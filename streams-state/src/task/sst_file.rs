@@ -27,17 +27,17 @@ impl Gathering {
         let thread = std::thread::Builder::new().name("restore-file".to_owned());
         let started = thread.spawn(move || {
             let _place = place;
-            carry_out(&theirs)
+            execute(&theirs)
         });
         match started {
             Ok(thread) => Ok(Some(Writing(Some(thread)))),
-            Err(_) => carry_out(&order).map(|()| None),
+            Err(_) => execute(&order).map(|()| None),
         }
     }
 }
 
 /// Writes the file, unless another thread has taken it.
-fn carry_out(order: &Mutex<Option<(File, Option<Writing>)>>) -> Result<(), Box<Unwritten>> {
+fn execute(order: &Mutex<Option<(File, Option<Writing>)>>) -> Result<(), Box<Unwritten>> {
     let order = order.lock().unwrap_or_else(PoisonError::into_inner).take();
     order.map_or(Ok(()), |(file, before)| file.write(before))
 }

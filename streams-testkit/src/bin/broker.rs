@@ -98,14 +98,14 @@ fn run(arguments: &Arguments) -> Result<(), Error> {
     }
     println!("Kafka is at {}. Press Ctrl-C to stop.", kafka.bootstrap());
     println!("To write a record: TOPIC KEY VALUE");
-    let (sender, lines) = std::sync::mpsc::sync_channel(MOST_LINES);
+    let (sender, lines) = std::sync::mpsc::sync_channel(MAX_LINES);
     std::thread::spawn(move || {
         let mut read = std::io::stdin().lock().lines().map_while(Result::ok);
         read.try_for_each(|line| sender.send(line))
     });
     while let Ok(first) = lines.recv() {
         // Batch pasted lines, because each call waits for the broker.
-        write(&kafka, iter::once(first).chain(lines.try_iter().take(MOST_LINES)));
+        write(&kafka, iter::once(first).chain(lines.try_iter().take(MAX_LINES)));
     }
     // Standard input is closed. Keep the broker running until this process ends.
     loop {
@@ -114,7 +114,7 @@ fn run(arguments: &Arguments) -> Result<(), Error> {
 }
 
 /// The maximum number of lines per produce call.
-const MOST_LINES: usize = 1_000;
+const MAX_LINES: usize = 1_000;
 
 /// Writes lines as records.
 fn write(kafka: &Kafka, lines: impl Iterator<Item = String>) {

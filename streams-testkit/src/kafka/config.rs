@@ -42,7 +42,7 @@ const SETTINGS: &[(&str, &str)] = &[
 ];
 
 /// The settings for a single node: every topic has one replica.
-const ALONE: &[(&str, &str)] = &[
+const SINGLE_NODE: &[(&str, &str)] = &[
     ("offsets.topic.replication.factor", "1"),
     ("transaction.state.log.replication.factor", "1"),
     ("transaction.state.log.min.isr", "1"),
@@ -261,7 +261,7 @@ fn properties(
     let mut text = String::new();
     let fixed = SETTINGS
         .iter()
-        .chain(if node.voters.len() < 3 { ALONE } else { REPLICATED })
+        .chain(if node.voters.len() < 3 { SINGLE_NODE } else { REPLICATED })
         .chain(profile.settings())
         .map(|&(key, value)| (key, value));
     let all = own

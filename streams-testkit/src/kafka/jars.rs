@@ -56,12 +56,12 @@ impl Distribution {
     pub(super) fn locate(version: &str) -> Result<Self> {
         match std::env::var_os("KAFKA_HOME").filter(|home| !home.is_empty()) {
             Some(home) => Self::from_home(Path::new(&home)),
-            None => Self::from_folder(&cached_jars(&wanted_version(version)?)?).map_err(Error::Usage),
+            None => Self::from_dir(&cached_jars(&wanted_version(version)?)?).map_err(Error::Usage),
         }
     }
 
     fn from_home(home: &Path) -> Result<Self> {
-        let mut found = Self::from_folder(&home.join("libs")).map_err(|reason| Error::Home {
+        let mut found = Self::from_dir(&home.join("libs")).map_err(|reason| Error::Home {
             path: home.to_owned(),
             reason,
         })?;
@@ -69,7 +69,7 @@ impl Distribution {
         Ok(found)
     }
 
-    fn from_folder(folder: &Path) -> Result<Self, String> {
+    fn from_dir(folder: &Path) -> Result<Self, String> {
         let entries = std::fs::read_dir(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
         let mut jars: Vec<_> = entries
             .filter_map(|entry| entry.ok().map(|entry| entry.path()))

@@ -111,7 +111,7 @@ impl Broker {
             listener.advertised = Some(proxy.address().port());
             proxies.push((listener.name.clone(), proxy));
         }
-        let (root, temporary) = folder_of(&options)?;
+        let (root, temporary) = directory_of(&options)?;
         let layout = Layout { root };
         let found = layout.cluster_id()?;
         let is_new = found.is_none();
@@ -410,7 +410,7 @@ impl Broker {
     }
 }
 
-fn folder_of(options: &KafkaOptions) -> Result<(PathBuf, Option<TempDir>)> {
+fn directory_of(options: &KafkaOptions) -> Result<(PathBuf, Option<TempDir>)> {
     match &options.data_dir {
         Some(folder) => {
             std::fs::create_dir_all(folder).map_err(Error::io("make", folder))?;

@@ -63,7 +63,7 @@ pub(super) struct Coordinator {
     /// Until this time, internal topics are reported as being created.
     pub(super) ready_at_ms: i64,
     /// Whether tasks are assigned while their topics are still being created.
-    pub(super) gives_early: bool,
+    pub(super) assigns_early: bool,
     /// `streams.num.standby.replicas`: 1 instead of 0.
     pub(super) standbys: bool,
 }
@@ -84,7 +84,7 @@ impl Coordinator {
             heartbeat_interval_ms: 1_000,
             assignment_interval_ms: 200,
             ready_at_ms: 0,
-            gives_early: false,
+            assigns_early: false,
             standbys: false,
         }
     }
@@ -211,7 +211,7 @@ impl Coordinator {
         if let (Some(process_id), Some(member)) = (&request.process_id, self.members.get_mut(id)) {
             member.process_id.clone_from(process_id);
         }
-        let waits = now_ms < self.ready_at_ms && !self.gives_early;
+        let waits = now_ms < self.ready_at_ms && !self.assigns_early;
         let delayed = waits || !self.assign_if_due(now_ms);
         let before = self.members.get(id).map(Member::tasks);
         self.reconcile(id, owned.as_ref(), now_ms);

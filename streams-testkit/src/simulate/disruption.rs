@@ -112,8 +112,8 @@ impl World<'_> {
                 let seed = self.rng.next_u64();
                 self.group.reshuffle(seed, self.now_ms);
             }
-            Disruption::MoveCoordinator if !self.coordinator_away => {
-                self.coordinator_away = true;
+            Disruption::MoveCoordinator if !self.coordinator_down => {
+                self.coordinator_down = true;
                 self.break_connections();
                 let ms = 1 + self.random_ms(6_000);
                 self.after(ms, Event::Undo(Undo::CoordinatorBack));
@@ -272,8 +272,8 @@ impl World<'_> {
     pub(super) fn undo(&mut self, undo: Undo) {
         match undo {
             Undo::CoordinatorBack => {
-                if self.coordinator_away {
-                    self.coordinator_away = false;
+                if self.coordinator_down {
+                    self.coordinator_down = false;
                     self.group.restart_sessions(self.now_ms);
                 }
             }

@@ -38,11 +38,11 @@ impl World<'_> {
         if thread.round_token != token || thread.blocked || thread.leaving || thread.dying.is_some() {
             return self.put_back(thread);
         }
-        self.go_on(thread);
+        self.run_until_wait(thread);
     }
 
     /// Drives a thread until it waits for something.
-    pub(super) fn go_on(&mut self, mut thread: Box<Thread>) {
+    pub(super) fn run_until_wait(&mut self, mut thread: Box<Thread>) {
         match self.drive(&mut thread) {
             Ok(Next::Blocked) => {
                 thread.blocked = true;

@@ -94,7 +94,7 @@ impl World<'_> {
             return self.put_back(thread);
         }
         if let Some(session) = thread.producer.session.clone() {
-            if self.rng.below(3) > 0 && !self.coordinator_away {
+            if self.rng.below(3) > 0 && !self.coordinator_down {
                 thread.producer.purge();
                 let ended = self.broker.end_transaction(&session, false);
                 self.note(|| format!("{key} aborts its open transaction: {ended:?}"));
@@ -123,7 +123,7 @@ impl World<'_> {
             }
             thread.closing = true;
         }
-        self.look_at_end(instance);
+        self.check_exit(instance);
     }
 
     pub(super) fn leave(&mut self, mut thread: Box<Thread>) {
@@ -162,7 +162,7 @@ impl World<'_> {
             machine.replacing.insert(key.thread);
             return self.after(after_ms, Event::Replace(key));
         }
-        self.look_at_end(key.instance);
+        self.check_exit(key.instance);
     }
 
     /// Replaces a failed thread.
@@ -183,7 +183,7 @@ impl World<'_> {
     }
 
     /// Checks whether the process has no threads left and will start none.
-    fn look_at_end(&mut self, instance: usize) {
+    fn check_exit(&mut self, instance: usize) {
         let Some(machine) = self.instances.get_mut(instance) else {
             return;
         };

@@ -31,7 +31,7 @@ const HANGS_MS: i64 = 1_100_000;
 
 /// Something that must be explained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Calamity {
+pub(super) enum FatalFault {
     OffsetsExpired,
     OffsetsLower,
     ChangelogRemade,
@@ -44,42 +44,42 @@ pub(super) enum Calamity {
     Hangs,
 }
 
-impl Calamity {
-    const ALL: [Calamity; 8] = [
-        Calamity::OffsetsExpired,
-        Calamity::OffsetsLower,
-        Calamity::ChangelogRemade,
-        Calamity::ChangelogTruncated,
-        Calamity::InputTrimmed,
-        Calamity::GlobalTruncated,
-        Calamity::IdentityCopied,
-        Calamity::Hangs,
+impl FatalFault {
+    const ALL: [FatalFault; 8] = [
+        FatalFault::OffsetsExpired,
+        FatalFault::OffsetsLower,
+        FatalFault::ChangelogRemade,
+        FatalFault::ChangelogTruncated,
+        FatalFault::InputTrimmed,
+        FatalFault::GlobalTruncated,
+        FatalFault::IdentityCopied,
+        FatalFault::Hangs,
     ];
 
     /// Picks a fatal fault for one run in four.
-    pub(super) fn draw(rng: &mut Seeded) -> Option<Calamity> {
-        let chosen = usize::try_from(rng.below(4 * Calamity::ALL.len() as u64)).unwrap_or(0);
-        Calamity::ALL.get(chosen).copied()
+    pub(super) fn draw(rng: &mut Seeded) -> Option<FatalFault> {
+        let chosen = usize::try_from(rng.below(4 * FatalFault::ALL.len() as u64)).unwrap_or(0);
+        FatalFault::ALL.get(chosen).copied()
     }
 
     fn name(self) -> &'static str {
         match self {
-            Calamity::OffsetsExpired => "explained: offsets expired",
-            Calamity::OffsetsLower => "explained: offsets reset to lower ones",
-            Calamity::ChangelogRemade => "explained: changelog deleted and made again",
-            Calamity::ChangelogTruncated => "explained: changelog truncated",
-            Calamity::InputTrimmed => "explained: input deleted before it was read",
-            Calamity::GlobalTruncated => "explained: global topic truncated",
-            Calamity::IdentityCopied => "explained: identity copied",
-            Calamity::Hangs => "explained: hanging transaction",
+            FatalFault::OffsetsExpired => "explained: offsets expired",
+            FatalFault::OffsetsLower => "explained: offsets reset to lower ones",
+            FatalFault::ChangelogRemade => "explained: changelog deleted and made again",
+            FatalFault::ChangelogTruncated => "explained: changelog truncated",
+            FatalFault::InputTrimmed => "explained: input deleted before it was read",
+            FatalFault::GlobalTruncated => "explained: global topic truncated",
+            FatalFault::IdentityCopied => "explained: identity copied",
+            FatalFault::Hangs => "explained: hanging transaction",
         }
     }
 }
 
 /// The harm that was done and how to undo it.
 #[derive(Debug)]
-pub(super) struct Harm {
-    pub(super) calamity: Calamity,
+pub(super) struct Damage {
+    pub(super) calamity: FatalFault,
     since_ms: i64,
     until_ms: i64,
     stops: u32,
@@ -105,11 +105,11 @@ impl World<'_> {
     /// conflict when there is work.
     pub(super) fn holds_inputs_back(&self) -> bool {
         let harm = self.harm.as_ref();
-        harm.is_some_and(|harm| harm.calamity != Calamity::IdentityCopied)
+        harm.is_some_and(|harm| harm.calamity != FatalFault::IdentityCopied)
     }
 
     pub(super) fn reset(&self) -> Option<ResetTo> {
-        let trimmed = self.harm.as_ref().map(|harm| harm.calamity) == Some(Calamity::InputTrimmed);
+        let trimmed = self.harm.as_ref().map(|harm| harm.calamity) == Some(FatalFault::InputTrimmed);
         (!trimmed).then_some(ResetTo::Earliest)
     }
 
@@ -117,22 +117,22 @@ impl World<'_> {
     pub(super) fn is_remade(&self, topic_partition: &TopicPartition) -> bool {
         self.harm
             .as_ref()
-            .is_some_and(|harm| harm.calamity == Calamity::ChangelogRemade && harm.logs.contains_key(topic_partition))
+            .is_some_and(|harm| harm.calamity == FatalFault::ChangelogRemade && harm.logs.contains_key(topic_partition))
     }
 
     /// Returns whether this is the expected error.
     pub(super) fn expects(&self, error: &Error) -> bool {
         let Some(harm) = &self.harm else { return false };
         match (harm.calamity, error) {
-            (Calamity::OffsetsExpired | Calamity::OffsetsLower, Error::TaskCorrupted { task, store, .. }) => {
+            (FatalFault::OffsetsExpired | FatalFault::OffsetsLower, Error::TaskCorrupted { task, store, .. }) => {
                 harm.tasks.contains(task) && store == "(inputs)"
             }
             (
-                Calamity::ChangelogRemade | Calamity::ChangelogTruncated | Calamity::GlobalTruncated,
+                FatalFault::ChangelogRemade | FatalFault::ChangelogTruncated | FatalFault::GlobalTruncated,
                 Error::TaskCorrupted { task, .. },
             ) => harm.tasks.contains(task),
-            (Calamity::IdentityCopied, Error::TaskMigrated { .. }) => true,
-            (Calamity::InputTrimmed, Error::Topics { message }) => message.contains("outside the log"),
+            (FatalFault::IdentityCopied, Error::TaskMigrated { .. }) => true,
+            (FatalFault::InputTrimmed, Error::Topics { message }) => message.contains("outside the log"),
             _ => false,
         }
     }
@@ -141,7 +141,7 @@ impl World<'_> {
     /// the same identity, one may detect what the other has done since it fetched the committed offsets.
     pub(super) fn tolerates(&self, error: &Error) -> bool {
         let calamity = self.harm.as_ref().map(|harm| harm.calamity);
-        calamity == Some(Calamity::IdentityCopied) && matches!(error, Error::TaskCorrupted { .. })
+        calamity == Some(FatalFault::IdentityCopied) && matches!(error, Error::TaskCorrupted { .. })
     }
 
     /// Records a reported error, which may be the expected one.
@@ -160,7 +160,7 @@ impl World<'_> {
         }
     }
 
-    pub(super) fn plan_calamity(&mut self) {
+    pub(super) fn plan_fatal_fault(&mut self) {
         if self.profile.calamity.is_some() {
             let span_ms = self.profile.until_ms - self.scenario.start_ms;
             let ms = span_ms / 4 + self.random_ms(u64::try_from(span_ms / 2).unwrap_or(0) + 1);
@@ -173,7 +173,7 @@ impl World<'_> {
         let Some(calamity) = self.profile.calamity.take().filter(|_| !self.healed) else {
             return;
         };
-        if calamity == Calamity::Hangs {
+        if calamity == FatalFault::Hangs {
             return self.strike_hanging();
         }
         self.note(|| format!("fatal fault: {calamity:?}"));
@@ -190,7 +190,7 @@ impl World<'_> {
         self.undo(Undo::CoordinatorBack);
         self.undo(Undo::DiskFreed(0));
         self.group.forget_members();
-        let mut harm = Harm {
+        let mut harm = Damage {
             calamity,
             since_ms: self.now_ms,
             until_ms: self.profile.until_ms,
@@ -201,13 +201,13 @@ impl World<'_> {
             logs: BTreeMap::new(),
             fixed: BTreeMap::new(),
         };
-        self.do_harm(&mut harm);
+        self.inject_damage(&mut harm);
         let copied = self.instances.iter().any(|machine| machine.borrowed.is_some());
         let done = copied || !harm.offsets.is_empty() || !harm.logs.is_empty();
         self.harm = Some(harm);
         if !done {
             self.note(|| "the fault has no target".to_owned());
-            return self.undo_harm();
+            return self.undo_damage();
         }
         self.profile.until_ms = self.now_ms;
         for instance in 0..=usize::from(copied) {
@@ -218,7 +218,7 @@ impl World<'_> {
     }
 
     /// Checks whether the damage was detected, and that nothing was committed despite it.
-    pub(super) fn watch_harm(&mut self) {
+    pub(super) fn watch_damage(&mut self) {
         let Some(harm) = &self.harm else {
             return self.watch_hanging();
         };
@@ -250,7 +250,7 @@ impl World<'_> {
             let what = format!("{:?}: task {task} is running despite the fault", harm.calamity);
             return self.fail(what);
         }
-        if harm.calamity == Calamity::IdentityCopied && harm.fences > DUELS {
+        if harm.calamity == FatalFault::IdentityCopied && harm.fences > DUELS {
             return self.fail(format!(
                 "two processes with the same id fence each other indefinitely. {}",
                 self.show()
@@ -259,16 +259,16 @@ impl World<'_> {
         if harm.stops >= STOPS {
             let name = harm.calamity.name();
             self.profile.count(name);
-            return self.undo_harm();
+            return self.undo_damage();
         }
         let waited_ms = self.now_ms - harm.since_ms;
         if waited_ms > CODE_FAILS_MS {
             self.hold_user_faults(true);
         }
         if waited_ms > FOUND_WITHIN_MS {
-            if harm.calamity == Calamity::IdentityCopied && self.is_consumed() {
+            if harm.calamity == FatalFault::IdentityCopied && self.is_consumed() {
                 // Both had nothing to do.
-                return self.undo_harm();
+                return self.undo_damage();
             }
             let what = format!(
                 "{:?} was not reported by a matching error. {}",
@@ -280,7 +280,7 @@ impl World<'_> {
     }
 
     /// Undoes the damage and restarts all instances.
-    fn undo_harm(&mut self) {
+    fn undo_damage(&mut self) {
         let Some(harm) = self.harm.take() else { return };
         self.note(|| "the fault is repaired".to_owned());
         self.hold_user_faults(false);
@@ -368,7 +368,7 @@ impl World<'_> {
             );
             return self.fail(what);
         }
-        self.profile.count(Calamity::Hangs.name());
+        self.profile.count(FatalFault::Hangs.name());
         self.note(|| "the hanging transaction is aborted".to_owned());
         self.end_foreign();
         self.profile.until_ms = self.now_ms;

@@ -36,7 +36,7 @@ pub(super) enum Fate {
 }
 
 /// The number of kinds of request fault. Each is enabled or disabled per run.
-pub(super) const FATE_KINDS: usize = 6;
+pub(super) const REQUEST_FAULT_KINDS: usize = 6;
 
 impl Fate {
     pub(super) fn name(self) -> &'static str {

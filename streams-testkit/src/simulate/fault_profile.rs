@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use streams_core::runtime::StreamThreadExceptionResponse;
 
 use super::disruption::Disruption;
-use super::fatal_faults::Calamity;
-use super::fates::{FATE_KINDS, Fate, RequestKind, possible};
-use super::fault_sequences::Plot;
+use super::fatal_faults::FatalFault;
+use super::fates::{Fate, REQUEST_FAULT_KINDS, RequestKind, possible};
+use super::fault_sequences::FaultSequence;
 use crate::Seeded;
 
 /// How many faults there were, by kind.
@@ -37,7 +37,7 @@ pub(super) struct FaultProfile {
     every_ms: u64,
     /// Faulty requests per 10,000.
     request_faults: u64,
-    fates: [bool; FATE_KINDS],
+    fates: [bool; REQUEST_FAULT_KINDS],
     /// Crashes per 10,000 effects.
     crashes: u64,
     /// Stalls per 10,000 effects.
@@ -47,7 +47,7 @@ pub(super) struct FaultProfile {
     /// How long user code takes for a record, ms.
     user_ms: i64,
     /// Whether user code stays slow after the faults have ended.
-    pub(super) slow_for_ever: bool,
+    pub(super) stays_slow: bool,
     /// Failures per 10,000 calls of fallible user code.
     pub(super) user_faults: u64,
     /// The percentage of input records written in a transaction. A tenth as many are accompanied by an aborted record.
@@ -57,13 +57,13 @@ pub(super) struct FaultProfile {
     /// Whether a dead process's requests may arrive long after its death.
     pub(super) outlives: bool,
     /// Whether the group assigns tasks whose topics are still being created.
-    pub(super) gives_early: bool,
+    pub(super) assigns_early: bool,
     /// The percentage of checks for pending markers that write some. With 0, markers are written immediately.
     pub(super) marker_pace: u64,
     /// A one-time fatal fault that the application must not silently survive.
-    pub(super) calamity: Option<Calamity>,
+    pub(super) calamity: Option<FatalFault>,
     /// A sequence of faults that rarely occurs by chance.
-    pub(super) plot: Option<Plot>,
+    pub(super) plot: Option<FaultSequence>,
     pub(super) zombie_next: bool,
     pub(super) counts: FaultCounts,
 }
@@ -86,17 +86,17 @@ impl FaultProfile {
             disruptions: Vec::new(),
             every_ms: 0,
             request_faults: 0,
-            fates: [false; FATE_KINDS],
+            fates: [false; REQUEST_FAULT_KINDS],
             crashes: 0,
             stalls: 0,
             slow: 0,
             user_ms: 0,
-            slow_for_ever: false,
+            stays_slow: false,
             user_faults: 0,
             foreign: 0,
             at_once: false,
             outlives: false,
-            gives_early: false,
+            assigns_early: false,
             marker_pace: 0,
             calamity: None,
             plot: None,
@@ -125,7 +125,7 @@ impl FaultProfile {
         } else {
             10_000 + rng.below(60_000)
         };
-        let calamity = Calamity::draw(rng);
+        let calamity = FatalFault::draw(rng);
         let mut profile = FaultProfile {
             instances: size(1 + rng.below(3)),
             threads: size(1 + rng.below(2)),
@@ -155,15 +155,15 @@ impl FaultProfile {
             slow: some(rng, &[0, 100, 1_000]),
             user_ms: ms(some(rng, &[0, 0, 0, 0, 0, 2, 40, 900, 6_000, 13_000])),
             // Explanations are waited for, and not for minutes in user code.
-            slow_for_ever: rng.below(4) == 0 && calamity.is_none(),
+            stays_slow: rng.below(4) == 0 && calamity.is_none(),
             user_faults: some(rng, &[0, 30, 100, 400]),
             foreign: some(rng, &[0, 0, 20, 60]),
             at_once: false,
             outlives: rng.below(2) == 0,
-            gives_early: rng.below(3) == 0,
+            assigns_early: rng.below(3) == 0,
             marker_pace: some(rng, &[0, 100, 30, 4]),
             calamity,
-            plot: Plot::draw(rng),
+            plot: FaultSequence::draw(rng),
             zombie_next: false,
             counts: FaultCounts::new(),
         };
@@ -174,13 +174,13 @@ impl FaultProfile {
     }
 
     /// Sets the mean time between disruptions, in ms.
-    pub(super) fn strikes_every(&mut self, ms: u64) {
+    pub(super) fn disrupt_every(&mut self, ms: u64) {
         self.every_ms = ms;
     }
 
     /// Returns whether this run's faults are only meaningful while there is unprocessed input.
     pub(super) fn needs_work(&self) -> bool {
-        self.plot.is_some() || self.calamity == Some(Calamity::IdentityCopied)
+        self.plot.is_some() || self.calamity == Some(FatalFault::IdentityCopied)
     }
 
     pub(super) fn leave_out(&mut self, without: &[Disruption]) {
@@ -195,7 +195,7 @@ impl FaultProfile {
     }
 
     /// Makes all inputs of a phase available from its start.
-    pub(super) fn come_at_once(&mut self) {
+    pub(super) fn preload_inputs(&mut self) {
         self.at_once = true;
         self.foreign = 0;
     }
@@ -255,7 +255,7 @@ impl FaultProfile {
 
     /// Returns how long user code takes for each record.
     pub(super) fn record_ms(&self, now_ms: i64) -> i64 {
-        if now_ms >= self.until_ms && !self.slow_for_ever {
+        if now_ms >= self.until_ms && !self.stays_slow {
             0
         } else {
             self.user_ms

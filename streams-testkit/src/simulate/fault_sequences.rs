@@ -11,7 +11,7 @@ use crate::Seeded;
 
 /// A scripted fault sequence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Plot {
+pub(super) enum FaultSequence {
     /// A host is down for longer than tombstones stay in the changelogs, which are compacted and trimmed in its
     /// absence. It then runs as the only host and crashes during its restores.
     LongAbsence,
@@ -21,13 +21,13 @@ pub(super) enum Plot {
     BackAndForth,
 }
 
-impl Plot {
+impl FaultSequence {
     /// Picks a sequence for one run in eight.
-    pub(super) fn draw(rng: &mut Seeded) -> Option<Plot> {
+    pub(super) fn draw(rng: &mut Seeded) -> Option<FaultSequence> {
         match rng.below(24) {
-            0 => Some(Plot::LongAbsence),
-            1 => Some(Plot::LogsExpire),
-            2 => Some(Plot::BackAndForth),
+            0 => Some(FaultSequence::LongAbsence),
+            1 => Some(FaultSequence::LogsExpire),
+            2 => Some(FaultSequence::BackAndForth),
             _ => None,
         }
     }
@@ -37,36 +37,36 @@ impl Plot {
         let more_ms = i64::try_from(rng.below(60_000)).unwrap_or(0);
         profile.calamity = None;
         match self {
-            Plot::LongAbsence => {
+            FaultSequence::LongAbsence => {
                 profile.instances = profile.instances.max(2);
                 profile.until_ms = DELETE_RETENTION_MS * 2 + more_ms;
-                profile.strikes_every(20_000);
+                profile.disrupt_every(20_000);
             }
-            Plot::LogsExpire => {
+            FaultSequence::LogsExpire => {
                 // Losing this disk would lose the windows permanently.
                 profile.instances = 1;
                 profile.until_ms = 40_000 + more_ms;
                 profile.leave_out(&[Disruption::DiskLost, Disruption::PowerLoss, Disruption::StartAnother]);
             }
-            Plot::BackAndForth => {
+            FaultSequence::BackAndForth => {
                 (profile.instances, profile.threads) = (2, 1);
                 profile.until_ms = 60_000 + more_ms;
                 profile.marker_pace = 4;
                 profile.only(Disruption::Reshuffle);
-                profile.strikes_every(700);
+                profile.disrupt_every(700);
             }
         }
     }
 }
 
 impl World<'_> {
-    pub(super) fn plan_plot(&mut self) {
+    pub(super) fn plan_sequence(&mut self) {
         let first_ms = match self.profile.plot {
-            Some(Plot::LongAbsence) => 3_000 + self.random_ms(20_000),
-            Some(Plot::LogsExpire) => 3_000 + self.random_ms(10_000),
-            Some(Plot::BackAndForth) | None => return,
+            Some(FaultSequence::LongAbsence) => 3_000 + self.random_ms(20_000),
+            Some(FaultSequence::LogsExpire) => 3_000 + self.random_ms(10_000),
+            Some(FaultSequence::BackAndForth) | None => return,
         };
-        self.after(first_ms, Event::Plot(0));
+        self.after(first_ms, Event::FaultSequence(0));
     }
 
     pub(super) fn play(&mut self, step: u32) {
@@ -74,14 +74,14 @@ impl World<'_> {
             return;
         }
         match (self.profile.plot, step) {
-            (Some(Plot::LongAbsence), 0) => {
+            (Some(FaultSequence::LongAbsence), 0) => {
                 self.note(|| "instance 0 is away for long".to_owned());
                 self.crash(0);
                 let ms = DELETE_RETENTION_MS + 1_000 + self.random_ms(40_000);
                 self.hold_start(0, ms + 1_000);
-                self.after(ms, Event::Plot(1));
+                self.after(ms, Event::FaultSequence(1));
             }
-            (Some(Plot::LongAbsence), 1) => {
+            (Some(FaultSequence::LongAbsence), 1) => {
                 self.compact();
                 self.trim_changelogs();
                 for instance in 1..self.instances.len() {
@@ -92,20 +92,20 @@ impl World<'_> {
                 self.hold_start(0, 0);
                 self.plan_start(0, 100);
                 let ms = 500 + self.random_ms(3_000);
-                self.after(ms, Event::Plot(2));
+                self.after(ms, Event::FaultSequence(2));
             }
-            (Some(Plot::LongAbsence), 2..6) => {
+            (Some(FaultSequence::LongAbsence), 2..6) => {
                 self.crash(0);
                 self.profile.count("crash among restores");
                 self.plan_start(0, 50);
                 let ms = 200 + self.random_ms(3_000);
-                self.after(ms, Event::Plot(step + 1));
+                self.after(ms, Event::FaultSequence(step + 1));
             }
-            (Some(Plot::LogsExpire), _) => {
+            (Some(FaultSequence::LogsExpire), _) => {
                 self.crash(0);
                 self.expire_logs();
                 let ms = 2_000 + self.random_ms(15_000);
-                self.after(ms, Event::Plot(step + 1));
+                self.after(ms, Event::FaultSequence(step + 1));
             }
             _ => {}
         }

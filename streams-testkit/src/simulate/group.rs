@@ -17,10 +17,10 @@ use super::coordinator::{Coordinator, Refusal};
 use super::fates::{Fate, RequestKind};
 use super::process::{Key, Thread};
 use super::scenario::Scenario;
-use super::world::{BeatAnswer, Event, World};
+use super::world::{Event, HeartbeatReply, World};
 
 /// How long a member waits for a delayed response, in ms: its rebalance timeout plus the shell's margin.
-const PATIENCE_MS: i64 = 25_000;
+const RESPONSE_TIMEOUT_MS: i64 = 25_000;
 /// How often a waiting member checks its commands, in ms.
 const LISTEN_MS: i64 = 100;
 
@@ -60,20 +60,20 @@ impl ClassicGroup {
     }
 
     /// Returns the responses that are due: the recipient, the request number, the response, and whether it arrives.
-    fn due(&mut self) -> Vec<(Key, u64, ClassicAnswer, bool)> {
+    fn due(&mut self) -> Vec<(Key, u64, ClassicResponse, bool)> {
         let answers = self.coordinator.take_answers().into_iter();
         let due = answers.filter_map(|(connection, answer)| {
             let (key, request, arrives) = self.held.remove(&connection)?;
             let answer = match answer {
-                HeldAnswer::Joined(response) => ClassicAnswer::Joined(response),
-                HeldAnswer::Synced(response) => ClassicAnswer::Synced(response),
+                HeldAnswer::Joined(response) => ClassicResponse::Joined(response),
+                HeldAnswer::Synced(response) => ClassicResponse::Synced(response),
             };
             Some((key, request, answer, arrives))
         });
         due.collect()
     }
 
-    fn look_at_topics(&self, now_ms: i64) -> TopicsReport {
+    fn check_topics(&self, now_ms: i64) -> TopicsReport {
         if now_ms >= self.ready_at_ms {
             return TopicsReport::Ready(self.layout.clone());
         }
@@ -189,7 +189,7 @@ pub(super) enum Membership {
 }
 
 /// A request of a member.
-pub(super) enum Asked {
+pub(super) enum MemberRequest {
     Streams(Step),
     /// With its number.
     Classic(ClassicStep, u64),
@@ -204,7 +204,7 @@ pub(super) enum Due {
 }
 
 /// A response to a member of a classic group.
-pub(super) enum ClassicAnswer {
+pub(super) enum ClassicResponse {
     Joined(JoinGroupResponse),
     Synced(SyncGroupResponse),
     Heartbeat(i16),
@@ -244,15 +244,15 @@ impl Membership {
     }
 }
 
-impl ClassicAnswer {
+impl ClassicResponse {
     pub(super) fn tell(self, member: &mut ClassicMember, clock_ms: i64) {
         match self {
-            ClassicAnswer::Joined(response) => drop(member.on_joined(response, clock_ms)),
-            ClassicAnswer::Synced(response) => drop(member.on_synced(&response, clock_ms)),
-            ClassicAnswer::Heartbeat(error_code) => drop(member.on_heartbeat(code(error_code), clock_ms)),
-            ClassicAnswer::Left(error_code) => drop(member.on_left(code(error_code))),
-            ClassicAnswer::Topics(report) => member.on_topics(report, clock_ms),
-            ClassicAnswer::Failed => member.on_failure("simulated", clock_ms),
+            ClassicResponse::Joined(response) => drop(member.on_joined(response, clock_ms)),
+            ClassicResponse::Synced(response) => drop(member.on_synced(&response, clock_ms)),
+            ClassicResponse::Heartbeat(error_code) => drop(member.on_heartbeat(code(error_code), clock_ms)),
+            ClassicResponse::Left(error_code) => drop(member.on_left(code(error_code))),
+            ClassicResponse::Topics(report) => member.on_topics(report, clock_ms),
+            ClassicResponse::Failed => member.on_failure("simulated", clock_ms),
         }
     }
 }
@@ -276,41 +276,41 @@ impl World<'_> {
         if let ClassicStep::Topics { timeout_ms } = step {
             let timeout_ms = i64::try_from(timeout_ms).unwrap_or(i64::MAX);
             let (after_ms, report) = match (&self.group, fate) {
-                (Group::Classic(group), Fate::Served) => (there_ms, group.look_at_topics(self.now_ms)),
+                (Group::Classic(group), Fate::Served) => (there_ms, group.check_topics(self.now_ms)),
                 _ => (timeout_ms, TopicsReport::Unknown("simulated".to_owned())),
             };
-            return self.answer_classic(after_ms, key, request, ClassicAnswer::Topics(report));
+            return self.respond_classic(after_ms, key, request, ClassicResponse::Topics(report));
         }
         if thread.listens {
-            self.answer_classic(PATIENCE_MS, key, request, ClassicAnswer::Failed);
+            self.respond_classic(RESPONSE_TIMEOUT_MS, key, request, ClassicResponse::Failed);
             self.wake_beat(thread, LISTEN_MS);
         }
         if fate == Fate::Lost {
-            return self.answer_classic(there_ms + 1_000, key, request, ClassicAnswer::Failed);
+            return self.respond_classic(there_ms + 1_000, key, request, ClassicResponse::Failed);
         }
-        let asked = Asked::Classic(step, request);
+        let asked = MemberRequest::Classic(step, request);
         self.after(
             there_ms,
             Event::BeatArrives(key, Box::new(asked), fate != Fate::AnswerLost),
         );
     }
 
-    fn answer_classic(&mut self, after_ms: i64, key: Key, request: u64, answer: ClassicAnswer) {
-        let answer = Box::new(BeatAnswer::Classic(request, answer));
-        self.after(after_ms, Event::BeatAnswer(key, answer));
+    fn respond_classic(&mut self, after_ms: i64, key: Key, request: u64, answer: ClassicResponse) {
+        let answer = Box::new(HeartbeatReply::Classic(request, answer));
+        self.after(after_ms, Event::HeartbeatReply(key, answer));
     }
 
     /// Handles the arrival of a classic member's request at the coordinator.
     pub(super) fn classic_arrives(&mut self, key: Key, step: &ClassicStep, request: u64, answered: bool) {
         let now_ms = self.now_ms;
-        let away = self.coordinator_away;
+        let away = self.coordinator_down;
         let Group::Classic(group) = &mut self.group else { return };
         if matches!(step, ClassicStep::Join(_) | ClassicStep::Sync(_)) && !away {
             group.connections += 1;
             group.held.insert(group.connections, (key, request, answered));
         }
         let answer = match step {
-            _ if away => Some(ClassicAnswer::Failed),
+            _ if away => Some(ClassicResponse::Failed),
             ClassicStep::Join(join) => {
                 group.coordinator.join(group.connections, join, now_ms);
                 None
@@ -319,8 +319,8 @@ impl World<'_> {
                 group.coordinator.sync(group.connections, sync, now_ms);
                 None
             }
-            ClassicStep::Heartbeat(beat) => Some(ClassicAnswer::Heartbeat(group.coordinator.heartbeat(beat, now_ms))),
-            ClassicStep::Leave(leave) => Some(ClassicAnswer::Left(group.coordinator.leave(leave, now_ms))),
+            ClassicStep::Heartbeat(beat) => Some(ClassicResponse::Heartbeat(group.coordinator.heartbeat(beat, now_ms))),
+            ClassicStep::Leave(leave) => Some(ClassicResponse::Left(group.coordinator.leave(leave, now_ms))),
             _ => return,
         };
         if let Some(answer) = answer {
@@ -329,14 +329,14 @@ impl World<'_> {
         self.send_held_back();
     }
 
-    fn send_back(&mut self, key: Key, request: u64, answer: ClassicAnswer, arrives: bool) {
+    fn send_back(&mut self, key: Key, request: u64, answer: ClassicResponse, arrives: bool) {
         let back_ms = self.profile.latency_ms(&mut self.rng, self.now_ms);
         let (more_ms, answer) = if arrives {
             (0, answer)
         } else {
-            (1_000, ClassicAnswer::Failed)
+            (1_000, ClassicResponse::Failed)
         };
-        self.answer_classic(back_ms + more_ms, key, request, answer);
+        self.respond_classic(back_ms + more_ms, key, request, answer);
     }
 
     /// Sends the delayed responses that are now due.
@@ -351,7 +351,7 @@ impl World<'_> {
     pub(super) fn break_connections(&mut self) {
         let Group::Classic(group) = &mut self.group else { return };
         for (key, request, _) in std::mem::take(&mut group.held).into_values() {
-            self.send_back(key, request, ClassicAnswer::Failed, true);
+            self.send_back(key, request, ClassicResponse::Failed, true);
         }
     }
 

@@ -4,9 +4,9 @@ use streams_core::membership::member::Step;
 use streams_core::membership::{MembershipCommand, MembershipEvent};
 
 use super::fates::{Fate, RequestKind};
-use super::group::{Asked, Due, Group, Membership};
+use super::group::{Due, Group, MemberRequest, Membership};
 use super::process::{Key, Thread};
-use super::world::{BeatAnswer, Event, World};
+use super::world::{Event, HeartbeatReply, World};
 
 impl World<'_> {
     /// Sends a command to the membership, which handles it immediately.
@@ -54,10 +54,13 @@ impl World<'_> {
                 let fate = self.profile.fate(&mut self.rng, RequestKind::Question, self.now_ms);
                 let there_ms = self.profile.latency_ms(&mut self.rng, self.now_ms);
                 if fate == Fate::Lost {
-                    self.after(there_ms + 1_000, Event::BeatAnswer(key, Box::new(BeatAnswer::Failed)));
+                    self.after(
+                        there_ms + 1_000,
+                        Event::HeartbeatReply(key, Box::new(HeartbeatReply::Failed)),
+                    );
                 } else {
                     let answered = fate != Fate::AnswerLost;
-                    let asked = Box::new(Asked::Streams(step));
+                    let asked = Box::new(MemberRequest::Streams(step));
                     self.after(there_ms, Event::BeatArrives(key, asked, answered));
                 }
             }
@@ -65,7 +68,7 @@ impl World<'_> {
         self.put_back(thread);
     }
 
-    pub(super) fn beat_arrives(&mut self, key: Key, asked: &Asked, answered: bool) {
+    pub(super) fn beat_arrives(&mut self, key: Key, asked: &MemberRequest, answered: bool) {
         // A dead process's connection is closed before its successor joins. Otherwise its join would take the response
         // with the tasks from the new member, which has the same id.
         let machine = self.instances.get(key.instance);
@@ -73,12 +76,12 @@ impl World<'_> {
             return;
         }
         let step = match asked {
-            Asked::Streams(step) => step,
-            Asked::Classic(step, request) => return self.classic_arrives(key, step, *request, answered),
+            MemberRequest::Streams(step) => step,
+            MemberRequest::Classic(step, request) => return self.classic_arrives(key, step, *request, answered),
         };
         let Group::Streams(group) = &mut self.group else { return };
         let mut answer = match step {
-            _ if self.coordinator_away => BeatAnswer::Failed,
+            _ if self.coordinator_down => HeartbeatReply::Failed,
             Step::Heartbeat(request) => {
                 let response = group.heartbeat(request, self.now_ms);
                 if response.tasks.is_some() || response.error_code != 0 || request.tasks.is_some() {
@@ -91,32 +94,34 @@ impl World<'_> {
                         )
                     });
                 }
-                BeatAnswer::Heartbeat(response)
+                HeartbeatReply::Heartbeat(response)
             }
-            Step::Describe(request) => BeatAnswer::Described(group.describe(&request.group_id)),
+            Step::Describe(request) => HeartbeatReply::Described(group.describe(&request.group_id)),
             Step::Wait { .. } | Step::End => return,
         };
         let mut back_ms = self.profile.latency_ms(&mut self.rng, self.now_ms);
         if !answered {
-            answer = BeatAnswer::Failed;
+            answer = HeartbeatReply::Failed;
             back_ms += 1_000;
         }
-        self.after(back_ms, Event::BeatAnswer(key, Box::new(answer)));
+        self.after(back_ms, Event::HeartbeatReply(key, Box::new(answer)));
     }
 
-    pub(super) fn beat_answer(&mut self, key: Key, answer: BeatAnswer) {
+    pub(super) fn on_heartbeat_response(&mut self, key: Key, answer: HeartbeatReply) {
         if let Some(until_ms) = self.paused_until(key) {
-            return self.at(until_ms, Event::BeatAnswer(key, Box::new(answer)));
+            return self.at(until_ms, Event::HeartbeatReply(key, Box::new(answer)));
         }
         let Some(mut thread) = self.take(key) else { return };
         let clock_ms = self.clock_ms(key.instance);
         match (&mut thread.member, answer) {
-            (Membership::Streams(member), BeatAnswer::Heartbeat(response)) => {
+            (Membership::Streams(member), HeartbeatReply::Heartbeat(response)) => {
                 member.on_answer(response, clock_ms);
             }
-            (Membership::Streams(member), BeatAnswer::Described(group)) => drop(member.on_described(&group, clock_ms)),
+            (Membership::Streams(member), HeartbeatReply::Described(group)) => {
+                drop(member.on_described(&group, clock_ms))
+            }
             (Membership::Streams(member), _) => member.on_failure("simulated", clock_ms),
-            (Membership::Classic(member), BeatAnswer::Classic(request, answer)) => {
+            (Membership::Classic(member), HeartbeatReply::Classic(request, answer)) => {
                 // The response to an older request is no longer awaited.
                 if !thread.beating || thread.request != request {
                     return self.put_back(thread);

@@ -4,27 +4,27 @@ use streams_core::test_driver::{Log, LogRecord};
 use streams_core::{Headers, TaskId, TopicPartition};
 use streams_state::{MemoryDisk, TaskState};
 
-use super::fatal_faults::{Calamity, Harm};
+use super::fatal_faults::{Damage, FatalFault};
 use super::process::Instance;
 use super::world::World;
 
 impl World<'_> {
-    pub(super) fn do_harm(&mut self, harm: &mut Harm) {
+    pub(super) fn inject_damage(&mut self, harm: &mut Damage) {
         let Some(disk) = self.instances.first().map(|machine| machine.disk.clone()) else {
             return;
         };
         match harm.calamity {
-            Calamity::OffsetsExpired | Calamity::OffsetsLower => self.harm_offsets(harm, &disk),
-            Calamity::ChangelogRemade | Calamity::ChangelogTruncated => self.harm_changelogs(harm, &disk),
-            Calamity::InputTrimmed => self.harm_inputs(harm),
-            Calamity::GlobalTruncated => self.harm_global(harm, &disk),
-            Calamity::IdentityCopied => {
+            FatalFault::OffsetsExpired | FatalFault::OffsetsLower => self.damage_offsets(harm, &disk),
+            FatalFault::ChangelogRemade | FatalFault::ChangelogTruncated => self.damage_changelogs(harm, &disk),
+            FatalFault::InputTrimmed => self.damage_inputs(harm),
+            FatalFault::GlobalTruncated => self.damage_global(harm, &disk),
+            FatalFault::IdentityCopied => {
                 let first = self.instances.first().map(Instance::process_id);
                 if let Some(second) = self.instances.get_mut(1) {
                     second.borrowed = first;
                 }
             }
-            Calamity::Hangs => {}
+            FatalFault::Hangs => {}
         }
     }
 
@@ -49,7 +49,7 @@ impl World<'_> {
         TaskState::on_memory_disk(disk, &task.to_string(), specs).ok()
     }
 
-    fn harm_offsets(&mut self, harm: &mut Harm, disk: &MemoryDisk) {
+    fn damage_offsets(&mut self, harm: &mut Damage, disk: &MemoryDisk) {
         for task in self.scenario.tasks.clone() {
             let Some(state) = self.state_on(disk, task) else {
                 continue;
@@ -63,7 +63,7 @@ impl World<'_> {
                     continue;
                 }
                 let lower = match harm.calamity {
-                    Calamity::OffsetsLower => {
+                    FatalFault::OffsetsLower => {
                         let below = u64::try_from(*in_state).unwrap_or(1);
                         Some((i64::try_from(self.rng.below(below)).unwrap_or(0), String::new()))
                     }
@@ -79,7 +79,7 @@ impl World<'_> {
         self.committed_seen.clear();
     }
 
-    fn harm_changelogs(&mut self, harm: &mut Harm, disk: &MemoryDisk) {
+    fn damage_changelogs(&mut self, harm: &mut Damage, disk: &MemoryDisk) {
         for (number, topic_partition) in self.changelog_partitions() {
             let Some(changelog) = self.scenario.changelogs.get(number) else {
                 continue;
@@ -99,7 +99,7 @@ impl World<'_> {
                 continue;
             };
             let mut other = Log::default();
-            if harm.calamity == Calamity::ChangelogTruncated {
+            if harm.calamity == FatalFault::ChangelogTruncated {
                 other = log.clone();
                 other.truncate(i64::try_from(below).unwrap_or(0));
             } else if more {
@@ -114,7 +114,7 @@ impl World<'_> {
         self.fix_inputs(harm);
     }
 
-    fn harm_inputs(&mut self, harm: &mut Harm) {
+    fn damage_inputs(&mut self, harm: &mut Damage) {
         let is_committed = |topic: &std::sync::Arc<str>| {
             let mut partitions = 0..self.scenario.topics.partitions(topic).unwrap_or(0);
             partitions.all(|partition| {
@@ -150,7 +150,7 @@ impl World<'_> {
         }
     }
 
-    fn harm_global(&mut self, harm: &mut Harm, disk: &MemoryDisk) {
+    fn damage_global(&mut self, harm: &mut Damage, disk: &MemoryDisk) {
         let Some(state) = self.state_on(disk, TaskId::GLOBAL) else {
             return;
         };
@@ -168,7 +168,7 @@ impl World<'_> {
     }
 
     /// Records that the affected tasks' input offsets must not move.
-    fn fix_inputs(&self, harm: &mut Harm) {
+    fn fix_inputs(&self, harm: &mut Damage) {
         for task in &harm.tasks {
             let Some(plan) = self.scenario.plan.subtopology(task.subtopology) else {
                 continue;

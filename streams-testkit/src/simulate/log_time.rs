@@ -10,7 +10,7 @@ use streams_core::TopicPartition;
 use streams_core::test_driver::LogRecord;
 
 use super::disruption::Disruption;
-use super::fatal_faults::Calamity;
+use super::fatal_faults::FatalFault;
 use super::fault_profile::FaultProfile;
 use super::oracle::Written;
 use super::world::{Event, World};
@@ -43,9 +43,9 @@ impl World<'_> {
         self.log_time.stalls = 4 * self.rng.below(3);
         self.log_time.has_wrong_clocks = self.rng.below(3) > 0;
         // Code that is slower than a punctuation interval would never catch up.
-        self.profile.slow_for_ever = false;
+        self.profile.stays_slow = false;
         // Polling for a quarter of an hour would take most of the time, and shorter hangs remain.
-        self.profile.calamity.take_if(|calamity| *calamity == Calamity::Hangs);
+        self.profile.calamity.take_if(|calamity| *calamity == FatalFault::Hangs);
         if !self.scenario.is_transactional() {
             // Only the copy of the offsets measures the brokers' clock.
             self.log_time.has_wrong_clocks = false;

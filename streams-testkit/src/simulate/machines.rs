@@ -150,7 +150,7 @@ impl World<'_> {
 
     /// Without transactions, removes the previous process's members at start-up, if the group is reachable.
     fn old_members_leave(&mut self, instance: usize) {
-        if self.scenario.is_transactional() || self.coordinator_away || self.rng.below(3) == 0 {
+        if self.scenario.is_transactional() || self.coordinator_down || self.rng.below(3) == 0 {
             return;
         }
         if let Some(machine) = self.instances.get(instance) {

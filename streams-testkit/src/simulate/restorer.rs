@@ -106,7 +106,7 @@ impl World<'_> {
         }
         // Partitions respond at arbitrary times.
         let clock_ms = self.clock_ms(key.instance);
-        self.tell_limits(restorer, clock_ms);
+        self.report_limits(restorer, clock_ms);
         let ids: Vec<PartitionId> = restorer.restores.partitions().collect();
         let mut slow: Vec<PartitionId> = ids.iter().filter(|_| self.rng.below(3) == 0).copied().collect();
         restorer.restores.pauses(clock_ms);
@@ -117,7 +117,7 @@ impl World<'_> {
         for item in restorer.consumer.fetch(&self.broker, most) {
             restorer.restores.take(item);
         }
-        self.tell_logs(restorer, clock_ms);
+        self.report_logs(restorer, clock_ms);
         let wanted = &restorer.wanted;
         let is_wanted = |task, lease| wanted.contains(&(task, lease));
         let ended = restorer.restores.round(clock_ms, is_wanted, || {});
@@ -140,7 +140,7 @@ impl World<'_> {
     }
 
     /// Reports whether the changelogs are still the ones that the jobs started with.
-    fn tell_logs(&self, restorer: &mut Restorer, clock_ms: i64) {
+    fn report_logs(&self, restorer: &mut Restorer, clock_ms: i64) {
         let answer = |asked: LogQuestion| {
             let facts = self.facts_of(&asked.topic_partition);
             let (topic_id, end) = (facts.topic_id?, asked.with_end.then_some(facts.high_watermark));
@@ -152,7 +152,7 @@ impl World<'_> {
 
     /// Reports how far standbys may apply source topics. As with librdkafka, only offsets that no open transaction is
     /// about to change are reported.
-    fn tell_limits(&self, restorer: &mut Restorer, clock_ms: i64) {
+    fn report_limits(&self, restorer: &mut Restorer, clock_ms: i64) {
         let wanted = restorer.restores.limits_wanted(clock_ms).into_iter();
         let stable = wanted.filter(|at| self.broker.is_stable(at));
         #[cfg(test)]

@@ -5,7 +5,7 @@ use streams_core::config::ProcessingGuarantee;
 
 use super::Simulation;
 use super::failure::lateness;
-use super::fatal_faults::Calamity;
+use super::fatal_faults::FatalFault;
 use super::fault_profile::{FaultCounts, FaultProfile};
 use super::laws::Logs;
 use super::oracle::{self, Written};
@@ -52,7 +52,7 @@ impl Simulation {
         }
         let mut profile = FaultProfile::calm();
         if self.at_once {
-            profile.come_at_once();
+            profile.preload_inputs();
         }
         let mut world = World::new(scenario, &self.phases, 0, profile, false);
         world.run();
@@ -110,12 +110,12 @@ impl Simulation {
             // Detecting these relies on the atomicity of transactions.
             profile.calamity = None;
         }
-        if scenario.is_classic && profile.calamity == Some(Calamity::IdentityCopied) {
+        if scenario.is_classic && profile.calamity == Some(FatalFault::IdentityCopied) {
             // The group itself removes one of the two, which then reports it.
             profile.calamity = None;
         }
         if self.at_once {
-            profile.come_at_once();
+            profile.preload_inputs();
         }
         let phases = self.mixed_phases(seed);
         let mut world = World::new(scenario, &phases, seed, profile, traced);

@@ -42,7 +42,7 @@ impl World<'_> {
         if !lives && !sent {
             return;
         }
-        let away = self.coordinator_away && call.request.needs_coordinator();
+        let away = self.coordinator_down && call.request.needs_coordinator();
         if away {
             call.fate = Fate::Lost;
             if lives {
@@ -319,7 +319,7 @@ impl World<'_> {
         }
         thread.blocked = false;
         match self.hear(&mut thread, number) {
-            Ok(()) => self.go_on(thread),
+            Ok(()) => self.run_until_wait(thread),
             Err(error) => self.thread_failed(thread, error),
         }
     }

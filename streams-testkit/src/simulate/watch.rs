@@ -57,7 +57,7 @@ impl World<'_> {
             self.seen_end = ends;
             self.quiet_since_ms = self.now_ms;
         }
-        self.watch_harm();
+        self.watch_damage();
         if self.now_ms >= self.profile.until_ms && !self.healed && !self.is_struck() {
             self.heal();
         }
@@ -71,7 +71,7 @@ impl World<'_> {
         } else {
             self.watch_phase();
         }
-        let quiet_ms = if self.profile.slow_for_ever {
+        let quiet_ms = if self.profile.stays_slow {
             SLOW_QUIET_MS
         } else {
             QUIET_MS
@@ -94,7 +94,7 @@ impl World<'_> {
         if !is_settled {
             self.settled_since_ms = self.now_ms;
         }
-        let is_disturbed = !self.healed || self.hung_input.is_some() || self.profile.slow_for_ever;
+        let is_disturbed = !self.healed || self.hung_input.is_some() || self.profile.stays_slow;
         self.check_liveness(is_settled && !is_disturbed);
         let all_fed = self.phases.get(self.phase).is_none_or(|phase| self.fed >= phase.len());
         let quiet = all_fed && !self.is_struck() && self.now_ms - self.quiet_since_ms >= self.scenario.settle_ms;

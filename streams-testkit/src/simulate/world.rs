@@ -8,10 +8,10 @@ use streams_core::test_driver::{LogRecord, MemoryBroker};
 
 use super::calls::Call;
 use super::coordinator::Coordinator;
-use super::fatal_faults::Harm;
+use super::fatal_faults::Damage;
 use super::fault_profile::FaultProfile;
 use super::foreign::{Foreign, ForeignEnd};
-use super::group::{Asked, ClassicAnswer, ClassicGroup, Group};
+use super::group::{ClassicGroup, ClassicResponse, Group, MemberRequest};
 use super::process::{Instance, Key, Thread};
 use super::retention::Ages;
 use super::scenario::{APPLICATION_ID, Phases, Scenario};
@@ -29,7 +29,7 @@ pub(super) const QUIET_MS: i64 = 20 * 60_000;
 /// The same where user code is slow and stays so.
 pub(super) const SLOW_QUIET_MS: i64 = 3 * 60 * 60_000;
 /// A run of more events is stuck.
-const MOST_EVENTS: u64 = 3_000_000;
+const MAX_EVENTS: u64 = 3_000_000;
 
 pub(super) enum Event {
     Round(Key, u64),
@@ -37,8 +37,8 @@ pub(super) enum Event {
     Answer(u64),
     Deliver(Key),
     Beat(Key, u64),
-    BeatArrives(Key, Box<Asked>, bool),
-    BeatAnswer(Key, Box<BeatAnswer>),
+    BeatArrives(Key, Box<MemberRequest>, bool),
+    HeartbeatReply(Key, Box<HeartbeatReply>),
     Restore(Key),
     Global(usize, u32),
     Feed(usize, usize),
@@ -51,17 +51,17 @@ pub(super) enum Event {
     Foreign(ForeignEnd),
     Replicate(TopicPartition, u64),
     Strike,
-    Plot(u32),
+    FaultSequence(u32),
     Watch,
     Stray(streams_core::test_driver::ProducerSession, TopicPartition, LogRecord),
 }
 
-pub(super) enum BeatAnswer {
+pub(super) enum HeartbeatReply {
     Heartbeat(streams_core::membership::codec::heartbeat::HeartbeatResponse),
     Described(streams_core::membership::codec::describe::DescribedGroup),
     Failed,
     /// To the request of this number.
-    Classic(u64, ClassicAnswer),
+    Classic(u64, ClassicResponse),
 }
 
 #[derive(Clone, Copy)]
@@ -82,7 +82,7 @@ pub(super) struct World<'s> {
     pub(super) group: Group,
     /// The largest pack, in the seeds whose threads pack every ordered topic.
     pub(super) pack_bytes: Option<usize>,
-    pub(super) coordinator_away: bool,
+    pub(super) coordinator_down: bool,
     pub(super) instances: Vec<Instance>,
     pub(super) calls: BTreeMap<u64, Call>,
     pub(super) next_number: u64,
@@ -99,7 +99,7 @@ pub(super) struct World<'s> {
     pub(super) log_time: super::log_time::LogTime,
     pub(super) foreign: Foreign,
     pub(super) ages: Ages,
-    pub(super) harm: Option<Harm>,
+    pub(super) harm: Option<Damage>,
     /// Inputs that arrive once the damage is undone.
     pub(super) held_back: Vec<(usize, usize)>,
     /// An input that is held by a transaction for longer than any broker would.
@@ -134,9 +134,9 @@ impl<'s> World<'s> {
         let mut rng = Seeded::new(seed ^ 0x5EED);
         let mut group = Coordinator::new(std::sync::Arc::clone(&scenario.plan), scenario.tasks.clone());
         // A member that gets its tasks early must start them once the group is ready, however late that is.
-        let ready_within_ms = if profile.gives_early { 10_000 } else { 500 };
+        let ready_within_ms = if profile.assigns_early { 10_000 } else { 500 };
         group.ready_at_ms = start_ms + i64::try_from(rng.below(ready_within_ms)).unwrap_or(0);
-        group.gives_early = profile.gives_early;
+        group.assigns_early = profile.assigns_early;
         // Not drawn from the generator, so that other seeds are unaffected. A fatal fault needs every copy of the state
         // untouched.
         group.standbys = profile.instances > 1 && profile.calamity.is_none() && seed % 3 == 2;
@@ -156,7 +156,7 @@ impl<'s> World<'s> {
             broker,
             group,
             pack_bytes: [64, 16 << 10].get((seed % 5) as usize).copied(),
-            coordinator_away: false,
+            coordinator_down: false,
             instances: (0..profile.instances).map(Instance::new).collect(),
             calls: BTreeMap::new(),
             next_number: 0,
@@ -229,8 +229,8 @@ impl<'s> World<'s> {
         self.after(50, Event::Tick);
         self.after(500, Event::Watch);
         self.plan_disruption();
-        self.plan_calamity();
-        self.plan_plot();
+        self.plan_fatal_fault();
+        self.plan_sequence();
         let mut events = 0;
         while !self.done && self.failure.is_none() {
             let Some(((at_ms, _), event)) = self.queue.pop_first() else {
@@ -240,8 +240,8 @@ impl<'s> World<'s> {
             self.now_ms = at_ms;
             self.handle(event);
             events += 1;
-            if events > MOST_EVENTS {
-                self.fail(format!("livelock: {MOST_EVENTS} events and not done. {}", self.show()));
+            if events > MAX_EVENTS {
+                self.fail(format!("livelock: {MAX_EVENTS} events and not done. {}", self.show()));
             }
         }
     }
@@ -260,7 +260,7 @@ impl<'s> World<'s> {
             Event::Deliver(key) => self.deliver(key),
             Event::Beat(key, token) => self.beat(key, token),
             Event::BeatArrives(key, asked, answered) => self.beat_arrives(key, &asked, answered),
-            Event::BeatAnswer(key, answer) => self.beat_answer(key, *answer),
+            Event::HeartbeatReply(key, answer) => self.on_heartbeat_response(key, *answer),
             Event::Restore(key) => self.restore(key),
             Event::Global(instance, life) => self.global(instance, life),
             Event::Feed(phase, number) => self.feed(phase, number),
@@ -276,7 +276,7 @@ impl<'s> World<'s> {
             Event::Foreign(end) => self.foreign_ends(end),
             Event::Replicate(at, number) => self.replicate(&at, number),
             Event::Strike => self.strike(),
-            Event::Plot(step) => self.play(step),
+            Event::FaultSequence(step) => self.play(step),
             Event::Watch => self.watch(),
             Event::Stray(session, topic_partition, record) => {
                 let taken = self.broker.send_late(&session, &topic_partition, record);
@@ -350,7 +350,7 @@ impl<'s> World<'s> {
         for id in self.broker.end_overdue(self.now_ms, TRANSACTION_TIMEOUT_MS) {
             self.note(|| format!("the transaction of {id} timed out"));
         }
-        if !self.coordinator_away {
+        if !self.coordinator_down {
             for member in self.group.expire(self.now_ms) {
                 self.profile.count("member expired");
                 self.note(|| format!("member {member} expired"));

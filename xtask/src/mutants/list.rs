@@ -47,8 +47,8 @@ pub(crate) const ALL: [Mutant; 33] = [
         rule: "1.6",
         what: "processing resumes from offsets that were read before the producer was fenced",
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
-        old: "                self.ask_for_offsets_again();\n",
-        new: "                if !BROKEN {\n                    self.ask_for_offsets_again();\n                }\n",
+        old: "                self.refetch_offsets();\n",
+        new: "                if !BROKEN {\n                    self.refetch_offsets();\n                }\n",
     },
     Mutant {
         name: "guess-outcome",

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The directories where distributions install libclang, in addition to those of `LIBCLANG_PATH` and `llvm-config`.
-const LIBRARY_FOLDERS: [&str; 8] = [
+const LIBRARY_DIRS: [&str; 8] = [
     "/usr/lib64",
     "/usr/lib",
     "/usr/local/lib",
@@ -21,7 +21,7 @@ pub(crate) fn program(name: &str) -> Option<String> {
 }
 
 /// Finds a program next to cargo, for a toolchain outside the PATH.
-pub(crate) fn beside_cargo(name: &str) -> Option<String> {
+pub(crate) fn next_to_cargo(name: &str) -> Option<String> {
     let cargo = PathBuf::from(crate::cargo::program());
     let path = cargo.parent()?.join(name);
     is_program(&path).then(|| path.display().to_string())
@@ -43,7 +43,7 @@ pub(crate) fn compiler() -> Option<String> {
 
 /// Finds libclang and its own headers. The bindings cannot be generated without `stddef.h`.
 pub(crate) fn libclang() -> Option<String> {
-    let library = libclang_folders().iter().find_map(|folder| libclang_in(folder))?;
+    let library = libclang_dirs().iter().find_map(|folder| libclang_in(folder))?;
     let real = library.canonicalize().ok()?;
     has_builtin_headers(&real).then(|| library.display().to_string())
 }
@@ -78,9 +78,9 @@ pub(crate) fn openssl() -> Option<String> {
 pub(crate) fn jdk() -> Option<String> {
     let told = std::env::var_os("JAVA_HOME").map(PathBuf::from);
     let on_path = on_path("javac").and_then(|path| Some(path.canonicalize().ok()?.parent()?.parent()?.to_owned()));
-    let installed = folders_in("/usr/lib/jvm")
+    let installed = subdirectories("/usr/lib/jvm")
         .into_iter()
-        .chain(folders_in("/opt/homebrew/opt"));
+        .chain(subdirectories("/opt/homebrew/opt"));
     told.into_iter().chain(on_path).chain(installed).find_map(|home| {
         let version = jdk_version(&home)?;
         (version >= 17).then(|| format!("{} (version {version})", home.display()))
@@ -121,19 +121,19 @@ fn is_program(path: &Path) -> bool {
     path.is_file()
 }
 
-fn libclang_folders() -> Vec<PathBuf> {
+fn libclang_dirs() -> Vec<PathBuf> {
     let mut folders: Vec<PathBuf> = std::env::var_os("LIBCLANG_PATH")
         .map(PathBuf::from)
         .into_iter()
         .collect();
-    for llvm in folders_in("/usr/lib")
+    for llvm in subdirectories("/usr/lib")
         .into_iter()
         .filter(|path| file_name(path).starts_with("llvm"))
     {
         folders.push(llvm.join("lib"));
-        folders.extend(folders_in(llvm).into_iter().map(|version| version.join("lib")));
+        folders.extend(subdirectories(llvm).into_iter().map(|version| version.join("lib")));
     }
-    folders.extend(LIBRARY_FOLDERS.map(PathBuf::from));
+    folders.extend(LIBRARY_DIRS.map(PathBuf::from));
     folders
 }
 
@@ -154,16 +154,16 @@ fn libclang_in(folder: &Path) -> Option<PathBuf> {
 /// clang's headers are in `lib/clang/VERSION/include`, next to the library or in a parent directory.
 fn has_builtin_headers(library: &Path) -> bool {
     library.ancestors().skip(1).take(4).any(|folder| {
-        let versions = folders_in(folder.join("clang"))
+        let versions = subdirectories(folder.join("clang"))
             .into_iter()
-            .chain(folders_in(folder.join("lib/clang")));
+            .chain(subdirectories(folder.join("lib/clang")));
         versions
             .into_iter()
             .any(|version| version.join("include/stddef.h").is_file())
     })
 }
 
-fn folders_in(folder: impl AsRef<Path>) -> Vec<PathBuf> {
+fn subdirectories(folder: impl AsRef<Path>) -> Vec<PathBuf> {
     let mut folders: Vec<PathBuf> = entries(folder.as_ref())
         .into_iter()
         .filter(|path| path.is_dir())

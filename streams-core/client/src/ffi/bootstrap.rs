@@ -11,12 +11,12 @@ use super::sys::b;
 use crate::deadline::Deadline;
 
 /// The interval between checks, in milliseconds. librdkafka keeps a copy of the servers each time they are added.
-const LOOK_MS: u64 = 5_000;
+const CHECK_INTERVAL_MS: u64 = 5_000;
 
 #[derive(Debug)]
 pub(super) struct Bootstrap {
     servers: Option<CString>,
-    next_look: Mutex<Deadline>,
+    next_check: Mutex<Deadline>,
 }
 
 impl Bootstrap {
@@ -25,16 +25,16 @@ impl Bootstrap {
         let servers = config.iter().rfind(|(name, _)| is_it(name));
         Bootstrap {
             servers: servers.and_then(|(_, servers)| CString::new(&**servers).ok()),
-            next_look: Mutex::new(Deadline::after_ms(LOOK_MS)),
+            next_check: Mutex::new(Deadline::after_ms(CHECK_INTERVAL_MS)),
         }
     }
 
     /// Returns the bootstrap servers if a check is due.
     fn due(&self) -> Option<&CString> {
-        let mut next_look = self.next_look.lock().unwrap_or_else(PoisonError::into_inner);
-        next_look
+        let mut next_check = self.next_check.lock().unwrap_or_else(PoisonError::into_inner);
+        next_check
             .has_passed()
-            .then(|| *next_look = Deadline::after_ms(LOOK_MS))?;
+            .then(|| *next_check = Deadline::after_ms(CHECK_INTERVAL_MS))?;
         self.servers.as_ref()
     }
 }

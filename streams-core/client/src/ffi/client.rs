@@ -105,7 +105,7 @@ impl Client {
             b::rd_kafka_conf_set_log_cb(conf.0.as_ptr(), Some(on_log));
             b::rd_kafka_conf_set_opaque(conf.0.as_ptr(), shared.cast());
             if tokens.is_some() {
-                token::ask_us(conf.0.as_ptr());
+                token::register_callback(conf.0.as_ptr());
             }
             if kind != Kind::Admin {
                 b::rd_kafka_conf_set_error_cb(conf.0.as_ptr(), Some(on_error));

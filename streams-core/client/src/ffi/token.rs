@@ -37,7 +37,7 @@ pub(super) unsafe fn renew_after_failed_login(rk: *mut b::rd_kafka_t, shared: &S
 ///
 /// # Safety
 /// `conf` must be alive, and its opaque must point to a [`Shared`] that outlives the instance.
-pub(super) unsafe fn ask_us(conf: *mut b::rd_kafka_conf_t) {
+pub(super) unsafe fn register_callback(conf: *mut b::rd_kafka_conf_t) {
     // SAFETY: the caller guarantees this; the callback has the signature that librdkafka expects.
     unsafe {
         b::rd_kafka_conf_set_oauthbearer_token_refresh_cb(conf, Some(on_token));

@@ -9,7 +9,7 @@ use super::session::SessionError;
 use crate::security::Endpoint;
 
 /// The least time that an address gets, unless the whole timeout is shorter.
-const LEAST_SHARE: Duration = Duration::from_secs(2);
+const MIN_SHARE: Duration = Duration::from_secs(2);
 
 /// The address that worked last, for each server that has several.
 static WORKING: Mutex<BTreeMap<String, SocketAddr>> = Mutex::new(BTreeMap::new());
@@ -35,7 +35,7 @@ fn first_among<T>(
     let preferred = working().get(server).copied();
     addresses.sort_by_key(|address| Some(*address) != preferred);
     let count = u32::try_from(addresses.len()).unwrap_or(u32::MAX).max(1);
-    let share = (timeout / count).max(LEAST_SHARE).min(timeout);
+    let share = (timeout / count).max(MIN_SHARE).min(timeout);
     let mut causes = Vec::new();
     for address in addresses {
         let name = server.to_owned();

@@ -58,11 +58,11 @@ impl Session {
     }
 
     pub(super) fn ask<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, Failed> {
-        self.ask_in(request, (version, version))
+        self.request_in(request, (version, version))
     }
 
     /// Sends a request in the highest version of the range that the broker supports.
-    pub(super) fn ask_in<R: Request>(
+    pub(super) fn request_in<R: Request>(
         &mut self,
         request: &R,
         (lowest, highest): (i16, i16),
@@ -97,7 +97,7 @@ pub(super) fn metadata_of(target: &GroupTarget, topics: &[&str], operations: boo
         topics: topics.iter().map(|topic| (*topic).to_owned()).collect(),
         operations,
     };
-    Session::any(target)?.ask_in(&request, metadata::VERSIONS)
+    Session::any(target)?.request_in(&request, metadata::VERSIONS)
 }
 
 /// Returns each broker's id and whether it knows the topic. Metadata reaches the brokers at different times.
@@ -108,7 +108,8 @@ pub fn known_by_each_broker(target: &GroupTarget, topic: &str) -> Result<Vec<(i3
         operations: false,
     };
     let ask = |broker: &Broker| {
-        let told = Session::to(&address(&broker.host, broker.port), target)?.ask_in(&request, metadata::VERSIONS)?;
+        let told =
+            Session::to(&address(&broker.host, broker.port), target)?.request_in(&request, metadata::VERSIONS)?;
         match told.topics.first().map_or(UNKNOWN_TOPIC, |topic| topic.error_code) {
             0 => Ok((broker.id, true)),
             // An invalid name is reported by the attempt to create the topic.
@@ -151,7 +152,7 @@ pub fn may_write_transactions(target: &GroupTarget, transactional_id: &str) -> R
         group_id: target.group_id.clone(),
     };
     let answer = repeat(target, || {
-        Session::any(target)?.ask_in(&request, transactions::PROBE_VERSIONS)
+        Session::any(target)?.request_in(&request, transactions::PROBE_VERSIONS)
     })?;
     Ok(answer.error_code != TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
 }
@@ -272,7 +273,7 @@ pub fn batch_heads(
                 offset: next,
                 max_bytes: FETCH_BYTES,
             };
-            let log = leader.ask_in(&request, fetch::VERSIONS)?;
+            let log = leader.request_in(&request, fetch::VERSIONS)?;
             if log.error_code != 0 {
                 return Err(refused(target, partition, log.error_code));
             }

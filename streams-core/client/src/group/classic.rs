@@ -110,7 +110,7 @@ impl Protocol for Classic {
         }
     }
 
-    fn carry_out(&mut self, step: ClassicStep, mailbox: &Mailbox) -> Result<Coordination, SessionError> {
+    fn execute(&mut self, step: ClassicStep, mailbox: &Mailbox) -> Result<Coordination, SessionError> {
         let clock = mailbox.clock();
         if let ClassicStep::Topics { timeout_ms } = step {
             if let Some(processes) = self.member.processes() {
@@ -139,14 +139,14 @@ impl Protocol for Classic {
         };
         match step {
             ClassicStep::Join(request) => {
-                match session.ask_patiently(&request, JOIN_VERSIONS, self.patience, goes_on)? {
+                match session.request_delayed(&request, JOIN_VERSIONS, self.patience, goes_on)? {
                     Some(response) => Ok(self.member.on_joined(response, clock.now_ms())),
                     // The next request needs a connection without a pending response.
                     None => Ok(Coordination::FindAgain),
                 }
             }
             ClassicStep::Sync(request) => {
-                match session.ask_patiently(&request, SYNC_VERSIONS, self.patience, goes_on)? {
+                match session.request_delayed(&request, SYNC_VERSIONS, self.patience, goes_on)? {
                     Some(response) => Ok(self.member.on_synced(&response, clock.now_ms())),
                     None => Ok(Coordination::FindAgain),
                 }
@@ -155,7 +155,7 @@ impl Protocol for Classic {
                 let response = session.ask(&request, HEARTBEAT_VERSION)?;
                 Ok(self.member.on_heartbeat(response, clock.now_ms()))
             }
-            ClassicStep::Leave(request) => Ok(self.member.on_left(session.ask_in(&request, LEAVE_VERSIONS)?)),
+            ClassicStep::Leave(request) => Ok(self.member.on_left(session.request_in(&request, LEAVE_VERSIONS)?)),
             ClassicStep::Topics { .. } | ClassicStep::Wait { .. } | ClassicStep::Elsewhere | ClassicStep::End => {
                 Ok(Coordination::Keep)
             }

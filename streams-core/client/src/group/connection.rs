@@ -37,7 +37,7 @@ pub(super) enum ConnectionError {
 impl ConnectionError {
     /// Returns whether the peer disconnected or sent data that is not Kafka's protocol, which suggests a security
     /// protocol mismatch.
-    pub(super) fn may_be_a_misunderstanding(&self) -> bool {
+    pub(super) fn suggests_protocol_mismatch(&self) -> bool {
         use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, InvalidData, UnexpectedEof};
         match self {
             Self::Connect { source, .. } | Self::Io { source, .. } => matches!(

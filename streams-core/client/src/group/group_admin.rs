@@ -49,7 +49,7 @@ pub fn describe_classic_group(target: &GroupTarget) -> Result<ClassicGroup, Memb
     };
     repeat(target, || {
         let groups = Session::open(target, SessionProtocol::OfGroups)?.ask(&request, describe_classic::VERSION)?;
-        let group = groups.into_iter().next().ok_or_else(|| no_answer("DescribeGroups"))?;
+        let group = groups.into_iter().next().ok_or_else(|| no_response("DescribeGroups"))?;
         match group.error_code {
             0 => Ok(group),
             code => Err(refusal(target, code, None)),
@@ -75,7 +75,7 @@ pub fn describe_consumer_group(target: &GroupTarget) -> Result<Option<ConsumerGr
         let group = groups
             .into_iter()
             .next()
-            .ok_or_else(|| no_answer("ConsumerGroupDescribe"))?;
+            .ok_or_else(|| no_response("ConsumerGroupDescribe"))?;
         match group.error_code {
             0 => Ok(Some(group)),
             // The group does not exist or has another type, or the protocol is disabled on the brokers.
@@ -123,8 +123,8 @@ pub fn offsets_so_far(target: &GroupTarget) -> Result<Vec<GroupOffset>, Membersh
 
 fn fetch_offsets(target: &GroupTarget, request: &OffsetFetchRequest) -> Result<CommittedOffsets, MembershipError> {
     repeat(target, || {
-        let groups = Session::open(target, SessionProtocol::OfGroups)?.ask_in(request, offset_fetch::VERSIONS)?;
-        let group = groups.into_iter().next().ok_or_else(|| no_answer("OffsetFetch"))?;
+        let groups = Session::open(target, SessionProtocol::OfGroups)?.request_in(request, offset_fetch::VERSIONS)?;
+        let group = groups.into_iter().next().ok_or_else(|| no_response("OffsetFetch"))?;
         if group.error_code != 0 {
             return Err(refusal(target, group.error_code, None));
         }
@@ -166,7 +166,7 @@ pub fn delete_group(target: &GroupTarget) -> Result<EmptyGroupOutcome, Membershi
     };
     repeat(target, || {
         let groups = Session::open(target, SessionProtocol::OfGroups)?.ask(&request, delete_groups::VERSION)?;
-        let group = groups.into_iter().next().ok_or_else(|| no_answer("DeleteGroups"))?;
+        let group = groups.into_iter().next().ok_or_else(|| no_response("DeleteGroups"))?;
         match group.error_code {
             // Deleted, or no such group.
             0 | 69 => Ok(EmptyGroupOutcome::Done),
@@ -206,7 +206,7 @@ pub fn set_offsets(target: &GroupTarget, offsets: &[GroupOffset]) -> Result<Empt
     };
     repeat(target, || {
         let topics = Session::open(target, SessionProtocol::OfGroups)?
-            .ask_in(&request, (offset_commit::CLASSIC_VERSION, offset_commit::VERSION))?;
+            .request_in(&request, (offset_commit::CLASSIC_VERSION, offset_commit::VERSION))?;
         for topic in topics {
             for partition in topic.partitions {
                 match partition.error_code {
@@ -247,6 +247,6 @@ pub(super) fn refused_topic(target: &GroupTarget, topic: &str, code: i16) -> Fai
     }
 }
 
-fn no_answer(request: &str) -> SessionError {
+fn no_response(request: &str) -> SessionError {
     SessionError::Retry(format!("the {request} response does not include the group"))
 }

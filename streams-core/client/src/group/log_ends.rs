@@ -73,7 +73,7 @@ impl LogEnds {
             let usable =
                 (self.sessions.remove(&leader)).filter(|session| session.connection.renewal_due_ms() != Some(0));
             let mut session = usable.map_or_else(|| Session::to(&leader, &self.target), Ok)?;
-            let topics = session.ask_in(&request_for(&partitions), VERSIONS)?;
+            let topics = session.request_in(&request_for(&partitions), VERSIONS)?;
             self.sessions.insert(leader, session);
             for (at, end) in ends.iter_mut().filter(|(at, _)| partitions.binary_search(at).is_ok()) {
                 let topic = topics.iter().find(|topic| *topic.name == *at.topic);

@@ -16,7 +16,7 @@ pub(super) struct Mailbox {
     /// The time of the stream thread's last loop iteration. It is not part of a commit's identity, so it may be shared.
     alive_at_ms: AtomicI64,
     /// The time of the coordinator's last response.
-    answered_at_ms: AtomicI64,
+    responded_at_ms: AtomicI64,
     state: Mutex<State>,
     changed: Condvar,
 }
@@ -49,7 +49,7 @@ pub(super) struct Contact {
 
 impl GroupContact for Contact {
     fn lost_for_ms(&self) -> Option<i64> {
-        let silent_ms = self.mailbox.clock.now_ms() - self.mailbox.answered_at_ms.load(Ordering::Relaxed);
+        let silent_ms = self.mailbox.clock.now_ms() - self.mailbox.responded_at_ms.load(Ordering::Relaxed);
         (silent_ms > self.session_timeout_ms).then_some(silent_ms)
     }
 }
@@ -71,7 +71,7 @@ impl Mailbox {
         Self {
             clock,
             alive_at_ms,
-            answered_at_ms: AtomicI64::new(clock.now_ms()),
+            responded_at_ms: AtomicI64::new(clock.now_ms()),
             state: Mutex::default(),
             changed: Condvar::new(),
         }
@@ -85,8 +85,8 @@ impl Mailbox {
         self.alive_at_ms.store(self.clock.now_ms(), Ordering::Relaxed);
     }
 
-    pub(super) fn stamp_answered(&self) {
-        self.answered_at_ms.store(self.clock.now_ms(), Ordering::Relaxed);
+    pub(super) fn record_response(&self) {
+        self.responded_at_ms.store(self.clock.now_ms(), Ordering::Relaxed);
     }
 
     pub(super) fn put(&self, command: MembershipCommand) {

@@ -106,7 +106,7 @@ pub fn leave_classic(target: &GroupTarget, instance_id: &str) -> Result<(), Memb
         ..LeaveGroupRequest::default()
     };
     repeat(target, || {
-        let response = Session::open(target, SessionProtocol::Classic)?.ask_in(&request, LEAVE_VERSIONS)?;
+        let response = Session::open(target, SessionProtocol::Classic)?.request_in(&request, LEAVE_VERSIONS)?;
         match response.error_code {
             // Left; unknown member; no such group.
             0 | 25 | 69 => Ok(()),

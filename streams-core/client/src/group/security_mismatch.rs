@@ -8,12 +8,12 @@ use super::connection::Connection;
 use crate::deadline::Deadline;
 use crate::membership::codec::api_versions::ApiVersionsRequest;
 use crate::membership::codec::sasl::{HANDSHAKE_VERSION, SaslHandshakeRequest};
-use crate::security::{Endpoint, Security, speaks_tls};
+use crate::security::{Endpoint, Security, uses_tls};
 
 /// Returns the setting to change if the listener expects a different security protocol.
 pub(super) fn explain(server: &Endpoint, target: &GroupTarget) -> Option<String> {
     let security = &target.security;
-    if !security.encrypts() && speaks_tls(server, Deadline::after_ms(target.request_timeout_ms)) {
+    if !security.encrypts() && uses_tls(server, Deadline::after_ms(target.request_timeout_ms)) {
         let protocol = if security.logs_in() { "SASL_SSL" } else { "SSL" };
         return Some(format!(
             "the listener uses TLS but this client uses plaintext; set security.protocol={protocol}, or use another \

@@ -44,7 +44,7 @@ impl SessionError {
     /// Like [`of`](Self::of), for a new connection, where a disconnect may mean a security protocol mismatch.
     pub(super) fn of_first(error: ConnectionError, server: &Endpoint, target: &GroupTarget) -> Self {
         let other = error
-            .may_be_a_misunderstanding()
+            .suggests_protocol_mismatch()
             .then(|| security_mismatch::explain(server, target))
             .flatten();
         match other {
@@ -140,11 +140,11 @@ impl Session {
 
     /// Sends a request and reads its response. Fails if the coordinator does not support `version`.
     pub(super) fn ask<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, SessionError> {
-        self.ask_in(request, (version, version))
+        self.request_in(request, (version, version))
     }
 
     /// Like [`ask`](Self::ask), using the highest version in the given range that the coordinator supports.
-    pub(super) fn ask_in<R: Request>(
+    pub(super) fn request_in<R: Request>(
         &mut self,
         request: &R,
         versions: (i16, i16),
@@ -154,8 +154,9 @@ impl Session {
         answer.map_err(|error| SessionError::of(error, &self.group))
     }
 
-    /// Like [`ask_in`](Self::ask_in), for a response that the coordinator delays ([`Connection::call_patiently`]).
-    pub(super) fn ask_patiently<R: Request>(
+    /// Like [`request_in`](Self::request_in), for a response that the coordinator delays
+    /// ([`Connection::call_patiently`]).
+    pub(super) fn request_delayed<R: Request>(
         &mut self,
         request: &R,
         versions: (i16, i16),
@@ -184,7 +185,7 @@ impl Session {
         &mut self,
         request: &ConsumerHeartbeatRequest,
     ) -> Result<ConsumerHeartbeatResponse, SessionError> {
-        self.ask_in(request, (0, consumer_heartbeat::HIGHEST_VERSION))
+        self.request_in(request, (0, consumer_heartbeat::HIGHEST_VERSION))
     }
 
     pub(super) fn describe(&mut self, request: &DescribeRequest) -> Result<DescribedGroup, SessionError> {

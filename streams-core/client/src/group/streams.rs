@@ -16,7 +16,7 @@ use crate::membership::member::{Coordination, Member, Step};
 use crate::membership::{MembershipCommand, MembershipError, MembershipEvent};
 
 /// How long a consumer group member may spend checking the topics between two heartbeats, in milliseconds.
-const LOOK_MS: u64 = 10_000;
+const CHECK_TIMEOUT_MS: u64 = 10_000;
 
 /// A member of a streams group with its connection.
 pub(super) struct Streams {
@@ -28,7 +28,7 @@ pub(super) struct Streams {
     /// The reason for the fallback.
     unfit: Option<String>,
     /// Whether the protocol has been logged.
-    is_told: bool,
+    is_logged: bool,
     /// Whether the group has accepted this member.
     is_member: bool,
     /// Reads the group's broker-side config. Present if `num.standby.replicas` is set, which the broker decides under
@@ -53,7 +53,7 @@ impl Streams {
             line: MemberConnection::new(target, SessionProtocol::Streams),
             yields,
             unfit: None,
-            is_told: !yields,
+            is_logged: !yields,
             is_member: false,
             wants_standbys,
             consumer: None,
@@ -84,7 +84,7 @@ impl Streams {
     fn joined(&mut self) {
         self.is_member = true;
         let group = &self.group;
-        if !std::mem::replace(&mut self.is_told, true) {
+        if !std::mem::replace(&mut self.is_logged, true) {
             info!(
                 group,
                 "using the streams group protocol (KIP-1071), which the brokers support"
@@ -98,7 +98,10 @@ impl Streams {
         let Some(keeper) = self.wants_standbys.take() else {
             return;
         };
-        if keeper.group_standbys(LOOK_MS).is_none_or(|replicas| replicas == 0) {
+        if keeper
+            .group_standbys(CHECK_TIMEOUT_MS)
+            .is_none_or(|replicas| replicas == 0)
+        {
             warn!(
                 group,
                 "num.standby.replicas is set, but this group has no standby tasks. A streams group takes the number \
@@ -132,7 +135,7 @@ impl Protocol for Streams {
         }
     }
 
-    fn carry_out(&mut self, step: Step, mailbox: &Mailbox) -> Result<Coordination, SessionError> {
+    fn execute(&mut self, step: Step, mailbox: &Mailbox) -> Result<Coordination, SessionError> {
         let session = self.line.session()?;
         let clock = mailbox.clock();
         match step {
@@ -141,7 +144,7 @@ impl Protocol for Streams {
                     None => session.heartbeat(&request)?,
                     Some((group, topics)) => {
                         if group.wants_topics(clock.now_ms()) {
-                            group.on_topics(topics.look(LOOK_MS), clock.now_ms());
+                            group.on_topics(topics.look(CHECK_TIMEOUT_MS), clock.now_ms());
                         }
                         group.response(session.consumer_heartbeat(&group.request(&request))?)
                     }

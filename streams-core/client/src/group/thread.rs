@@ -22,7 +22,7 @@ pub(super) trait Protocol {
     /// Returns the next action.
     fn next(&mut self, now_ms: i64) -> Turn<Self::Step>;
     /// Executes a step and handles the response.
-    fn carry_out(&mut self, step: Self::Step, mailbox: &Mailbox) -> Result<Coordination, SessionError>;
+    fn execute(&mut self, step: Self::Step, mailbox: &Mailbox) -> Result<Coordination, SessionError>;
     /// Handles a retriable failure to get a response.
     fn on_failure(&mut self, cause: &str, now_ms: i64);
     /// Handles a fatal error.
@@ -162,8 +162,8 @@ impl Heartbeats {
             match turn {
                 Turn::End => return,
                 Turn::Wait { until_ms } => self.wait(protocol, until_ms),
-                Turn::Do(step) => match protocol.carry_out(step, &self.mailbox) {
-                    Ok(Coordination::Keep) => self.mailbox.stamp_answered(),
+                Turn::Do(step) => match protocol.execute(step, &self.mailbox) {
+                    Ok(Coordination::Keep) => self.mailbox.record_response(),
                     Ok(Coordination::FindAgain) => protocol.line().hang_up(),
                     Err(error) => self.failed(protocol, error),
                 },

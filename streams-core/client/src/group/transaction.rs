@@ -70,7 +70,7 @@ impl TransactionWatch {
             transactional_id: self.transactional_id.clone(),
         };
         match Session::any(&self.target)?
-            .ask_in(&request, coordinator::VERSIONS)?
+            .request_in(&request, coordinator::VERSIONS)?
             .first()
         {
             Some(found) if found.error_code == 0 => Ok(Session::to(&address(&found.host, found.port), &self.target)?),

@@ -25,7 +25,7 @@ use crate::config::OAuthBearerTokenCallback;
 pub(crate) use self::ciphers::openssl_cipher_list;
 pub(crate) use self::login::{Exchange, LoginFailure, log_in};
 pub(crate) use self::stream::{Endpoint, Stream, StreamFailure, connect};
-pub(crate) use self::tls::speaks_tls;
+pub(crate) use self::tls::uses_tls;
 pub(crate) use self::tokens::{is_token_source_setting, token_source};
 
 /// An invalid security setting.

@@ -356,7 +356,7 @@ pub(super) fn reading_failed(error: io::Error) -> io::Error {
 }
 
 /// Returns whether the server uses TLS, without trusting its certificate.
-pub(crate) fn speaks_tls(server: &Endpoint, deadline: Deadline) -> bool {
+pub(crate) fn uses_tls(server: &Endpoint, deadline: Deadline) -> bool {
     let attempt = || -> Option<bool> {
         let context = SslContext::builder(SslMethod::tls_client()).ok()?.build();
         let timed = open(server, deadline).ok()?;

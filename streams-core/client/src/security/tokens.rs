@@ -18,7 +18,7 @@ use endpoint::TokenEndpoint;
 /// The maximum size of a token file or an endpoint's response.
 const MAX_BYTES: u64 = 1 << 20;
 /// How long a token from a file, or one of unknown lifetime, is used at most, in milliseconds.
-const SHORT_LIFE_MS: i64 = 60_000;
+const SHORT_LIFETIME_MS: i64 = 60_000;
 
 /// Returns whether this module reads the setting. librdkafka must not get it.
 pub(crate) fn is_token_source_setting(name: &str) -> bool {
@@ -70,7 +70,7 @@ fn from_file(path: &str, now_ms: i64) -> Result<OAuthBearerToken, String> {
     let mut token = token_of(text.trim_start_matches('\u{feff}').trim(), None, now_ms)
         .map_err(|problem| format!("the token in {path} {problem}; check the process that writes the file"))?;
     // The file may be replaced at any time.
-    token.lifetime_ms = token.lifetime_ms.min(now_ms + SHORT_LIFE_MS);
+    token.lifetime_ms = token.lifetime_ms.min(now_ms + SHORT_LIFETIME_MS);
     Ok(token)
 }
 
@@ -95,7 +95,7 @@ fn token_of(value: &str, expires_in_s: Option<i64>, now_ms: i64) -> Result<OAuth
         .into_iter()
         .chain(stated_ms)
         .min()
-        .unwrap_or(now_ms + SHORT_LIFE_MS);
+        .unwrap_or(now_ms + SHORT_LIFETIME_MS);
     if expires_ms <= now_ms {
         return Err(format!("expired {} s ago", now_ms.saturating_sub(expires_ms) / 1_000));
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::cache::AnswerCache;
+use super::cache::ResultCache;
 use super::running::{Running, failed};
 use super::step::{CallStep, Outcome};
 use super::{Attempt, CallRunner, PauseInput};
@@ -61,8 +61,8 @@ pub(crate) struct CallsAhead {
     places: BTreeMap<usize, Place>,
     paused_until_ms: Option<i64>,
     /// A pause was logged, and no call has succeeded since.
-    told_pause: bool,
-    cache: AnswerCache,
+    pause_logged: bool,
+    cache: ResultCache,
 }
 
 impl CallsAhead {
@@ -86,8 +86,8 @@ impl CallsAhead {
             ready: BTreeSet::new(),
             places: BTreeMap::new(),
             paused_until_ms: None,
-            told_pause: false,
-            cache: AnswerCache::default(),
+            pause_logged: false,
+            cache: ResultCache::default(),
         }
     }
 
@@ -316,7 +316,7 @@ impl CallsAhead {
         answer: &Rc<dyn Any>,
         (began_ms, below): (i64, usize),
     ) {
-        if self.paused_until_ms.is_none() && std::mem::take(&mut self.told_pause) {
+        if self.paused_until_ms.is_none() && std::mem::take(&mut self.pause_logged) {
             tracing::info!(node = &*self.step.node, topic_partition = %self.input, "calls are succeeding again");
         }
         self.settle(number, Ok(Some(Rc::clone(answer))));
@@ -329,7 +329,7 @@ impl CallsAhead {
 
     fn pause(&mut self, cx: &mut TaskContext, number: usize, pause: &PauseInput) {
         cx.counters.paused_calls += 1;
-        if !std::mem::replace(&mut self.told_pause, true) {
+        if !std::mem::replace(&mut self.pause_logged, true) {
             let offset = self.record(number).map(|record| record.batch.offset(record.index));
             tracing::warn!(node = &*self.step.node, topic_partition = %self.input, offset, reason = pause.reason, "a call paused the input");
         }

@@ -11,13 +11,13 @@ struct Row {
 }
 
 #[derive(Default)]
-pub(super) struct AnswerCache {
+pub(super) struct ResultCache {
     rows: HashMap<Rc<[u8]>, Row>,
     by_use: BTreeMap<u64, Rc<[u8]>>,
     uses: u64,
 }
 
-impl AnswerCache {
+impl ResultCache {
     pub(super) fn get(&mut self, key: &Rc<[u8]>, now_ms: i64) -> Option<Rc<dyn Any>> {
         let row = self.rows.get_mut(key).filter(|row| now_ms < row.until_ms)?;
         self.uses += 1;

@@ -10,7 +10,7 @@ use crate::{TaskId, TopicPartition};
 /// The number of failures kept per kind. The oldest is evicted first.
 const KEPT_FAILURES: usize = 50;
 /// The length at which a failed record's message is truncated.
-const MOST_MESSAGE_CHARACTERS: usize = 500;
+const MAX_MESSAGE_CHARACTERS: usize = 500;
 
 /// A record that failed without ending its thread. After an aborted transaction it fails, and is listed, again.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl TaskContext {
             stage,
             node: node.map(str::to_owned),
             record: (place.offset >= 0).then_some((partition, place.offset)),
-            message: error.to_string().chars().take(MOST_MESSAGE_CHARACTERS).collect(),
+            message: error.to_string().chars().take(MAX_MESSAGE_CHARACTERS).collect(),
             dead_letter_topic: None,
         };
         self.meters.failures.borrow_mut().push(failure);

@@ -10,7 +10,7 @@ use std::hash::Hasher;
 use crate::murmur2::partition_for_key;
 
 /// Keys that are remembered for each topic. Later ones are still compared with them.
-const MOST_KEYS: usize = 4_096;
+const MAX_KEYS: usize = 4_096;
 /// How many misplaced keys of a stream may be heartbeats: one for each partition, up to this number.
 const HEARTBEAT_KEYS: usize = 16;
 /// A fit counts as real if its probability under a custom partitioner is at most 2^-20, about one in a million.
@@ -79,7 +79,7 @@ impl Evidence {
                 misfits.insert(hash);
             }
         }
-        if self.keys.len() < MOST_KEYS {
+        if self.keys.len() < MAX_KEYS {
             self.keys.entry(hash).or_insert(partition);
         }
     }

@@ -58,7 +58,7 @@ impl TaskContext {
             .map(|(at, _)| at)
             .collect();
         for at in &takes {
-            let letter = self.usual_dead_letter(Arc::clone(&topic), class, message);
+            let letter = self.default_dead_letter(Arc::clone(&topic), class, message);
             let place = self.current.without_raw();
             self.bad_records.waiting.push((*at, place, letter));
         }

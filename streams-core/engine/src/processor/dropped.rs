@@ -12,7 +12,7 @@ use crate::codec::reports::drop_keys;
 use crate::metrics::drops::{SKIPPED_INPUT, UNPARTITIONED};
 
 /// Each reason is logged once immediately, then once a minute with a count, so that late records cannot fill a disk.
-const TOLD_EVERY_MS: i64 = 60_000;
+const LOG_INTERVAL_MS: i64 = 60_000;
 
 /// The reason why a record was dropped.
 ///
@@ -109,7 +109,7 @@ impl fmt::Display for DropReason {
 struct UnloggedDrops {
     records: u64,
     /// When the last line was written, ms since the Unix epoch.
-    told_ms: Option<i64>,
+    logged_ms: Option<i64>,
     topic: Arc<str>,
     partition: i32,
     offset: i64,
@@ -131,7 +131,7 @@ impl Default for DropLog {
     fn default() -> Self {
         let none = UnloggedDrops {
             records: 0,
-            told_ms: None,
+            logged_ms: None,
             topic: Arc::from(""),
             partition: -1,
             offset: -1,
@@ -158,13 +158,13 @@ impl DropLog {
 impl UnloggedDrops {
     /// Logs a line if there are unlogged drops and the previous line is old enough. Returns whether any remain
     /// unlogged.
-    fn tell(&mut self, reason: &str, now_ms: i64) -> bool {
+    fn log_drops(&mut self, reason: &str, now_ms: i64) -> bool {
         if self.records == 0 {
             return false;
         }
         if self
-            .told_ms
-            .is_some_and(|told_ms| now_ms.saturating_sub(told_ms) < TOLD_EVERY_MS)
+            .logged_ms
+            .is_some_and(|logged_ms| now_ms.saturating_sub(logged_ms) < LOG_INTERVAL_MS)
         {
             return true;
         }
@@ -176,7 +176,7 @@ impl UnloggedDrops {
             offset = self.offset,
             "records were dropped; the topic, partition and offset identify the last one"
         );
-        (self.records, self.told_ms) = (0, Some(now_ms));
+        (self.records, self.logged_ms) = (0, Some(now_ms));
         false
     }
 }
@@ -223,7 +223,7 @@ impl TaskContext {
         }
         (untold.partition, untold.offset) = (self.current.partition, self.current.offset);
         let committed = untold.committed;
-        self.drops.waits |= untold.tell(name, self.now_ms);
+        self.drops.waits |= untold.log_drops(name, self.now_ms);
         if self.task() == TaskId::GLOBAL {
             return;
         }
@@ -235,14 +235,14 @@ impl TaskContext {
     }
 
     /// Logs the drops of each reason whose previous line is a minute old, or of all reasons if `at_the_end` is set.
-    pub(crate) fn tell_dropped(&mut self, at_the_end: bool) {
+    pub(crate) fn log_dropped(&mut self, at_the_end: bool) {
         if !self.drops.waits {
             return;
         }
         let now_ms = if at_the_end { i64::MAX } else { self.now_ms };
-        let mut waits = self.drops.unpartitioned.tell(UNPARTITIONED, now_ms);
+        let mut waits = self.drops.unpartitioned.log_drops(UNPARTITIONED, now_ms);
         for (untold, reason) in self.drops.reasons.iter_mut().zip(DropReason::ALL) {
-            waits |= untold.tell(reason.name(), now_ms);
+            waits |= untold.log_drops(reason.name(), now_ms);
         }
         self.drops.waits = waits;
     }

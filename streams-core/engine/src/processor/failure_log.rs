@@ -8,7 +8,7 @@ use crate::text::Printable;
 use crate::trace::TraceContext;
 
 /// Of a key, a value or a header.
-const MOST_SHOWN_BYTES: usize = 1_024;
+const MAX_SHOWN_BYTES: usize = 1_024;
 
 pub(super) fn log(context: &ErrorContext, what: &str, error: &(dyn StdError + 'static), decision: Decision) {
     let result = match decision {
@@ -59,7 +59,7 @@ fn content(context: &ErrorContext) -> Option<String> {
 /// Escapes the bytes, so that a record cannot forge a log line.
 fn shown(bytes: Option<&[u8]>) -> String {
     let Some(bytes) = bytes else { return "null".to_owned() };
-    match bytes.split_at_checked(MOST_SHOWN_BYTES) {
+    match bytes.split_at_checked(MAX_SHOWN_BYTES) {
         Some((head, rest @ [_, ..])) => format!("\"{}\" and {} more bytes", head.escape_ascii(), rest.len()),
         _ => format!("\"{}\"", bytes.escape_ascii()),
     }

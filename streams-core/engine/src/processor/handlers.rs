@@ -322,7 +322,7 @@ impl TaskContext {
             None => match self.handlers().dead_letter_topic.clone() {
                 None => return Ok(()),
                 Some(topic) => {
-                    own = [self.usual_dead_letter(topic, class, message)];
+                    own = [self.default_dead_letter(topic, class, message)];
                     &own
                 }
             },
@@ -346,7 +346,7 @@ impl TaskContext {
         Ok(())
     }
 
-    pub(super) fn usual_dead_letter(&self, topic: Arc<str>, class: &str, message: &str) -> DeadLetter {
+    pub(super) fn default_dead_letter(&self, topic: Arc<str>, class: &str, message: &str) -> DeadLetter {
         let context = self.error_context(None);
         let mut headers = context.headers;
         let (partition, offset) = (context.partition.to_string(), context.offset.to_string());

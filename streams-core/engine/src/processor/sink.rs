@@ -219,7 +219,7 @@ impl<K: 'static, V: 'static> Sink<K, V> {
             Err(error) => return self.unwritable(cx, topic, "value", error),
         };
         let count = match count {
-            None => self.ask_for_count(cx, topic, key)?,
+            None => self.request_count(cx, topic, key)?,
             known => known,
         };
         let by_key = match (key, count) {
@@ -277,12 +277,12 @@ impl<K: 'static, V: 'static> Sink<K, V> {
 
     /// Requests the partition count if the sink needs it. The client knows every topic's count and partitions by the
     /// entire key; any other partitioning needs the count here.
-    fn ask_for_count(&self, cx: &TaskContext, topic: &str, key: Option<&[u8]>) -> ProcessResult<Option<i32>> {
+    fn request_count(&self, cx: &TaskContext, topic: &str, key: Option<&[u8]>) -> ProcessResult<Option<i32>> {
         let by_part = key.is_some_and(|key| self.key.partition_bytes(key).len() != key.len());
         if self.partitioner.is_none() && !by_part {
             return Ok(None);
         }
-        match cx.topics().ask_for_partitions(topic)? {
+        match cx.topics().request_partitions(topic)? {
             None if self.partitioner.is_some() => Err(Box::new(Error::Topics {
                 message: format!(
                     "the partitioner of node {} in task {} needs the partition count of topic {topic}, which does not \

@@ -40,11 +40,11 @@ impl StartUp {
     /// Transactions were initialized; only the first time counts as startup.
     pub(super) fn initialized(&mut self, took_ns: u64) {
         if !std::mem::replace(&mut self.initialized, true) {
-            self.tell("init", took_ns);
+            self.report_phase("init", took_ns);
         }
     }
 
-    fn tell(&mut self, phase: &str, took_ns: u64) {
+    fn report_phase(&mut self, phase: &str, took_ns: u64) {
         tracing::info!(
             phase,
             took_ms = took_ns / 1_000_000,
@@ -64,7 +64,7 @@ impl StartUp {
             Phase::Restore => ("restore", Some(Phase::FirstRecord)),
             Phase::FirstRecord => ("first-record", None),
         };
-        self.tell(name, now_ns.saturating_sub(self.began_ns));
+        self.report_phase(name, now_ns.saturating_sub(self.began_ns));
         (self.began_ns, self.next) = (now_ns, next);
     }
 }

@@ -68,8 +68,8 @@ pub(super) struct StoreMetrics {
     uncommitted: Gauge,
     gauges: Gauges,
     hit_ratio: Option<(Gauge, f64)>,
-    lookups_told: u64,
-    hits_told: u64,
+    lookups_reported: u64,
+    hits_reported: u64,
 }
 
 impl StoreMetrics {
@@ -85,8 +85,8 @@ impl StoreMetrics {
             uncommitted: labels.gauge(&table::UNCOMMITTED_BYTES),
             gauges: Gauges { of: Vec::new() },
             hit_ratio: None,
-            lookups_told: 0,
-            hits_told: 0,
+            lookups_reported: 0,
+            hits_reported: 0,
             labels,
         }
     }
@@ -144,8 +144,8 @@ impl StoreMetrics {
 
     fn publish_hits(&mut self, meter: &StoreMeter, lives: bool) {
         let (lookups, hits) = (meter.lookups.get(), meter.hits.get());
-        let new = lookups.saturating_sub(std::mem::replace(&mut self.lookups_told, lookups));
-        let found = hits.saturating_sub(std::mem::replace(&mut self.hits_told, hits));
+        let new = lookups.saturating_sub(std::mem::replace(&mut self.lookups_reported, lookups));
+        let found = hits.saturating_sub(std::mem::replace(&mut self.hits_reported, hits));
         if new > 0 {
             let labels = &self.cache_labels;
             let known = self.hit_ratio.take();

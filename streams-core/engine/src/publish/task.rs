@@ -58,8 +58,8 @@ pub(super) struct TaskMetrics {
     process_latency: Histogram,
     punctuate_latency: Histogram,
     lateness: Histogram,
-    busy_told_ns: u64,
-    punctuating_told_ns: u64,
+    busy_reported_ns: u64,
+    punctuating_reported_ns: u64,
     nodes: Vec<NodeMetrics>,
     topics: Vec<TopicMetrics>,
     stores: Vec<StoreMetrics>,
@@ -90,8 +90,8 @@ impl TaskMetrics {
             process_latency: labels.histogram(&table::TASK_PROCESS_LATENCY),
             punctuate_latency: labels.histogram(&table::TASK_PUNCTUATE_LATENCY),
             lateness: labels.histogram(&table::RECORD_LATENESS),
-            busy_told_ns: 0,
-            punctuating_told_ns: 0,
+            busy_reported_ns: 0,
+            punctuating_reported_ns: 0,
             nodes: Vec::new(),
             topics: Vec::new(),
             stores: Vec::new(),
@@ -162,7 +162,7 @@ impl TaskMetrics {
 
     /// Releases the series of a task that has left by replacing each handle with a no-op. The published totals are
     /// kept, so that nothing is counted twice if the task returns.
-    pub(super) fn release_if_away(&mut self) {
+    pub(super) fn release_if_removed(&mut self) {
         if self.away && !std::mem::replace(&mut self.released, true) {
             ::metrics::with_local_recorder(&NoopRecorder, || self.again());
         }
@@ -214,8 +214,8 @@ impl TaskMetrics {
         self.stores.iter_mut().for_each(StoreMetrics::again);
     }
 
-    pub(super) fn busy_told(&self) -> u64 {
-        self.busy_told_ns
+    pub(super) fn busy_reported(&self) -> u64 {
+        self.busy_reported_ns
     }
 
     /// Publishes punctuation latencies, also to the thread's histogram. Returns their total since the last call, in ns.
@@ -226,7 +226,7 @@ impl TaskMetrics {
             of_thread.record(float(took_ns) * MS);
         });
         let all_ns = meters.punctuating_ns.get();
-        all_ns - std::mem::replace(&mut self.punctuating_told_ns, all_ns).min(all_ns)
+        all_ns - std::mem::replace(&mut self.punctuating_reported_ns, all_ns).min(all_ns)
     }
 
     /// Publishes the task's meters. `busy_ns` is how long the thread was busy with all its tasks since the last call.
@@ -238,7 +238,7 @@ impl TaskMetrics {
         deep: Option<&PropertyPass>,
     ) {
         let own_ns = meters.busy_ns.get();
-        let spent_ns = own_ns.saturating_sub(std::mem::replace(&mut self.busy_told_ns, own_ns));
+        let spent_ns = own_ns.saturating_sub(std::mem::replace(&mut self.busy_reported_ns, own_ns));
         if self.released {
             return;
         }

@@ -346,7 +346,7 @@ impl ThreadMetrics {
         deep: bool,
     ) {
         let meters: Vec<_> = meters.collect();
-        let busy_before: u64 = self.tasks.values().map(|task| task.busy_told()).sum();
+        let busy_before: u64 = self.tasks.values().map(|task| task.busy_reported()).sum();
         let busy: u64 = meters.iter().map(|(_, meters, _)| meters.busy_ns.get()).sum();
         let busy_ns = busy.saturating_sub(busy_before);
         let (mut punctuating_ns, pass) = (0, deep.then(PropertyPass::default));
@@ -355,7 +355,7 @@ impl ThreadMetrics {
             punctuating_ns += task.punctuating(meters, &self.punctuate_latency);
             task.publish_meters(meters, sight.as_ref(), busy_ns, pass.as_ref());
         }
-        self.tasks.values_mut().for_each(TaskMetrics::release_if_away);
+        self.tasks.values_mut().for_each(TaskMetrics::release_if_removed);
         if let ([.., gauge], true) = (&self.ratios, elapsed_ns > 0) {
             gauge.set((float(punctuating_ns) / float(elapsed_ns)).min(1.0));
         }

@@ -220,7 +220,7 @@ impl LocalStores {
     }
 
     /// Runs a query against a snapshot.
-    pub(super) fn ask_held(
+    pub(super) fn query_snapshot(
         &self,
         held: &HeldPartition,
         store: &str,

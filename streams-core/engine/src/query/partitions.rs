@@ -113,7 +113,7 @@ impl LocalStores {
 
     /// Returns the store's partition count, or `None` if it is unknown or the store is global.
     pub(super) fn known_partitions(&self, store: &str) -> Option<i32> {
-        self.board.most_partitions(self.sources.get(store)?)
+        self.board.max_partitions(self.sources.get(store)?)
     }
 
     pub(super) fn partitions(&self, store: &str) -> Result<i32, QueryError> {

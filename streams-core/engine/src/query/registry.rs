@@ -244,7 +244,7 @@ impl QueryRegistry {
     }
 
     /// Returns the largest partition count of the topics, if known.
-    pub(super) fn most_partitions(&self, topics: &[Arc<str>]) -> Option<i32> {
+    pub(super) fn max_partitions(&self, topics: &[Arc<str>]) -> Option<i32> {
         let list = self.read();
         topics
             .iter()

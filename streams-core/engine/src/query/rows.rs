@@ -86,7 +86,7 @@ impl<T> QueryRows<T> {
         while let Some(cursor) = self.cursors.get_mut(at).filter(|cursor| cursor.buffered.is_empty()) {
             let Some(page) = cursor.page.take() else { break };
             let StoreAnswer { rows, next, .. } = match &cursor.part {
-                Part::Held(held) => self.stores.ask_held(held, &self.store, &self.query, &page)?,
+                Part::Held(held) => self.stores.query_snapshot(held, &self.store, &self.query, &page)?,
                 Part::Live(partition, freshness) => self.stores.ask(&StoreRequest {
                     store: self.store.to_string(),
                     partition: Some(*partition),

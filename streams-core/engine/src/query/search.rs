@@ -11,7 +11,7 @@ use super::{LocalStores, QueryDecision, QueryError, StoreAnswer};
 const SAMPLED_ROWS: usize = 16;
 
 /// Runs a query on one partition.
-pub(super) type AskPartition<'a> = &'a dyn Fn(i32, &StoreQuery, &PageOf) -> Result<StoreAnswer, QueryError>;
+pub(super) type PartitionQuery<'a> = &'a dyn Fn(i32, &StoreQuery, &PageOf) -> Result<StoreAnswer, QueryError>;
 
 /// The result of a search.
 pub(super) struct Found {
@@ -66,7 +66,7 @@ impl LocalStores {
         store: &str,
         key: &[u8],
         (query, page): (&StoreQuery, &PageOf),
-        ask: AskPartition<'_>,
+        ask: PartitionQuery<'_>,
     ) -> Result<Found, QueryError> {
         let route = self.route(store, key)?;
         let expected = match ask(route.expected, query, page) {
@@ -107,7 +107,7 @@ impl LocalStores {
     }
 
     /// Returns whether a sample of these partitions has a row that the store's placement would put elsewhere.
-    fn has_misplaced_rows(&self, store: &str, partitions: &[i32], query: &StoreQuery, ask: AskPartition<'_>) -> bool {
+    fn has_misplaced_rows(&self, store: &str, partitions: &[i32], query: &StoreQuery, ask: PartitionQuery<'_>) -> bool {
         let Some(scan) = scan_for(query) else { return false };
         let page = PageOf {
             rows: SAMPLED_ROWS,

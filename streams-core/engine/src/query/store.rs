@@ -130,7 +130,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         match &self.held {
             Some(held) => self
                 .stores
-                .ask_held(&self.held_partition(held, partition)?, store, query, page),
+                .query_snapshot(&self.held_partition(held, partition)?, store, query, page),
             None => self.stores.ask(&StoreRequest {
                 partition: Some(partition),
                 page: page.clone(),

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use tracing::Span;
 
-use super::{Looks, StallDetector, StallEvent};
+use super::{CheckTimer, StallDetector, StallEvent};
 use crate::TaskId;
 use crate::error::Error;
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionBatch, PartitionId};
@@ -96,13 +96,13 @@ pub struct ChangelogReader {
     /// Partitions of standbys that are not fetched now.
     paused: BTreeSet<PartitionId>,
     limits_due_ms: i64,
-    looks: Looks,
+    looks: CheckTimer,
     /// When the last round was.
     round_ms: i64,
     events: Vec<StandbyEvent>,
     restore_events: Vec<(TaskId, RestoreEvent)>,
     /// Whether restore events have a consumer.
-    tells_restores: bool,
+    reports_restores: bool,
     /// The registry that exposes standbys to queries.
     queries: Option<Arc<QueryRegistry>>,
 }
@@ -264,7 +264,7 @@ impl ChangelogReader {
                 ended.push(last);
             }
         }
-        if !self.tells_restores {
+        if !self.reports_restores {
             self.restore_events.clear();
         }
         ended
@@ -358,14 +358,14 @@ impl Running {
             }
         }
         self.measure(now_ms);
-        self.look_at_standstill(now_ms);
+        self.check_stall(now_ms);
         Ok(())
     }
 
     /// Detects a restore that is blocked by another producer's open or hanging transaction: the high watermark is known
     /// but the last stable offset does not advance. The consumer signals this with an end-of-partition mark below the
     /// target. A stall without that mark means that the broker is not responding.
-    fn look_at_standstill(&mut self, now_ms: i64) {
+    fn check_stall(&mut self, now_ms: i64) {
         let mut parts = self.parts.iter().zip(&self.job.changelogs);
         let is_held = parts.any(|(part, changelog)| part.position < changelog.to && part.following.at_end);
         if std::mem::replace(&mut self.is_held, is_held) != is_held {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::TopicPartition;
 
 /// How often the logs being read are checked, in milliseconds.
-const LOOK_EVERY_MS: i64 = 5_000;
+const CHECK_INTERVAL_MS: i64 = 5_000;
 
 /// A log whose topic id should be requested.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,12 +39,12 @@ pub type LogsNow = BTreeMap<TopicPartition, LogStatus>;
 
 /// When the logs were last checked.
 #[derive(Debug, Default)]
-pub(crate) struct Looks(Option<i64>);
+pub(crate) struct CheckTimer(Option<i64>);
 
-impl Looks {
+impl CheckTimer {
     /// Returns whether the next check is due. Start-up has just checked, so the first call only starts the timer.
     pub(crate) fn take_due(&mut self, now_ms: i64) -> bool {
-        let is_due = now_ms - *self.0.get_or_insert(now_ms) >= LOOK_EVERY_MS;
+        let is_due = now_ms - *self.0.get_or_insert(now_ms) >= CHECK_INTERVAL_MS;
         if is_due {
             self.0 = Some(now_ms);
         }

@@ -26,7 +26,7 @@ pub use listener::{
     RestoreListeners, StandbyUpdateListener, StateRestoreListener, tell_restore_event, tell_standby_event,
     tell_suspended,
 };
-pub(crate) use log_check::Looks;
+pub(crate) use log_check::CheckTimer;
 pub use log_check::{LogCheck, LogStatus, LogsNow};
 pub use rows::SourceRows;
 pub use stall::{StallDetector, StallEvent};
@@ -98,7 +98,7 @@ fn apply_from(
             rows.push((key, stored));
         }
     }
-    let metadata = under_way(changelog, position);
+    let metadata = mid_replay(changelog, position);
     let changes = rows.iter().map(|(key, value)| (*key, value.as_deref()));
     let applied = state.restore(changelog.store, changes, metadata);
     applied.map_err(|error| failed(state, error))?;
@@ -131,13 +131,13 @@ fn apply_as_they_are<'r>(
             value: record.value,
         })
     });
-    let applied = state.restore_rows(changelog.store, rows, under_way(changelog, position));
+    let applied = state.restore_rows(changelog.store, rows, mid_replay(changelog, position));
     applied.map_err(|error| failed(state, error))?;
     Ok(count)
 }
 
 /// Returns the store's metadata at a position during an unfinished replay.
-fn under_way(changelog: &ChangelogRestore, position: i64) -> StoreMetadata {
+fn mid_replay(changelog: &ChangelogRestore, position: i64) -> StoreMetadata {
     StoreMetadata {
         position,
         applied_at_ms: changelog.meanwhile_ms,
@@ -163,7 +163,7 @@ fn apply_versions<'r>(
             versions.push((key, (time_ms, from_ms.unwrap_or(time_ms)), record.value));
         }
     }
-    let metadata = under_way(changelog, position);
+    let metadata = mid_replay(changelog, position);
     let rows = versions.len() as u64;
     let applied = state.restore_scheduled_versions(changelog.store, versions, metadata);
     applied.map_err(|error| failed(state, error))?;
@@ -207,7 +207,7 @@ fn apply_expiring<'r>(
             }
         });
     }
-    let applied = state.restore_expiring_changes(changelog.store, &changes, under_way(changelog, position));
+    let applied = state.restore_expiring_changes(changelog.store, &changes, mid_replay(changelog, position));
     applied.map_err(|error| failed(state, error))?;
     Ok(count)
 }

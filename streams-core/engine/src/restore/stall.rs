@@ -16,7 +16,7 @@ const STALLED_MS: i64 = 5_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StallDetector {
     since_ms: i64,
-    told: bool,
+    reported: bool,
     hanging: bool,
 }
 
@@ -35,7 +35,7 @@ impl StallDetector {
     pub fn since(now_ms: i64) -> Self {
         StallDetector {
             since_ms: now_ms,
-            told: false,
+            reported: false,
             hanging: false,
         }
     }
@@ -55,7 +55,7 @@ impl StallDetector {
     /// progress for several seconds at the last check.
     #[must_use]
     pub fn is_waiting(&self) -> bool {
-        self.told
+        self.reported
     }
 
     /// Returns whether the replay has waited longer than any broker keeps a transaction open.
@@ -68,11 +68,11 @@ impl StallDetector {
     pub fn look(&mut self, now_ms: i64) -> Option<StallEvent> {
         let waited_ms = self.waited_ms(now_ms);
         if waited_ms >= HANGING_MS && !self.hanging {
-            (self.told, self.hanging) = (true, true);
+            (self.reported, self.hanging) = (true, true);
             return Some(StallEvent::Hangs);
         }
-        if waited_ms > STALLED_MS && !self.told {
-            self.told = true;
+        if waited_ms > STALLED_MS && !self.reported {
+            self.reported = true;
             return Some(StallEvent::Waits);
         }
         None

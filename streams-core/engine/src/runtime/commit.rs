@@ -127,7 +127,7 @@ impl CommitState {
 impl StreamThreadCore {
     /// Closes the epoch and plans its steps.
     pub(super) fn plan_commit(&mut self, now_ms: i64, offsets: Offsets) -> ProcessResult {
-        self.look_at_lag(now_ms);
+        self.check_lag(now_ms);
         let span = tracing::info_span!("commit", epoch = self.commit.epoch);
         let _commit = span.clone().entered();
         let mut closed = ClosedEpoch {
@@ -260,7 +260,7 @@ impl StreamThreadCore {
                 self.totals.commits += 1;
 
                 self.note_purgeable();
-                self.given_up_and_committed();
+                self.on_abandoned_commit();
             }
             (Step::Apply, Outcome::Done) if self.commit.closed.as_ref().is_some_and(|closed| closed.offsets_follow) => {
             }
@@ -274,7 +274,7 @@ impl StreamThreadCore {
 
     /// Handles an epoch that was abandoned while its commit was in flight, and whose commit then succeeded. Keeps its
     /// punctuation schedules, so that those punctuations do not run again.
-    fn given_up_and_committed(&mut self) {
+    fn on_abandoned_commit(&mut self) {
         for (id, epoch) in std::mem::take(&mut self.commit.undecided) {
             if let Some(Slot::Waiting { schedules, .. }) = self.tasks.get_mut(&id) {
                 *schedules = epoch.schedules;

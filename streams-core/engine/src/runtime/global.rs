@@ -12,7 +12,7 @@ use super::settings::CoreParts;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{FetchError, FetchErrorKind, Fetched, PartitionId};
 use crate::query::{Position, QueryRegistry, ServedTask};
-use crate::restore::{LogCheck, LogStatus, LogsNow, Looks};
+use crate::restore::{CheckTimer, LogCheck, LogStatus, LogsNow};
 use crate::runtime::Assignment;
 use crate::stores::{CacheBudget, GlobalStores};
 use crate::task::{Applied, Task, TaskInput, TaskLimits, TaskSeed};
@@ -71,7 +71,7 @@ pub struct GlobalCore {
     ends: BTreeMap<TopicPartition, i64>,
     /// Topics with their stores, and the ids that they had when these were filled.
     topic_ids: Vec<(Arc<str>, Arc<str>, [u8; 16])>,
-    looks: Looks,
+    looks: CheckTimer,
     queries: Arc<QueryRegistry>,
     /// Set once the initial contents are applied. Before that, a missing row would be meaningless.
     served: Option<ServedTask>,
@@ -170,7 +170,7 @@ impl GlobalCore {
             positions,
             ends,
             topic_ids,
-            looks: Looks::default(),
+            looks: CheckTimer::default(),
             queries: Arc::clone(&parts.queries),
             served: None,
         };

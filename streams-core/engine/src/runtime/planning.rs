@@ -20,7 +20,7 @@ impl StreamThreadCore {
             return Ok(None);
         }
         self.forget_committed_starts();
-        self.ask_after_stillness(now_ms);
+        self.confirm_after_stall(now_ms);
         loop {
             if self.steps.is_empty() {
                 self.plan_steps(now_ms)?;
@@ -111,7 +111,7 @@ impl StreamThreadCore {
             .or_else(|| self.next_rewind_step())
             .or_else(|| self.next_standby_step(now_ms))
             .or_else(|| self.is_purge_due(now_ms).then_some(Step::Purge))
-            .or_else(|| self.is_look_due(now_ms).then_some(Step::ListEnds))
+            .or_else(|| self.is_check_due(now_ms).then_some(Step::ListEnds))
     }
 
     fn may_renew_producer(&self) -> bool {

@@ -100,7 +100,7 @@ impl StreamThreadCore {
         let budget = unthrottled.min(self.throttle_room(now_ms)).min(self.in_flight_room());
         let (mut done, mut is_cut, last_served) = (0, false, self.processing.last_served);
         for id in self.turns() {
-            if self.stands_still(id) {
+            if self.is_task_paused(id) {
                 continue;
             }
             let last_chance = self.is_last_chance(id);
@@ -178,8 +178,8 @@ impl StreamThreadCore {
         /// writes in 60 ms at full speed, since committing that much takes 30 ms and occasionally twice as long. Half
         /// of it slows the thread down slightly; without a limit, a slow broker triples memory use with no gain in
         /// speed.
-        const MOST_SENDINGS: usize = 64;
-        let much = || self.outbox_bytes() >= self.settings.send_bytes.saturating_mul(MOST_SENDINGS);
+        const MAX_BUFFERED_SENDS: usize = 64;
+        let much = || self.outbox_bytes() >= self.settings.send_bytes.saturating_mul(MAX_BUFFERED_SENDS);
         // The thread would see the call's outcome only after a slow record, and the transaction would stay open until
         // then.
         let slow = self

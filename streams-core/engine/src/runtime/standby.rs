@@ -115,8 +115,8 @@ impl Standbys {
         for id in leaving {
             tracing::info!(task_id = %id, "standby task revoked");
             match self.slots.remove(&id) {
-                Some(StandbySlot::Waiting { state: Some(state), .. }) => self.give_away(id, state),
-                Some(StandbySlot::Ready(Some(job))) => self.give_away(id, job.state),
+                Some(StandbySlot::Waiting { state: Some(state), .. }) => self.hand_over_state(id, state),
+                Some(StandbySlot::Ready(Some(job))) => self.hand_over_state(id, job.state),
                 // The restorer notices that the job is no longer wanted and returns the state.
                 _ => {}
             }
@@ -130,7 +130,7 @@ impl Standbys {
     }
 
     /// Closes the state of a task that may be assigned to this process next.
-    fn give_away(&self, id: TaskId, state: TaskState) {
+    fn hand_over_state(&self, id: TaskId, state: TaskState) {
         self.kept.keep(id, &state);
         close(id, state);
     }
@@ -251,7 +251,7 @@ impl StreamThreadCore {
                 self.suspended(&restored, SuspendReason::Migrated);
                 match restored.failure {
                     Some(RestoreFailure::Fatal(_)) => close(id, restored.state),
-                    _ => self.standbys.give_away(id, restored.state),
+                    _ => self.standbys.hand_over_state(id, restored.state),
                 }
             }
         }

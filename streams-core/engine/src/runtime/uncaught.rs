@@ -12,12 +12,12 @@ use crate::topics::limits::{INVALID_RECORD, INVALID_TIMESTAMP};
 use crate::{TaskId, TopicPartition};
 
 /// This many failures at the same place stop the client, whatever the handler returns.
-const MOST_FAILURES: u32 = 5;
+const MAX_FAILURES: u32 = 5;
 /// How long a failure is remembered. One that recurs a day later is not a loop.
 const REMEMBERED_MS: i64 = 3_600_000;
 /// The delay before the first replacement, in milliseconds. It doubles for each further one.
 const FIRST_PAUSE_MS: i64 = 500;
-const LONGEST_PAUSE_MS: i64 = 60_000;
+const MAX_PAUSE_MS: i64 = 60_000;
 /// A thread that ran for this long resets the backoff.
 const LIVED_WELL_MS: i64 = 600_000;
 
@@ -126,7 +126,7 @@ impl FailureLog {
             StreamThreadExceptionResponse::ShutdownClient => ThreadFailureAction::ShutdownClient(error),
             StreamThreadExceptionResponse::ShutdownApplication => ThreadFailureAction::ShutdownApplication(error),
             StreamThreadExceptionResponse::ReplaceThread if thread == 0 => ThreadFailureAction::ShutdownClient(error),
-            StreamThreadExceptionResponse::ReplaceThread if times >= MOST_FAILURES => {
+            StreamThreadExceptionResponse::ReplaceThread if times >= MAX_FAILURES => {
                 ThreadFailureAction::ShutdownClient(Box::new(Error::Repeated { times, source: error }))
             }
             StreamThreadExceptionResponse::ReplaceThread => ThreadFailureAction::Replace {
@@ -197,7 +197,7 @@ impl FailureLog {
         let pause_ms = FIRST_PAUSE_MS << failures.times.min(16);
         failures.times += 1;
         failures.last_ms = now_ms;
-        pause_ms.min(LONGEST_PAUSE_MS)
+        pause_ms.min(MAX_PAUSE_MS)
     }
 }
 

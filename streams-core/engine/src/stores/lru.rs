@@ -112,7 +112,7 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
             true => order.remove(&bytes),
             false => order.used(&bytes),
         });
-        while let Some(eldest) = self.take_surplus() {
+        while let Some(eldest) = self.take_excess() {
             let eldest = self.rows.layout.decode(&self.rows.base.topic, &eldest);
             let eldest = eldest.map_err(|source| self.rows.unreadable(cx, &source))?;
             self.rows.put(cx, &eldest, None, record)?;
@@ -171,7 +171,7 @@ impl<K: 'static, V: 'static> LruStore<K, V> {
     }
 
     /// Takes the least recently used key if the store is over capacity.
-    fn take_surplus(&self) -> Option<Bytes> {
+    fn take_excess(&self) -> Option<Bytes> {
         let mut order = self.order.borrow_mut();
         let order = order.as_mut().filter(|order| order.by_key.len() > self.max_rows)?;
         let (_, key) = order.by_use.pop_first()?;

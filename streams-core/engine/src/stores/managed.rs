@@ -187,7 +187,7 @@ impl StoreBuilder {
 
     /// Creates the error for an update that took the only copy of a cached row and did not return it.
     #[cold]
-    pub(super) fn not_given_back(&self, cx: &TaskContext) -> Box<Error> {
+    pub(super) fn row_not_returned(&self, cx: &TaskContext) -> Box<Error> {
         Box::new(Error::TaskCorrupted {
             task: cx.task(),
             store: self.name.to_string(),

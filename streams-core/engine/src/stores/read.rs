@@ -141,7 +141,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
             }
             // The stored bytes are older than the borrowed value.
             if self.cache.borrow().slot(at).is_some_and(|slot| slot.context.is_some()) {
-                return Err(self.base.not_given_back(cx));
+                return Err(self.base.row_not_returned(cx));
             }
         }
         let mut len = 0;

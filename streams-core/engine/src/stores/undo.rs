@@ -42,7 +42,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
                 slot.held = Held::Value(before.value, before.timestamp_ms);
             }
             // The row stays borrowed, so that nothing reads or flushes it.
-            None if slot.context.is_some() && had_row => return Err(self.base.not_given_back(cx)),
+            None if slot.context.is_some() && had_row => return Err(self.base.row_not_returned(cx)),
             None if slot.context.is_some() => slot.held = Held::Absent,
             // A clean row is read again from the task's storage.
             None => self.uncache(&mut cache, at),

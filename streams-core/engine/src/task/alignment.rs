@@ -8,7 +8,7 @@ use crate::TaskId;
 /// The number of marks within the allowed distance.
 const MARKS: u64 = 16;
 /// The least allowed distance in bytes. Each pause costs a commit and a poll.
-const LEAST_BYTES: u64 = 4_096;
+const MIN_BYTES: u64 = 4_096;
 
 pub(super) struct Alignment {
     peers: Vec<TaskId>,
@@ -37,7 +37,7 @@ impl Alignment {
 
     /// Sets the size of a reorder buffer. A full one keeps half of its records.
     pub(super) fn set_buffer_bytes(&mut self, bytes: usize) {
-        self.limit_bytes = (bytes as u64 / 2).max(LEAST_BYTES);
+        self.limit_bytes = (bytes as u64 / 2).max(MIN_BYTES);
     }
 
     /// Notes that the task has written `bytes` in all by source time `time_ms`, and returns whether it must pause. The writer with

@@ -81,7 +81,7 @@ impl Task {
             let mut answered = usize::MAX;
             for step in &mut calls.steps {
                 let known = step.passed(&mut self.cx, queue.head().map(|(batch, index)| batch.offset(index)));
-                answered = answered.min(step.advance(&mut self.cx, queue.records_behind(known))?);
+                answered = answered.min(step.advance(&mut self.cx, queue.records_after(known))?);
             }
             queue.answered(answered);
         }
@@ -90,10 +90,10 @@ impl Task {
 
     /// Returns whether the entire task is waiting for a call. Its other inputs must not run ahead in event time, unless
     /// `max.task.idle.ms` disables waiting.
-    pub(super) fn waits_for_answer(&self) -> bool {
+    pub(super) fn waits_for_result(&self) -> bool {
         !self.calls.is_empty()
             && self.limits.max_idle_ms >= 0
-            && self.queues.iter().any(PartitionQueue::waits_for_answer)
+            && self.queues.iter().any(PartitionQueue::waits_for_result)
     }
 
     /// Returns the wall-clock times at which calls have work due (ms since the Unix epoch).

@@ -199,14 +199,14 @@ impl Task {
     /// Returns whether a claim of up to `most` records per input would be non-empty. Records that wait for a call are
     /// not claimed.
     pub(crate) fn can_claim(&self, most: usize) -> bool {
-        !self.waits_for_answer() && self.queues.iter().any(|queue| queue.claimable(most).is_some())
+        !self.waits_for_result() && self.queues.iter().any(|queue| queue.claimable(most).is_some())
     }
 
     /// Returns the offsets to commit to claim up to `most` buffered records of each input. `number` is unique to the
     /// claim.
     pub(crate) fn claimable(&self, most: usize, number: i64) -> ProcessResult<Vec<(PartitionId, CommittedOffset)>> {
         let mut offsets = Vec::new();
-        if self.waits_for_answer() {
+        if self.waits_for_result() {
             return Ok(offsets);
         }
         for queue in &self.queues {
@@ -366,7 +366,7 @@ impl Task {
     pub(crate) fn into_committed(mut self) -> (TaskState, Schedules) {
         drop(self.served.take());
         self.close_nodes();
-        self.cx.tell_dropped(true);
+        self.cx.log_dropped(true);
         let Task {
             mut cx,
             committed_schedules,

@@ -249,7 +249,7 @@ pub(crate) fn committed_stream_time(inputs: &[TaskInput]) -> i64 {
     times.max().unwrap_or(-1)
 }
 
-pub(super) type MadeStores = (TaskStores, Vec<(StoreId, u32)>, Vec<(StoreId, Arc<str>)>);
+pub(super) type CreatedStores = (TaskStores, Vec<(StoreId, u32)>, Vec<(StoreId, Arc<str>)>);
 
 pub(super) fn make_stores(
     topology: &Topology,
@@ -257,7 +257,7 @@ pub(super) fn make_stores(
     cx: &mut TaskContext,
     first_slot: u32,
     budget: &Rc<CacheBudget>,
-) -> ProcessResult<MadeStores> {
+) -> ProcessResult<CreatedStores> {
     let mut stores = Vec::new();
     let mut changelogs = Vec::new();
     let mut source_changelogs = Vec::new();

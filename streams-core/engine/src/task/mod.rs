@@ -173,7 +173,7 @@ impl Task {
         let span = self.span.clone();
         let _task = span.enter();
         self.cx.now_ms = now_ms;
-        self.cx.tell_dropped(false);
+        self.cx.log_dropped(false);
         let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
         self.queues.iter_mut().for_each(|queue| queue.told(now_ms));
         self.release_held_records();
@@ -328,7 +328,7 @@ impl Task {
 
     /// Returns whether a record is waiting to be claimed (at-most-once).
     pub(crate) fn has_unclaimed(&self) -> bool {
-        !self.waits_for_answer() && self.queues.iter().any(|queue| queue.workable() > queue.ready())
+        !self.waits_for_result() && self.queues.iter().any(|queue| queue.workable() > queue.ready())
     }
 
     /// Returns whether the task has passed transaction markers or advanced its watermark since the last commit.
@@ -382,7 +382,7 @@ impl Task {
         if let Some(order) = &self.order {
             return order.workable(&self.queues);
         }
-        if self.waits_for_answer() {
+        if self.waits_for_result() {
             return 0;
         }
         self.queues.iter().map(PartitionQueue::workable).sum()

@@ -164,12 +164,12 @@ impl PartitionQueue {
     }
 
     /// Returns whether the next record is still waiting for a call result.
-    pub(crate) fn waits_for_answer(&self) -> bool {
+    pub(crate) fn waits_for_result(&self) -> bool {
         self.buffered > 0 && self.unanswered == Some(self.buffered)
     }
 
     /// Returns the waiting records after the first `skipped`.
-    pub(crate) fn records_behind(&self, mut skipped: usize) -> impl Iterator<Item = Head<'_>> {
+    pub(crate) fn records_after(&self, mut skipped: usize) -> impl Iterator<Item = Head<'_>> {
         let runs = self.elements.iter().filter_map(|element| match element {
             Element::Records(batch, index) => Some((batch, *index)),
             Element::Eof(_) => None,
@@ -182,7 +182,7 @@ impl PartitionQueue {
     }
 
     /// Updates the queue after its head has changed.
-    fn look_at_head(&mut self) {
+    fn refresh_head(&mut self) {
         if self.delay.is_none() {
             return;
         }
@@ -197,7 +197,7 @@ impl PartitionQueue {
         let Some(Delay { now_ms, .. }) = self.delay else {
             return most;
         };
-        let dues = self.records_behind(0).map(|(batch, index)| due_ms(batch, index));
+        let dues = self.records_after(0).map(|(batch, index)| due_ms(batch, index));
         dues.take(most).take_while(|due_ms| *due_ms <= now_ms).count()
     }
 
@@ -236,7 +236,7 @@ impl PartitionQueue {
             let is_head = self.elements.is_empty();
             self.elements.push_back(Element::Records(Rc::new(batch), 0));
             if is_head {
-                self.look_at_head();
+                self.refresh_head();
             }
         }
         if ends {
@@ -303,7 +303,7 @@ impl PartitionQueue {
     /// Returns `None` if that is already committed.
     pub(crate) fn claimable(&self, most: usize) -> Option<i64> {
         let most = self.held_from.filter(|_| self.buffered > 0).map_or(most, |held| {
-            let records = self.records_behind(0).take(most);
+            let records = self.records_after(0).take(most);
             records.take_while(|(batch, index)| batch.offset(*index) < held).count()
         });
         let most = match self.unanswered {
@@ -383,7 +383,7 @@ impl PartitionQueue {
                 self.elements.pop_front();
             }
             self.pass_marks();
-            self.look_at_head();
+            self.refresh_head();
         }
     }
 

@@ -21,7 +21,7 @@ use crate::fetch::{MAX_BATCH_BYTES, PartitionBatch, PartitionId};
 /// Released records are copied into batches of this size, so that their memory is freed as they are processed.
 const CHUNK_RECORDS: usize = 1_000;
 /// The most polls that wait for the reader to reach their high watermark. A further poll replaces the newest.
-const MOST_FENCES: usize = 256;
+const MAX_FENCES: usize = 256;
 /// The memory of a buffered record's index entry.
 const ENTRY_BYTES: usize = 64;
 
@@ -165,7 +165,7 @@ impl ReorderBuffer {
 
     pub(crate) fn add_fence(&mut self, fence: OrderFence) -> ProcessResult<Vec<PartitionBatch>> {
         (self.live_from, self.polled_to) = (self.live_from.min(fence.end), fence.end);
-        self.fences.truncate(MOST_FENCES - 1);
+        self.fences.truncate(MAX_FENCES - 1);
         if self.fences.back().is_some_and(|last| last.end == fence.end) {
             self.fences.pop_back();
         }

@@ -12,7 +12,7 @@ use crate::runtime::{Assignment, CallFailure, FailureClass, Outcome};
 struct Position {
     assignment: Assignment,
     next: i64,
-    eof_told: Option<i64>,
+    eof_reported: Option<i64>,
     paused: bool,
 }
 
@@ -36,7 +36,7 @@ impl MemoryConsumer {
             }
             let position = Position {
                 next: assignment.start_offset,
-                eof_told: None,
+                eof_reported: None,
                 paused: false,
                 assignment,
             };
@@ -90,8 +90,8 @@ impl MemoryConsumer {
                 fetched.push(Fetched::Records(batch_of(*id, incarnation, &records)));
             }
             position.next = next;
-            if drained && position.eof_told != Some(next) {
-                position.eof_told = Some(next);
+            if drained && position.eof_reported != Some(next) {
+                position.eof_reported = Some(next);
                 fetched.push(Fetched::Eof {
                     partition: *id,
                     incarnation,

@@ -10,7 +10,7 @@ use crate::processor::{ErrorStage, TaskContext};
 use crate::{Headers, TopicPartition};
 
 /// Links of one span; OpenTelemetry's SDKs keep no more by default.
-const MOST_LINKS: usize = 128;
+const MAX_LINKS: usize = 128;
 /// The target of the log's span `record`.
 const RECORD_TARGET: &str = "streams_core::record";
 
@@ -64,7 +64,7 @@ impl Tracing {
     }
 
     fn of_many(&self, operation: Operation<'_>, records: impl Iterator<Item = TraceContext>) -> Option<Box<dyn Span>> {
-        let links: Vec<TraceContext> = records.take(MOST_LINKS).collect();
+        let links: Vec<TraceContext> = records.take(MAX_LINKS).collect();
         self.tracer.start(&SpanStart {
             operation,
             group: &self.group,
@@ -123,7 +123,7 @@ impl TaskContext {
             span.name_record(named.event_id, named.business_key);
         }
         context.write_to(&mut self.current.headers);
-        if self.traces.uncommitted.len() < MOST_LINKS {
+        if self.traces.uncommitted.len() < MAX_LINKS {
             self.traces.uncommitted.push(context);
         }
         Some(span)

@@ -20,8 +20,8 @@ use crate::record::TaskId;
 /// The coordinator's assignor: equal ranges of all topics, so that tasks are spread evenly.
 const ASSIGNOR: &str = "range";
 /// How often the topics are checked while some are missing, and afterwards, in milliseconds.
-const LOOK_SOON_MS: i64 = 500;
-const LOOK_MS: i64 = 10_000;
+const RECHECK_MS: i64 = 500;
+const CHECK_INTERVAL_MS: i64 = 10_000;
 
 /// The state needed to translate between the two protocols.
 #[derive(Debug)]
@@ -29,11 +29,11 @@ pub struct ConsumerGroup {
     /// All source topics.
     topics: Vec<String>,
     report: Option<TopicsReport>,
-    look_at_ms: i64,
+    check_at_ms: i64,
     /// The newest assignment.
     assigned: BTreeMap<TopicId, BTreeSet<i32>>,
     /// The tasks and statuses last reported to the member.
-    said: Option<(BTreeSet<TaskId>, Vec<WireStatus>)>,
+    reported: Option<(BTreeSet<TaskId>, Vec<WireStatus>)>,
 }
 
 impl ConsumerGroup {
@@ -43,22 +43,22 @@ impl ConsumerGroup {
         Self {
             topics,
             report: None,
-            look_at_ms: i64::MIN,
+            check_at_ms: i64::MIN,
             assigned: BTreeMap::new(),
-            said: None,
+            reported: None,
         }
     }
 
     /// Returns whether to check the topics before the next heartbeat. A member must create missing internal topics.
     #[must_use]
     pub fn wants_topics(&self, now_ms: i64) -> bool {
-        now_ms >= self.look_at_ms
+        now_ms >= self.check_at_ms
     }
 
     /// Handles the result of a topic check.
     pub fn on_topics(&mut self, report: TopicsReport, now_ms: i64) {
         let is_ready = matches!(report, TopicsReport::Ready(_));
-        self.look_at_ms = now_ms + if is_ready { LOOK_MS } else { LOOK_SOON_MS };
+        self.check_at_ms = now_ms + if is_ready { CHECK_INTERVAL_MS } else { RECHECK_MS };
         let is_known = matches!(self.report, Some(TopicsReport::Ready(_)));
         if !(is_known && matches!(report, TopicsReport::Unknown(_))) {
             self.report = Some(report);
@@ -135,13 +135,13 @@ impl ConsumerGroup {
         };
         if response.error_code != 0 {
             // A member that was removed must be sent everything again.
-            self.said = None;
+            self.reported = None;
             return answer;
         }
         let (tasks, status) = (self.tasks(), self.status());
-        let said = self.said.replace((tasks.clone(), status.clone()));
-        let tasks_changed = said.as_ref().is_none_or(|(before, _)| *before != tasks);
-        let status_changed = said.as_ref().is_none_or(|(_, before)| *before != status);
+        let reported = self.reported.replace((tasks.clone(), status.clone()));
+        let tasks_changed = reported.as_ref().is_none_or(|(before, _)| *before != tasks);
+        let status_changed = reported.as_ref().is_none_or(|(_, before)| *before != status);
         if joined || tasks_changed {
             answer.tasks = Some(TaskLists {
                 active: grouped(&tasks),

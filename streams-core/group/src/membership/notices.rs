@@ -29,7 +29,7 @@ impl Notices {
         self.waiting.pop_front()
     }
 
-    pub(super) fn tell(&mut self, event: MembershipEvent) {
+    pub(super) fn notify(&mut self, event: MembershipEvent) {
         self.waiting.push_back(event);
     }
 
@@ -45,13 +45,13 @@ impl Notices {
 
     /// Continues numbering after the member that this one replaces, so that an acknowledgement of its assignment cannot
     /// be mistaken for one of this member's.
-    pub(super) fn go_on_behind(&mut self, assignment: u64) {
+    pub(super) fn resume_after(&mut self, assignment: u64) {
         self.assignment = self.assignment.max(assignment);
     }
 
     pub(super) fn lost(&mut self, reason: LostReason) {
         let assignment = self.number();
-        self.tell(MembershipEvent::Lost { assignment, reason });
+        self.notify(MembershipEvent::Lost { assignment, reason });
     }
 
     /// Reports periodically that no coordinator responds.
@@ -63,7 +63,7 @@ impl Notices {
                 failing_ms,
                 cause: cause.to_owned(),
             };
-            self.tell(MembershipEvent::Refused { error });
+            self.notify(MembershipEvent::Refused { error });
         }
     }
 
@@ -82,14 +82,14 @@ impl Notices {
 pub(super) struct Pulse {
     alive_at_ms: i64,
     /// `max.poll.interval.ms`.
-    most_ms: i64,
+    max_ms: i64,
 }
 
 impl Pulse {
-    pub(super) fn new(most_ms: i64, now_ms: i64) -> Self {
+    pub(super) fn new(max_ms: i64, now_ms: i64) -> Self {
         Self {
             alive_at_ms: now_ms,
-            most_ms,
+            max_ms,
         }
     }
 
@@ -99,6 +99,6 @@ impl Pulse {
 
     /// Returns the time at which a silent thread loses its tasks.
     pub(super) fn deadline_ms(&self) -> i64 {
-        self.alive_at_ms.saturating_add(self.most_ms)
+        self.alive_at_ms.saturating_add(self.max_ms)
     }
 }

@@ -8,14 +8,14 @@ use crate::output::OutRecord;
 const BATCH_BYTES: usize = 61;
 /// An upper bound on the overhead of a record without headers: attributes, two one-byte deltas, and four varints of up
 /// to five bytes.
-const MOST_BESIDE: usize = BATCH_BYTES + 3 + 4 * 5;
+const MAX_OVERHEAD: usize = BATCH_BYTES + 3 + 4 * 5;
 
 /// Returns an upper bound on the size of a record with `payload` bytes of key, value and packed headers. Cheaper than
 /// the exact size.
 #[inline]
 pub fn at_most(payload: usize) -> usize {
     // A packed header has eight bytes for its lengths, and one on the wire at most ten.
-    payload.saturating_add(payload / 4).saturating_add(MOST_BESIDE)
+    payload.saturating_add(payload / 4).saturating_add(MAX_OVERHEAD)
 }
 
 /// Returns the size of an uncompressed batch that contains only this record.

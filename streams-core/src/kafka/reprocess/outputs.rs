@@ -8,7 +8,7 @@ use crate::kafka::admin::{AdminClient, TopicSpec, own_settings};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 
 /// The timeout of each request, in milliseconds.
-const QUESTION_MS: u64 = 30_000;
+const REQUEST_TIMEOUT_MS: u64 = 30_000;
 
 /// Creates each missing output with the settings of the topic that it replaces, but with unlimited retention, because
 /// brokers delete by event time and these records are old.
@@ -19,7 +19,7 @@ pub(super) fn make(admin: &AdminClient, renamed: &BTreeMap<String, String>) -> P
     let olds: Vec<&str> = renamed.keys().map(String::as_str).collect();
     let mut configs: BTreeMap<String, _> = configs_of(admin, olds.iter().copied())?.into_iter().collect();
     let mut specs = Vec::new();
-    for (old, described) in admin.describe_topics(&olds, QUESTION_MS).map_err(failed)? {
+    for (old, described) in admin.describe_topics(&olds, REQUEST_TIMEOUT_MS).map_err(failed)? {
         let described = match described {
             Ok(described) => described,
             // The original topic has not been written to yet. Brokers may create topics automatically.
@@ -40,7 +40,7 @@ pub(super) fn make(admin: &AdminClient, renamed: &BTreeMap<String, String>) -> P
             configs: set.chain([("retention.ms".to_owned(), "-1".to_owned())]).collect(),
         });
     }
-    for (topic, made) in admin.create_topics(&specs, QUESTION_MS).map_err(failed)? {
+    for (topic, made) in admin.create_topics(&specs, REQUEST_TIMEOUT_MS).map_err(failed)? {
         match made {
             Ok(()) => tracing::info!(topic, "created an output topic"),
             Err(error) if error.kind == ClientErrorKind::TopicExists => {}

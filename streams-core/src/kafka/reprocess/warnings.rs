@@ -12,7 +12,7 @@ use crate::topics::retention::retention_ms;
 use streams_core_client::clock::Clock;
 
 /// The timeout of each request, in milliseconds.
-const QUESTION_MS: u64 = 30_000;
+const REQUEST_TIMEOUT_MS: u64 = 30_000;
 
 type Configs = BTreeMap<String, TopicConfig>;
 
@@ -90,7 +90,7 @@ pub(in crate::kafka) fn configs_of<'t>(
         message: format!("failed to describe the topic configs: {error}"),
     };
     let mut found = Vec::new();
-    for (topic, configs) in admin.describe_configs_of(&topics, QUESTION_MS).map_err(failed)? {
+    for (topic, configs) in admin.describe_configs_of(&topics, REQUEST_TIMEOUT_MS).map_err(failed)? {
         match configs {
             Ok(configs) => found.push((topic, Some(configs))),
             Err(error) if error.kind == ClientErrorKind::UnknownTopic => found.push((topic, None)),

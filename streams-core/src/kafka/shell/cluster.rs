@@ -26,7 +26,7 @@ use topic_creation::TopicCreation;
 use topic_limits::LimitCache;
 
 /// The timeout of each request, in milliseconds.
-pub(super) const QUESTION_MS: u64 = 10_000;
+pub(super) const REQUEST_TIMEOUT_MS: u64 = 10_000;
 
 /// A broker's default `delete.retention.ms`.
 const DEFAULT_DELETE_RETENTION_MS: i64 = 86_400_000;
@@ -130,7 +130,7 @@ impl Cluster {
                 .flat_map(|sub| &sub.sink_topics)
                 .any(|sink| **sink == *name)
         };
-        for (name, described) in self.admin.describe_topics(&topics_of(plan), QUESTION_MS)? {
+        for (name, described) in self.admin.describe_topics(&topics_of(plan), REQUEST_TIMEOUT_MS)? {
             match described {
                 Ok(description) => topics.set_partitions(&name, description.partitions),
                 Err(error) if error.kind == ClientErrorKind::UnknownTopic => {}
@@ -156,7 +156,7 @@ impl Cluster {
     /// Returns a message that lists the topics on which this client lacks a permission, with the command to grant it.
     /// Empty if there are none or the cluster does not report it.
     pub(super) fn lacking(&self, operation: TopicOperation, topics: &[&str]) -> String {
-        let forbidden = self.admin.forbidden(operation, topics, QUESTION_MS);
+        let forbidden = self.admin.forbidden(operation, topics, REQUEST_TIMEOUT_MS);
         let forbidden = forbidden.unwrap_or_else(|error| {
             tracing::debug!(%error, "failed to determine which topics lack the permission");
             Vec::new()
@@ -187,7 +187,7 @@ impl Cluster {
         let list = |which| asked.offsets(partitions, which, Isolation::ReadUncommitted);
         let (starts, ends, topics, policies) = std::thread::scope(|scope| {
             let starts = scope.spawn(|| list(OffsetSpec::Earliest));
-            let topics = scope.spawn(|| asked.admin.describe_topics(&names, QUESTION_MS));
+            let topics = scope.spawn(|| asked.admin.describe_topics(&names, REQUEST_TIMEOUT_MS));
             let policies: Vec<_> = unknown
                 .iter()
                 .map(|name| scope.spawn(|| asked.policy(name).map(|policy| ((*name).to_owned(), policy))))
@@ -236,7 +236,9 @@ impl Cluster {
         which: OffsetSpec,
         isolation: Isolation,
     ) -> Result<BTreeMap<TopicPartition, i64>, ClientError> {
-        let listed = self.admin.list_offsets(partitions, which, isolation, QUESTION_MS)?;
+        let listed = self
+            .admin
+            .list_offsets(partitions, which, isolation, REQUEST_TIMEOUT_MS)?;
         Ok(listed
             .into_iter()
             .map(|(partition, listed)| (partition, listed.offset))
@@ -265,7 +267,7 @@ impl Cluster {
     }
 
     fn policy(&self, topic: &str) -> Result<(Cleanup, i64), ClientError> {
-        let configs = self.admin.describe_configs(topic, QUESTION_MS)?;
+        let configs = self.admin.describe_configs(topic, REQUEST_TIMEOUT_MS)?;
         let value = |key: &str| configs.get(key).and_then(|config| config.value.as_deref());
         let policy = value("cleanup.policy").unwrap_or("delete");
         let cleanup = match (policy.contains("compact"), policy.contains("delete")) {

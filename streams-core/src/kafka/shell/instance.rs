@@ -128,7 +128,7 @@ impl Inner {
         // The old version processes until here, so restoring the global stores adds nothing to the pause.
         let is_active = rollout.as_ref().map_or(Ok(true), |rollout| rollout.activate(threads))?;
         if !is_active {
-            self.look_at_threads();
+            self.check_threads();
         }
         if let Some(rollout) = rollout {
             let watch = HistoryWatch::start(Arc::downgrade(self), rollout, (!is_active).then_some(threads))?;

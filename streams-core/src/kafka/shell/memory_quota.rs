@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use streams_state::MemoryBudget;
 
 /// The minimum uncommitted bytes that a thread may hold. One large record must fit.
-const LEAST_UNCOMMITTED: usize = 1 << 20;
+const MIN_UNCOMMITTED: usize = 1 << 20;
 
 /// How many stream threads share the memory. Java: `KafkaStreams.resizeThreadCache`.
 #[derive(Debug)]
@@ -38,7 +38,7 @@ impl MemoryQuotas {
         let share = |bytes: u64| usize::try_from(bytes).unwrap_or(usize::MAX) / threads;
         Share {
             cache_bytes: share(memory.caches()),
-            uncommitted_bytes: share(memory.overlay_limit()).max(LEAST_UNCOMMITTED),
+            uncommitted_bytes: share(memory.overlay_limit()).max(MIN_UNCOMMITTED),
         }
     }
 }

@@ -68,7 +68,7 @@ pub(super) struct StreamThread {
     /// When the storage statistics were last read.
     pub(super) deep_ms: i64,
     /// When the cluster stopped responding.
-    pub(super) unanswered_since_ms: Option<i64>,
+    pub(super) unresponsive_since_ms: Option<i64>,
     pub(super) counts: Counts,
     pub(super) progress: ProgressPoller,
     pub(super) joined_tables: Arc<JoinedTables>,

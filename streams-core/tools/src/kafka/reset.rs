@@ -160,14 +160,14 @@ impl Reset {
     pub fn apply(&self) -> Result<ResetPlan, ResetError> {
         let clients = Clients::new(&self.config, "reset")?;
         let (plan, cutover_ms) = self.plan_with(&clients)?;
-        let done = self.carry_out(&clients, &plan, cutover_ms);
+        let done = self.execute(&clients, &plan, cutover_ms);
         done.map_err(|error| ResetError::Unfinished(Box::new(error)))?;
         Ok(plan)
     }
 
     /// Applies the plan, changelogs first. Local state left by a crash then does not match the new changelogs, so an
     /// instance that starts too early stops with an error.
-    fn carry_out(&self, clients: &Clients, plan: &ResetPlan, cutover_ms: Option<i64>) -> Result<(), ResetError> {
+    fn execute(&self, clients: &Clients, plan: &ResetPlan, cutover_ms: Option<i64>) -> Result<(), ResetError> {
         for topic in &plan.deleted_topics {
             clients.delete_everywhere(topic)?;
         }

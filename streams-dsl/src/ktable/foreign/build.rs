@@ -14,7 +14,7 @@ use super::wire::{Answer, AnswerSerde, Message, MessageSerde};
 use super::{foreign_table, receive};
 use crate::config::{KeyPartitioner, Materialized, TableJoined};
 use crate::graph::{Graph, Kind, NodeId, Processor, Repartition};
-use crate::ktable::{KTable, TableFlags, View, ask_stored, source_factory};
+use crate::ktable::{KTable, TableFlags, View, request_old_if_stored, source_factory};
 use crate::names::{ForeignNames, Step};
 use crate::stores::{Shape, StateStore, Stores};
 
@@ -39,9 +39,9 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             // A node id from another builder is invalid here; the build fails anyway.
             let other_node = if same_builder { other.node } else { self.node };
             if same_builder {
-                (other.ask_old)(graph, true);
+                (other.request_old)(graph, true);
             }
-            (self.ask_old)(graph, true);
+            (self.request_old)(graph, true);
             for stored_by in self.view.stored_by.iter().chain(&other.view.stored_by) {
                 graph.materialize(*stored_by);
             }
@@ -105,7 +105,7 @@ impl<K: 'static, V: Clone + 'static> KTable<K, V> {
             value,
             sources,
             view: View::of_store(node, &store_name),
-            ask_old: ask_stored(node, flags),
+            request_old: request_old_if_stored(node, flags),
             closing: self.closing,
         }
     }
@@ -148,10 +148,14 @@ fn add_right_side<K: 'static, V, KO: 'static, VO: Clone + 'static>(
         &[receive],
         Processor::using(join, right.view.stores.clone()),
     );
-    let tell = foreign_table::tell::<K, KO, VO>(&names.store, &topic, &left.key, &right.key);
+    let notifier = foreign_table::notifier::<K, KO, VO>(&names.store, &topic, &left.key, &right.key);
     let uses = vec![names.store.as_str().into()];
-    let tell = graph.add(names.foreign_join.clone(), &[right_node], Processor::using(tell, uses));
-    [join, tell]
+    let notifier = graph.add(
+        names.foreign_join.clone(),
+        &[right_node],
+        Processor::using(notifier, uses),
+    );
+    [join, notifier]
 }
 
 /// Adds the topic that routes subscriptions to the partition of their foreign key.

@@ -16,7 +16,7 @@ use super::wire::{Answer, Message};
 use super::{Subscriptions, Topics};
 
 /// Returns the node's factory.
-pub(super) fn tell<K: 'static, KO: 'static, VO: Clone + 'static>(
+pub(super) fn notifier<K: 'static, KO: 'static, VO: Clone + 'static>(
     store: &str,
     topic: &Arc<str>,
     key: &SharedSerde<K>,
@@ -25,7 +25,7 @@ pub(super) fn tell<K: 'static, KO: 'static, VO: Clone + 'static>(
     let (store, topic) = (store.to_owned(), Arc::clone(topic));
     let (key, foreign_key) = (Arc::clone(key), Arc::clone(foreign_key));
     Arc::new(move |builder: &mut NodeBuilder<'_>| {
-        let tell = Tell {
+        let notifier = Notifier {
             name: builder.name(),
             children: builder.children::<K, Answer<VO>>()?,
             store: builder.store::<Subscriptions>(&store)?,
@@ -33,11 +33,11 @@ pub(super) fn tell<K: 'static, KO: 'static, VO: Clone + 'static>(
             foreign_key: Arc::clone(&foreign_key),
             topics: Topics::of(builder, &topic),
         };
-        Ok(AnyNode::new::<KO, Change<VO>>(Rc::new(tell)))
+        Ok(AnyNode::new::<KO, Change<VO>>(Rc::new(notifier)))
     })
 }
 
-struct Tell<K, KO, VO> {
+struct Notifier<K, KO, VO> {
     name: Arc<str>,
     children: Children<K, Answer<VO>>,
     store: Rc<Subscriptions>,
@@ -46,7 +46,7 @@ struct Tell<K, KO, VO> {
     topics: Topics,
 }
 
-impl<K: 'static, KO: 'static, VO: Clone> Tell<K, KO, VO> {
+impl<K: 'static, KO: 'static, VO: Clone> Notifier<K, KO, VO> {
     /// Returns the prefix of the subscriptions to a foreign key, and the origin of the responses to them.
     fn prefix(&self, foreign_key: &KO) -> Result<(Vec<u8>, Origin), BoxError> {
         let mut bytes = Vec::new();
@@ -73,7 +73,7 @@ impl<K: 'static, KO: 'static, VO: Clone> Tell<K, KO, VO> {
     }
 }
 
-impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> for Tell<K, KO, VO> {
+impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> for Notifier<K, KO, VO> {
     fn process(&self, cx: &mut TaskContext, record: Record<'_, KO, Change<VO>>) -> ProcessResult {
         let change = record.value;
         if self.foreign_key.is_null(record.key) || !change.is_latest {

@@ -36,7 +36,7 @@ fn own_versions(path: &str, manifest: &str) -> Vec<Finding> {
         let line = line.trim();
         if line.starts_with('[') {
             inside = line.trim_end_matches(']').ends_with("dependencies");
-        } else if inside && !line.is_empty() && !line.starts_with('#') && !says_workspace(line) {
+        } else if inside && !line.is_empty() && !line.starts_with('#') && !inherits_workspace(line) {
             findings.push(Finding::new(
                 path,
                 at + 1,
@@ -47,7 +47,7 @@ fn own_versions(path: &str, manifest: &str) -> Vec<Finding> {
     findings
 }
 
-fn says_workspace(line: &str) -> bool {
+fn inherits_workspace(line: &str) -> bool {
     let squeezed: String = line.chars().filter(|c| !c.is_whitespace()).collect();
     // A path without a version is a member of this workspace.
     squeezed.contains("workspace=true") || (squeezed.contains("path=") && !squeezed.contains("version="))

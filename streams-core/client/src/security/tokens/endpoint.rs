@@ -81,7 +81,9 @@ impl TokenEndpoint {
         }
         let (result, until_ms) = match self.settings.request(now_ms) {
             Ok(token) => {
-                let until_ms = now_ms.midpoint(token.lifetime_ms).min(now_ms + super::SHORT_LIFE_MS);
+                let until_ms = now_ms
+                    .midpoint(token.lifetime_ms)
+                    .min(now_ms + super::SHORT_LIFETIME_MS);
                 (Ok(token), until_ms)
             }
             Err(reason) => {

@@ -17,7 +17,7 @@ use crate::topics::limits::{INVALID_TIMESTAMP, TopicLimits, fingerprint};
 use crate::topics::retention::RetentionCheck;
 
 /// The size of a shortened dead letter when the limit of its topic is unknown, in bytes.
-const SMALL_LETTER_BYTES: usize = 1_000;
+const SMALL_DEAD_LETTER_BYTES: usize = 1_000;
 
 /// The limits of a topic that a task writes to.
 pub(super) struct OutputLimits {
@@ -92,11 +92,11 @@ impl OutputLimits {
     }
 
     /// Returns the size to which a dead letter is shortened after it was found too large.
-    fn letter_bytes(&self, rejected: &Rejected) -> usize {
+    fn dead_letter_bytes(&self, rejected: &Rejected) -> usize {
         match rejected {
             Rejected::TooLarge(_) => self.max_bytes,
             // librdkafka sends a batch uncompressed if compression would make it larger.
-            Rejected::Invalid { .. } => self.topic.settings.max_bytes.unwrap_or(SMALL_LETTER_BYTES),
+            Rejected::Invalid { .. } => self.topic.settings.max_bytes.unwrap_or(SMALL_DEAD_LETTER_BYTES),
         }
     }
 }
@@ -149,7 +149,7 @@ impl TaskContext {
             };
             let limits = changes.next().and(self.output_limits.get(output.0 as usize));
             match (rejected.code(), limits) {
-                (TOO_LARGE, Some(limits)) => letter.to_mut().shorten(limits.letter_bytes(&rejected)),
+                (TOO_LARGE, Some(limits)) => letter.to_mut().shorten(limits.dead_letter_bytes(&rejected)),
                 (INVALID_TIMESTAMP, Some(_)) => letter.to_mut().restamp(self.now_ms),
                 _ => return Err(rejected.as_dead_letter(&self.place())),
             }

@@ -6,7 +6,7 @@ use crate::TaskId;
 /// The approximate window over which the restore rate is measured, in milliseconds.
 const WINDOW_MS: i64 = 2_000;
 /// How often restore progress is logged, in milliseconds.
-const TOLD_EVERY_MS: i64 = 10_000;
+const LOG_INTERVAL_MS: i64 = 10_000;
 
 /// The events of a store's restore, in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ pub(super) struct Speed {
     since_ms: i64,
     offsets: u64,
     per_second: u64,
-    told_ms: i64,
+    logged_ms: i64,
 }
 
 impl Speed {
@@ -50,7 +50,7 @@ impl Speed {
             since_ms: now_ms,
             offsets: 0,
             per_second: 0,
-            told_ms: now_ms,
+            logged_ms: now_ms,
         }
     }
 
@@ -74,10 +74,10 @@ impl Speed {
         self.per_second
     }
 
-    fn is_told_now(&mut self, now_ms: i64) -> bool {
-        let due = now_ms - self.told_ms >= TOLD_EVERY_MS;
+    fn is_log_due(&mut self, now_ms: i64) -> bool {
+        let due = now_ms - self.logged_ms >= LOG_INTERVAL_MS;
         if due {
-            self.told_ms = now_ms;
+            self.logged_ms = now_ms;
         }
         due
     }
@@ -102,7 +102,7 @@ impl Running {
     pub(super) fn measure(&mut self, now_ms: i64) {
         let passed = self.passed();
         self.speed.moved(now_ms, passed);
-        if self.speed.is_told_now(now_ms) {
+        if self.speed.is_log_due(now_ms) {
             let progress = self.progress();
             tracing::info!(
                 task_id = %self.job.task, restored = progress.restored, remaining = progress.remaining,
@@ -116,7 +116,7 @@ impl Running {
 impl ChangelogReader {
     /// Enables the collection of restore events.
     pub fn tell_restores(&mut self) {
-        self.tells_restores = true;
+        self.reports_restores = true;
     }
 
     /// Returns the restore events since the last call, in order. Excludes standbys.

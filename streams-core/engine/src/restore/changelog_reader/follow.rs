@@ -11,7 +11,7 @@ use super::{ChangelogReader, Part, Running};
 use crate::fetch::{PartitionBatch, PartitionId};
 use crate::query::{QueryRegistry, StandbyFreshness};
 use crate::restore::job::{CallFailure, ChangelogRestore, FailureClass, RestoreFailure};
-use crate::restore::{apply_from, failed, finish, under_way};
+use crate::restore::{apply_from, failed, finish, mid_replay};
 use crate::{TaskId, TopicPartition};
 
 /// The uncommitted source topic data that a standby buffers before it stops fetching, in bytes per partition.
@@ -345,7 +345,7 @@ impl Running {
             }
             if part.following.settled && now_ms - part.following.expired_ms >= EXPIRE_EVERY_MS {
                 part.following.expired_ms = now_ms;
-                let metadata = under_way(changelog, part.position);
+                let metadata = mid_replay(changelog, part.position);
                 let expired = state.expire_copied(changelog.store, KEPT_LONGER_MS, metadata);
                 expired.map_err(|error| failed(state, error))?;
             }

@@ -10,7 +10,7 @@ const PART: i64 = 4;
 /// The initial number of commits without a slow record after which pipelining resumes.
 const FIRST_PAUSE: u32 = 8;
 /// The most of them.
-const LONGEST_PAUSE: u32 = 1_024;
+const MAX_PAUSE: u32 = 1_024;
 
 /// Observations of how long records take to process. Times are in milliseconds.
 #[derive(Debug, Default)]
@@ -49,7 +49,7 @@ impl Pipelining {
 
     /// Records a transaction timeout.
     pub(in crate::runtime) fn timed_out(&mut self) {
-        self.next_pause = self.next_pause.saturating_mul(2).clamp(FIRST_PAUSE, LONGEST_PAUSE);
+        self.next_pause = self.next_pause.saturating_mul(2).clamp(FIRST_PAUSE, MAX_PAUSE);
         self.pause = self.next_pause;
     }
 

@@ -27,7 +27,7 @@ impl StreamThreadCore {
             self.plan_rejoin();
         }
         if kept.hear {
-            self.hear_again();
+            self.replan_group_wait();
         }
         if kept.recreate {
             self.producer.set_ready(false);

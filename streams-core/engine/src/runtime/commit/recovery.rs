@@ -68,7 +68,7 @@ impl StreamThreadCore {
             Step::InitTransactions => {
                 self.producer.set_ready(true);
                 self.start_ups.succeeded(INIT);
-                self.ask_for_offsets_again();
+                self.refetch_offsets();
                 Ok(())
             }
             Step::Abort => {
@@ -174,7 +174,7 @@ impl StreamThreadCore {
         if !self.is_transactional() {
             return self.plain_step_failed(step, failure, now_ms);
         }
-        self.look_at_transaction_time(now_ms);
+        self.check_transaction_timeout(now_ms);
         match failure.class {
             FailureClass::Retriable if self.may_retry(&step, now_ms) => {
                 self.producer.retry();
@@ -213,8 +213,8 @@ impl StreamThreadCore {
             | FailureClass::StaleMember
             | FailureClass::Unknown => {
                 /// After this many consecutive producers are abandoned, the failure is considered permanent.
-                const MOST_GIVEN_UP: u32 = 100;
-                if self.producer.abandon() > MOST_GIVEN_UP {
+                const MAX_ABANDONED: u32 = 100;
+                if self.producer.abandon() > MAX_ABANDONED {
                     return Err(stop(&step, failure));
                 }
                 tracing::warn!(
@@ -232,7 +232,7 @@ impl StreamThreadCore {
 
     /// Checks whether the failed transaction exceeded its timeout. If so, the timeout counts as the cause and the next
     /// transaction gets fewer records.
-    fn look_at_transaction_time(&mut self, now_ms: i64) {
+    fn check_transaction_timeout(&mut self, now_ms: i64) {
         let timeout_ms = self.settings.transaction_timeout_ms;
         let Some(open_ms) = self.producer.take_overrun(now_ms, timeout_ms) else {
             return;
@@ -259,7 +259,7 @@ impl StreamThreadCore {
             // The outcome of a commit with no response is unknown, and no other call may follow it.
             FailureClass::Retriable => *step != Step::Commit,
             FailureClass::Fenced => {
-                self.look_for_a_duel(&failure, now_ms)?;
+                self.detect_duplicate(&failure, now_ms)?;
                 false
             }
             FailureClass::Fatal | FailureClass::Unknown => false,
@@ -276,7 +276,7 @@ impl StreamThreadCore {
     /// expired. A commit or abort is never retried: a client that is still working on the first call may confuse the
     /// two (librdkafka then aborts the process), and a new producer resolves the transaction either way.
     fn may_retry(&mut self, step: &Step, now_ms: i64) -> bool {
-        const MOST_RETRIES: u32 = 10_000;
+        const MAX_RETRIES: u32 = 10_000;
         if matches!(step, Step::Commit | Step::Abort) {
             return false;
         }
@@ -284,14 +284,14 @@ impl StreamThreadCore {
             let since_ms = self.start_ups.failed(INIT, now_ms);
             return now_ms - since_ms < self.settings.task_timeout_ms;
         }
-        self.producer.retries() < MOST_RETRIES && self.producer.is_in_time(now_ms, self.settings.transaction_timeout_ms)
+        self.producer.retries() < MAX_RETRIES && self.producer.is_in_time(now_ms, self.settings.transaction_timeout_ms)
     }
 
     /// Handles a fenced producer: either its transaction timed out or another process has the same identity. A second
     /// consecutive fencing within the timeout, by the local clock, must come from another process, and the two would
     /// fence each other indefinitely.
     fn fenced(&mut self, failure: CallFailure, now_ms: i64) -> ProcessResult {
-        let in_time = self.look_for_a_duel(&failure, now_ms)?;
+        let in_time = self.detect_duplicate(&failure, now_ms)?;
         tracing::warn!(
             code = failure.code,
             message = failure.message,
@@ -303,7 +303,7 @@ impl StreamThreadCore {
     }
 
     /// Returns whether the producer was fenced before the timeout expired by the local clock.
-    fn look_for_a_duel(&mut self, failure: &CallFailure, now_ms: i64) -> ProcessResult<bool> {
+    fn detect_duplicate(&mut self, failure: &CallFailure, now_ms: i64) -> ProcessResult<bool> {
         let in_time = self.producer.is_in_time(now_ms, self.settings.transaction_timeout_ms);
         if in_time && self.producer.is_fenced_again(now_ms) {
             let reason = format!(

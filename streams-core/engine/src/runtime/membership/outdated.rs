@@ -29,7 +29,7 @@ impl StreamThreadCore {
         self.queries.know_topics(&self.plan, &topics);
         self.topics = topics;
         if changed {
-            self.ask_for_offsets_again();
+            self.refetch_offsets();
             self.membership.outdated = self.running().count() > 0;
         }
     }

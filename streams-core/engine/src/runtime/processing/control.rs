@@ -130,7 +130,7 @@ impl StreamThreadCore {
 
     /// Returns whether a task is paused. Claimed records are still processed, because a crash would lose them
     /// (at-most-once).
-    pub(super) fn stands_still(&self, id: TaskId) -> bool {
+    pub(super) fn is_task_paused(&self, id: TaskId) -> bool {
         let controls = &self.processing.controls;
         let paused = controls.paused
             || controls.paused_subtopologies.contains(&id.subtopology)
@@ -144,6 +144,6 @@ impl StreamThreadCore {
 
     /// Returns the running tasks that are not paused.
     pub(in crate::runtime) fn working(&self) -> impl Iterator<Item = &Task> {
-        self.running().filter(move |task| !self.stands_still(task.id()))
+        self.running().filter(move |task| !self.is_task_paused(task.id()))
     }
 }

@@ -4,7 +4,7 @@
 use crate::runtime::core::StreamThreadCore;
 
 /// The bytes that may always be unacknowledged.
-const LEAST_BYTES: usize = 2 << 20;
+const MIN_BYTES: usize = 2 << 20;
 /// The bytes acknowledged within about this time may be unacknowledged too, in milliseconds.
 const RECENT_MS: u64 = 2_000;
 /// How long a thread at the limit waits before it checks again, in milliseconds.
@@ -43,7 +43,7 @@ impl InFlight {
         if self.reported_ms.is_none() {
             return usize::MAX;
         }
-        let limit = LEAST_BYTES.saturating_add(self.recent_bytes);
+        let limit = MIN_BYTES.saturating_add(self.recent_bytes);
         let free_bytes = limit.saturating_sub(self.bytes.saturating_add(unsent_bytes));
         free_bytes.div_ceil(self.record_bytes.max(1))
     }

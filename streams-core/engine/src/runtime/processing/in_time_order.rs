@@ -30,7 +30,7 @@ impl StreamThreadCore {
             // Track the two oldest records, because a task's horizon is the oldest record among the other tasks.
             let (mut oldest, mut second) = ((i64::MAX, None), i64::MAX);
             let ids = self.tasks.keys().filter(|id| id.subtopology == subtopology);
-            let ids: Vec<_> = ids.copied().filter(|id| !self.stands_still(*id)).collect();
+            let ids: Vec<_> = ids.copied().filter(|id| !self.is_task_paused(*id)).collect();
             for id in &ids {
                 let next_ms = match self.tasks.get_mut(id) {
                     Some(Slot::Running(task)) => guarded(task, |task| task.next_time_ms(now_ms))?,

@@ -3,7 +3,7 @@
 use crate::runtime::core::StreamThreadCore;
 
 /// The longest sleep in milliseconds during a restore or a wait for the group, because neither wakes the thread.
-const LOOK_AGAIN_MS: i64 = 5;
+const POLL_INTERVAL_MS: i64 = 5;
 
 impl StreamThreadCore {
     /// Returns how long the shell may wait for records, in milliseconds and at most `most_ms`. It is zero while there
@@ -27,7 +27,7 @@ impl StreamThreadCore {
             most_ms = most_ms.min(held_ms.unwrap_or(0));
         }
         if is_held || !self.status_settled() {
-            most_ms = most_ms.min(LOOK_AGAIN_MS);
+            most_ms = most_ms.min(POLL_INTERVAL_MS);
         }
         let due_ms = self.next_deadline_ms(now_ms).unwrap_or(i64::MAX);
         // Work that is overdue during a hold must wait for the group too.

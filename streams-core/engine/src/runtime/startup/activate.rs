@@ -29,7 +29,7 @@ impl StreamThreadCore {
 
     /// Requests the committed offsets again after the producer was initialized. Its last transaction, or another
     /// process with the same id, may have moved them since they were read. A running restore continues.
-    pub(in crate::runtime) fn ask_for_offsets_again(&mut self) {
+    pub(in crate::runtime) fn refetch_offsets(&mut self) {
         for slot in self.tasks.values_mut() {
             let (state, schedules) = match slot {
                 Slot::Starting { state, schedules, .. } | Slot::Restored { state, schedules, .. } => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use streams_state::{ChangelogFacts, StateError, StoreSpec, TaskState, disagreeing_inputs};
 
-use super::validate_store::{Use, judge};
+use super::validate_store::{Use, assess_store};
 use super::{BRING_MS, RETRY_MS};
 use crate::error::{Error, INPUTS, ProcessResult};
 use crate::processor::Schedules;
@@ -248,7 +248,7 @@ impl StreamThreadCore {
         let factory = self.topology.store(store).map(|store| &store.factory);
         let timestamped = factory.is_none_or(|factory| factory.is_timestamped());
         let buffers = factory.is_some_and(|factory| factory.is_suppress_buffer());
-        let judged = judge(id, state, (store_id, store), topic_partition, facts, now_ms, wanted_for)?;
+        let judged = assess_store(id, state, (store_id, store), topic_partition, facts, now_ms, wanted_for)?;
         Ok(judged.map(|restore| {
             let whole = (restore.from_zero && !restore.resumed) || restore.from <= facts.log_start;
             let source = facts.source_topic_committed.is_some();

@@ -37,7 +37,7 @@ impl StreamThreadCore {
             .map(|(id, _)| *id)
             .collect();
         for id in waiting {
-            self.look_at_undecided(id, &offsets);
+            self.resolve_undecided(id, &offsets);
             let mut inputs = Vec::new();
             for topic_partition in self.input_partitions(id)? {
                 let committed = offsets
@@ -97,7 +97,7 @@ impl StreamThreadCore {
 
     /// Resolves an epoch that was abandoned with an unknown outcome. If the group has its offsets, it was committed:
     /// its punctuations are done, and their schedules remain valid.
-    fn look_at_undecided(&mut self, id: TaskId, committed: &BTreeMap<TopicPartition, Option<(i64, String)>>) {
+    fn resolve_undecided(&mut self, id: TaskId, committed: &BTreeMap<TopicPartition, Option<(i64, String)>>) {
         let Some(epoch) = self.commit.take_undecided(id).filter(|epoch| epoch.moved) else {
             return;
         };

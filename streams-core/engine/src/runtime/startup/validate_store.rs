@@ -21,13 +21,13 @@ impl Use {
     /// They are kept if the log was recreated: they may be the last copy, and the task's next owner must not start
     /// empty. A truncated log, however, grows past the position again, and the standby would resume after records that
     /// it never read.
-    fn gives_rows_up(self, state: &TaskState, reason: StopReason) -> bool {
+    fn discards_rows(self, state: &TaskState, reason: StopReason) -> bool {
         self == Use::Standby && (reason != StopReason::TopicRecreated || state.was_brought())
     }
 }
 
 /// Compares one store with its changelog. Returns `None` if it is up to date.
-pub(super) fn judge(
+pub(super) fn assess_store(
     id: TaskId,
     state: &mut TaskState,
     (store, name): (StoreId, &str),
@@ -41,7 +41,7 @@ pub(super) fn judge(
         .map_err(|source| Error::state(id, source))?;
     let known = state.store_metadata(store).copied();
     let verdict = match assess(known.as_ref(), facts, now_ms) {
-        Verdict::Stop { reason } if wanted_for.gives_rows_up(state, reason) => {
+        Verdict::Stop { reason } if wanted_for.discards_rows(state, reason) => {
             tracing::warn!(task_id = %id, store = name, %topic_partition, %reason, "the standby does not match its changelog; clearing and restoring it");
             assess(None, facts, now_ms)
         }
@@ -163,7 +163,7 @@ mod tests {
         now_ms: i64,
     ) -> ProcessResult<Option<ChangelogRestore>> {
         let at = TopicPartition::new("app-counts-changelog", 0);
-        judge(TaskId::new(0, 0), state, (id, "counts"), at, facts, now_ms, wanted_for)
+        assess_store(TaskId::new(0, 0), state, (id, "counts"), at, facts, now_ms, wanted_for)
     }
 
     #[test]

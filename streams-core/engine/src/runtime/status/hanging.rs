@@ -13,7 +13,7 @@ use crate::runtime::effect::Effect;
 use crate::runtime::slot::Slot;
 
 /// How often positions are checked.
-const LOOK_MS: i64 = 60_000;
+const CHECK_INTERVAL_MS: i64 = 60_000;
 
 /// A partition whose reader is stalled before the log end.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub struct HangingTransaction {
     pub since_ms: i64,
 }
 
-struct Standing {
+struct InputPosition {
     topic_partition: TopicPartition,
     position: i64,
     since_ms: i64,
@@ -37,7 +37,7 @@ struct Standing {
 /// Each input's position, and when it got there.
 #[derive(Default)]
 pub(in crate::runtime) struct HangingWatch {
-    standing: BTreeMap<PartitionId, Standing>,
+    standing: BTreeMap<PartitionId, InputPosition>,
     found: BTreeMap<PartitionId, HangingTransaction>,
     /// Partitions already reported, so that each is reported once.
     told: BTreeSet<TopicPartition>,
@@ -52,11 +52,11 @@ impl HangingWatch {
 
 impl StreamThreadCore {
     /// Records the inputs' positions. Returns whether some have been stalled long enough to request their end offsets.
-    pub(in crate::runtime) fn is_look_due(&mut self, now_ms: i64) -> bool {
+    pub(in crate::runtime) fn is_check_due(&mut self, now_ms: i64) -> bool {
         if now_ms < self.reports.hanging.next_ms {
             return false;
         }
-        self.reports.hanging.next_ms = now_ms + LOOK_MS;
+        self.reports.hanging.next_ms = now_ms + CHECK_INTERVAL_MS;
         let before = std::mem::take(&mut self.reports.hanging.standing);
         let running = self.tasks.values().filter_map(|slot| match slot {
             Slot::Running(task) => Some(task),
@@ -66,7 +66,7 @@ impl StreamThreadCore {
         let idle = running.flat_map(|task| task.waiting_positions());
         let stand = |(id, topic_partition, position): (PartitionId, &TopicPartition, i64)| {
             let known = before.get(&id).filter(|standing| standing.position == position);
-            let standing = Standing {
+            let standing = InputPosition {
                 topic_partition: topic_partition.clone(),
                 position,
                 since_ms: known.map_or(now_ms, |standing| standing.since_ms),
@@ -84,7 +84,7 @@ impl StreamThreadCore {
     }
 
     fn stuck(&self, now_ms: i64) -> impl Iterator<Item = &TopicPartition> {
-        let long = move |standing: &&Standing| now_ms - standing.since_ms >= HANGING_MS;
+        let long = move |standing: &&InputPosition| now_ms - standing.since_ms >= HANGING_MS;
         self.reports
             .hanging
             .standing

@@ -177,7 +177,7 @@ impl StreamThreadCore {
     /// Warns, once per task, if its stream time lags the wall clock by more than the retention of one of its
     /// changelogs. The broker deletes by record timestamp, so such a changelog is empty when a restore needs it. This
     /// happens with old input, which only gets older while it waits.
-    pub(in crate::runtime) fn look_at_lag(&mut self, now_ms: i64) {
+    pub(in crate::runtime) fn check_lag(&mut self, now_ms: i64) {
         let late = self
             .running()
             .filter(|task| task.stream_time_ms() >= 0 && !self.reports.lagging.contains(&task.id()));

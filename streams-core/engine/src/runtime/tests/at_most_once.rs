@@ -90,7 +90,7 @@ fn run_to_claim(world: &mut World, nth: usize) -> Vec<CommittedOffset> {
     claim.unwrap()
 }
 
-fn carry_out(world: &mut World, claim: &[CommittedOffset]) {
+fn execute(world: &mut World, claim: &[CommittedOffset]) {
     let offsets = claim.iter().cloned();
     world
         .broker
@@ -201,7 +201,7 @@ fn rule_7_killed_after_any_effect_nothing_is_repeated_and_one_claim_is_lost_at_m
 fn rule_7_state_and_outputs_lose_the_same_claim() {
     let mut world = started(true);
     let claim = run_to_claim(&mut world, 2);
-    carry_out(&mut world, &claim);
+    execute(&mut world, &claim);
     world.kill();
     world.start();
     run_to_end(&mut world);
@@ -216,7 +216,7 @@ fn rule_7_a_claim_of_unknown_outcome_that_the_group_holds_is_processed() {
     for nth in 0..3 {
         let mut world = started(false);
         let claim = run_to_claim(&mut world, nth);
-        carry_out(&mut world, &claim);
+        execute(&mut world, &claim);
         answer(&mut world, failure(FailureClass::Unknown)).unwrap();
         let next = world.process.as_mut().unwrap().core.next_effect(world.now_ms).unwrap();
         let Some(Effect::FetchCommitted { partitions }) = &next else {
@@ -264,7 +264,7 @@ fn rule_7_the_same_offsets_by_another_member_are_not_our_claim() {
         metadata: String::new(),
         ..offset
     });
-    carry_out(&mut world, &other.collect::<Vec<_>>());
+    execute(&mut world, &other.collect::<Vec<_>>());
     answer(&mut world, failure(FailureClass::Unknown)).unwrap();
     let mut rejoined = false;
     run(&mut world, |_, effect| {
@@ -372,7 +372,7 @@ fn rule_7_tasks_lost_while_a_claim_is_on_its_way_repeat_nothing() {
         let claim = run_to_claim(&mut world, 2);
         world.process.as_mut().unwrap().core.on_lost().unwrap();
         if carried_out {
-            carry_out(&mut world, &claim);
+            execute(&mut world, &claim);
         }
         answer(&mut world, class.map_or(Outcome::Done, failure)).unwrap();
         let group = world.new_member();
@@ -393,7 +393,7 @@ fn rule_7_tasks_lost_while_a_claim_is_on_its_way_repeat_nothing() {
 fn rule_7_what_is_claimed_is_processed_before_a_task_is_given_away() {
     let mut world = started(false);
     let claim = run_to_claim(&mut world, 1);
-    carry_out(&mut world, &claim);
+    execute(&mut world, &claim);
     answer(&mut world, Outcome::Done).unwrap();
     let group = world.new_member();
     let core = &mut world.process.as_mut().unwrap().core;
@@ -420,7 +420,7 @@ fn rule_7_a_task_that_is_given_away_waits_for_nothing_with_what_it_has_claimed()
             ..Controls::default()
         });
         let claim = run_to_claim(&mut world, 0);
-        carry_out(&mut world, &claim);
+        execute(&mut world, &claim);
         answer(&mut world, Outcome::Done).unwrap();
         let (group, now_ms) = (world.new_member(), world.now_ms);
         while world.core().process(now_ms, 1).unwrap() > 0 {}

@@ -170,9 +170,9 @@ fn names_offsets(effect: &Effect) -> bool {
 #[test]
 fn rule_1_1_no_commit_begins_while_the_epoch_is_about_to_move_but_not_for_ever() {
     for guarantee in GUARANTEES {
-        let (mut world, told_ms) = rebalancing(guarantee);
+        let (mut world, logged_ms) = rebalancing(guarantee);
         world.run_to(names_offsets);
-        let waited_ms = world.now_ms - told_ms;
+        let waited_ms = world.now_ms - logged_ms;
         assert!((2_500..2_700).contains(&waited_ms), "{guarantee:?}: {waited_ms}");
     }
 }
@@ -180,7 +180,7 @@ fn rule_1_1_no_commit_begins_while_the_epoch_is_about_to_move_but_not_for_ever()
 #[test]
 fn the_next_epoch_lets_commits_go_on_and_is_what_they_carry() {
     for guarantee in GUARANTEES {
-        let (mut world, told_ms) = rebalancing(guarantee);
+        let (mut world, logged_ms) = rebalancing(guarantee);
         world.core().on_epoch(GroupIdentity {
             member_id: "m".to_owned(),
             member_epoch: 9,
@@ -194,7 +194,7 @@ fn the_next_epoch_lets_commits_go_on_and_is_what_they_carry() {
         });
         assert!(stopped.unwrap());
         assert_eq!(epoch, 9, "{guarantee:?}");
-        assert!(world.now_ms - told_ms < 500, "{guarantee:?}");
+        assert!(world.now_ms - logged_ms < 500, "{guarantee:?}");
     }
 }
 

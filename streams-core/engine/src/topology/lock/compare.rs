@@ -136,7 +136,7 @@ impl Found {
                 ),
             );
         }
-        for (name, like) in &pairs.unsure_gone {
+        for (name, like) in &pairs.ambiguous_removals {
             self.add(
                 LockVerdict::Rename,
                 format!("the store `{name}` was removed, and differs from `{like}` only in its generated number"),
@@ -190,7 +190,7 @@ impl Found {
                 "let the old version drain it first, then delete it",
             );
         }
-        for (name, like) in &pairs.unsure_gone {
+        for (name, like) in &pairs.ambiguous_removals {
             self.add(
                 LockVerdict::Rename,
                 format!(

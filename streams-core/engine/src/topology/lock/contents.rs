@@ -86,7 +86,7 @@ impl TopologyLock {
             own.then(|| LockedChangelog {
                 store: store.to_owned(),
                 topic: topic.clone(),
-                reads: self.read_beside(store),
+                reads: self.subtopology_inputs(store),
             })
         });
         logged.collect()
@@ -179,7 +179,7 @@ impl TopologyLock {
     }
 
     /// Returns the topics that a store's sub-topology reads.
-    fn read_beside(&self, store: &str) -> Vec<LockedTopic> {
+    fn subtopology_inputs(&self, store: &str) -> Vec<LockedTopic> {
         let subtopologies = self.sections.iter().filter_map(|(section, facts)| match section {
             Section::Subtopology(_) => Some(facts),
             _ => None,
@@ -231,11 +231,11 @@ fn fates(old: &Members<'_>, new: &Members<'_>) -> Vec<(String, Fate)> {
         .iter()
         .map(|(was, is)| (*was, Fate::Renamed((*is).to_owned())));
     let gone = pairs.removed.iter().map(|name| (*name, Fate::Dropped));
-    let unsure_gone = pairs
-        .unsure_gone
+    let ambiguous_removals = pairs
+        .ambiguous_removals
         .iter()
         .map(|(name, like)| (*name, Fate::Unsure((*like).to_owned())));
-    let all = kept.chain(renamed).chain(gone).chain(unsure_gone);
+    let all = kept.chain(renamed).chain(gone).chain(ambiguous_removals);
     let mut all: Vec<(String, Fate)> = all.map(|(name, fate)| (name.to_owned(), fate)).collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
     all

@@ -25,7 +25,7 @@ pub(super) struct Pairs<'a> {
     pub(super) unsure: Vec<(&'a str, &'a str)>,
     /// Pairs of a removed generated name and a similar remaining one of its family, where it is ambiguous which one was
     /// removed.
-    pub(super) unsure_gone: Vec<(&'a str, &'a str)>,
+    pub(super) ambiguous_removals: Vec<(&'a str, &'a str)>,
 }
 
 /// The facts that identify a member across a rename.
@@ -91,7 +91,7 @@ fn pair_family<'a>(old: &[(&'a str, &'a Facts)], new: &[(&'a str, &'a Facts)], p
             if is_in(new, name) {
                 pairs.same.push(name);
             } else if let Some((like, _)) = alike() {
-                pairs.unsure_gone.push((name, like));
+                pairs.ambiguous_removals.push((name, like));
             } else {
                 pairs.removed.push(name);
             }

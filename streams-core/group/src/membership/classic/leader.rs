@@ -14,11 +14,11 @@ use crate::membership::member::tasks::{grouped, ids};
 use crate::record::TaskId;
 
 /// How often the leader checks for new topics and partitions, in milliseconds.
-const LOOK_MS: i64 = 10_000;
+const CHECK_INTERVAL_MS: i64 = 10_000;
 /// The interval while topics are missing.
-const LOOK_SOON_MS: i64 = 500;
+const RECHECK_MS: i64 = 500;
 /// The maximum timeout of that check, in milliseconds.
-const MOST_ANSWER_MS: i32 = 10_000;
+const MAX_CHECK_TIMEOUT_MS: i32 = 10_000;
 
 /// A member and the data that it reported.
 struct Known {
@@ -74,23 +74,23 @@ impl ClassicMember {
         }
     }
 
-    pub(super) fn look_at_topics(&self) -> ClassicStep {
+    pub(super) fn check_topics(&self) -> ClassicStep {
         // The leader sends no heartbeats during the check, and must not let its session expire.
         let timeout_ms = self
             .short_session_ms
             .map_or(self.config.session_timeout_ms / 3, |ms| ms / 2);
-        let timeout_ms = timeout_ms.clamp(1, MOST_ANSWER_MS);
+        let timeout_ms = timeout_ms.clamp(1, MAX_CHECK_TIMEOUT_MS);
         ClassicStep::Topics {
             timeout_ms: u64::try_from(timeout_ms).unwrap_or(1),
         }
     }
 
-    pub(super) fn look_again(&mut self, report: &TopicsReport, now_ms: i64) {
+    pub(super) fn recheck_topics(&mut self, report: &TopicsReport, now_ms: i64) {
         let pause_ms = match report {
-            TopicsReport::Ready(_) => LOOK_MS,
-            TopicsReport::NotReady(_) | TopicsReport::Unknown(_) => LOOK_SOON_MS,
+            TopicsReport::Ready(_) => CHECK_INTERVAL_MS,
+            TopicsReport::NotReady(_) | TopicsReport::Unknown(_) => RECHECK_MS,
         };
-        self.look_at_ms = now_ms + pause_ms;
+        self.check_at_ms = now_ms + pause_ms;
     }
 
     /// Computes the assignments of all members.
@@ -100,7 +100,7 @@ impl ClassicMember {
         report: TopicsReport,
         now_ms: i64,
     ) -> Vec<MemberAssignment> {
-        self.look_again(&report, now_ms);
+        self.recheck_topics(&report, now_ms);
         let known: Vec<Known> = members.iter().map(|member| self.know(member)).collect();
         let report = match (report, self.topics.take()) {
             // Keep the tasks from the last check.

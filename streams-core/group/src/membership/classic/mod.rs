@@ -190,7 +190,7 @@ pub struct ClassicMember {
     leads: bool,
     /// The topics on which the leader based the assignment, and the time of the next check.
     topics: Option<TopicsReport>,
-    look_at_ms: i64,
+    check_at_ms: i64,
     statuses: Vec<Status>,
     /// The query endpoints and their partitions, as last reported.
     endpoints: Vec<EndpointPartitions>,
@@ -200,7 +200,7 @@ pub struct ClassicMember {
     /// Set while members with another protocol block the join.
     barred: Option<Barred>,
     /// Whether to check next if their group is a streams group.
-    looks_elsewhere: bool,
+    checks_group_type: bool,
     pulse: Pulse,
     /// Whether the pending response belongs to an abandoned member.
     void: bool,
@@ -235,12 +235,12 @@ impl ClassicMember {
             join_again: false,
             leads: false,
             topics: None,
-            look_at_ms: now_ms,
+            check_at_ms: now_ms,
             statuses: Vec::new(),
             endpoints: Vec::new(),
             alarm_until_ms: None,
             barred: None,
-            looks_elsewhere: false,
+            checks_group_type: false,
             void: false,
         }
     }
@@ -262,7 +262,7 @@ impl ClassicMember {
             // The group had accepted that member, so any members that block this one joined later.
             self.barred = None;
         }
-        self.notices.go_on_behind(assignment);
+        self.notices.resume_after(assignment);
     }
 
     /// Returns the number of the latest event that needs an acknowledgement.
@@ -292,21 +292,21 @@ impl ClassicMember {
             },
             Phase::Leaving { .. } => ClassicStep::Leave(self.leave("the stream thread is closing")),
             Phase::Quieting { until_ms } if now_ms < *until_ms => ClassicStep::Wait { until_ms: *until_ms },
-            Phase::Joining if std::mem::take(&mut self.looks_elsewhere) => ClassicStep::Elsewhere,
+            Phase::Joining if std::mem::take(&mut self.checks_group_type) => ClassicStep::Elsewhere,
             Phase::Joining if now_ms < due_ms => self.wait_until(due_ms),
             Phase::Quieting { .. } | Phase::Joining => {
                 self.phase = Phase::Joining;
                 ClassicStep::Join(self.join())
             }
-            Phase::Leading { .. } => self.look_at_topics(),
+            Phase::Leading { .. } => self.check_topics(),
             Phase::Syncing { assignments } => {
                 let assignments = std::mem::take(assignments);
                 ClassicStep::Sync(self.sync(assignments))
             }
-            Phase::Stable if self.leads && self.cadence.calm() && now_ms >= self.look_at_ms => self.look_at_topics(),
+            Phase::Stable if self.leads && self.cadence.calm() && now_ms >= self.check_at_ms => self.check_topics(),
             Phase::Stable if now_ms < due_ms => {
                 let looks = self.leads && self.cadence.calm();
-                self.wait_until(if looks { due_ms.min(self.look_at_ms) } else { due_ms })
+                self.wait_until(if looks { due_ms.min(self.check_at_ms) } else { due_ms })
             }
             Phase::Stable => {
                 self.cadence.sends();
@@ -449,7 +449,7 @@ impl ClassicMember {
             until_ms: now_ms + QUIET_MS,
         };
         let assignment = self.notices.number();
-        self.notices.tell(MembershipEvent::Rebalancing { assignment });
+        self.notices.notify(MembershipEvent::Rebalancing { assignment });
     }
 
     /// Drops all tasks and the generation, and notifies the stream thread.
@@ -465,7 +465,7 @@ impl ClassicMember {
 
     fn end(&mut self, last: MembershipEvent) {
         self.phase = Phase::Ended;
-        self.notices.tell(last);
+        self.notices.notify(last);
     }
 
     fn identity(&self) -> MemberEpoch {

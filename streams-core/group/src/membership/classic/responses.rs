@@ -11,7 +11,7 @@ use crate::membership::{LostReason, MembershipError, MembershipEvent, Status, St
 const BARRED_MORE_MS: i64 = 5_000;
 
 /// How often a fenced identity may be reclaimed. Two processes that share one would otherwise do so indefinitely.
-const MOST_FENCES: u32 = 5;
+const MAX_FENCES: u32 = 5;
 
 const INVALID_SESSION_TIMEOUT: i16 = 26;
 
@@ -76,7 +76,7 @@ impl ClassicMember {
         self.generation = response.generation;
         self.leads = response.leader == self.member_id;
         let member = self.identity();
-        self.notices.tell(MembershipEvent::Epoch { member });
+        self.notices.notify(MembershipEvent::Epoch { member });
         self.phase = if self.leads && !response.skip_assignment {
             Phase::Leading {
                 members: response.members,
@@ -85,7 +85,7 @@ impl ClassicMember {
             let assignments = Vec::new();
             Phase::Syncing { assignments }
         };
-        self.look_at_ms = now_ms;
+        self.check_at_ms = now_ms;
         Coordination::Keep
     }
 
@@ -139,7 +139,7 @@ impl ClassicMember {
         self.assigned = given;
         self.statuses = status;
         let ready = self.statuses.iter().all(Status::lets_tasks_run);
-        self.notices.tell(MembershipEvent::Assigned {
+        self.notices.notify(MembershipEvent::Assigned {
             assignment,
             member: self.identity(),
             active: self.assigned.active.iter().copied().collect(),
@@ -150,7 +150,7 @@ impl ClassicMember {
         if data.endpoints != self.endpoints {
             self.endpoints.clone_from(&data.endpoints);
             let endpoints = data.endpoints;
-            self.notices.tell(MembershipEvent::Endpoints { endpoints });
+            self.notices.notify(MembershipEvent::Endpoints { endpoints });
         }
         self.cadence
             .succeeded(now_ms, self.config.heartbeat_interval_ms, !ready, true);
@@ -167,7 +167,7 @@ impl ClassicMember {
         }
         if self.cadence.is_awaited() {
             let member = self.identity();
-            self.notices.tell(MembershipEvent::Epoch { member });
+            self.notices.notify(MembershipEvent::Epoch { member });
         }
         let waits = !self.statuses.iter().all(Status::lets_tasks_run);
         self.cadence
@@ -203,7 +203,7 @@ impl ClassicMember {
                 self.phase = Phase::Syncing { assignments };
             }
             Phase::Stable if self.leads => {
-                self.look_again(&report, now_ms);
+                self.recheck_topics(&report, now_ms);
                 let known = match &report {
                     TopicsReport::Ready(_) => true,
                     // A slow broker causes this too. Members of a topology that was in fact replaced leave by themselves.
@@ -293,7 +293,7 @@ impl ClassicMember {
             }
             // The coordinator has moved to a broker that never read this id, so there the identity still belongs to the
             // previous member.
-            Answer::Replaced if !self.is_stored && self.fences < MOST_FENCES => {
+            Answer::Replaced if !self.is_stored && self.fences < MAX_FENCES => {
                 self.fences += 1;
                 if self.generation >= 0 {
                     self.lose(LostReason::Fenced);
@@ -344,11 +344,11 @@ impl ClassicMember {
         let yields = self.config.yields;
         // A streams group accepts this member immediately, so the first rejection need not be reported.
         if refusals == u32::from(yields) {
-            self.notices.tell(MembershipEvent::Refused { error });
+            self.notices.notify(MembershipEvent::Refused { error });
         }
         let refusals = refusals.saturating_add(1);
         self.barred = Some(Barred { since_ms, refusals });
-        self.looks_elsewhere = yields;
+        self.checks_group_type = yields;
         self.cadence.failed(now_ms);
     }
 

@@ -114,14 +114,14 @@ pub struct Member {
     /// The tasks that the stream thread may hold: those it acknowledged, and those assigned since.
     held: TaskSet,
     /// The next heartbeat carries the task lists.
-    say_tasks: bool,
+    send_tasks: bool,
     statuses: Vec<Status>,
     /// Whether a response was lost, so that the coordinator may have made an assignment that this member has not seen.
     in_doubt: bool,
     /// Whether to describe the group now, because a heartbeat has succeeded since the loss.
     describe_due: bool,
     /// The changes since the response was lost.
-    untold: DeferredEvents,
+    deferred: DeferredEvents,
     cadence: Cadence,
     pulse: Pulse,
     /// The standby positions, as last reported.
@@ -176,11 +176,11 @@ impl Member {
             endpoint_epoch: -1,
             assigned: TaskSet::default(),
             held: TaskSet::default(),
-            say_tasks: false,
+            send_tasks: false,
             statuses: Vec::new(),
             in_doubt: false,
             describe_due: false,
-            untold: DeferredEvents::default(),
+            deferred: DeferredEvents::default(),
             offsets: Offsets::default(),
             next_member_id: None,
         })
@@ -189,7 +189,7 @@ impl Member {
     /// Takes over from a member with another protocol, even if this membership had ended because the group used that
     /// protocol. `assignment` is the number of that member's latest event.
     pub fn take_over(&mut self, assignment: u64, now_ms: i64) {
-        self.notices.go_on_behind(assignment);
+        self.notices.resume_after(assignment);
         self.forget();
         self.phase = Phase::Joining;
         self.cadence.restart(now_ms);
@@ -240,7 +240,7 @@ impl Member {
                 active,
                 standby,
             } => self.on_owned(assignment, active, standby, now_ms),
-            MembershipCommand::TaskOffsets { offsets } => self.offsets.told(offsets),
+            MembershipCommand::TaskOffsets { offsets } => self.offsets.set_offsets(offsets),
             MembershipCommand::HeartbeatNow => self.cadence.hurry(now_ms),
             MembershipCommand::Alive { at_ms } => self.on_alive(at_ms, now_ms),
             MembershipCommand::Rejoin { member_id } => self.on_rejoin(member_id),
@@ -260,7 +260,7 @@ impl Member {
             ..self.assigned.clone()
         };
         // Send the lists even if they are unchanged. Only explicit lists release revoked tasks; nulls do not.
-        self.say_tasks = true;
+        self.send_tasks = true;
         self.cadence.at_once(now_ms);
     }
 
@@ -325,12 +325,12 @@ impl Member {
         self.statuses.clear();
         self.in_doubt = false;
         self.describe_due = false;
-        self.untold = DeferredEvents::default();
+        self.deferred = DeferredEvents::default();
     }
 
     fn end(&mut self, last: MembershipEvent) {
         self.phase = Phase::Ended;
-        self.notices.tell(last);
+        self.notices.notify(last);
     }
 
     fn identity(&self) -> MemberEpoch {
@@ -370,10 +370,10 @@ impl Member {
     /// Builds a regular heartbeat. Null lists mean unchanged.
     fn heartbeat(&mut self, now_ms: i64) -> HeartbeatRequest {
         self.cadence.sends();
-        let offsets = self.offsets.due(&self.held.standby, self.say_tasks, now_ms);
+        let offsets = self.offsets.due(&self.held.standby, self.send_tasks, now_ms);
         let (task_offsets, task_end_offsets) = offsets.unzip();
         HeartbeatRequest {
-            tasks: self.say_tasks.then(|| self.held.to_wire()),
+            tasks: self.send_tasks.then(|| self.held.to_wire()),
             task_offsets,
             task_end_offsets,
             ..self.request(self.epoch)

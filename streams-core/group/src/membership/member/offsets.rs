@@ -13,18 +13,18 @@ const INTERVAL_MS: i64 = 60_000;
 #[derive(Debug, Default)]
 pub(super) struct Offsets {
     of: BTreeMap<TaskId, (i64, i64)>,
-    said_at_ms: Option<i64>,
+    reported_at_ms: Option<i64>,
     interval_ms: Option<i64>,
 }
 
 impl Offsets {
     /// Stores the positions that the stream thread reports.
-    pub(super) fn told(&mut self, offsets: Vec<(TaskId, i64, i64)>) {
+    pub(super) fn set_offsets(&mut self, offsets: Vec<(TaskId, i64, i64)>) {
         self.of = offsets.into_iter().map(|(task, at, end)| (task, (at, end))).collect();
     }
 
     /// Sets the interval that the coordinator requests.
-    pub(super) fn wanted_every(&mut self, interval_ms: i32) {
+    pub(super) fn set_interval(&mut self, interval_ms: i32) {
         self.interval_ms = (interval_ms > 0).then_some(i64::from(interval_ms));
     }
 
@@ -36,7 +36,9 @@ impl Offsets {
         now_ms: i64,
     ) -> Option<(Vec<TaskOffset>, Vec<TaskOffset>)> {
         let interval_ms = self.interval_ms.unwrap_or(INTERVAL_MS);
-        let is_time = self.said_at_ms.is_none_or(|said_ms| now_ms - said_ms >= interval_ms);
+        let is_time = self
+            .reported_at_ms
+            .is_none_or(|said_ms| now_ms - said_ms >= interval_ms);
         if !(with_tasks || is_time) {
             return None;
         }
@@ -50,7 +52,7 @@ impl Offsets {
         if lists.0.is_empty() {
             return None;
         }
-        self.said_at_ms = Some(now_ms);
+        self.reported_at_ms = Some(now_ms);
         Some(lists)
     }
 }
@@ -65,8 +67,8 @@ mod tests {
         let tasks = BTreeSet::from([held]);
         let mut offsets = Offsets::default();
         assert_eq!(offsets.due(&tasks, true, 0), None, "nothing is known");
-        offsets.told(vec![(held, 5, 9), (given_away, 1, 1)]);
-        offsets.wanted_every(10_000);
+        offsets.set_offsets(vec![(held, 5, 9), (given_away, 1, 1)]);
+        offsets.set_interval(10_000);
         let said = |offset| TaskOffset {
             subtopology_id: "0".to_owned(),
             partition: 0,
@@ -74,7 +76,7 @@ mod tests {
         };
         assert_eq!(offsets.due(&tasks, false, 1), Some((vec![said(5)], vec![said(9)])));
         assert_eq!(offsets.due(&tasks, false, 9_999), None);
-        offsets.told(vec![(held, 7, 9)]);
+        offsets.set_offsets(vec![(held, 7, 9)]);
         assert_eq!(offsets.due(&tasks, false, 10_001), Some((vec![said(7)], vec![said(9)])));
         assert_eq!(offsets.due(&tasks, true, 10_002), Some((vec![said(7)], vec![said(9)])));
         assert_eq!(offsets.due(&BTreeSet::new(), true, 90_000), None);

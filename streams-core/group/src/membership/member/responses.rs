@@ -73,7 +73,7 @@ impl Member {
             Phase::Overslept { .. } | Phase::Explaining { .. } | Phase::Ended => return Coordination::Keep,
         };
         if let Some(attempts_left) = leaving {
-            return self.on_leave_answer(answer, attempts_left);
+            return self.on_leave_response(answer, attempts_left);
         }
         let throttle_ms = i64::from(response.throttle_time_ms.max(0));
         let coordination = match answer {
@@ -83,7 +83,7 @@ impl Member {
             }
             Answer::OtherCoordinator | Answer::Retry => {
                 // The request was not executed, but the coordinator may have lost the fields that were sent earlier.
-                self.say_again();
+                self.resend_state();
                 self.cadence.failed(now_ms);
                 self.notices.failing(&mut self.cadence, &message(&response), now_ms);
                 if answer == Answer::Retry {
@@ -118,7 +118,7 @@ impl Member {
             return self.explain_without_group(broker_message);
         }
         self.in_doubt |= self.phase == Phase::Joined;
-        self.say_again();
+        self.resend_state();
         self.cadence.failed(now_ms);
         self.notices.failing(&mut self.cadence, cause, now_ms);
     }
@@ -154,7 +154,7 @@ impl Member {
         }
     }
 
-    fn on_leave_answer(&mut self, answer: Answer, attempts_left: u32) -> Coordination {
+    fn on_leave_response(&mut self, answer: Answer, attempts_left: u32) -> Coordination {
         match answer {
             Answer::OtherCoordinator | Answer::Retry if attempts_left > 0 => Coordination::FindAgain,
             // The member has left or was not a member, which are both fine. After any other error, the session timeout
@@ -166,8 +166,8 @@ impl Member {
         }
     }
 
-    fn say_again(&mut self) {
-        self.say_tasks = self.phase == Phase::Joined;
+    fn resend_state(&mut self) {
+        self.send_tasks = self.phase == Phase::Joined;
     }
 
     fn accepted(&mut self, response: HeartbeatResponse, now_ms: i64) {
@@ -178,8 +178,8 @@ impl Member {
         self.phase = Phase::Joined;
         self.epoch = response.member_epoch;
         self.endpoint_epoch = response.endpoint_epoch;
-        self.say_tasks = false;
-        self.offsets.wanted_every(response.task_offset_interval_ms);
+        self.send_tasks = false;
+        self.offsets.set_interval(response.task_offset_interval_ms);
         let status_changed = self.take_statuses(&response);
         match response.tasks.as_ref().map(TaskSet::from_wire) {
             Some(Some(tasks)) => self.assign(tasks),
@@ -191,20 +191,20 @@ impl Member {
             // commit is accepted for any task, and tasks that were waiting for their topics would start.
             None if self.in_doubt => {
                 self.describe_due = true;
-                self.untold.epoch |= tells_epoch;
-                self.untold.status |= status_changed;
+                self.deferred.epoch |= tells_epoch;
+                self.deferred.status |= status_changed;
             }
             None => {
                 if tells_epoch {
-                    self.tell_epoch();
+                    self.report_epoch();
                 }
                 if status_changed {
-                    self.tell_status();
+                    self.report_status();
                 }
             }
         }
         if let Some(endpoints) = response.endpoints {
-            self.notices.tell(MembershipEvent::Endpoints { endpoints });
+            self.notices.notify(MembershipEvent::Endpoints { endpoints });
         }
         let waiting = self.waits();
         self.cadence.succeeded(
@@ -215,24 +215,24 @@ impl Member {
         );
     }
 
-    fn tell_epoch(&mut self) {
+    fn report_epoch(&mut self) {
         let member = self.identity();
-        self.notices.tell(MembershipEvent::Epoch { member });
+        self.notices.notify(MembershipEvent::Epoch { member });
     }
 
-    fn tell_status(&mut self) {
+    fn report_status(&mut self) {
         let (ready, status) = (self.ready(), self.statuses.clone());
-        self.notices.tell(MembershipEvent::Status { ready, status });
+        self.notices.notify(MembershipEvent::Status { ready, status });
     }
 
     fn assign(&mut self, tasks: TaskSet) {
         self.in_doubt = false;
         self.describe_due = false;
-        self.untold = DeferredEvents::default();
+        self.deferred = DeferredEvents::default();
         self.held.add(&tasks);
         self.assigned = tasks;
         let assignment = self.notices.number();
-        self.notices.tell(MembershipEvent::Assigned {
+        self.notices.notify(MembershipEvent::Assigned {
             assignment,
             member: self.identity(),
             active: self.assigned.active.iter().copied().collect(),
@@ -276,10 +276,10 @@ impl Member {
                 self.end(MembershipEvent::Fatal { error });
             }
             Answer::TopicAuthorization => {
-                self.say_again();
+                self.resend_state();
                 self.cadence.failed(now_ms);
                 let error = MembershipError::TopicAuthorization { group, broker_message };
-                self.notices.tell(MembershipEvent::Refused { error });
+                self.notices.notify(MembershipEvent::Refused { error });
             }
             Answer::Refused(42) if self.config.instance_id.is_some() && broker_message.contains(NO_STATIC_MEMBERS) => {
                 let key = "group.instance.id";
@@ -290,7 +290,7 @@ impl Member {
                      {broker_message}"
                 );
                 let error = MembershipError::Setting { key, value, reason };
-                self.notices.tell(MembershipEvent::Refused { error });
+                self.notices.notify(MembershipEvent::Refused { error });
                 self.rejoin_as_new(now_ms);
             }
             Answer::Refused(UNRELEASED_INSTANCE_ID) if self.phase == Phase::Joining => {
@@ -347,12 +347,12 @@ impl Member {
         if tasks != self.assigned {
             return self.assign(tasks);
         }
-        let untold = std::mem::take(&mut self.untold);
-        if untold.epoch {
-            self.tell_epoch();
+        let deferred = std::mem::take(&mut self.deferred);
+        if deferred.epoch {
+            self.report_epoch();
         }
-        if untold.status {
-            self.tell_status();
+        if deferred.status {
+            self.report_status();
         }
     }
 

@@ -21,7 +21,7 @@ pub use reader::{Unreserved, read_limited};
 pub use writer::Observed;
 
 /// The depth at which writing stops, so that a value that no format can read does not overflow the stack either.
-const MOST_WRITTEN_LEVELS: u16 = 160;
+const MAX_WRITE_DEPTH: u16 = 160;
 
 /// The kind of format that a value is written in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,8 +59,7 @@ pub(super) fn write_observed<T: Serialize>(
     let encoding = observer.encoding;
     let mut result = write(&Observed::new(value, &observer), out);
     if observer.too_deep.get() {
-        let message =
-            format!("the value is nested deeper than {MOST_WRITTEN_LEVELS} levels, and could not be read back");
+        let message = format!("the value is nested deeper than {MAX_WRITE_DEPTH} levels, and could not be read back");
         result = Err(convert_error::<T>(message));
     } else if result.is_ok() && (encoding == Encoding::Binary || observer.saw_hazard.get()) {
         let back = read(out.get(start..).unwrap_or_default());

@@ -11,7 +11,7 @@ use ::serde::ser::{
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::hazards::{Hazard, Observer, Position, Step};
-use super::{Encoding, MOST_WRITTEN_LEVELS};
+use super::{Encoding, MAX_WRITE_DEPTH};
 use crate::serde::json_value::non_finite_name;
 
 /// From this depth on a value is read back; the JSON parser accepts 127 levels.
@@ -78,7 +78,7 @@ impl<'a> Position<'a> {
 
     #[inline]
     fn limited<E: Error>(self) -> Result<Self, E> {
-        if self.depth > MOST_WRITTEN_LEVELS || self.wrappers > 2 * MOST_WRITTEN_LEVELS {
+        if self.depth > MAX_WRITE_DEPTH || self.wrappers > 2 * MAX_WRITE_DEPTH {
             self.observer.too_deep.set(true);
             return Err(E::custom("nested too deeply"));
         }

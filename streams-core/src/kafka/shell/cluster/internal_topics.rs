@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::{Arc, Mutex};
 
-use super::QUESTION_MS;
+use super::REQUEST_TIMEOUT_MS;
 use super::departed::Departed;
 use super::time_limits;
 use super::topic_limits::{Described, LimitCache};
@@ -275,7 +275,7 @@ pub(super) fn check_settings(
     let internal = plan.internal_topics().into_iter();
     let internal: BTreeMap<&str, _> = internal.map(|topic| (&*topic.name, topic)).collect();
     let names: Vec<&str> = internal.keys().copied().collect();
-    let described = limits.describe(&names, QUESTION_MS);
+    let described = limits.describe(&names, REQUEST_TIMEOUT_MS);
     let mut problems = Vec::new();
     let described = described.unwrap_or_else(|error| vec![(String::new(), Err(error))]);
     for (name, configs) in &described {

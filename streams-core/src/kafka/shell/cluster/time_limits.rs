@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::topic_limits::Described;
-use super::{Cluster, QUESTION_MS, topics_of};
+use super::{Cluster, REQUEST_TIMEOUT_MS, topics_of};
 use crate::kafka::admin::{AdminClient, actual_setting};
 use crate::kafka::errors::ClientError;
 use crate::kafka::shell::sync::lock;
@@ -47,7 +47,7 @@ impl Cluster {
             if denied.contains(&topic) {
                 continue;
             }
-            match self.admin.set_configs(&topic, &lifted, QUESTION_MS) {
+            match self.admin.set_configs(&topic, &lifted, REQUEST_TIMEOUT_MS) {
                 Ok(()) => {
                     tracing::info!(
                         topic,
@@ -70,8 +70,9 @@ impl Cluster {
         }
         // Tasks check their records against the cached limits, which this refreshes.
         let changed: Vec<&str> = changed.iter().map(String::as_str).collect();
-        let deadline = Deadline::after_ms(QUESTION_MS);
-        while changes(self.limits.describe(&changed, QUESTION_MS)?, max_ahead_ms).count() > 0 && !deadline.has_passed()
+        let deadline = Deadline::after_ms(REQUEST_TIMEOUT_MS);
+        while changes(self.limits.describe(&changed, REQUEST_TIMEOUT_MS)?, max_ahead_ms).count() > 0
+            && !deadline.has_passed()
         {
             std::thread::park_timeout(PAUSE);
         }

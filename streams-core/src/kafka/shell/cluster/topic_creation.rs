@@ -3,7 +3,7 @@
 //! A group reports a failed creation as text only. So the member sends the same CreateTopics request for validation,
 //! which creates nothing and returns error codes.
 
-use super::QUESTION_MS;
+use super::REQUEST_TIMEOUT_MS;
 use super::internal_topics::missing_topics;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
@@ -51,13 +51,13 @@ impl TopicCreation {
             return Ok(true);
         }
         self.check_ms = now_ms + CHECK_EVERY_MS;
-        let Some(specs) = missing_topics(admin, plan, self.by_leader, Deadline::after_ms(QUESTION_MS)) else {
+        let Some(specs) = missing_topics(admin, plan, self.by_leader, Deadline::after_ms(REQUEST_TIMEOUT_MS)) else {
             return Ok(true);
         };
         if specs.is_empty() {
             return Ok(false);
         }
-        let errors: Vec<ClientError> = match admin.validate_topics(&specs, QUESTION_MS) {
+        let errors: Vec<ClientError> = match admin.validate_topics(&specs, REQUEST_TIMEOUT_MS) {
             Ok(results) => results.into_iter().filter_map(|(_, result)| result.err()).collect(),
             Err(error) => vec![error],
         };

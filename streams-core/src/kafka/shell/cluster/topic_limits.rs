@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock};
 
-use super::QUESTION_MS;
+use super::REQUEST_TIMEOUT_MS;
 use crate::kafka::admin::{AdminClient, TopicConfig};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::shell::clock::Clock;
@@ -116,7 +116,7 @@ impl LimitCache {
     /// Requests the limits of those topics that have none in the cache.
     pub(crate) fn load(&self, topics: &[String]) {
         let unknown = topics.iter().filter(|topic| !lock(&self.topics).contains_key(*topic));
-        self.refresh(&unknown.map(String::as_str).collect::<Vec<_>>(), QUESTION_MS);
+        self.refresh(&unknown.map(String::as_str).collect::<Vec<_>>(), REQUEST_TIMEOUT_MS);
     }
 
     /// Returns whether the client may not read the topic's configuration.
@@ -228,7 +228,7 @@ impl LimitSource for LimitCache {
             return retention;
         }
         let timeout_ms = if retention == Retention::Unknown {
-            QUESTION_MS
+            REQUEST_TIMEOUT_MS
         } else {
             REFRESH_TIMEOUT_MS
         };

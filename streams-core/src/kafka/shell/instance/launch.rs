@@ -264,7 +264,7 @@ impl Launcher {
                 next_publish_ms: 0,
                 published_ns: Clock::now_ns(),
                 deep_ms: 0,
-                unanswered_since_ms: None,
+                unresponsive_since_ms: None,
                 task_timeout_ms: inner_timeout_ms,
                 metrics,
                 activity: ActivitySampler::default(),

@@ -16,7 +16,7 @@ use crate::processor::ErrorHandlers;
 /// How long a surplus thread may take to stop, in milliseconds.
 const REMOVE_LIMIT_MS: u64 = 60_000;
 /// The maximum number of stream threads that an operator may request. It guards against typos.
-const MOST_STREAM_THREADS: usize = 256;
+const MAX_STREAM_THREADS: usize = 256;
 /// The name logged for changes that the application makes itself.
 const APPLICATION: &str = "the application";
 
@@ -37,7 +37,7 @@ impl Inner {
                 "changing the log level at an operator's request"
             );
         }
-        let (old, new) = self.carry_out(change).inspect_err(|error| {
+        let (old, new) = self.execute(change).inspect_err(|error| {
             tracing::warn!(application_id, who, what, %error, "rejected an operator's change");
         })?;
         // Log a warning, so that the usual log level still records who changed what.
@@ -53,7 +53,7 @@ impl Inner {
     }
 
     /// Applies a change. Returns the old and the new value.
-    fn carry_out(&self, change: &Change) -> ProcessResult<(String, String)> {
+    fn execute(&self, change: &Change) -> ProcessResult<(String, String)> {
         let refused = |message: String| Err(Box::new(Error::Config { message }));
         let texts = |old: &dyn std::fmt::Display, new: &dyn std::fmt::Display| Ok((old.to_string(), new.to_string()));
         match change {
@@ -122,10 +122,10 @@ impl Inner {
     }
 
     fn set_threads(&self, wanted: usize) -> ProcessResult {
-        if wanted > MOST_STREAM_THREADS {
+        if wanted > MAX_STREAM_THREADS {
             return Err(Box::new(Error::Config {
                 message: format!(
-                    "cannot run {wanted} stream threads: the maximum for a change at runtime is {MOST_STREAM_THREADS}"
+                    "cannot run {wanted} stream threads: the maximum for a change at runtime is {MAX_STREAM_THREADS}"
                 ),
             }));
         }

@@ -24,7 +24,7 @@ use crate::query::{
 use crate::serde::SharedSerde;
 
 /// How long a stream thread may take to serve a query of uncommitted state, in milliseconds.
-const ANSWER_MS: u64 = 5_000;
+const QUERY_TIMEOUT_MS: u64 = 5_000;
 /// The stores' access to their instance. It does not keep the instance alive.
 struct Around {
     inner: Weak<Inner>,
@@ -100,14 +100,14 @@ impl QueryEnvironment for Around {
             });
         }
         drop(answer);
-        let end_ms = self.clock.now_ms().saturating_add_unsigned(ANSWER_MS);
+        let end_ms = self.clock.now_ms().saturating_add_unsigned(QUERY_TIMEOUT_MS);
         loop {
             let left_ms = u64::try_from(end_ms.saturating_sub(self.clock.now_ms())).unwrap_or(0);
             match answers.recv_timeout(Duration::from_millis(left_ms)) {
                 Ok(Some(answered)) => return answered,
                 Ok(None) => {}
                 Err(std::sync::mpsc::RecvTimeoutError::Timeout) => {
-                    let waited_ms = i64::try_from(ANSWER_MS).unwrap_or(i64::MAX);
+                    let waited_ms = i64::try_from(QUERY_TIMEOUT_MS).unwrap_or(i64::MAX);
                     return Err(QueryError::Timeout { waited_ms });
                 }
                 Err(std::sync::mpsc::RecvTimeoutError::Disconnected) => {

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::kafka::admin::{AdminClient, PartitionReplicas};
 use crate::kafka::errors::ClientError;
-use crate::kafka::shell::cluster::QUESTION_MS;
+use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
 use streams_core_client::deadline::Deadline;
 use streams_core_engine::publish::{ReplicaMetrics, TopicReplicas};
 
@@ -71,8 +71,8 @@ impl ReplicaWatch {
 
 fn look(admin: &AdminClient, topics: &[String], metrics: &ReplicaMetrics) -> Result<(), ClientError> {
     let names: Vec<&str> = topics.iter().map(String::as_str).collect();
-    let described = admin.describe_topics(&names, QUESTION_MS)?;
-    let configs = admin.describe_configs_of(&names, QUESTION_MS)?;
+    let described = admin.describe_topics(&names, REQUEST_TIMEOUT_MS)?;
+    let configs = admin.describe_configs_of(&names, REQUEST_TIMEOUT_MS)?;
     let least = |topic: &str| {
         let (_, configs) = configs.iter().find(|(name, _)| name == topic)?;
         let least = configs.as_ref().ok()?.get("min.insync.replicas")?;

@@ -21,13 +21,13 @@ use streams_state::StateDirectory;
 
 use super::inner::Inner;
 use super::replicas::END_WAIT;
-use super::stale_members::let_one_go;
+use super::stale_members::remove_one_member;
 use super::streams::KafkaStreams;
 use crate::config::{ClientIds, GroupProtocol, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::group::{InternalTopicManager, MembershipConfig, describe_group};
 use crate::kafka::shell::cluster::internal_topics::InternalTopics;
-use crate::kafka::shell::cluster::{Cluster, QUESTION_MS};
+use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS};
 use crate::kafka::shell::controls::Hold;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::group_target;
@@ -169,7 +169,7 @@ impl Rollout {
     /// new version does not wait for their timeouts.
     fn release_members(&self, threads: usize) {
         for thread in 1..=threads {
-            if let Err(error) = let_one_go(&self.config, &self.ids, thread, "") {
+            if let Err(error) = remove_one_member(&self.config, &self.ids, thread, "") {
                 tracing::warn!(
                     thread,
                     error,
@@ -280,7 +280,7 @@ impl HistoryWatch {
             let (mut seen, mut is_holding) = (None, false);
             let pause = |is_holding| if is_holding { drain::CHECK_EVERY } else { CHECK_EVERY };
             while gone.recv_timeout(pause(is_holding)) == Err(RecvTimeoutError::Timeout) {
-                let end = rollout.deploy.history_end(QUESTION_MS);
+                let end = rollout.deploy.history_end(REQUEST_TIMEOUT_MS);
                 let Some(inner) = inner.upgrade().filter(|inner| inner.is_open()) else {
                     break;
                 };
@@ -348,7 +348,7 @@ fn is_live_streams_group(config: &StreamsConfig, ids: &ClientIds) -> ProcessResu
 
 /// Creates the new internal topics and checks all topics, while the old version is still running.
 fn check_topics(inner: &Inner, cluster: &Cluster, topics: &InternalTopics) -> ProcessResult {
-    let problem = match topics.look(QUESTION_MS) {
+    let problem = match topics.look(REQUEST_TIMEOUT_MS) {
         TopicsReport::Ready(_) => match cluster.checked_topics(&inner.plan, inner.topology.time.max_time_ahead_ms) {
             Ok(Ok(_)) => return Ok(()),
             Ok(Err(error)) => error.to_string(),

@@ -29,7 +29,7 @@ impl KafkaStreams {
 /// finds no open transaction. Failures are logged and retried at the next start.
 pub(super) fn let_go(config: &StreamsConfig, ids: &ClientIds, directory: &StateDirectory, threads: usize) {
     for (thread, member) in directory.surplus_members(threads) {
-        if let Err(why) = let_one_go(config, ids, thread, &member) {
+        if let Err(why) = remove_one_member(config, ids, thread, &member) {
             tracing::warn!(
                 thread,
                 why,
@@ -45,7 +45,12 @@ pub(super) fn let_go(config: &StreamsConfig, ids: &ClientIds, directory: &StateD
     }
 }
 
-pub(super) fn let_one_go(config: &StreamsConfig, ids: &ClientIds, thread: usize, member: &str) -> Result<(), String> {
+pub(super) fn remove_one_member(
+    config: &StreamsConfig,
+    ids: &ClientIds,
+    thread: usize,
+    member: &str,
+) -> Result<(), String> {
     if config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2 {
         let producer = TransactionalProducer::new(with_tokens(config, config.producer_properties(ids, thread)));
         let settled = producer.and_then(|producer| producer.init_transactions(FENCE_MS));

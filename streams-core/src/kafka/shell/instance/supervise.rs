@@ -22,7 +22,7 @@ use streams_core_engine::publish::ClientMetrics;
 /// The maximum interval at which the instance's metrics are published.
 const PUBLISH_EVERY: Duration = Duration::from_secs(1);
 /// The longest wait while a replacement is pending, because the instance may be closed during it.
-const REPLACE_LOOK: Duration = Duration::from_millis(50);
+const REPLACEMENT_POLL: Duration = Duration::from_millis(50);
 
 /// How long the final state is delayed for clients that are still closing. `close` waits for them beyond that.
 const CLIENTS_WAIT: Duration = Duration::from_secs(30);
@@ -69,7 +69,7 @@ impl Supervisor {
             let wait = if self.replacements.is_empty() {
                 PUBLISH_EVERY
             } else {
-                REPLACE_LOOK
+                REPLACEMENT_POLL
             };
             match reports.recv_timeout(wait) {
                 Ok(event) => self.take(event),
@@ -290,11 +290,11 @@ impl Inner {
         if let Some(thread) = lock(&self.running).threads.get_mut(&number) {
             thread.state = state;
         }
-        self.look_at_threads();
+        self.check_threads();
     }
 
     /// Updates the instance's state. It is running when every remaining thread is.
-    pub(super) fn look_at_threads(&self) {
+    pub(super) fn check_threads(&self) {
         let runs = |thread: &ThreadHandle| thread.leaving || thread.ended || thread.state == State::Running;
         let all_run = lock(&self.running)
             .threads

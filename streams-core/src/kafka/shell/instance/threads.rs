@@ -140,7 +140,7 @@ impl Supervisor {
             self.replacements.remove(&number);
             lock(&self.inner.running).threads.remove(&number);
             let _ = answer.send(Removal::Gone);
-            self.inner.look_at_threads();
+            self.inner.check_threads();
         } else {
             self.removals.insert(number, answer);
         }
@@ -166,7 +166,7 @@ impl Supervisor {
         if let Some(thread) = handle.and_then(|handle| handle.thread) {
             let _ = thread.join();
         }
-        self.inner.look_at_threads();
+        self.inner.check_threads();
         if let Some(answer) = self.removals.remove(&number) {
             let _ = answer.send(Removal::Gone);
         }

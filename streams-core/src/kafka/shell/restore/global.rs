@@ -7,7 +7,7 @@ use std::thread::JoinHandle;
 
 use streams_state::ChangelogFacts;
 
-use super::logs::look_at;
+use super::logs::check_logs;
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{Isolation, OffsetSpec};
@@ -229,7 +229,7 @@ fn look(
     ask: impl FnOnce(&mut GlobalCore) -> Vec<LogCheck>,
 ) -> ProcessResult<bool> {
     let questions = ask(core);
-    let logs = look_at(consumer, &questions);
+    let logs = check_logs(consumer, &questions);
     core.logs_known(&logs)?;
     Ok(logs.len() == questions.len())
 }

@@ -8,14 +8,14 @@ use crate::kafka::consumer::BatchConsumer;
 use crate::restore::{LogCheck, LogStatus, LogsNow};
 
 /// The timeout of each of the two requests, in milliseconds. During them the thread neither applies records nor stops.
-const ANSWER_MS: u64 = 1_000;
+const REQUEST_TIMEOUT_MS: u64 = 1_000;
 
 /// Returns the status of the logs, omitting those without a timely response.
-pub(crate) fn look_at(consumer: &BatchConsumer, questions: &[LogCheck]) -> LogsNow {
+pub(crate) fn check_logs(consumer: &BatchConsumer, questions: &[LogCheck]) -> LogsNow {
     let mut names: Vec<&str> = questions.iter().map(|asked| &*asked.topic_partition.topic).collect();
     names.sort_unstable();
     names.dedup();
-    let topics: BTreeMap<_, _> = match consumer.metadata(&names, ANSWER_MS) {
+    let topics: BTreeMap<_, _> = match consumer.metadata(&names, REQUEST_TIMEOUT_MS) {
         Ok(topics) => topics.into_iter().collect(),
         Err(error) => {
             tracing::debug!(%error, "failed to fetch the changelog metadata; will retry");
@@ -43,7 +43,12 @@ pub(crate) fn look_at(consumer: &BatchConsumer, questions: &[LogCheck]) -> LogsN
 fn ends(consumer: &BatchConsumer, questions: &[LogCheck]) -> BTreeMap<TopicPartition, i64> {
     let wanted = questions.iter().filter(|asked| asked.with_end);
     let wanted: Vec<_> = wanted.map(|asked| asked.topic_partition.clone()).collect();
-    let listed = consumer.list_offsets(&wanted, OffsetSpec::Latest, Isolation::ReadUncommitted, ANSWER_MS);
+    let listed = consumer.list_offsets(
+        &wanted,
+        OffsetSpec::Latest,
+        Isolation::ReadUncommitted,
+        REQUEST_TIMEOUT_MS,
+    );
     let listed = listed.unwrap_or_else(|error| {
         tracing::debug!(%error, "failed to list the changelog end offsets; will retry");
         Vec::new()

@@ -203,7 +203,7 @@ impl Restorer {
     }
 
     /// Notifies the application's listener that a standby task has stopped.
-    pub(crate) fn tell(&self, ended: &SuspendedStandby) {
+    pub(crate) fn notify(&self, ended: &SuspendedStandby) {
         if let Some(listener) = &self.listeners.standbys {
             tell_suspended(&**listener, ended);
         }

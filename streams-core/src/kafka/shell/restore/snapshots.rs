@@ -23,9 +23,9 @@ use crate::snapshots::{LoadedSnapshot, SnapshotOwner, SnapshotStore, SnapshotWan
 /// presumably moved.
 const FORGOTTEN_NS: u64 = 60_000_000_000;
 /// How long a download may make no progress, in nanoseconds. After that, the task restores from its changelogs.
-const LONGEST_SILENCE_NS: u64 = 30_000_000_000;
+const MAX_STALL_NS: u64 = 30_000_000_000;
 /// How long tasks skip snapshots after a download has stalled, in nanoseconds. The store is assumed to be unavailable.
-const AWAY_NS: u64 = 60_000_000_000;
+const BACKOFF_NS: u64 = 60_000_000_000;
 /// How long a closing instance waits for cancelled calls to the snapshot store.
 const END_WAIT: Duration = Duration::from_secs(5);
 
@@ -55,7 +55,7 @@ pub(crate) struct Snapshots {
     stop: Arc<AtomicBool>,
     loading: Mutex<BTreeMap<TaskId, Loading>>,
     /// When a stalled download was last abandoned, in nanoseconds; 0 if never.
-    given_up_ns: AtomicU64,
+    abandoned_ns: AtomicU64,
     pub(crate) totals: Arc<SnapshotTotals>,
     /// Declared last, so that it is dropped after the other fields. Each thread holds the entire struct.
     _alive: Sender<()>,
@@ -72,24 +72,24 @@ enum Loading {
 /// When a snapshot was last asked for and when its download last made progress, in nanoseconds.
 #[derive(Debug)]
 struct TransferActivity {
-    asked_ns: AtomicU64,
+    requested_ns: AtomicU64,
     moved_ns: AtomicU64,
 }
 
 impl TransferActivity {
     fn new(now_ns: u64) -> Self {
         TransferActivity {
-            asked_ns: AtomicU64::new(now_ns),
+            requested_ns: AtomicU64::new(now_ns),
             moved_ns: AtomicU64::new(now_ns),
         }
     }
 
     fn is_forgotten(&self) -> bool {
-        Clock::now_ns().saturating_sub(self.asked_ns.load(Relaxed)) > FORGOTTEN_NS
+        Clock::now_ns().saturating_sub(self.requested_ns.load(Relaxed)) > FORGOTTEN_NS
     }
 
     fn is_silent(&self) -> bool {
-        Clock::now_ns().saturating_sub(self.moved_ns.load(Relaxed)) > LONGEST_SILENCE_NS
+        Clock::now_ns().saturating_sub(self.moved_ns.load(Relaxed)) > MAX_STALL_NS
     }
 }
 
@@ -127,7 +127,7 @@ impl Snapshots {
             directory,
             stop: Arc::default(),
             loading: Mutex::default(),
-            given_up_ns: AtomicU64::new(0),
+            abandoned_ns: AtomicU64::new(0),
             totals,
             _alive: alive,
         });
@@ -155,14 +155,14 @@ impl Snapshots {
         let now_ns = Clock::now_ns();
         match loading.get(&task) {
             Some(Loading::UnderWay(heard)) => {
-                heard.asked_ns.store(now_ns, Relaxed);
+                heard.requested_ns.store(now_ns, Relaxed);
                 return !heard.is_silent();
             }
             Some(Loading::Over(since_ns)) if now_ns.saturating_sub(*since_ns) < FORGOTTEN_NS => return false,
             _ => {}
         }
-        let given_up_ns = self.given_up_ns.load(Relaxed);
-        if given_up_ns > 0 && now_ns.saturating_sub(given_up_ns) < AWAY_NS {
+        let abandoned_ns = self.abandoned_ns.load(Relaxed);
+        if abandoned_ns > 0 && now_ns.saturating_sub(abandoned_ns) < BACKOFF_NS {
             return false;
         }
         // The directory is busy or broken. Opening the state will report that.
@@ -245,7 +245,7 @@ impl Snapshots {
             Err(error) => {
                 let silent = heard.is_silent();
                 if silent {
-                    self.given_up_ns.store(Clock::now_ns(), Relaxed);
+                    self.abandoned_ns.store(Clock::now_ns(), Relaxed);
                 }
                 self.totals.load_failures.fetch_add(1, Relaxed);
                 tracing::warn!(

@@ -13,27 +13,27 @@ use crate::query::{QueryError, StoreRequest};
 use crate::runtime::StreamThreadCore;
 
 /// The maximum number of queries queued for one stream thread.
-const MOST_WAITING: usize = 1_000;
+const MAX_WAITING: usize = 1_000;
 
-pub(crate) type Answered = Option<Result<StorePage, QueryError>>;
+pub(crate) type QueryOutcome = Option<Result<StorePage, QueryError>>;
 
 /// A query of uncommitted state.
 pub(crate) struct Ask {
     pub(crate) task: TaskId,
     pub(crate) request: StoreRequest,
     /// Receives `None` if the thread does not own the task.
-    pub(crate) answer: SyncSender<Answered>,
+    pub(crate) answer: SyncSender<QueryOutcome>,
 }
 
 /// The queries queued for one stream thread. While there are none, the thread only checks a flag once per iteration.
 #[derive(Default)]
-pub(crate) struct Asks {
+pub(crate) struct QueryQueue {
     any: AtomicBool,
     waiting: Mutex<Vec<Ask>>,
     wake: OnceLock<WakeHandle>,
 }
 
-impl Asks {
+impl QueryQueue {
     /// Sets the handle that wakes the thread while it waits for records.
     pub(crate) fn wake_by(&self, handle: WakeHandle) {
         let _ = self.wake.set(handle);
@@ -41,7 +41,7 @@ impl Asks {
 
     pub(crate) fn push(&self, ask: Ask) {
         let mut waiting = lock(&self.waiting);
-        if waiting.len() < MOST_WAITING {
+        if waiting.len() < MAX_WAITING {
             // A query that is not queued is dropped, which its caller notices immediately.
             waiting.push(ask);
         }

@@ -8,7 +8,7 @@ use crate::kafka::shell::cluster::Cluster;
 use crate::topology::TopologyPlan;
 
 /// The timeout for partition counts at startup, in milliseconds. An unavailable broker must not delay startup.
-const QUESTION_MS: u64 = 1_000;
+const REQUEST_TIMEOUT_MS: u64 = 1_000;
 /// The assumed partition count where the real one is unknown.
 const USUAL_PARTITIONS: u64 = 64;
 /// The approximate overhead of a fetched record, for which librdkafka allocates a structure.
@@ -19,12 +19,12 @@ const USUAL_RECORD_BYTES: u64 = 100;
 /// full fetch, and both may be buffered for the task while librdkafka refills the queue.
 const TIMES_HELD: u64 = 4;
 /// The minimum per partition. A batch must fit.
-const LEAST_PARTITION_BYTES: u64 = 64 << 10;
+const MIN_PARTITION_BYTES: u64 = 64 << 10;
 /// The number of records queued for a restore, if memory allows. Rows are small, so one fetch would fill the default
 /// queue, and fetching and restoring would not overlap.
 const RESTORE_RECORDS: u64 = 70_000;
 /// The minimum size of a producer's queue: several batches for several topics.
-const LEAST_PRODUCER_BYTES: u64 = 8 << 20;
+const MIN_PRODUCER_BYTES: u64 = 8 << 20;
 
 /// A list of librdkafka properties.
 pub(super) type Properties = Vec<(String, String)>;
@@ -49,7 +49,7 @@ impl ClientQueues {
             .flat_map(|sub| sub.external_sources())
             .map(|name| &**name)
             .collect();
-        let known = cluster.partitions_of(&sources, QUESTION_MS);
+        let known = cluster.partitions_of(&sources, REQUEST_TIMEOUT_MS);
         let partitions = |count: Option<i32>| {
             count
                 .and_then(|count| u64::try_from(count).ok())
@@ -94,13 +94,13 @@ impl ClientQueues {
 
     /// Adds the limits to the producer's properties.
     pub(crate) fn producer(&self, given: Properties) -> Properties {
-        let bytes = self.producer.max(LEAST_PRODUCER_BYTES);
+        let bytes = self.producer.max(MIN_PRODUCER_BYTES);
         smaller(defaults::PRODUCER, [("queue.buffering.max.kbytes", bytes >> 10)], given)
     }
 }
 
 fn of_partition(bytes: u64, partitions: u64) -> u64 {
-    (bytes / partitions / TIMES_HELD).max(LEAST_PARTITION_BYTES)
+    (bytes / partitions / TIMES_HELD).max(MIN_PARTITION_BYTES)
 }
 
 fn records_in(bytes: u64) -> u64 {

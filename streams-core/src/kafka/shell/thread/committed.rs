@@ -22,7 +22,7 @@ type Committed = (TopicPartition, Option<(i64, String)>);
 const SLICE_MS: u64 = 500;
 /// The number of unanswered requests before a separate connection is used. After its coordinator stalls, librdkafka can
 /// go minutes without a result, even though the coordinator responds to other clients.
-const MOST_UNANSWERED: u32 = 10;
+const MAX_UNANSWERED: u32 = 10;
 /// The timeout on that connection, in milliseconds.
 const OWN_MS: u64 = 3_000;
 
@@ -65,7 +65,7 @@ impl CommittedReader {
             return Err(error);
         }
         self.unanswered += 1;
-        if self.unanswered < MOST_UNANSWERED {
+        if self.unanswered < MAX_UNANSWERED {
             return Err(error);
         }
         self.unanswered = 0;

@@ -22,7 +22,7 @@ use crate::runtime::CallFailure;
 pub(super) const SLICE_MS: u64 = 2_000;
 /// The longest wait for a commit, in milliseconds. A commit is requested only once, so it gets the transaction's
 /// timeout: a coordinator responds late during a failover, and giving up discards the processed work.
-const MOST_COMMIT_MS: u64 = 30_000;
+const MAX_COMMIT_MS: u64 = 30_000;
 /// How long a stopping thread waits for a call in flight, in milliseconds.
 const LAST_WAIT_MS: u64 = 5_000;
 /// The grace period after a call's timeout, in milliseconds. If the entire process was paused, the call is about to
@@ -142,7 +142,7 @@ impl Committer {
     /// Starts the thread. `wake` ends the stream thread's wait for records when a call has returned.
     pub(crate) fn start(name: &str, wake: WakeHandle, transaction_timeout_ms: i64) -> ProcessResult<Self> {
         let commit_ms = u64::try_from(transaction_timeout_ms).unwrap_or(0);
-        let commit_ms = commit_ms.clamp(SLICE_MS, MOST_COMMIT_MS);
+        let commit_ms = commit_ms.clamp(SLICE_MS, MAX_COMMIT_MS);
         Ok(Committer {
             line: Line::open(name, wake.clone(), commit_ms)?,
             name: name.to_owned(),

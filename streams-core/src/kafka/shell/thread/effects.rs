@@ -91,7 +91,7 @@ impl Clients {
             return Ok(());
         }
         if !self.pipelined && self.committer.is_busy() {
-            self.look_at_commit(core, self.committer.bound_ms(), || clock.now_ms())?;
+            self.await_commit(core, self.committer.bound_ms(), || clock.now_ms())?;
         }
         Ok(())
     }
@@ -210,7 +210,7 @@ impl Clients {
         Ok(Some(outcome))
     }
 
-    /// Submits a call to the committer. [`look_at_commit`](Self::look_at_commit) collects the result.
+    /// Submits a call to the committer. [`await_commit`](Self::await_commit) collects the result.
     fn hand_over(&mut self, call: ProducerCall) -> ProcessResult<Option<Outcome>> {
         let producer = self.producer.take().ok_or_else(no_producer)?;
         self.committer
@@ -220,7 +220,7 @@ impl Clients {
 
     /// Waits up to `timeout_ms` for the committer's call and reports its outcome to the core. Returns whether a call
     /// finished. Also reports the status of the last commit's markers.
-    pub(super) fn look_at_commit(
+    pub(super) fn await_commit(
         &mut self,
         core: &mut StreamThreadCore,
         timeout_ms: u64,

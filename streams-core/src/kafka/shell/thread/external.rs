@@ -12,7 +12,7 @@ use crate::external::{self, Outage, SinkCluster};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
 use crate::kafka::group::{GroupTarget, offsets_so_far};
 use crate::kafka::shell::clock::Clock;
-use crate::kafka::shell::cluster::QUESTION_MS;
+use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
 use crate::record::GroupOffset;
 use crate::runtime::StreamThreadCore;
 use crate::text::Printable;
@@ -143,7 +143,7 @@ impl SinkCluster for ThreadCluster {
     }
 
     fn describe(&self, topic: &str) -> Result<(Option<[u8; 16]>, i32), String> {
-        let described = self.admin.describe_topics(&[topic], QUESTION_MS);
+        let described = self.admin.describe_topics(&[topic], REQUEST_TIMEOUT_MS);
         let described = described.map_err(|error| error.to_string())?.into_iter().next();
         let (_, topic) = described.ok_or("the response has no topic")?;
         let topic = topic.map_err(|error| error.to_string())?;
@@ -152,9 +152,12 @@ impl SinkCluster for ThreadCluster {
     }
 
     fn end_offsets(&self, partitions: &[TopicPartition]) -> Result<BTreeMap<TopicPartition, i64>, String> {
-        let listed = self
-            .admin
-            .list_offsets(partitions, OffsetSpec::Latest, Isolation::ReadUncommitted, QUESTION_MS);
+        let listed = self.admin.list_offsets(
+            partitions,
+            OffsetSpec::Latest,
+            Isolation::ReadUncommitted,
+            REQUEST_TIMEOUT_MS,
+        );
         let listed = listed.map_err(|error| error.to_string())?;
         Ok(listed.into_iter().map(|(at, end)| (at, end.offset)).collect())
     }

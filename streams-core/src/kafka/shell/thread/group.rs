@@ -17,7 +17,7 @@ use crate::runtime::FailureClass;
 use crate::topics::Topics;
 
 /// How long a broker's metadata about the inputs may lag behind the coordinator's, in milliseconds.
-const BEHIND_MS: i64 = 10_000;
+const METADATA_LAG_MS: i64 = 10_000;
 
 impl StreamThread {
     pub(super) fn on_event(&mut self, event: &MembershipEvent) -> ProcessResult {
@@ -30,7 +30,7 @@ impl StreamThread {
                 standby,
                 ..
             } => {
-                status.iter().try_for_each(|status| self.look_at(status))?;
+                status.iter().try_for_each(|status| self.check_status(status))?;
                 let (tasks, standbys) = (active.len(), standby.len());
                 tracing::info!(
                     epoch = member.epoch,
@@ -44,10 +44,10 @@ impl StreamThread {
             MembershipEvent::Lost { reason, .. } => {
                 tracing::warn!(%reason, "lost all tasks; discarding uncommitted work");
                 self.clients.auditor.membership_lost();
-                self.unanswered_since_ms = None;
-                self.tell(State::Rebalancing);
+                self.unresponsive_since_ms = None;
+                self.notify(State::Rebalancing);
             }
-            MembershipEvent::Status { status, .. } => status.iter().try_for_each(|status| self.look_at(status))?,
+            MembershipEvent::Status { status, .. } => status.iter().try_for_each(|status| self.check_status(status))?,
             MembershipEvent::Refused { error } => match error {
                 MembershipError::Unreachable { .. } => {
                     tracing::warn!(%error, "cannot reach the group coordinator; retrying");
@@ -98,7 +98,7 @@ impl StreamThread {
         format!("{error}{topics}")
     }
 
-    fn look_at(&self, status: &Status) -> ProcessResult {
+    fn check_status(&self, status: &Status) -> ProcessResult {
         match status.code {
             // The request is this instance's own, and the thread that sent it reports the cause.
             StatusCode::ShutdownApplication if self.clients.auditor.history.stops_application() => Ok(()),
@@ -172,14 +172,16 @@ impl StreamThread {
             .cluster
             .checked_topics(&self.plan, self.core.max_time_ahead_ms())?;
         let now_ms = self.clock.now_ms();
-        let waited_ms = now_ms - *self.unanswered_since_ms.get_or_insert(now_ms);
+        let waited_ms = now_ms - *self.unresponsive_since_ms.get_or_insert(now_ms);
         let error = match answer {
-            Ok(topics) if waited_ms < BEHIND_MS && !tasks.iter().all(|task| topics.explain(&self.plan, *task)) => {
+            Ok(topics)
+                if waited_ms < METADATA_LAG_MS && !tasks.iter().all(|task| topics.explain(&self.plan, *task)) =>
+            {
                 tracing::info!("the broker's metadata does not include all task inputs yet; delaying the assignment");
                 return Ok(false);
             }
             Ok(mut topics) => {
-                self.unanswered_since_ms = None;
+                self.unresponsive_since_ms = None;
                 self.counts.asked(now_ms);
                 self.warn_of_missing_outputs(&topics);
                 if !tasks.is_empty() {

@@ -74,7 +74,7 @@ impl ThreadIo for StreamThread {
     }
 
     fn standby_suspended(&mut self, standby: &SuspendedStandby) {
-        self.clients.restorer.tell(standby);
+        self.clients.restorer.notify(standby);
     }
 
     fn execute(&mut self, mut effect: Effect, assignment: u64) -> ProcessResult {
@@ -94,9 +94,7 @@ impl ThreadIo for StreamThread {
 
     fn poll_commit(&mut self, timeout_ms: u64) -> ProcessResult<bool> {
         let (clock, waiting_ns) = (self.clock, (timeout_ms > 0).then(Clock::now_ns));
-        let has_ended = self
-            .clients
-            .look_at_commit(&mut self.core, timeout_ms, || clock.now_ms());
+        let has_ended = self.clients.await_commit(&mut self.core, timeout_ms, || clock.now_ms());
         for (step, took_ns) in self.clients.took_ns.drain(..) {
             self.metrics.step(step, took_ns);
         }
@@ -174,7 +172,7 @@ impl ThreadIo for StreamThread {
         if tasks > 0 {
             self.metrics.start_up(Phase::Join, Clock::now_ns());
         }
-        self.tell(State::Rebalancing);
+        self.notify(State::Rebalancing);
     }
 
     fn processed(&mut self, records: usize) {

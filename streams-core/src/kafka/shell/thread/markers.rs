@@ -20,7 +20,7 @@ pub(crate) struct MarkersWatch {
     questions: Sender<()>,
     /// Whether the markers are written, or the reason that this is unknown.
     answers: Receiver<Result<bool, String>>,
-    is_asked: bool,
+    is_requested: bool,
     rest: Deadline,
 }
 
@@ -49,7 +49,7 @@ impl MarkersWatch {
         Some(MarkersWatch {
             questions,
             answers,
-            is_asked: false,
+            is_requested: false,
             rest: Deadline::after_ms(0),
         })
     }
@@ -57,15 +57,15 @@ impl MarkersWatch {
     /// Requests a check and returns whether a result will follow. None does while the previous one is outstanding, so a
     /// hanging coordinator is waited for only once.
     pub(crate) fn ask(&mut self) -> bool {
-        let asks = !self.is_asked && self.rest.has_passed() && self.questions.send(()).is_ok();
-        self.is_asked |= asks;
+        let asks = !self.is_requested && self.rest.has_passed() && self.questions.send(()).is_ok();
+        self.is_requested |= asks;
         asks
     }
 
     /// Returns the result if it has arrived: whether the markers are known to be written.
     pub(crate) fn answer(&mut self) -> Option<bool> {
         let answer = self.answers.try_recv().ok()?;
-        self.is_asked = false;
+        self.is_requested = false;
         Some(answer.unwrap_or_else(|reason| {
             tracing::debug!(
                 reason,

@@ -20,7 +20,7 @@ use crate::topology::TopologyPlan;
 /// The default of `metadata.max.age.ms`.
 const MAX_AGE_MS: i64 = 300_000;
 /// How long a thread that already has counts waits for newer ones, in milliseconds.
-const LOOK_MS: u64 = 1_000;
+const REFRESH_TIMEOUT_MS: u64 = 1_000;
 /// How long a progress poll waits for the counts, in milliseconds.
 const POLL_MS: u64 = 500;
 
@@ -67,7 +67,7 @@ impl Counts {
             return;
         }
         self.asked(now_ms);
-        update(core, cluster.partitions_of(&topics_of(plan), LOOK_MS));
+        update(core, cluster.partitions_of(&topics_of(plan), REFRESH_TIMEOUT_MS));
     }
 }
 
@@ -131,7 +131,7 @@ impl PartitionSource for OtherTopics {
         let (known, now_ms) = (lock(&self.known).get(topic).copied(), self.clock.now_ms());
         let count = match known {
             Some((count, asked_ms)) if now_ms - asked_ms < self.max_age_ms => return Ok(Some(count)),
-            Some((count, _)) => self.ask(topic, LOOK_MS).ok().flatten().or(Some(count)),
+            Some((count, _)) => self.ask(topic, REFRESH_TIMEOUT_MS).ok().flatten().or(Some(count)),
             None => self.ask(topic, DEFAULT_SEND_WAIT_MS).map_err(|error| Error::Kafka {
                 what: format!("fetching the partition count of topic {topic}"),
                 code: error.name.clone(),

@@ -27,16 +27,16 @@ impl StreamThread {
             return;
         }
         self.publish_at(now_ms);
-        self.look_at_share();
+        self.update_share();
         let running = settled && assignment_is_final;
         if running {
             self.metrics.start_up(Phase::Restore, Clock::now_ns());
         }
-        self.tell(if running { State::Running } else { State::Rebalancing });
+        self.notify(if running { State::Running } else { State::Rebalancing });
     }
 
     /// Updates the thread's share of the memory after threads were added or removed.
-    fn look_at_share(&mut self) {
+    fn update_share(&mut self) {
         let share = self.shares.of(&self.memory);
         if share != self.share {
             tracing::info!(
@@ -72,7 +72,7 @@ impl StreamThread {
         self.publish_activity(now_ms);
         let stores = self.clients.restorer.stores();
         self.metrics.publish_standbys(&status, &stores);
-        self.tell_offsets(&status, &stores);
+        self.report_offsets(&status, &stores);
         self.shared.set_stores(stores);
         let tasks = i64::try_from(status.tasks.len()).unwrap_or_default();
         self.next_publish_ms = now_ms + (tasks * PUBLISH_MS_PER_TASK).clamp(PUBLISH_MS.0, PUBLISH_MS.1);
@@ -104,7 +104,7 @@ impl StreamThread {
     }
 
     /// Reports the tasks' changelog offsets to the group, with the heartbeats.
-    fn tell_offsets(&self, status: &CoreStatus, stores: &BTreeMap<TaskId, Vec<StorePosition>>) {
+    fn report_offsets(&self, status: &CoreStatus, stores: &BTreeMap<TaskId, Vec<StorePosition>>) {
         let of = |task: &TaskId| {
             let stores = stores.get(task)?;
             let sum = |of: fn(&StorePosition) -> i64| stores.iter().map(of).sum::<i64>();
@@ -117,7 +117,7 @@ impl StreamThread {
         }
     }
 
-    pub(super) fn tell(&mut self, state: State) {
+    pub(super) fn notify(&mut self, state: State) {
         if self.state != state {
             self.state = state;
             self.metrics.state(state.number());

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use crate::TopicPartition;
 use crate::kafka::admin::AdminClient;
-use crate::kafka::shell::cluster::QUESTION_MS;
+use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
 
 /// How long a stopping stream thread waits for a request in flight.
 const LAST_WAIT: Duration = Duration::from_secs(1);
@@ -62,7 +62,7 @@ impl Drop for Purger {
 }
 
 fn delete(admin: &AdminClient, before: &[(TopicPartition, i64)]) {
-    let errors = match admin.delete_records(before, QUESTION_MS) {
+    let errors = match admin.delete_records(before, REQUEST_TIMEOUT_MS) {
         Ok(results) => results.into_iter().filter_map(|(_, result)| result.err()).collect(),
         Err(error) => vec![error],
     };

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use crate::kafka::producer::Reports;
-use crate::kafka::shell::cluster::QUESTION_MS;
+use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
 use crate::kafka::shell::cluster::topic_limits::LimitCache;
 use crate::topics::limits::LimitSource;
 
@@ -45,7 +45,7 @@ impl Rejections {
         let mut learned = false;
         for topic in topics {
             let before = limits.cached(topic).settings;
-            limits.refresh(&[topic], QUESTION_MS);
+            limits.refresh(&[topic], REQUEST_TIMEOUT_MS);
             learned |= limits.cached(topic).settings != before;
             learned |= limits.remember(topic, records().filter(|record| record.topic == topic));
         }

@@ -192,9 +192,9 @@ fn random_ids(facts: &Facts) -> Vec<Finding> {
 
 fn slow_transactions(facts: &Facts) -> Vec<Finding> {
     /// The minimum age at which a transaction can count as slow, in milliseconds.
-    const LEAST_MS: i64 = 5_000;
+    const MIN_SLOW_MS: i64 = 5_000;
     let prefix = format!("{}-", facts.application_id);
-    let limit_ms = facts.commit_interval_ms.saturating_mul(10).max(LEAST_MS);
+    let limit_ms = facts.commit_interval_ms.saturating_mul(10).max(MIN_SLOW_MS);
     let own = facts
         .transactions
         .iter()

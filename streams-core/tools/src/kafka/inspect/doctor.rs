@@ -110,7 +110,7 @@ impl Inspector {
             group_protocol: Some(config.group_protocol),
             partition_mismatch: (topology.as_ref().zip(plan.as_ref()))
                 .and_then(|(topology, plan)| partition_mismatch(topology, plan, &metadata)),
-            transaction_max_timeout_ms: self.longest_transaction_ms(&metadata),
+            transaction_max_timeout_ms: self.max_transaction_ms(&metadata),
             group: group.ok(),
             transactions: transactions.unwrap_or_default(),
             now_ms: Clock::new().now_ms(),
@@ -225,7 +225,7 @@ impl Inspector {
         Ok(roles)
     }
 
-    fn longest_transaction_ms(&self, metadata: &Metadata) -> Option<i64> {
+    fn max_transaction_ms(&self, metadata: &Metadata) -> Option<i64> {
         let broker = metadata.brokers.first()?.id;
         let configs = self
             .clients

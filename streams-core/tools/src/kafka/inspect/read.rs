@@ -171,7 +171,7 @@ impl Inspector {
         for (partition, ends) in ends {
             let mut records = read.remove(&partition.partition).unwrap_or_default();
             if part.uncommitted {
-                self.judge(&partition, &mut records)?;
+                self.resolve_outcomes(&partition, &mut records)?;
             }
             let held_by = match ends.last_stable_offset < ends.high_watermark {
                 true => self.holders(&partition)?,
@@ -289,7 +289,7 @@ impl Inspector {
     }
 
     /// Determines the transaction outcome of the records that were read.
-    fn judge(&self, partition: &TopicPartition, records: &mut [ReadRecord]) -> Result<(), InspectError> {
+    fn resolve_outcomes(&self, partition: &TopicPartition, records: &mut [ReadRecord]) -> Result<(), InspectError> {
         let (Some(first), Some(last)) = (records.first(), records.last()) else {
             return Ok(());
         };

@@ -172,7 +172,7 @@ impl Redrive {
         mut sender: Option<&mut Sender>,
         mut visit: impl FnMut(&FailedRecord, RedriveDecision, Option<&RedriveRisk>),
     ) -> Result<RedriveOutcome, RedriveError> {
-        let letters = Letters::of(self)?;
+        let letters = DeadLetterLog::of(self)?;
         let mut outcome = RedriveOutcome::of(RedriveReport::of(&letters.topic, sender.is_some()));
         let mut held = Redriven::default();
         letters.sort(&self.filter, |letter, fate| {
@@ -213,7 +213,7 @@ impl Redrive {
 }
 
 /// The current contents of a dead-letter topic.
-struct Letters {
+struct DeadLetterLog {
     clients: Clients,
     topic: String,
     starts: Vec<(TopicPartition, i64)>,
@@ -222,7 +222,7 @@ struct Letters {
     check: RedriveCheck,
 }
 
-impl Letters {
+impl DeadLetterLog {
     /// Reads the topic to collect its notes and the topics to which records are sent back.
     fn of(redrive: &Redrive) -> Result<Self, RedriveError> {
         let topic = redrive.topic()?;
@@ -257,7 +257,7 @@ impl Letters {
         for partition in clients.partitions_of(names.iter().map(String::as_str))? {
             *topics.entry(partition.topic.to_string()).or_default() += 1;
         }
-        Ok(Letters {
+        Ok(DeadLetterLog {
             clients,
             topic: topic.to_owned(),
             starts,

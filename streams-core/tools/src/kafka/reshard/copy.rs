@@ -8,7 +8,7 @@ use crate::reshard::{Move, Moved};
 use crate::{Headers, TopicPartition};
 
 /// The number of records between progress reports.
-const TELL_EVERY: u64 = 1_000_000;
+const PROGRESS_INTERVAL: u64 = 1_000_000;
 
 /// A record that is buffered until the other partitions have been read.
 struct Held {
@@ -89,7 +89,7 @@ fn each_record(
         let moved = rows.next(at, record);
         take(record, moved.map_err(|found| ReshardError::Obstacles(vec![found]))?)?;
         store.records += 1;
-        if store.records.is_multiple_of(TELL_EVERY) {
+        if store.records.is_multiple_of(PROGRESS_INTERVAL) {
             tell(&store);
         }
         Ok(())

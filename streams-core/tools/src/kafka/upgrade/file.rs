@@ -29,7 +29,7 @@ pub(super) fn write(path: &Path, saved: &SavedGroup) -> Result<(), UpgradeError>
         file.write_all(saved.to_text().as_bytes())?;
         file.sync_all()?;
         std::fs::rename(&beside, path)?;
-        sync_folder(path)
+        sync_parent_dir(path)
     };
     written().map_err(|error| failed(path, error))
 }
@@ -52,7 +52,7 @@ fn with_ending(path: &Path, ending: &str) -> PathBuf {
 }
 
 /// Syncs the parent directory, which makes the file's name durable.
-fn sync_folder(path: &Path) -> io::Result<()> {
+fn sync_parent_dir(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
 }

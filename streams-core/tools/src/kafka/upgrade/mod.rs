@@ -90,7 +90,7 @@ pub struct Clients {
 }
 
 /// The timeout of each request, in milliseconds.
-const QUESTION_MS: u64 = 30_000;
+const REQUEST_TIMEOUT_MS: u64 = 30_000;
 
 fn admin_of(config: &StreamsConfig, ids: &ClientIds) -> Result<AdminClient, UpgradeError> {
     Ok(AdminClient::new(with_tokens(config, config.admin_properties(ids)))?)
@@ -111,7 +111,7 @@ impl Clients {
             config: config.clone(),
             ids,
             replication_factor: config.replication_factor,
-            timeout_ms: QUESTION_MS,
+            timeout_ms: REQUEST_TIMEOUT_MS,
         })
     }
 

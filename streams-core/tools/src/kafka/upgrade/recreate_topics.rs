@@ -38,7 +38,7 @@ pub(in crate::kafka) trait Topics {
     }
 
     /// Recreates a topic. Waits until every broker has the new topic and none has an earlier one with its name.
-    fn make_anew(&self, spec: &TopicSpec) -> Result<(), UpgradeError> {
+    fn recreate_topic(&self, spec: &TopicSpec) -> Result<(), UpgradeError> {
         // A killed run may have left a change in flight. A broker that has not seen a creation looks like one that has
         // seen the deletion after it, so the brokers must agree first. If none has seen the creation, a second round is
         // needed.
@@ -107,7 +107,7 @@ impl Topics for Clients {
 impl Clients {
     /// Recreates `to` with the settings of `from`, including any that were changed manually.
     pub(in crate::kafka) fn make_like(&self, from: &str, to: &str, partitions: i32) -> Result<(), UpgradeError> {
-        self.make_anew(&self.spec_like(from, to, partitions)?)
+        self.recreate_topic(&self.spec_like(from, to, partitions)?)
     }
 
     /// Returns the topic that [`make_like`](Self::make_like) creates.
@@ -193,7 +193,7 @@ mod tests {
                     looks: Cell::new(0),
                     lags,
                 };
-                cluster.make_anew(&spec).unwrap();
+                cluster.recreate_topic(&spec).unwrap();
                 let changes = cluster.changes.borrow().len();
                 assert!(changes > before.len() && changes % 2 == 1, "{before:?} {lags:?}");
                 assert_eq!(cluster.heard(), [changes; 2], "{before:?} {lags:?}");

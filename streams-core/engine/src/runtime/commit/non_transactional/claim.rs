@@ -171,7 +171,7 @@ impl StreamThreadCore {
             match failure.class {
                 FailureClass::Stop => return Err(stop(&Step::Claim, failure)),
                 // Nothing waits for the claim any more, but it may still take effect later.
-                FailureClass::Unknown => self.join_anew(),
+                FailureClass::Unknown => self.rejoin_group(),
                 _ => {}
             }
             return Ok(());
@@ -194,7 +194,7 @@ impl StreamThreadCore {
             }
             FailureClass::StaleMember => {
                 self.commit.non_transactional.claim = None;
-                self.ask_for_epoch(now_ms);
+                self.request_epoch(now_ms);
             }
             _ => self.steps.push_front(Step::ReadBack),
         }
@@ -228,11 +228,11 @@ impl StreamThreadCore {
         tracing::warn!(
             "a claim has not taken effect; leaving and rejoining the group so that it cannot take effect later"
         );
-        self.join_anew();
+        self.rejoin_group();
         Ok(())
     }
 
-    fn join_anew(&mut self) {
+    fn rejoin_group(&mut self) {
         if self.commit.closed.is_some() {
             // Its clocks are not committed, so none of its output is sent.
             self.abort_and_rebuild(AbortReason::StaleMember);

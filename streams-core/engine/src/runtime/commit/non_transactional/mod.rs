@@ -34,10 +34,10 @@ pub use codes::class_of_offset_commit;
 const PAUSE_MS: i64 = 100;
 
 /// A thread that has had no response for this long may have lost its tasks, in milliseconds.
-const STILL_MS: i64 = 10_000;
+const STALL_MS: i64 = 10_000;
 /// How long such a thread waits for a response from the group, in milliseconds. A coordinator that is down for longer
 /// reassigns no tasks. A member that is only cut off from the coordinator then continues, as in Java.
-const HEAR_MS: i64 = 45_000;
+const GROUP_TIMEOUT_MS: i64 = 45_000;
 
 /// Whether a commit includes the offsets, or only applies the epoch to the stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -65,7 +65,7 @@ pub(in crate::runtime) struct NonTransactionalState {
     /// The claimed records cannot be processed until more records are claimed.
     stalled: bool,
     /// The last time passed to the thread, in milliseconds since the Unix epoch.
-    told_ms: Option<i64>,
+    logged_ms: Option<i64>,
     /// The thread stalled and has not contacted the group since.
     stood_still: bool,
 }
@@ -89,22 +89,27 @@ impl StreamThreadCore {
     /// have lost its membership and its tasks. A transactional producer is then fenced, but nothing would reject the
     /// writes of a non-transactional one.
     pub(in crate::runtime) fn notice_stillness(&mut self, now_ms: i64) {
-        let told_ms = self.commit.non_transactional.told_ms.replace(now_ms).unwrap_or(now_ms);
+        let logged_ms = self
+            .commit
+            .non_transactional
+            .logged_ms
+            .replace(now_ms)
+            .unwrap_or(now_ms);
         self.commit.non_transactional.stood_still |=
-            now_ms - told_ms > STILL_MS && !self.is_transactional() && !self.tasks.is_empty();
+            now_ms - logged_ms > STALL_MS && !self.is_transactional() && !self.tasks.is_empty();
     }
 
     /// Plans the wait for the group again after it was dropped with the other steps. Without tasks, nothing could be
     /// sent.
-    pub(super) fn hear_again(&mut self) {
+    pub(super) fn replan_group_wait(&mut self) {
         self.commit.non_transactional.stood_still |= !self.tasks.is_empty();
     }
 
     /// After a stall, contacts the group and waits for its response before anything else.
-    pub(in crate::runtime) fn ask_after_stillness(&mut self, now_ms: i64) {
+    pub(in crate::runtime) fn confirm_after_stall(&mut self, now_ms: i64) {
         if std::mem::take(&mut self.commit.non_transactional.stood_still) {
             self.steps.push_front(Step::Hear {
-                until_ms: now_ms + HEAR_MS,
+                until_ms: now_ms + GROUP_TIMEOUT_MS,
                 heard: self.membership.event_count(),
             });
             self.steps.push_front(Step::HeartbeatNow);
@@ -231,7 +236,7 @@ impl StreamThreadCore {
     pub(in crate::runtime) fn plain_lost(&mut self) {
         self.commit.non_transactional = NonTransactionalState {
             claims: self.commit.non_transactional.claims,
-            told_ms: self.commit.non_transactional.told_ms,
+            logged_ms: self.commit.non_transactional.logged_ms,
             ..NonTransactionalState::default()
         };
     }
@@ -242,7 +247,7 @@ impl StreamThreadCore {
         self.commit.non_transactional = NonTransactionalState {
             claims: self.commit.non_transactional.claims,
             rejoining: self.commit.non_transactional.rejoining,
-            told_ms: self.commit.non_transactional.told_ms,
+            logged_ms: self.commit.non_transactional.logged_ms,
             stood_still: self.commit.non_transactional.stood_still,
             ..NonTransactionalState::default()
         };

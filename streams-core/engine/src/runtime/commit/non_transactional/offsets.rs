@@ -84,7 +84,7 @@ impl StreamThreadCore {
             FailureClass::StaleMember if !self.commit.non_transactional.refused_as_stale => {
                 self.commit.non_transactional.refused_as_stale = true;
                 self.steps.push_front(Step::CommitOffsets);
-                self.ask_for_epoch(now_ms);
+                self.request_epoch(now_ms);
                 Ok(())
             }
             FailureClass::StaleMember => {
@@ -103,7 +103,7 @@ impl StreamThreadCore {
     }
 
     /// Requests this member's epoch from the group and makes the next step wait for it.
-    pub(super) fn ask_for_epoch(&mut self, now_ms: i64) {
+    pub(super) fn request_epoch(&mut self, now_ms: i64) {
         let member_epoch = Some(self.group().member_epoch);
         self.steps.push_front(wait(now_ms + EPOCH_WAIT_MS, member_epoch));
         self.steps.push_front(Step::HeartbeatNow);

@@ -22,7 +22,7 @@ use crate::topology::{Topology, TopologyPlan};
 use streams_core_client::deadline::Deadline;
 
 /// The timeout of each request, in milliseconds.
-pub(super) const QUESTION_MS: u64 = 30_000;
+pub(super) const REQUEST_TIMEOUT_MS: u64 = 30_000;
 /// The overall timeout, in milliseconds. Other instances may be competing.
 const AGREE_MS: u64 = 120_000;
 /// The pause between attempts. Instances that fence each other must not retry in lockstep.
@@ -41,7 +41,7 @@ pub(super) struct Agreement {
     /// decides.
     group: GroupTarget,
     /// Whether the end offsets stay in force after they are reached.
-    for_ever: bool,
+    is_permanent: bool,
     /// The application's own changelog topics.
     changelogs: Vec<String>,
 }
@@ -64,7 +64,7 @@ impl Agreement {
             admin: admin(with_tokens(config, config.admin_properties(&ids)))?,
             application,
             group,
-            for_ever: until.name.is_some() || until.begin.is_some(),
+            is_permanent: until.name.is_some() || until.begin.is_some(),
         })
     }
 
@@ -109,7 +109,7 @@ impl Agreement {
         let reached = kept
             .iter()
             .all(|(partition, (end, _))| committed.get(partition).is_some_and(|(at, _)| at >= end));
-        if !self.for_ever && (reached || !is_same) {
+        if !self.is_permanent && (reached || !is_same) {
             return Ok(None);
         }
         if !is_same {
@@ -149,7 +149,7 @@ impl Agreement {
         let clients = Clients::new(&self.config, "until").map_err(|error| failed("creating a producer", &error))?;
         let producer = TransactionalProducer::new(clients.transactional_properties(&self.group.group_id));
         let producer = producer.map_err(|error| failed("creating a producer", &error))?;
-        if let Err(error) = producer.init_transactions(QUESTION_MS) {
+        if let Err(error) = producer.init_transactions(REQUEST_TIMEOUT_MS) {
             return Ok(Err(error));
         }
         if let Some(ends) = self.kept(ranges, until)? {
@@ -182,7 +182,7 @@ impl Agreement {
             if !begins.is_empty() {
                 commit(&producer, &self.application, &begins, |_| String::new())?;
             }
-            producer.commit(QUESTION_MS).map(|()| end_ms)
+            producer.commit(REQUEST_TIMEOUT_MS).map(|()| end_ms)
         };
         Ok(transact().map(|end_ms| (ends, end_ms)))
     }
@@ -217,7 +217,7 @@ impl Agreement {
         for topic in &self.changelogs {
             let count = match self
                 .admin
-                .describe_topics(&[topic], QUESTION_MS)
+                .describe_topics(&[topic], REQUEST_TIMEOUT_MS)
                 .map_err(client)?
                 .into_iter()
                 .next()
@@ -227,9 +227,12 @@ impl Agreement {
                 _ => continue,
             };
             let partitions: Vec<_> = (0..count).map(|at| TopicPartition::new(&**topic, at)).collect();
-            let ends =
-                self.admin
-                    .list_offsets(&partitions, OffsetSpec::Latest, Isolation::ReadUncommitted, QUESTION_MS);
+            let ends = self.admin.list_offsets(
+                &partitions,
+                OffsetSpec::Latest,
+                Isolation::ReadUncommitted,
+                REQUEST_TIMEOUT_MS,
+            );
             if ends.map_err(client)?.into_iter().any(|(_, end)| end.offset > 0) {
                 return Err(Box::new(Error::Config {
                     message: format!(
@@ -263,7 +266,7 @@ fn commit(
         member_epoch: -1,
         instance_id: None,
     };
-    producer.send_offsets(&offsets, &nobody, QUESTION_MS)
+    producer.send_offsets(&offsets, &nobody, REQUEST_TIMEOUT_MS)
 }
 
 /// Returns a group's stable committed offsets with their metadata.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::agree::{Ends, QUESTION_MS, failed};
+use super::agree::{Ends, REQUEST_TIMEOUT_MS, failed};
 use super::ranges::{InputRange, partitions_of};
 use super::{Place, RunUntil};
 use crate::TopicPartition;
@@ -58,7 +58,12 @@ impl Written {
         let clock = wall_clock();
         let until_ms = clock.now_ms().saturating_sub(config.max_input_delay_ms);
         let list = |partitions: Vec<_>| {
-            admin.list_offsets(&partitions, OffsetSpec::Latest, Isolation::ReadUncommitted, QUESTION_MS)
+            admin.list_offsets(
+                &partitions,
+                OffsetSpec::Latest,
+                Isolation::ReadUncommitted,
+                REQUEST_TIMEOUT_MS,
+            )
         };
         let listed = partitions_of(admin, inputs).and_then(list);
         let listed = listed.map_err(|error| failed("listing the end offsets of the inputs", &error))?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::agree::{Ends, PAUSE_MS, QUESTION_MS, failed};
+use super::agree::{Ends, PAUSE_MS, REQUEST_TIMEOUT_MS, failed};
 use super::{Place, RunUntil};
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
@@ -34,7 +34,7 @@ pub(crate) struct InputRange {
 #[allow(clippy::disallowed_methods, reason = "a pause between looks at another machine")]
 fn wait_for_markers(admin: &AdminClient, partitions: &[TopicPartition]) -> Result<(), ClientError> {
     const MARKERS_MS: u64 = 2_000;
-    let ends = |isolation| admin.list_offsets(partitions, OffsetSpec::Latest, isolation, QUESTION_MS);
+    let ends = |isolation| admin.list_offsets(partitions, OffsetSpec::Latest, isolation, REQUEST_TIMEOUT_MS);
     let (written, deadline) = (ends(Isolation::ReadUncommitted)?, Deadline::after_ms(MARKERS_MS));
     loop {
         let mut both = ends(Isolation::ReadCommitted)?.into_iter().zip(&written);
@@ -49,7 +49,7 @@ fn wait_for_markers(admin: &AdminClient, partitions: &[TopicPartition]) -> Resul
 pub(super) fn partitions_of(admin: &AdminClient, inputs: &EndingInputs) -> Result<Vec<TopicPartition>, ClientError> {
     let names: Vec<&str> = inputs.given.iter().map(|topic| &**topic).collect();
     let mut partitions = Vec::new();
-    for (name, described) in admin.describe_topics(&names, QUESTION_MS)? {
+    for (name, described) in admin.describe_topics(&names, REQUEST_TIMEOUT_MS)? {
         partitions.extend((0..described?.partitions).map(|partition| TopicPartition::new(&*name, partition)));
     }
     Ok(partitions)
@@ -74,7 +74,7 @@ pub(crate) fn ranges(
     let client = |error: ClientError| failed("listing the end offsets of the inputs", &error);
     let partitions = partitions_of(admin, inputs).map_err(client)?;
     let list = |which| {
-        let listed = admin.list_offsets(&partitions, which, Isolation::ReadCommitted, QUESTION_MS);
+        let listed = admin.list_offsets(&partitions, which, Isolation::ReadCommitted, REQUEST_TIMEOUT_MS);
         let listed = listed.map_err(client)?.into_iter();
         ProcessResult::Ok(
             listed

@@ -21,7 +21,7 @@ use streams_core_client::deadline::Deadline;
 /// The pause between checks.
 const PAUSE: Duration = Duration::from_millis(50);
 /// The timeout of each request, in milliseconds.
-const QUESTION_MS: u64 = 10_000;
+const REQUEST_TIMEOUT_MS: u64 = 10_000;
 
 struct Watch {
     inner: Arc<Inner>,
@@ -158,11 +158,11 @@ impl Watch {
     fn left(&self) -> Result<Left, ClientError> {
         let names: Vec<&str> = self.drained.iter().map(String::as_str).collect();
         let mut own = Vec::new();
-        for (name, described) in self.consumer.metadata(&names, QUESTION_MS)? {
+        for (name, described) in self.consumer.metadata(&names, REQUEST_TIMEOUT_MS)? {
             own.extend((0..described?.partitions).map(|partition| TopicPartition::new(&*name, partition)));
         }
         let asked: Vec<TopicPartition> = self.ends.keys().cloned().chain(own.iter().cloned()).collect();
-        let committed = self.consumer.committed(&asked, QUESTION_MS)?;
+        let committed = self.consumer.committed(&asked, REQUEST_TIMEOUT_MS)?;
         let metadata = committed
             .iter()
             .filter_map(|(partition, committed)| Some((&*partition.topic, &*committed.as_ref()?.metadata)));
@@ -172,9 +172,9 @@ impl Watch {
             .into_iter()
             .filter_map(|(partition, committed)| Some((partition, committed?.offset)))
             .collect();
-        let written = self
-            .consumer
-            .list_offsets(&own, OffsetSpec::Latest, Isolation::ReadUncommitted, QUESTION_MS)?;
+        let written =
+            self.consumer
+                .list_offsets(&own, OffsetSpec::Latest, Isolation::ReadUncommitted, REQUEST_TIMEOUT_MS)?;
         let given = self.ends.iter().map(|(partition, end)| (partition.clone(), *end));
         let own = written
             .into_iter()

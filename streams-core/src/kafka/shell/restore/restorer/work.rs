@@ -184,7 +184,7 @@ impl Worker {
             self.restores.take(item);
         }
         let questions = self.restores.logs_wanted(self.clock.now_ms());
-        let logs = (!questions.is_empty()).then(|| logs::look_at(consumer, &questions));
+        let logs = (!questions.is_empty()).then(|| logs::check_logs(consumer, &questions));
         let is_any_remade = logs.is_some_and(|logs| self.restores.logs_known(&logs, self.clock.now_ms()));
         let (now_ms, wanted) = (self.clock.now_ms(), Arc::clone(&self.wanted));
         let ended = self.restores.round(
@@ -198,7 +198,7 @@ impl Worker {
             self.board.progress.set(task, progress);
         }
         self.board.set_stores(self.restores.stores().collect());
-        self.tell();
+        self.notify();
         for ended in ended {
             self.end(ended);
         }
@@ -209,7 +209,7 @@ impl Worker {
         }
     }
 
-    fn tell(&mut self) {
+    fn notify(&mut self) {
         for event in self.restores.take_events() {
             if let Some(listener) = &self.listeners.standbys {
                 tell_standby_event(&**listener, &event);
@@ -236,7 +236,7 @@ impl Worker {
 
     fn fail_all(&mut self, failure: &CallFailure) {
         let ended = self.restores.fail_all(failure);
-        self.tell();
+        self.notify();
         for ended in ended {
             self.end(ended);
         }

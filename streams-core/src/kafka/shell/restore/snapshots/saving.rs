@@ -15,7 +15,7 @@ use crate::query::QueryRegistry;
 use crate::snapshots::{TaskSnapshot, Transfer};
 
 /// How often the thread checks whether a snapshot is due.
-const LOOK: Duration = Duration::from_millis(100);
+const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A task's last saved snapshot.
 struct Saved {
@@ -33,7 +33,7 @@ impl Snapshots {
             let mut saved: BTreeMap<TaskId, Saved> = BTreeMap::new();
             let mut next_ms = clock.now_ms().saturating_add(interval_ms);
             while !stop.load(Relaxed) && this.strong_count() > 0 {
-                std::thread::park_timeout(LOOK);
+                std::thread::park_timeout(CHECK_INTERVAL);
                 if clock.now_ms() < next_ms {
                     continue;
                 }

@@ -15,7 +15,7 @@ use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::{GroupTarget, committed_offsets, offsets_so_far};
-use crate::kafka::shell::cluster::{Cluster, QUESTION_MS, failure_of};
+use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::membership::MembershipError;
 use crate::runtime::{
@@ -245,7 +245,7 @@ impl Auditor {
             names.extend(sub.source_topics.keys().chain(changelogs).map(ToString::to_string));
         }
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let described = cluster.admin().describe_topics(&names, QUESTION_MS);
+        let described = cluster.admin().describe_topics(&names, REQUEST_TIMEOUT_MS);
         let mut topics = BTreeMap::new();
         for (name, topic) in described.map_err(|error| failure_of(&error))? {
             match topic {

@@ -5,7 +5,7 @@ use crate::codec::offset_copy::topic_name;
 use crate::config::StreamsConfig;
 use crate::kafka::admin::{AdminClient, TopicOperation, TopicSpec};
 use crate::kafka::errors::{ClientError, ClientErrorKind};
-use crate::kafka::shell::cluster::{QUESTION_MS, failure_of};
+use crate::kafka::shell::cluster::{REQUEST_TIMEOUT_MS, failure_of};
 use crate::runtime::{CallFailure, FailureClass};
 
 /// Bounds the part of the topic that is not compacted, which a recovery must read.
@@ -17,7 +17,7 @@ const TIMESTAMP_TYPE: &str = "message.timestamp.type";
 pub(super) fn prepare(admin: &AdminClient, config: &StreamsConfig) -> Result<Result<[u8; 16], String>, CallFailure> {
     let name = topic_name(&config.application_id);
     match find_or_create(admin, config, &name) {
-        Ok(Some(id)) => match admin.forbidden(TopicOperation::Write, &[&name], QUESTION_MS) {
+        Ok(Some(id)) => match admin.forbidden(TopicOperation::Write, &[&name], REQUEST_TIMEOUT_MS) {
             Ok(forbidden) if forbidden.is_empty() => Ok(Ok(id)),
             Ok(_) => Ok(Err(format!("grant Write on topic {name}"))),
             Err(error) => classify(&error),
@@ -36,7 +36,7 @@ fn classify<T>(error: &ClientError) -> Result<Result<T, String>, CallFailure> {
 }
 
 fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Result<Option<[u8; 16]>, ClientError> {
-    let find = || match admin.describe_topics(&[name], QUESTION_MS)?.pop() {
+    let find = || match admin.describe_topics(&[name], REQUEST_TIMEOUT_MS)?.pop() {
         Some((_, Err(error))) if error.kind != ClientErrorKind::UnknownTopic => Err(error),
         found => Ok(found.and_then(|(_, topic)| Some(topic.ok()?.topic_id))),
     };
@@ -57,7 +57,7 @@ fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Re
         replication_factor: config.replication_factor,
         configs: configs.into_iter().collect(),
     };
-    match admin.create_topics(&[spec], QUESTION_MS)?.pop() {
+    match admin.create_topics(&[spec], REQUEST_TIMEOUT_MS)?.pop() {
         Some((_, Err(error))) if error.kind != ClientErrorKind::TopicExists => Err(error),
         _ => find(),
     }

@@ -4,7 +4,7 @@ use std::sync::Mutex;
 
 use crate::config::ProcessingOrder;
 use crate::inspect::doctor::InputNeeds;
-use crate::kafka::shell::cluster::{Cluster, QUESTION_MS};
+use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS};
 use crate::kafka::shell::sync::lock;
 use crate::topology::{Topology, TopologyPlan};
 
@@ -21,7 +21,7 @@ impl InputCheck {
         let inputs = std::mem::take(&mut *lock(&self.0));
         for input in inputs {
             let topic = &input.topic;
-            match cluster.admin().describe_configs(topic, QUESTION_MS) {
+            match cluster.admin().describe_configs(topic, REQUEST_TIMEOUT_MS) {
                 Ok(configs) => {
                     for finding in input.findings(|key| configs.get(key)?.value.as_deref()) {
                         tracing::warn!(topic, "{}; {}", finding.reason, finding.remedy);

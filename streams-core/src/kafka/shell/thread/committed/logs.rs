@@ -7,7 +7,7 @@ use crate::config::StreamsConfig;
 use crate::fetch::FetchedRecord;
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::restore_offsets::RestoreError;
-use crate::kafka::shell::cluster::{Cluster, QUESTION_MS, failure_of};
+use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::runtime::{CallFailure, FailureClass, Logs, Ranges};
 
@@ -47,7 +47,10 @@ impl ClusterLogs<'_> {
     /// Reads the copy. It does not wait for an open transaction, which could be this thread's own.
     fn read_saved_offsets(&mut self) -> Result<SavedOffsets, CallFailure> {
         let at = [TopicPartition::new(topic_name(&self.config.application_id), 0)];
-        let described = self.cluster.admin().describe_topics(&[&at[0].topic], QUESTION_MS);
+        let described = self
+            .cluster
+            .admin()
+            .describe_topics(&[&at[0].topic], REQUEST_TIMEOUT_MS);
         match described.map_err(|error| failure_of(&error))?.pop() {
             Some((_, Ok(_))) => {}
             Some((_, Err(error))) if error.kind.is_transient() => return Err(failure_of(&error)),
@@ -126,7 +129,7 @@ impl Logs for ClusterLogs<'_> {
     }
 
     fn topics(&mut self) -> Result<Vec<(String, i32)>, CallFailure> {
-        let listed = self.cluster.admin().list_topics(QUESTION_MS);
+        let listed = self.cluster.admin().list_topics(REQUEST_TIMEOUT_MS);
         listed.map_err(|error| failure_of(&error))
     }
 }
