@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_9_a_restore_from_zero_goes_on_behind_the_rows_that_are_in_files() {
+    fn rule_2_9_full_restore_resumes_after_rows_in_files() {
         let disk = MemoryDisk::default();
         disk.set_file_bytes(80);
         let mut state = TaskState::on_memory_disk(&disk, "0_0", specs()).unwrap();

@@ -131,10 +131,10 @@ fn valgrind() -> Result<()> {
     let call = test::test_binary_call("broker").args(["--config", runner, "--", "--test-threads=1"]);
     call.args([
         "edge::errors",
-        "edge::consume::an_offset_outside",
+        "edge::consume::bad_offset_and",
         "edge::consume::keys_values",
         "edge::produce::a_second_producer",
-        "edge::produce::a_record_above",
+        "edge::produce::record_over",
         "edge::produce::a_partition_that",
         "invalid::any_number",
     ])

@@ -422,7 +422,7 @@ mod tests {
     }
 
     #[test]
-    fn the_table_of_the_exactly_once_protocol() {
+    fn classifies_exactly_once_errors() {
         for (error, reaction) in [
             (error(code::FENCED, true, false, false), RecoveryAction::ReplaceProducer),
             (
@@ -486,7 +486,7 @@ mod tests {
     /// Covers the errors that Kafka marks as retriable (`org.apache.kafka.common.protocol.Errors`) and that these
     /// requests can return, and librdkafka's errors for unreachable brokers.
     #[test]
-    fn what_passes_by_itself_is_asked_again() {
+    fn transient_errors_are_retried() {
         let brokers = [
             5, 6, 7, 9, 13, 14, 15, 16, 19, 20, 41, 51, 56, 72, 74, 75, 78, 83, 88, 89,
         ];
@@ -510,7 +510,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_permission_is_named() {
+    fn error_identifies_missing_permission() {
         let denied = NativeError::new(code::TOPIC_AUTHORIZATION, "Topic authorization failed");
         let text = ClientError::new(CREATE_TOPICS, "app-sums-changelog", denied).to_string();
         assert!(

@@ -231,7 +231,7 @@ mod tests {
     use crate::{HOUR, MINUTE, TimeWindows};
 
     #[test]
-    fn a_row_lives_as_long_as_its_window_is_open_whatever_the_retention() {
+    fn open_window_rows_outlast_retention() {
         let (windows, time) = (TimeWindows::of(HOUR).grace(5 * MINUTE), 100 * 3_600_000);
         let live_from = |retention_ms| live_from_ms(windows.closing(), windows.size_ms(), retention_ms, time);
         assert_eq!(live_from(65 * 60_000), time - 65 * 60_000);

@@ -12,7 +12,7 @@ use streams_dsl::{
 use crate::common::{cached, longs, pipe, start, start_with};
 
 #[test]
-fn cached_and_uncached_aggregates_end_equal() {
+fn cached_and_uncached_aggregates_have_equal_final_rows() {
     let builder = StreamsBuilder::new();
     builder
         .stream::<String, i64>("in")
@@ -38,7 +38,7 @@ fn cached_and_uncached_aggregates_end_equal() {
 }
 
 #[test]
-fn a_failing_function_leaves_the_row_as_it_was_and_ends_the_record_at_its_step() {
+fn failing_function_keeps_the_row_and_stops_the_record() {
     for options in [DriverOptions::default(), cached()] {
         let builder = StreamsBuilder::new();
         let sums = builder.stream::<String, i64>("in").group_by_key().aggregate(
@@ -90,7 +90,7 @@ fn null_values_count_in_windows_and_are_dropped_without() {
 }
 
 #[test]
-fn rule_9_rows_of_open_windows_outlive_a_jump_of_time_and_rows_of_closed_ones_go() {
+fn rule_9_time_jump_expires_only_closed_windows() {
     let builder = StreamsBuilder::new();
     let windows = TimeWindows::of(100 * MILLISECOND).grace(1_000_000 * MILLISECOND);
     builder

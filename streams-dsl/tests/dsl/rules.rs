@@ -66,7 +66,7 @@ impl DefaultSerde for Rough {
 }
 
 #[test]
-fn rule_3_9_the_test_driver_shows_what_a_serde_loses_as_an_eviction_does() {
+fn rule_3_9_test_driver_exposes_lossy_serde() {
     let sums = |options: DriverOptions| {
         let builder = StreamsBuilder::new();
         let grouped = builder.stream::<String, i64>("in").group_by_key();
@@ -139,7 +139,7 @@ fn rule_3_10_a_join_of_streams_keeps_every_record_with_the_cache_on() {
 }
 
 #[test]
-fn rule_3_10_subscriptions_and_what_suppress_lets_go_are_not_cached() {
+fn rule_3_10_subscriptions_and_suppress_output_are_not_cached() {
     let builder = StreamsBuilder::new();
     let table = |name: &str| {
         builder.table_with::<String, i64>(name, Consumed::default(), Materialized::named(name).caching(false))
@@ -158,7 +158,7 @@ fn rule_3_10_subscriptions_and_what_suppress_lets_go_are_not_cached() {
 }
 
 #[test]
-fn rule_3_10_a_merge_finds_cached_sessions_and_tells_the_tombstone_first() {
+fn rule_3_10_merging_cached_sessions_emits_tombstone_first() {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, i64>("in").group_by_key();
     let sessions = grouped.windowed_by(SessionWindows::of(SECOND).grace(HOUR));
@@ -246,7 +246,7 @@ impl FixedKeyProcessor<String, i64, i64> for Flaky {
 }
 
 #[test]
-fn rule_4_6_a_resumed_failure_of_a_punctuation_keeps_its_schedule_and_what_it_did() {
+fn rule_4_6_skipped_punctuation_failure_keeps_schedule_and_effects() {
     let times = Arc::new(AtomicU32::new(0));
     let counted = Arc::clone(&times);
     let builder = StreamsBuilder::new();

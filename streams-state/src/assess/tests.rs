@@ -35,7 +35,7 @@ fn rule_2_1_the_end_at_the_position_is_current() {
 }
 
 #[test]
-fn rule_2_1_our_own_marker_behind_the_position_is_current() {
+fn rule_2_1_store_followed_by_own_marker_is_current() {
     assert_eq!(
         assess(Some(&at(10, true)), &log(0, 11, Cleanup::Compact), NOW),
         Verdict::Current
@@ -106,7 +106,7 @@ fn rule_2_4a_an_idle_delete_policy_changelog_that_was_emptied_is_current_or_kept
 }
 
 #[test]
-fn rule_2_4b_an_old_store_that_is_not_current_is_restored_from_zero() {
+fn rule_2_4b_old_outdated_store_is_rebuilt() {
     let old = StoreMetadata {
         applied_at_ms: NOW - DAY / 2 - 1,
         ..at(10, false)
@@ -146,7 +146,7 @@ fn rule_2_4b_a_trimmed_changelog_keeps_rows_that_no_record_could_bring_back() {
 }
 
 #[test]
-fn rule_2_4_a_compacted_changelog_that_begins_above_the_position_is_restored_from_zero() {
+fn rule_2_4_compacted_log_starting_past_position_forces_full_restore() {
     let verdict = assess(Some(&at(10, false)), &log(11, 20, Cleanup::Compact), NOW);
     assert_eq!(
         verdict,
@@ -216,7 +216,7 @@ fn rule_2_5_a_higher_committed_offset_is_normal() {
 }
 
 #[test]
-fn rule_2_4b_old_sessions_and_tables_do_not_go_on_with_a_trimmed_changelog() {
+fn rule_2_4b_old_sessions_and_tables_do_not_resume_on_trimmed_changelog() {
     let (sessions, table) = (StoreSpec::session("sessions", DAY).kind, StoreKind::KeyValue);
     let is_emptied = |store, age_ms, log_start| {
         let known = StoreMetadata {
@@ -239,7 +239,7 @@ fn rule_2_4b_old_sessions_and_tables_do_not_go_on_with_a_trimmed_changelog() {
 }
 
 #[test]
-fn rule_2_3_a_copy_that_is_ahead_of_the_committed_offset_is_restored_from_zero() {
+fn rule_2_3_store_ahead_of_committed_offset_is_rebuilt() {
     let facts = |log_start| ChangelogFacts {
         source_topic_committed: Some(30),
         ..log(log_start, 100, Cleanup::Compact)

@@ -49,7 +49,7 @@ fn contents(folder: &Path) -> BTreeSet<(PathBuf, Vec<u8>)> {
 }
 
 #[test]
-fn rule_6_4_a_second_process_is_refused_and_told_who_has_the_directory() {
+fn rule_6_4_second_process_is_rejected_with_directory_owner() {
     let place = Place::new();
     let first = place.open().unwrap();
     let error = place.open().unwrap_err();
@@ -88,7 +88,7 @@ fn rule_5_5_a_java_application_directory_is_refused_untouched() {
 }
 
 #[test]
-fn rule_5_5_java_files_of_the_same_application_are_left_alone() {
+fn rule_5_5_java_state_files_are_untouched() {
     let place = Place::new();
     let java = place.root.path().join("state/billing");
     fs::create_dir_all(java.join("0_0/rocksdb/counts")).unwrap();
@@ -159,7 +159,7 @@ fn rule_6_1_identity_and_members_are_kept_over_a_restart() {
 }
 
 #[test]
-fn rule_6_1_a_copied_directory_gets_an_identity_of_its_own_and_says_so() {
+fn rule_6_1_copied_directory_gets_and_reports_new_identity() {
     let place = Place::new();
     let original = place.open().unwrap();
     let member = original.member_id(0).unwrap();
@@ -244,7 +244,7 @@ fn rule_6_2_no_member_is_surplus_while_the_thread_count_stays_or_grows() {
 }
 
 #[test]
-fn rule_6_1_every_process_of_a_baked_image_gets_an_identity_of_its_own() {
+fn rule_6_1_processes_from_one_image_get_distinct_identities() {
     let image = Place::new();
     let baked = image.open().unwrap();
     let mut members = BTreeSet::from([baked.member_id(1).unwrap()]);
@@ -298,7 +298,7 @@ fn rule_6_5_a_lost_directory_is_a_new_process() {
 }
 
 #[test]
-fn rule_6_1_a_renewed_member_has_an_id_of_its_own_and_the_one_before_is_told_to_leave() {
+fn rule_6_1_renewed_member_gets_new_id_and_old_one_leaves() {
     let place = Place::new();
     let first = place.open().unwrap().renew_member_id(1).unwrap();
     assert_eq!(first.1, None);

@@ -134,7 +134,7 @@ proptest! {
 }
 
 #[test]
-fn rule_2_9_a_restore_goes_on_behind_its_last_file_and_not_from_the_start() {
+fn rule_2_9_restore_resumes_after_its_last_file() {
     let root = tempfile::tempdir().unwrap();
     let (mut state, id) = open(root.path(), 10_000);
     state.begin_full_restore(id).unwrap();
@@ -154,7 +154,7 @@ fn rule_2_9_a_restore_goes_on_behind_its_last_file_and_not_from_the_start() {
 
 /// Writes too few rows for a file, then deletes one.
 #[test]
-fn rule_2_9_a_restore_that_ends_early_in_an_orderly_way_loses_nothing_of_what_it_has_read() {
+fn rule_2_9_cleanly_stopped_restore_keeps_its_progress() {
     let root = tempfile::tempdir().unwrap();
     let (mut state, id) = open(root.path(), 1 << 20);
     state.keep_full_restore(id).unwrap();
@@ -255,7 +255,7 @@ fn rule_2_9_windows_that_are_over_are_not_restored() {
 /// A file that is being compacted survives when the others are dropped. Here one survives because it extends beyond
 /// every range.
 #[test]
-fn rule_2_9_no_deleted_row_comes_back_when_the_files_of_an_emptied_store_are_dropped() {
+fn rule_2_9_dropping_files_of_cleared_store_revives_no_row() {
     let (large, far) = (vec![7; 5_000], [0xff; 65]);
     for has_a_row in [true, false] {
         let root = tempfile::tempdir().unwrap();

@@ -142,7 +142,7 @@ fn a_task_half_on_disk_half_in_memory_conforms() {
 }
 
 #[test]
-fn rule_2_6_an_in_memory_store_beside_rocksdb_forgets_its_position_with_its_rows() {
+fn rule_2_6_in_memory_store_loses_position_with_its_rows() {
     let home = Home::new();
     let specs = || vec![StoreSpec::key_value("disk"), StoreSpec::key_value("memory").in_memory()];
     let mut state = home.try_open(specs()).unwrap();
@@ -245,7 +245,7 @@ fn a_half_removed_database_is_put_aside_and_counted() {
 }
 
 #[test]
-fn damaged_and_missing_files_are_put_aside() {
+fn damaged_or_incomplete_store_is_moved_aside() {
     for damage in ["manifest", "sst"] {
         let home = Home::new();
         let mut state = home.open();

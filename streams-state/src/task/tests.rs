@@ -152,7 +152,7 @@ fn impossible_specs_are_refused() {
 }
 
 #[test]
-fn rule_8_a_reader_on_another_thread_sees_whole_commits_only() {
+fn rule_8_concurrent_reader_sees_only_complete_commits() {
     let mut state = TaskState::in_memory("0_0", vec![StoreSpec::key_value("a"), StoreSpec::key_value("b")]).unwrap();
     let (a, b) = (state.store_id("a").unwrap(), state.store_id("b").unwrap());
     let reader = state.reader();

@@ -67,7 +67,7 @@ fn counts_from_nothing(app: &Local, streams: &KafkaStreams) {
 }
 
 #[test]
-fn rule_2_4c_a_restore_whose_changelog_is_made_again_does_not_wait_for_the_old_end() {
+fn rule_2_4c_restore_of_recreated_changelog_does_not_await_old_end() {
     let app = with_changelog("remade-in-restore");
     let (streams, _producer) = held(&app);
     remake(&app.changelog("c"));
@@ -75,7 +75,7 @@ fn rule_2_4c_a_restore_whose_changelog_is_made_again_does_not_wait_for_the_old_e
 }
 
 #[test]
-fn rule_2_4c_a_restore_that_has_read_rows_of_a_changelog_that_is_made_again_does_not_go_on_without_them() {
+fn rule_2_4c_partial_restore_does_not_continue_on_recreated_changelog() {
     let app = with_changelog("remade-behind-rows");
     let first = app.start_running();
     app.produce("in", &[("a", Some("x"), 1)]);
@@ -89,7 +89,7 @@ fn rule_2_4c_a_restore_that_has_read_rows_of_a_changelog_that_is_made_again_does
 }
 
 #[test]
-fn rule_2_4a_a_restore_whose_changelog_is_trimmed_goes_on_at_its_new_start() {
+fn rule_2_4a_restore_resumes_at_start_of_trimmed_changelog() {
     let app = with_changelog("trimmed-in-restore");
     let (streams, producer) = held(&app);
     let admin = AdminClient::new(client(&[])).unwrap();

@@ -79,7 +79,7 @@ fn pairs(pairs: &[(&str, &str)]) -> Vec<(String, String)> {
 
 /// With a `delete.retention.ms` of one millisecond every lagging store is too old; with one day none is.
 #[test]
-fn rule_2_4b_a_row_of_a_global_table_deleted_while_the_instance_was_away_is_gone() {
+fn rule_2_4b_global_row_deleted_during_downtime_is_removed() {
     for (name, retention) in [("global-old", "1"), ("global-young", "86400000")] {
         let app = Application::new(
             name,
@@ -100,7 +100,7 @@ fn rule_2_4b_a_row_of_a_global_table_deleted_while_the_instance_was_away_is_gone
 }
 
 #[test]
-fn rule_2_4c_a_global_topic_made_anew_is_refused_and_named() {
+fn rule_2_4c_recreated_global_topic_is_rejected_and_reported() {
     let app = Application::new("global-remade", &[("cleanup.policy", "compact")]);
     assert_eq!(app.prices_of(&["a"], 1), pairs(&[("a", "old")]));
     broker().topics().delete(&app.prices).unwrap();
@@ -121,7 +121,7 @@ fn rule_2_4c_a_global_topic_made_anew_is_refused_and_named() {
 }
 
 #[test]
-fn rule_2_4c_a_global_topic_made_anew_while_the_instance_runs_stops_it_and_is_named() {
+fn rule_2_4c_recreated_global_topic_stops_running_instance() {
     let mut app = Application::new("global-remade-running", &[]);
     // Empty, so that the consumer's offset is also valid in the new topic and causes no error.
     app.prices = topic("global-remade-running-empty", 1);

@@ -256,7 +256,7 @@ fn a_member_that_crashed_and_came_back_with_its_id_goes_on_at_once() {
 }
 
 #[test]
-fn a_surplus_member_can_be_removed_without_its_session_time_out() {
+fn stale_member_is_removed_before_session_timeout() {
     let (app, input) = (unique("surplus"), topic("in", 2));
     let mut thread = Thread::join(config(&app, "m2", sums(&app, &input)));
     thread.until_tasks(2);
@@ -299,7 +299,7 @@ fn a_changed_topology_is_refused_with_what_differs() {
 }
 
 #[test]
-fn a_missing_source_topic_is_named_and_its_tasks_come_when_it_exists() {
+fn missing_source_topic_is_reported_then_assigned_once_created() {
     let (app, input) = (unique("missing"), unique("late-topic"));
     let mut thread = Thread::join(config(&app, "m1", sums(&app, &input)));
     thread.until("the missing topic", |thread| {
@@ -382,7 +382,7 @@ fn an_offset_commit_is_fenced_by_the_member_epoch() {
 
 /// As the stream thread commits: on the membership's own connection, between its heartbeats.
 #[test]
-fn rule_7_offsets_are_committed_on_the_groups_connection_and_a_member_that_joined_anew_is_not_heard_any_more() {
+fn rule_7_group_connection_commits_offsets_and_rejects_old_member() {
     let (app, input) = (unique("commit-own"), topic("in", 1));
     let mut thread = Thread::join(config(&app, "m1", sums(&app, &input)));
     thread.until_tasks(1);

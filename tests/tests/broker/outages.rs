@@ -85,7 +85,7 @@ fn commits(streams: &KafkaStreams) -> u64 {
 /// Heavy load has the same effect on a broker, which can then return NOT_COORDINATOR for 30 s.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn a_broker_that_stands_still_for_longer_than_a_transaction_may_ends_no_application() {
+fn survives_broker_stall_beyond_transaction_timeout() {
     on_own_broker(|kafka| {
         let app = counting(kafka, "standing-still");
         let streams = app.start_running();
@@ -127,7 +127,7 @@ fn a_broker_that_stands_still_for_longer_than_a_transaction_may_ends_no_applicat
 /// librdkafka abort the process.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn rule_1_7_a_broker_that_stands_still_in_the_middle_of_a_commit_ends_no_process() {
+fn rule_1_7_survives_broker_stall_during_commit() {
     on_own_broker(|kafka| {
         let proxy = Proxy::start(kafka.bootstrap());
         let app = counting(kafka, "in-a-commit").with("bootstrap.servers", &proxy.address());
@@ -155,7 +155,7 @@ fn rule_1_7_a_broker_that_stands_still_in_the_middle_of_a_commit_ends_no_process
 
 /// The broker commits immediately but responds late: just before the client times out, just after, and long after.
 #[test]
-fn rule_1_7_an_answer_to_a_commit_that_comes_late_ends_no_process() {
+fn rule_1_7_survives_late_commit_response() {
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting(streams_tests::broker(), "late-answers").with("bootstrap.servers", &proxy.address());
     let streams = app.start_running();

@@ -103,18 +103,18 @@ fn play(key: i16, case: &str) {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn whatever_a_coordinator_answers_to_the_end_of_a_transaction_the_output_is_exact() {
+fn output_is_exact_after_coordinator_errors_for_end_txn() {
     play(END_TXN, "refused-ends");
 }
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn whatever_a_coordinator_answers_to_offsets_of_a_transaction_the_output_is_exact() {
+fn output_is_exact_after_coordinator_errors_for_offsets() {
     play(ADD_OFFSETS_TO_TXN, "refused-offsets");
 }
 
 #[test]
-fn whatever_a_group_answers_to_offsets_of_a_transaction_the_output_is_exact() {
+fn output_is_exact_after_group_errors_for_offsets() {
     const TXN_OFFSET_COMMIT: i16 = 28;
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting(&proxy, "refused-by-group");

@@ -70,7 +70,7 @@ fn key(number: i64) -> String {
 /// `STREAMS_RESTORE_KEYS` (default a million) keys, some of them overwritten and some deleted.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn rule_2_9_a_million_keys_restored_from_zero_have_their_last_counts() {
+fn rule_2_9_full_restore_of_a_million_keys_has_latest_counts() {
     let keys: i64 = std::env::var("STREAMS_RESTORE_KEYS").map_or(1_000_000, |text| text.parse().unwrap());
     let (id, input, output) = (
         unique("restore-bulk"),

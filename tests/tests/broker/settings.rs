@@ -6,7 +6,7 @@ use streams_testkit::NewRecord;
 use streams_tests::local::{LIMIT, Local, stop, wait_error};
 
 #[test]
-fn a_transaction_timeout_above_the_brokers_maximum_stops_the_application_and_names_both_settings() {
+fn excessive_transaction_timeout_stops_with_both_settings() {
     let app = Local::new("long-transactions", &[("in", 1), ("out", 1)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     })

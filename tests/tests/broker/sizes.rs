@@ -61,7 +61,7 @@ const fn batch_of(value: usize) -> usize {
 }
 
 #[test]
-fn rule_4_4_a_broker_takes_what_is_as_large_as_its_limit_and_the_next_byte_is_refused_before_it_is_sent() {
+fn rule_4_4_size_check_matches_broker_limit_exactly() {
     let app = copying("exact-size", batch_of(5_000), copy);
     produce(&app, [5_000, 5_001, 5_000]);
     let streams = start_resuming(&app);
@@ -74,7 +74,7 @@ fn rule_4_4_a_broker_takes_what_is_as_large_as_its_limit_and_the_next_byte_is_re
 
 /// librdkafka builds batches of up to a million bytes for every topic, and does not split a rejected one.
 #[test]
-fn rule_4_4_small_records_go_to_a_topic_of_small_batches_in_batches_that_it_takes() {
+fn rule_4_4_batches_fit_a_small_topic_limit() {
     let app = copying("small-batches", 4_000, copy);
     produce(&app, (0..5_000).map(|_| 100));
     let streams = app.start_running();
@@ -85,7 +85,7 @@ fn rule_4_4_small_records_go_to_a_topic_of_small_batches_in_batches_that_it_take
 }
 
 #[test]
-fn rule_4_4_a_limit_that_shrinks_while_the_application_runs_is_learned_by_the_refusal() {
+fn rule_4_4_lowered_limit_is_learned_from_rejection() {
     let app = copying("shrinking", 1_000_000, copy);
     produce(&app, [2_000]);
     let streams = start_resuming(&app);

@@ -85,7 +85,7 @@ fn a_source_topic_that_is_made_in_time_is_read() {
 }
 
 #[test]
-fn an_input_that_is_deleted_while_the_application_runs_is_named() {
+fn input_deleted_while_running_is_reported() {
     let app = join("vanishing", 1, 1);
     let streams = app.start_running();
     app.produce("R", &[("a", Some("y"), 1)]);
@@ -158,7 +158,7 @@ pub(crate) fn grow(topic: &str, partitions: usize) {
 
 /// The changelog keeps its original partition count, so its keys are placed by the old count.
 #[test]
-fn an_input_of_a_store_that_grows_while_the_application_runs_is_named_with_both_counts() {
+fn grown_stateful_input_is_reported_with_both_counts() {
     let app = Local::new("growing", &[("in", 2), ("out", 1)], |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.group_by_key().count("c").to_stream().to(names.of("out"));
@@ -176,7 +176,7 @@ fn an_input_of_a_store_that_grows_while_the_application_runs_is_named_with_both_
 }
 
 #[test]
-fn an_input_without_state_that_grows_while_the_application_runs_is_read_whole() {
+fn grown_stateless_input_is_read_completely() {
     let app = Local::new("growing-copy", &[("in", 1), ("out", 1)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     });

@@ -73,7 +73,7 @@ fn without_a_handler_a_failing_record_stops_the_client() {
 }
 
 #[test]
-fn a_replaced_thread_goes_on_where_the_failed_one_was() {
+fn replacement_thread_resumes_at_the_failure() {
     let app = Application::new("uncaught-replace", 1);
     let state = TempDir::new().unwrap();
     let streams = app.instance(&state);
@@ -102,7 +102,7 @@ fn a_replaced_thread_goes_on_where_the_failed_one_was() {
 }
 
 #[test]
-fn rule_4_3_threads_are_not_replaced_for_ever_at_one_record() {
+fn rule_4_3_thread_replacements_per_record_are_bounded() {
     let app = Application::new("uncaught-loop", 1);
     let state = TempDir::new().unwrap();
     let streams = app.instance(&state);

@@ -111,7 +111,7 @@ fn read_plainly(ports: [u16; 3], staleness: &str, done: &AtomicBool) -> Seen {
 }
 
 #[test]
-fn answers_are_committed_whole_and_never_older_while_instances_die_stop_and_come_back() {
+fn results_stay_committed_atomic_and_monotonic_across_restarts() {
     let group = Group::on(standby_broker(), Work::Count, 6).with("producer.transaction.timeout.ms", "3000");
     let ports = ports();
     let start = |at: usize| group.start_serving(NAMES[at], ports[at]);

@@ -129,7 +129,7 @@ fn copy(from: &Path, to: &Path) {
 }
 
 #[test]
-fn rule_6_1_a_given_process_id_resumes_at_once_without_its_volume() {
+fn rule_6_1_configured_process_id_resumes_without_its_volume() {
     let group = Group::new(Work::Count, 2).with("process.id", "pod-7");
     let mut first = group.start("A");
     group.feed(KEYS);

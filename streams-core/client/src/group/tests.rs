@@ -203,7 +203,7 @@ fn fatal(bootstrap: String) -> String {
 }
 
 #[test]
-fn brokers_without_streams_groups_are_named_with_the_remedy() {
+fn missing_streams_group_support_is_explained() {
     let old = Broker::start(|port, asked| match asked.key {
         API_VERSIONS => Some(api_versions(&[(API_VERSIONS, 4), (FIND_COORDINATOR, 6)], None)),
         _ => Some(coordinator(port, 0)),

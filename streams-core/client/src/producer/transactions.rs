@@ -309,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_7_a_producer_whose_commit_has_an_unknown_end_is_asked_for_nothing_more() {
+    fn rule_1_7_producer_is_not_used_after_unknown_outcome() {
         let producer = producer();
         let timed_out = NativeError {
             retriable: true,

@@ -1,7 +1,7 @@
 use super::*;
 
 #[test]
-fn a_refusal_for_want_of_a_permission_names_it() {
+fn authorization_error_identifies_the_permission() {
     for (code, permission) in [
         ("TOPIC_AUTHORIZATION_FAILED", "Describe, Read and Write on the topic"),
         ("GROUP_AUTHORIZATION_FAILED", "Read on the consumer group"),

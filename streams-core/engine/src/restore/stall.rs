@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rule_5_1_a_restore_that_waits_is_told_of_once() {
+    fn rule_5_1_blocked_restore_is_reported_once() {
         let mut standstill = StallDetector::since(0);
         let news: Vec<_> = (0..60).filter_map(|second| standstill.look(second * 1_000)).collect();
         assert_eq!(news, [StallEvent::Waits]);
@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_5_2_a_restore_that_stands_for_15_minutes_hangs_until_it_moves() {
+    fn rule_5_2_restore_stalled_for_15_minutes_counts_as_hanging() {
         let mut standstill = StallDetector::since(0);
         let minutes = |range: std::ops::Range<i64>| range.map(|minute| minute * 60_000);
         let news: Vec<_> = minutes(0..15).filter_map(|now_ms| standstill.look(now_ms)).collect();

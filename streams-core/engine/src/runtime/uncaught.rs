@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_4_3_a_stored_row_that_can_not_be_read_is_not_tried_for_ever() {
+    fn rule_4_3_unreadable_row_has_bounded_retries() {
         let unreadable = || {
             Box::new(Error::TaskCorrupted {
                 task: TaskId::new(0, 0),
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_4_3_a_punctuator_that_always_fails_is_not_tried_for_ever() {
+    fn rule_4_3_failing_punctuator_has_bounded_retries() {
         let unwritable = |time_ms| {
             Box::new(Error::Serialize {
                 what: "value",
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_4_3_a_failure_that_comes_back_after_an_hour_is_no_loop() {
+    fn rule_4_3_failure_recurring_after_an_hour_is_not_a_loop() {
         let mut log = FailureLog::default();
         for hour in 0..50 {
             pause(&log.react(1, failure_at(17), ReplaceThread, hour * 3_600_000));

@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn the_entry_longest_unused_goes_first() {
+    fn evicts_least_recently_used_first() {
         let mut cache = Cache::default();
         for key in b"abc" {
             cache.insert(&[*key], Held::Value(1, 0), 8);

@@ -64,7 +64,7 @@ fn keys(store: &KeyValueStore<String, i64>, cx: &mut TaskContext, direction: Dir
 }
 
 #[test]
-fn rule_3_4_a_scan_sees_what_is_still_in_the_cache_in_key_order() {
+fn rule_3_4_scan_sees_cached_rows_in_key_order() {
     for cache_bytes in [0, 1 << 20] {
         let (store, mut cx) = store(cache_bytes);
         for (key, value) in [("b", Some(2)), ("a", Some(1)), ("c", Some(3)), ("b", None)] {
@@ -86,7 +86,7 @@ fn rule_3_4_a_scan_sees_what_is_still_in_the_cache_in_key_order() {
 }
 
 #[test]
-fn rule_3_5_writes_made_while_a_list_is_read_do_not_show_in_it() {
+fn rule_3_5_scan_does_not_see_later_writes() {
     for cache_bytes in [0, 1 << 20] {
         let (store, mut cx) = store(cache_bytes);
         put(&store, &mut cx, "a", Some(1));
@@ -246,7 +246,7 @@ fn rule_3_3_a_node_downstream_of_a_flush_may_read_and_write_the_same_store() {
 }
 
 #[test]
-fn rule_3_4_a_scan_downstream_of_a_flush_sees_the_entries_whose_turn_has_not_come() {
+fn rule_3_4_scan_during_flush_sees_unflushed_entries() {
     let seen: Rc<RefCell<Vec<Vec<(String, i64)>>>> = Rc::default();
     let note = Rc::clone(&seen);
     let act = move |store: &KeyValueStore<String, i64>, cx: &mut TaskContext, _: &str| {
@@ -267,7 +267,7 @@ fn rule_3_4_a_scan_downstream_of_a_flush_sees_the_entries_whose_turn_has_not_com
 }
 
 #[test]
-fn rule_3_6_the_old_value_is_the_one_flushed_last_and_a_row_that_came_and_went_is_not_told() {
+fn rule_3_6_old_value_is_last_flushed_and_transient_rows_emit_nothing() {
     let ((store, mut cx), downstream) = listened(|_, _, _| {}, true);
     for value in [Some(1), Some(2)] {
         put(&store, &mut cx, "a", value);
@@ -335,7 +335,7 @@ fn rule_3_8_and_9_a_cache_of_any_size_ends_with_the_same_rows() {
 }
 
 #[test]
-fn rule_3_2_rows_are_told_apart_by_the_bytes_of_their_keys() {
+fn rule_3_2_keys_are_compared_as_bytes() {
     for cache_bytes in [0, 1 << 20] {
         let (_, mut cx) = store(0);
         let builder = builder(&cx, cache_bytes, None);

@@ -242,7 +242,7 @@ fn summing(builder: &StreamsBuilder) {
 }
 
 #[test]
-fn rule_3_1_an_update_of_a_processor_that_fails_leaves_what_earlier_records_put_into_the_cache() {
+fn rule_3_1_failed_processor_update_keeps_cached_row() {
     for failing in 13..=15 {
         let mut driver = driver(summing, going_on(), 1 << 20).unwrap();
         pipe_together(&mut driver, &[1, 2, failing, 20]).unwrap();

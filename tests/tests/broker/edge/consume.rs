@@ -8,7 +8,7 @@ use streams_testkit::NewRecord;
 use super::*;
 
 #[test]
-fn the_end_mark_comes_behind_the_records_and_past_the_transaction_marker() {
+fn eof_follows_records_and_transaction_marker() {
     let topic = topic("edge-eof", 1, &[]);
     let mut producer = transactional(&topic);
     commit_numbers(&mut producer, &topic, 0, 0..10);
@@ -33,7 +33,7 @@ fn the_end_mark_comes_behind_the_records_and_past_the_transaction_marker() {
 }
 
 #[test]
-fn what_was_fetched_for_an_older_assignment_is_never_handed_out() {
+fn fetches_of_an_old_assignment_are_discarded() {
     let topic = topic("edge-incarnation", 2, &[]);
     for partition in 0..2 {
         let records = (0..20_000).map(|n| NewRecord::new("k", n.to_string()).partition(partition));
@@ -133,7 +133,7 @@ fn keys_values_timestamps_and_headers_come_as_they_were_written() {
 }
 
 #[test]
-fn an_offset_outside_the_log_and_an_unknown_topic_are_errors_of_the_partition() {
+fn bad_offset_and_unknown_topic_are_partition_errors() {
     let topic = topic("edge-range", 1, &[]);
     let missing = unique("edge-missing");
     let settings = [("group.id", &*topic), ("topic.metadata.propagation.max.ms", "100")];

@@ -143,7 +143,7 @@ fn a_second_producer_with_the_same_id_fences_the_first() {
 }
 
 #[test]
-fn a_commit_in_the_name_of_an_unknown_member_must_be_aborted() {
+fn commit_by_unknown_member_must_abort() {
     let topic = topic("edge-member", 1, &[]);
     let mut producer = transactional(&topic);
     producer.begin().unwrap();
@@ -181,7 +181,7 @@ fn metadata_above_the_brokers_limit_stops_the_commit() {
 }
 
 #[test]
-fn a_record_above_the_clients_limit_is_refused_at_once_and_nothing_else_is_lost() {
+fn record_over_client_limit_is_rejected_without_other_loss() {
     let topic = topic("edge-large", 1, &[]);
     let mut producer = TransactionalProducer::new(config(&[("message.max.bytes", "2000")])).unwrap();
     let epoch = producer.begin().unwrap();
@@ -201,7 +201,7 @@ fn a_record_above_the_clients_limit_is_refused_at_once_and_nothing_else_is_lost(
 }
 
 #[test]
-fn a_record_above_the_brokers_limit_makes_the_transaction_abortable() {
+fn record_over_broker_limit_is_abortable() {
     let topic = topic("edge-refused", 1, &[("max.message.bytes", "500")]);
     let mut producer = transactional(&topic);
     let epoch = producer.begin().unwrap();
@@ -354,7 +354,7 @@ fn commits_of_100_records_are_timed() {
 /// wrong moment makes librdkafka abort the process. The producer therefore makes no further requests, and a new one
 /// resolves the transaction. The old producers are kept until all responses have arrived.
 #[test]
-fn rule_1_7_a_commit_whose_answer_comes_late_ends_no_process_and_is_settled_by_a_new_producer() {
+fn rule_1_7_new_producer_resolves_commit_with_late_response() {
     const END_TXN: i16 = 26;
     let topic = topic("edge-late", 1, &[]);
     let proxy = Proxy::start(kafka().bootstrap());

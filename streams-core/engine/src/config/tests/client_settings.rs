@@ -60,7 +60,7 @@ fn a_main_consumer_is_as_the_shell_needs_it() {
 }
 
 #[test]
-fn rule_2_7_without_transactions_the_isolation_is_javas_unless_it_is_given_and_changelogs_are_read_committed() {
+fn rule_2_7_isolation_defaults_to_javas_except_for_changelogs() {
     let of = |pairs: &[(&str, &str)], client| with(pairs, client)["isolation.level"].clone();
     let alos = ("processing.guarantee", "at_least_once");
     let given = ("consumer.isolation.level", "read_committed");

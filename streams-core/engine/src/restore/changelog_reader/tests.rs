@@ -113,7 +113,7 @@ fn rule_5_1_a_restore_that_waits_does_not_hold_up_the_others() {
 }
 
 #[test]
-fn rule_5_3_a_restore_ends_where_it_was_told_to_and_not_where_nothing_can_be_read_now() {
+fn rule_5_3_restore_ends_at_target_offset_not_at_eof() {
     let (mut restores, ids) = started(&[5]);
     restores.take(rows(ids[0], 0..2));
     restores.take(eof(ids[0], 2));
@@ -231,7 +231,7 @@ fn the_time_that_is_left_follows_from_the_speed() {
 }
 
 #[test]
-fn rule_5_1_a_transaction_is_blamed_for_a_standstill_only_when_the_broker_says_that_the_log_ends_there() {
+fn rule_5_1_stall_is_blamed_on_transaction_only_if_broker_confirms() {
     let (mut restores, ids) = started(&[5]);
     let told_at = |restores: &mut ChangelogReader, now_ms| {
         assert!(restores.round(now_ms, |_, _| true, || {}).is_empty());

@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_11_what_is_processed_while_a_commit_is_on_its_way_counts_for_the_next_epoch() {
+    fn rule_1_11_work_during_commit_counts_toward_next_epoch() {
         let mut size = EpochSize::default();
         size.processed(80);
         size.timed_out();

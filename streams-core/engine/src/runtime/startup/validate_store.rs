@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_9_an_interrupted_restore_goes_on_where_it_was_and_keeps_its_age() {
+    fn rule_2_9_interrupted_restore_resumes_and_keeps_its_age() {
         let (mut state, id) = interrupted();
         let restore = judged(&mut state, id, &facts(1), BEGUN_MS + 4_000).unwrap();
         assert_eq!((restore.from, restore.to), (40, 100));
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_9_a_restore_interrupted_behind_its_last_record_is_finished() {
+    fn rule_2_9_restore_interrupted_after_last_record_completes() {
         let (mut state, id) = interrupted();
         let at_its_end = ChangelogFacts {
             high_watermark: 40,

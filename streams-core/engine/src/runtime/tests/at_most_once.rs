@@ -361,7 +361,7 @@ fn a_claim_that_nothing_mends_stops_the_thread() {
 /// If the tasks are lost while a claim is in flight, this thread must not process its records, whatever the outcome. An
 /// in-doubt request of the old member must no longer be accepted.
 #[test]
-fn rule_7_tasks_lost_while_a_claim_is_on_its_way_repeat_nothing() {
+fn rule_7_tasks_lost_during_claim_repeat_nothing() {
     for (carried_out, class) in [
         (true, None),
         (true, Some(FailureClass::Unknown)),
@@ -390,7 +390,7 @@ fn rule_7_tasks_lost_while_a_claim_is_on_its_way_repeat_nothing() {
 }
 
 #[test]
-fn rule_7_what_is_claimed_is_processed_before_a_task_is_given_away() {
+fn rule_7_claimed_records_are_processed_before_revocation() {
     let mut world = started(false);
     let claim = run_to_claim(&mut world, 1);
     execute(&mut world, &claim);
@@ -409,7 +409,7 @@ fn rule_7_what_is_claimed_is_processed_before_a_task_is_given_away() {
 }
 
 #[test]
-fn rule_7_a_task_that_is_given_away_waits_for_nothing_with_what_it_has_claimed() {
+fn rule_7_revoked_task_processes_claimed_records_without_waiting() {
     for (records_per_second, idle_ms) in [(Some(10), 0), (None, 60_000)] {
         let mut world = world(&merge(), 0);
         world.broker.create_topic("other", 2);

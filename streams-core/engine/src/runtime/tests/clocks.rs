@@ -20,7 +20,7 @@ fn world() -> World {
 /// The operator drops records older than one it has seen. If its clock were behind its sent output, it would let one
 /// through, and a window that is emitted on close would be emitted again.
 #[test]
-fn rule_7_killed_after_any_effect_no_clock_is_behind_what_was_sent() {
+fn rule_7_clocks_cover_sent_output_after_any_kill() {
     let mut whole = world();
     whole.run_to_end();
     for cut in 0..=whole.effects {

@@ -95,7 +95,7 @@ fn rule_1_7_an_unknown_commit_outcome_needs_no_decision() {
 }
 
 #[test]
-fn a_retriable_failure_is_the_same_call_again() {
+fn retriable_failure_repeats_the_call() {
     for (name, is) in [
         (
             "flush",
@@ -112,7 +112,7 @@ fn a_retriable_failure_is_the_same_call_again() {
 
 /// librdkafka aborts the process if a commit or abort that is still in progress is retried at the wrong moment.
 #[test]
-fn rule_1_7_what_ends_a_transaction_is_asked_for_once_and_settled_by_a_new_producer() {
+fn rule_1_7_commit_and_abort_are_called_only_once() {
     for aborts in [false, true] {
         let mut world = world(true);
         if aborts {
@@ -141,7 +141,7 @@ fn rule_1_7_what_ends_a_transaction_is_asked_for_once_and_settled_by_a_new_produ
 }
 
 #[test]
-fn a_retriable_failure_past_the_transaction_timeout_makes_a_new_producer() {
+fn retries_past_transaction_timeout_replace_the_producer() {
     let mut world = world(false);
     assert!(
         world
@@ -280,7 +280,7 @@ fn rule_4_1_a_failing_record_stops_the_thread_and_commits_nothing_of_its_epoch()
 }
 
 #[test]
-fn a_panic_outside_of_any_guard_is_a_failure_of_the_record_in_hand() {
+fn unguarded_panic_fails_the_current_record() {
     let mut world = World::new(copy(), 0);
     world.feed([("a", 1)]);
     let log = world.broker.log_mut(&crate::TopicPartition::new("in", 1)).unwrap();

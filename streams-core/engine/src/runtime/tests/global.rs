@@ -142,7 +142,7 @@ fn rule_5_6_rows_and_their_position_are_lost_together() {
 }
 
 #[test]
-fn rule_5_6_a_restart_goes_on_behind_what_was_applied() {
+fn rule_5_6_restart_resumes_after_applied_records() {
     let mut world = world();
     assert_eq!(start(&world, 1, 0).unwrap(), rows(&[("a", 1), ("b", 2)]));
     write(&mut world, &[("a", None), ("c", Some(3))]);
@@ -152,7 +152,7 @@ fn rule_5_6_a_restart_goes_on_behind_what_was_applied() {
 }
 
 #[test]
-fn rule_2_4b_a_row_deleted_while_the_instance_was_away_for_long_does_not_stay() {
+fn rule_2_4b_row_deleted_during_long_downtime_is_removed() {
     for (away_ms, restored) in [(11 * HOUR_MS, false), (72 * HOUR_MS, true)] {
         let mut world = world();
         start(&world, 1, 0).unwrap();
@@ -183,7 +183,7 @@ fn rule_2_4b_a_global_store_that_has_seen_everything_stays_however_old() {
 }
 
 #[test]
-fn rule_2_4c_a_global_topic_that_was_made_anew_stops() {
+fn rule_2_4c_stops_if_global_topic_was_recreated() {
     let world = world();
     start(&world, 1, 0).unwrap();
     let error = start(&world, 2, HOUR_MS).unwrap_err();
@@ -214,7 +214,7 @@ fn look(core: &mut GlobalCore, id: u8, end: i64, now_ms: i64) -> ProcessResult {
 }
 
 #[test]
-fn rule_2_4c_a_global_topic_that_is_made_anew_while_it_is_read_stops() {
+fn rule_2_4c_stops_if_global_topic_is_recreated_while_read() {
     let mut core = filling(&world());
     look(&mut core, 1, 2, HOUR_MS).unwrap();
     let text = look(&mut core, 2, 2, 2 * HOUR_MS).unwrap_err().to_string();
@@ -231,7 +231,7 @@ fn rule_2_4d_a_global_topic_that_becomes_shorter_is_filled_up_to_its_new_end() {
 }
 
 #[test]
-fn a_global_topic_that_can_not_be_read_any_more_stops_the_instance() {
+fn unreadable_global_topic_stops_the_instance() {
     for kind in [
         FetchErrorKind::OutOfRange { offset: 7 },
         FetchErrorKind::UnknownTopic,

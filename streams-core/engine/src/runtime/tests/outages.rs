@@ -46,7 +46,7 @@ fn assert_exact(world: &World, what: &str) {
 
 /// From the `first` request on, there is no response for 30 s, and each attempt takes 2 s.
 #[test]
-fn a_coordinator_that_is_away_for_30_s_ends_no_application_whenever_it_goes() {
+fn survives_30_s_coordinator_outage_at_any_step() {
     for guarantee in [ProcessingGuarantee::ExactlyOnceV2, ProcessingGuarantee::AtLeastOnce] {
         for first in 0.. {
             let what = format!("{guarantee:?}, away from question {first} on");
@@ -91,7 +91,7 @@ fn a_coordinator_that_is_away_for_30_s_ends_no_application_whenever_it_goes() {
 
 /// librdkafka loses track of its calls when a late response overlaps the next call. That must not stop the application.
 #[test]
-fn a_client_that_is_out_of_step_is_made_anew_and_nothing_is_lost() {
+fn client_in_wrong_state_is_replaced_without_loss() {
     let steps: [fn(&Effect) -> bool; 3] = [
         |effect| matches!(effect, Effect::BeginTransaction),
         |effect| matches!(effect, Effect::SendOffsets { .. }),
@@ -115,7 +115,7 @@ fn a_client_that_is_out_of_step_is_made_anew_and_nothing_is_lost() {
 }
 
 #[test]
-fn a_client_that_never_comes_into_step_again_ends_the_thread() {
+fn client_stuck_in_wrong_state_stops_the_thread() {
     let mut world = world(ProcessingGuarantee::ExactlyOnceV2);
     let is = |effect: &Effect| matches!(effect, Effect::BeginTransaction);
     let mut tries = 0;

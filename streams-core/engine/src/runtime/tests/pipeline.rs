@@ -204,7 +204,7 @@ fn group() -> GroupIdentity {
 
 /// An in-flight epoch is not applied to a store that may have a new owner.
 #[test]
-fn rule_1_4_tasks_lost_while_a_call_is_on_its_way_are_not_applied_to_and_nothing_is_lost() {
+fn rule_1_4_in_flight_commit_is_not_applied_to_lost_tasks() {
     for (carried_out, class) in [
         (true, None),
         (false, Some(FailureClass::Abortable)),
@@ -289,7 +289,7 @@ fn run_to_call(world: &mut World, cut: usize, held: &mut Option<Effect>) {
 
 /// Records processed during an in-flight commit are committed before their task is released.
 #[test]
-fn rule_1_5_a_revocation_waits_for_the_commit_on_its_way_and_commits_what_came_after() {
+fn rule_1_5_revocation_awaits_in_flight_commit_and_commits_the_rest() {
     let mut world = world(&counting());
     let mut held = None;
     run_to_call(&mut world, 4, &mut held);
@@ -324,7 +324,7 @@ fn rule_1_5_a_revocation_waits_for_the_commit_on_its_way_and_commits_what_came_a
 }
 
 #[test]
-fn an_epoch_that_fills_the_memory_waits_for_the_one_before() {
+fn epoch_at_memory_limit_waits_for_previous_commit() {
     let mut world = world(&counting());
     world.settings.max_uncommitted_bytes = 60;
     world.kill();
@@ -387,7 +387,7 @@ fn run_slow(records: usize, took_ms: impl Fn(usize, i64) -> i64) -> u64 {
 }
 
 #[test]
-fn rule_1_11_records_slower_than_the_transaction_timeout_get_through_beside_commits_without_a_time_out() {
+fn rule_1_11_slow_records_do_not_time_out_pipelined_commits() {
     assert_eq!(run_slow(6, |_, timeout_ms| 2 * timeout_ms), 0);
     assert_eq!(run_slow(100, |_, timeout_ms| 2 * timeout_ms), 0);
 }
@@ -408,7 +408,7 @@ fn rule_1_11_a_slow_record_now_and_then_costs_few_time_outs() {
 }
 
 #[test]
-fn rule_1_12_what_waits_behind_a_slow_commit_has_a_bound_far_below_the_memory() {
+fn rule_1_12_output_buffered_during_slow_commit_is_bounded() {
     let mut world = World::new(copy(), 0);
     world.settings.send_bytes = 16;
     world.feed((0..2_000).map(|at| ("a", at)));

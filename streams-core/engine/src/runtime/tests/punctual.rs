@@ -30,7 +30,7 @@ fn is_commit(effect: &Effect) -> bool {
 }
 
 #[test]
-fn rule_1_2_a_transaction_of_punctuations_alone_names_an_input_of_each_task() {
+fn rule_1_2_punctuation_only_transaction_has_an_offset_per_task() {
     let mut world = world();
     world.now_ms += BILL_MS;
     let mut named = Vec::new();
@@ -47,7 +47,7 @@ fn rule_1_2_a_transaction_of_punctuations_alone_names_an_input_of_each_task() {
 }
 
 #[test]
-fn rule_1_3_a_bill_whose_transaction_was_aborted_comes_again_and_only_then() {
+fn rule_1_3_punctuation_repeats_only_after_abort() {
     for class in [FailureClass::Abortable, FailureClass::StaleMember, FailureClass::Fatal] {
         let mut world = world();
         world.now_ms += BILL_MS;
@@ -61,7 +61,7 @@ fn rule_1_3_a_bill_whose_transaction_was_aborted_comes_again_and_only_then() {
 }
 
 #[test]
-fn rule_1_3_a_bill_that_is_committed_while_its_tasks_are_made_anew_does_not_come_again() {
+fn rule_1_3_punctuation_committed_during_rewind_is_not_repeated() {
     let mut world = world();
     world.now_ms += BILL_MS;
     world.run_to(is_commit);
@@ -79,7 +79,7 @@ fn rule_1_3_a_bill_that_is_committed_while_its_tasks_are_made_anew_does_not_come
 }
 
 #[test]
-fn rule_1_3_after_an_unknown_outcome_the_groups_offsets_tell_whether_the_bill_has_come() {
+fn rule_1_3_offsets_resolve_unknown_punctuation_outcome() {
     for committed in [false, true] {
         let mut world = world();
         world.now_ms += BILL_MS;
@@ -101,7 +101,7 @@ fn rule_1_3_after_an_unknown_outcome_the_groups_offsets_tell_whether_the_bill_ha
 
 /// A transaction with only punctuations advances no offset, but its response can still be lost.
 #[test]
-fn rule_1_3_after_an_unknown_outcome_a_bill_without_input_has_come_or_comes_but_never_twice() {
+fn rule_1_3_punctuation_without_input_fires_once_after_unknown_outcome() {
     for committed in [false, true] {
         let mut world = world();
         for hour in 1..=3 {

@@ -62,7 +62,7 @@ fn assign(world: &mut World, epoch: i32, tasks: &[TaskId], standbys: &[TaskId]) 
 }
 
 #[test]
-fn what_is_not_committed_is_seen_by_who_asks_for_it_alone() {
+fn uncommitted_rows_are_visible_only_on_request() {
     let mut world = World::new(counting(), 1 << 20);
     world.start();
     world.feed([("a", 1), ("a", 2)]);

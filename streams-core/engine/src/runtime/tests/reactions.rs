@@ -63,7 +63,7 @@ fn undelivered(handler: Option<Arc<dyn ProductionHandler>>, code: &str, retriabl
 }
 
 #[test]
-fn a_fenced_producer_is_made_anew_and_nothing_is_lost_or_repeated() {
+fn fenced_producer_is_replaced_without_loss_or_duplicates() {
     let steps: [fn(&Effect) -> bool; 5] = [
         |effect| matches!(effect, Effect::BeginTransaction),
         |effect| matches!(effect, Effect::Send { .. }),
@@ -83,7 +83,7 @@ fn a_fenced_producer_is_made_anew_and_nothing_is_lost_or_repeated() {
 }
 
 #[test]
-fn an_unknown_member_aborts_asks_the_group_at_once_and_goes_on() {
+fn unknown_member_aborts_heartbeats_and_continues() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::SendOffsets { .. });
     world
@@ -98,7 +98,7 @@ fn an_unknown_member_aborts_asks_the_group_at_once_and_goes_on() {
 }
 
 #[test]
-fn what_nothing_helps_against_stops_the_thread_with_the_brokers_words() {
+fn fatal_error_stops_the_thread_with_broker_message() {
     let is = |effect: &Effect| matches!(effect, Effect::SendOffsets { .. });
     for code in ["FENCED_INSTANCE_ID", "OFFSET_METADATA_TOO_LARGE", "_STATE"] {
         let mut world = world();
@@ -110,7 +110,7 @@ fn what_nothing_helps_against_stops_the_thread_with_the_brokers_words() {
 }
 
 #[test]
-fn missing_permissions_stop_the_thread_and_are_named() {
+fn missing_permissions_stop_the_thread_and_are_reported() {
     type Is = fn(&Effect) -> bool;
     let rows: [(Is, &str, &str); 5] = [
         (
@@ -153,7 +153,7 @@ fn missing_permissions_stop_the_thread_and_are_named() {
 }
 
 #[test]
-fn an_input_that_may_not_be_read_stops_the_thread_and_says_what_to_do() {
+fn unreadable_input_stops_the_thread_with_a_remedy() {
     for (kind, remedy) in [
         (
             FetchErrorKind::TopicAuthorization,
@@ -187,7 +187,7 @@ fn logins_that_keep_failing_end_readiness_and_then_the_thread() {
 }
 
 #[test]
-fn a_deleted_input_topic_is_named_when_its_task_starts() {
+fn deleted_input_is_reported_at_task_start() {
     let mut world = World::new(copy(), 0);
     world.start();
     world.core().set_topics(Arc::new(crate::topics::Topics::new("app")));
@@ -240,7 +240,7 @@ fn reset(thread: Option<ResetTo>, topic: AutoOffsetReset) -> Result<usize, Strin
 }
 
 #[test]
-fn an_offset_outside_the_log_is_reset_by_the_policy_of_its_topic() {
+fn out_of_range_offset_uses_topic_reset_policy() {
     use AutoOffsetReset::{ByDuration, Configured, Earliest, Latest, None as Nowhere};
     let (earliest, latest) = (Some(ResetTo::Earliest), Some(ResetTo::Latest));
     assert_eq!(reset(earliest, Configured), Ok(2));
@@ -274,7 +274,7 @@ fn a_reset_is_counted_as_an_abort_for_that_reason() {
 }
 
 #[test]
-fn a_record_that_a_retry_may_bring_home_is_sent_again_with_its_whole_transaction() {
+fn retriable_send_failure_repeats_the_transaction() {
     let (mut world, answer) = undelivered(None, "_MSG_TIMED_OUT", true);
     answer.unwrap();
     world.run_to_end();
@@ -283,7 +283,7 @@ fn a_record_that_a_retry_may_bring_home_is_sent_again_with_its_whole_transaction
 }
 
 #[test]
-fn rule_4_4_a_record_that_the_broker_refuses_stops_the_thread_whatever_the_handler_says() {
+fn rule_4_4_broker_rejection_stops_the_thread_despite_handler() {
     let (_, answer) = undelivered(None, "MSG_SIZE_TOO_LARGE", false);
     let text = answer.unwrap_err().to_string();
     assert!(text.contains("out-0") && text.contains("MSG_SIZE_TOO_LARGE"), "{text}");
@@ -295,7 +295,7 @@ fn rule_4_4_a_record_that_the_broker_refuses_stops_the_thread_whatever_the_handl
 }
 
 #[test]
-fn rule_4_4_a_record_that_the_client_refuses_may_be_dropped_if_the_handler_says_so() {
+fn rule_4_4_handler_can_drop_record_rejected_by_client() {
     let mut world = world();
     let refused = world.core().may_drop(&out(), "MSG_SIZE_TOO_LARGE", "too large");
     assert!(matches!(*refused.unwrap_err(), Error::Produce { .. }));
@@ -325,13 +325,13 @@ impl ProductionHandler for Again {
 }
 
 #[test]
-fn rule_4_1_a_retry_of_what_can_not_be_retried_stops_the_thread() {
+fn rule_4_1_unsupported_retry_stops_the_thread() {
     let (_, answer) = undelivered(Some(Arc::new(Again)), "INVALID_RECORD", false);
     assert!(matches!(*answer.unwrap_err(), Error::Produce { .. }));
 }
 
 #[test]
-fn starting_a_producer_is_tried_for_as_long_as_task_timeout_says() {
+fn producer_init_is_retried_until_task_timeout() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::InitTransactions);
     for _ in 0..10 {
@@ -355,7 +355,7 @@ fn starting_a_producer_is_tried_for_as_long_as_task_timeout_says() {
 }
 
 #[test]
-fn questions_of_a_start_are_asked_again_until_task_timeout() {
+fn startup_requests_are_retried_until_task_timeout() {
     let steps: [fn(&Effect) -> bool; 3] = [
         |effect| matches!(effect, Effect::FetchCommitted { .. }),
         |effect| matches!(effect, Effect::ResolveReset { .. }),
@@ -427,7 +427,7 @@ fn an_assignment_that_fails_beside_an_open_transaction_leaves_no_task_without_in
 }
 
 #[test]
-fn an_abort_that_does_not_end_in_time_is_settled_by_a_new_producer() {
+fn timed_out_abort_is_resolved_by_a_new_producer() {
     let mut world = world();
     world.answer_at(is_flush, failure(FailureClass::Abortable)).unwrap();
     let is = |effect: &Effect| matches!(effect, Effect::AbortTransaction);

@@ -73,7 +73,7 @@ fn rule_1_15_a_task_that_stays_works_and_commits_while_a_new_one_restores() {
 }
 
 #[test]
-fn rule_1_5_a_task_that_stays_is_neither_made_anew_nor_rewound_when_another_is_given_away() {
+fn rule_1_5_revocation_does_not_rewind_retained_tasks() {
     let mut world = World::new(counting(), 0);
     let feed = |world: &mut World| world.feed([(KEY, 1), ("a", 2), (KEY, 3), (KEY, 4)]);
     feed(&mut world);
@@ -168,7 +168,7 @@ fn names_offsets(effect: &Effect) -> bool {
 }
 
 #[test]
-fn rule_1_1_no_commit_begins_while_the_epoch_is_about_to_move_but_not_for_ever() {
+fn rule_1_1_pending_epoch_change_delays_commits_for_a_bounded_time() {
     for guarantee in GUARANTEES {
         let (mut world, logged_ms) = rebalancing(guarantee);
         world.run_to(names_offsets);

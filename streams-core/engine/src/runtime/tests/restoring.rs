@@ -142,7 +142,7 @@ fn ordered() -> World {
 }
 
 #[test]
-fn rule_2_2_operator_times_come_with_the_commit_to_who_has_no_state() {
+fn rule_2_2_owner_without_state_reads_operator_times_from_commit() {
     let mut world = ordered();
     world.disk = Some(MemoryDisk::default());
     restart(&mut world);
@@ -163,7 +163,7 @@ fn rule_2_2_operator_times_are_those_of_the_commit_when_the_crash_came_before_th
 }
 
 #[test]
-fn rule_2_2_offsets_set_by_hand_have_no_times_and_the_states_copy_stands_in() {
+fn rule_2_2_manual_offsets_fall_back_to_local_stream_times() {
     let mut world = ordered();
     world.kill();
     // The reset tool writes the same offset again, without our metadata.
@@ -180,7 +180,7 @@ fn rule_2_2_offsets_set_by_hand_have_no_times_and_the_states_copy_stands_in() {
 }
 
 #[test]
-fn rule_2_4_a_changelog_compacted_above_the_position_is_restored_from_zero() {
+fn rule_2_4_compaction_past_position_forces_full_restore() {
     let mut world = counted();
     world.feed([("a", 100)]);
     world.run_to(|effect| matches!(effect, Effect::Apply { .. }));
@@ -212,7 +212,7 @@ fn rule_2_4_a_changelog_trimmed_while_it_is_replayed_is_judged_again() {
 }
 
 #[test]
-fn rule_2_5_committed_offsets_that_were_set_back_stop_the_task_and_say_what_to_do() {
+fn rule_2_5_rewound_offsets_stop_the_task_with_a_remedy() {
     let mut world = counted();
     world.kill();
     let input = TopicPartition::new("in", 1);
@@ -269,7 +269,7 @@ fn rule_2_5_rows_of_a_changelog_without_any_committed_offset_stop_the_task() {
 }
 
 #[test]
-fn rule_2_5_rows_that_are_newer_than_the_answer_about_offsets_stop_nothing() {
+fn rule_2_5_rows_newer_than_offset_response_are_accepted() {
     let mut world = counted();
     world.kill();
     world.disk = Some(MemoryDisk::default());
@@ -288,7 +288,7 @@ fn rule_2_5_rows_that_are_newer_than_the_answer_about_offsets_stop_nothing() {
 }
 
 #[test]
-fn rule_2_5_what_an_aborted_first_transaction_left_in_a_changelog_stops_nothing() {
+fn rule_2_5_aborted_first_transaction_in_changelog_is_ignored() {
     let mut world = World::new(counting(), 1 << 20);
     world.disk = Some(MemoryDisk::default());
     world.feed([("a", 1), ("b", 2)]);
@@ -324,7 +324,7 @@ fn rule_2_5_an_input_that_ends_below_its_committed_offset_is_not_counted_twice()
 }
 
 #[test]
-fn rule_2_5_an_input_that_was_truncated_goes_on_at_its_end_under_latest() {
+fn rule_2_5_truncated_input_resumes_at_end_under_latest() {
     let mut world = counted();
     world.kill();
     world.settings.reset = Some(ResetTo::Latest);
@@ -338,7 +338,7 @@ fn rule_2_5_an_input_that_was_truncated_goes_on_at_its_end_under_latest() {
 }
 
 #[test]
-fn rule_2_5_a_truncated_input_is_not_counted_twice_by_state_behind_a_repartition_topic() {
+fn rule_2_5_truncated_input_is_not_counted_twice_after_repartition() {
     let mut world = World::new(counting_through(), 0);
     world.broker.create_topic("app-through", 2);
     world.tasks.extend([TaskId::new(1, 0), TaskId::new(1, 1)]);
@@ -391,7 +391,7 @@ fn rule_5_3_a_restore_ends_at_its_target_and_not_where_an_open_transaction_holds
 }
 
 #[test]
-fn rule_5_4_the_result_of_a_restore_is_not_used_by_who_was_given_the_task_again() {
+fn rule_5_4_restore_result_is_ignored_after_reassignment() {
     let mut world = counted();
     world.disk = Some(MemoryDisk::default());
     restart(&mut world);
@@ -464,7 +464,7 @@ fn rule_1_15_a_task_whose_state_is_in_other_hands_holds_up_no_other() {
 }
 
 #[test]
-fn a_restore_that_gets_on_is_not_bounded_by_the_task_timeout() {
+fn progressing_restore_outlasts_task_timeout() {
     let mut world = counted();
     world.disk = Some(MemoryDisk::default());
     restart(&mut world);
@@ -494,7 +494,7 @@ fn a_failed_restore_that_needs_no_second_does_not_count_towards_the_timeout_of_a
 }
 
 #[test]
-fn a_restore_that_stands_still_ends_with_the_task_timeout() {
+fn stalled_restore_fails_at_task_timeout() {
     let mut world = counted();
     world.disk = Some(MemoryDisk::default());
     restart(&mut world);
@@ -519,7 +519,7 @@ fn a_restore_that_stands_still_ends_with_the_task_timeout() {
 /// A process that was paused while its task moved reads at an offset that is now below the log start. That does not
 /// mean that the log ended there.
 #[test]
-fn rule_2_5_a_position_below_the_log_goes_on_at_what_was_committed_beyond_it() {
+fn rule_2_5_position_before_log_start_resumes_at_later_commit() {
     let mut world = counted();
     world.fetch_fails(0, FetchErrorKind::OutOfRange { offset: 0 }).unwrap();
     world.feed([("a", 100), ("b", 101)]);

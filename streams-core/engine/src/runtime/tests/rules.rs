@@ -171,7 +171,7 @@ fn rule_1_6_offsets_that_were_read_before_the_producer_was_fenced_are_read_again
 }
 
 #[test]
-fn rule_1_7_a_producer_of_no_use_is_made_anew_although_the_tasks_are_lost_meanwhile() {
+fn rule_1_7_failed_producer_is_replaced_even_if_tasks_are_lost() {
     for (class, given_back) in [
         (FailureClass::Fatal, false),
         (FailureClass::Fatal, true),
@@ -204,7 +204,7 @@ fn rule_1_7_a_producer_of_no_use_is_made_anew_although_the_tasks_are_lost_meanwh
 }
 
 #[test]
-fn rule_1_5_the_group_is_answered_although_the_recovery_begins_anew() {
+fn rule_1_5_revocation_is_acknowledged_when_recovery_restarts() {
     let mut world = world(true);
     world.run_to(|effect| matches!(effect, Effect::SendOffsets { .. }));
     let now_ms = world.now_ms;
@@ -297,7 +297,7 @@ fn rule_1_11_slow_code_runs_before_its_transaction_begins() {
 }
 
 #[test]
-fn rule_1_12_one_record_that_gives_more_than_any_bound_passes_whole() {
+fn rule_1_12_output_of_one_record_may_exceed_limits() {
     let mut world = World::new(bursting(), 0);
     world.settings.send_bytes = 10;
     world.settings.max_uncommitted_bytes = 10;
@@ -323,7 +323,7 @@ fn through() -> World {
 }
 
 #[test]
-fn rule_1_14_only_what_is_known_to_be_committed_is_purged() {
+fn rule_1_14_purges_only_confirmed_commits() {
     for committed in [false, true] {
         for failed_at in 1..6 {
             let mut world = through();
@@ -407,7 +407,7 @@ fn leave_open(world: &mut World, topic: &str) -> crate::test_driver::ProducerSes
 }
 
 #[test]
-fn rule_1_15_commits_go_on_while_a_task_restores() {
+fn rule_1_15_commits_continue_while_a_task_restores() {
     let mut world = world(true);
     world.run_to_end();
     world.kill();

@@ -36,7 +36,7 @@ fn error(mut world: World) -> (String, World) {
 }
 
 #[test]
-fn rule_4_4_a_record_above_the_limit_of_its_topic_is_refused_before_it_is_sent_and_the_error_says_all() {
+fn rule_4_4_oversized_record_is_rejected_before_send_with_details() {
     let (text, world) = error(world(copy(), &[("out", with_value(1))], 0));
     for words in [
         "MSG_SIZE_TOO_LARGE",
@@ -62,7 +62,7 @@ fn rule_4_4_a_record_as_large_as_the_limit_is_sent() {
 }
 
 #[test]
-fn rule_4_4_a_record_above_the_limit_may_be_dropped_if_the_handler_says_so_and_is_counted() {
+fn rule_4_4_handler_can_drop_oversized_record_and_it_is_counted() {
     let mut world = world(copy(), &[("out", with_value(1))], 0);
     world.handlers = resume(None);
     world.start();
@@ -86,7 +86,7 @@ fn rule_4_4_a_record_that_is_dropped_for_its_size_is_kept_as_a_dead_letter() {
 }
 
 #[test]
-fn rule_4_4_a_dead_letter_above_the_limit_of_its_own_topic_stops_the_thread() {
+fn rule_4_4_oversized_dead_letter_stops_the_thread() {
     let mut world = world(copy(), &[("out", with_value(1)), ("dead", 100)], 0);
     world.broker.create_topic("dead", 1);
     world.handlers = resume(Some("dead"));
@@ -98,7 +98,7 @@ fn rule_4_4_a_dead_letter_above_the_limit_of_its_own_topic_stops_the_thread() {
 }
 
 #[test]
-fn rule_4_4_a_row_above_the_limit_of_its_changelog_stops_the_thread_whatever_handlers_and_user_code_say() {
+fn rule_4_4_oversized_changelog_row_always_stops_the_thread() {
     const CHANGELOG: &str = "app-counts-changelog";
     // Uncached, cached, and with a processor that ignores the store's failure.
     for (topology, cache_bytes) in [(counting(), 0), (counting(), 1 << 20), (heedless_counting(), 0)] {

@@ -513,7 +513,7 @@ fn beside_topic(world: &mut World, topic_id: u8) -> crate::error::ProcessResult 
 }
 
 #[test]
-fn rule_2_4c_a_standby_whose_changelog_was_made_again_does_not_take_over_with_nothing() {
+fn rule_2_4c_standby_of_recreated_changelog_is_not_promoted_empty() {
     for disk in [Some(MemoryDisk::default()), None] {
         let mut pair = Pair::counted();
         pair.with_warm(|warm| {
@@ -601,7 +601,7 @@ fn a_full_disk_ends_no_thread_and_the_standby_catches_up_when_there_is_room() {
 
 /// The source topic is the changelog, so a record becomes a row only once it is processed and committed.
 #[test]
-fn rule_2_3_a_standby_applies_of_a_source_topic_what_is_committed_and_not_more() {
+fn rule_2_3_standby_stops_at_committed_source_offset() {
     let mut pair = Pair::new(table_of);
     let feed = |world: &mut World, values: std::ops::Range<i64>| {
         for value in values {

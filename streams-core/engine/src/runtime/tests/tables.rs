@@ -145,7 +145,7 @@ fn lives(world: &mut World) -> [Vec<(Vec<u8>, Vec<u8>)>; 2] {
 }
 
 #[test]
-fn rule_2_3_rows_that_processing_let_pass_do_not_come_back_with_a_restore() {
+fn rule_2_3_restore_omits_rows_that_processing_skipped() {
     let mut world = World::new(table(Timestamps::FailOnInvalid), 0);
     world.handlers = continuing();
     feed(&mut world, &POISONED);
@@ -205,7 +205,7 @@ impl DeserializationHandler for Asked {
 }
 
 #[test]
-fn rule_2_3_the_handler_is_asked_the_same_by_a_restore_as_by_processing() {
+fn rule_2_3_restore_and_processing_call_the_handler_alike() {
     let asked = Arc::new(Asked::default());
     let mut world = World::new(table(Timestamps::FailOnInvalid), 0);
     world.handlers = Arc::new(ErrorHandlers {

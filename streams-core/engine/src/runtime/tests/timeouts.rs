@@ -76,7 +76,7 @@ fn rule_1_11_after_a_transaction_timeout_transactions_are_half_as_large_and_grow
 }
 
 #[test]
-fn rule_1_11_one_slow_record_alone_in_its_transaction_gets_through() {
+fn rule_1_11_single_slow_record_commits() {
     let mut world = slow_world(copy());
     for at in 1..=10 {
         overrun(&mut world, FailureClass::Fenced);
@@ -129,7 +129,7 @@ fn wait(world: &mut World, ms: i64) {
 }
 
 #[test]
-fn rule_5_2_an_input_held_for_15_minutes_below_its_end_is_told_of_with_its_offset() {
+fn rule_5_2_input_blocked_for_15_minutes_is_reported_with_offset() {
     let mut world = World::new(copy(), 0);
     world.feed([("b", 1), ("b", 2), ("a", 3)]);
     world.start();
@@ -163,7 +163,7 @@ fn rule_5_2_an_input_that_moves_on_is_not_held_any_more() {
 }
 
 #[test]
-fn rule_5_2_a_quiet_input_costs_a_question_a_quarter_of_an_hour() {
+fn rule_5_2_idle_input_costs_one_request_per_15_minutes() {
     let mut world = World::new(copy(), 0);
     world.feed([("b", 1)]);
     world.start();
@@ -181,7 +181,7 @@ fn rule_5_2_a_quiet_input_costs_a_question_a_quarter_of_an_hour() {
 /// For example, its host was suspended. Without transactions, nothing would reject its output for tasks that have new
 /// owners.
 #[test]
-fn rule_6_3_without_transactions_a_thread_that_stood_still_asks_the_group_before_it_sends() {
+fn rule_6_3_stalled_non_transactional_thread_checks_group_before_send() {
     for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {
         let mut world = World::new(counting(), 0);
         world.settings.guarantee = guarantee;

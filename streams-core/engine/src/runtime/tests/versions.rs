@@ -81,7 +81,7 @@ fn told(world: &World) -> BTreeSet<(String, String)> {
 /// The changelog is written before the offsets are committed, so a record may be reprocessed when much later versions
 /// are stored. It must find the same version and emit the same output as the first time, even after a full restore.
 #[test]
-fn rule_2_7_a_history_does_not_end_before_the_offsets_of_what_it_is_read_for_are_committed() {
+fn rule_2_7_versions_expire_only_after_offset_commit() {
     for keeps_its_disk in [true, false] {
         let world = || {
             let mut world = World::new(topology(), 0);

@@ -102,7 +102,7 @@ fn counts(world: &World) -> BTreeMap<String, i64> {
 /// An epoch is applied to the stores before its offsets are committed. Reprocessed records must find the same rows as
 /// the first time, or a window's count restarts at 1.
 #[test]
-fn rule_2_7_rows_do_not_expire_before_the_offsets_of_what_they_are_read_for_are_committed() {
+fn rule_2_7_rows_expire_only_after_offset_commit() {
     let world = || {
         let mut world = World::new(by_minute(), 0);
         world.settings.guarantee = ProcessingGuarantee::AtLeastOnce;
@@ -165,7 +165,7 @@ fn a_standby_does_not_keep_windows_for_ever() {
 }
 
 #[test]
-fn rule_2_9_a_restore_from_zero_leaves_out_windows_that_are_over_for_their_operator() {
+fn rule_2_9_full_restore_skips_expired_windows() {
     let mut world = World::new(by_minute(), 0);
     world.tasks.truncate(1);
     world.feed((0..10).map(|minute| ("b", minute * SIZE_MS)));

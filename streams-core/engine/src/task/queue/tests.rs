@@ -14,7 +14,7 @@ fn queue(start: i64) -> PartitionQueue {
 }
 
 #[test]
-fn rule_1_8_an_eof_behind_unprocessed_records_never_moves_the_position_past_them() {
+fn rule_1_8_eof_does_not_skip_unprocessed_records() {
     let mut queue = queue(10);
     queue.push_records(batch(10..60));
     queue.push_eof(61);
@@ -30,7 +30,7 @@ fn rule_1_8_an_eof_behind_unprocessed_records_never_moves_the_position_past_them
 }
 
 #[test]
-fn rule_7_a_claim_names_what_lies_behind_the_records_about_to_be_processed_and_frees_only_them() {
+fn rule_7_claim_covers_and_releases_only_the_next_records() {
     let mut queue = queue(10);
     queue.claim_first();
     queue.push_records(batch(10..13));
@@ -51,7 +51,7 @@ fn rule_7_a_claim_names_what_lies_behind_the_records_about_to_be_processed_and_f
 }
 
 #[test]
-fn rule_7_a_claim_passes_the_marks_behind_its_records() {
+fn rule_7_claim_includes_trailing_markers() {
     let mut queue = queue(10);
     queue.claim_first();
     queue.push_records(batch(10..12));

@@ -282,7 +282,7 @@ fn after_an_error_the_lists_name_whatever_the_thread_may_hold() {
 }
 
 #[test]
-fn a_fenced_member_loses_its_tasks_and_rejoins_at_once_with_its_id() {
+fn fenced_member_loses_tasks_and_rejoins_with_its_id() {
     for code in [25, 110] {
         let mut member = settled(&[0, 1]);
         heartbeat(&mut member, 10_000);
@@ -378,7 +378,7 @@ fn a_lost_answer_that_said_nothing_new_changes_nothing() {
 }
 
 #[test]
-fn rule_1_1_an_epoch_that_comes_in_doubt_is_told_when_the_tasks_are_known() {
+fn rule_1_1_uncertain_epoch_is_reported_once_tasks_are_known() {
     let (mut member, now) = in_doubt(4);
     member.on_described(&entry(4, &[0]), now);
     assert!(matches!(event(&mut member), MembershipEvent::Epoch { member } if member.epoch == 4));
@@ -454,7 +454,7 @@ fn a_join_whose_answer_is_lost_is_a_join_again() {
 }
 
 #[test]
-fn rule_6_3_a_thread_that_stands_still_leaves_and_rejoins_when_it_loops_again() {
+fn rule_6_3_stalled_thread_leaves_and_rejoins_on_resume() {
     let mut member = settled(&[0]);
     member.on_command(MembershipCommand::Alive { at_ms: 1_000 }, 1_000);
     let mut now = 10_000;

@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rebalance_is_waited_for_and_an_old_generation_or_unknown_member_is_stale() {
+    fn classifies_rebalance_and_stale_member_errors() {
         for (code, name, class) in [
             (27, "REBALANCE_IN_PROGRESS", FailureClass::Retriable),
             (22, "ILLEGAL_GENERATION", FailureClass::StaleMember),

@@ -57,7 +57,7 @@ fn rule_2_4d_a_log_that_has_become_shorter_than_the_target_is_not_waited_for() {
 }
 
 #[test]
-fn rule_2_4c_a_topic_that_is_made_again_ends_restores_and_standbys() {
+fn rule_2_4c_recreated_topic_ends_restores_and_standbys() {
     for standby in [false, true] {
         let (mut restores, _) = begun(standby);
         let ended = round(&mut restores, Some((ANOTHER, 9)), 10_000).unwrap();

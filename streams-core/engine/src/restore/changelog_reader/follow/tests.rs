@@ -123,7 +123,7 @@ fn what_a_source_topic_has_beyond_its_commits_waits_and_is_bounded() {
 }
 
 #[test]
-fn rule_2_4_a_standby_is_as_old_as_its_last_look_at_the_end_of_the_log() {
+fn rule_2_4_standby_age_counts_from_last_end_offset_check() {
     let mut jobs = ChangelogReader::default();
     let id = start(&mut jobs, standby(0, 1));
     jobs.take(rows(id, 0..1));
@@ -153,7 +153,7 @@ fn rule_2_4_a_standby_is_as_old_as_its_last_look_at_the_end_of_the_log() {
 
 /// Tombstones written in the meantime may have been removed from the log, and their rows would stay indefinitely.
 #[test]
-fn rule_2_4_a_standby_that_was_not_fetched_for_long_does_not_go_on_as_if_it_had_been() {
+fn rule_2_4_standby_does_not_resume_after_long_fetch_gap() {
     const DAY_MS: i64 = 86_400_000;
     let warm = || {
         let mut kept = standby(0, 1);

@@ -301,7 +301,7 @@ impl World {
 }
 
 #[test]
-fn rule_1_1_no_task_is_ever_committed_by_two_whatever_happens_to_the_group() {
+fn rule_1_1_two_members_never_commit_the_same_task() {
     // The nightly property test run also raises the number of these cases.
     let cases = std::env::var("PROPTEST_CASES")
         .ok()

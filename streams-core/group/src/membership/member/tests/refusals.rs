@@ -61,7 +61,7 @@ fn changed() -> Member {
 }
 
 #[test]
-fn a_changed_topology_is_explained_with_what_differs() {
+fn changed_topology_error_lists_differences() {
     let mut member = changed();
     let stored = DescribedSubtopology {
         id: "0".into(),
