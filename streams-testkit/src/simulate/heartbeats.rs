@@ -118,7 +118,7 @@ impl World<'_> {
                 member.on_answer(response, clock_ms);
             }
             (Membership::Streams(member), HeartbeatReply::Described(group)) => {
-                drop(member.on_described(&group, clock_ms))
+                let _ = member.on_described(&group, clock_ms);
             }
             (Membership::Streams(member), _) => member.on_failure("simulated", clock_ms),
             (Membership::Classic(member), HeartbeatReply::Classic(request, answer)) => {
