@@ -188,6 +188,37 @@ impl StreamsBuilder {
         self
     }
 
+    /// Declares a [`Problem`](crate::Problem) that processors report, so that the status page and `streams doctor` can describe
+    /// it. Not in Java.
+    ///
+    /// ```
+    /// use streams_dsl::{Problem, prelude::*};
+    /// const REFUNDS: Problem = Problem::new("refunds", "Negative charges", "ask the sender why it refunds");
+    /// struct Check;
+    /// impl Processor<String, i64, String, i64> for Check {
+    ///     fn process(&mut self, cx: &mut ProcessorContext<'_, String, i64>, record: Record<'_, String, i64>) -> Result<(), BoxError> {
+    ///         if *record.value < 0 {
+    ///             cx.count_problem(&REFUNDS, 1);
+    ///         }
+    ///         Ok(cx.forward(record)?)
+    ///     }
+    /// }
+    /// let builder = StreamsBuilder::new();
+    /// builder.add_problem(REFUNDS).stream::<String, i64>("charges").process(|| Check).to("checked");
+    /// builder.build()?;
+    /// # Ok::<(), TopologyError>(())
+    /// ```
+    pub fn add_problem(&self, problem: crate::Problem) -> &Self {
+        self.attach(std::sync::Arc::new(problem))
+    }
+
+    /// See [`Topology::attach`].
+    #[doc(hidden)]
+    pub fn attach(&self, value: streams_core::topology::Attachment) -> &Self {
+        self.shared.with(|graph| graph.attachments.push(value));
+        self
+    }
+
     /// See [`Topology::load_history_first`].
     #[doc(hidden)]
     pub fn load_history_first(&self, topic: &str) -> &Self {

@@ -173,6 +173,7 @@ pub use streams_core::Change;
 /// Parsed dead-letter records. [`StreamsBuilder::dead_letters`] returns them as a stream.
 pub use streams_core::dead_letters::{self, FailedRecord};
 pub use streams_core::metrics as streams_metrics;
+pub use streams_core::metrics::Problem;
 pub use streams_core::murmur2::partition_for_key;
 pub use streams_core::processor::{
     DeadLetter, Decision, DeserializationHandler, DropReason, ErrorContext, ErrorHandlers, ErrorStage, HandlerResponse,

@@ -51,6 +51,11 @@ impl Caller {
         self
     }
 
+    /// Returns the URL of a path of the application at an instance.
+    pub(crate) fn url(&self, host: &HostInfo, path: &str) -> String {
+        format!("{}://{host}{}{path}", self.scheme, self.prefix)
+    }
+
     /// Queries an instance. A failure includes what to do next. An unreachable instance means retry, because the group
     /// will reassign its partitions.
     pub(crate) async fn ask(
@@ -62,7 +67,7 @@ impl Caller {
     ) -> Result<Answer, Problem> {
         let failed = |error: serde_json::Error| Problem::new(503, format!("{host} did not answer: {error}"));
         let path: String = store.bytes().map(in_path).collect();
-        let request = Request::post(format!("{}://{host}{}/stores/{path}/ask", self.scheme, self.prefix))
+        let request = Request::post(self.url(host, &format!("/stores/{path}/ask")))
             .header(header::CONTENT_TYPE, "application/json")
             .header(HOPS, hops)
             .header(TIMEOUT, u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX));

@@ -74,6 +74,7 @@ mod server;
 #[cfg(feature = "kafka")]
 mod status;
 mod tls;
+mod views;
 mod wire;
 
 #[cfg(test)]
@@ -89,3 +90,5 @@ pub use remote::{RemoteRows, RemoteStore};
 pub use security::Security;
 pub use server::{RunningServer, StateServer};
 pub use streams_core::query::HostInfo;
+#[doc(hidden)]
+pub use views::ViewError;

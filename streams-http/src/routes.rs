@@ -23,7 +23,7 @@ use crate::search::Search;
 use crate::wire::{Answer, Ask, Bytes, Problem};
 
 /// The maximum number of forwards. One instance's view of the assignment may be older than another's.
-const MAX_HOPS: u32 = 2;
+pub(crate) const MAX_HOPS: u32 = 2;
 /// The default query timeout.
 const USUAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The maximum page size.
@@ -39,14 +39,14 @@ pub(crate) struct App {
 
 type Shared = State<Arc<App>>;
 
-pub(crate) fn router(app: App) -> Router {
+pub(crate) fn router(app: Arc<App>) -> Router {
     Router::new()
         .route("/topology.lock", get(lock))
         .route("/stores", get(list))
         .route("/stores/{store}", get(rows))
         .route("/stores/{store}/ask", post(ask))
         .layer(DefaultBodyLimit::max(1 << 20))
-        .with_state(Arc::new(app))
+        .with_state(app)
 }
 
 impl IntoResponse for Problem {
@@ -130,7 +130,7 @@ fn number(headers: &HeaderMap, name: &str) -> Option<u64> {
     headers.get(name)?.to_str().ok()?.parse().ok()
 }
 
-fn bounds(headers: &HeaderMap) -> (u32, Instant) {
+pub(crate) fn bounds(headers: &HeaderMap) -> (u32, Instant) {
     let hops = number(headers, HOPS).map_or(0, |hops| u32::try_from(hops).unwrap_or(u32::MAX));
     let timeout = number(headers, TIMEOUT).map_or(USUAL_TIMEOUT, Duration::from_millis);
     (hops, Instant::now() + timeout.min(USUAL_TIMEOUT * 12))

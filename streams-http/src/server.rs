@@ -1,5 +1,6 @@
 //! The application's HTTP server, which runs on a dedicated thread.
 
+use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -23,6 +24,7 @@ use crate::security::Security;
 #[cfg(feature = "kafka")]
 use crate::status;
 use crate::tls::{TlsListener, acceptor};
+use crate::views::{self, View, ViewError};
 
 /// How long in-flight requests may take during shutdown.
 const STOP: Duration = Duration::from_secs(5);
@@ -52,6 +54,9 @@ pub struct StateServer {
     page: Option<streams_core::kafka::Health>,
     operations: Option<Arc<dyn Operations>>,
     others: Router,
+    views: Vec<(String, View)>,
+    #[cfg(feature = "kafka")]
+    pages: status::Pages,
     applications: Vec<(String, StateServer)>,
 }
 
@@ -159,6 +164,31 @@ impl StateServer {
         self
     }
 
+    /// Serves the JSON that `view` computes from the [stores](Self::stores), for the one parameter in `path` and those of the
+    /// query. If it reports that another instance has the state, that one answers.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn view(
+        mut self,
+        path: &str,
+        view: impl Fn(&Arc<LocalStores>, &str, BTreeMap<String, String>) -> Result<serde_json::Value, ViewError>
+        + Send
+        + Sync
+        + 'static,
+    ) -> Self {
+        self.views.push((path.to_owned(), Arc::new(view)));
+        self
+    }
+
+    /// Adds a page to which the [status page](Self::status_page) links, as the path, media type and text of each of its files.
+    /// The first file is the page. They are served without a token, and may load nothing from other hosts or inline.
+    #[cfg(feature = "kafka")]
+    #[must_use]
+    pub fn page(mut self, title: &'static str, files: &'static [(&'static str, &'static str, &'static str)]) -> Self {
+        self.pages.push((title, files));
+        self
+    }
+
     /// Sets authentication and TLS.
     #[must_use]
     pub fn security(mut self, security: Security) -> Self {
@@ -190,8 +220,8 @@ impl StateServer {
         let routes = self.guarded_routes(&server.security, name)?;
         #[cfg(feature = "kafka")]
         if let Some(instance) = &self.page {
-            let routes = routes.merge(status::router(instance.clone(), server.checks_of(self)));
-            return Ok(server.guard(routes).merge(status::files()));
+            let routes = routes.merge(status::router(instance.clone(), server.checks_of(self), &self.pages));
+            return Ok(server.guard(routes).merge(status::files(&self.pages)));
         }
         Ok(server.guard(routes))
     }
@@ -209,14 +239,16 @@ impl StateServer {
         let mut routes = self.others.clone();
         if let Some(stores) = &self.stores {
             let caller = Caller::new(security)?;
-            let app = App {
+            let app = Arc::new(App {
                 stores: Arc::clone(stores),
                 caller: match name {
                     Some(name) => caller.of_application(name),
                     None => caller,
                 },
-            };
-            routes = routes.merge(routes::router(app));
+            });
+            routes = routes
+                .merge(views::router(&app, &self.views))
+                .merge(routes::router(app));
         }
         if let Some(operations) = &self.operations {
             routes = routes.merge(operations::router(Arc::clone(operations), security.token.is_some()));

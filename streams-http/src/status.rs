@@ -21,8 +21,13 @@ const HTML: &str = "text/html; charset=utf-8";
 const CSS: &str = "text/css; charset=utf-8";
 const SCRIPT: &str = "text/javascript; charset=utf-8";
 
+/// A path, a media type and the text.
+type File = (&'static str, &'static str, &'static str);
+/// An application's own pages by their titles.
+pub(crate) type Pages = Vec<(&'static str, &'static [File])>;
+
 /// The files use relative paths, so they work under any prefix.
-const FILES: [(&str, &str, &str); 6] = [
+const FILES: [File; 6] = [
     ("/status", HTML, include_str!("status/page/index.html")),
     ("/status/style.css", CSS, include_str!("status/page/style.css")),
     ("/status/main.js", SCRIPT, include_str!("status/page/main.js")),
@@ -33,16 +38,20 @@ const FILES: [(&str, &str, &str); 6] = [
 
 /// Returns the static files' routes. They reveal nothing about the application and need no token, which a browser could
 /// not send.
-pub(crate) fn files() -> Router {
-    FILES.into_iter().fold(Router::new(), |router, (path, kind, text)| {
-        let headers = [
-            (header::CONTENT_TYPE, kind),
-            (header::CONTENT_SECURITY_POLICY, POLICY),
-            (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
-            (header::CACHE_CONTROL, "no-cache"),
-        ];
-        router.route(path, get(move || async move { (headers, text) }))
-    })
+pub(crate) fn files(pages: &Pages) -> Router {
+    let own = pages.iter().flat_map(|(_, files)| files.iter().copied());
+    FILES
+        .into_iter()
+        .chain(own)
+        .fold(Router::new(), |router, (path, kind, text)| {
+            let headers = [
+                (header::CONTENT_TYPE, kind),
+                (header::CONTENT_SECURITY_POLICY, POLICY),
+                (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+                (header::CACHE_CONTROL, "no-cache"),
+            ];
+            router.route(path, get(move || async move { (headers, text) }))
+        })
 }
 
 /// Returns the redirect from `/` to the page.
@@ -51,12 +60,14 @@ pub(crate) fn front_door() -> Router {
 }
 
 /// Returns the `/status.json` route.
-pub(crate) fn router(health: Health, checks: Checks) -> Router {
+pub(crate) fn router(health: Health, checks: Checks, pages: &Pages) -> Router {
+    let link = |(title, files): &(&str, &[File])| Some(json!({ "title": title, "path": files.first()?.0 }));
+    let pages = serde_json::Value::from_iter(pages.iter().filter_map(link));
     let answer = move || async move {
         let ask = |probe| checks.failures(probe);
         let (started, live, ready) = tokio::join!(ask(Probe::Started), ask(Probe::Live), ask(Probe::Ready));
         let failed_checks = json!({ "started": started, "live": live, "ready": ready });
-        let make = move || Some(document::of(&health.overview()?, &failed_checks));
+        let make = move || Some(document::of(&health.overview()?, &failed_checks, &pages));
         match tokio::task::spawn_blocking(make).await {
             Ok(Some(document)) => Ok(([(header::CACHE_CONTROL, "no-store")], Json(document))),
             Ok(None) => Err((

@@ -55,6 +55,10 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
     let (facts, mut skipped) = inspector.examine_with_skipped(&examination).map_err(Failure::of)?;
     let mut findings = facts.findings();
     findings.extend(reported(args, &inspector, &facts.application_id, facts.now_ms));
+    // A group whose offsets cannot be read has a finding already.
+    for count in inspector.problems(facts.now_ms).unwrap_or_default() {
+        findings.push(Finding::of_problem(&count, examination.topology.as_ref(), facts.now_ms));
+    }
     findings.extend(inspector.examine_inputs(&examination, &facts, &mut skipped));
     findings.extend(inspector.examine_partitioning(&examination).map_err(Failure::of)?);
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));

@@ -88,6 +88,9 @@ impl Graph {
         for topic in &self.packed_topics {
             topology.pack_by_default(topic);
         }
+        for value in &self.attachments {
+            topology.attach(value.clone());
+        }
         for topic in &self.history_first {
             topology.load_history_first(topic);
         }

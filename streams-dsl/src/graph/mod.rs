@@ -52,6 +52,7 @@ pub(crate) struct Graph {
     /// The input topics whose records before the cut-over are processed first.
     pub(crate) history_first: Vec<String>,
     pub(crate) packed_topics: Vec<String>,
+    pub(crate) attachments: Vec<streams_core::topology::Attachment>,
     pub(crate) partial_results: Vec<String>,
     /// The repartitions created for joins under a generated name, by parent node, so that a second join reuses them.
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,

@@ -9,7 +9,7 @@ use streams_core::runtime::{AbortReason, TaskPhase, TaskStatus};
 
 use super::findings;
 
-pub(super) fn of(overview: &Overview, failed_checks: &Value) -> Value {
+pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value) -> Value {
     let guarantee = match overview.guarantee {
         ProcessingGuarantee::ExactlyOnceV2 => "exactly_once_v2",
         ProcessingGuarantee::AtLeastOnce => "at_least_once",
@@ -29,6 +29,7 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value) -> Value {
         "guarantee": guarantee,
         "state": overview.state.name(),
         "failed_checks": failed_checks,
+        "pages": pages,
         "findings": findings::of(overview),
         "conditions": list(&overview.conditions, |condition| json!({
             "kind": condition.kind.name(), "subject": condition.subject,

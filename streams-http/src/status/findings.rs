@@ -3,7 +3,7 @@
 use serde::Serialize;
 use streams_core::inspect::doctor;
 use streams_core::kafka::{ConditionKind, Overview, State, ThreadOverview};
-use streams_core::metrics::DroppedRecords;
+use streams_core::metrics::{DroppedRecords, ProblemCount};
 use streams_core::operations::OperationsStatus;
 use streams_core::runtime::TaskPhase;
 
@@ -37,6 +37,7 @@ pub(super) fn of(overview: &Overview) -> Vec<Finding> {
     found.of_conditions(overview);
     found.of_failures(overview);
     found.of_drops(overview);
+    found.of_problems(overview);
     overview.threads.iter().for_each(|thread| found.of_thread(thread));
     found.of_operations(&overview.operations);
     found.0.sort_by_key(|finding| finding.severity);
@@ -119,6 +120,19 @@ impl Findings {
             let (reason, cause) = (&dropped.reason, dropped.cause());
             let text = format!("Records dropped with reason {reason} ({cause}): {}.", dropped.records);
             self.add(severity, Some("Dropped records"), text);
+        }
+    }
+
+    fn of_problems(&mut self, overview: &Overview) {
+        let tasks = overview.threads.iter().flat_map(|thread| thread.activity.values());
+        for count in ProblemCount::sum(tasks.flat_map(|task| task.problems.clone())) {
+            let (text, problem) = count.describe(Some(&overview.topology), overview.at_ms);
+            let runbook = problem.runbook.map(|(title, _)| title);
+            self.add(
+                Severity::Warning,
+                runbook,
+                format!("{text}. To do: {}.", problem.remedy),
+            );
         }
     }
 

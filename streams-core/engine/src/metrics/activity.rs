@@ -30,6 +30,8 @@ pub struct TaskActivity {
     pub stores: Vec<StoreSize>,
     /// Its progress in event time; `None` in arrival order.
     pub watermark: Option<WatermarkActivity>,
+    /// Its counts of the application's problems, at most five seconds old.
+    pub problems: Vec<super::ProblemCount>,
 }
 
 /// A task's progress under `processing.order=event_time`.
@@ -159,6 +161,7 @@ impl ActivitySampler {
         TaskActivity {
             records_per_second: sources.map(|(_, node)| node.records_per_second).sum(),
             stores: stores.clone(),
+            problems: meters.problems.borrow().clone(),
             watermark: meters.order.watermark.get().map(|(time_ms, _)| WatermarkActivity {
                 time_ms,
                 awaited: meters.order.awaited.borrow().clone(),

@@ -71,6 +71,7 @@ pub struct TaskMeters {
     pub failures: RefCell<Latest<RecordFailure>>,
     pub(super) reached: RefCell<BTreeMap<Arc<str>, Rc<Cell<u64>>>>,
     pub(crate) order: OrderMeter,
+    pub(crate) problems: RefCell<Vec<super::ProblemCount>>,
     nodes: RefCell<Vec<Rc<NodeMeter>>>,
     topics: RefCell<Vec<Rc<TopicMeter>>>,
     stores: RefCell<Vec<Rc<StoreMeter>>>,

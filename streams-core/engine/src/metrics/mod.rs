@@ -15,6 +15,7 @@ pub mod drops;
 #[doc(hidden)]
 pub mod failures;
 pub mod meters;
+mod problems;
 mod samples;
 mod severity;
 #[doc(hidden)]
@@ -29,6 +30,7 @@ pub use describe::describe;
 pub use docs::render_documentation;
 pub use drops::DroppedRecords;
 pub use failures::RecordFailure;
+pub use problems::{Problem, ProblemCount};
 pub use samples::Samples;
 #[doc(hidden)]
 pub use severity::Severity;

@@ -167,6 +167,8 @@ metrics! {
         => "Records dropped before a repartition topic because a null key maps to no partition.";
     SKIPPED_OFFSETS_TOTAL: Task "skipped-offsets-total" Counter Records Ours
         => "Offsets of the task's inputs that were skipped because their records were deleted before they were read.";
+    PROBLEMS: Task "problems" Gauge Count Ours "problem"
+        => "Cases of a problem that the application reports, such as rejected usage. Counted cases stay until there has been none for 24 hours.";
     OUT_OF_ORDER_RECORDS_TOTAL: Task "out-of-order-records-total" Counter Records Ours
         => "Except in arrival order: records that arrived after their source time had passed. If it is not 0, a replay can differ from the live run.";
     REORDER_REWINDS_TOTAL: Task "reorder-rewinds-total" Counter Count Ours

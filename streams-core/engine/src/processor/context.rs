@@ -2,6 +2,7 @@
 
 mod clocks;
 mod output;
+mod problems;
 mod progress;
 mod source_time;
 
@@ -68,6 +69,7 @@ pub struct TaskContext {
     unlogged: Option<Box<Error>>,
     pub(super) bad_records: BadRecords,
     pub(super) drops: DropLog,
+    problems: problems::Problems,
     /// The task's counters.
     pub counters: TaskCounters,
     /// The task's meters, shared with its nodes and stores.
@@ -106,6 +108,7 @@ impl TaskContext {
             unlogged: None,
             bad_records: BadRecords::default(),
             drops: DropLog::default(),
+            problems: problems::Problems::default(),
             counters: TaskCounters::default(),
             meters: Rc::default(),
         }

@@ -50,6 +50,7 @@ pub(super) struct TaskMetrics {
     restored: Total,
     skipped_input: Total,
     order: Option<OrderMetrics>,
+    problems: BTreeMap<String, Gauge>,
     remaining: Gauge,
     remaining_seconds: Gauge,
     buffered: Gauge,
@@ -81,6 +82,7 @@ impl TaskMetrics {
             inputs: BTreeMap::new(),
             skipped_input: Total::new(&labels, &table::SKIPPED_OFFSETS_TOTAL),
             order: None,
+            problems: BTreeMap::new(),
             restored: Total::new(&labels, &table::RESTORE_TOTAL),
             remaining: labels.gauge(&table::RESTORE_REMAINING_RECORDS_TOTAL),
             remaining_seconds: labels.gauge(&table::RESTORE_REMAINING_SECONDS),
@@ -157,6 +159,9 @@ impl TaskMetrics {
         }
         // A task that returns requests its handles from the recorder again.
         std::mem::take(&mut self.inputs).values().for_each(InputMetrics::leave);
+        std::mem::take(&mut self.problems)
+            .values()
+            .for_each(|gauge| gauge.set(0.0));
         self.stores.iter_mut().for_each(StoreMetrics::leave);
     }
 
@@ -275,6 +280,11 @@ impl TaskMetrics {
         }
         if self.away {
             return;
+        }
+        for problem in &*meters.problems.borrow() {
+            let gauge = self.problems.entry(problem.name.clone());
+            let gauge = gauge.or_insert_with(|| labels.and("problem", &problem.name).gauge(&table::PROBLEMS));
+            gauge.set(float(problem.count));
         }
         if let Some(sight) = sight.filter(|_| deep.is_some()) {
             self.database.publish(labels, sight.state.statistics());

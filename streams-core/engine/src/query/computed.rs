@@ -14,7 +14,7 @@ type Compute = dyn Fn(&[u8], &[u8], &mut TaskRows<'_>) -> Result<Vec<u8>, BoxErr
 
 /// The stores of the task that answers a query, as of the same commit as the row that was found.
 #[doc(hidden)]
-pub struct TaskRows<'a>(&'a mut Ask<'a>);
+pub struct TaskRows<'a>(pub(crate) &'a mut Ask<'a>);
 
 impl TaskRows<'_> {
     /// Passes the keys and values in a range of a timestamped key-value store to `visit`, until it returns `false`.

@@ -188,6 +188,30 @@ impl LocalStores {
         })
     }
 
+    /// Passes the committed state of the active task that has a key of `store` to `read`.
+    ///
+    /// # Errors
+    /// As [`ask`](Self::ask).
+    #[doc(hidden)]
+    pub fn read_task<R>(
+        &self,
+        store: &str,
+        key: &[u8],
+        read: impl FnOnce(&mut super::TaskRows<'_>) -> R,
+    ) -> Result<R, QueryError> {
+        self.around.check()?;
+        let (place, partition) = (self.place(store)?, self.route(store, key)?.expected);
+        let (snapshot, _) = self.with_task(store, place, partition, &Freshness::default(), Served::snapshot)?;
+        let mut failure = None;
+        let result = read(&mut super::TaskRows(&mut |store, query, page| {
+            snapshot.query(store, query, page).map_err(|error| {
+                let error = failure.insert(self.unreadable(store, Some(partition), error));
+                error.to_string().into()
+            })
+        }));
+        failure.map_or(Ok(result), Err)
+    }
+
     /// Snapshots of one partition, or of all that are here.
     pub(super) fn hold(
         &self,

@@ -173,6 +173,40 @@ impl<K: 'static> TimerStore<K> {
         Ok(due.map(|due| self.decode(cx, &due, id)).transpose()?)
     }
 
+    /// Returns the first `limit` event-time timers that are set for a time before `time_ms`.
+    ///
+    /// # Errors
+    /// When the store cannot be read.
+    #[doc(hidden)]
+    pub fn set_before(&self, cx: &mut TaskContext, time_ms: i64, limit: usize) -> Result<Vec<(K, Timer)>, BoxError> {
+        let (alarms, end) = (self.alarms.borrow(), Timer::event_time(time_ms).due());
+        let is_earlier = |alarm: &&Alarm| alarm.clock == PunctuationType::StreamTime && alarm.from < end;
+        let Some(alarm) = alarms.iter().find(is_earlier) else {
+            return Ok(Vec::new());
+        };
+        let (lower, upper) = (Bound::Included(&*alarm.from), Bound::Excluded(&*end));
+        let rows = self.rows.range(cx, lower, upper, Direction::Forward)?.take(limit);
+        let keys: Result<Vec<_>, _> = rows.map(|row| row.map(|(sorted, _)| sorted.to_vec())).collect();
+        let mut timers = Vec::new();
+        for sorted in self.rows.state(cx, keys)? {
+            let (due, id, key) = self.split(cx, &sorted)?;
+            timers.push((
+                self.rows.decode(cx, &*self.key, key)?,
+                self.decode(cx, due, i64::from_be_bytes(*id))?,
+            ));
+        }
+        Ok(timers)
+    }
+
+    /// Returns the due time, the id and the record key in a sorted key.
+    fn split<'k>(&self, cx: &mut TaskContext, sorted: &'k [u8]) -> ProcessResult<(&'k [u8], &'k [u8; 8], &'k [u8])> {
+        let parts = sorted.split_first_chunk::<PREFIX>().and_then(|(due, rest)| {
+            let (id, key) = rest.split_first_chunk()?;
+            Some((&due[..], id, key))
+        });
+        parts.ok_or_else(|| self.rows.corrupted(cx, "the key of a timer is too short"))
+    }
+
     /// Cancels the timer of `key` with this id, if there is one.
     ///
     /// # Errors
@@ -236,10 +270,7 @@ impl<K: 'static> TimerStore<K> {
             let Some((sorted, _)) = self.rows.state(cx, first)? else {
                 return Ok(None);
             };
-            let parts = sorted
-                .split_first_chunk::<PREFIX>()
-                .and_then(|(due, rest)| Some((due, rest.split_first_chunk()?)));
-            let (due, (id, key)) = parts.ok_or_else(|| self.rows.corrupted(cx, "the key of a timer is too short"))?;
+            let (due, id, key) = self.split(cx, &sorted)?;
             let timer = self.decode(cx, due, i64::from_be_bytes(*id))?;
             alarm.from = sorted.to_vec();
             if timer.at_ms > time_ms {

@@ -273,13 +273,13 @@ impl Task {
 
     /// Runs the wall-clock punctuations that are due and returns their number.
     pub(crate) fn punctuate_wall_clock(&mut self, now_ms: i64) -> ProcessResult<usize> {
+        self.cx.now_ms = now_ms;
+        self.touched |= self.cx.check_problems();
         if self.cx.punctuations.is_empty() {
-            self.cx.now_ms = now_ms;
             return Ok(0);
         }
         let span = self.span.clone();
         let _task = span.enter();
-        self.cx.now_ms = now_ms;
         self.cx.input_waits = self.has_waiting_input();
         self.advance_drained_time();
         self.punctuate(PunctuationType::WallClockTime, now_ms)

@@ -1,11 +1,11 @@
 //! Reads the stores whose values are computed by queries.
 
-use streams_state::{Direction, PageOf, StorePage, StoreQuery};
+use streams_state::{Direction, PageOf, StoreQuery};
 
 use super::driver::TopologyTestDriver;
 use crate::TaskId;
 use crate::error::{BoxError, Error, ProcessResult};
-use crate::query::{ComputedValues, QueryRow, RowSerdes, StoreRequest};
+use crate::query::{ComputedValues, QueryRow, RowSerdes, StoreRequest, TaskRows};
 use crate::stores::ValueAndTimestamp;
 
 pub(super) fn query_failed(error: impl ToString) -> Box<Error> {
@@ -24,6 +24,29 @@ impl TopologyTestDriver {
         Some(RowSerdes::new(store, store, key, value))
     }
 
+    /// Passes the uncommitted state of each task that has `store` to `read`.
+    ///
+    /// # Errors
+    /// Returns the error of `read`.
+    #[doc(hidden)]
+    pub fn read_tasks(
+        &mut self,
+        store: &str,
+        mut read: impl FnMut(&mut TaskRows<'_>) -> Result<(), BoxError>,
+    ) -> Result<(), BoxError> {
+        let mut tasks: Vec<TaskId> = self.core.status().tasks.iter().map(|task| task.id).collect();
+        let subs = self.plan().subtopologies.iter();
+        let owners = subs.filter(|sub| sub.stores.iter().any(|name| **name == *store));
+        tasks.retain(|task| owners.clone().any(|sub| *task == TaskId::new(sub.id, task.partition)));
+        tasks.into_iter().try_for_each(|task| {
+            read(&mut TaskRows(&mut |store, query, page| {
+                let mut request = StoreRequest::new(store, query.clone());
+                request.page = page.clone();
+                Ok(self.core.query(task, &request).ok_or("the task is not running")??)
+            }))
+        })
+    }
+
     /// Returns the row of one key, or all rows, from the uncommitted state of each task.
     pub(super) fn computed_rows<K: 'static, V: 'static>(
         &mut self,
@@ -36,28 +59,13 @@ impl TopologyTestDriver {
         };
         let (from, to, direction) = (key.clone(), key, Direction::Forward);
         let query = StoreQuery::Range { from, to, direction };
-        let mut tasks: Vec<TaskId> = self.core.status().tasks.iter().map(|task| task.id).collect();
-        let owners = self
-            .plan()
-            .subtopologies
-            .iter()
-            .filter(|sub| sub.stores.iter().any(|name| **name == *store));
-        tasks.retain(|task| owners.clone().any(|sub| *task == TaskId::new(sub.id, task.partition)));
-        for task in tasks {
-            let mut ask = |store: &str, query: &StoreQuery, page: &PageOf| -> Result<StorePage, BoxError> {
-                let mut request = StoreRequest::new(store, query.clone());
-                request.page = page.clone();
-                Ok(self.core.query(task, &request).ok_or("the task is not running")??)
-            };
+        let read = self.read_tasks(store, |task| {
             let mut position = Some(PageOf::default());
             while let Some(mut at) = position.take() {
-                let mut page = ask(store, &query, &at).map_err(query_failed)?;
-                computed.apply(&mut page, &mut ask).map_err(query_failed)?;
+                let mut page = task.0(store, &query, &at)?;
+                computed.apply(&mut page, &mut |store, query, page| task.0(store, query, page))?;
                 for row in page.rows {
-                    let (time, value) = row
-                        .value
-                        .split_first_chunk()
-                        .ok_or_else(|| query_failed("a row is too short"))?;
+                    let (time, value) = row.value.split_first_chunk().ok_or("a row is too short")?;
                     let row = QueryRow {
                         key: row.key,
                         value: value.to_vec(),
@@ -65,12 +73,13 @@ impl TopologyTestDriver {
                         start_ms: None,
                         end_ms: None,
                     };
-                    rows.push(serdes.key_value(&row).map_err(query_failed)?);
+                    rows.push(serdes.key_value(&row)?);
                 }
                 at.after = page.next;
                 position = at.after.is_some().then_some(at);
             }
-        }
-        Ok(rows)
+            Ok(())
+        });
+        read.map(|()| rows).map_err(query_failed)
     }
 }

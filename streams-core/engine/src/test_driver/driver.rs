@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::backlog::{Backlog, FETCH_RECORDS};
 use super::broker::MemoryBroker;
 use super::log::LogRecord;
 use super::restart::{Crashes, ProcessSeed};
@@ -11,6 +12,7 @@ use super::shell::MemoryShell;
 use crate::config::{ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::fetch::{Fetched, PartitionBatch};
+use crate::metrics::ProblemCount;
 use crate::murmur2::partition_for_key;
 use crate::processor::ErrorHandlers;
 use crate::runtime::{Effect, GlobalCore, GlobalState, RuntimeSettings, StreamThreadCore};
@@ -100,11 +102,13 @@ pub struct TopologyTestDriver {
     pub(super) core: StreamThreadCore,
     pub(super) global: Option<GlobalCore>,
     pub(super) shell: MemoryShell,
-    broker: MemoryBroker,
+    pub(super) broker: MemoryBroker,
+    pub(super) can_restart: bool,
     pub(super) process: ProcessSeed,
     pub(super) now_ms: i64,
     pub(super) crashes: Crashes,
     commit_each: bool,
+    passed_ms: Option<i64>,
     /// Piped records stay in their topics.
     is_suspended: bool,
     read: BTreeMap<(String, i32), i64>,
@@ -160,10 +164,12 @@ impl TopologyTestDriver {
             global,
             shell,
             broker,
+            can_restart: true,
             process,
             now_ms: options.now_ms,
             crashes: Crashes::default(),
             commit_each: options.commit_each,
+            passed_ms: None,
             is_suspended: false,
             read: BTreeMap::new(),
         };
@@ -225,7 +231,7 @@ impl TopologyTestDriver {
     }
 
     /// Writes one record to a topic. Records of global tables are applied immediately.
-    fn append(
+    pub(super) fn append(
         &mut self,
         topic: &str,
         key: Option<&[u8]>,
@@ -306,6 +312,16 @@ impl TopologyTestDriver {
         self.run_until_idle()
     }
 
+    /// Fires the event-time timers up to `time_ms`, as a record of that time would. It has no effect in arrival order.
+    ///
+    /// # Errors
+    /// Fails if the topology fails.
+    #[doc(hidden)]
+    pub fn pass_time_to(&mut self, time_ms: i64) -> ProcessResult {
+        self.passed_ms = self.passed_ms.max(Some(time_ms));
+        self.advance_wall_clock_ms(time_ms.saturating_sub(self.now_ms).max(0))
+    }
+
     /// Returns the wall-clock time, in milliseconds since the Unix epoch.
     #[must_use]
     pub fn now_ms(&self) -> i64 {
@@ -362,6 +378,17 @@ impl TopologyTestDriver {
         self.dropped_by_tasks() + self.global.as_ref().map_or(0, GlobalCore::dropped_records)
     }
 
+    /// Returns the cases of the application's [problems](crate::metrics::Problem). Advance the wall clock by five seconds first,
+    /// to bring them up to date.
+    #[must_use]
+    pub fn problems(&self) -> Vec<ProblemCount> {
+        ProblemCount::sum(
+            self.core
+                .task_meters()
+                .flat_map(|(_, meters)| meters.problems.borrow().clone()),
+        )
+    }
+
     /// Returns how many stream records found no row in a table join (`join-misses-total`, summed over all joins).
     #[must_use]
     pub fn join_misses(&self) -> u64 {
@@ -397,13 +424,22 @@ impl TopologyTestDriver {
     }
 
     pub(super) fn run_until_idle(&mut self) -> ProcessResult {
-        const ROUNDS: usize = 1_000_000;
+        self.run(None)
+    }
+
+    pub(super) fn run(&mut self, mut backlog: Option<&mut (dyn Backlog + '_)>) -> ProcessResult {
+        const ROUNDS: i64 = 1_000_000;
+        /// A backlog is committed after this many records, which bounds the memory.
+        const EPOCH_RECORDS: usize = 20_000;
         if self.is_suspended {
             return Ok(());
         }
-        for _ in 0..ROUNDS {
+        let partitions = backlog.as_ref().map(|backlog| backlog.partitions()).unwrap_or_default();
+        let mut uncommitted = 0;
+        for _ in 0..ROUNDS + partitions.iter().map(|(_, records)| records).sum::<i64>() {
             self.perform_effects()?;
-            let mut fetched = self.shell.fetch(&self.broker, 100);
+            backlog.as_deref_mut().map_or(Ok(()), |backlog| self.load(backlog))?;
+            let mut fetched = self.shell.fetch(&self.broker, FETCH_RECORDS);
             let got = !fetched.is_empty();
             for fetched in &mut fetched {
                 if let Fetched::Records(batch) = fetched {
@@ -411,6 +447,7 @@ impl TopologyTestDriver {
                 }
             }
             self.core.accept(&mut fetched)?;
+            self.core.pass_time_to(self.passed_ms);
             if let Some(request) = self.core.start_progress_poll(self.now_ms) {
                 self.core
                     .on_progress(Some(self.broker.progress(&request)), self.now_ms)?;
@@ -419,12 +456,18 @@ impl TopologyTestDriver {
             let budget = if self.commit_each { 1 } else { usize::MAX };
             let done = self.core.process(self.now_ms, self.crashes.limit(budget))?;
             self.crashes.count(done);
-            let is_due = self.commit_each || !got || self.crashes.is_planned();
+            uncommitted += done;
+            let is_full = backlog.is_some() && uncommitted >= EPOCH_RECORDS;
+            let is_due = self.commit_each || !got || is_full || self.crashes.is_planned();
             let commits = (self.core.has_uncommitted() || self.core.has_awaited_progress()) && is_due;
             if commits {
                 self.core.request_commit();
             }
             self.perform_effects()?;
+            if let Some(backlog) = backlog.as_deref_mut().filter(|_| commits) {
+                uncommitted = 0;
+                self.discard_processed(backlog)?;
+            }
             // A commit makes repartition records visible, so check again. The same goes for a call result that arrived
             // at the end of a task's turn.
             let waits = self.core.has_uncommitted() || self.core.has_claimed() || self.core.buffered() > before;

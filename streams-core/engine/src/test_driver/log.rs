@@ -42,13 +42,47 @@ pub struct Log {
     /// The first offsets of open transactions; there are few, however long the log is.
     open: BTreeMap<u64, i64>,
     start: i64,
+    /// The offset of the first entry.
+    first: i64,
+    /// The number of records after the entries that are still to be loaded.
+    unloaded: i64,
 }
 
 impl Log {
     /// Returns the log end offset, which the next entry gets.
     #[must_use]
     pub fn high_watermark(&self) -> i64 {
-        i64::try_from(self.entries.len()).unwrap_or(i64::MAX)
+        self.loaded_end() + self.unloaded
+    }
+
+    pub(super) fn loaded_end(&self) -> i64 {
+        self.first + self.entries.len() as i64
+    }
+
+    /// Adds records to the log's end offset. Nothing can be appended until they are loaded.
+    pub(super) fn announce(&mut self, records: i64) {
+        self.unloaded += records;
+    }
+
+    pub(super) fn is_incomplete(&self) -> bool {
+        self.unloaded > 0
+    }
+
+    pub(super) fn load(&mut self, records: Vec<LogRecord>) {
+        self.unloaded -= records.len() as i64;
+        self.entries
+            .extend(records.into_iter().map(|record| Entry::Record(record, None)));
+    }
+
+    /// Frees the memory of committed entries that will not be read again. The log's offsets do not change.
+    #[doc(hidden)]
+    pub fn discard_before(&mut self, offset: i64) {
+        let end = offset
+            .min(self.loaded_end())
+            .min(self.last_stable_offset())
+            .max(self.first);
+        self.entries.drain(..usize::try_from(end - self.first).unwrap_or(0));
+        self.first = end;
     }
 
     /// Returns the first readable offset.
@@ -80,7 +114,7 @@ impl Log {
     /// Loses everything from `end` on, as after the election of a replica that was behind. Call it while no transaction is
     /// open.
     pub fn truncate(&mut self, end: i64) {
-        self.entries.truncate(usize::try_from(end).unwrap_or(0));
+        self.entries.truncate(usize::try_from(end - self.first).unwrap_or(0));
         self.start = self.start.min(self.high_watermark());
     }
 
@@ -127,7 +161,7 @@ impl Log {
         }
         let fates = &self.fates;
         let mut removed = 0;
-        for (entry, offset) in self.entries.iter_mut().zip(0_i64..end) {
+        for (entry, offset) in self.entries.iter_mut().zip(self.first..end) {
             let Entry::Record(record, transaction) = entry else {
                 continue;
             };
@@ -164,10 +198,13 @@ impl Log {
     #[must_use]
     pub fn read_committed(&self, from: i64, max: usize) -> (Vec<LogRecord>, i64) {
         let mut records = Vec::new();
-        let mut position = from.max(self.start);
+        let mut position = from.max(self.start).max(self.first);
         let end = self.last_stable_offset();
         while position < end && records.len() < max {
-            let Some(entry) = usize::try_from(position).ok().and_then(|at| self.entries.get(at)) else {
+            let Some(entry) = usize::try_from(position - self.first)
+                .ok()
+                .and_then(|at| self.entries.get(at))
+            else {
                 break;
             };
             if let Entry::Record(record, transaction) = entry {

@@ -1,5 +1,6 @@
 //! Runs topologies without Kafka: the production engine with an in-memory broker and a manually advanced clock.
 
+mod backlog;
 mod broker;
 mod computed;
 mod consumer;
@@ -11,6 +12,8 @@ mod stores;
 mod typed;
 
 #[doc(hidden)]
+#[doc(hidden)]
+pub use backlog::Backlog;
 pub use broker::{MemoryBroker, ProducerSession, TransactionError};
 #[doc(hidden)]
 pub use consumer::{MemoryConsumer, batch_of};

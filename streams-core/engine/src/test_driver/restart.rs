@@ -137,6 +137,10 @@ impl TopologyTestDriver {
     /// # Errors
     /// Fails if the topology cannot restart or fails while reprocessing.
     pub fn restart(&mut self) -> ProcessResult {
+        if !self.can_restart {
+            let message = "cannot restart: the changelogs of this large input were discarded".to_owned();
+            return Err(Box::new(crate::error::Error::Config { message }));
+        }
         (self.core, self.shell) = self.process.start(self.now_ms);
         self.run_until_idle()
     }

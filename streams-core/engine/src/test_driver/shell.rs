@@ -301,6 +301,11 @@ impl MemoryShell {
         self.consumer.set_paused(&resume, false);
     }
 
+    /// Returns each partition's next offset to fetch.
+    pub(super) fn positions(&self) -> impl Iterator<Item = (&TopicPartition, i64)> {
+        self.consumer.positions()
+    }
+
     /// Fetches committed records, followed by an EOF for each partition whose end has moved.
     pub fn fetch(&mut self, broker: &MemoryBroker, max: usize) -> Vec<Fetched> {
         self.consumer.fetch(broker, max)

@@ -4,6 +4,7 @@
 //! `render`), recorded for the next version (`lock`), planned for an application (`plan`, with `topic_config` and
 //! `copartition`), and given partition counts once the cluster is known (`resolve`, `growth`).
 
+mod attachments;
 mod build;
 mod clock_size;
 mod copartition;
@@ -34,6 +35,8 @@ pub(crate) mod test_support;
 #[cfg(test)]
 mod golden_tests;
 
+#[doc(hidden)]
+pub use attachments::Attachment;
 pub(crate) use clock_size::STANDING;
 pub use error::TopologyError;
 pub use joins::KeyedJoin;

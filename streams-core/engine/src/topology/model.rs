@@ -283,6 +283,7 @@ pub struct Topology {
     /// See [`declare_partial_results`](Self::declare_partial_results).
     pub(crate) partial_results: std::collections::BTreeSet<String>,
     pub(crate) packing: super::order::Packing,
+    pub(crate) attachments: Vec<super::Attachment>,
     /// The problems found while the topology was built.
     pub(crate) problems: Vec<TopologyError>,
     /// The options that its builder used. `None` for a manually built topology.

@@ -165,6 +165,25 @@ impl Reset {
         Ok(plan)
     }
 
+    /// Deletes the application's own topics and groups, for example after it has reprocessed the input of another one.
+    ///
+    /// # Errors
+    /// As [`apply`](Self::apply).
+    #[doc(hidden)]
+    pub fn delete(&self) -> Result<(), ResetError> {
+        let clients = Clients::new(&self.config, "reset")?;
+        let (plan, _) = self.plan_with(&clients)?;
+        let mut topics = plan.deleted_topics.iter();
+        topics.try_for_each(|topic| clients.delete_everywhere(topic))?;
+        clients.delete_saved_offsets()?;
+        for suffix in ["", "-until"] {
+            let mut target = clients.target.clone();
+            target.group_id.push_str(suffix);
+            delete_group(&target).map_err(UpgradeError::from)?;
+        }
+        Ok(())
+    }
+
     /// Applies the plan, changelogs first. Local state left by a crash then does not match the new changelogs, so an
     /// instance that starts too early stops with an error.
     fn execute(&self, clients: &Clients, plan: &ResetPlan, cutover_ms: Option<i64>) -> Result<(), ResetError> {

@@ -39,7 +39,7 @@ function take(answer) {
 function askForToken(refused) {
   sessionStorage.removeItem(TOKEN);
   showOffline(null);
-  for (const id of ["state", "probes"]) patch(byId(id), []);
+  for (const id of ["state", "pages", "probes"]) patch(byId(id), []);
   byId("main").hidden = true;
   byId("login").hidden = false;
   byId("refused").hidden = !refused;
@@ -62,6 +62,7 @@ function render() {
   const parts = {
     name: new Text(status.application_id),
     state: [stateBadge(status.state), h("span", { class: "quiet" }, about)],
+    pages: status.pages.map(({ title, path }) => h("a", { href: `.${path}` }, title)),
     probes: ["started", "live", "ready"].map(probe),
     findings: findings(),
     summary: summary(),

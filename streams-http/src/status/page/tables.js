@@ -34,7 +34,7 @@ export function drops(status) {
 export function errors(status) {
   const rows = [...status.thread_failures, ...status.record_failures].sort((a, b) => b.at_ms - a.at_ms);
   const thread = (number) => (number === 0 ? "global thread" : `thread ${number}`);
-  return table(rows, "Nothing has failed since this instance started.", [
+  return table(rows, "No thread and no processing step has failed since this instance started.", [
     ["Time (UTC)", (row) => utc(row.at_ms)],
     ["Kind", (row) => (row.stage ? badge(row.stage, "warning") : badge("thread failed", "critical"))],
     ["Where", (row) => (row.task ? h("span", { title: row.node ?? "" }, `task ${row.task}`) : thread(row.thread))],
@@ -46,9 +46,11 @@ export function errors(status) {
 
 export function tasks(status) {
   const standbys = status.standbys.map((task) => ({ ...task, phase: "standby", inputs: task.changelogs }));
+  const isOrdered = status.tasks.some((task) => task.watermark);
   return table([...status.tasks, ...standbys], "This instance has no tasks.", [
     ["Task", (task) => task.id, "name"],
     ["State", (task) => stateBadge(task.phase)],
+    ...(isOrdered ? WAITING : []),
     ["Thread", (task) => task.thread, "number"],
     ["Records/s", (task) => rate(task.records_per_second), "number"],
     ["Lag", (task) => count(sum(task.inputs, "lag")), "number"],
@@ -58,14 +60,17 @@ export function tasks(status) {
     ["Dropped", (task) => count(task.dropped), "number"],
     ["Retried", (task) => count(task.retried), "number"],
     ["Stream time (UTC)", (task) => utc(task.stream_time_ms), "number"],
-    ...(status.tasks.some((task) => task.watermark) ? WATERMARK : []),
+    ...(isOrdered ? WATERMARK : []),
   ]);
 }
 
+const WAITING = [
+  ["Waiting for", (task) => task.watermark?.waits_for, "wraps"],
+  ["Watermark lag", (task) => duration(task.watermark?.lag_ms), "number"],
+];
+
 const WATERMARK = [
   ["Watermark (UTC)", (task) => utc(task.watermark?.time_ms), "number"],
-  ["Watermark lag", (task) => duration(task.watermark?.lag_ms), "number"],
-  ["Waiting for", (task) => task.watermark?.waits_for],
   ["Reorder buffer", (task) => bytes(task.watermark?.buffered_bytes), "number"],
   ["Out of order", (task) => count(task.watermark?.out_of_order), "number"],
 ];

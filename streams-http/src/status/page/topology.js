@@ -3,7 +3,7 @@
 
 import { count, h, plural, rate, short, sum, table } from "./show.js";
 
-const ROW_PX = 56;
+const ROW_PX = 72;
 const COLUMN_PX = { least: 136, most: 220 };
 /** The share of a cell's width that its box takes. */
 const BOX = 0.85;
@@ -91,7 +91,7 @@ const lagOf = (box, tasks) => sum(tasks.flatMap((task) => task.inputs).filter((i
 
 function topic(box, style) {
   const name = [box.name, box.detail].filter(Boolean).join(": ");
-  const breakable = name.split(/(?<=[._])/).flatMap((part) => [part, h("wbr", {})]);
+  const breakable = name.split(/(?<=[._-])/).flatMap((part) => [part, h("wbr", {})]);
   return h("div", { class: `box is-topic ${box.kind}`, style, title: name }, h("span", {}, breakable));
 }
 
@@ -100,7 +100,7 @@ function node(box, style, tasks, failures, pressed) {
   const failed = failures.some((failure) => failure.node === box.name);
   const title = failed ? `${box.name} (has recent errors)` : box.name;
   return h("button", { class: `box ${box.kind}${failed ? " failed" : ""}`, style, title, "data-node": box.name, "aria-pressed": pressed },
-    h("span", {}, label(box.name)),
+    h("span", { class: "label" }, label(box.name)),
     h("span", { class: "numbers" },
       h("b", { class: perSecond > 0 ? "flows" : "" }, perSecond === null ? "–" : `${rate(perSecond)}/s`),
       lag !== null && h("small", { class: "lag" }, `lag ${short(lag)}`),

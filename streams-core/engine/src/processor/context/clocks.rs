@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::TaskContext;
-use crate::codec::reports::{LATE_BEFORE, is_drop_key};
+use crate::codec::reports::{LATE_BEFORE, is_drop_key, problem_keys};
 
 /// A handle to an operator's own stream time within its task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +75,14 @@ impl TaskContext {
         // No node opens these when it is built, and a commit keeps only the entries that are open.
         let is_carried = |key: &&String| is_drop_key(self.task(), key) || self.is_history_key(key);
         let carried: Vec<String> = times.keys().filter(is_carried).cloned().collect();
+        let [prefix, _] = problem_keys(self.task(), "");
+        let problems = Vec::from_iter(
+            times
+                .keys()
+                .filter_map(|key| Some(key.strip_prefix(&prefix)?.to_owned())),
+        );
         self.clocks.known = times;
+        problems.iter().for_each(|name| self.resume_problem(name));
         for key in carried {
             self.operator_time(&key);
         }
@@ -104,6 +111,13 @@ impl TaskContext {
             clock.time_ms = clock.time_ms.max(timestamp_ms);
             clock.time_ms
         })
+    }
+
+    /// Sets an entry that is not a time.
+    pub(super) fn set_clock(&mut self, time: OperatorTime, value: i64) {
+        if let Some(clock) = self.clocks.operators.get_mut(time.0) {
+            clock.time_ms = value;
+        }
     }
 
     /// Reads an operator's clock; -1 before its first record.

@@ -12,6 +12,8 @@ const MEASURE_EVERY_MS: i64 = 1_000;
 
 #[derive(Default)]
 pub(super) struct LogClock {
+    /// The time that a test driver has declared as passed.
+    passed_ms: Option<i64>,
     /// The cut-over that the application has stored.
     stored_cutover_ms: Option<i64>,
     /// The log time at which the input of a bounded run ends.
@@ -116,7 +118,14 @@ impl StreamThreadCore {
             Some(_) => self.processing.log_clock.end_ms,
             None => written_until_ms,
         };
-        elapsed_ms.filter(|time_ms| self.cutover_ms().is_some_and(|cutover_ms| *time_ms >= cutover_ms))
+        let elapsed_ms =
+            elapsed_ms.filter(|time_ms| self.cutover_ms().is_some_and(|cutover_ms| *time_ms >= cutover_ms));
+        elapsed_ms.max(self.processing.log_clock.passed_ms)
+    }
+
+    /// Lets timers fire up to a time that no record has reached, whatever the order and the cut-over are.
+    pub(crate) fn pass_time_to(&mut self, time_ms: Option<i64>) {
+        self.processing.log_clock.passed_ms = time_ms;
     }
 }
 

@@ -1,6 +1,6 @@
-//! Reports that tasks commit for tools, in the named entries of the offset metadata: drop counts and lateness cutoffs.
+//! Reports that tasks commit for tools, in the named entries of the offset metadata: drops, problems and lateness cutoffs.
 //!
-//! Like operator clocks, these entries only grow. Their keys contain a slash, which no store name can.
+//! Except for the counts of problems, these entries only grow. Their keys contain a slash, which no store name can.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,6 +12,10 @@ use crate::TaskId;
 const DROPPED: &str = "~drop/";
 /// `<task>/<reason>` follows. The value is the wall clock of the last drop.
 const DROPPED_AT: &str = "~drop-at/";
+/// `<task>/<name>` follows. The value is the number of cases of an application's problem.
+const PROBLEM: &str = "~problem/";
+/// `<task>/<name>` follows. The value is the wall clock of the last case. A watched problem has no such entry.
+const PROBLEM_AT: &str = "~problem-at/";
 /// A store's name follows. Records with an event time below the value are late for its operator. Without a name, the entry
 /// indicates that the task commits its cutoffs.
 pub const LATE_BEFORE: &str = "~late/";
@@ -28,12 +32,27 @@ pub fn is_drop_key(task: TaskId, key: &str) -> bool {
     drop_keys(task, "").iter().any(|prefix| key.starts_with(prefix))
 }
 
+/// Returns the keys of a task's count of a problem and of its last case's time.
+pub fn problem_keys(task: TaskId, name: &str) -> [String; 2] {
+    [PROBLEM, PROBLEM_AT].map(|prefix| format!("{prefix}{task}/{name}"))
+}
+
 impl CommitMetadata {
-    /// Returns the metadata without the drop counts, which belong to the task that committed them.
+    /// Returns the metadata without the counts of drops and problems, which belong to the task that committed them.
     pub fn without_drop_counts(mut self) -> Self {
+        let prefixes = [DROPPED, DROPPED_AT, PROBLEM, PROBLEM_AT];
         self.entries
-            .retain(|key, _| !key.starts_with(DROPPED) && !key.starts_with(DROPPED_AT));
+            .retain(|key, _| !prefixes.iter().any(|prefix| key.starts_with(prefix)));
         self
+    }
+
+    /// Returns the name, the count and the wall-clock time of the last case for each count of a problem.
+    pub fn problem_counts(&self) -> impl Iterator<Item = (&str, i64, Option<i64>)> {
+        self.entries.iter().filter_map(|(key, count)| {
+            let name = key.strip_prefix(PROBLEM)?;
+            let last_ms = self.entries.get(&*format!("{PROBLEM_AT}{name}")).copied();
+            Some((name.split_once('/')?.1, *count, last_ms))
+        })
     }
 
     /// Returns the reason, the count and the wall-clock time of the last drop for each drop count.
@@ -47,7 +66,12 @@ impl CommitMetadata {
 
     /// Runs `add` on the metadata without the entries for tools, then restores those that fit. Processing does not need them.
     pub fn before_reports(&mut self, add: impl FnOnce(&mut Self)) {
-        let groups = [[DROPPED, DROPPED_AT], [LATE_BEFORE, DEDUPLICATES_FROM]].map(|prefixes| {
+        let groups = [
+            [DROPPED, DROPPED_AT],
+            [LATE_BEFORE, DEDUPLICATES_FROM],
+            [PROBLEM, PROBLEM_AT],
+        ];
+        let groups = groups.map(|prefixes| {
             let is_report = |(key, _): &(Arc<str>, i64)| prefixes.iter().any(|prefix| key.starts_with(prefix));
             let reports: BTreeMap<_, _>;
             (reports, self.entries) = std::mem::take(&mut self.entries).into_iter().partition(is_report);

@@ -1,9 +1,10 @@
-//! Findings about dropped records. They have their own sources, and unlike other rules they report what they cannot
+//! Findings about dropped records and reported problems. They have their own sources, and unlike other rules they report what they cannot
 //! know.
 
 use super::rules::finding;
 use super::{Finding, Severity};
-use crate::metrics::DroppedRecords;
+use crate::metrics::{DroppedRecords, ProblemCount};
+use crate::topology::Topology;
 
 const RUNBOOK: &str = "runbooks.md#dropped-records";
 
@@ -22,6 +23,22 @@ impl Finding {
         let text = format!("{records} dropped records with reason `{reason}` ({cause}), the last one {age} ago");
         let severity = dropped.severity(now_ms.saturating_sub(within_ms));
         finding("dropped-records", severity, subject, text, dropped.remedy(), RUNBOOK)
+    }
+
+    /// Creates a finding for a problem that the application has reported.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn of_problem(count: &ProblemCount, topology: Option<&Topology>, now_ms: i64) -> Self {
+        let (text, problem) = count.describe(topology, now_ms);
+        let link = problem.runbook.map_or("runbooks.md", |(_, link)| link);
+        finding(
+            "reported-problem",
+            Severity::Warning,
+            &count.name,
+            text,
+            problem.remedy,
+            link,
+        )
     }
 
     /// Creates a finding for a source of drop counts that could not be read.

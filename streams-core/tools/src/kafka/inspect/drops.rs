@@ -1,10 +1,10 @@
-//! Reads the drop counts that tasks commit with their offsets.
+//! Reads the counts of drops and problems that tasks commit with their offsets.
 
 use super::{InspectError, Inspector};
 use crate::codec::CommitMetadata;
 use crate::inspect::committed_drops;
 use crate::kafka::group::offsets_so_far;
-use crate::metrics::DroppedRecords;
+use crate::metrics::{DroppedRecords, ProblemCount};
 
 impl Inspector {
     /// Returns the records that the application's tasks have dropped, by reason, as of their last commits; `None` if
@@ -19,5 +19,21 @@ impl Inspector {
             .iter()
             .filter_map(|offset| CommitMetadata::decode(&offset.metadata).ok());
         Ok((!offsets.is_empty()).then(|| committed_drops(metadata)))
+    }
+
+    /// Returns the problems that the application's tasks have reported, as of their last commits.
+    ///
+    /// # Errors
+    /// Fails if the group's offsets cannot be read.
+    #[doc(hidden)]
+    pub fn problems(&self, now_ms: i64) -> Result<Vec<ProblemCount>, InspectError> {
+        let mut all = CommitMetadata::default();
+        for offset in offsets_so_far(&self.clients.target)? {
+            all.merge_entries(&CommitMetadata::decode(&offset.metadata).unwrap_or_default());
+        }
+        let counts = all.problem_counts();
+        Ok(ProblemCount::sum(counts.map(|(name, count, last_ms)| {
+            ProblemCount::new(name, count, last_ms, now_ms)
+        })))
     }
 }

@@ -187,6 +187,43 @@ impl Inspector {
         Ok(parts)
     }
 
+    /// Returns a topic's partition count.
+    ///
+    /// # Errors
+    /// The same as for [`read`](Self::read).
+    #[doc(hidden)]
+    pub fn partitions(&self, topic: &str) -> Result<i32, InspectError> {
+        Ok(self.existing(topic)?.len() as i32)
+    }
+
+    /// Passes the committed records in ranges of offsets to `visit` with their partitions, without keeping them. `range` gets
+    /// each partition and the offsets that it has.
+    ///
+    /// # Errors
+    /// The same as for [`read`](Self::read).
+    #[doc(hidden)]
+    pub fn scan(
+        &self,
+        topic: &str,
+        mut range: impl FnMut(i32, std::ops::Range<i64>) -> std::ops::Range<i64>,
+        mut visit: impl FnMut(i32, ReadRecord),
+    ) -> Result<(), InspectError> {
+        let (mut starts, mut until) = (Vec::new(), Vec::new());
+        for (at, ends) in self.ends(&self.existing(topic)?)? {
+            let wanted = range(at.partition, ends.start..ends.last_stable_offset);
+            starts.push((at, wanted.start.max(ends.start)));
+            until.push(wanted.end.min(ends.last_stable_offset));
+        }
+        let read = self
+            .clients
+            .read_between(&starts, &until, Isolation::ReadCommitted, |at, record| {
+                let records = ReadRecord::unpacked(&record).into_iter();
+                records.for_each(|record| visit(at.partition, record));
+                Ok(true)
+            });
+        Ok(read?)
+    }
+
     /// Counts events by id, up to the current ends of the topics. Input after the group's committed offsets, if it has
     /// any, is not expected in the output yet.
     ///

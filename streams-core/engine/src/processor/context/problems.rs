@@ -1,0 +1,108 @@
+//! Counts an application's problems in entries of the offset metadata.
+
+use std::rc::Rc;
+
+use super::{OperatorTime, TaskContext};
+use crate::codec::reports::problem_keys;
+use crate::error::BoxError;
+use crate::metrics::{Problem, ProblemCount};
+
+/// How often watched problems are measured, in milliseconds.
+const CHECK_INTERVAL_MS: i64 = 5_000;
+
+type Measure = Rc<dyn Fn(&mut TaskContext) -> Result<u64, BoxError>>;
+
+#[derive(Default)]
+pub(super) struct Problems {
+    all: Vec<Reported>,
+    due_ms: i64,
+}
+
+#[derive(Clone)]
+struct Reported {
+    name: String,
+    count: OperatorTime,
+    last: OperatorTime,
+    measure: Option<Measure>,
+}
+
+impl TaskContext {
+    /// Adds cases of a problem. They are reported until there has been none for 24 hours.
+    pub fn count_problem(&mut self, problem: &Problem, cases: u64) {
+        let reported = self.open_problem(problem.name);
+        let total = self.problem_count(&reported).count.saturating_add(cases);
+        self.set_clock(reported.count, i64::try_from(total).unwrap_or(i64::MAX));
+        self.advance_clock(reported.last, self.now_ms);
+        self.problems.due_ms = self.problems.due_ms.min(self.now_ms.saturating_add(CHECK_INTERVAL_MS));
+    }
+
+    /// Makes the task call `measure` every five seconds for the current number of cases of a problem. It can read the
+    /// processor's stores. Call this from `init`.
+    pub fn watch_problem(
+        &mut self,
+        problem: &Problem,
+        measure: impl Fn(&mut TaskContext) -> Result<u64, BoxError> + 'static,
+    ) {
+        self.open_problem(problem.name);
+        if let Some(reported) = self.problems.all.iter_mut().find(|it| it.name == problem.name) {
+            reported.measure = Some(Rc::new(measure));
+        }
+        self.problems.due_ms = 0;
+    }
+
+    /// Also keeps a committed count in later commits.
+    pub(super) fn resume_problem(&mut self, name: &str) {
+        self.open_problem(name);
+    }
+
+    fn open_problem(&mut self, name: &str) -> Reported {
+        if let Some(known) = self.problems.all.iter().find(|it| it.name == name) {
+            return known.clone();
+        }
+        let [count, last] = problem_keys(self.task(), name).map(|key| self.operator_time(&key));
+        let (name, measure) = (name.to_owned(), None);
+        let reported = Reported {
+            name,
+            count,
+            last,
+            measure,
+        };
+        self.problems.all.push(reported.clone());
+        reported
+    }
+
+    fn problem_count(&self, reported: &Reported) -> ProblemCount {
+        let last_ms = Some(self.observed(reported.last)).filter(|last_ms| *last_ms >= 0);
+        ProblemCount::new(&reported.name, self.observed(reported.count), last_ms, self.now_ms)
+    }
+
+    /// Measures and publishes the problems if that is due. Returns whether a count must be committed.
+    pub(crate) fn check_problems(&mut self) -> bool {
+        if self.problems.all.is_empty() || self.now_ms < self.problems.due_ms {
+            return false;
+        }
+        self.problems.due_ms = self.now_ms.saturating_add(CHECK_INTERVAL_MS);
+        let (all, mut has_changed) = (self.problems.all.clone(), false);
+        for reported in &all {
+            let before = self.observed(reported.count).max(0);
+            let measured = match reported.measure.as_ref().map(|measure| measure(self)) {
+                Some(Ok(count)) => i64::try_from(count).unwrap_or(i64::MAX),
+                Some(Err(error)) => {
+                    tracing::warn!(problem = reported.name, %error, "cannot measure a problem");
+                    before
+                }
+                // A problem that no processor watches any more has no cases.
+                None => i64::try_from(self.problem_count(reported).count)
+                    .ok()
+                    .filter(|_| self.observed(reported.last) >= 0)
+                    .unwrap_or(0),
+            };
+            if measured != before {
+                self.set_clock(reported.count, measured);
+                has_changed = true;
+            }
+        }
+        *self.meters.problems.borrow_mut() = all.iter().map(|reported| self.problem_count(reported)).collect();
+        has_changed
+    }
+}
