@@ -354,3 +354,24 @@ tests:
         exp_samples:
           - { labels: '{alertname="KafkaStreamsTopicUnderMinIsr", job="ill"}', value: 1 }
           - { labels: '{alertname="KafkaStreamsTopicUnderReplicated", job="ill"}', value: 1 }
+
+  - name: unbilled usage
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="rejected"}', values: '0 3x70' }
+      - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="conflicting"}', values: '0 3x70' }
+      - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="pending"}', values: '0 3x70' }
+      - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="unpriced"}', values: '0 3x70' }
+      - { series: 'kafka_streams_task_problems{job="ill", instance="a", problem="overdue"}', values: '0 3x70' }
+      # A subscription follows its first events, and a restart delays a statement.
+      - { series: 'kafka_streams_task_problems{job="well", instance="b", problem="pending"}', values: '0x40 3x25 0x5' }
+      - { series: 'kafka_streams_task_problems{job="well", instance="b", problem="overdue"}', values: '0x62 1x4 0x4' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsUsageRejected", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsUsageConflicting", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsUsagePending", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsUsageUnpriced", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsStatementsOverdue", job="ill"}', value: 1 }

@@ -318,3 +318,49 @@ groups:
           summary: "{{ $labels.topic }} of {{ $labels.job }} is under-replicated"
           description: "{{ $value }} partitions have been under-replicated for 15 minutes. One more broker failure may stop the application."
           runbook_url: docs/guide/src/runbooks.md#replicas-are-missing
+
+      # Metering
+      - alert: KafkaStreamsUsageRejected
+        expr: sum by (job) (kafka_streams_task_problems{problem="rejected"}) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} usage events or commands of {{ $labels.job }} were rejected"
+          description: "They are not billed. The rejects output has the reason for each. The alert ends 24 hours after the last one."
+          runbook_url: docs/guide/src/runbooks.md#rejected-usage
+
+      - alert: KafkaStreamsUsageConflicting
+        expr: sum by (job) (kafka_streams_task_problems{problem="conflicting"}) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} usage events of {{ $labels.job }} reuse an id"
+          description: "They are not billed, because an event with other content has the same source and id. The alert ends 24 hours after the last one."
+          runbook_url: docs/guide/src/runbooks.md#conflicting-usage
+
+      - alert: KafkaStreamsUsagePending
+        expr: sum by (job) (kafka_streams_task_problems{problem="pending"}) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} usage events of {{ $labels.job }} have no subscription"
+          description: "They are billed when a subscription covers them, and rejected at the end of the horizon if none does."
+          runbook_url: docs/guide/src/runbooks.md#pending-usage
+
+      - alert: KafkaStreamsUsageUnpriced
+        expr: sum by (job) (kafka_streams_task_problems{problem="unpriced"}) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} usage events of {{ $labels.job }} match no charge"
+          description: "Their statements will show them with an amount of zero. The alert ends 24 hours after the last one."
+          runbook_url: docs/guide/src/runbooks.md#unpriced-usage
+
+      - alert: KafkaStreamsStatementsOverdue
+        expr: sum by (job) (kafka_streams_task_problems{problem="overdue"}) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} or more customers of {{ $labels.job }} have an overdue statement"
+          description: "A final statement or a correction was due more than ten minutes ago, but time has not reached it in the application."
+          runbook_url: docs/guide/src/runbooks.md#overdue-statements

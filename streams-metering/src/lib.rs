@@ -23,6 +23,8 @@ mod credits;
 mod decimal;
 mod error;
 mod event;
+#[doc(hidden)]
+pub mod inspect;
 mod ledger;
 mod level;
 mod lines;
@@ -31,6 +33,7 @@ mod output;
 mod pipeline;
 mod plan;
 mod price;
+mod problems;
 mod rating;
 mod schedule;
 mod thresholds;
@@ -47,7 +50,8 @@ pub use event::{Event, Message, UsageEvent};
 pub use level::Level;
 pub use meter::{Group, Meter};
 pub use output::{
-    Alert, Conflict, Line, LineKind, LinePage, OffsetRange, Origin, Reject, RejectReason, Statement, StatementKind,
+    Alert, Conflict, CountedUsage, Line, LineKind, LinePage, OffsetRange, Origin, Reject, RejectReason, Statement,
+    StatementKind,
 };
 pub use pipeline::{ACCOUNTS_STORE, LINES_STORE, Metered, Metering, PERIODS_STORE};
 pub use plan::{Charge, Plan};
@@ -60,6 +64,8 @@ pub use time::Time;
 /// The Rust blocks of the guide's chapters, as doctests.
 #[cfg(doctest)]
 #[doc = include_str!("../.docs/guide/src/metering.md")]
+#[doc = include_str!("../.docs/guide/src/metering-usage.md")]
+#[doc = include_str!("../.docs/guide/src/metering-operations.md")]
 #[doc = include_str!("../.docs/guide/src/metering-plans.md")]
 #[doc = include_str!("../.docs/guide/src/metering-bills.md")]
 pub struct Guide;

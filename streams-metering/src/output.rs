@@ -137,6 +137,38 @@ pub struct Alert {
     pub value: Decimal,
 }
 
+/// What one meter has read from a billed event, or its reversal. For a `count` or a `sum`, the quantities of a period add up to
+/// those of its final statement and corrections.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CountedUsage {
+    /// The event's source. It is empty, like the id, if the event arrived before this stream was first used.
+    pub source: String,
+    /// The event's id.
+    pub id: String,
+    /// The customer.
+    pub customer: String,
+    /// The event's time.
+    pub time: Time,
+    /// The id of the period, with which the ids of its statements start.
+    pub period: String,
+    /// The meter.
+    pub meter: String,
+    /// The meter's group.
+    pub group: Group,
+    /// What the meter has read, or 1 for a `count` or `distinct`. A reversal has the negated value.
+    pub quantity: Decimal,
+    /// The value that a `distinct` meter counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub value: Option<String>,
+    /// It takes back an earlier record, because of a void, an amendment, or a command that moves the event to another period.
+    pub is_reversal: bool,
+    /// The partition of the event's or the correction's record in the usage topic.
+    pub partition: i32,
+    /// The offset of that record.
+    pub offset: i64,
+}
+
 /// The position of an input record.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origin {
@@ -210,6 +242,7 @@ json_by_default!(
     Alert,
     Reject,
     Conflict,
+    CountedUsage,
     crate::Account,
     crate::Period
 );

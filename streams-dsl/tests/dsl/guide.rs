@@ -33,9 +33,9 @@ fn every_chapter_is_in_the_summary_and_its_examples_are_tests() {
         .map(str::to_owned)
         .collect();
     // The chapters about crates above this one are tested there.
-    for chapter in ["metering.md", "metering-plans.md", "metering-bills.md"] {
+    for chapter in chapters().into_iter().filter(|name| name.starts_with("metering")) {
         assert!(include_str!("../../../streams-metering/src/lib.rs").contains(&format!("/guide/src/{chapter}\")]")));
-        tested.insert(chapter.to_owned());
+        tested.insert(chapter);
     }
     assert!(include_str!("../../../streams-serdes/src/lib.rs").contains("/guide/src/formats.md\")]"));
     tested.insert("formats.md".to_owned());

@@ -2,10 +2,10 @@
 
 use streams_dsl::Direction;
 
-use super::Fallible;
 use super::rows::{Book, Table, time_key};
 use super::settle::Emit;
 use super::window::PeriodRow;
+use super::{Fallible, STEP_INTERVAL_MS};
 use crate::error::ensure;
 use crate::pipeline::wire::digest;
 use crate::rating::{Contract, Credit, Cycle, Terms};
@@ -15,8 +15,6 @@ use crate::{
 
 /// Each past period gets its statements in the command's transaction.
 const MAX_PAST_PERIODS: i64 = 10_000;
-/// The log time between two steps of a command that reads many facts. It leaves the task time for other customers.
-const STEP_INTERVAL_MS: i64 = 500;
 
 /// A command that is being applied to a contract.
 struct Change<'a> {
@@ -198,8 +196,7 @@ impl Book<'_> {
             lines::difference(&old.lines, &new.lines),
             &new.drawn.credits() - &old.drawn.credits(),
         );
-        self.emit(&PeriodRow::new(&old), (StatementKind::Preview, &name), &lines, &credits);
-        Ok(())
+        self.emit(&PeriodRow::new(&old), (StatementKind::Preview, &name), &lines, &credits)
     }
 }
 

@@ -49,6 +49,7 @@ impl Book<'_> {
             kept.extend(Some(fact).filter(|fact| !fact.readings.is_empty()));
         }
         counter("released").increment(events);
+        self.change_pending(-events.cast_signed())?;
         (slice.counts.rejected, slice.has_rejected) = (slice.counts.rejected + events, true);
         kept.sort_by_key(|fact| fact.time);
         self.repack(&slice, &kept, |_| (slice.range.clone(), false))?;
@@ -101,8 +102,9 @@ impl Book<'_> {
                 ends.push(slice.range.end);
             } else if deleted < STEP {
                 deleted += self.delete_slice(&slice)?;
-                if !slice.is_covered {
-                    progress.outside.add(&slice.outcomes());
+                match slice.is_covered {
+                    true => progress.expired.add(&slice.outcomes()),
+                    false => progress.outside.add(&slice.outcomes()),
                 }
             }
         }
@@ -120,6 +122,7 @@ impl Book<'_> {
         } else {
             next.map(later)
         };
+        progress.history_at = self.expire_history()?;
         self.put_progress(progress)
     }
 

@@ -165,6 +165,7 @@ impl Row {
 
 fn opening(time: Time, line: &LineKey, value: Decimal, member: &str, events: i64) -> Fact {
     Fact {
+        id: None,
         kind: FactKind::Opening {
             events,
             fees: None,
@@ -200,6 +201,7 @@ impl Book<'_> {
         let (contract, now) = (row.contract(), self.now().max(row.as_of));
         self.head.as_of = now;
         self.put_contract(&Contract::default(), &contract)?;
+        self.output.push(super::Output::Pending(-i64::try_from(pending.len())?));
         let (mut levels, mut outside, mut pending) =
             (Levels::new(), row.outside_periods, pending.into_iter().peekable());
         outside.received = outside.received.saturating_sub(std::mem::take(&mut outside.pending));

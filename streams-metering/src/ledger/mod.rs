@@ -3,16 +3,24 @@
 //! The stores and their keys are described in [`rows`].
 
 mod alerts;
+mod align;
+mod allowance;
+mod assignment;
 mod commands;
 mod contract;
+mod counted;
 mod expiry;
+mod explain;
+mod history;
 mod migration;
 mod query;
 mod rows;
+mod series;
 mod settle;
 mod slices;
 mod statements;
 mod tallies;
+mod unbilled;
 mod usage;
 mod window;
 
@@ -24,29 +32,49 @@ use streams_dsl::prelude::*;
 use streams_dsl::queries::ComputedValues;
 use streams_dsl::serdes::Utf8;
 
+pub use self::allowance::{Allowance, Limit};
+use self::assignment::KnownCharges;
+pub use self::explain::{ExplainedEvent, ExplainedUsage};
+pub use self::history::RecentReject;
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
-use self::rows::{AccountRow, AccountRowSerde, Book, LEDGER_STORE, StoreRows};
+pub use self::query::{AccountReader, CopiedRows, Outcomes, migration};
+pub use self::rows::LEDGER_STORE;
+use self::rows::{AccountRow, AccountRowSerde, Book, StoreRows};
+pub use self::series::{Series, SeriesPosition, SeriesQuery, SeriesRow};
 use self::settle::Emit;
-use crate::pipeline::wire::{Entry, Usage};
+pub use self::tallies::Memo;
+use self::unbilled::{PENDING_PREFIX, Pending};
+use crate::pipeline::wire::{Entry, Usage, encode};
 use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};
 use crate::rating::{Fact, FactKind};
-use crate::{Account, Alert, LinePage, Meter, Period, Reject, Statement, Time};
+use crate::{Account, Alert, CountedUsage, LinePage, Meter, Period, Reject, RejectReason, Statement, Time, problems};
 
 pub(crate) const ALERTS: SideOutput<String, Alert> = SideOutput::new("metering-alerts");
 pub(crate) const REJECTS: SideOutput<String, Reject> = SideOutput::new("metering-rejects");
+pub(crate) const USAGE: SideOutput<String, CountedUsage> = SideOutput::new("metering-usage");
+pub(crate) const CONFLICT: &str = "its id belongs to an event with other content; send it with a new id";
 
 const TIMERS_STORE: &str = "metering-timers";
 /// The id of the timer that ends a batch of late changes. The account's own timer has the id 0.
 const CORRECTIONS_TIMER: i64 = 1;
+/// The id of the timer that continues to move counted usage to other periods.
+const RECOUNT_TIMER: i64 = 2;
+/// The log time between two steps of work that reads many facts. It leaves the task time for other customers.
+const STEP_INTERVAL_MS: i64 = 500;
 
 type Context<'a> = ProcessorContext<'a, String, Statement>;
-type Fallible<T = ()> = Result<T, BoxError>;
+pub(crate) type Fallible<T = ()> = Result<T, BoxError>;
 
 /// What a change of an account causes outside its own rows.
 enum Output {
     Statement(Statement),
     Alert(Alert),
     Reject(Reject),
+    Usage(counted::Move),
+    /// Events that no charge prices.
+    Unpriced(u64),
+    /// A change of the number of pending events.
+    Pending(i64),
     Timer(Timer),
     /// A row of the final periods, with its expiry.
     Period(String, Option<Box<Period>>, Time),
@@ -58,6 +86,9 @@ enum Output {
 pub(crate) fn add_stores(builder: &StreamsBuilder, settings: &Arc<Metering>) -> [&'static str; 7] {
     fn before_zero(key: &[u8]) -> Option<&[u8]> {
         key.split(|byte| *byte == 0).next()
+    }
+    fn customer(key: &[u8]) -> Option<&[u8]> {
+        key.strip_prefix(PENDING_PREFIX).or_else(|| before_zero(key))
     }
     fn before_slashes<const N: usize>(key: &[u8]) -> Option<&[u8]> {
         key.rsplitn(N + 1, |byte| *byte == b'/').nth(N)
@@ -75,7 +106,7 @@ pub(crate) fn add_stores(builder: &StreamsBuilder, settings: &Arc<Metering>) -> 
     let ledger = Stores::key_value::<Vec<u8>, Vec<u8>>(LEDGER_STORE);
     builder
         .add_state_store(accounts.caching(true).partitioned_by_key())
-        .add_state_store(ledger.caching(true).partitioned_by(before_zero))
+        .add_state_store(ledger.caching(true).partitioned_by(customer))
         .add_state_store(Stores::ttl::<String, Period>(PERIODS_STORE, ttl).partitioned_by(before_slashes::<1>))
         .add_state_store(Stores::ttl::<String, LinePage>(LINES_STORE, ttl).partitioned_by(before_slashes::<3>))
         .add_state_store(Stores::ttl::<Vec<u8>, Member>(MEMBERS_STORE, ttl).partitioned_by(before_zero))
@@ -99,18 +130,20 @@ struct Handles {
     lines: Rc<TtlStore<String, LinePage>>,
     old: OldStores,
     billed: metrics::Counter,
+    pending: Pending,
+    charges: KnownCharges,
 }
 
 pub(crate) struct Ledger {
     settings: Arc<Metering>,
-    stores: Option<Handles>,
+    stores: Option<Rc<Handles>>,
 }
 
 impl Processor<String, Entry, String, Statement> for Ledger {
     fn init(&mut self, cx: &mut Context<'_>) -> Fallible {
         cx.restamp_rejected_outputs();
         self.settings.warn_of_order(cx.processing_order());
-        self.stores = Some(Handles {
+        let stores = Rc::new(Handles {
             accounts: cx.key_value_store(ACCOUNTS_STORE)?,
             ledger: cx.key_value_store(LEDGER_STORE)?,
             periods: cx.ttl_store(PERIODS_STORE)?,
@@ -120,6 +153,14 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 pending: cx.key_value_store(PENDING_STORE)?,
             },
             billed: counter("billed"),
+            pending: Pending::default(),
+            charges: KnownCharges::default(),
+        });
+        self.stores = Some(Rc::clone(&stores));
+        let (shared, settings, timers) = (Rc::clone(&stores), Arc::clone(&self.settings), cx.timers(TIMERS_STORE)?);
+        cx.watch_problem(&problems::PENDING, move |cx| shared.pending_events(cx));
+        cx.watch_problem(&problems::OVERDUE, move |cx| {
+            stores.overdue_accounts(cx, &timers, &settings)
         });
         Ok(())
     }
@@ -132,7 +173,11 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                     true => 1,
                     false => book.book(&[postcard::from_bytes(&fact.bytes)?])?,
                 };
-                self.stores()?.billed.increment(billed);
+                let stores = self.stores()?;
+                stores.billed.increment(billed);
+                if billed > 0 {
+                    book.check_prices(&stores.charges, &fact.bytes)?;
+                }
                 Ok(())
             }),
             Entry::Facts(facts) => self.book(cx, customer, facts),
@@ -143,12 +188,19 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                     .filter_map(|(usage, kind)| Some(usage.clone()?.into_fact(kind)));
                 self.book(cx, customer, &Vec::from_iter(facts))
             }
-            Entry::Reject(reject, None) => cx.forward_side(&REJECTS, Record::new(customer, reject, now.0)),
+            Entry::Reject(reject, None) if self.stores()?.accounts.get(cx, customer)?.is_none() => {
+                self.reject(cx, Record::new(customer, reject, now.0))
+            }
+            Entry::Reject(reject, None) => self.update(cx, customer, now, |book| {
+                book.output.push(Output::Reject(reject.clone()));
+                Ok(())
+            }),
             Entry::Reject(reject, Some(time)) => self.update(cx, customer, now, |book| {
                 book.output.push(Output::Reject(reject.clone()));
                 book.count(*time, |counts| &mut counts.rejected)
             }),
             Entry::Conflict(time) => self.update(cx, customer, now, |book| {
+                book.keep_reject(None, &format!("an event of {time}: {CONFLICT}"))?;
                 book.count(*time, |counts| &mut counts.rejected)
             }),
             Entry::Duplicate(time) => self.update(cx, customer, now, |book| {
@@ -169,8 +221,16 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             is_due(progress.deferred_at)
                 .then(|| book.execute_deferred())
                 .transpose()?;
+            if progress.recount_from.is_some() && timer.value.id == RECOUNT_TIMER {
+                let contract = book.contract()?;
+                book.recount_from(&contract, Time::MAX)?;
+            }
             is_due(progress.pending_at).then(|| book.reject_pending()).transpose()?;
             is_due(progress.expires_at).then(|| book.expire()).transpose()?;
+            if is_due(book.progress()?.history_at) {
+                let (history_at, progress) = (book.expire_history()?, book.progress()?);
+                book.put_progress(rows::Progress { history_at, ..progress })?;
+            }
             Ok(())
         })
     }
@@ -195,9 +255,24 @@ impl Ledger {
             facts = rest;
         }
         self.update(cx, customer, now, |book| {
-            stores.billed.increment(book.book(facts)?);
-            Ok(())
+            let billed = book.book(facts)?;
+            stores.billed.increment(billed);
+            let added = facts.last().filter(|_| billed > 0);
+            added.map_or(Ok(()), |fact| book.check_prices(&stores.charges, &encode(fact)?))
         })
+    }
+
+    fn reject(&self, cx: &mut Context<'_>, record: Record<'_, String, Reject>) -> Fallible {
+        let Reject {
+            reason,
+            origin,
+            message,
+            ..
+        } = record.value;
+        if *reason != RejectReason::Adjusted {
+            self.settings.report(cx, &problems::REJECTED, origin, message);
+        }
+        cx.forward_side(&REJECTS, record)
     }
 
     /// Changes an account at the time `now`, and emits what results.
@@ -231,10 +306,13 @@ impl Ledger {
                 head: &mut head,
                 output: &mut output,
                 can_wait,
+                memo: None,
             };
             let migrated = old.map_or(Ok(()), |old| book.migrate(old?));
             let json = json.filter(|_| migrated.is_err());
-            result = migrated.and_then(|()| change(&mut book));
+            result = migrated
+                .and_then(|()| change(&mut book))
+                .and_then(|()| book.keep_rejects());
             let (timestamp_ms, value) = (head.as_of.0, json.map_or(AccountRow::Head(head), AccountRow::Json));
             Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
         })?;
@@ -245,7 +323,13 @@ impl Ledger {
             match output {
                 Output::Statement(statement) => cx.forward(record.with_value(statement))?,
                 Output::Alert(alert) => cx.forward_side(&ALERTS, record.with_value(alert))?,
-                Output::Reject(reject) => cx.forward_side(&REJECTS, record.with_value(reject))?,
+                Output::Reject(reject) => self.reject(cx, record.with_value(reject))?,
+                Output::Usage(moved) => {
+                    let mut records = moved.records(customer);
+                    records.try_for_each(|usage| cx.forward_side(&USAGE, record.with_value(&usage)))?;
+                }
+                Output::Unpriced(events) => cx.count_problem(&problems::UNPRICED, *events),
+                Output::Pending(events) => stores.pending.add(*events),
                 Output::Timer(_) if is_own_timer(output) && Some(index) != last_timer => {}
                 Output::Timer(timer) => cx.timers(TIMERS_STORE)?.set(cx, customer, *timer)?,
                 Output::Period(id, period, until) => {

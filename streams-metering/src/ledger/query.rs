@@ -1,36 +1,177 @@
-//! Answers a query for an account by rating its facts.
+//! Reads one account, from a task's committed state or from a copy of its rows.
 
-use streams_dsl::Serde;
+use std::collections::BTreeMap;
+
 use streams_dsl::queries::TaskRows;
+use streams_dsl::{Direction, Serde};
 
 use super::Fallible;
-use super::rows::{AccountRow, AccountRowSerde, Book};
-use super::window::{PeriodRow, period_key};
+use super::allowance::Allowance;
+use super::explain::ExplainedUsage;
+use super::history::RecentReject;
+use super::rows::{AccountRow, AccountRowSerde, Book, Keys, Rows, Table, Visit};
+use super::series::{Series, SeriesQuery};
+use super::tallies::Memo;
+use super::window::{PeriodRow, Window, period_key};
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
-use crate::rating::Balance;
-use crate::{Account, Credits, PeriodState, Time};
+use crate::rating::{Balance, Contract, FactKind};
+use crate::{Account, Counts, Credits, Line, Origin, PeriodState, Statement, Time};
+
+pub(super) const ONLY_TOTALS: &str = "an earlier release has stored only the totals of this usage, and not its events";
+
+/// A customer's account.
+pub struct AccountReader<'a> {
+    settings: &'a Metering,
+    customer: &'a str,
+    row: AccountRow,
+    rows: &'a mut dyn Rows,
+}
+
+/// What has become of a customer's events.
+#[derive(Default)]
+pub struct Outcomes {
+    /// Including the periods that have expired.
+    pub counts: Counts,
+    /// The number of periods with usage that are not final.
+    pub open_periods: usize,
+    /// When they are all final.
+    pub closed_at: Option<Time>,
+    /// The records of some pending events.
+    pub pending: Vec<Origin>,
+}
+
+impl Outcomes {
+    /// Adds those of another customer.
+    pub fn add(&mut self, other: Outcomes) {
+        self.counts.add(&other.counts);
+        self.open_periods += other.open_periods;
+        self.closed_at = self.closed_at.max(other.closed_at);
+        self.pending.extend(other.pending);
+    }
+}
+
+/// The ledger's rows of one customer, as its changelog has them.
+#[derive(Default)]
+pub struct CopiedRows(pub BTreeMap<Vec<u8>, Vec<u8>>);
+
+impl Rows for CopiedRows {
+    fn scan(&mut self, (keys, direction): Keys, visit: Visit<'_>) -> Fallible {
+        let mut rows = self.0.range(keys);
+        while let Some((key, value)) = match direction {
+            Direction::Forward => rows.next(),
+            Direction::Reverse => rows.next_back(),
+        } {
+            if !visit(key, value)? {
+                break;
+            }
+        }
+        Ok(())
+    }
+}
 
 /// Returns the JSON of the [`Account`] with this row.
 pub(super) fn account(settings: &Metering, key: &[u8], row: &[u8], rows: &mut TaskRows<'_>) -> Fallible<Vec<u8>> {
-    let mut head = match AccountRowSerde.deserialize(ACCOUNTS_STORE, Some(row))? {
-        AccountRow::Head(head) => head,
-        AccountRow::Json(json) => return Ok(json),
-    };
-    let mut book = Book {
-        rows,
-        settings,
-        customer: str::from_utf8(key)?,
-        head: &mut head,
-        output: &mut Vec::new(),
-        can_wait: false,
-    };
-    Ok(serde_json::to_vec(&book.account()?)?)
+    let mut reader = AccountReader::new(settings, str::from_utf8(key)?, row, rows)?;
+    match &reader.row {
+        AccountRow::Json(json) => Ok(json.clone()),
+        AccountRow::Head(_) => Ok(serde_json::to_vec(&reader.account()?)?),
+    }
+}
+
+/// Returns the customer and the time if this row of the ledger says until when an account has totals of an earlier release.
+pub fn migration(key: &[u8], value: &[u8]) -> Option<(String, Time)> {
+    let customer = key.strip_suffix(&[0, Table::Contract as u8, b'u'])?;
+    let clause: BTreeMap<String, Time> = serde_json::from_slice(value).ok()?;
+    Some((String::from_utf8(customer.to_vec()).ok()?, clause.into_values().next()?))
+}
+
+impl<'a> AccountReader<'a> {
+    pub(crate) fn new(settings: &'a Metering, customer: &'a str, row: &[u8], rows: &'a mut dyn Rows) -> Fallible<Self> {
+        let row = AccountRowSerde.deserialize(ACCOUNTS_STORE, Some(row))?;
+        Ok(AccountReader {
+            settings,
+            customer,
+            row,
+            rows,
+        })
+    }
+
+    /// Calls `read`, or else `old` with an account that is still in format 1.
+    fn read<T>(
+        &mut self,
+        memo: Option<&mut Memo>,
+        read: impl FnOnce(&mut Book<'_>) -> Fallible<T>,
+        old: impl FnOnce(Account) -> Fallible<T>,
+    ) -> Fallible<T> {
+        let (mut head, mut output) = match &self.row {
+            AccountRow::Head(head) => (head.clone(), Vec::new()),
+            AccountRow::Json(json) => return old(serde_json::from_slice(json)?),
+        };
+        let book = Book::reading(self.rows, self.settings, self.customer, &mut head, &mut output);
+        read(&mut Book { memo, ..book })
+    }
+
+    /// Returns the periods that are not final, and the credits.
+    pub fn account(&mut self) -> Fallible<Account> {
+        self.read(None, |book| book.account(), Ok)
+    }
+
+    /// Returns the limits and the balance at `now`. `memo` saves work if it was passed for this customer before.
+    pub fn allowance(&mut self, now: Time, memo: &mut Memo) -> Fallible<Allowance> {
+        let old = |account| Ok(Allowance::of_account(&account));
+        self.read(Some(memo), |book| book.allowance(now), old)
+    }
+
+    /// Returns a page of usage over time.
+    pub fn series(&mut self, query: &SeriesQuery) -> Fallible<Series> {
+        let old = |account: Account| {
+            Ok(Series {
+                rows: Vec::new(),
+                complete_from: account.as_of,
+                next: None,
+            })
+        };
+        self.read(None, |book| book.series(query), old)
+    }
+
+    /// Returns the final statements and corrections before a position, newest first, and the position of the next page.
+    pub fn statements(&mut self, before: &[u8], limit: usize) -> Fallible<(Vec<Statement>, Option<Vec<u8>>)> {
+        self.read(None, |book| book.statements(before, limit), |_| Ok(Default::default()))
+    }
+
+    /// Returns the last rejects and conflicts, newest first.
+    pub fn rejects(&mut self) -> Fallible<Vec<RecentReject>> {
+        self.read(None, |book| book.rejects(), |_| Ok(Vec::new()))
+    }
+
+    /// Returns the events of the lines that `is_wanted`. `earlier` has the statements that `statement` corrects, in order.
+    pub fn explain(
+        &mut self,
+        statement: &Statement,
+        earlier: &[Statement],
+        is_wanted: &dyn Fn(&Line) -> bool,
+    ) -> Fallible<Vec<ExplainedUsage>> {
+        let old = |_| Err(ONLY_TOTALS.into());
+        self.read(None, |book| book.explain(statement, earlier, is_wanted), old)
+    }
+
+    /// Returns the counts of all events, with the records of at most `pending` pending ones.
+    pub fn outcomes(&mut self, pending: usize) -> Fallible<Outcomes> {
+        self.read(None, |book| book.outcomes(pending), |_| Err(ONLY_TOTALS.into()))
+    }
 }
 
 impl Book<'_> {
+    /// Returns the periods that are not final, or that wait for a correction.
+    pub(super) fn open_window(&mut self, contract: &Contract) -> Fallible<Window> {
+        let from = self.head.changed_from.unwrap_or(self.now());
+        let from = self.progress()?.open_from.min(from);
+        self.window(contract, from)
+    }
+
     fn account(&mut self) -> Fallible<Account> {
-        let (contract, progress, now) = (self.contract()?, self.progress()?, self.now());
-        let window = self.window(&contract, progress.open_from.min(self.head.changed_from.unwrap_or(now)))?;
+        let (contract, now) = (self.contract()?, self.now());
+        let window = self.open_window(&contract)?;
         let (rated, balances) = self.rate(&contract, &window, true)?;
         let periods = rated.iter().filter_map(|period| {
             let row = window.rows.get(&period_key(period.range.start, &period.subscription));
@@ -38,7 +179,7 @@ impl Book<'_> {
             (row.state != PeriodState::Final || now < period.range.end).then(|| self.period(&row, period, &window))
         });
         let periods = periods.collect();
-        let mut outside_periods = progress.outside;
+        let mut outside_periods = self.progress()?.outside;
         for slice in self.slices_from(Time(0))?.iter().filter(|slice| !slice.is_covered) {
             outside_periods.add(&slice.outcomes());
         }
@@ -48,6 +189,45 @@ impl Book<'_> {
             balance: Balance::total(&balances, now, contract.currency_from(now, "")),
             credits: Credits::of(balances.into_iter().map(|balance| (balance.grant, balance.left))),
             outside_periods,
+        })
+    }
+
+    fn outcomes(&mut self, most_pending: usize) -> Fallible<Outcomes> {
+        let (contract, progress, slices) = (self.contract()?, self.progress()?, self.slices_from(Time(0))?);
+        let (mut counts, mut pending) = (progress.outside, Vec::new());
+        counts.add(&progress.expired);
+        for slice in &slices {
+            counts.add(&slice.outcomes());
+            if slice.outcomes().pending == 0 || pending.len() >= most_pending {
+                continue;
+            }
+            let mut waiting = BTreeMap::new();
+            for fact in self.facts(slice, 0)? {
+                match fact.kind {
+                    FactKind::Added => drop(waiting.insert(fact.key, (fact.partition, fact.offset))),
+                    _ => drop(waiting.remove(&fact.key)),
+                }
+            }
+            pending.extend(std::collections::BTreeSet::from_iter(waiting.into_values()));
+        }
+        let origin = |(partition, offset)| Origin {
+            topic: self.settings.usage_topic.clone(),
+            partition,
+            offset,
+        };
+        let (grace_ms, now) = (self.settings.grace_ms, self.now());
+        let last = slices.iter().map(|slice| slice.start()).fold(now, Time::max);
+        let open = contract.spans(now.plus(-grace_ms), last);
+        let has_usage = |span: &&crate::rating::Span<'_>| {
+            let mut within = slices.iter().filter(|slice| span.range.contains(&slice.start()));
+            within.any(|slice| slice.counts.billed > 0)
+        };
+        let open = Vec::from_iter(open.iter().filter(has_usage));
+        Ok(Outcomes {
+            counts,
+            open_periods: open.len(),
+            closed_at: open.iter().map(|span| span.range.end.plus(grace_ms)).max(),
+            pending: pending.into_iter().take(most_pending).map(origin).collect(),
         })
     }
 }

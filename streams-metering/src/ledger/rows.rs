@@ -16,7 +16,7 @@ use crate::rating::Headroom;
 use crate::{Counts, Time};
 
 /// All rows of an account besides its [`Head`]. A key is the customer, a zero byte, a [`Table`] and the rest.
-pub(super) const LEDGER_STORE: &str = "metering-ledger";
+pub const LEDGER_STORE: &str = "metering-ledger";
 
 /// The kinds of rows. Times and numbers in keys are big-endian. A period's key is its start, its subscription and a zero byte.
 #[derive(Clone, Copy)]
@@ -30,14 +30,20 @@ pub(super) enum Table {
     CommandIds = b'd',
     /// Pages of facts, by slice and number.
     Facts = b'f',
+    /// Final statements and corrections, by the end of their period, its key and their number, as JSON.
+    Statements = b'h',
     /// The lines of a final statement with its corrections, by period and page, as JSON.
     Issued = b'i',
     /// The value of each level after all changes, by the digest of its line.
     Levels = b'l',
+    /// The periods under which each slice was emitted as counted usage.
+    Counted = b'n',
     /// What has been emitted for each period. A large row continues under its key and a number.
     Periods = b'p',
     /// Commands that wait for the time at which they were written, for their next step, or for another command.
     Deferred = b'q',
+    /// The one list of the last rejects.
+    Rejects = b'r',
     /// Slices by their start.
     Slices = b's',
     /// Tallies by slice and the digest of their line. Each is followed by the counts of its distinct values.
@@ -70,21 +76,27 @@ pub(super) struct Progress {
     pub(super) kept_from: Time,
     /// The counts of the events outside periods whose slices are gone.
     pub(super) outside: Counts,
+    /// The counts of the events in periods whose slices are gone.
+    pub(super) expired: Counts,
+    /// From when on the stream of counted usage has yet to follow a change of the contract.
+    pub(super) recount_from: Option<Time>,
     /// When to look for pending usage that has reached the horizon.
     pub(super) pending_at: Option<Time>,
     /// When to look for expired periods.
     pub(super) expires_at: Option<Time>,
+    /// When to look for old statements and rejects.
+    pub(super) history_at: Option<Time>,
     /// When the first deferred command is due.
     pub(super) deferred_at: Option<Time>,
     pub(super) timer: Option<Time>,
 }
 
-type Keys = (RangeInclusive<Vec<u8>>, Direction);
-type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Fallible<bool>;
+pub(crate) type Keys = (RangeInclusive<Vec<u8>>, Direction);
+pub(crate) type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Fallible<bool>;
 
 /// The rows of [`LEDGER_STORE`].
 #[allow(clippy::ptr_arg, reason = "the store takes a reference to its key type")]
-pub(super) trait Rows {
+pub(crate) trait Rows {
     /// Passes keys and values to `visit` until it returns `false`.
     fn scan(&mut self, keys: Keys, visit: Visit<'_>) -> Fallible;
 
@@ -156,6 +168,28 @@ pub(super) struct Book<'a> {
     pub(super) output: &'a mut Vec<super::Output>,
     /// Whether time passes without input, so that work can wait for a timer.
     pub(super) can_wait: bool,
+    pub(super) memo: Option<&'a mut super::tallies::Memo>,
+}
+
+impl<'a> Book<'a> {
+    /// Opens an account that will not be changed.
+    pub(super) fn reading(
+        rows: &'a mut dyn Rows,
+        settings: &'a Metering,
+        customer: &'a str,
+        head: &'a mut Head,
+        output: &'a mut Vec<super::Output>,
+    ) -> Self {
+        Book {
+            rows,
+            settings,
+            customer,
+            head,
+            output,
+            can_wait: false,
+            memo: None,
+        }
+    }
 }
 
 pub(super) fn time_key(time: Time) -> [u8; 8] {
@@ -235,6 +269,7 @@ impl Book<'_> {
                 progress.timer,
                 progress.pending_at,
                 progress.expires_at,
+                progress.history_at,
                 progress.deferred_at,
             ],
         );
@@ -251,6 +286,7 @@ impl Book<'_> {
 }
 
 /// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+#[derive(Clone)]
 pub(super) enum AccountRow {
     Head(Box<Head>),
     /// A whole account in format 1, which its next change migrates.

@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::Direction;
 
 use super::Fallible;
+use super::assignment::Charges;
 use super::rows::{Book, Table, time_key};
-use crate::pipeline::counter;
 use crate::pipeline::wire::{EncodedFact, encode};
-use crate::rating::{Contract, Fact, FactKind};
+use crate::rating::{Fact, FactKind};
 use crate::schedule::DAY_MS;
 use crate::{Counts, Time};
 
@@ -27,15 +27,17 @@ pub(super) struct Slice {
     pub(super) range: Range<Time>,
     /// Whether it is in a period.
     pub(super) is_covered: bool,
+    /// The checksum of the [`Charges`] that are in force.
+    pub(super) charges: [u8; 4],
     /// It has totals of format 1, which cannot be split.
     pub(super) is_migrated: bool,
     /// Some of its events were rejected after they had waited for a subscription.
     pub(super) has_rejected: bool,
     /// The times of its facts.
-    times: Range<Time>,
+    pub(super) times: Range<Time>,
     /// Outside periods, when its last event arrived or its period was cancelled.
     pub(super) waits_since: Time,
-    facts: u32,
+    pub(super) facts: u32,
     pub(super) pages: u32,
     /// The facts and the pages that the stored tallies contain.
     pub(super) folded: (u32, u32),
@@ -131,6 +133,7 @@ impl Book<'_> {
             self.put_progress(progress)?;
         }
         let mut slice = self.new_slice(range, is_covered);
+        slice.charges = Charges::at(&contract, time).checksum()?;
         slice.is_migrated = is_covered && time < contract.migrated_until;
         self.put_slice_row(&slice)?;
         Ok(slice)
@@ -196,11 +199,11 @@ impl Book<'_> {
         Ok(())
     }
 
-    fn put_slice_row(&mut self, slice: &Slice) -> Fallible {
+    pub(super) fn put_slice_row(&mut self, slice: &Slice) -> Fallible {
         self.put(&self.key(Table::Slices, &[&time_key(slice.range.start)]), slice)
     }
 
-    fn delete_slice_row(&mut self, slice: &Slice) -> Fallible {
+    pub(super) fn delete_slice_row(&mut self, slice: &Slice) -> Fallible {
         self.head.slice.take_if(|newest| newest.id == slice.id);
         self.rows
             .put(&self.key(Table::Slices, &[&time_key(slice.range.start)]), None)
@@ -209,6 +212,9 @@ impl Book<'_> {
     /// Deletes a slice with its facts and tallies, and returns the number of rows.
     pub(super) fn delete_slice(&mut self, slice: &Slice) -> Fallible<usize> {
         self.delete_slice_row(slice)?;
+        if self.assignment(slice)?.is_some() {
+            self.put_assignment(slice, None)?;
+        }
         let id = slice.id.to_be_bytes();
         Ok(1 + self.delete_all(Table::Facts, &id)? + self.delete_all(Table::Tallies, &id)?)
     }
@@ -240,15 +246,20 @@ impl Book<'_> {
             let end = std::mem::replace(&mut slice.range.end, fact.time);
             self.fold(&mut slice)?;
             self.put_slice_row(&slice)?;
-            slice = self.new_slice(fact.time..end, slice.is_covered);
+            slice = Slice {
+                charges: slice.charges,
+                ..self.new_slice(fact.time..end, slice.is_covered)
+            };
             self.put_slice_row(&slice)?;
         }
-        let was_waiting = slice.counts.billed > 0;
+        let before = slice.outcomes().pending;
+        self.emit_usage(&slice, fact)?;
         self.append(&mut slice, (&fact.kind, fact.time), &encode(fact)?)?;
+        self.change_pending(slice.outcomes().pending.cast_signed() - before.cast_signed())?;
         self.change_levels(fact)?;
         if !slice.is_covered && fact.kind == FactKind::Added {
             slice.waits_since = self.now();
-            if !was_waiting {
+            if before == 0 {
                 self.watch_pending(&slice)?;
             }
         }
@@ -345,6 +356,7 @@ impl Book<'_> {
         facts: &[Fact],
         segment: impl Fn(Time) -> (Range<Time>, bool),
     ) -> Fallible<Vec<Slice>> {
+        let assignment = self.assignment(old)?;
         self.delete_slice(old)?;
         let (mut slices, mut rest, mut uncounted) = (Vec::new(), facts, old.counts);
         while slices.is_empty() || !rest.is_empty() {
@@ -353,7 +365,10 @@ impl Book<'_> {
                 range.start.max(old.range.start)..range.end.min(old.range.end),
                 is_covered,
             );
-            (slice.has_rejected, slice.waits_since) = (old.has_rejected, old.waits_since);
+            (slice.has_rejected, slice.waits_since, slice.charges) = (old.has_rejected, old.waits_since, old.charges);
+            if assignment.is_some() {
+                self.put_assignment(&slice, assignment.as_ref())?;
+            }
             let (own, later) = rest.split_at(rest.partition_point(|fact| fact.time < range.end));
             self.append_all(&mut slice, own)?;
             if self.is_batch_complete(&slice) || slice.counts.voided > 0 {
@@ -370,64 +385,7 @@ impl Book<'_> {
         Ok(slices)
     }
 
-    /// Splits and tallies the slices that end after `from` as a new contract needs them, which changes no rating under the stored
-    /// one. Returns `false` if it has stopped early, so that the task is not blocked.
-    pub(super) fn prepare(&mut self, contract: &Contract, from: Time) -> Fallible<bool> {
-        let mut read = 0;
-        for old in self.slices_from(from)?.into_iter().filter(|slice| slice.facts > 0) {
-            let is_cut = contract.segment(old.times.start).0.end < old.times.end;
-            if !is_cut && self.has_fees(&old, contract)? {
-                continue;
-            }
-            if self.can_wait && read > 0 && read + old.facts > self.settings.slice_facts {
-                return Ok(false);
-            }
-            read += old.facts;
-            let slices = if is_cut {
-                let facts = self.facts_by_time(&old)?;
-                self.repack(&old, &facts, |time| (contract.segment(time).0, old.is_covered))?
-            } else {
-                vec![old]
-            };
-            for mut slice in slices {
-                if !self.has_fees(&slice, contract)? {
-                    self.add_fees(&mut slice, contract)?;
-                    self.put_slice(slice)?;
-                }
-            }
-        }
-        Ok(true)
-    }
-
-    /// Fits the ranges of the [prepared](Self::prepare) slices that end after `from` to the contract, which is now stored.
-    pub(super) fn align(&mut self, contract: &Contract, from: Time) -> Fallible {
-        for old in self.slices_from(from)? {
-            let (segment, is_covered) = contract.segment(old.start());
-            let range = segment.start.max(old.range.start)..segment.end.min(old.range.end);
-            if (&range, is_covered) == (&old.range, old.is_covered) {
-                continue;
-            }
-            self.delete_slice_row(&old)?;
-            let (was_covered, events) = (old.is_covered, old.counts.billed);
-            let mut slice = Slice {
-                range,
-                is_covered,
-                ..old
-            };
-            if is_covered && !was_covered {
-                counter("released").increment(events);
-                counter("billed").increment(events);
-            } else if was_covered && !is_covered {
-                counter("held").increment(events);
-                slice.waits_since = self.now();
-                self.watch_pending(&slice)?;
-            }
-            self.put_slice_row(&slice)?;
-        }
-        Ok(())
-    }
-
-    fn watch_pending(&mut self, slice: &Slice) -> Fallible {
+    pub(super) fn watch_pending(&mut self, slice: &Slice) -> Fallible {
         let mut progress = self.progress()?;
         let due = slice.pending_until(self.settings.horizon_ms);
         progress.pending_at = progress.pending_at.into_iter().chain(due).min();

@@ -35,7 +35,7 @@ impl Book<'_> {
                 (StatementKind::Draft, "draft"),
                 &period.lines,
                 &period.drawn.credits(),
-            );
+            )?;
         }
         if !is_closed {
             return Ok(());
@@ -47,7 +47,7 @@ impl Book<'_> {
                 (StatementKind::Final, "final"),
                 &period.lines,
                 &period.drawn.credits(),
-            );
+            )?;
             self.put_issued(row, &[], &period.lines)?;
             note_draws(contract, row, &period.drawn);
         } else {
@@ -88,7 +88,7 @@ impl Book<'_> {
         if !changes.is_empty() || !credits.is_zero() {
             row.corrections += 1;
             let name = format!("correction-{}", row.corrections);
-            self.emit(row, (StatementKind::Correction, &name), &changes, &credits);
+            self.emit(row, (StatementKind::Correction, &name), &changes, &credits)?;
             self.put_issued(row, &pages, lines)?;
         }
         note_draws(contract, row, drawn);
@@ -114,7 +114,7 @@ impl Book<'_> {
         (kind, name): (StatementKind, &str),
         lines: &[Line],
         credits: &Decimal,
-    ) {
+    ) -> Fallible {
         let id = format!("{}/{name}", row.id(self.customer));
         let pages = Some(lines::pages(lines))
             .filter(|pages| pages.len() > 1)
@@ -126,7 +126,7 @@ impl Book<'_> {
         // Adding a rounded zero gives all amounts the plan's decimal places.
         let zero = Decimal::default().round(row.rounding);
         let (total, credits) = (&zero + &lines.iter().map(|line| &line.amount).sum(), &zero + credits);
-        self.output.push(Output::Statement(Statement {
+        let statement = Statement {
             id,
             kind,
             customer: self.customer.to_owned(),
@@ -143,7 +143,12 @@ impl Book<'_> {
             due: &total - &credits,
             total,
             credits,
-        }));
+        };
+        if matches!(kind, StatementKind::Final | StatementKind::Correction) {
+            self.keep_statement(row, &statement)?;
+        }
+        self.output.push(Output::Statement(statement));
+        Ok(())
     }
 
     /// Returns a period as queries show it.

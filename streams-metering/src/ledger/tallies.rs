@@ -5,11 +5,31 @@ use streams_dsl::Direction;
 use super::Fallible;
 use super::rows::{Book, Table};
 use super::slices::Slice;
-use crate::Decimal;
 use crate::pipeline::wire::digest;
 use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, Usage};
+use crate::{Decimal, Percentage};
 
 type LineDigest = [u8; 12];
+
+/// The tallies of an account's newest pages of facts, so that repeated queries read each page once.
+#[derive(Default)]
+pub struct Memo {
+    /// The slice, and its first page that is not folded.
+    start: (u32, u32),
+    /// The first page that the tallies lack.
+    end: u32,
+    tallies: Tallies,
+}
+
+/// Adds the tallies of later facts, none of which voids an extreme.
+fn merge(tallies: &mut Tallies, later: Tallies) {
+    for (line, tally) in later {
+        match tallies.get_mut(&line) {
+            Some(known) => drop(known.merge(tally, line.aggregation)),
+            None => drop(tallies.insert(line, tally)),
+        }
+    }
+}
 
 fn line_digest(line: &LineKey) -> LineDigest {
     let (aggregation, group) = (line.aggregation.name(), line.group.iter());
@@ -132,9 +152,9 @@ impl Book<'_> {
     }
 
     /// Returns the tallies of all the facts of a slice, as `contract` prices them.
-    fn tallies(&mut self, slice: &Slice, contract: &Contract) -> Fallible<Tallies> {
+    pub(super) fn tallies(&mut self, slice: &Slice, contract: &Contract) -> Fallible<Tallies> {
         let bounds = contract.event_bounds(slice.start());
-        let mut tallies = Tally::all(&self.facts(slice, slice.folded.1)?, &bounds);
+        let mut tallies = self.unfolded_tallies(slice, &bounds)?;
         for (line, mut tally) in self.stored_tallies(slice)? {
             let is_complete = tallies
                 .remove(&line)
@@ -146,6 +166,32 @@ impl Book<'_> {
             tally.fees.retain(|(bounds, _)| Some(bounds) == wanted);
             tallies.insert(line, tally);
         }
+        Ok(tallies)
+    }
+
+    fn unfolded_tallies<'p>(
+        &mut self,
+        slice: &Slice,
+        bounds: &impl Fn(&LineKey) -> Option<&'p Percentage>,
+    ) -> Fallible<Tallies> {
+        let is_newest = self.head.slice.as_ref().is_some_and(|newest| newest.id == slice.id);
+        let Some(memo) = self.memo.take_if(|_| is_newest) else {
+            return Ok(Tally::all(&self.facts(slice, slice.folded.1)?, bounds));
+        };
+        let start = (slice.id, slice.folded.1);
+        let has_fees = |(line, tally): (&LineKey, &Tally)| tally.fees.first().map(|(own, _)| own) == bounds(line);
+        if memo.start != start || memo.end > slice.pages || !memo.tallies.iter().all(has_fees) {
+            (memo.start, memo.end, memo.tallies) = (start, start.1, Tallies::new());
+        }
+        let mut without_tail = slice.clone();
+        without_tail.tail.clear();
+        merge(
+            &mut memo.tallies,
+            Tally::all(&self.facts(&without_tail, memo.end)?, bounds),
+        );
+        memo.end = slice.pages;
+        let mut tallies = memo.tallies.clone();
+        merge(&mut tallies, Tally::all(&self.facts(slice, slice.pages)?, bounds));
         Ok(tallies)
     }
 

@@ -17,7 +17,7 @@ impl Book<'_> {
     /// Books an event without decoding it, if it belongs to the head's slice and affects nothing else. Returns whether it did.
     pub(super) fn add_plain(&mut self, fact: &EncodedFact) -> Fallible<bool> {
         let is_plain = !fact.has_levels && fact.time >= self.head.final_until && self.head.headroom.is_unlimited();
-        Ok(is_plain && self.add_encoded_fact(fact)?)
+        Ok(is_plain && !self.settings.emits_usage() && self.add_encoded_fact(fact)?)
     }
 
     /// Books an event, a void, or the two halves of an amendment. Returns the number of events that it has billed.

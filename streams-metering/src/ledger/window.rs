@@ -49,6 +49,13 @@ pub(super) fn period_key(start: Time, subscription: &str) -> Vec<u8> {
     [&time_key(start), subscription.as_bytes(), &[0]].concat()
 }
 
+pub(super) fn period_id(customer: &str, start: Time, subscription: &str) -> String {
+    match subscription {
+        "" => format!("{customer}/{start}"),
+        name => format!("{customer}/{start}@{name}"),
+    }
+}
+
 impl PeriodRow {
     pub(super) fn new(period: &Rated) -> Self {
         PeriodRow {
@@ -71,10 +78,7 @@ impl PeriodRow {
     }
 
     pub(super) fn id(&self, customer: &str) -> String {
-        match &*self.subscription {
-            "" => format!("{customer}/{}", self.start),
-            name => format!("{customer}/{}@{name}", self.start),
-        }
+        period_id(customer, self.start, &self.subscription)
     }
 }
 

@@ -12,7 +12,7 @@ use super::{Metering, counter, now};
 use crate::event::Details;
 use crate::meter::{Aggregation, ReadingRef};
 use crate::rating::{Fact, FactKind};
-use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time};
+use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time, problems};
 
 pub(super) const IDS_STORE: &str = "metering-ids";
 pub(super) const CONFLICTS: SideOutput<String, Conflict> = SideOutput::new("metering-conflicts");
@@ -71,7 +71,7 @@ impl Seen {
     }
 }
 
-pub(super) fn key_of(event: &Event) -> EventKey {
+pub(crate) fn key_of(event: &Event) -> EventKey {
     digest([&*event.source, &event.id])
 }
 
@@ -99,6 +99,7 @@ fn checksum<'a, 'r: 'a>(readings: impl Iterator<Item = &'a ReadingRef<'r>>) -> p
 
 fn fact<'a>(
     (kind, key, time): (FactKind, EventKey, Time),
+    (settings, event): (&Metering, &Event),
     (origin, details): (&Origin, &Details),
     readings: Vec<ReadingRef<'a>>,
 ) -> FactRef<'a> {
@@ -109,6 +110,9 @@ fn fact<'a>(
         nanos: details.nanos,
         partition: origin.partition,
         offset: origin.offset,
+        id: settings
+            .emits_usage()
+            .then(|| Box::new((event.source.clone(), event.id.clone()))),
         readings,
     }
 }
@@ -116,15 +120,22 @@ fn fact<'a>(
 /// Reads the meters before the repartition, so that deduplication need not decode the event. Returns `None` for a correction,
 /// and for usage that will be rejected unless it is a retry.
 pub(super) fn measured(
-    meters: &[Meter],
+    settings: &Metering,
     key: EventKey,
     message: &Message,
     origin: &Origin,
     details: &Details,
 ) -> Option<Measured> {
     let Message::Usage(event) = message else { return None };
-    let readings = Meter::read_all(meters, event).ok().filter(|all| !all.is_empty())?;
-    let fact = fact((FactKind::Added, key, event.time), (origin, details), readings);
+    let readings = Meter::read_all(&settings.meters, event)
+        .ok()
+        .filter(|all| !all.is_empty())?;
+    let fact = fact(
+        (FactKind::Added, key, event.time),
+        (settings, event),
+        (origin, details),
+        readings,
+    );
     Some(Measured {
         customer: event.customer.clone(),
         content: content_of(event),
@@ -390,7 +401,12 @@ impl<'a> Call<'a, '_> {
 
     fn fact<'e>(&self, kind: FactKind, time: Time, readings: Vec<ReadingRef<'e>>) -> FactRef<'e> {
         let key = self.key.as_slice().try_into().unwrap_or_default();
-        fact((kind, key, time), (self.origin, self.details), readings)
+        fact(
+            (kind, key, time),
+            (self.settings, self.message.event()),
+            (self.origin, self.details),
+            readings,
+        )
     }
 
     /// Returns a row and its event's time.
@@ -422,6 +438,8 @@ impl<'a> Call<'a, '_> {
 
     fn conflict(&mut self) -> Result<(), BoxError> {
         counter("rejected").increment(1);
+        self.settings
+            .report(self.cx, &problems::CONFLICTING, self.origin, crate::ledger::CONFLICT);
         let (mut message, origin) = (self.message.clone(), self.origin.clone());
         let events = match &mut message {
             Message::Usage(event) => [Some(event), None],

@@ -56,7 +56,7 @@ pub(super) fn usage<E: UsageEvent>(
     let accept = move |(message, details): (Message, Details), origin: Origin| {
         received.get_or_init(|| counter("received")).increment(1);
         let key = dedupe::key_of(message.event());
-        let measured = dedupe::measured(&shared.meters, key, &message, &origin, &details);
+        let measured = dedupe::measured(&shared, key, &message, &origin, &details);
         let detailed = || Received::Detailed(Box::new(message), origin, details);
         (key.to_vec(), measured.map_or_else(detailed, Received::Measured))
     };

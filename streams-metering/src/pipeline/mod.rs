@@ -5,15 +5,19 @@ mod horizon;
 mod input;
 pub(crate) mod wire;
 
-use std::sync::{Arc, Once};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Once, OnceLock};
 use std::time::Duration;
 
 use streams_dsl::prelude::*;
+use streams_dsl::{Problem, TaskContext};
 
+pub(crate) use self::dedupe::key_of;
 use self::dedupe::{CONFLICTS, Dedupe, IDS_STORE, Seen};
 use crate::error::ensure;
+use crate::inspect::{Pipeline, RejectObserver};
 use crate::ledger::{self, Ledger};
-use crate::{Alert, Conflict, Error, Meter, Reject, Statement, Time, UsageEvent};
+use crate::{Alert, Conflict, CountedUsage, Error, Meter, Origin, Reject, Statement, Time, UsageEvent, problems};
 
 /// The store of [`Account`](crate::Account)s by customer: current usage, credit balance and counts.
 pub const ACCOUNTS_STORE: &str = "metering-accounts";
@@ -31,7 +35,15 @@ pub struct Metering {
     pub(crate) grace_ms: i64,
     pub(crate) slice_facts: u32,
     pub(crate) usage_topic: String,
+    pub(crate) readers: Arc<Readers>,
     warning: Arc<Once>,
+}
+
+/// The optional readers of a pipeline. They are added after it was attached, and before it runs.
+#[derive(Default)]
+pub(crate) struct Readers {
+    usage: AtomicBool,
+    pub(crate) rejects: OnceLock<RejectObserver>,
 }
 
 /// The outputs of a metering pipeline, keyed by customer. Write each of them to a topic.
@@ -46,6 +58,17 @@ pub struct Metered {
     pub rejects: KStream<String, Reject>,
     /// Events that reuse an id with different content.
     pub conflicts: KStream<String, Conflict>,
+    ledger: KStream<String, Statement>,
+    readers: Arc<Readers>,
+}
+
+impl Metered {
+    /// Returns each billed reading and each reversal. Only a pipeline for which this was called stores the ids of events.
+    #[must_use]
+    pub fn usage(&self) -> KStream<String, CountedUsage> {
+        self.readers.usage.store(true, Ordering::Relaxed);
+        self.ledger.side_output(&ledger::USAGE)
+    }
 }
 
 impl Default for Metering {
@@ -56,6 +79,7 @@ impl Default for Metering {
             grace_ms: millis(HOUR),
             slice_facts: 32_768,
             usage_topic: String::new(),
+            readers: Arc::default(),
             warning: Arc::new(Once::new()),
         }
     }
@@ -124,7 +148,12 @@ impl Metering {
             .pack_by_default("metering-by-id-repartition")
             .pack_by_default("metering-by-customer-repartition");
         usage_topic.clone_into(&mut self.usage_topic);
-        let settings = Arc::new(self);
+        self.readers = Arc::default();
+        let (readers, settings) = (Arc::clone(&self.readers), Arc::new(self));
+        builder.attach(Arc::new(Pipeline::new::<E>(&settings, accounts_topic)));
+        for problem in problems::ALL {
+            builder.add_problem(problem);
+        }
         let (ledger_stores, shared) = (ledger::add_stores(builder, &settings), Arc::clone(&settings));
         let deduplicated = input::usage::<E>(builder, usage_topic, &settings)
             .repartition_with(Repartitioned::named("metering-by-id"))
@@ -140,8 +169,22 @@ impl Metering {
             alerts: booked.side_output(&ledger::ALERTS),
             rejects: booked.side_output(&ledger::REJECTS),
             conflicts: deduplicated.side_output(&CONFLICTS),
-            statements: booked,
+            statements: booked.clone(),
+            ledger: booked,
+            readers,
         })
+    }
+
+    pub(crate) fn emits_usage(&self) -> bool {
+        self.readers.usage.load(Ordering::Relaxed)
+    }
+
+    /// Reports a record that has no effect.
+    pub(crate) fn report(&self, cx: &mut TaskContext, problem: &Problem, origin: &Origin, message: &str) {
+        cx.count_problem(problem, 1);
+        if let Some(observe) = self.readers.rejects.get() {
+            observe(origin, message);
+        }
     }
 
     /// Returns until when the rows of a period that ends at `end` are kept. It is a horizon later than the last moment at which

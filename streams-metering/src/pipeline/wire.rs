@@ -92,6 +92,7 @@ impl Usage {
             key: self.key,
             time: self.time,
             nanos: 0,
+            id: None,
             partition: self.origin.partition,
             offset: self.origin.offset,
             readings: self.readings,

@@ -283,11 +283,16 @@ impl Contract {
         (segment, !spans.is_empty())
     }
 
-    /// Returns a function that gives the bounds per event by which a line's usage at `time` is priced, if there are any.
-    pub(crate) fn event_bounds<'c>(&'c self, time: Time) -> impl Fn(&LineKey) -> Option<&'c Percentage> + use<'c> {
+    /// Returns the periods that contain `time`, in the order in which they charge a reading.
+    pub(crate) fn by_precedence(&self, time: Time) -> Vec<Span<'_>> {
         let mut spans = self.spans(time, time);
         spans.sort_by_key(|span| precedence(span.subscription));
-        let plans = Vec::from_iter(spans.iter().map(|span| &span.plan_at(time).plan));
+        spans
+    }
+
+    /// Returns a function that gives the bounds per event by which a line's usage at `time` is priced, if there are any.
+    pub(crate) fn event_bounds<'c>(&'c self, time: Time) -> impl Fn(&LineKey) -> Option<&'c Percentage> + use<'c> {
+        let plans = Vec::from_iter(self.by_precedence(time).iter().map(|span| &span.plan_at(time).plan));
         move |line| {
             let (_, charge) = plans.iter().find_map(|plan| plan.charge(&line.meter, &line.group))?;
             charge.price.per_event()

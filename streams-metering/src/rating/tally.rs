@@ -19,6 +19,8 @@ pub(crate) struct Fact<R = Reading> {
     /// The position of its record in the usage topic.
     pub(crate) partition: i32,
     pub(crate) offset: i64,
+    /// The event's source and id, if the stream of counted usage is used.
+    pub(crate) id: Option<Box<(String, String)>>,
     pub(crate) readings: Vec<R>,
 }
 
@@ -102,10 +104,13 @@ type Candidates = BTreeMap<(Time, Decimal), Vec<(u32, EventKey)>>;
 
 impl Tally {
     /// Aggregates facts by line. `bounds` gives the percentage by which a line's events are priced one by one.
-    pub(crate) fn all<'p>(facts: &[Fact], bounds: impl Fn(&LineKey) -> Option<&'p Percentage>) -> Tallies {
+    pub(crate) fn all<'f, 'p>(
+        facts: impl IntoIterator<Item = &'f Fact>,
+        bounds: impl Fn(&LineKey) -> Option<&'p Percentage>,
+    ) -> Tallies {
         let mut lines = BTreeMap::new();
         for (fact, reading) in facts
-            .iter()
+            .into_iter()
             .flat_map(|fact| fact.readings.iter().map(move |reading| (fact, reading)))
         {
             let line = lines.entry((&reading.meter, &reading.group, reading.aggregation));
@@ -179,6 +184,21 @@ impl Tally {
                 }
             }
         }
+    }
+
+    pub(crate) fn events(&self) -> i64 {
+        self.events
+    }
+
+    /// Returns the quantity of these facts alone. For a level, that is the sum of its changes.
+    pub(crate) fn quantity(&self, aggregation: Aggregation) -> Decimal {
+        let quantity = match aggregation {
+            Aggregation::Count | Aggregation::Sum | Aggregation::Level => Some(self.sum.clone()),
+            Aggregation::Mean => self.sum.divide(&self.events.into(), super::measure::MEAN).ok(),
+            Aggregation::Distinct => Some((self.members.values().filter(|count| **count > 0).count() as u64).into()),
+            Aggregation::Min | Aggregation::Max | Aggregation::Latest => self.extreme.clone().map(|(.., value)| value),
+        };
+        quantity.unwrap_or_default().normalized()
     }
 
     /// Returns whether it knows what its events cost under a percentage with bounds per event, if there is one.

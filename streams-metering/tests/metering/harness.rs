@@ -2,10 +2,12 @@
 
 use serde_json::{Value, json};
 use streams_dsl::prelude::*;
+use streams_metering::inspect::{AccountReader, Pipeline};
 use streams_metering::*;
 
 pub(crate) struct Service {
     pub(crate) driver: TopologyTestDriver,
+    pipeline: Pipeline,
     ticks: u32,
 }
 
@@ -65,12 +67,19 @@ pub(crate) fn subscribe(at: &str, plan: Value) -> Value {
 }
 
 pub(crate) fn topology(metering: Metering) -> Topology {
+    topology_with(metering, false)
+}
+
+fn topology_with(metering: Metering, counts_usage: bool) -> Topology {
     let builder = StreamsBuilder::new();
     let metered = metering.attach::<CloudEvent>(&builder, "usage", "accounts").unwrap();
     metered.statements.to("statements");
     metered.alerts.to("alerts");
     metered.rejects.to("rejects");
     metered.conflicts.to("conflicts");
+    if counts_usage {
+        metered.usage().to("counted");
+    }
     builder.build().unwrap()
 }
 
@@ -106,6 +115,25 @@ impl Service {
         partitions: i32,
         tune: impl FnOnce(&mut DriverOptions),
     ) -> Service {
+        Service::of(topology(metering), order, partitions, tune)
+    }
+
+    /// Also writes the counted usage to the topic `counted`.
+    pub(crate) fn counting(
+        metering: Metering,
+        order: ProcessingOrder,
+        partitions: i32,
+        tune: impl FnOnce(&mut DriverOptions),
+    ) -> Service {
+        Service::of(topology_with(metering, true), order, partitions, tune)
+    }
+
+    fn of(
+        topology: Topology,
+        order: ProcessingOrder,
+        partitions: i32,
+        tune: impl FnOnce(&mut DriverOptions),
+    ) -> Service {
         let config = StreamsConfig::new("billing", "localhost:9092").processing_order(order);
         let mut options = DriverOptions {
             partitions: [
@@ -122,9 +150,26 @@ impl Service {
             ..DriverOptions::of(&config)
         };
         tune(&mut options);
-        let topology = topology(metering).with_time_settings(&config);
+        let topology = topology.with_time_settings(&config);
         let driver = TopologyTestDriver::new(&topology, options).unwrap();
-        Service { driver, ticks: 0 }
+        Service {
+            driver,
+            pipeline: Pipeline::of(&topology).unwrap(),
+            ticks: 0,
+        }
+    }
+
+    /// Reads an account as `streams-billing` does.
+    pub(crate) fn inspect<T>(&mut self, customer: &str, mut read: impl FnMut(&mut AccountReader<'_>) -> T) -> T {
+        let mut found = None;
+        let visited = self.driver.read_tasks(ACCOUNTS_STORE, |task| {
+            if let Some(row) = Pipeline::row(task, customer)? {
+                found = Some(read(&mut self.pipeline.read(customer, &row, task)?));
+            }
+            Ok(())
+        });
+        visited.unwrap();
+        found.unwrap()
     }
 
     pub(crate) fn write(&mut self, topic: &str, written: Time, value: &[u8], headers: &Headers) {

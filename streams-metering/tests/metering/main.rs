@@ -8,5 +8,6 @@ mod events;
 mod functions;
 mod harness;
 mod releases;
+mod reports;
 mod statements;
 mod stored;

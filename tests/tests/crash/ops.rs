@@ -16,6 +16,8 @@ const LIMIT: Duration = Duration::from_secs(120);
 
 /// Panels that are empty because this application has no standby tasks.
 const EMPTY: [&str; 1] = ["Standby lag"];
+/// The metric of metering's panels and alerts, which `billing_service.rs` evaluates.
+pub(crate) const PROBLEMS: &str = "kafka_streams_task_problems";
 
 /// The alerts that fire in a healthy application because of the sample's deliberately corrupt input.
 const FIRES: [&str; 3] = [
@@ -54,6 +56,7 @@ fn every_panel_shows_something_and_only_the_damaged_records_fire_alerts() {
                 .into_iter()
                 .map(|name| ("rules.yml".to_owned(), name)),
         )
+        .filter(|(_, expression)| !expression.contains(PROBLEMS))
         .collect();
     let fires = |alert: &str| format!("ALERTS{{alertstate=\"firing\",alertname=\"{alert}\"}}");
     missing.extend(FIRES.map(|alert| (alert.to_owned(), fires(alert))));

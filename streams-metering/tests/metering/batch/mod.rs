@@ -3,6 +3,7 @@
 
 mod history;
 mod oracle;
+mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +15,7 @@ use self::history::{History, Input};
 use self::oracle::METERS;
 use crate::harness::Service;
 
-fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng) -> Service {
+fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng, explained: &mut usize) -> Service {
     let others = [
         Meter::sum,
         Meter::min,
@@ -31,11 +32,17 @@ fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng) -> Service {
     let metering = Metering::new()
         .grace(DAY)
         .slice_facts(random.choice([1, 3, 30_000]).unwrap());
-    let mut service = Service::tuned(
+    let counts_usage = random.bool();
+    let start = if counts_usage {
+        Service::counting
+    } else {
+        Service::tuned
+    };
+    let mut service = start(
         meters.fold(metering, Metering::meter),
         order,
         random.i32(1..4),
-        |options| {
+        |options: &mut DriverOptions| {
             options.settings.cache_bytes = random.choice([0, 4 << 10, 1 << 20]).unwrap();
             options.commit_each = random.u8(0..4) == 0;
         },
@@ -55,8 +62,13 @@ fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng) -> Service {
         true => pipe(&mut service.driver).unwrap(),
         false => service.driver.with_backlog(pipe).unwrap(),
     }
+    *explained += views::explain_all(&mut service);
+    views::check_pending(&mut service);
     service.pass("2027-09-01T00:00:00Z");
     service.driver.advance_wall_clock_time(MINUTE).unwrap();
+    if counts_usage {
+        views::check_counted_usage(&mut service);
+    }
     service
 }
 
@@ -68,8 +80,9 @@ fn cents(amount: &Decimal) -> i128 {
 fn bills_equal_a_batch_computation() {
     let seeds = std::env::var("METERING_HISTORIES").unwrap_or("0..4".into());
     let (from, to) = seeds.split_once("..").unwrap();
-    let (mut corrections, mut credited) = (0, 0);
+    let (mut corrections, mut credited, mut explained) = (0, 0, 0);
     for seed in from.parse().unwrap()..to.parse().unwrap() {
+        println!("seed {seed}");
         let random = &mut Rng::with_seed(seed);
         let (history, mut expected) = (History::random(random), BTreeMap::new());
         for (number, customer) in history.customers.iter().enumerate() {
@@ -86,7 +99,7 @@ fn bills_equal_a_batch_computation() {
             ProcessingOrder::LogTime,
             ProcessingOrder::EventTime,
         ] {
-            let mut service = run(&history.inputs(random), order, random);
+            let mut service = run(&history.inputs(random), order, random, &mut explained);
             let mut rejects = service.read::<Reject>("rejects");
             rejects.retain(|reject| reject.reason != RejectReason::NoSubscription);
             assert_eq!(
@@ -129,12 +142,12 @@ fn bills_equal_a_batch_computation() {
             let left = rows
                 .iter()
                 .map(|(key, _)| key)
-                .find(|key| key.starts_with(b"c") && b"fipst".contains(&key[3]));
+                .find(|key| key.starts_with(b"c") && b"finprst".contains(&key[3]));
             assert_eq!(left, None, "seed {seed}");
         }
     }
     assert!(
-        corrections > 20 && credited > 2,
-        "{corrections} corrections, {credited} periods with credits"
+        corrections > 20 && credited > 2 && explained > 20,
+        "{corrections} corrections, {credited} periods with credits, {explained} events explained"
     );
 }

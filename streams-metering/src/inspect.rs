@@ -1,0 +1,123 @@
+//! What `streams-billing` needs to query, explain and verify a pipeline. Not public API.
+#![allow(clippy::missing_errors_doc, reason = "every error is a row that cannot be read")]
+
+use std::sync::Arc;
+
+use streams_dsl::prelude::*;
+use streams_dsl::queries::TaskRows;
+
+pub use crate::ledger::{
+    AccountReader, Allowance, CopiedRows, ExplainedEvent, ExplainedUsage, LEDGER_STORE, Limit, Memo, Outcomes,
+    RecentReject, Series, SeriesPosition, SeriesQuery, SeriesRow, migration,
+};
+use crate::meter::Aggregation;
+use crate::pipeline::{ACCOUNTS_STORE, Metered, Metering, key_of};
+use crate::{Error, Message, Origin, Time, UsageEvent};
+
+/// The name of the node whose output is the statements.
+pub const LEDGER_NODE: &str = "metering-ledger";
+/// The topic that the ledger reads, without the application's id.
+pub const LEDGER_INPUT: &str = "metering-by-customer-repartition";
+
+/// Gets the record and the reason of each reject and conflict. After an abort, it gets them again.
+pub type RejectObserver = Box<dyn Fn(&Origin, &str) + Send + Sync>;
+
+/// The pipeline in a topology.
+#[derive(Clone)]
+pub struct Pipeline {
+    settings: Arc<Metering>,
+    accounts_topic: String,
+    attach: fn(Metering, &StreamsBuilder, &str, &str) -> Result<Metered, Error>,
+    decode: fn(&str, Option<&[u8]>, &Headers, Time) -> Result<Message, BoxError>,
+}
+
+impl Pipeline {
+    pub(crate) fn new<E: UsageEvent>(settings: &Arc<Metering>, accounts_topic: &str) -> Self {
+        Pipeline {
+            settings: Arc::clone(settings),
+            accounts_topic: accounts_topic.to_owned(),
+            attach: Metering::attach::<E>,
+            decode: |topic, value, headers, time| E::shared().deserialize(topic, value)?.to_message(headers, time),
+        }
+    }
+
+    /// Finds the pipeline of a topology.
+    pub fn of(topology: &Topology) -> Option<Self> {
+        topology.attachments::<Self>().next().cloned()
+    }
+
+    /// Returns the usage topic and the accounts topic.
+    pub fn topics(&self) -> [&str; 2] {
+        [&self.settings.usage_topic, &self.accounts_topic]
+    }
+
+    /// Returns the names of the meters.
+    pub fn meters(&self) -> impl Iterator<Item = &str> {
+        self.settings.meters.iter().map(crate::Meter::name)
+    }
+
+    /// Returns whether a meter carries its value over from earlier periods.
+    pub fn is_level(&self, meter: &str) -> bool {
+        let mut meters = self.settings.meters.iter();
+        meters.any(|it| it.name() == meter && it.aggregation() == Aggregation::Level)
+    }
+
+    /// Returns a topology with only this pipeline, which writes its statements to `topic` and discards its other outputs.
+    pub fn alone(&self, topic: &str) -> Result<Topology, BoxError> {
+        let (builder, [usage, accounts]) = (StreamsBuilder::new(), self.topics());
+        let metered = (self.attach)(Metering::clone(&self.settings), &builder, usage, accounts)?;
+        metered.statements.to(topic);
+        Ok(builder.build()?)
+    }
+
+    /// Sets the observer, unless there is one.
+    pub fn observe_rejects(&self, observer: RejectObserver) {
+        self.settings.readers.rejects.get_or_init(|| observer);
+    }
+
+    /// Reads an account, given its row of [`ACCOUNTS_STORE`] without the timestamp, and the state of its task.
+    pub fn read<'a>(
+        &'a self,
+        customer: &'a str,
+        row: &[u8],
+        task: &'a mut TaskRows<'_>,
+    ) -> Result<AccountReader<'a>, BoxError> {
+        AccountReader::new(&self.settings, customer, row, task)
+    }
+
+    /// Like [`read`](Self::read), with a copy of the customer's rows.
+    pub fn read_copy<'a>(
+        &'a self,
+        customer: &'a str,
+        row: &[u8],
+        rows: &'a mut CopiedRows,
+    ) -> Result<AccountReader<'a>, BoxError> {
+        AccountReader::new(&self.settings, customer, row, rows)
+    }
+
+    /// Returns a customer's row of [`ACCOUNTS_STORE`]. It changes with every change of the account.
+    pub fn row(task: &mut TaskRows<'_>, customer: &str) -> Result<Option<Vec<u8>>, BoxError> {
+        let (key, mut found) = (customer.as_bytes().to_vec(), None);
+        task.scan(
+            ACCOUNTS_STORE,
+            (key.clone()..=key, Direction::Forward),
+            &mut |_, row| {
+                found = Some(row.to_vec());
+                Ok(false)
+            },
+        )?;
+        Ok(found)
+    }
+
+    /// Sets the source and id of `event` from a record of the usage topic, if that is the event's.
+    pub fn identify(&self, event: &mut ExplainedEvent, value: Option<&[u8]>, headers: &Headers, time: Time) {
+        let message = (self.decode)(&self.settings.usage_topic, value, headers, time).ok();
+        if let Some(own) = message
+            .as_ref()
+            .map(Message::event)
+            .filter(|own| key_of(own) == event.key)
+        {
+            event.id = Some((own.source.clone(), own.id.clone()));
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! Which period a slice's readings belong to, and whether a charge prices them.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::rows::Book;
+use super::slices::Slice;
+use super::window::period_id;
+use super::{Fallible, Output};
+use crate::meter::ReadingRef;
+use crate::pipeline::wire::encode;
+use crate::rating::{Contract, Fact, FactKind};
+use crate::{Group, Time};
+
+/// The most sets of charges that a task remembers. Customers with the same plan share one.
+const MAX_KNOWN_CHARGES: usize = 1_000;
+
+/// The meter and the `when` of each charge.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Charges(Vec<(String, Group)>);
+
+/// The ids of the periods that cover a time, each with its charges, in the order of precedence.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Assignment(Vec<(String, Charges)>);
+
+/// Charges by their checksum; `None` if they price all usage.
+#[derive(Default)]
+pub(super) struct KnownCharges(RefCell<BTreeMap<[u8; 4], Option<Charges>>>);
+
+impl Charges {
+    fn price<T: Ord + std::borrow::Borrow<str>>(&self, meter: &str, group: &BTreeMap<T, T>) -> bool {
+        let has = |(name, value): (&String, &String)| group.get(&**name).is_some_and(|own| own.borrow() == value);
+        self.0.iter().any(|(own, when)| own == meter && when.iter().all(has))
+    }
+
+    /// Returns the charges that are in force at `time`.
+    pub(super) fn at(contract: &Contract, time: Time) -> Self {
+        let periods = Assignment::at(contract, "", time).0.into_iter();
+        Charges(periods.flat_map(|(_, charges)| charges.0).collect())
+    }
+
+    pub(super) fn checksum(&self) -> Fallible<[u8; 4]> {
+        Ok(crc32fast::hash(&encode(self)?).to_be_bytes())
+    }
+}
+
+impl Assignment {
+    pub(super) fn at(contract: &Contract, customer: &str, time: Time) -> Self {
+        let periods = contract.by_precedence(time).into_iter().map(|span| {
+            let charges = span.plan_at(time).plan.charges.iter();
+            let charges = charges.map(|charge| (charge.meter.clone(), charge.when.clone()));
+            let id = period_id(customer, span.range.start, span.subscription);
+            (id, Charges(charges.collect()))
+        });
+        Assignment(periods.collect())
+    }
+
+    /// Leaves out the charges of the last period, which takes all readings that no other one prices.
+    pub(super) fn abridged(mut self) -> Self {
+        self.0.last_mut().into_iter().for_each(|(_, charges)| charges.0.clear());
+        self
+    }
+
+    /// Returns the id of the period that bills a reading.
+    pub(super) fn period_of(&self, meter: &str, group: &Group) -> Option<&str> {
+        let owner = self.0.iter().find(|(_, charges)| charges.price(meter, group));
+        owner.or(self.0.last()).map(|(id, _)| &**id)
+    }
+}
+
+impl Book<'_> {
+    /// Reports an encoded fact of the head's slice if no charge prices one of its readings.
+    pub(super) fn check_prices(&mut self, known: &KnownCharges, fact: &[u8]) -> Fallible {
+        let Some(slice) = self.head.slice.as_ref().filter(|slice| slice.is_covered) else {
+            return Ok(());
+        };
+        let (checksum, time, mut known) = (slice.charges, slice.start(), known.0.borrow_mut());
+        if !known.contains_key(&checksum) {
+            if known.len() >= MAX_KNOWN_CHARGES {
+                known.clear();
+            }
+            let (charges, mut meters) = (Charges::at(&self.contract()?, time), self.settings.meters.iter());
+            let is_partial = meters.any(|meter| !charges.price(meter.name(), &Group::new()));
+            known.insert(checksum, is_partial.then_some(charges));
+        }
+        if let Some(Some(charges)) = known.get(&checksum) {
+            let fact: Fact<ReadingRef<'_>> = postcard::from_bytes(fact)?;
+            let is_priced = fact.readings.iter().all(|it| charges.price(it.meter, &it.group));
+            if fact.kind == FactKind::Added && !is_priced {
+                self.output.push(Output::Unpriced(1));
+            }
+        }
+        Ok(())
+    }
+
+    /// Reports the events of a slice whose plans have changed to these `charges`, if some of them are unpriced.
+    pub(super) fn check_slice_prices(&mut self, slice: &Slice, contract: &Contract, charges: &Charges) -> Fallible {
+        let mut events = BTreeMap::<String, i64>::new();
+        for (line, tally) in self.tallies(slice, contract)? {
+            if !charges.price(&line.meter, &line.group) {
+                *events.entry(line.meter).or_default() += tally.events();
+            }
+        }
+        let most = events.into_values().max().filter(|events| *events > 0);
+        self.output
+            .extend(most.map(|events| Output::Unpriced(events.unsigned_abs())));
+        Ok(())
+    }
+}
