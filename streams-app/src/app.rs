@@ -10,6 +10,7 @@ use streams_dsl::{
 
 use crate::args::{self, AppArgs, Command};
 use crate::error::AppError;
+use crate::extension::{Registered, Replacement};
 use crate::logging::{self, LogFormat};
 use crate::memory::{self, InMemory};
 use crate::topology::{IntoTopology, Program};
@@ -24,7 +25,8 @@ use crate::topology::{IntoTopology, Program};
 /// | bad records | stop the application | [`dead_letters`](Self::dead_letters), `before_start` |
 /// | HTTP | off until `--http` | `listen`, `http` |
 /// | other work | none | `companion` |
-/// | `--events` | JSON Lines in and out | [`read_events`](Self::read_events), [`report`](Self::report) |
+/// | `--events` | JSON Lines in and out | [`read_events`](Self::read_events), [`report`](Self::report), [`after_events`](Self::after_events) |
+/// | commands | `streams …` | [`extend`](Self::extend) |
 /// | exit | one line and an [`Exit`](crate::Exit) code | [`try_run`](Self::try_run) |
 #[must_use = "call `run` to start the application"]
 pub struct App {
@@ -33,6 +35,8 @@ pub struct App {
     program: Result<Program, BoxError>,
     defaults: StreamsConfig,
     args: Option<AppArgs>,
+    pub(crate) extensions: Vec<Registered>,
+    pub(crate) replacement: Option<Replacement>,
     pub(crate) memory: InMemory,
     #[cfg(feature = "kafka")]
     pub(crate) service: crate::service::Hooks,
@@ -51,6 +55,8 @@ impl App {
                 .state_dir(format!("{name}-state"))
                 .processing_order(ProcessingOrder::EventTime),
             args: None,
+            extensions: Vec::new(),
+            replacement: None,
             memory: InMemory::default(),
             #[cfg(feature = "kafka")]
             service: crate::service::Hooks::default(),
@@ -94,12 +100,18 @@ impl App {
         self
     }
 
+    /// Returns the topology, or `None` if it is invalid.
+    #[must_use]
+    pub fn topology(&self) -> Option<&Topology> {
+        self.program.as_ref().ok().map(Program::topology)
+    }
+
     /// Returns the settings with which the application would run.
     ///
     /// # Errors
     /// Fails if a setting is invalid.
     pub fn config(&self) -> Result<StreamsConfig, AppError> {
-        self.config_with(&self.parsed_args().properties()?)
+        self.config_with(&self.parsed_args().0.properties()?)
     }
 
     /// Returns a test driver with the application's topology and settings, including its processing order, error
@@ -142,8 +154,9 @@ impl App {
     /// returns the process's [exit code](crate::Exit).
     #[must_use = "return the exit code from `main`"]
     pub fn run(self) -> ExitCode {
-        let args = self.parsed_args();
-        self.dispatch(&args).unwrap_or_else(|error| {
+        let (args, matches) = self.parsed_args();
+        let app = self.apply_extensions(matches.as_ref());
+        app.and_then(|app| app.dispatch(&args)).unwrap_or_else(|error| {
             error.print(args.log_format == LogFormat::Json);
             #[cfg(feature = "kafka")]
             crate::service::exit_if_interrupted(&error);
@@ -157,15 +170,22 @@ impl App {
     /// # Errors
     /// Returns the error that ended the application.
     pub fn try_run(self) -> Result<ExitCode, AppError> {
-        let args = self.parsed_args();
-        self.dispatch(&args)
+        let (args, matches) = self.parsed_args();
+        self.apply_extensions(matches.as_ref())?.dispatch(&args)
     }
 
-    fn parsed_args(&self) -> AppArgs {
-        self.args.clone().unwrap_or_else(|| {
-            let command = AppArgs::command().display_name(self.name.clone());
-            args::parse_as(command.version(self.version))
-        })
+    /// Also returns the command line, unless the program has parsed it.
+    fn parsed_args(&self) -> (AppArgs, Option<clap::ArgMatches>) {
+        if let Some(args) = &self.args {
+            return (args.clone(), None);
+        }
+        let command = AppArgs::command().display_name(self.name.clone());
+        let command = self
+            .extensions
+            .iter()
+            .fold(command, |command, it| (it.augment)(command));
+        let (args, matches) = args::parse_as(command.version(self.version));
+        (args, Some(matches))
     }
 
     fn config_with(&self, properties: &Properties) -> Result<StreamsConfig, AppError> {
@@ -176,6 +196,10 @@ impl App {
         let properties = args.properties()?;
         let config = self.config_with(&properties)?;
         let program = self.program.map_err(AppError::invalid)?;
+        if let Some(command) = self.replacement {
+            logging::install(args.log.clone(), "error", args.log_format)?;
+            return command(&config, program.topology());
+        }
         if let Some(Command::Streams { arguments }) = &args.command {
             #[cfg(feature = "kafka")]
             let arguments = &self.service.command_arguments(arguments);

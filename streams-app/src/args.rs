@@ -148,12 +148,12 @@ impl AppArgs {
 /// an error or `--help`. [`AppArgs`] has an example.
 #[must_use]
 pub fn parse<T: clap::Parser>() -> T {
-    parse_as(T::command())
+    parse_as(T::command()).0
 }
 
-pub(crate) fn parse_as<T: clap::FromArgMatches>(command: clap::Command) -> T {
+pub(crate) fn parse_as<T: clap::FromArgMatches>(command: clap::Command) -> (T, clap::ArgMatches) {
     let matches = command.disable_help_subcommand(true).try_get_matches();
-    let error = match matches.and_then(|matches| T::from_arg_matches(&matches)) {
+    let error = match matches.and_then(|matches| Ok((T::from_arg_matches(&matches)?, matches))) {
         Ok(parsed) => return parsed,
         Err(error) if error.use_stderr() => error.to_string(),
         Err(help) => help.exit(),

@@ -31,8 +31,10 @@
 mod app;
 mod args;
 mod error;
+mod extension;
 mod logging;
 mod memory;
+mod progress;
 #[cfg(feature = "kafka")]
 mod service;
 mod topology;
@@ -40,8 +42,11 @@ mod topology;
 pub use app::App;
 pub use args::{AppArgs, parse};
 pub use error::{AppError, Exit, exit_code};
+pub use extension::Extension;
 pub use logging::init_logging;
-pub use memory::Event;
+pub use memory::{Event, EventsRun};
+#[doc(hidden)]
+pub use progress::ProgressBar;
 #[cfg(feature = "kafka")]
 pub use service::Companion;
 /// Implements [`dsl::DefaultSerde`](trait@dsl::DefaultSerde) with JSON, or with the serde in `#[default_serde(TYPE)]`.

@@ -2,18 +2,21 @@
 
 mod file;
 mod formats;
+mod lines;
 mod output;
+mod run;
+mod spool;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 use std::path::Path;
 
-use streams_core::test_driver::any_partition;
 use streams_dsl::{
-    BoxError, DriverOptions, Error, FailedRecord, Headers, OnError, ProcessingOrder, StreamsConfig, TopicPartition,
-    Topology, TopologyTestDriver,
+    BoxError, DriverOptions, FailedRecord, Headers, OnError, ProcessingOrder, StreamsConfig, TopicPartition, Topology,
+    TopologyTestDriver,
 };
 
+pub use self::run::EventsRun;
+use self::run::Input;
 use crate::App;
 use crate::args::AppArgs;
 use crate::error::{AppError, one_line};
@@ -60,6 +63,7 @@ impl Event {
 const REPORT_CACHE_BYTES: i64 = 16 << 20;
 
 type Events = Result<Vec<Event>, BoxError>;
+type After = Box<dyn FnOnce(&mut EventsRun) -> Result<(), BoxError>>;
 type Report = Box<dyn FnOnce(&mut TopologyTestDriver) -> Result<(), BoxError>>;
 
 #[derive(Default)]
@@ -67,6 +71,8 @@ pub(crate) struct InMemory {
     sample: Option<Box<dyn FnOnce() -> Events>>,
     read: Option<Box<dyn Fn(&Path) -> Events>>,
     report: Option<Report>,
+    before: Vec<Box<dyn FnOnce()>>,
+    after: Vec<After>,
 }
 
 /// These hooks apply to runs in memory.
@@ -89,6 +95,20 @@ impl App {
     /// It also enables the record cache, so a table may skip intermediate updates, as it does on brokers.
     pub fn report(mut self, report: impl FnOnce(&mut TopologyTestDriver) -> Result<(), BoxError> + 'static) -> Self {
         self.memory.report = Some(Box::new(report));
+        self
+    }
+
+    /// Calls `hook` before any event is read.
+    #[doc(hidden)]
+    pub fn before_events(mut self, hook: impl FnOnce() + 'static) -> Self {
+        self.memory.before.push(Box::new(hook));
+        self
+    }
+
+    /// Calls `hook` when the events are processed and before the output is written, for example to add a summary. An error gives
+    /// exit code 1 and no output.
+    pub fn after_events(mut self, hook: impl FnOnce(&mut EventsRun) -> Result<(), BoxError> + 'static) -> Self {
+        self.memory.after.push(Box::new(hook));
         self
     }
 }
@@ -120,13 +140,18 @@ impl InMemory {
             args,
             latest_ms: now_ms.saturating_add(config.effective_max_time_ahead_ms()),
         };
-        let mut events = Vec::new();
+        self.before.into_iter().for_each(|hook| hook());
+        let mut input = Input::new(args, now_ms);
         for path in &args.events {
-            let read = self.read.as_ref().map_or_else(|| reader.read(path), |read| read(path));
-            events.extend(read.map_err(AppError::invalid)?);
+            let read = match &self.read {
+                Some(read) => read(path).and_then(|events| events.into_iter().try_for_each(|it| input.push(it))),
+                None => reader.read(path, &mut input),
+            };
+            read.map_err(AppError::invalid)?;
         }
         if let Some(sample) = self.sample.filter(|_| args.events.is_empty()) {
-            events = sample().map_err(AppError::invalid)?;
+            let read = sample().and_then(|events| events.into_iter().try_for_each(|event| input.push(event)));
+            read.map_err(AppError::invalid)?;
         }
         let mut config = config.clone();
         if config.processing_order == ProcessingOrder::LogTime {
@@ -136,23 +161,36 @@ impl InMemory {
         if self.report.is_some() {
             config.statestore_cache_max_bytes.get_or_insert(REPORT_CACHE_BYTES);
         }
-        let mut driver = process(topology, &config, args, &events, now_ms)?;
-        let (dropped, retrying) = (driver.dropped_records(), waiting_retry_topic(&driver));
-        let dead_letters = config.errors_dead_letter_queue_topic_name.as_ref();
-        let dead_letters = dead_letters.map_or_else(Vec::new, |topic| driver.read_all(topic));
-        let origins = Origins::of(&events, &driver);
+        let (outputs, dead_letters) = (
+            output::topics(topology, &args.topic),
+            &config.errors_dead_letter_queue_topic_name,
+        );
+        let is_only_printed =
+            |topic: &&str| formats::of_input(topology, topic).is_none() && dead_letters.as_deref() != Some(topic);
+        let printed = outputs.keys().copied().filter(is_only_printed).map(str::to_owned);
+        let printed = self.report.is_none().then(|| printed.collect());
+        let mut run = EventsRun::process((topology, &config, args), input, printed)?;
+        for hook in self.after {
+            hook(&mut run).map_err(AppError::failed)?;
+        }
+        let (dropped, retrying) = (run.driver.dropped_records(), waiting_retry_topic(&run.driver));
+        let dead_letters = dead_letters
+            .as_ref()
+            .map_or_else(Vec::new, |topic| run.driver.read_all(topic));
         let dropped = dropped.max(dead_letters.len() as u64);
         for record in dead_letters {
             if let Some(failed) = FailedRecord::of(record.key, record.value, record.timestamp_ms, &record.headers) {
-                let origin = origins.prefix(&failed.place, failed.offset);
+                let origin = run.prefix(&failed.place, failed.offset);
                 note(&format!("dead letter: {origin}{}", failed.message));
             }
         }
         let reported = match self.report {
-            Some(report) => report(&mut driver),
-            None => output::print(&driver, topology, &args.topic),
+            Some(report) => report(&mut run.driver),
+            None => output::print(&run, &outputs),
         };
+        run.notes.iter().for_each(|text| note(text));
         reported.map_err(AppError::failed)?;
+        run.failure.map_or(Ok(()), |message| Err(AppError::failed(message)))?;
         if let Some(topic) = retrying.filter(|_| !args.events.is_empty()) {
             let message = format!("records wait for a retry in {topic}, so the output is incomplete");
             return Err(AppError::failed(message));
@@ -184,19 +222,6 @@ fn waiting_retry_topic(driver: &TopologyTestDriver) -> Option<String> {
     waiting.map(str::to_owned)
 }
 
-/// Returns the driver's options. A topic has one partition unless `--topic` says otherwise.
-fn options(config: &StreamsConfig, args: &AppArgs, events: &[Event], now_ms: i64) -> DriverOptions {
-    let inputs = events.iter().map(|event| (event.topic.clone(), 1));
-    let timestamps = events.iter().filter_map(|event| event.timestamp_ms);
-    DriverOptions {
-        partitions: inputs.chain(args.topic.iter().cloned()).collect(),
-        // A record cannot be read before it is written.
-        now_ms: timestamps.fold(now_ms, i64::max),
-        commit_each: false,
-        ..DriverOptions::of(config)
-    }
-}
-
 /// Creates a driver that orders records as `config` does on brokers, and rejects the same topologies.
 pub(crate) fn driver(
     topology: &Topology,
@@ -206,82 +231,6 @@ pub(crate) fn driver(
     let topology = topology.clone().with_time_settings(config);
     topology.check_config(config).map_err(AppError::invalid)?;
     TopologyTestDriver::new(&topology, options).map_err(AppError::invalid)
-}
-
-/// Processes `events` as a backlog that is already in its topics when the application starts.
-fn process(
-    topology: &Topology,
-    config: &StreamsConfig,
-    args: &AppArgs,
-    events: &[Event],
-    now_ms: i64,
-) -> Result<TopologyTestDriver, AppError> {
-    let topics: BTreeSet<&str> = events.iter().map(|event| &*event.topic).collect();
-    if let Some(unread) = topics.iter().find(|topic| formats::of_input(topology, topic).is_none()) {
-        return Err(AppError::invalid(formats::not_an_input(topology, unread)));
-    }
-    let mut driver = driver(topology, config, options(config, args, events, now_ms))?;
-    let crash_after = events.len().div_ceil(2);
-    if args.crash {
-        driver.crash_after(crash_after);
-    }
-    let processed = driver.with_backlog(|driver| {
-        events.iter().try_for_each(|event| {
-            let (key, value) = (event.key.as_deref(), event.value.as_deref());
-            driver.pipe(
-                &event.topic,
-                key,
-                value,
-                event.timestamp_ms.unwrap_or(now_ms),
-                &event.headers,
-            )
-        })
-    });
-    processed.map_err(|error| located(&error, &Origins::of(events, &driver)))?;
-    match driver.crashes() {
-        0 if args.crash => note("no crash was simulated: too few records reached a task"),
-        0 => {}
-        _ => note(&format!(
-            "simulated a crash after {crash_after} records: aborted the open transaction, restored the state from the changelogs and resumed"
-        )),
-    }
-    Ok(driver)
-}
-
-/// Adds the file and line of the failed record to an error.
-fn located(error: &Error, origins: &Origins<'_>) -> AppError {
-    let origin = error.record().map(|(at, offset)| origins.prefix(at, offset));
-    let message = format!("{}{error}", origin.unwrap_or_default());
-    match error {
-        Error::Deserialize { what: "key", .. } => {
-            AppError::invalid(format!("{message}; set the key with \"key\" or --key-field"))
-        }
-        Error::Deserialize { .. } | Error::Timestamp { .. } => AppError::invalid(message),
-        _ => AppError::failed(message),
-    }
-}
-
-/// The events of each partition, in the order of their offsets.
-struct Origins<'a>(BTreeMap<(&'a str, i32), Vec<&'a Event>>);
-
-impl<'a> Origins<'a> {
-    fn of(events: &'a [Event], driver: &TopologyTestDriver) -> Self {
-        let mut partitions = BTreeMap::<_, Vec<_>>::new();
-        for event in events {
-            let partition = any_partition(event.key.as_deref(), driver.broker().partitions(&event.topic));
-            partitions.entry((&*event.topic, partition)).or_default().push(event);
-        }
-        Origins(partitions)
-    }
-
-    /// Returns `ORIGIN: `, or an empty string for a record that is not an event with an origin.
-    fn prefix(&self, at: &TopicPartition, offset: i64) -> String {
-        let origin = || {
-            let events = self.0.get(&(&*at.topic, at.partition))?;
-            events.get(usize::try_from(offset).ok()?)?.origin.clone()
-        };
-        origin().map(|origin| format!("{origin}: ")).unwrap_or_default()
-    }
 }
 
 fn note(text: &str) {

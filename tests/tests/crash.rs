@@ -15,6 +15,8 @@ mod beyond_the_log;
 mod billing;
 #[path = "crash/billing_instances.rs"]
 mod billing_instances;
+#[path = "crash/billing_service.rs"]
+mod billing_service;
 #[path = "crash/calls.rs"]
 mod calls;
 #[path = "crash/cases.rs"]

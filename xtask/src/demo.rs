@@ -1,4 +1,4 @@
-//! `cargo xtask demo`: the billing example on a real Kafka, killed once in the middle.
+//! `cargo xtask demo`: a billing example on a real Kafka, killed once in the middle.
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -10,30 +10,43 @@ use crate::prebuilt::Prebuilt;
 use crate::progress::bar;
 use crate::setup;
 
-const PACKAGE: &str = "usage-billing";
 const PROFILE: &str = "demo";
 
-/// Compiles the example, then runs it with `--demo` and `args`, such as `--data DIR`.
+/// An example's package, followed by the features of its demo.
+pub(crate) type Example = &'static [&'static str];
+pub(crate) const SAAS: Example = &["saas-billing", "--features", "demo"];
+pub(crate) const FLIGHTS: Example = &["usage-billing"];
+
+/// Compiles an example, then runs it with `--demo` and `args`. It is `saas-billing`, unless there is an argument other than
+/// `--stay`, such as `--flights` or `--data DIR`.
 ///
-/// The example starts the broker, kills and restarts the application, and exits with 0 only if every invoice is right.
+/// The example starts the broker, kills and restarts the application, and exits with 0 only if every bill is right.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
+    let mut example = if args.iter().all(|arg| arg == "--stay") {
+        SAAS
+    } else {
+        FLIGHTS
+    };
+    let mut args = Vec::from_iter(args.iter().filter(|arg| *arg != "--flights").cloned());
     if let Err(error) = setup::ensure(setup::Needs::Broker) {
+        args.retain(|arg| arg != "--stay");
+        example = FLIGHTS;
         setup::ensure(setup::Needs::Cpp)?;
-        eprintln!("{error:#}\nKafka cannot start without them, so the demo runs in memory.");
+        eprintln!("{error:#}\nKafka cannot start without them, so the demo bills flights in memory.");
     }
     let rocksdb = match std::env::var_os("ROCKSDB_LIB_DIR") {
         Some(_) => None,
         None => Some(Prebuilt::obtain(false)?),
     };
-    if !Metadata::read()?.target_dir().join(PROFILE).join(PACKAGE).exists() {
+    if !Metadata::read()?.target_dir().join(PROFILE).exists() {
         eprintln!("The demo is compiled once, in about 11 CPU-minutes.");
     }
-    let packages = package_count()?;
-    let build = call("build", rocksdb.as_ref()).args(["--message-format=json-render-diagnostics"]);
+    let packages = package_count(example)?;
+    let build = call("build", example, rocksdb.as_ref()).args(["--message-format=json-render-diagnostics"]);
     bar::run("compiling the demo", &build.process(), |output| {
         (compiled(output), packages)
     })?;
-    let status = run(rocksdb.as_ref(), args).status()?;
+    let status = run(example, rocksdb.as_ref(), &args).status()?;
     Ok(status
         .code()
         .and_then(|code| u8::try_from(code).ok())
@@ -52,19 +65,22 @@ pub(crate) fn in_profile(call: Invocation, rocksdb: Option<&Prebuilt>) -> Invoca
     }
 }
 
-/// Returns a call of a cargo subcommand for the example.
-pub(crate) fn call(subcommand: &str, rocksdb: Option<&Prebuilt>) -> Invocation {
-    in_profile(Invocation::new([subcommand, "-p", PACKAGE]), rocksdb)
+/// Returns a call of a cargo subcommand for an example.
+pub(crate) fn call(subcommand: &str, example: Example, rocksdb: Option<&Prebuilt>) -> Invocation {
+    in_profile(
+        Invocation::new([subcommand, "-p"]).args(example.iter().copied()),
+        rocksdb,
+    )
 }
 
 /// Returns the call that runs the demo.
-pub(crate) fn run(rocksdb: Option<&Prebuilt>, args: &[String]) -> Invocation {
-    let call = call("run", rocksdb).args(["--quiet", "--", "--demo"]);
+pub(crate) fn run(example: Example, rocksdb: Option<&Prebuilt>, args: &[String]) -> Invocation {
+    let call = call("run", example, rocksdb).args(["--quiet", "--", "--demo"]);
     call.args(args.iter().cloned())
 }
 
-fn package_count() -> Result<usize> {
-    let tree = Invocation::new(["tree", "-p", PACKAGE, "--edges=normal,build", "--prefix=none"]);
+fn package_count(example: Example) -> Result<usize> {
+    let tree = Invocation::new(["tree", "--edges=normal,build", "--prefix=none", "-p"]).args(example.iter().copied());
     let tree = cargo::output(&tree)?;
     Ok(BTreeSet::from_iter(tree.lines().map(|line| line.trim_end_matches(" (*)"))).len())
 }

@@ -35,7 +35,7 @@ cargo xtask COMMAND
                                  setup, then the tests in order of cost (default: all; core: without C++)
   lint [core|house|deny|spelling|guide|all]
                                  rustfmt, clippy, dependencies, spelling, the guide, house rules (default: all; core: without C++)
-  demo [ARGS]                    setup, then the billing example on a real Kafka with one SIGKILL in the middle
+  demo [--stay | --flights]      setup, then a billing example on a real Kafka with one SIGKILL in the middle
   rocksdb [--from-source] [PROJECT]
                                  downloads or compiles RocksDB once for this host, and makes the Cargo project PROJECT link it
   broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]

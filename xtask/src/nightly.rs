@@ -83,7 +83,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
         stages.push(Stage::cargo("coordinators", call.clone().args(one_by_one)));
     }
     stages.extend(older_brokers(broker.calls(), crash.calls()));
-    stages.extend(broker.calls().iter().flat_map(with_other_programs));
+    stages.extend(with_other_programs());
     let differential = ["--topologies", "2000", "--seed", "1000000"].map(str::to_owned);
     stages.push(Stage::cargo("differential", differential::call(&differential)));
     stages.extend(security());
@@ -104,19 +104,20 @@ fn slow_tests() -> Result<Invocation> {
     Ok(call.args(names))
 }
 
-/// Tests the status page in headless Chromium, and snapshots on an S3-compatible server.
-fn with_other_programs(broker: &Invocation) -> [Stage; 2] {
+/// Tests the pages in headless Chromium, and snapshots on an S3-compatible server.
+fn with_other_programs() -> [Stage; 2] {
+    let call = test::test_binary_call("broker").args(["--test", "crash"]);
     let stages = [
         (
             "browser",
-            "page::browser::",
+            "::browser::",
             "chromedriver",
             "Debian: chromium, chromium-driver",
         ),
         ("s3", "snapshots::s3::", "rclone", "1.65 or later"),
     ];
     stages.map(|(name, tests, program, hint)| match setup::on_path(program) {
-        Some(_) => Stage::cargo(name, broker.clone().args([tests, "--", "--ignored"])),
+        Some(_) => Stage::cargo(name, call.clone().args([tests, "--", "--ignored"])),
         None => Stage {
             name: name.to_owned(),
             work: Work::Absent(format!("{program} is missing ({hint})")),

@@ -218,7 +218,8 @@ pub(crate) fn stage() -> Stage {
         let conda = Prebuilt::download(&tool, &cache_dir())?;
         let tests = Invocation::new(["test", "-p", "streams-state", "--lib", "--features", "conformance"]);
         demo::in_profile(tests, Some(&conda)).run()?;
-        demo::run(Some(&conda), &[]).run()
+        demo::run(demo::SAAS, Some(&conda), &[]).run()?;
+        demo::run(demo::FLIGHTS, Some(&conda), &[]).run()
     };
     let work = match conda_tool() {
         Some(_) => Work::Check(test),

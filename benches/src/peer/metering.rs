@@ -2,10 +2,22 @@
 
 use std::time::Duration;
 
-use streams_dsl::{StreamsBuilder, Topology};
+use clap::Parser as _;
+use streams_app::{App, AppArgs};
+use streams_billing::Billing;
+use streams_dsl::{StreamsBuilder, StreamsConfig, Topology};
 use streams_metering::{CloudEvent, Meter, Metering};
 
 use crate::application::env;
+
+/// Runs the topology as a billing service. The first of `flags` is ignored.
+pub(super) fn service(topology: Topology, config: StreamsConfig, flags: &[String]) -> anyhow::Result<()> {
+    let app = App::new("billing", topology).defaults(|_| config);
+    app.args(AppArgs::try_parse_from(flags)?)
+        .extend::<Billing>()
+        .try_run()?;
+    Ok(())
+}
 
 /// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default, `GRACE_S` the grace period, and
 /// `GROUP_BY` a dimension of the input tokens.

@@ -1,6 +1,7 @@
 //! The peer application: the same topologies, arguments and environment as `StreamsPeer.java run`, to be measured
 //! beside it and to take its place. `peer run MODE APP IN OUT THREADS [IN2]`; see `tests/peers/README.md`. `peer changelog APP IN
 //! KEYS` writes what such an application would have left behind. `peer backfill APP IN OUT` measures runs with an end.
+//! The mode `billing`, and `peer billing FLAGS`, run metering as an `App` with `Billing`.
 
 mod backfill;
 mod changelog;
@@ -31,6 +32,10 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     {
         return backfill::measure(app, input, output);
     }
+    if args.first().is_some_and(|first| first == "billing") {
+        let topology = metering::topology("usage", "statements", "accounts")?;
+        return metering::service(topology, config("billing", "1")?, &args);
+    }
     if args.first().is_some_and(|first| first == "run") {
         args.remove(0);
     }
@@ -42,6 +47,10 @@ pub fn client(mut args: Vec<String>) -> anyhow::Result<()> {
     };
     let threads = rest.first().cloned().unwrap_or_else(|| env("THREADS", "1"));
     let second = rest.get(1).cloned().unwrap_or_else(|| env("IN2", ""));
+    if modes == "billing" {
+        let topology = metering::topology(input, output, &second)?;
+        return metering::service(topology, config(app, &threads)?, std::slice::from_ref(modes));
+    }
     let prepared = |mode: &str, app: &str, output: &str| {
         let topology = topology(mode, input, output, &second)?;
         if env("DESCRIBE", "0") != "0" {

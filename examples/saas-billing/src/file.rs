@@ -24,20 +24,13 @@ const COLUMNS: [(&str, &[&str]); 7] = [
     ("cost", &["cost", "billedcost"]),
 ];
 
-/// The records for a file of usage.
-pub struct UsageFile {
-    /// The events, after a pay-as-you-go subscription for each customer and before a command that closes the last month.
-    pub inputs: Vec<Input>,
-    /// The file and line of each event.
-    pub origins: Vec<String>,
-}
-
-/// Parses the file called `name`. Events after `now` will be rejected.
+/// Parses the file called `name`. Returns its events with their lines, after a pay-as-you-go subscription for each customer.
+/// Events after `now` will be rejected.
 ///
 /// # Errors
 /// Fails if the file is not text or is too large, has no events, is CSV without the required columns, or spells a
 /// customer in two ways.
-pub fn parse(name: &str, bytes: &[u8], now: Time) -> Result<UsageFile> {
+pub fn parse(name: &str, bytes: &[u8], now: Time) -> Result<Vec<(Input, Option<usize>)>> {
     let text = decode(bytes)?;
     ensure!(
         !text.trim_start().starts_with('['),
@@ -54,7 +47,6 @@ pub fn parse(name: &str, bytes: &[u8], now: Time) -> Result<UsageFile> {
     ensure!(!events.is_empty(), "the file has no events");
 
     let (mut customers, mut times, mut usage) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
-    let origins = events.iter().map(|(line, _)| format!("{name}, line {line}")).collect();
     let mut spellings = BTreeMap::new();
     for (line, json) in events {
         let (customer, time) = match CloudEvent(json.clone().into_bytes()).to_message(Headers::empty(), now) {
@@ -86,24 +78,19 @@ pub fn parse(name: &str, bytes: &[u8], now: Time) -> Result<UsageFile> {
             customers.extend(customer.filter(|customer| !customer.is_empty()));
             times.insert(time);
         }
-        usage.push(input("usage", json, now));
+        usage.push((input("usage", json, now), Some(line)));
     }
-    let (Some(first), Some(last), Some(any)) = (times.first(), times.last(), customers.first()) else {
-        return Ok(UsageFile { inputs: usage, origins });
+    let Some(first) = times.first() else {
+        return Ok(usage);
     };
     let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month)?;
-    let (start, end) = (months.period_of(*first).start, months.period_of(*last).end);
+    let start = months.period_of(*first).start;
     let plan = sample::pay_as_you_go();
     let subscribe = |customer: &String| sample::subscribe(customer, start, "UTC", &plan).to_string();
     let subscriptions = customers
         .iter()
-        .map(|customer| input("accounts", subscribe(customer), start));
-    // Event time advances only with input, and any record will do.
-    let closed = Time(end.0 + 86_400_000);
-    let close = json!({"customer": any, "action": "grant", "id": "close", "amount": 0, "starts": closed});
-    let close = input("accounts", close.to_string(), closed);
-    let inputs = subscriptions.chain(usage).chain([close]).collect();
-    Ok(UsageFile { inputs, origins })
+        .map(|customer| (input("accounts", subscribe(customer), start), None));
+    Ok(subscriptions.chain(usage).collect())
 }
 
 fn input(topic: &'static str, json: String, written: Time) -> Input {

@@ -1,10 +1,11 @@
 //! Bills the tokens of an LLM API.
 
+pub mod cli;
+#[cfg(feature = "demo")]
+mod demo;
 pub mod file;
 pub mod offline;
 pub mod sample;
-#[cfg(feature = "kafka")]
-pub mod service;
 
 use streams_dsl::prelude::*;
 use streams_metering::{CloudEvent, Meter, Metering};

@@ -5,7 +5,7 @@ use std::fmt;
 
 use anyhow::Result;
 use streams_dsl::prelude::*;
-use streams_metering::{Alert, Conflict, Decimal, Line, Origin, Reject, Statement, StatementKind, Time};
+use streams_metering::{Alert, Conflict, Decimal, Line, Reject, Statement, StatementKind, Time};
 
 use crate::Input;
 
@@ -20,8 +20,6 @@ pub struct Report {
     pub rejects: Vec<Reject>,
     /// The conflicts.
     pub conflicts: Vec<Conflict>,
-    /// The file and line of each `usage` record, by offset, if they came from files.
-    pub origins: Vec<String>,
 }
 
 /// Returns settings under which all input is history, which is ordered by its event times.
@@ -76,25 +74,15 @@ impl Report {
             alerts: TestOutput::<String, _>::of("alerts").read_values_to_list(driver)?,
             rejects: TestOutput::<String, _>::of("rejects").read_values_to_list(driver)?,
             conflicts: TestOutput::<String, _>::of("conflicts").read_values_to_list(driver)?,
-            origins: Vec::new(),
         };
         report.statements.sort_by(|a, b| a.id.cmp(&b.id));
         report.alerts.sort_by(|a, b| a.id.cmp(&b.id));
         Ok(report)
     }
-
-    fn place(&self, origin: &Origin) -> String {
-        let offset = usize::try_from(origin.offset).ok().filter(|_| origin.topic == "usage");
-        let line = offset.and_then(|offset| self.origins.get(offset));
-        line.map_or_else(
-            || format!("{} record {}", origin.topic, origin.offset + 1),
-            Clone::clone,
-        )
-    }
 }
 
 impl fmt::Display for Report {
-    /// Writes one line for each output except drafts, then the totals.
+    /// Writes one line for each final statement, correction and alert, then the totals.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut bills: Vec<_> = self
             .statements
@@ -127,13 +115,6 @@ impl fmt::Display for Report {
         }
         for Alert { id, value, .. } in &self.alerts {
             writeln!(f, "alert {} at {value}", id.escape_debug())?;
-        }
-        for Reject { origin, message, .. } in &self.rejects {
-            let message = message.replace(char::is_control, " ");
-            writeln!(f, "rejected {}: {message}", self.place(origin))?;
-        }
-        for Conflict { origin, .. } in &self.conflicts {
-            writeln!(f, "conflict in {}: its id belongs to another event", self.place(origin))?;
         }
         for (meter, quantity) in meters {
             writeln!(f, "{meter}: {}", quantity.normalized())?;

@@ -47,9 +47,41 @@ pub fn subscribe(customer: &str, at: Time, zone: &str, plan: &Value) -> Value {
 /// Returns the records of `customers` customers with `calls` calls each, in the order in which they are written.
 #[must_use]
 pub fn records(customers: i64, calls: i64) -> Vec<Input> {
+    records_from(Time(START_MS), customers, calls)
+}
+
+fn completion(customer: &str, id: &str, time: Time, (model, size): (&str, i64)) -> Value {
+    let data = json!({"model": model, "input_tokens": size * 10_000, "output_tokens": size * 700});
+    json!({"specversion": "1.0", "source": customer, "id": id, "type": "completion", "subject": customer,
+        "time": time, "data": data})
+}
+
+/// Returns a call of each customer for every six hours in `times`.
+#[must_use]
+pub fn calls(times: std::ops::Range<Time>, customers: i64) -> Vec<Input> {
+    let times = (times.start.0..times.end.0).step_by(6 * HOUR_MS as usize);
+    let calls = (0..).zip(times).flat_map(|(index, time_ms)| {
+        (0..customers).map(move |number| {
+            let (customer, key) = (format!("customer-{number}"), format!("recent-{index}"));
+            let model = if index % 3 == 0 { "small" } else { "large" };
+            let size = 1 + (index * index * 7 + number * 11) % 23;
+            Input {
+                topic: "usage",
+                json: completion(&customer, &key, Time(time_ms), (model, size)).to_string(),
+                key,
+                timestamp_ms: time_ms,
+            }
+        })
+    });
+    calls.collect()
+}
+
+/// Like [`records`], from the start of another month.
+#[must_use]
+pub fn records_from(start: Time, customers: i64, calls: i64) -> Vec<Input> {
     let mut records = Vec::new();
     let mut write = |topic, key: &str, json: &Value, after_ms: i64| {
-        let (key, json, timestamp_ms) = (key.to_owned(), json.to_string(), START_MS + after_ms);
+        let (key, json, timestamp_ms) = (key.to_owned(), json.to_string(), start.0 + after_ms);
         records.push(Input {
             topic,
             key,
@@ -57,7 +89,7 @@ pub fn records(customers: i64, calls: i64) -> Vec<Input> {
             timestamp_ms,
         });
     };
-    let at = |after_ms: i64| Time(START_MS + after_ms);
+    let at = |after_ms: i64| Time(start.0 + after_ms);
     for (number, zone) in (0..customers).zip(["UTC", "Asia/Kolkata"].iter().cycle()) {
         let customer = &format!("customer-{number}");
         write(
@@ -76,11 +108,7 @@ pub fn records(customers: i64, calls: i64) -> Vec<Input> {
         }
         let grant = json!({"customer": customer, "action": "grant", "id": "trial", "amount": 5, "starts": at(0)});
         write("accounts", customer, &grant, 0);
-        let call = |id: &str, after_ms: i64, size: i64| {
-            let data = json!({"model": "large", "input_tokens": size * 10_000, "output_tokens": size * 700});
-            json!({"specversion": "1.0", "source": customer, "id": id, "type": "completion", "subject": customer,
-                "time": at(after_ms), "data": data})
-        };
+        let call = |id: &str, after_ms: i64, size: i64| completion(customer, id, at(after_ms), ("large", size));
         for index in 0..calls {
             let (id, after_ms) = (&format!("call-{index}"), 58 * DAY_MS / calls * index + number * 1_000);
             let size = 1 + (index * 37 + number * 11) % 90;

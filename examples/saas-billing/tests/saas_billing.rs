@@ -2,21 +2,26 @@
 #![allow(clippy::unwrap_used, reason = "test code")]
 
 use expect_test::expect;
-use saas_billing::{file, offline, sample};
+use saas_billing::{offline, sample};
 use streams_metering::{Statement, Time};
 use streams_testkit::simulate::{Compare, InputRecord, Simulation};
 
 /// 1 June 2025.
 const NOW: Time = Time(1_748_736_000_000);
 
+/// Runs the program on a file, and returns its standard error followed by its output.
 fn bill(bytes: &[u8]) -> String {
-    match file::parse("usage.csv", bytes, NOW) {
-        Ok(file::UsageFile { inputs, origins }) => {
-            let report = offline::run(&inputs, 1, NOW).unwrap();
-            offline::Report { origins, ..report }.to_string()
-        }
-        Err(error) => error.to_string(),
-    }
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("usage.csv"), bytes).unwrap();
+    let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_saas-billing"));
+    let output = program
+        .args(["--events", "usage.csv"])
+        .current_dir(&folder)
+        .output()
+        .unwrap();
+    let text = String::from_utf8([output.stderr, output.stdout].concat()).unwrap();
+    assert_eq!(output.status.success(), !text.contains("error: "), "{text}");
+    text
 }
 
 #[test]
@@ -34,10 +39,6 @@ fn the_sample_has_retries_a_plan_change_an_alert_and_corrections() {
         customer-1/2025-01-31T18:30:00.000Z/final            total    51.21  credits   0.00  due    51.21
         alert customer-0/2025-01-01T00:00:00.000Z/quota/10000000 at 10090000
         alert customer-0/2025-02-01T00:00:00.000Z/quota/10000000 at 10320000
-        rejected usage record 109: `specversion` is ""; set it to "1.0"
-        rejected usage record 110: `specversion` is ""; set it to "1.0"
-        conflict in usage record 87: its id belongs to another event
-        conflict in usage record 88: its id belongs to another event
         input_tokens: 54900000
         output_tokens: 3843000
         requests: 120
@@ -58,7 +59,11 @@ fn a_file_gives_the_same_bill_however_it_was_saved() {
         )
     };
     let lines = [event(1, "1e6", 0), event(2, "\"0\"", 1000), event(1, "1000000", 0)].join("\n");
+    assert!(bill(lines.as_bytes()).starts_with("billed 2, duplicate 1, voided 0, rejected 0, pending 0;"));
     for text in [csv, &lines] {
+        let own = bill(text.as_bytes());
+        assert_eq!(own.split_once('\n').unwrap().1, clean.split_once('\n').unwrap().1);
+        let clean = own;
         let utf16 = format!("\u{feff}{text}")
             .encode_utf16()
             .flat_map(u16::to_le_bytes)
@@ -88,7 +93,7 @@ fn a_file_gives_the_same_bill_however_it_was_saved() {
         bill(spaced.as_bytes())
     );
     let error = bill(format!("\n{}", lines.replacen("zoë", r"zoe\u0308", 1)).as_bytes());
-    assert!(error.starts_with("line 3: ") && error.contains("in line 2"), "{error}");
+    assert!(error.contains("line 3: ") && error.contains("in line 2"), "{error}");
 }
 
 #[test]

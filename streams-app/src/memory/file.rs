@@ -1,18 +1,17 @@
 //! Reads `--events` files: one record per line.
 
 use std::collections::BTreeMap;
-use std::io::Read as _;
 use std::path::Path;
 
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use streams_dsl::{BoxError, Headers, Topology};
 
+use super::lines::Lines;
+use super::run::{Input, LARGE_BYTES};
 use super::{Event, formats};
 use crate::args::AppArgs;
-
-/// The whole file and its results are kept in memory.
-const MAX_BYTES: u64 = 1 << 30;
+use crate::progress::ProgressBar;
 
 /// A line of a file that is given without a topic.
 #[derive(Deserialize)]
@@ -36,7 +35,7 @@ pub(super) struct Reader<'a> {
 
 impl Reader<'_> {
     /// Reads `FILE`, whose lines are whole records, or `TOPIC=FILE`, whose lines are values.
-    pub(super) fn read(&self, argument: &Path) -> Result<Vec<Event>, BoxError> {
+    pub(super) fn read(&self, argument: &Path, input: &mut Input) -> Result<(), BoxError> {
         let split = argument.to_str().and_then(|text| text.split_once('='));
         let (topic, path) = match split.filter(|(topic, _)| !topic.contains('/') && !argument.exists()) {
             Some((topic, path)) => (Some(topic), Path::new(path)),
@@ -49,11 +48,15 @@ impl Reader<'_> {
         if topic.is_none() && (self.args.key_field.is_some() || self.args.time_field.is_some()) {
             return Err(format!("--key-field and --time-field need a topic: --events TOPIC={name}").into());
         }
-        let bytes = contents(path).map_err(|error| format!("cannot read {name}: {error}"))?;
-        let mut events = Vec::new();
-        for (number, line) in (1..).zip(lines(&bytes)) {
+        let unreadable = |error| format!("cannot read {name}: {error}");
+        let (mut lines, mut number, mut is_empty) = (Lines::open(path).map_err(unreadable)?, 0, true);
+        let mut bar = (lines.progress.1 > LARGE_BYTES).then(|| ProgressBar::new(&format!("reading {name}")));
+        while let Some(line) = lines.next().map_err(unreadable)? {
+            bar.iter_mut()
+                .for_each(|bar| bar.set(lines.progress.0, lines.progress.1));
+            number += 1;
             let origin = format!("{name}, line {number}");
-            let line = std::str::from_utf8(line)
+            let line = std::str::from_utf8(&line)
                 .map_err(|_| format!("{origin}: not valid UTF-8; unpack the file or save it as UTF-8"))?;
             // Concatenated files have a byte order mark on later lines too.
             let line = line.trim_start_matches('\u{feff}');
@@ -63,11 +66,12 @@ impl Reader<'_> {
             let event = topic.map_or_else(|| self.record(line), |topic| self.value(topic, line));
             let mut event = event.map_err(|error| format!("{origin}: {error}"))?;
             event.origin = Some(origin);
-            events.push(event);
+            input.push(event)?;
+            is_empty = false;
         }
-        match events.is_empty() {
+        match is_empty {
             true => Err(format!("{name} has no events").into()),
-            false => Ok(events),
+            false => Ok(()),
         }
     }
 
@@ -151,34 +155,4 @@ fn field<'a>(json: &'a str, name: &str) -> Result<&'a RawValue, String> {
 /// Omits serde's line number, which is always 1.
 fn json_error(error: &serde_json::Error) -> String {
     error.to_string().replace(" at line 1 column", " at column")
-}
-
-/// Returns a file's bytes, converted to UTF-8 if it is UTF-16.
-fn contents(path: &Path) -> Result<Vec<u8>, BoxError> {
-    let input: Box<dyn std::io::Read> = match path.to_str() {
-        Some("-") => Box::new(std::io::stdin()),
-        _ => Box::new(std::fs::File::open(path)?),
-    };
-    let mut bytes = Vec::new();
-    let is_too_large = |length: u64| length > MAX_BYTES;
-    if is_too_large(path.metadata().map_or(0, |file| file.len()))
-        || is_too_large(input.take(MAX_BYTES + 1).read_to_end(&mut bytes)? as u64)
-    {
-        return Err("it is larger than 1 GiB; split it, or write it to Kafka".into());
-    }
-    let unit = match bytes.as_slice() {
-        [0xff, 0xfe, ..] => u16::from_le_bytes,
-        [0xfe, 0xff, ..] => u16::from_be_bytes,
-        _ => return Ok(bytes),
-    };
-    let (pairs, rest) = bytes.as_chunks();
-    let text = String::from_utf16(&pairs.iter().copied().map(unit).collect::<Vec<_>>());
-    let text = text.ok().filter(|_| rest.is_empty());
-    Ok(text.ok_or("it is not valid UTF-16; save it as UTF-8")?.into_bytes())
-}
-
-/// Splits at LF, CRLF and CR.
-fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
-    let lines = bytes.split(|byte| *byte == b'\n');
-    lines.flat_map(|line| line.strip_suffix(b"\r").unwrap_or(line).split(|byte| *byte == b'\r'))
 }

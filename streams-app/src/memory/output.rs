@@ -4,28 +4,20 @@ use std::collections::BTreeMap;
 use std::io::{self, Write as _};
 
 use serde_json::json;
+use streams_core::test_driver::LogRecord;
 use streams_core::text::Printable;
 use streams_core::topology::{NodeKind, SinkTopic};
-use streams_dsl::{BoxError, Topology, TopologyTestDriver};
+use streams_dsl::{BoxError, TopicPartition, Topology};
 
+use super::EventsRun;
 use super::formats::{decode, of_input, time};
 
-/// Prints each output topic in turn, including those of `dynamic` that are not inputs.
-pub(super) fn print(
-    driver: &TopologyTestDriver,
-    topology: &Topology,
-    dynamic: &[(String, i32)],
-) -> Result<(), BoxError> {
-    match write(driver, topology, dynamic) {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
-            Err(format!("cannot write the output: {error}").into())
-        }
-        _ => Ok(()),
-    }
-}
+/// Topics with the formats of their keys and values.
+pub(super) type Topics<'a> = BTreeMap<&'a str, (String, String)>;
 
-fn write(driver: &TopologyTestDriver, topology: &Topology, dynamic: &[(String, i32)]) -> io::Result<()> {
-    let mut outputs = BTreeMap::<&str, (String, String)>::new();
+/// Returns the output topics, including those of `dynamic` that are not inputs.
+pub(super) fn topics<'a>(topology: &'a Topology, dynamic: &'a [(String, i32)]) -> Topics<'a> {
+    let mut outputs = Topics::new();
     for node in topology.nodes() {
         let NodeKind::Sink { topic, factory } = &node.kind else {
             continue;
@@ -48,15 +40,38 @@ fn write(driver: &TopologyTestDriver, topology: &Topology, dynamic: &[(String, i
             }
         }
     }
-    let mut out = io::BufWriter::new(io::stdout().lock());
-    for (topic, (key_format, value_format)) in outputs {
-        for record in driver.read_all(topic) {
+    outputs
+}
+
+/// Prints each topic in turn.
+pub(super) fn print(run: &EventsRun, topics: &Topics<'_>) -> Result<(), BoxError> {
+    match write(run, topics) {
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+            Err(format!("cannot write the output: {error}").into())
+        }
+        _ => Ok(()),
+    }
+}
+
+fn write(run: &EventsRun, topics: &Topics<'_>) -> io::Result<()> {
+    let (mut out, broker) = (io::BufWriter::new(io::stdout().lock()), run.driver.broker());
+    for (topic, (key_format, value_format)) in topics {
+        let mut write = |record: &LogRecord| {
             let (topic, timestamp) = (json!(topic), time(record.timestamp_ms));
-            let key = decode(&key_format, record.key.as_deref());
-            let value = decode(&value_format, record.value.as_deref());
+            let key = decode(key_format, record.key.as_deref());
+            let value = decode(value_format, record.value.as_deref());
             let line = format!(r#"{{"topic":{topic},"key":{key},"value":{value},"timestamp":{timestamp}}}"#);
             // JSON allows DEL, C1 controls and bidirectional marks inside strings, but terminals interpret them.
-            writeln!(out, "{}", Printable(line))?;
+            writeln!(out, "{}", Printable(line))
+        };
+        for partition in 0..broker.partitions(topic).unwrap_or(0) {
+            let (at, mut offset) = (TopicPartition::new(*topic, partition), 0);
+            while let records @ [_, ..] = &*run.output.read(&at, offset).map_err(io::Error::other)? {
+                records.iter().try_for_each(|(record, _)| write(record))?;
+                offset += records.len() as i64;
+            }
+            let rest = broker.log(&at).map(|log| log.read_committed(0, usize::MAX).0);
+            rest.iter().flatten().try_for_each(&mut write)?;
         }
     }
     out.flush()

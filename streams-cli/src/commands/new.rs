@@ -1,6 +1,7 @@
 //! `streams new`: creates a service from the files in `templates`.
 
 use std::io;
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 use serde_json::json;
@@ -9,14 +10,17 @@ use crate::report::{Failure, Report};
 
 /// Creates a service with a topology, tests, a Dockerfile, a Compose file and Kubernetes manifests
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Example:\n  streams new billing && cd billing && cargo test")]
+#[command(after_help = "Example:\n  streams new billing --metering && cd billing && cargo test")]
 pub(crate) struct Args {
     /// The name of the package, the binary, the application and its Kubernetes objects
     name: String,
     /// The directory to create [default: NAME]
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// Depend on this checkout of the library [default: the one that this command was built from]
+    /// Generate a billing service, as in the tutorial, instead of one that keeps running totals
+    #[arg(long)]
+    metering: bool,
+    /// Depend on this checkout of the library [default: a link to the one that this command was built from]
     #[arg(long, value_name = "DIR", conflicts_with = "git")]
     library: Option<PathBuf>,
     /// Depend on the library in this git repository
@@ -33,22 +37,24 @@ const MAX_NAME_LENGTH: usize = 52;
 const RESERVED: &str = "build deps examples incremental alloc core std test proc-macro service serde tempfile \
                         librocksdb-sys archives";
 
+/// The link to the library's checkout, and the file with the token. Git ignores both.
+const LINK: &str = "library";
+const SECRETS: &str = ".env";
+
+/// Paths with their text.
+type Templates = &'static [(&'static str, &'static str)];
+
 macro_rules! templates {
     ($($path:literal: $template:literal,)*) => {
         &[$(($path, include_str!(concat!("../../templates/", $template, ".in")))),*]
     };
 }
 
-const FILES: &[(&str, &str)] = templates! {
+const FILES: Templates = templates! {
     "Cargo.toml": "Cargo.toml",
     "README.md": "README.md",
-    "src/lib.rs": "lib.rs",
     "src/main.rs": "main.rs",
-    "tests/topology.rs": "topology-test.rs",
-    "tests/crash.rs": "crash-test.rs",
-    "topology.lock": "topology.lock",
     "service.properties": "service.properties",
-    "usage.jsonl": "usage.jsonl",
     "build-static.sh": "build-static.sh",
     "Dockerfile": "Dockerfile",
     "compose.yaml": "compose.yaml",
@@ -57,24 +63,90 @@ const FILES: &[(&str, &str)] = templates! {
     ".dockerignore": "dockerignore",
 };
 
+/// What a generated service does.
+struct Kind {
+    files: Templates,
+    libraries: &'static [&'static str],
+    values: [(&'static str, &'static str); 4],
+}
+
+const TOTALS: Kind = Kind {
+    files: templates! {
+        "src/lib.rs": "lib.rs",
+        "tests/topology.rs": "topology-test.rs",
+        "tests/crash.rs": "crash-test.rs",
+        "topology.lock": "topology.lock",
+        "usage.jsonl": "usage.jsonl",
+    },
+    libraries: &["streams-app"],
+    values: [
+        (
+            "ABOUT",
+            "Reads events from the topic `usage` and writes each customer's running total to `totals`, exactly once.",
+        ),
+        ("EVENTS", "--events usage=usage.jsonl --key-field customer"),
+        ("PAGES", "the status page (`/status`) and queries"),
+        (
+            "TOPICS",
+            "create --topic usage --config message.timestamp.type=LogAppendTime;\n        create --topic totals",
+        ),
+    ],
+};
+
+const METERING: Kind = Kind {
+    files: templates! {
+        "src/lib.rs": "metering/lib.rs",
+        "tests/topology.rs": "metering/topology-test.rs",
+        "tests/crash.rs": "metering/crash-test.rs",
+        "topology.lock": "metering/topology.lock",
+        "accounts.jsonl": "metering/accounts.jsonl",
+        "usage.jsonl": "metering/usage.jsonl",
+    },
+    libraries: &["streams-app", "streams-billing", "streams-metering"],
+    values: [
+        (
+            "ABOUT",
+            "Bills the events in the topic `usage` by the subscriptions in `accounts`, and writes `statements`.",
+        ),
+        (
+            "EVENTS",
+            "--events accounts=accounts.jsonl --events usage=usage.jsonl --close",
+        ),
+        (
+            "PAGES",
+            "the status page (`/status`), the customer page (`/billing`) and the API",
+        ),
+        (
+            "TOPICS",
+            "for topic in usage accounts; do\n        create --topic $$topic --config retention.ms=-1 --config \
+             message.timestamp.type=LogAppendTime; done;\n        for topic in statements alerts rejects conflicts; do create \
+             --topic $$topic --config retention.ms=-1; done",
+        ),
+    ],
+};
+
 pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
     check_name(&args.name)?;
-    let mut values = match &args.git {
-        Some(url) => from_git(url)?,
-        None => from_checkout(args.library.as_deref())?,
+    let kind = if args.metering { METERING } else { TOTALS };
+    let (mut values, link) = match &args.git {
+        Some(url) => (from_git(url, &kind)?, None),
+        None => from_checkout(args.library.as_deref(), &kind)?,
     };
     values.extend([("NAME", args.name.clone()), ("ROCKSDB_SYS", ROCKSDB_SYS.to_owned())]);
+    values.extend(kind.values.map(|(key, value)| (key, value.to_owned())));
     let fill = |template: &str| {
         let replace = |text: String, (key, value): &(&str, String)| text.replace(&format!("@{key}@"), value);
         values.iter().fold(template.to_owned(), replace)
     };
-    let mut files: Vec<(&str, String)> = FILES.iter().map(|(path, template)| (*path, fill(template))).collect();
+    let templates = FILES.iter().chain(kind.files);
+    let mut files: Vec<(&str, String)> = templates.map(|(path, template)| (*path, fill(template))).collect();
+    files.push((SECRETS, format!("INSTANCE_TOKEN={}\n", uuid::Uuid::new_v4().simple())));
     let (rocksdb, config) = prebuilt_rocksdb().unzip();
     files.extend(config.map(|config| (".cargo/config.toml", config)));
 
     let directory = args.dir.clone().unwrap_or_else(|| PathBuf::from(&args.name));
     let shown = directory.display();
-    create(&directory, &files).map_err(|error| match error.kind() {
+    create(&directory, &files, link).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => Failure::of(format!("{shown} already exists; choose another name or --dir")),
         _ => Failure::of(format!("cannot create {shown}: {error}")),
     })?;
@@ -114,44 +186,60 @@ fn check_name(name: &str) -> Result<(), Failure> {
 /// The values of the placeholders in the templates.
 type Values = Vec<(&'static str, String)>;
 
-fn from_git(url: &str) -> Result<Values, Failure> {
+/// Returns the lines of Cargo.toml, given where each package is.
+fn dependencies(kind: &Kind, source: impl Fn(&str) -> String) -> Values {
+    let line = |package: &&str| format!("{package} = {{ {} }}\n", source(package));
+    vec![
+        ("LIBRARIES", kind.libraries.iter().map(line).collect()),
+        ("TESTKIT", line(&"streams-testkit")),
+    ]
+}
+
+fn from_git(url: &str, kind: &Kind) -> Result<Values, Failure> {
     if !url.contains("://") {
         return Err(Failure::of(format!(
             "invalid git URL {url:?}: Cargo needs a scheme, such as https://, ssh:// or file://"
         )));
     }
-    let source = format!("git = {}", quoted(url));
-    Ok(vec![
-        ("APP", source.clone()),
-        ("TESTKIT", source),
-        ("COPY_LIBRARY", String::new()),
-        ("LIBRARY_CONTEXT", String::new()),
-    ])
+    let mut values = dependencies(kind, |_| format!("git = {}", quoted(url)));
+    values.extend(["COPY_LIBRARY", "LIBRARY_CONTEXT", "LINK"].map(|key| (key, String::new())));
+    Ok(values)
 }
 
-fn from_checkout(given: Option<&Path>) -> Result<Values, Failure> {
+/// Unless a checkout is `given`, the files refer to it by a link, whose target is also returned.
+fn from_checkout(given: Option<&Path>, kind: &Kind) -> Result<(Values, Option<PathBuf>), Failure> {
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).parent();
-    let root = given.or(own).and_then(|root| root.canonicalize().ok());
-    let root = root.filter(|root| root.join("streams-app/Cargo.toml").is_file());
-    let Some(root) = root.as_deref().and_then(Path::to_str) else {
+    let checkout = given.or(own).and_then(|root| root.canonicalize().ok());
+    let checkout = checkout.filter(|root| root.join("streams-app/Cargo.toml").is_file());
+    let Some(root) = checkout.as_deref().and_then(Path::to_str) else {
         let place = given.map_or_else(String::new, |given| format!(" in {}", given.display()));
         return Err(Failure::of(format!(
             "found no checkout of the library{place}; pass --library DIR or --git URL"
         )));
     };
-    let path = |package: &str| format!("path = {}", quoted(&format!("{root}/{package}")));
+    let (root, note) = match given {
+        Some(_) => (root, ""),
+        None => (
+            LINK,
+            "\nIt also ignores `library`, a link to a checkout of the library. In a clone, run `ln -s CHECKOUT library`.",
+        ),
+    };
+    let mut values = dependencies(kind, |package| {
+        format!("path = {}", quoted(&format!("{root}/{package}")))
+    });
     let copy = format!(
         "# Cargo.toml refers to a checkout of the library, which compose.yaml passes as the build context `library`.\n\
          # hadolint ignore=DL3022\nCOPY --from=library [\".\", {}]\n",
         quoted(&format!("{root}/"))
     );
-    let context = format!("\n      additional_contexts:\n        library: {}", quoted(root));
-    Ok(vec![
-        ("APP", path("streams-app")),
-        ("TESTKIT", path("streams-testkit")),
+    let context = Path::new(".").join(root).display().to_string();
+    let context = format!("\n      additional_contexts:\n        library: {}", quoted(&context));
+    values.extend([
         ("COPY_LIBRARY", copy),
         ("LIBRARY_CONTEXT", context),
-    ])
+        ("LINK", note.to_owned()),
+    ]);
+    Ok((values, checkout.filter(|_| given.is_none())))
 }
 
 /// Quotes a string as JSON, which TOML, YAML and Dockerfiles also accept.
@@ -169,12 +257,15 @@ fn prebuilt_rocksdb() -> Option<(String, String)> {
 }
 
 /// Creates the directory with all files, or leaves nothing behind.
-fn create(directory: &Path, files: &[(&str, String)]) -> io::Result<()> {
+fn create(directory: &Path, files: &[(&str, String)], link: Option<PathBuf>) -> io::Result<()> {
     std::fs::create_dir(directory)?;
     let written = files.iter().try_for_each(|(path, text)| {
         let path = directory.join(path);
         path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
         std::fs::write(path, text)
     });
+    let written = written
+        .and_then(|()| std::fs::set_permissions(directory.join(SECRETS), PermissionsExt::from_mode(0o600)))
+        .and_then(|()| link.map_or(Ok(()), |checkout| symlink(checkout, directory.join(LINK))));
     written.inspect_err(|_| drop(std::fs::remove_dir_all(directory)))
 }

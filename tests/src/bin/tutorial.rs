@@ -1,6 +1,7 @@
 //! Bills the tokens that customers use.
 
 use streams_app::prelude::*;
+use streams_billing::Billing;
 use streams_metering::{CloudEvent, Meter, Metering};
 
 fn topology() -> Result<Topology, BoxError> {
@@ -19,5 +20,6 @@ fn topology() -> Result<Topology, BoxError> {
 fn main() -> ExitCode {
     App::new("billing", topology())
         .defaults(|config| config.processing_order(ProcessingOrder::LogTime))
+        .extend::<Billing>()
         .run()
 }

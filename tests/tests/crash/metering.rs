@@ -5,7 +5,7 @@ mod topics;
 
 use std::time::Duration;
 
-use saas_billing::{offline, sample, service};
+use saas_billing::{offline, sample};
 use serde_json::Value;
 use streams_dsl::{KafkaStreams, ProcessingOrder, State, StreamsConfig};
 use streams_http::StateServer;
@@ -146,16 +146,16 @@ fn app() {
     }
     let variables = ["ID", "KAFKA_BOOTSTRAP", "STATE", "DATABASE"];
     let [id, bootstrap, state, database] = variables.map(|name| std::env::var(name).unwrap());
-    let export = service::export(&Database::new(&database).unwrap(), &format!("{id}.statements"));
+    let export = streams_billing::export_statements(&database, &format!("{id}.statements"));
     let topologies = [
-        (format!("export-{id}"), export),
-        (id.clone(), saas_billing::topology(&format!("{id}."))),
+        (format!("export-{id}"), export.unwrap()),
+        (id.clone(), saas_billing::topology(&format!("{id}.")).unwrap()),
     ];
     let applications = topologies.map(|(id, topology)| {
         let config = StreamsConfig::new(id, &bootstrap).state_dir(&state);
         let config = config.processing_order(ProcessingOrder::EventTime);
         let config = config.property("streams.heartbeat.max.ms", "300").unwrap();
-        let streams = KafkaStreams::new(topology.unwrap(), config).unwrap();
+        let streams = KafkaStreams::new(topology, config).unwrap();
         streams.start().unwrap();
         streams
     });

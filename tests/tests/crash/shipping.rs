@@ -3,6 +3,10 @@
 //! The builds share a target directory and link the RocksDB that `cargo xtask` has built. Those from git use the last
 //! commit, not the working tree.
 
+#[path = "../../../streams-cli/templates/metering/lib.rs.in"]
+#[allow(unreachable_pub, reason = "it is the library of a generated service")]
+mod metering_template;
+
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
@@ -74,8 +78,12 @@ fn new(name: &str, directory: &Path, more: &[&str]) -> streams_cli::Printed {
 
 /// Generates a service that depends on the git URL, with the checkout's versions of all other crates.
 fn generate(parent: &Path) -> PathBuf {
+    generate_with(parent, &["--git", &git_url()])
+}
+
+fn generate_with(parent: &Path, flags: &[&str]) -> PathBuf {
     let project = parent.join("usage-totals");
-    let printed = new("usage-totals", &project, &["--git", &git_url()]);
+    let printed = new("usage-totals", &project, flags);
     assert_eq!(printed.exit_code, 0, "{}", printed.err);
     assert!(
         project.join(".cargo/config.toml").is_file(),
@@ -119,12 +127,22 @@ fn streams_new_fills_in_every_template_and_rejects_bad_input() {
     assert!(new("a", &project.join("below"), &[]).err.contains("cannot create"));
     assert!(!project.exists());
 
-    let report: Value = serde_json::from_str(&new("billing", &project, &["--output", "json"]).out).unwrap();
-    for file in report["files"].as_array().unwrap() {
-        let text = fs::read_to_string(project.join(file.as_str().unwrap())).unwrap();
-        let is_placeholder = |rest: &str| rest.starts_with(|c: char| c.is_ascii_uppercase());
-        assert!(!text.split('@').skip(1).any(is_placeholder), "{file}: {text}");
+    let other = parent.path().join("totals");
+    for (project, flags) in [
+        (&project, &["--output=json", "--metering"][..]),
+        (&other, &["--output=json"]),
+    ] {
+        let report: Value = serde_json::from_str(&new("billing", project, flags).out).unwrap();
+        for file in report["files"].as_array().unwrap() {
+            let text = fs::read_to_string(project.join(file.as_str().unwrap())).unwrap();
+            let is_placeholder = |rest: &str| rest.starts_with(|c: char| c.is_ascii_uppercase());
+            assert!(!text.split('@').skip(1).any(is_placeholder), "{file}: {text}");
+            let has_host_path = text.contains(checkout().to_str().unwrap());
+            assert!(!has_host_path || file == ".cargo/config.toml", "{file}: {text}");
+        }
     }
+    let tokens = [&project, &other].map(|project| fs::read_to_string(project.join(".env")).unwrap());
+    assert!(tokens[0].len() > 40 && tokens[0] != tokens[1], "{tokens:?}");
     let metadata = run("cargo", &project, &["metadata", "--no-deps", "--format-version", "1"]);
     let metadata: Value = serde_json::from_str(&metadata).unwrap();
     let dependencies = metadata["packages"][0]["dependencies"].as_array().unwrap();
@@ -137,6 +155,23 @@ fn streams_new_fills_in_every_template_and_rejects_bad_input() {
     fs::write(project.join("README.md"), "mine").unwrap();
     assert!(new("billing", &project, &[]).err.contains("already exists"));
     assert_eq!(fs::read_to_string(project.join("README.md")).unwrap(), "mine");
+}
+
+#[test]
+fn the_metering_template_matches_its_lockfile() {
+    let lockfile = checkout().join("streams-cli/templates/metering/topology.lock.in");
+    let checked = streams_dsl::lock::check(metering_template::app().topology().unwrap(), lockfile);
+    checked.unwrap_or_else(|error| panic!("{error}"));
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_a_generated_billing_service_passes_its_tests() {
+    let (scratch, _target) = scratch();
+    let project = generate_with(scratch.path(), &["--metering"]);
+    let printed = run("cargo", &project, &["test"]);
+    assert_eq!(printed.matches("... ok\n").count(), 3, "{printed}");
+    run("cargo", &project, &["fmt", "--check"]);
 }
 
 #[test]

@@ -38,12 +38,13 @@ fn is_shown(line: &str, shown: &str) -> bool {
 
 /// Runs step 3 with `run`, which turns the tutorial's command into a process.
 fn bill_the_files(folder: &Path, run: impl FnOnce(&str) -> Command) {
-    let [accounts, usage, command, shown] = blocks(3);
+    let [accounts, usage, command, shown, summary] = blocks(3);
     std::fs::write(folder.join("accounts.jsonl"), accounts).unwrap();
     std::fs::write(folder.join("usage.jsonl"), usage).unwrap();
     let output = run(&command).current_dir(folder).output().unwrap();
     let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
     assert!(output.status.success() && err.contains("simulated a crash"), "{err}");
+    assert!(err.ends_with(&summary), "{err}");
     let lines: Vec<&str> = out.lines().collect();
     assert!(lines.len() == 2 && is_shown(lines[1], &shown), "{out}");
 }
@@ -57,6 +58,69 @@ fn the_program_bills_the_files() {
         program.args(flags(command));
         program
     });
+}
+
+#[test]
+fn the_summary_names_all_usage_that_is_not_billed() {
+    let ([accounts, usage, ..], folder) = (blocks::<5>(3), tempfile::tempdir().unwrap());
+    let run = |accounts: &str, usage: &str, flags: &str| {
+        std::fs::write(folder.path().join("a"), accounts).unwrap();
+        std::fs::write(folder.path().join("u"), usage).unwrap();
+        let mut program = Command::new(PROGRAM);
+        let output = program.args(flags.split(' ')).current_dir(&folder).output().unwrap();
+        let [out, err] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+        let finals = out.lines().filter(|line| line.contains("/final"));
+        let due = Vec::from_iter(finals.map(|line| &line.split_once(r#""due":""#).unwrap().1[..5]));
+        format!("{err}exit {}, due {due:?}", output.status.code().unwrap())
+    };
+    let (both, strict) = (
+        "--events accounts=a --events usage=u",
+        "--events accounts=a --events usage=u --strict",
+    );
+    let (january, close) = (
+        usage.trim_end().rsplit_once('\n').unwrap().0,
+        &format!("{strict} --close --crash"),
+    );
+    let (misspelled, broken) = (
+        usage.replacen(r#"acme", "time": "2025-01-12"#, r#"Acme", "time": "2025-01-12"#, 1),
+        usage.replace("4000}", "4000,}"),
+    );
+    for (usage, flags, expected) in [
+        (
+            january,
+            strict,
+            "billed 3, duplicate 1, …; periods still open: 1; --close bills them\nexit 0, due []",
+        ),
+        (january, close, r#"periods still open: 0…exit 0, due ["27.00"]"#),
+        (
+            &usage,
+            close,
+            r#"billed 4, duplicate 1, voided 0, rejected 0, pending 0; periods still open: 0…["27.00", "28.00"]"#,
+        ),
+        (
+            &usage,
+            "--events usage=u",
+            "pending: u, line 1: no subscription…billed 0, …pending 4;…exit 0",
+        ),
+        (
+            &misspelled,
+            strict,
+            r#"pending: u, line 3: …pending 1;…exit 1, due ["25.00"]"#,
+        ),
+        (
+            &usage.replace("tokens", "token"),
+            close,
+            "rejected: u, line 5: the meter…rejected 5, …exit 1",
+        ),
+        (
+            &broken,
+            both,
+            r#"rejected: u, line 4: …at column…rejected 1, …exit 1, due ["23.00"]"#,
+        ),
+    ] {
+        let shown = run(&accounts, usage, flags);
+        assert!(is_shown(&shown, expected), "{flags}: {shown}");
+    }
 }
 
 #[test]

@@ -12,7 +12,8 @@ use crate::{bench, broker, cases, demo, differential, lint, nightly, release, te
 /// Every call of cargo that some command makes, and those that the README tells users to type.
 fn all_calls(metadata: &Metadata) -> Result<Vec<Invocation>> {
     let mut calls = vec![
-        demo::call("build", None),
+        demo::call("build", demo::SAAS, None),
+        demo::call("build", demo::FLIGHTS, None),
         broker::call(None, &[]),
         cases::call("FILE"),
         differential::call(&[]),
@@ -146,7 +147,10 @@ fn every_call_uses_the_dev_profile() -> Result<()> {
         let profiles = call.values_of("--profile");
         assert!(!call.has("--release") && !call.has("-r"), "{}", call.shown());
         // The demo and the benchmarks link a prebuilt RocksDB, and the broker needs none.
-        let is_demo = call == demo::call("build", None) || call == broker::call(None, &[]);
+        let is_demo = [demo::SAAS, demo::FLIGHTS]
+            .iter()
+            .any(|it| call == demo::call("build", it, None))
+            || call == broker::call(None, &[]);
         let expected = match bench::calls().contains(&call) {
             true => bench::PROFILE,
             false if is_demo => "demo",

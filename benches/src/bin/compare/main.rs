@@ -4,6 +4,7 @@
 #![allow(clippy::cast_precision_loss, reason = "counts of records and bytes")]
 
 mod alerts;
+mod allowance;
 mod bench;
 mod digest;
 mod input;
@@ -45,6 +46,8 @@ enum Suite {
     Alerts,
     /// The CPU time and the alerts' latency of metering at 1,000 events per second
     Live,
+    /// The latency of the billing API's allowance under ingestion
+    Allowance,
     /// Exactly-once with the copy of the offsets against without it
     OffsetCopy,
     /// Metering with ids that expire against ids that do not
@@ -108,6 +111,7 @@ fn main() -> Result<()> {
             Suite::Order => suites::order(&bench),
             Suite::LogTime => suites::log_time(&bench),
             Suite::Alerts => alerts::measure(&bench).map(|()| Vec::new())?,
+            Suite::Allowance => allowance::measure(&bench).map(|()| Vec::new())?,
             Suite::Live => alerts::live(&bench).map(|()| Vec::new())?,
             Suite::OffsetCopy => suites::offset_copy(&bench),
             Suite::Expiry => suites::expiry(&bench),

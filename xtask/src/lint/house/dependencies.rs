@@ -19,8 +19,11 @@ pub(crate) fn check(metadata: &Metadata, texts: &[Text]) -> Vec<Finding> {
 
 /// Finds the `dependencies` (name and kind) of a library that only applications may have.
 fn application_dependencies(package: &str, dependencies: &[(&str, &str)]) -> Vec<Finding> {
-    let is_library =
-        package.starts_with("streams-") && !matches!(package, "streams-app" | "streams-cli" | "streams-tests");
+    let is_library = package.starts_with("streams-")
+        && !matches!(
+            package,
+            "streams-app" | "streams-billing" | "streams-cli" | "streams-tests"
+        );
     dependencies
         .iter()
         .filter(|(name, kind)| is_library && *kind == "normal" && NOT_IN_LIBRARIES.contains(name))

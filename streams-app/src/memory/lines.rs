@@ -1,0 +1,98 @@
+//! Reads a file line by line, whatever its line endings are, and converts UTF-16 to UTF-8.
+
+use std::io::{BufRead as _, BufReader, Read};
+use std::path::Path;
+
+use streams_dsl::BoxError;
+
+const MAX_BYTES: u64 = 1 << 30;
+const TOO_LARGE: &str = "it is larger than 1 GiB; split it, or write it to Kafka";
+const NOT_UTF16: &str = "it is not valid UTF-16; save it as UTF-8";
+
+pub(super) struct Lines {
+    input: BufReader<Box<dyn Read>>,
+    /// Decodes a code unit of UTF-16.
+    unit: Option<fn([u8; 2]) -> u16>,
+    follows_cr: bool,
+    /// The bytes that were read, and the file's size if it is known.
+    pub(super) progress: (u64, u64),
+}
+
+impl Lines {
+    /// Opens a file, or standard input for `-`.
+    pub(super) fn open(path: &Path) -> Result<Self, BoxError> {
+        let (mut input, size): (Box<dyn Read>, _) = match path.to_str() {
+            Some("-") => (Box::new(std::io::stdin()), 0),
+            _ => (Box::new(std::fs::File::open(path)?), path.metadata()?.len()),
+        };
+        if size > MAX_BYTES {
+            return Err(TOO_LARGE.into());
+        }
+        let mut start = Vec::new();
+        input.by_ref().take(2).read_to_end(&mut start)?;
+        let unit: Option<fn(_) -> _> = match *start {
+            [0xff, 0xfe] => Some(u16::from_le_bytes),
+            [0xfe, 0xff] => Some(u16::from_be_bytes),
+            _ => None,
+        };
+        Ok(Lines {
+            input: BufReader::with_capacity(64 << 10, Box::new(std::io::Cursor::new(start).chain(input))),
+            unit,
+            follows_cr: false,
+            progress: (0, size),
+        })
+    }
+
+    /// Returns the next line. LF, CRLF and CR end one.
+    pub(super) fn next(&mut self) -> Result<Option<Vec<u8>>, BoxError> {
+        loop {
+            let (line, end) = match self.unit {
+                Some(unit) => self.read_utf16(unit)?,
+                None => self.read_utf8()?,
+            };
+            let follows_cr = std::mem::replace(&mut self.follows_cr, end == Some(b'\r'));
+            match end {
+                Some(b'\n') if follows_cr && line.is_empty() => {}
+                None if line.is_empty() => return Ok(None),
+                _ => return Ok(Some(line)),
+            }
+        }
+    }
+
+    fn advance(&mut self, bytes: usize) -> Result<(), BoxError> {
+        self.progress.0 += bytes as u64;
+        (self.progress.0 <= MAX_BYTES).then_some(()).ok_or(TOO_LARGE.into())
+    }
+
+    fn read_utf8(&mut self) -> Result<(Vec<u8>, Option<u8>), BoxError> {
+        let mut line = Vec::new();
+        loop {
+            let buffer = self.input.fill_buf()?;
+            let text = buffer
+                .split(|byte| matches!(byte, b'\n' | b'\r'))
+                .next()
+                .unwrap_or_default();
+            line.extend_from_slice(text);
+            let end = buffer.get(text.len()).copied();
+            let length = text.len() + usize::from(end.is_some());
+            self.input.consume(length);
+            self.advance(length)?;
+            if end.is_some() || length == 0 {
+                return Ok((line, end));
+            }
+        }
+    }
+
+    fn read_utf16(&mut self, decode: fn([u8; 2]) -> u16) -> Result<(Vec<u8>, Option<u8>), BoxError> {
+        let (mut units, mut end, mut pair) = (Vec::new(), None, [0; 2]);
+        while end.is_none() && !self.input.fill_buf()?.is_empty() {
+            self.input.read_exact(&mut pair).map_err(|_| NOT_UTF16)?;
+            self.advance(2)?;
+            match u8::try_from(decode(pair)) {
+                Ok(byte @ (b'\n' | b'\r')) => end = Some(byte),
+                _ => units.push(decode(pair)),
+            }
+        }
+        Ok((String::from_utf16(&units).map_err(|_| NOT_UTF16)?.into_bytes(), end))
+    }
+}

@@ -1,0 +1,214 @@
+//! The HTTP API and the customer page. `api/openapi.json` describes the routes.
+
+mod allowances;
+mod parameters;
+
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+use streams_app::http::{StateServer, ViewError};
+use streams_dsl::BoxError;
+use streams_dsl::queries::LocalStores;
+use streams_metering::inspect::{AccountReader, Pipeline, SeriesQuery};
+use streams_metering::{ACCOUNTS_STORE, Schedule, Time, Unit};
+
+use self::allowances::Allowances;
+use self::parameters::{Parameters, cursor, invalid};
+use crate::service::now;
+
+const SCRIPT: &str = "text/javascript; charset=utf-8";
+const FILES: &[(&str, &str, &str)] = &[
+    (
+        "/billing",
+        "text/html; charset=utf-8",
+        include_str!("api/page/index.html"),
+    ),
+    (
+        "/billing/style.css",
+        "text/css; charset=utf-8",
+        include_str!("api/page/style.css"),
+    ),
+    ("/billing/main.js", SCRIPT, include_str!("api/page/main.js")),
+    ("/billing/chart.js", SCRIPT, include_str!("api/page/chart.js")),
+    (
+        "/billing/openapi.json",
+        "application/json",
+        include_str!("api/openapi.json"),
+    ),
+];
+
+const HOUR_MS: i64 = 3_600_000;
+/// The most hours or days in a query for usage.
+const MAX_INTERVALS: i64 = 1_000;
+const USUAL_INTERVALS: i64 = 31;
+
+type Answer<T = Value> = Result<T, ViewError>;
+type Route = fn(&Request<'_>, &mut Parameters) -> Answer;
+
+const ROUTES: [(&str, Route); 5] = [
+    ("allowance", allowance),
+    ("usage", usage),
+    ("bill", bill),
+    ("statements", statements),
+    ("rejects", rejects),
+];
+
+/// A request about one customer.
+struct Request<'a> {
+    stores: &'a Arc<LocalStores>,
+    pipeline: &'a Pipeline,
+    allowances: &'a Arc<Allowances>,
+    customer: &'a str,
+}
+
+pub(crate) fn add(server: StateServer, pipeline: &Pipeline) -> StateServer {
+    let allowances = Arc::default();
+    ROUTES
+        .into_iter()
+        .fold(server.page("Customers", FILES), |server, (name, route)| {
+            let (pipeline, allowances) = (pipeline.clone(), Arc::clone(&allowances));
+            server.view(
+                &format!("/billing/customers/{{customer}}/{name}"),
+                move |stores, customer, query| {
+                    let request = Request {
+                        stores,
+                        pipeline: &pipeline,
+                        allowances: &allowances,
+                        customer,
+                    };
+                    route(&request, &mut Parameters(query))
+                },
+            )
+        })
+}
+
+impl Request<'_> {
+    fn read<T>(&self, read: impl FnOnce(&mut AccountReader<'_>) -> Result<T, BoxError>) -> Answer<T> {
+        let customer = self.customer;
+        let found = self.stores.read_task(ACCOUNTS_STORE, customer.as_bytes(), |task| {
+            let row = Pipeline::row(task, customer)?;
+            row.map(|row| read(&mut self.pipeline.read(customer, &row, task)?))
+                .transpose()
+        });
+        let unknown =
+            || format!("the customer {customer:.256?} has no usage and no subscription; names are case-sensitive");
+        match found.map_err(ViewError::Query)? {
+            Ok(found) => found.ok_or_else(|| ViewError::Status(404, unknown())),
+            Err(error) => Err(ViewError::Status(500, error.to_string())),
+        }
+    }
+}
+
+fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+    let name: Option<String> = parameters.take("limit")?;
+    let is_prepaid = parameters.take("prepaid")?.unwrap_or(false);
+    parameters.finish()?;
+    let mut allowance = Allowances::get(request)?;
+    allowance
+        .limits
+        .retain(|limit| name.as_ref().is_none_or(|name| *name == limit.name));
+    let is_allowed = allowance.subscribed
+        && allowance.limits.iter().all(|limit| limit.remaining.is_positive())
+        && (allowance.balance.is_positive() || !is_prepaid);
+    let mut answer = json!(allowance);
+    answer
+        .as_object_mut()
+        .map(|fields| fields.insert("allowed".to_owned(), json!(is_allowed)));
+    Ok(answer)
+}
+
+fn usage(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+    let (unit, unit_ms, plural) = match parameters.take::<String>("by")?.as_deref() {
+        None | Some("day") => (Unit::Day, 24 * HOUR_MS, "days"),
+        Some("hour") => (Unit::Hour, HOUR_MS, "hours"),
+        Some(_) => return Err(invalid("invalid `by`: use `hour` or `day`")),
+    };
+    let zone: String = parameters.take("zone")?.unwrap_or_else(|| "UTC".to_owned());
+    let intervals =
+        Schedule::new("2000-01-01", &zone, 1, unit).map_err(|error| invalid(format!("invalid `zone`: {error}")))?;
+    let (from, to) = (parameters.time("from", &zone)?, parameters.time("to", &zone)?);
+    let usual_ms = USUAL_INTERVALS * unit_ms;
+    let to = to.or(from.map(|from| Time(from.0 + usual_ms))).unwrap_or_else(now);
+    let from = from.unwrap_or(Time((to.0 - usual_ms).max(0)));
+    if from >= to {
+        return Err(invalid(
+            "the range is empty: `from` must be before `to`, which is exclusive",
+        ));
+    }
+    if to.0 - from.0 > MAX_INTERVALS * unit_ms {
+        return Err(invalid(format!(
+            "the range is too long: ask for at most {MAX_INTERVALS} {plural} at a time"
+        )));
+    }
+    let meter: Option<String> = parameters.take("meter")?;
+    let meters = Vec::from_iter(request.pipeline.meters());
+    if meter.as_deref().is_some_and(|meter| !meters.contains(&meter)) {
+        return Err(invalid(format!("invalid `meter`: use one of {meters:?}")));
+    }
+    let after = parameters.after()?.map(|bytes| postcard::from_bytes(&bytes));
+    let query = SeriesQuery {
+        range: from..to,
+        intervals,
+        meter,
+        limit: parameters.limit(1_000, 10_000)?,
+        after: after.transpose().map_err(|_| invalid(parameters::INVALID_AFTER))?,
+    };
+    parameters.finish()?;
+    let (series, next) = request.read(|account| {
+        let series = account.series(&query)?;
+        let next = series.next.as_ref().map(postcard::to_stdvec).transpose()?;
+        Ok((series, next))
+    })?;
+    Ok(json!({ "rows": series.rows, "complete_from": series.complete_from, "next": next.map(cursor) }))
+}
+
+fn bill(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+    parameters.finish()?;
+    let account = request.read(|account| account.account())?;
+    let periods = account.periods.iter().map(|period| {
+        json!({
+            "id": period.id, "subscription": period.subscription, "start": period.start, "end": period.end,
+            "state": period.state, "plan": period.plan.name, "currency": period.plan.currency, "lines": period.lines(),
+            "total": period.total, "credits": period.drawn.credits(), "counts": period.counts,
+        })
+    });
+    let grants = account.credits.iter().map(|(grant, left)| {
+        json!({ "id": grant.id, "amount": grant.amount, "left": left, "starts": grant.starts, "expires": grant.expires })
+    });
+    Ok(json!({
+        "as_of": account.as_of, "periods": Vec::from_iter(periods), "balance": account.balance,
+        "grants": Vec::from_iter(grants), "pending": account.outside_periods.pending,
+    }))
+}
+
+fn statements(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+    let (after, limit) = (parameters.after()?.unwrap_or_default(), parameters.limit(50, 1_000)?);
+    parameters.finish()?;
+    let (statements, next) = request.read(|account| account.statements(&after, limit))?;
+    Ok(json!({ "statements": statements, "next": next.map(cursor) }))
+}
+
+fn rejects(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+    parameters.finish()?;
+    let rejects = request.read(|account| account.rejects())?.into_iter().map(|reject| {
+        let reason = reject.reason.map_or(json!("conflict"), |reason| json!(reason));
+        json!({ "time": reject.time, "reason": reason, "message": reject.message, "origin": reject.origin })
+    });
+    Ok(json!({ "rejects": Vec::from_iter(rejects) }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_openapi_file_has_every_route() -> Result<(), BoxError> {
+        let spec: Value = serde_json::from_str(include_str!("api/openapi.json"))?;
+        let mut routes = ROUTES.map(|(name, _)| format!("/billing/customers/{{customer}}/{name}"));
+        routes.sort();
+        let mut paths = Vec::from_iter(spec["paths"].as_object().ok_or("no paths")?.keys().cloned());
+        paths.sort();
+        assert_eq!(paths, routes);
+        Ok(())
+    }
+}

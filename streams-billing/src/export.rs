@@ -1,0 +1,121 @@
+//! Copies statements to PostgreSQL, each exactly once.
+
+use std::sync::Arc;
+
+use streams_dsl::prelude::*;
+use streams_metering::Statement;
+use streams_outbox::{BlockingDatabase, Database, OffsetSink};
+use tokio_postgres::Transaction;
+
+const SINK: &str = "statements";
+/// Instances that start together take turns.
+const SCHEMA: &str = "select pg_advisory_xact_lock(hashtext('statements schema'));
+    create table if not exists statements (
+        id text primary key, customer text not null, kind text not null, due numeric not null, body json not null)";
+const INSERT: &str = "insert into statements (id, customer, kind, due, body)
+    values ($1, $2, $3, $4::text::numeric, $5::text::json) on conflict do nothing";
+
+/// Starts the export as an application of its own.
+pub(crate) fn start(billing: &KafkaStreams, database: &str, topic: &str) -> Result<KafkaStreams, BoxError> {
+    let mut config = billing.config().clone();
+    config.application_id.push_str("-export");
+    config.application_server = None;
+    // The export has no clocks, and its input has the statements' own timestamps.
+    (config.processing_order, config.log_time_cutover) = (ProcessingOrder::EventTime, None);
+    // It must not skip a statement, whatever the service does with bad records.
+    let config = config
+        .deserialization_exception_handler(streams_dsl::OnError::Fail)
+        .processing_exception_handler(streams_dsl::OnError::Fail);
+    let streams = KafkaStreams::new(export_statements(database, topic)?, config)?;
+    streams.start()?;
+    Ok(streams)
+}
+
+/// Creates the table `statements` in the PostgreSQL database at `url`, and returns a topology that inserts each statement of
+/// `topic` once. `--database` runs it beside the service. It must be an application of its own, so that it reads only committed
+/// statements.
+///
+/// A statement whose id is in the table with other amounts stops the topology.
+///
+/// # Errors
+/// Fails if the database cannot be reached.
+pub fn export_statements(url: &str, topic: &str) -> Result<Topology, BoxError> {
+    let database = Database::new(url)?;
+    let connection = Arc::new(BlockingDatabase::new(database.clone()));
+    connection.run(async |client| {
+        database.migrate().await?;
+        Ok::<_, BoxError>(client.batch_execute(SCHEMA).await?)
+    })?;
+    let builder = StreamsBuilder::new();
+    let (statements, topic) = (builder.stream::<String, Statement>(topic), topic.to_owned());
+    let _: KStream<(), ()> = statements.process(move || Export {
+        database: Arc::clone(&connection),
+        topic: topic.clone(),
+    });
+    Ok(builder.build()?)
+}
+
+struct Export {
+    database: Arc<BlockingDatabase>,
+    topic: String,
+}
+
+async fn insert(transaction: &Transaction<'_>, statement: &Statement) -> Result<(), BoxError> {
+    let (body, kind) = (serde_json::to_string(statement)?, serde_json::to_value(statement.kind)?);
+    let (id, due) = (&statement.id, statement.due.to_string());
+    if transaction
+        .execute(INSERT, &[id, &statement.customer, &kind.as_str(), &due, &body])
+        .await?
+        > 0
+    {
+        return Ok(());
+    }
+    // A replay writes the same statements again, at new offsets.
+    let row = transaction
+        .query_one("select body::text from statements where id = $1", &[id])
+        .await?;
+    let stored: Statement = serde_json::from_str(row.try_get(0)?)?;
+    if (&stored.total, &stored.due, &stored.currency) == (&statement.total, &statement.due, &statement.currency) {
+        return Ok(());
+    }
+    let amounts = |it: &Statement| format!("{} {} with {} due", it.total, it.currency.escape_debug(), it.due);
+    Err(format!(
+        "the statement {id:?} was exported as {} and now is {}; settle the difference, move the row out of the table \
+         `statements` and restart (docs/guide, \"Export statements\")",
+        amounts(&stored),
+        amounts(statement)
+    )
+    .into())
+}
+
+impl Processor<String, Statement, (), ()> for Export {
+    fn init(&mut self, cx: &mut ProcessorContext<'_, (), ()>) -> Result<(), BoxError> {
+        cx.schedule_every(10 * SECOND, PunctuationType::WallClockTime);
+        Ok(())
+    }
+
+    /// Detects a restored database without waiting for the next statement, which may be a month away.
+    fn punctuate(&mut self, _: &mut ProcessorContext<'_, (), ()>, _: PunctuatorId, _: i64) -> Result<(), BoxError> {
+        let sink = OffsetSink::new(SINK);
+        Ok(self
+            .database
+            .run(async |client| sink.verify(client, &self.topic).await)?)
+    }
+
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, (), ()>,
+        record: Record<'_, String, Statement>,
+    ) -> Result<(), BoxError> {
+        let (sink, position) = (OffsetSink::new(SINK), cx.record_context());
+        let (partition, offsets) = ((&*position.topic, position.partition), [position.offset]);
+        self.database.run(async |client| {
+            let work = async |transaction: &Transaction<'_>, _: &[i64]| insert(transaction, record.value).await;
+            match sink.write(client, partition, &offsets, |offset| *offset, work).await {
+                Ok(_) => Ok(()),
+                Err(streams_outbox::InboxError::Work(error)) => Err(error),
+                Err(streams_outbox::InboxError::Database(error)) => Err(error.into()),
+            }
+        })
+    }
+}

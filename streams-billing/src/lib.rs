@@ -1,0 +1,82 @@
+//! Turns an application with a metering pipeline into a billing service.
+//!
+//! ```no_run
+//! use streams_app::prelude::*;
+//! use streams_billing::Billing;
+//! use streams_metering::{CloudEvent, Meter, Metering};
+//!
+//! fn topology() -> Result<Topology, BoxError> {
+//!     let builder = StreamsBuilder::new();
+//!     let metering = Metering::new().meter(Meter::sum("tokens", "tokens"));
+//!     metering.attach::<CloudEvent>(&builder, "usage", "accounts")?.statements.to("statements");
+//!     Ok(builder.build()?)
+//! }
+//!
+//! fn main() -> ExitCode {
+//!     App::new("billing", topology()).extend::<Billing>().run()
+//! }
+//! ```
+//!
+//! | It adds | Feature |
+//! |---|---|
+//! | a summary of `--events`, with `--close` and `--strict` | none |
+//! | the HTTP API under `/billing/customers`, and the customer page at `/billing` | `kafka` |
+//! | the commands `explain` and `verify` | `kafka` |
+//! | `--database`, which copies statements to PostgreSQL | `kafka` |
+//!
+//! The guide's chapter "Metering" describes them.
+#![forbid(unsafe_code)]
+
+#[cfg(feature = "kafka")]
+mod api;
+#[cfg(feature = "kafka")]
+mod explain;
+#[cfg(feature = "kafka")]
+mod export;
+#[cfg(feature = "kafka")]
+mod service;
+mod summary;
+#[cfg(feature = "kafka")]
+mod verify;
+
+#[cfg(feature = "kafka")]
+pub use export::export_statements;
+use streams_app::{App, AppError, Exit, Extension};
+use streams_metering::inspect::Pipeline;
+
+/// The flags and commands of a billing service. Pass it to [`App::extend`].
+#[derive(Clone, Default, clap::Args)]
+#[command(about = None, long_about = None)]
+pub struct Billing {
+    /// With --events: close the periods that have usage when the input ends
+    #[arg(long, conflicts_with = "bootstrap")]
+    close: bool,
+    /// With --events: exit with 1 if usage was rejected or has no subscription
+    #[arg(long, conflicts_with = "bootstrap")]
+    strict: bool,
+    #[cfg(feature = "kafka")]
+    #[command(flatten)]
+    service: service::Args,
+}
+
+impl Billing {
+    /// Sets `--close`.
+    #[must_use]
+    pub fn closing(mut self) -> Self {
+        self.close = true;
+        self
+    }
+}
+
+impl Extension for Billing {
+    fn apply(self, app: App) -> App {
+        let Some(pipeline) = app.topology().and_then(Pipeline::of) else {
+            let message =
+                "the topology has no metering pipeline, which `Billing` needs; add one with `Metering::attach`";
+            return app.run_instead(move |_, _| Err(AppError::new(Exit::Invalid, message)));
+        };
+        #[cfg(feature = "kafka")]
+        let app = self.service.apply(app, &pipeline);
+        summary::add(app, pipeline, self.close, self.strict)
+    }
+}

@@ -1,0 +1,113 @@
+//! The parts of a billing service that need brokers.
+
+use std::io::{BufWriter, ErrorKind, Write};
+use std::process::ExitCode;
+
+use streams_app::{App, AppError, Exit};
+use streams_core::topology::{NodeKind, SinkTopic};
+use streams_dsl::inspect::Inspector;
+use streams_dsl::{BoxError, StreamsConfig, Topology};
+use streams_metering::Time;
+use streams_metering::inspect::{LEDGER_NODE, Pipeline};
+
+use crate::{api, explain, export, verify};
+
+/// The timeout of a command's requests to the brokers, in milliseconds.
+const TIMEOUT_MS: u64 = 15_000;
+
+#[derive(Clone, Default, clap::Args)]
+#[group(id = "billing-service")]
+pub(crate) struct Args {
+    /// Copy statements to the table `statements` of this PostgreSQL database
+    #[arg(long, value_name = "URL", env = "APP_DATABASE", hide_env_values = true)]
+    database: Option<String>,
+    /// The topic of statements, for --database, explain and verify [default: the one that the pipeline writes]
+    #[arg(long, value_name = "TOPIC", global = true)]
+    statements: Option<String>,
+    #[command(subcommand)]
+    command: Option<Command>,
+}
+
+#[derive(Clone, clap::Subcommand)]
+enum Command {
+    Explain(explain::Args),
+    /// Recompute the statements from the input topics, and compare them with those that were issued
+    ///
+    /// It runs as a temporary application beside the service, and changes nothing of the service. With changed code, it shows what a
+    /// release would do to the bills. Exits with 0 only if there is no difference.
+    Verify,
+}
+
+/// The running application, as a command sees it.
+pub(crate) struct Service<'a> {
+    pub(crate) config: &'a StreamsConfig,
+    pub(crate) pipeline: &'a Pipeline,
+    pub(crate) inspector: Inspector,
+    /// The topic of statements.
+    pub(crate) statements: String,
+}
+
+impl Service<'_> {
+    /// Returns the name of an internal topic.
+    pub(crate) fn topic(&self, name: &str) -> String {
+        format!("{}-{name}", self.config.application_id)
+    }
+}
+
+pub(crate) fn now() -> Time {
+    Time(jiff::Timestamp::now().as_millisecond())
+}
+
+impl Args {
+    pub(crate) fn apply(self, app: App, pipeline: &Pipeline) -> App {
+        let statements = self.statements.or_else(|| statements_topic(app.topology()?));
+        let statements = statements
+            .ok_or("the pipeline's statements are not written to a topic as they are; pass --statements TOPIC");
+        let pipeline = pipeline.clone();
+        let Some(command) = self.command else {
+            let app = app.http(move |server| api::add(server, &pipeline));
+            return match self.database {
+                Some(database) => app.companion(move |billing| export::start(billing, &database, &statements?)),
+                None => app,
+            };
+        };
+        app.run_instead(move |config, _| {
+            let run = || -> Result<bool, BoxError> {
+                let service = Service {
+                    config,
+                    pipeline: &pipeline,
+                    inspector: Inspector::new(config)?.within_ms(TIMEOUT_MS),
+                    statements: statements?,
+                };
+                let mut out = BufWriter::new(std::io::stdout().lock());
+                let is_fine = match &command {
+                    Command::Explain(args) => explain::run(args, &service, &mut out)?,
+                    Command::Verify => verify::run(&service, &mut out)?,
+                };
+                out.flush()?;
+                Ok(is_fine)
+            };
+            let is_closed = |error: &BoxError| {
+                let error = error.downcast_ref::<std::io::Error>();
+                error.is_some_and(|error| error.kind() == ErrorKind::BrokenPipe)
+            };
+            match run() {
+                Ok(true) => Ok(ExitCode::SUCCESS),
+                Err(error) if !is_closed(&error) => Err(AppError::new(Exit::Invalid, error)),
+                _ => Ok(ExitCode::FAILURE),
+            }
+        })
+    }
+}
+
+fn statements_topic(topology: &Topology) -> Option<String> {
+    topology.nodes().iter().find_map(|node| match &node.kind {
+        NodeKind::Sink {
+            topic: SinkTopic::Static(topic),
+            ..
+        } if !topic.internal && node.parents.iter().any(|parent| &**parent == LEDGER_NODE) => {
+            Some(topic.name.to_string())
+        }
+        _ => None,
+    })
+}

@@ -1,0 +1,119 @@
+//! Ends a run of `--events` with what has become of its events.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use streams_app::{App, EventsRun};
+use streams_dsl::{BoxError, Direction, TopicPartition};
+use streams_metering::inspect::{Outcomes, Pipeline};
+use streams_metering::{ACCOUNTS_STORE, Origin};
+
+/// The most rejected and the most pending records that are named.
+const MAX_NAMED: usize = 20;
+
+/// A simulated crash repeats rejects, so they are collected by their records.
+#[derive(Default)]
+struct Rejects {
+    records: BTreeMap<TopicPartition, BTreeSet<i64>>,
+    first: BTreeMap<(TopicPartition, i64), String>,
+}
+
+fn place(origin: &Origin) -> (TopicPartition, i64) {
+    (TopicPartition::new(&*origin.topic, origin.partition), origin.offset)
+}
+
+pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -> App {
+    let rejects = Arc::new(Mutex::new(Rejects::default()));
+    let (observed, observer) = (Arc::clone(&rejects), pipeline.clone());
+    let app = app.before_events(move || {
+        observer.observe_rejects(Box::new(move |origin, message| {
+            let (mut rejects, (at, offset)) = (observed.lock().unwrap_or_else(PoisonError::into_inner), place(origin));
+            rejects.records.entry(at.clone()).or_default().insert(offset);
+            rejects.first.insert((at, offset), message.to_owned());
+            if rejects.first.len() > MAX_NAMED {
+                rejects.first.pop_last();
+            }
+        }));
+    });
+    app.after_events(move |run| {
+        let mut all = outcomes(run, &pipeline)?;
+        if let Some(time) = all.closed_at.filter(|_| closes) {
+            run.driver().pass_time_to(time.0)?;
+            all = outcomes(run, &pipeline)?;
+        }
+        let rejects = rejects.lock().unwrap_or_else(PoisonError::into_inner);
+        let rejected = rejects.records.values().map(BTreeSet::len).sum::<usize>() as u64;
+        let (counts, open) = (all.counts, all.open_periods);
+        let named = rejects.first.iter().map(|(at, message)| (at.clone(), &**message));
+        name(run, "rejected", named, rejected);
+        let message = "no subscription covers its customer and time";
+        let named = all.pending.iter().map(|origin| (place(origin), message));
+        name(run, "pending", named, counts.pending);
+        let hint = if open > 0 && !closes {
+            "; --close bills them"
+        } else {
+            ""
+        };
+        run.note(format!(
+            "billed {}, duplicate {}, voided {}, rejected {rejected}, pending {}; periods still open: {open}{hint}",
+            counts.billed, counts.duplicate, counts.voided, counts.pending
+        ));
+        if let (unbilled @ 1.., true) = (rejected + counts.pending, is_strict) {
+            run.fail(format!("{unbilled} record(s) were rejected or are pending"));
+        }
+        Ok(())
+    })
+}
+
+/// Notes the file and line of some of `total` records.
+fn name<'a>(
+    run: &mut EventsRun,
+    what: &str,
+    records: impl Iterator<Item = ((TopicPartition, i64), &'a str)>,
+    total: u64,
+) {
+    let mut left = total;
+    for ((at, offset), message) in records {
+        let origin = run.origin(&at, offset);
+        let origin = origin.unwrap_or_else(|| format!("{at}, offset {offset}"));
+        // The JSON parser sees one line at a time.
+        run.note(format!(
+            "{what}: {origin}: {}",
+            message.replace(" at line 1 column", " at column")
+        ));
+        left = left.saturating_sub(1);
+    }
+    if left > 0 {
+        run.note(format!("{what}: {left} more"));
+    }
+}
+
+/// Adds up all accounts.
+fn outcomes(run: &mut EventsRun, pipeline: &Pipeline) -> Result<Outcomes, BoxError> {
+    const PAGE: usize = 1_000;
+    let mut all = Outcomes::default();
+    run.driver().read_tasks(ACCOUNTS_STORE, |task| {
+        let mut from = Some(Vec::new());
+        while let Some(first) = from.take() {
+            let mut rows = Vec::new();
+            // No text has this byte.
+            task.scan(
+                ACCOUNTS_STORE,
+                (first..=vec![u8::MAX], Direction::Forward),
+                &mut |key, row| {
+                    match rows.len() {
+                        ..PAGE => rows.push((String::from_utf8(key.to_vec())?, row.to_vec())),
+                        _ => from = Some(key.to_vec()),
+                    }
+                    Ok(from.is_none())
+                },
+            )?;
+            for (customer, row) in &rows {
+                let room = MAX_NAMED - all.pending.len();
+                all.add(pipeline.read(customer, row, task)?.outcomes(room)?);
+            }
+        }
+        Ok(())
+    })?;
+    Ok(all)
+}

@@ -1,0 +1,204 @@
+//! Decides what it means that a period's issued and recomputed statements are not the same.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use streams_metering::inspect::Pipeline;
+use streams_metering::{Decimal, Line, LineKind, Statement, Time};
+
+/// The reasons for which a replay may differ from a correct live run.
+pub(super) struct Doubts<'a> {
+    pub(super) pipeline: &'a Pipeline,
+    /// `None` without log-time order.
+    pub(super) cutover: Option<Time>,
+    /// Usage up to this time may have expired from the input.
+    pub(super) lost_until: Option<Time>,
+    /// Until when each customer has totals of an earlier release.
+    pub(super) migrations: BTreeMap<String, Time>,
+}
+
+#[derive(Debug, PartialEq)]
+pub(super) enum Verdict {
+    /// The same bill is divided differently between the final statement and its corrections.
+    EqualInSum,
+    Unknown(&'static str),
+    Different(Vec<String>),
+}
+
+/// Amounts and quantities by their descriptions. Zeros are left out.
+type Figures = BTreeMap<String, Decimal>;
+
+/// Adds up statements: all their figures, or only those of some lines.
+fn figures<'s>(statements: impl IntoIterator<Item = &'s Statement>, lines: Option<&dyn Fn(&Line) -> bool>) -> Figures {
+    let mut sums = Figures::new();
+    for statement in statements {
+        let currency = &statement.currency;
+        let totals = [
+            ("total", &statement.total),
+            ("credits", &statement.credits),
+            ("due", &statement.due),
+        ];
+        for (name, amount) in totals.into_iter().filter(|_| lines.is_none()) {
+            *sums.entry(format!("{name} in {currency}")).or_default() += amount;
+        }
+        for line in statement
+            .lines
+            .iter()
+            .filter(|line| lines.is_none_or(|is_wanted| is_wanted(line)))
+        {
+            let group = line.group.iter().map(|(name, value)| format!(" {name}={value:?}"));
+            let name = match line.kind {
+                LineKind::Fee => "the fee".to_owned(),
+                LineKind::Minimum => "the minimum".to_owned(),
+                _ => format!("{}{}", line.meter, String::from_iter(group)),
+            };
+            *sums.entry(format!("amount of {name}")).or_default() += &line.amount;
+            if !line.meter.is_empty() {
+                *sums.entry(format!("quantity of {name}")).or_default() += &line.quantity;
+            }
+        }
+    }
+    sums.retain(|_, sum| !sum.is_zero());
+    sums
+}
+
+impl Doubts<'_> {
+    pub(super) fn compare(&self, issued: &[Statement], recomputed: &[Statement]) -> Verdict {
+        let Some(Statement { customer, start, .. }) = issued.first().or(recomputed.first()) else {
+            return Verdict::EqualInSum;
+        };
+        let ids = BTreeSet::from_iter(issued.iter().map(|statement| &statement.id));
+        let is_equal_in = |lines| figures(issued, lines) == figures(recomputed, lines);
+        // A line in format 1 does not name its charge.
+        let mut lines = issued.iter().flat_map(|statement| &statement.lines);
+        let is_old = lines.any(|line| line.kind == LineKind::Usage && line.charge.is_none());
+        let migrated_until = self.migrations.get(customer);
+        let is_migrated = is_old || migrated_until.is_some_and(|until| start < until);
+        let is_repeatable = self.cutover.is_some_and(|cutover| *start >= cutover) && !is_migrated;
+        let is_own = |line: &Line| line.kind != LineKind::Minimum && !self.pipeline.is_level(&line.meter);
+        match () {
+            // One id with two contents is never right.
+            () if ids.len() < issued.len() => {}
+            () if !is_repeatable && !issued.is_empty() && is_equal_in(None) => return Verdict::EqualInSum,
+            () if self.lost_until.is_some_and(|until| *start <= until) => {
+                return Verdict::Unknown("some of its input has expired");
+            }
+            () if is_migrated => return Verdict::Unknown("an earlier release has billed it, before the migration"),
+            () if (self.lost_until.is_some() || migrated_until.is_some())
+                && !is_equal_in(None)
+                && is_equal_in(Some(&is_own))
+                && issued.iter().all(is_consistent) =>
+            {
+                return Verdict::Unknown(
+                    "its usage is equal, but its credits or levels depend on periods that cannot be verified",
+                );
+            }
+            () => {}
+        }
+        Verdict::Different(differences(issued, recomputed))
+    }
+}
+
+/// Returns whether a statement's amounts follow from its lines and credits.
+fn is_consistent(statement: &Statement) -> bool {
+    statement.total == statement.lines.iter().map(|line| &line.amount).sum()
+        && statement.due == &statement.total - &statement.credits
+}
+
+fn differences(issued: &[Statement], recomputed: &[Statement]) -> Vec<String> {
+    let name = |statement: &Statement| statement.id.rsplit('/').next().unwrap_or_default().to_owned();
+    let mut found = Vec::new();
+    for statement in issued {
+        let (name, total) = (name(statement), &statement.total);
+        let Some(other) = recomputed.iter().find(|other| other.id == statement.id) else {
+            found.push(format!(
+                "{name}: issued with a total of {total}, but the input gives no such statement"
+            ));
+            continue;
+        };
+        let (old, new, zero) = (figures([statement], None), figures([other], None), Decimal::default());
+        let before = found.len();
+        for figure in BTreeSet::from_iter(old.keys().chain(new.keys())) {
+            let [old, new] = [&old, &new].map(|figures| figures.get(figure).unwrap_or(&zero));
+            found.extend((old != new).then(|| format!("{name}: {figure}: issued {old}, recomputed {new}")));
+        }
+        if found.len() == before && statement != other {
+            found.push(format!(
+                "{name}: the amounts are equal, but not the times, plans, tiers or offsets"
+            ));
+        }
+    }
+    for statement in recomputed
+        .iter()
+        .filter(|it| issued.iter().all(|other| other.id != it.id))
+    {
+        let (name, total) = (name(statement), &statement.total);
+        found.push(format!(
+            "{name}: not issued, or no longer in the topic; the input gives a total of {total}"
+        ));
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use streams_dsl::StreamsBuilder;
+    use streams_metering::{CloudEvent, Meter, Metering};
+
+    use super::*;
+
+    fn statement(name: &str, tokens: i64, credits: i64) -> Statement {
+        let line = json!({"kind": "usage", "meter": "tokens", "group": {}, "quantity": tokens, "amount": tokens,
+            "plan": "pro", "plan_version": 1, "offsets": [], "charge": 0});
+        let statement = json!({"id": format!("acme/start/{name}"), "kind": "final", "customer": "acme", "start": Time(100),
+            "end": Time(200), "currency": "USD", "lines": [line], "total": tokens, "credits": credits, "due": tokens - credits});
+        serde_json::from_value(statement).unwrap()
+    }
+
+    #[test]
+    fn only_a_known_doubt_excuses_a_difference() {
+        let (builder, metering) = (StreamsBuilder::new(), Metering::new().meter(Meter::sum("tokens", "n")));
+        metering
+            .attach::<CloudEvent>(&builder, "usage", "accounts")
+            .unwrap()
+            .statements
+            .to("statements");
+        let pipeline = &Pipeline::of(&builder.build().unwrap()).unwrap();
+        let verdict = |(cutover, lost, migrated): (i64, Option<i64>, Option<i64>), issued: &[Statement]| {
+            let doubts = Doubts {
+                pipeline,
+                cutover: Some(Time(cutover)),
+                lost_until: lost.map(Time),
+                migrations: migrated
+                    .map(|until| ("acme".to_owned(), Time(until)))
+                    .into_iter()
+                    .collect(),
+            };
+            match doubts.compare(issued, &[statement("final", 120, 0)]) {
+                Verdict::EqualInSum => 's',
+                Verdict::Unknown(_) => '?',
+                Verdict::Different(lines) => char::from_digit(lines.len() as u32, 10).unwrap(),
+            }
+        };
+        let doubts = [
+            (100, None, None),
+            (101, None, None),
+            (100, Some(100), None),
+            (100, Some(99), None),
+            (100, None, Some(101)),
+            (100, None, Some(100)),
+        ];
+        let verdicts = |issued: &[Statement]| String::from_iter(doubts.map(|doubts| verdict(doubts, issued)));
+        assert_eq!(
+            verdicts(&[statement("final", 100, 0), statement("correction-1", 20, 0)]),
+            "5s?5s5"
+        );
+        assert_eq!(verdicts(&[statement("final", 121, 0)]), "44?4?4");
+        assert_eq!(verdicts(&[statement("final", 120, 5)]), "22????");
+        assert_eq!(
+            verdicts(&[statement("final", 120, 0), statement("final", 0, 0)]),
+            "444444"
+        );
+        assert_eq!(verdicts(&[]), "11?1?1");
+    }
+}

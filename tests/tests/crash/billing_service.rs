@@ -1,0 +1,366 @@
+//! The example `saas-billing` as users run it with `--bootstrap`: its API, its pages and its commands.
+
+#[path = "billing_service/browser.rs"]
+mod browser;
+
+use std::net::TcpListener;
+
+use saas_billing::sample;
+use serde_json::{Value, json};
+use streams_metering::{Schedule, Statement, StatementKind, Time, Unit};
+use streams_testkit::{ChildApp, Exit, NewRecord, RunningApp, wait_until};
+use streams_tests::log_time::{APPEND_TIME, now_ms};
+use streams_tests::ops::panels;
+use streams_tests::postgres::postgres;
+use streams_tests::prometheus::{Prometheus, get};
+use streams_tests::{broker, unique};
+use tempfile::TempDir;
+
+use crate::application::LIMIT;
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_billing-example");
+const DAY_MS: i64 = 86_400_000;
+/// A name that is markup, a formula and a path.
+const ODD: &str = "=<img src=x>/ü";
+const ODD_IN_URL: &str = "%3D%3Cimg%20src%3Dx%3E%2F%C3%BC";
+
+struct Service {
+    id: String,
+    state: TempDir,
+    /// The start of last month.
+    last_month: Time,
+}
+
+fn event(customer: &str, id: &str, time_ms: i64, tokens: i64) -> Value {
+    let data = json!({"model": "large", "input_tokens": tokens, "output_tokens": 0});
+    json!({"specversion": "1.0", "source": customer, "id": id, "type": "completion", "subject": customer,
+        "time": Time(time_ms), "data": data})
+}
+
+impl Service {
+    fn new() -> Self {
+        let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month).unwrap();
+        let service = Service {
+            id: unique("bills"),
+            state: TempDir::new().unwrap(),
+            // Its grace period has ended.
+            last_month: months.boundary(months.index_of(Time(now_ms() - DAY_MS)) - 1),
+        };
+        for name in ["usage", "accounts", "statements", "alerts", "rejects", "conflicts"] {
+            let time = ["usage", "accounts"].contains(&name).then_some(APPEND_TIME);
+            let configs = Vec::from_iter(time.into_iter().chain([("retention.ms", "-1")]));
+            broker().create_topic(&service.topic(name), 2, &configs).unwrap();
+        }
+        service
+    }
+
+    fn topic(&self, name: &str) -> String {
+        format!("{}.{name}", self.id)
+    }
+
+    fn send(&self, topic: &str, values: impl IntoIterator<Item = Value>) {
+        let record = |(key, value): (u32, Value)| NewRecord::new(key.to_string(), value.to_string());
+        broker()
+            .produce(&self.topic(topic), (0..).zip(values).map(record))
+            .unwrap();
+    }
+
+    fn program(&self) -> ChildApp {
+        let flags = ["--bootstrap", broker().bootstrap(), "--application-id", &self.id];
+        ChildApp::new(PROGRAM).args(flags).args(["--prefix", &self.topic("")])
+    }
+
+    /// Returns an instance and its HTTP address.
+    fn start(&self, name: &str, change: impl FnOnce(ChildApp) -> ChildApp) -> (RunningApp, String) {
+        let address = TcpListener::bind("127.0.0.1:0")
+            .unwrap()
+            .local_addr()
+            .unwrap()
+            .to_string();
+        let app = self
+            .program()
+            .args(["--http", &address, "--set=streams.heartbeat.max.ms=300"]);
+        let mut running = change(app.env("STREAMS_STATE_DIR", self.state.path().join(name)))
+            .start()
+            .unwrap();
+        let listening = running.wait_for_line(LIMIT, |line| line.contains("listening for HTTP"));
+        listening.unwrap_or_else(|error| panic!("{error}: {:#?}", running.lines()));
+        (running, address)
+    }
+
+    fn command(&self, arguments: &[&str]) -> (Exit, String) {
+        let mut command = self.program().args(arguments.iter().copied()).start().unwrap();
+        (command.wait(LIMIT).unwrap(), command.lines().join("\n"))
+    }
+
+    fn statement(&self, id: &str) -> Statement {
+        let is_wanted = |record: &streams_testkit::Record| record.value_json::<Statement>().unwrap().id == id;
+        let found = broker().wait_until(&self.topic("statements"), LIMIT, |all| all.iter().any(is_wanted));
+        let found = found.unwrap_or_else(|error| panic!("{id}: {error}"));
+        found.into_iter().find(is_wanted).unwrap().value_json().unwrap()
+    }
+}
+
+/// Waits until a route of the API gives an answer that `is_expected`.
+fn answer(address: &str, route: &str, is_expected: impl Fn(&Value) -> bool) -> Value {
+    let mut body = Value::Null;
+    let answered = wait_until(route, LIMIT, || {
+        let (head, text) = get(address, &format!("/billing/customers/{route}"));
+        body = serde_json::from_str(&text).unwrap();
+        Ok(head.contains(" 200 ") && is_expected(&body))
+    });
+    answered.unwrap_or_else(|error| panic!("{error}: {body}"));
+    assert_documented(&body, route.split(['/', '?']).nth(1).unwrap());
+    body
+}
+
+/// Asserts that an answer has the fields of its schema in the OpenAPI file, and no others.
+fn assert_documented(answer: &Value, route: &str) {
+    fn check(spec: &Value, schema: &Value, value: &Value) {
+        if let Some(target) = schema["$ref"].as_str() {
+            return check(spec, spec.pointer(&target[1..]).unwrap(), value);
+        }
+        let kind = match value {
+            Value::Null => return assert_eq!(schema["oneOf"][1]["type"], "null", "{schema}"),
+            _ if schema["oneOf"].is_array() => return check(spec, &schema["oneOf"][0], value),
+            Value::Object(fields) => {
+                let mut required = schema["required"].as_array().into_iter().flatten();
+                assert!(
+                    required.all(|name| fields.contains_key(name.as_str().unwrap())),
+                    "{value}"
+                );
+                for (name, field) in fields {
+                    check(
+                        spec,
+                        schema["properties"]
+                            .get(name)
+                            .unwrap_or(&schema["additionalProperties"]),
+                        field,
+                    );
+                }
+                "object"
+            }
+            Value::Array(items) => {
+                items.iter().for_each(|item| check(spec, &schema["items"], item));
+                "array"
+            }
+            Value::Bool(_) => "boolean",
+            Value::Number(_) => "integer",
+            Value::String(_) => "string",
+        };
+        assert_eq!(schema["type"], kind, "{value}");
+    }
+    let spec: Value = serde_json::from_str(include_str!("../../../streams-billing/src/api/openapi.json")).unwrap();
+    let operation = &spec["paths"][format!("/billing/customers/{{customer}}/{route}")]["get"];
+    check(
+        &spec,
+        &operation["responses"]["200"]["content"]["application/json"]["schema"],
+        answer,
+    );
+}
+
+#[test]
+fn every_instance_answers_and_unbilled_usage_shows() {
+    let service = Service::new();
+    let instances = ["a", "b"].map(|name| service.start(name, |app| app));
+    let (start, mut plan) = (service.last_month, sample::pay_as_you_go());
+    plan["charges"].as_array_mut().unwrap().pop();
+    // These two are in different partitions.
+    let customers = [("acme", "acme"), (ODD, ODD_IN_URL)];
+    assert_ne!(
+        streams_dsl::partition_for_key(b"acme", 2),
+        streams_dsl::partition_for_key(ODD.as_bytes(), 2)
+    );
+    service.send(
+        "accounts",
+        customers.map(|(name, _)| sample::subscribe(name, start, "UTC", &plan)),
+    );
+    let now = now_ms();
+    let usage = customers.map(|(name, _)| [event(name, "1", now, 4_000_000), event(name, "2", start.0, 1_000_000)]);
+    service.send("usage", usage.concat());
+    let (mut renamed, mut unpriced) = (event("acme", "3", now, 1), event("acme", "4", now, 1));
+    renamed["data"] = json!({"tokens": 1});
+    (unpriced["type"], unpriced["data"]) = (json!("cloud_cost"), json!({"cost": 1}));
+    service.send(
+        "usage",
+        [
+            event("acme", "1", now, 5),
+            renamed,
+            unpriced,
+            event("Acme", "5", now, 1),
+        ],
+    );
+
+    for (_, address) in &instances {
+        let has_tasks = || get(address, "/status.json").1.contains(r#""phase":"running""#);
+        wait_until("tasks on both instances", LIMIT, || Ok(has_tasks())).unwrap();
+    }
+    for ((_, address), (_, customer)) in instances.iter().flat_map(|it| customers.map(|customer| (it, customer))) {
+        let allowance = answer(address, &format!("{customer}/allowance"), |it| {
+            it["limits"][0]["used"] == "4000000"
+        });
+        assert_eq!(
+            (&allowance["allowed"], &allowance["limits"][0]["remaining"]),
+            (&json!(true), &json!("6000000"))
+        );
+        let route = format!(
+            "{customer}/usage?from={start}&to={}&meter=input_tokens&limit=1",
+            Time(now + 1)
+        );
+        let first = answer(address, &route, |it| it["rows"][0]["quantity"] == "1000000");
+        let route = format!("{route}&after={}", first["next"].as_str().unwrap());
+        answer(address, &route, |it| {
+            it["rows"][0]["quantity"] == "4000000" && it["next"].is_null()
+        });
+        let has_period = |bill: &Value| {
+            bill["periods"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .any(|it| it["total"] == "12.00")
+        };
+        answer(address, &format!("{customer}/bill"), has_period);
+        answer(address, &format!("{customer}/statements"), |it| {
+            it["statements"][0]["total"] == "3.00"
+        });
+    }
+    let [(_, address), (_, other)] = &instances;
+    answer(address, "acme/rejects", |it| {
+        it["rejects"].as_array().unwrap().len() == 2
+    });
+    answer(address, "acme/allowance?prepaid=true", |it| it["allowed"] == false);
+    service.send(
+        "accounts",
+        [json!({"customer": "acme", "action": "grant", "id": "top-up", "amount": 100})],
+    );
+    answer(other, "acme/allowance?prepaid=true", |it| {
+        it["allowed"] == true && it["balance"] == "100"
+    });
+    answer(other, "acme/bill", |it| it["grants"][0]["left"] == "100");
+    for (route, status, remedy) in [
+        ("nobody/bill", " 404 ", "no usage and no subscription"),
+        ("acme/usage?from=2026-02-30", " 400 ", "use a date such as"),
+        ("acme/usage?from=2020-01-01&to=2026-01-01", " 400 ", "at most 1000 days"),
+        ("acme/usage?zone=Mars", " 400 ", "zone"),
+        ("acme/usage?meter=token", " 400 ", "input_tokens"),
+        ("acme/statements?after=%2A", " 400 ", "`next`"),
+        ("acme/allowance?limt=quota", " 400 ", "unknown parameter"),
+    ] {
+        for address in [address, other] {
+            let (head, body) = get(address, &format!("/billing/customers/{route}"));
+            assert!(
+                head.contains(status) && body.contains(remedy),
+                "{route}: {head}\n{body}"
+            );
+        }
+    }
+
+    let runbooks = ["Rejected usage", "Conflicting usage", "Pending usage", "Unpriced usage"];
+    let shown = |target| get(address, target).1 + &get(other, target).1;
+    let has_findings = || runbooks.iter().all(|it| shown("/status.json").contains(it));
+    wait_until("the findings", LIMIT, || Ok(has_findings())).unwrap();
+    assert!(shown("/metrics").contains(r#"metering_events_total{outcome="received"}"#));
+    let prometheus = Prometheus::start(&[address, other]);
+    let mut missing = panels();
+    missing.retain(|panel| panel.expressions[0].contains(crate::ops::PROBLEMS));
+    assert_eq!(missing.len(), 5);
+    let evaluated = wait_until("metering's panels", LIMIT, || {
+        missing.retain(|panel| {
+            let expected = if runbooks.contains(&&*panel.title) { "1" } else { "0" };
+            !prometheus
+                .query(&panel.expressions[0])
+                .unwrap()
+                .iter()
+                .any(|it| it["value"][1] == expected)
+        });
+        Ok(missing.is_empty())
+    });
+    evaluated.unwrap_or_else(|error| panic!("{error}: {}", missing[0].title));
+    for (mut running, _) in instances {
+        assert!(running.terminate(LIMIT).unwrap().is_success());
+    }
+    let (exit, findings) = service.command(&["streams", "doctor", "--sample=0"]);
+    let has_runbook = |it: &&str| findings.contains(&it.to_lowercase().replace(' ', "-"));
+    assert!(exit == Exit::Code(1) && runbooks.iter().all(has_runbook), "{findings}");
+}
+
+#[test]
+fn statements_are_explained_and_an_altered_one_is_found() {
+    let (service, server) = (Service::new(), postgres());
+    let (start, plan) = (service.last_month, sample::pay_as_you_go());
+    let voided = event(ODD, "voided", start.0 + 2, 7_000_000);
+    let void = json!({"specversion": "1.0", "source": "support", "id": "1", "type": "metering.void", "data": {"original": voided}});
+    let first = event(ODD, "first", start.0, 1_000_000);
+    service.send(
+        "usage",
+        [first.clone(), event("secret", "other", start.0 + 1, 5), first, voided],
+    );
+    let (mut running, address) = service.start("a", |app| app.env("DATABASE_URL", server.database("bills")));
+    answer(&address, &format!("{ODD_IN_URL}/bill"), |it| it["pending"] == 2);
+    service.send(
+        "accounts",
+        [ODD, "secret"].map(|name| sample::subscribe(name, start, "UTC", &plan)),
+    );
+    let [issued, corrected] = ["final", "correction-1"].map(|name| format!("{ODD}/{start}/{name}"));
+    let mut statement = service.statement(&issued);
+    service.send("usage", [void]);
+    assert_eq!(service.statement(&corrected).kind, StatementKind::Correction);
+
+    let (exit, table) = service.command(&["explain", &issued]);
+    let has = |text: &str| table.contains(text);
+    assert!(
+        exit.is_success() && has("8000000 × 0.000003") && has("sum of 2 event(s)"),
+        "{table}"
+    );
+    assert!(has("total 24.00") && !has("secret") && !has("other"), "{table}");
+    let (_, lines) = service.command(&["explain", &corrected, "--meter=input_tokens", "--format=jsonl"]);
+    let records = lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+    let records = Vec::from_iter(records.map(|it| json!([it["record"], it["id"], it["value"], it["amount"]])));
+    assert_eq!(
+        records,
+        [
+            json!(["line", null, null, "-21.00"]),
+            json!(["reversal", "voided", "7000000", null])
+        ]
+    );
+    let (_, csv) = service.command(&["explain", &issued, "--meter=requests", "--format=csv"]);
+    assert!(
+        csv.lines().count() == 4 && csv.contains(&format!(",'{ODD},first,1,")),
+        "{csv}"
+    );
+    let (exit, error) = service.command(&["explain", &issued.replace("final", "finale")]);
+    assert!(exit == Exit::Code(2) && error.contains("its period has"), "{error}");
+
+    let (exit, report) = service.command(&["verify"]);
+    assert!(
+        exit.is_success() && report.contains("2 equal, 0 different, 0 not verified"),
+        "{report}"
+    );
+    let is_temporary = |topic: &String| topic.starts_with(&format!("{}-verify", service.id));
+    assert_eq!(broker().topics().list().unwrap().into_iter().find(is_temporary), None);
+
+    statement.due = "23.00".parse().unwrap();
+    service.send("statements", [json!(statement)]);
+    let (exit, report) = service.command(&["verify"]);
+    assert!(
+        exit == Exit::Code(1) && report.contains("final: due in USD: issued 23.00, recomputed 24.00"),
+        "{report}"
+    );
+    assert!(report.contains("1 equal, 1 different"), "{report}");
+    let (exit, log) = (running.wait(LIMIT).unwrap(), running.lines().join("\n"));
+    assert!(
+        exit == Exit::Code(1) && log.contains("was exported as 24.00 USD with"),
+        "{log}"
+    );
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_the_demo_ends_with_verify() {
+    let mut demo = ChildApp::new(PROGRAM).arg("--demo").start().unwrap();
+    let (exit, lines) = (demo.wait(4 * LIMIT).unwrap(), demo.lines().join("\n"));
+    assert!(
+        exit.is_success() && lines.contains(" equal, 0 different, 0 not verified"),
+        "{lines}"
+    );
+}

@@ -1,0 +1,80 @@
+//! The customer page in a real browser. Screenshots are saved in `tmp/page` in the target directory; the README uses
+//! `customer.png`.
+
+use anyhow::Result;
+use streams_tests::browser::Browser;
+
+use super::*;
+
+/// Counts the names in the diagram, and the cells of "Waiting for", that are cut off or out of view.
+const UNREADABLE: &str = "[...document.querySelectorAll('.box > span:first-child, #tasks td:nth-child(3)')].filter((it) =>
+    it.scrollWidth > it.clientWidth + 1 || it.scrollHeight > it.clientHeight + 2 || it.getBoundingClientRect().right > innerWidth
+    ).map((it) => it.innerText)";
+
+#[test]
+#[ignore = "run by cargo xtask nightly browser"]
+fn the_page_shows_a_customer_behind_the_token() -> Result<()> {
+    let (service, folder) = (
+        Service::new(),
+        std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("page"),
+    );
+    std::fs::create_dir_all(&folder)?;
+    let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month)?;
+    let (start, now) = (months.period_of(Time(now_ms() - 65 * DAY_MS)).start, now_ms());
+    let recent = sample::calls(Time(start.0 + 58 * DAY_MS)..Time(now), 2);
+    let records = [sample::records_from(start, 2, 120), recent].concat();
+    for topic in ["accounts", "usage"] {
+        let own = records.iter().filter(|record| record.topic == topic);
+        broker().produce(&service.topic(topic), own.map(|it| NewRecord::new(&*it.key, &*it.json)))?;
+    }
+    let cutover = format!("--set=log.time.cutover={}", now_ms() + 1);
+    let (_running, address) = service.start("a", |app| app.arg(cutover).env("INSTANCE_TOKEN", "secret"));
+    let (mut renamed, mut odd) = (event("customer-1", "renamed", now, 1), event(ODD, "1", now, 1));
+    (renamed["data"], odd["data"]["model"]) = (json!({"tokens": 1}), json!(ODD));
+    service.send("usage", [odd, renamed]);
+    let grant = json!({"customer": "customer-1", "action": "grant", "id": "top-up", "amount": 50});
+    service.send("accounts", [grant]);
+    broker().wait_until(&service.topic("rejects"), LIMIT, |all| all.len() == 3)?;
+
+    let browser = Browser::start()?;
+    browser.open(&format!("http://{address}/status"))?;
+    browser.wait_for("#login", "bearer token")?;
+    browser.type_into("#token", "secret\n")?;
+    browser.wait_for("#findings", "Runbook: Rejected usage")?;
+    browser.wait_for("#findings", "Runbook: Pending usage")?;
+    browser.screenshot(1400, "light", &folder.join("metering.png"))?;
+    assert!(browser.shows("#tasks th:nth-child(3)", "Waiting for")?);
+    assert_eq!(browser.evaluate(UNREADABLE)?, json!([]));
+
+    browser.click("#pages a")?;
+    browser.wait_for("#hint", "Enter a customer")?;
+    browser.type_into("#customer", "customer-1\n")?;
+    for (part, text) in [
+        ("#usage", "input_tokens.*model=large.*model=small"),
+        ("#bill", r"team.*Fee.*input_tokens.*× 0"),
+        ("#statements", "final.*correction-1"),
+        ("#credits", r"trial.*top-up|top-up.*trial"),
+        ("#rejects", "invalid.*input_tokens"),
+    ] {
+        browser.wait_for(part, text)?;
+    }
+    assert!(!browser.shows("body", "undefined|NaN|object Object")?);
+    browser.screenshot(1400, "light", &folder.join("customer.png"))?;
+    browser.screenshot(390, "dark", &folder.join("customer-phone.png"))?;
+    assert_eq!(
+        browser.evaluate("document.documentElement.scrollWidth <= innerWidth")?,
+        true
+    );
+
+    browser.open(&format!("http://{address}/billing#customer={ODD_IN_URL}"))?;
+    browser.wait_for("#usage", "model==<img src=x>")?;
+    browser.wait_for("#name", "=<img src=x>")?;
+    assert_eq!(browser.evaluate("document.images.length")?, 0);
+    assert_eq!(browser.complaints()?, [Value::Null; 0]);
+    browser.open(&format!("http://{address}/billing#customer=nobody"))?;
+    browser.wait_for("#error", "no usage and no subscription")?;
+    browser.evaluate("(sessionStorage.clear(), location.hash = 'customer=customer-0')")?;
+    browser.wait_for("#login", "bearer token")?;
+    assert!(!browser.shows("#main", ".")?);
+    Ok(())
+}
