@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use clap::{ArgMatches, Command};
+use clap::{ArgMatches, Command, CommandFactory as _};
 use streams_dsl::{StreamsConfig, Topology};
 
 use crate::{App, AppError};
@@ -70,7 +70,7 @@ impl App {
 
     pub(crate) fn apply_extensions(mut self, matches: Option<&ArgMatches>) -> Result<Self, AppError> {
         for extension in std::mem::take(&mut self.extensions) {
-            let defaults = || (extension.augment)(Command::new("")).try_get_matches_from([""]);
+            let defaults = || (extension.augment)(crate::AppArgs::command()).try_get_matches_from([""]);
             let matches = matches.cloned().map_or_else(defaults, Ok);
             let applied = matches.and_then(|matches| (extension.apply)(&matches, self));
             self = applied.map_err(AppError::invalid)?;

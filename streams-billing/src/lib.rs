@@ -80,3 +80,22 @@ impl Extension for Billing {
         summary::add(app, pipeline, self.close, self.strict)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use streams_app::AppArgs;
+
+    use super::*;
+
+    #[test]
+    fn a_topology_without_metering_is_refused() {
+        let builder = streams_dsl::StreamsBuilder::new();
+        builder.stream::<String, i64>("usage").to("copy");
+        let app = App::new("copy", builder.build()).args(AppArgs::default());
+        let error = app.extend::<Billing>().try_run().unwrap_err();
+        assert!(
+            error.exit() == Exit::Invalid && error.to_string().contains("Metering::attach"),
+            "{error}"
+        );
+    }
+}

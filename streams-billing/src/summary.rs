@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use streams_app::{App, EventsRun};
 use streams_dsl::{BoxError, Direction, TopicPartition};
-use streams_metering::inspect::{Outcomes, Pipeline};
+use streams_metering::inspect::{Outcomes, Pipeline, UNPRICED};
 use streams_metering::{ACCOUNTS_STORE, Origin};
 
 /// The most rejected and the most pending records that are named.
@@ -36,6 +36,11 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
         }));
     });
     app.after_events(move |run| {
+        let unpriced = run
+            .driver()
+            .problems()
+            .into_iter()
+            .find(|problem| problem.name == UNPRICED);
         let mut all = outcomes(run, &pipeline)?;
         if let Some(time) = all.closed_at.filter(|_| closes) {
             run.driver().pass_time_to(time.0)?;
@@ -49,6 +54,20 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
         let message = "no subscription covers its customer and time";
         let named = all.pending.iter().map(|origin| (place(origin), message));
         name(run, "pending", named, counts.pending);
+        let message = "it waits for the time of a `rerate`; give that record a timestamp within the file's time";
+        let (named, waiting) = (all.deferred.iter().take(MAX_NAMED), all.deferred.len() as u64);
+        name(
+            run,
+            "not applied",
+            named.map(|origin| (place(origin), message)),
+            waiting,
+        );
+        if let Some(unpriced) = unpriced {
+            run.note(format!(
+                "unpriced: {} billed event(s) have a reading that no charge prices",
+                unpriced.count
+            ));
+        }
         let hint = if open > 0 && !closes {
             "; --close bills them"
         } else {
@@ -58,7 +77,7 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             "billed {}, duplicate {}, voided {}, rejected {rejected}, pending {}; periods still open: {open}{hint}",
             counts.billed, counts.duplicate, counts.voided, counts.pending
         ));
-        if let (unbilled @ 1.., true) = (rejected + counts.pending, is_strict) {
+        if let (unbilled @ 1.., true) = (rejected + counts.pending + waiting, is_strict) {
             run.fail(format!("{unbilled} record(s) were rejected or are pending"));
         }
         Ok(())

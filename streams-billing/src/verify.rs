@@ -52,15 +52,22 @@ fn period_of(id: &str) -> &str {
     id.rsplit_once('/').map_or(id, |(period, _)| period)
 }
 
-/// Passes the final statements and corrections in a topic to `visit`, with the times at which they became due. Returns the
-/// records that are no statements.
+/// Passes the final statements and corrections in a topic to `visit`, with the times at which they became due, which the
+/// replay has in its keys. Returns the records that are no statements.
 fn scan(service: &Service<'_>, topic: &str, mut visit: impl FnMut(Statement, Time)) -> Result<Vec<String>, BoxError> {
     let mut unreadable = Vec::new();
     let read = |partition, record: streams_dsl::inspect::ReadRecord| match serde_json::from_slice::<Statement>(
         &record.value.unwrap_or_default(),
     ) {
         Ok(it) if matches!(it.kind, StatementKind::Draft | StatementKind::Preview) => {}
-        Ok(statement) => visit(statement, Time(record.timestamp_ms)),
+        Ok(statement) => {
+            let key = record.key.filter(|_| topic != service.statements).unwrap_or_default();
+            let due_ms = String::from_utf8_lossy(&key)
+                .split(' ')
+                .next()
+                .and_then(|time| time.parse().ok());
+            visit(statement, Time(due_ms.unwrap_or(record.timestamp_ms)));
+        }
         Err(error) => unreadable.push(format!(
             "{topic}-{partition}@{} is no statement: {error}",
             record.offset

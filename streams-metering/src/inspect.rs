@@ -12,10 +12,12 @@ pub use crate::ledger::{
 };
 use crate::meter::Aggregation;
 use crate::pipeline::{ACCOUNTS_STORE, Metered, Metering, key_of};
-use crate::{Error, Message, Origin, Time, UsageEvent};
+use crate::{Error, Message, Origin, Statement, Time, UsageEvent};
 
 /// The name of the node whose output is the statements.
 pub const LEDGER_NODE: &str = "metering-ledger";
+/// The name of the problem that counts unpriced events.
+pub const UNPRICED: &str = crate::problems::UNPRICED.name;
 /// The topic that the ledger reads, without the application's id.
 pub const LEDGER_INPUT: &str = "metering-by-customer-repartition";
 
@@ -29,6 +31,20 @@ pub struct Pipeline {
     accounts_topic: String,
     attach: fn(Metering, &StreamsBuilder, &str, &str) -> Result<Metered, Error>,
     decode: fn(&str, Option<&[u8]>, &Headers, Time) -> Result<Message, BoxError>,
+}
+
+/// A topic's settings can replace a record's timestamp, and compact the records of one key.
+struct KeyByTime;
+
+impl Processor<String, Statement, String, Statement> for KeyByTime {
+    fn process(
+        &mut self,
+        cx: &mut ProcessorContext<'_, String, Statement>,
+        record: Record<'_, String, Statement>,
+    ) -> Result<(), BoxError> {
+        let key = format!("{} {}", record.timestamp_ms, record.value.id);
+        Ok(cx.forward(Record::new(&key, record.value, record.timestamp_ms))?)
+    }
 }
 
 impl Pipeline {
@@ -62,11 +78,12 @@ impl Pipeline {
         meters.any(|it| it.name() == meter && it.aggregation() == Aggregation::Level)
     }
 
-    /// Returns a topology with only this pipeline, which writes its statements to `topic` and discards its other outputs.
+    /// Returns a topology with only this pipeline, which writes its statements to `topic` and discards its other outputs. A
+    /// record's key is the time in milliseconds at which its statement became due, a space and the statement's id.
     pub fn alone(&self, topic: &str) -> Result<Topology, BoxError> {
         let (builder, [usage, accounts]) = (StreamsBuilder::new(), self.topics());
         let metered = (self.attach)(Metering::clone(&self.settings), &builder, usage, accounts)?;
-        metered.statements.to(topic);
+        metered.statements.process(|| KeyByTime).to(topic);
         Ok(builder.build()?)
     }
 

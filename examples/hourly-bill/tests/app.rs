@@ -1,6 +1,7 @@
 //! Runs the README's program as a user would, without a broker.
 #![allow(clippy::unwrap_used, reason = "test code")]
 
+use std::collections::BTreeMap;
 use std::ffi::OsStr;
 use std::net::TcpListener;
 use std::os::unix::ffi::OsStrExt as _;
@@ -88,6 +89,42 @@ fn a_crash_neither_loses_nor_repeats_a_record() {
         assert_eq!((crashed.code, crashed.out), (0, plain.out));
         assert!(crashed.err.starts_with("simulated a crash"), "{}", crashed.err);
     }
+}
+
+/// Beyond 32 MiB, input and output pass through temporary files, and the topics in memory are discarded on the way.
+#[test]
+fn a_large_file_gives_every_bill() {
+    let (count, padding) = (45_000, "x".repeat(800));
+    let line = |n: i64| {
+        let value = serde_json::json!({"project": format!("p{}", n % 7), "bytes": n, "note": padding});
+        let event = serde_json::json!({"key": format!("t{}", n % 5), "value": value, "timestamp": n * 1000});
+        format!("{event}\n")
+    };
+    let events: String = (1..=count).map(line).collect();
+    let mut expected = BTreeMap::new();
+    for n in 1..=count {
+        *expected.entry((format!("p{}", n % 7), n / 3600)).or_insert(0) += n;
+    }
+    for crash in ["", " --crash"] {
+        let run = run(&events, &format!("--events file --topic usage:3{crash}"));
+        assert_eq!((run.code, run.out.lines().count()), (0, count as usize), "{}", run.err);
+        assert_eq!(run.err.contains("simulated a crash"), !crash.is_empty(), "{}", run.err);
+        let total = |line: &str| {
+            let bill: serde_json::Value = serde_json::from_str(line).unwrap();
+            let start: jiff::Timestamp = bill["key"]["start"].as_str().unwrap().parse().unwrap();
+            let key = (
+                bill["key"]["key"].as_str().unwrap().to_owned(),
+                start.as_second() / 3600,
+            );
+            (key, bill["value"]["bytes"].as_i64().unwrap())
+        };
+        let mut last = BTreeMap::new();
+        last.extend(run.out.lines().map(total));
+        assert_eq!(last, expected);
+    }
+    let run = run(&format!("{events}{}", r#"{"key": "a", "value": 1}"#), "--events file");
+    assert_eq!((run.code, &*run.out), (2, ""));
+    assert!(run.err.contains("file, line 45001: "), "{}", run.err);
 }
 
 #[test]

@@ -46,7 +46,8 @@ pub fn main() -> ExitCode {
     #[cfg(feature = "kafka")]
     let app = app.listen(([127, 0, 0, 1], 8080));
     let is_sample = !args.app.selects_input();
-    let names_topics = std::env::args_os().any(|it| it.to_string_lossy().contains("usage="));
+    let names_topic = |argument: &str| argument.trim_start_matches("--events=").starts_with("usage=");
+    let names_topics = std::env::args_os().any(|argument| names_topic(&argument.to_string_lossy()));
     let (app, billing) = match is_sample || names_topics {
         true => (app, args.billing),
         false => (app.read_events(read), args.billing.closing()),

@@ -5,6 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use streams_metering::inspect::Pipeline;
 use streams_metering::{Decimal, Line, LineKind, Statement, Time};
 
+/// Commands are lost, on which every period can depend.
+pub(super) const ALL_TIME: Time = Time(i64::MAX);
+
 /// The reasons for which a replay may differ from a correct live run.
 pub(super) struct Doubts<'a> {
     pub(super) pipeline: &'a Pipeline,
@@ -75,24 +78,30 @@ impl Doubts<'_> {
         let is_migrated = is_old || migrated_until.is_some_and(|until| start < until);
         let is_repeatable = self.cutover.is_some_and(|cutover| *start >= cutover) && !is_migrated;
         let is_own = |line: &Line| line.kind != LineKind::Minimum && !self.pipeline.is_level(&line.meter);
-        match () {
-            // One id with two contents is never right.
-            () if ids.len() < issued.len() => {}
-            () if !is_repeatable && !issued.is_empty() && is_equal_in(None) => return Verdict::EqualInSum,
-            () if self.lost_until.is_some_and(|until| *start <= until) => {
-                return Verdict::Unknown("some of its input has expired");
-            }
-            () if is_migrated => return Verdict::Unknown("an earlier release has billed it, before the migration"),
-            () if (self.lost_until.is_some() || migrated_until.is_some())
-                && !is_equal_in(None)
-                && is_equal_in(Some(&is_own))
-                && issued.iter().all(is_consistent) =>
-            {
-                return Verdict::Unknown(
-                    "its usage is equal, but its credits or levels depend on periods that cannot be verified",
-                );
-            }
-            () => {}
+        let is_fee = |line: &Line| line.kind == LineKind::Fee;
+        let owners = issued
+            .iter()
+            .chain(recomputed)
+            .map(|it| (&it.customer, it.start, &it.subscription));
+        // No replay explains these.
+        let is_wrong =
+            ids.len() < issued.len() || !issued.iter().all(is_consistent) || BTreeSet::from_iter(owners).len() > 1;
+        // Nor does lost usage explain these.
+        let has_wrong_terms = !ids.iter().any(|id| id.ends_with("/final")) || !is_equal_in(Some(&is_fee));
+        let is_lost = |until: Time| until == ALL_TIME || (*start <= until && !has_wrong_terms);
+        let has_lost_past = self.lost_until.is_some() || migrated_until.is_some();
+        if is_wrong {
+            return Verdict::Different(differences(issued, recomputed));
+        } else if !is_repeatable && !issued.is_empty() && is_equal_in(None) {
+            return Verdict::EqualInSum;
+        } else if self.lost_until.is_some_and(is_lost) {
+            return Verdict::Unknown("some of its input has expired");
+        } else if is_migrated {
+            return Verdict::Unknown("an earlier release has billed it, before the migration");
+        } else if has_lost_past && !issued.is_empty() && !is_equal_in(None) && is_equal_in(Some(&is_own)) {
+            return Verdict::Unknown(
+                "its usage is equal, but its credits or levels depend on periods that cannot be verified",
+            );
         }
         Verdict::Different(differences(issued, recomputed))
     }
@@ -123,7 +132,7 @@ fn differences(issued: &[Statement], recomputed: &[Statement]) -> Vec<String> {
         }
         if found.len() == before && statement != other {
             found.push(format!(
-                "{name}: the amounts are equal, but not the times, plans, tiers or offsets"
+                "{name}: the amounts are equal, but not the customers, times, plans, tiers or offsets"
             ));
         }
     }
@@ -199,6 +208,9 @@ mod tests {
             verdicts(&[statement("final", 120, 0), statement("final", 0, 0)]),
             "444444"
         );
-        assert_eq!(verdicts(&[]), "11?1?1");
+        assert_eq!(verdicts(&[]), "1111?1");
+        let (mut unbalanced, mut foreign) = (statement("final", 120, 0), statement("final", 120, 0));
+        (unbalanced.due, foreign.subscription) = (1.into(), Some("other".to_owned()));
+        assert_eq!([verdicts(&[unbalanced]), verdicts(&[foreign])], ["111111", "111111"]);
     }
 }

@@ -14,6 +14,7 @@ use streams_dsl::{
 use streams_metering::Time;
 use tempfile::TempDir;
 
+use super::compare::ALL_TIME;
 use crate::service::{Service, now};
 
 pub(super) struct Replay {
@@ -58,7 +59,7 @@ impl Replay {
                     let ahead_ms = config.effective_max_time_ahead_ms();
                     Time(first_time(&service.inspector, partition)?.0.saturating_add(ahead_ms))
                 }
-                ReprocessWarning::InputGone { .. } | ReprocessWarning::InputCompacted { .. } => Time(i64::MAX),
+                ReprocessWarning::InputGone { .. } | ReprocessWarning::InputCompacted { .. } => ALL_TIME,
                 _ => continue,
             };
             lost.push((warning.to_string(), until));

@@ -9,7 +9,7 @@ use super::rows::Book;
 use super::slices::Slice;
 use super::window::period_id;
 use super::{Fallible, Output};
-use crate::meter::ReadingRef;
+use crate::meter::Reading;
 use crate::pipeline::wire::encode;
 use crate::rating::{Contract, Fact, FactKind};
 use crate::{Group, Time};
@@ -86,7 +86,7 @@ impl Book<'_> {
             known.insert(checksum, is_partial.then_some(charges));
         }
         if let Some(Some(charges)) = known.get(&checksum) {
-            let fact: Fact<ReadingRef<'_>> = postcard::from_bytes(fact)?;
+            let fact: Fact<Reading<&str, &str>> = postcard::from_bytes(fact)?;
             let is_priced = fact.readings.iter().all(|it| charges.price(it.meter, &it.group));
             if fact.kind == FactKind::Added && !is_priced {
                 self.output.push(Output::Unpriced(1));

@@ -31,7 +31,7 @@ struct Change<'a> {
 type Changed = Result<Option<Time>, Error>;
 
 /// The JSON of a command that waits, with its record's position and timestamp.
-type Deferred = (Vec<u8>, Origin, Time);
+pub(super) type Deferred = (Vec<u8>, Origin, Time);
 
 impl Book<'_> {
     /// Applies a command, or defers it. A customer's commands keep their order.

@@ -215,16 +215,17 @@ impl Processor<String, Entry, String, Statement> for Ledger {
 
     fn on_timer(&mut self, cx: &mut Context<'_>, timer: Record<'_, String, Timer>) -> Fallible {
         self.update(cx, timer.key, Time(timer.value.at_ms), |book| {
+            // The statements must not depend on whether the stream of counted usage is used.
+            if timer.value.id == RECOUNT_TIMER {
+                let contract = book.contract()?;
+                return book.recount_from(&contract, Time::MAX);
+            }
             book.settle(Emit::Everything)?;
             let (progress, now) = (book.progress()?, book.now());
             let is_due = |due: Option<Time>| due.is_some_and(|due| due <= now);
             is_due(progress.deferred_at)
                 .then(|| book.execute_deferred())
                 .transpose()?;
-            if progress.recount_from.is_some() && timer.value.id == RECOUNT_TIMER {
-                let contract = book.contract()?;
-                book.recount_from(&contract, Time::MAX)?;
-            }
             is_due(progress.pending_at).then(|| book.reject_pending()).transpose()?;
             is_due(progress.expires_at).then(|| book.expire()).transpose()?;
             if is_due(book.progress()?.history_at) {

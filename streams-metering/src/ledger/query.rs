@@ -7,6 +7,7 @@ use streams_dsl::{Direction, Serde};
 
 use super::Fallible;
 use super::allowance::Allowance;
+use super::commands::Deferred;
 use super::explain::ExplainedUsage;
 use super::history::RecentReject;
 use super::rows::{AccountRow, AccountRowSerde, Book, Keys, Rows, Table, Visit};
@@ -38,6 +39,8 @@ pub struct Outcomes {
     pub closed_at: Option<Time>,
     /// The records of some pending events.
     pub pending: Vec<Origin>,
+    /// The records of the commands that wait for the time at which they were written.
+    pub deferred: Vec<Origin>,
 }
 
 impl Outcomes {
@@ -47,6 +50,7 @@ impl Outcomes {
         self.open_periods += other.open_periods;
         self.closed_at = self.closed_at.max(other.closed_at);
         self.pending.extend(other.pending);
+        self.deferred.extend(other.deferred);
     }
 }
 
@@ -210,6 +214,8 @@ impl Book<'_> {
             }
             pending.extend(std::collections::BTreeSet::from_iter(waiting.into_values()));
         }
+        let deferred = self.all(Table::Deferred, &[])?.into_iter();
+        let deferred = deferred.map(|(_, row)| postcard::from_bytes::<Deferred>(&row).map(|(_, origin, _)| origin));
         let origin = |(partition, offset)| Origin {
             topic: self.settings.usage_topic.clone(),
             partition,
@@ -225,6 +231,7 @@ impl Book<'_> {
         let open = Vec::from_iter(open.iter().filter(has_usage));
         Ok(Outcomes {
             counts,
+            deferred: deferred.collect::<Result<_, _>>()?,
             open_periods: open.len(),
             closed_at: open.iter().map(|span| span.range.end.plus(grace_ms)).max(),
             pending: pending.into_iter().take(most_pending).map(origin).collect(),

@@ -121,6 +121,15 @@ fn the_summary_names_all_usage_that_is_not_billed() {
         let shown = run(&accounts, usage, flags);
         assert!(is_shown(&shown, expected), "{flags}: {shown}");
     }
+    let mut subscribe: serde_json::Value = serde_json::from_str(&accounts).unwrap();
+    let (plan, period) = (subscribe["plan"].clone(), "2025-01-15T00:00:00Z");
+    let rerate = serde_json::json!({"customer": "acme", "action": "rerate", "period": period, "plan": plan});
+    subscribe["plan"]["charges"] = serde_json::json!([]);
+    let shown = run(&format!("{subscribe}\n{rerate}"), &usage, strict);
+    assert!(
+        is_shown(&shown, "not applied: a, line 2: …unpriced: 4 billed…exit 1"),
+        "{shown}"
+    );
 }
 
 #[test]

@@ -15,7 +15,8 @@ const COSTS: [(&str, f64, f64); 10] = [
     ("join", 18.8, 2.15),
     ("inner", 29.5, 2.69),
     ("fk", 19.6, 1.98),
-    ("metering", 48.4, 11.34),
+    // Its plan has no charges, so two of the allocations report unpriced usage.
+    ("metering", 50.7, 11.34),
 ];
 /// Less than one more allocation per record.
 const ALLOCATION_MARGIN: f64 = 0.5;

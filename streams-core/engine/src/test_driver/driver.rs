@@ -378,8 +378,8 @@ impl TopologyTestDriver {
         self.dropped_by_tasks() + self.global.as_ref().map_or(0, GlobalCore::dropped_records)
     }
 
-    /// Returns the cases of the application's [problems](crate::metrics::Problem). Advance the wall clock by five seconds first,
-    /// to bring them up to date.
+    /// Returns the cases of the application's [problems](crate::metrics::Problem). Watched ones are measured again after five
+    /// seconds of the wall clock.
     #[must_use]
     pub fn problems(&self) -> Vec<ProblemCount> {
         ProblemCount::sum(

@@ -12,8 +12,8 @@ mod stores;
 mod typed;
 
 #[doc(hidden)]
-#[doc(hidden)]
 pub use backlog::Backlog;
+#[doc(hidden)]
 pub use broker::{MemoryBroker, ProducerSession, TransactionError};
 #[doc(hidden)]
 pub use consumer::{MemoryConsumer, batch_of};

@@ -20,7 +20,7 @@ pub(super) struct Problems {
 
 #[derive(Clone)]
 struct Reported {
-    name: String,
+    name: Rc<str>,
     count: OperatorTime,
     last: OperatorTime,
     measure: Option<Measure>,
@@ -30,10 +30,17 @@ impl TaskContext {
     /// Adds cases of a problem. They are reported until there has been none for 24 hours.
     pub fn count_problem(&mut self, problem: &Problem, cases: u64) {
         let reported = self.open_problem(problem.name);
-        let total = self.problem_count(&reported).count.saturating_add(cases);
+        let (count, last_ms) = (self.observed(reported.count), self.last_case_ms(&reported));
+        let total = ProblemCount::new("", count, last_ms, self.now_ms)
+            .count
+            .saturating_add(cases);
         self.set_clock(reported.count, i64::try_from(total).unwrap_or(i64::MAX));
         self.advance_clock(reported.last, self.now_ms);
-        self.problems.due_ms = self.problems.due_ms.min(self.now_ms.saturating_add(CHECK_INTERVAL_MS));
+        let mut published = self.meters.problems.borrow_mut();
+        match published.iter_mut().find(|it| it.name == problem.name) {
+            Some(known) => (known.count, known.last_ms) = (total, Some(self.observed(reported.last))),
+            None => published.push(self.problem_count(&reported)),
+        }
     }
 
     /// Makes the task call `measure` every five seconds for the current number of cases of a problem. It can read the
@@ -44,7 +51,7 @@ impl TaskContext {
         measure: impl Fn(&mut TaskContext) -> Result<u64, BoxError> + 'static,
     ) {
         self.open_problem(problem.name);
-        if let Some(reported) = self.problems.all.iter_mut().find(|it| it.name == problem.name) {
+        if let Some(reported) = self.problems.all.iter_mut().find(|it| &*it.name == problem.name) {
             reported.measure = Some(Rc::new(measure));
         }
         self.problems.due_ms = 0;
@@ -56,11 +63,11 @@ impl TaskContext {
     }
 
     fn open_problem(&mut self, name: &str) -> Reported {
-        if let Some(known) = self.problems.all.iter().find(|it| it.name == name) {
+        if let Some(known) = self.problems.all.iter().find(|it| &*it.name == name) {
             return known.clone();
         }
         let [count, last] = problem_keys(self.task(), name).map(|key| self.operator_time(&key));
-        let (name, measure) = (name.to_owned(), None);
+        let (name, measure) = (name.into(), None);
         let reported = Reported {
             name,
             count,
@@ -72,8 +79,12 @@ impl TaskContext {
     }
 
     fn problem_count(&self, reported: &Reported) -> ProblemCount {
-        let last_ms = Some(self.observed(reported.last)).filter(|last_ms| *last_ms >= 0);
+        let last_ms = self.last_case_ms(reported);
         ProblemCount::new(&reported.name, self.observed(reported.count), last_ms, self.now_ms)
+    }
+
+    fn last_case_ms(&self, reported: &Reported) -> Option<i64> {
+        Some(self.observed(reported.last)).filter(|last_ms| *last_ms >= 0)
     }
 
     /// Measures and publishes the problems if that is due. Returns whether a count must be committed.
@@ -88,7 +99,7 @@ impl TaskContext {
             let measured = match reported.measure.as_ref().map(|measure| measure(self)) {
                 Some(Ok(count)) => i64::try_from(count).unwrap_or(i64::MAX),
                 Some(Err(error)) => {
-                    tracing::warn!(problem = reported.name, %error, "cannot measure a problem");
+                    tracing::warn!(problem = &*reported.name, %error, "cannot measure a problem");
                     before
                 }
                 // A problem that no processor watches any more has no cases.
