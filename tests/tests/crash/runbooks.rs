@@ -175,6 +175,9 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
         .into_iter()
         .for_each(|block| shell.run(block));
     // It resumes from the restored offsets.
+    running(&billing).0.terminate(LIMIT).unwrap();
+    // The other sections are for a classic group.
+    let [app, billing] = [app, billing].map(|app| app.env("STREAMS_GROUP_PROTOCOL", "classic"));
     let (mut process, _) = running(&billing);
     let canary_state = tempfile::tempdir().unwrap();
     let canary = app
