@@ -30,6 +30,9 @@ pub(crate) const LIBRARIES: [&str; 8] = [
 /// The packages that compile C or C++, in the order in which cargo needs them.
 pub(crate) const CPP_PACKAGES: [&str; 2] = ["librocksdb-sys", "rdkafka-sys"];
 
+/// The variables that make the dev profile link a prebuilt RocksDB. They are not set if it compiles RocksDB.
+pub(crate) static ROCKSDB_ENV: OnceLock<Vec<(&str, OsString)>> = OnceLock::new();
+
 /// One call of cargo: subcommand, arguments, environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Invocation {
@@ -99,6 +102,10 @@ impl Invocation {
         };
         for key in std::env::vars_os().map(|(key, _)| key).filter(is_of_xtask) {
             command.env_remove(key);
+        }
+        // The other profiles choose their library themselves.
+        if let Some(rocksdb) = ROCKSDB_ENV.get().filter(|_| !self.has("--profile")) {
+            command.envs(rocksdb.iter().cloned());
         }
         command.envs(self.env.iter().map(|(key, value)| (key, value)));
         unity::apply(&mut command);

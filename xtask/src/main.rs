@@ -33,6 +33,8 @@ cargo xtask COMMAND
   setup                          checks the build's prerequisites, and installs them on Debian and Ubuntu
   test [offline|broker|crash|core|all]
                                  setup, then the tests in order of cost (default: all; core: without C++)
+  test --lib|--test NAME [FILTER...]
+                                 single tests from the same build; takes the options of `cargo test`
   lint [core|house|deny|spelling|guide|all]
                                  rustfmt, clippy, dependencies, spelling, the guide, house rules (default: all; core: without C++)
   demo [--stay | --flights]      setup, then a billing example on a real Kafka with one SIGKILL in the middle

@@ -1,7 +1,6 @@
-//! `cargo xtask rocksdb`: one RocksDB per host, in xtask's cache, for the demo and for other projects.
-//!
-//! The workspace's own dev build never links it: setting `ROCKSDB_LIB_DIR` there would discard the compiled library.
+//! `cargo xtask rocksdb`: one RocksDB per host, in xtask's cache, for the tests, the demo and other projects.
 
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 use std::{fs, io};
@@ -9,7 +8,7 @@ use std::{fs, io};
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::json;
 
-use crate::cargo::{CPP_PACKAGES, Invocation, Metadata, cache_dir};
+use crate::cargo::{CPP_PACKAGES, Invocation, Metadata, ROCKSDB_ENV, cache_dir};
 use crate::progress::{RocksDb, Stage, Work, bar};
 use crate::{demo, setup};
 
@@ -52,6 +51,16 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Makes the later calls of cargo link this host's prebuilt library, if that saves compiling one.
+pub(crate) fn link_if_present() -> Result<()> {
+    if std::env::var_os("ROCKSDB_LIB_DIR").is_none()
+        && let Some(rocksdb) = Prebuilt::for_target(&Metadata::read()?.target_dir(), &cache_dir())
+    {
+        ROCKSDB_ENV.get_or_init(|| rocksdb.variables());
+    }
+    Ok(())
+}
+
 /// Returns the path of a project's Cargo settings, if writing them loses nothing.
 fn config_of(project: &Path) -> Result<PathBuf> {
     let config = project.join(".cargo").join(CONFIG);
@@ -79,6 +88,12 @@ impl Prebuilt {
         [Self::Archive(directory(cache)), Self::conda(cache)]
             .into_iter()
             .find(Self::is_complete)
+    }
+
+    /// Returns the library that a target directory should link. One that has compiled RocksDB keeps it: setting `ROCKSDB_LIB_DIR`
+    /// would discard it, and plain cargo would compile it again.
+    fn for_target(target_dir: &Path, cache: &Path) -> Option<Self> {
+        Self::find(cache).filter(|_| !RocksDb::new(target_dir).is_compiled())
     }
 
     /// Returns the first available of: the library in the cache or the target directory, conda-forge's, and a new build.
@@ -172,6 +187,20 @@ impl Prebuilt {
             None => "ROCKSDB_STATIC = \"1\"".to_owned(),
         };
         format!("{HEADER}[env]\nROCKSDB_LIB_DIR = {directory}\n{rest}\n")
+    }
+
+    /// Returns the same settings as variables, which also reach the tests that call cargo.
+    fn variables(&self) -> Vec<(&'static str, OsString)> {
+        let library = self.library();
+        let linking = match (self.rpath(), std::env::var("RUSTFLAGS")) {
+            (Some(rpath), Ok(flags)) => ("RUSTFLAGS", format!("{flags} {rpath}").into()),
+            (Some(rpath), Err(_)) => ("RUSTFLAGS", rpath.into()),
+            (None, _) => ("ROCKSDB_STATIC", "1".into()),
+        };
+        vec![
+            ("ROCKSDB_LIB_DIR", library.parent().unwrap_or(&library).into()),
+            linking,
+        ]
     }
 
     /// Makes this the library that `streams new` finds in `cache`.
@@ -270,6 +299,22 @@ mod tests {
         RocksDb::new(&cache).keep(&cache)?;
         assert!(fs::read_to_string(&offered)?.contains("ROCKSDB_STATIC"));
         Ok(fs::remove_dir_all(cache)?)
+    }
+
+    #[test]
+    fn a_target_links_the_prebuilt_library_until_it_has_its_own() -> Result<()> {
+        let folder = scratch("target")?;
+        assert_eq!(Prebuilt::for_target(&folder, &folder), None);
+        replace(&directory(&folder).join(ARCHIVE), b"")?;
+        let variables = Prebuilt::for_target(&folder, &folder).map(|found| found.variables());
+        let expected = [
+            ("ROCKSDB_LIB_DIR", directory(&folder).into()),
+            ("ROCKSDB_STATIC", "1".into()),
+        ];
+        assert_eq!(variables, Some(expected.into()));
+        replace(&folder.join("debug/build/librocksdb-sys-0123/out").join(ARCHIVE), b"")?;
+        assert_eq!(Prebuilt::for_target(&folder, &folder), None);
+        Ok(fs::remove_dir_all(folder)?)
     }
 
     #[test]

@@ -94,8 +94,8 @@ pub(crate) fn run(title: &str, stages: &[Stage], target_dir: &Path, on_failure: 
     run_with_background(title, stages, &[], target_dir, on_failure)
 }
 
-/// Like [`run`], while the stages of `background` use the CPU time that the others leave. Cargo locks a target directory while it
-/// compiles, so those without C++ get their own. Those with C++ should only run what the other stages have compiled.
+/// Like [`run`], while the stages of `background` use the CPU time that the others leave. Cargo locks the target directory while it
+/// compiles, so they should only run what is compiled.
 pub(crate) fn run_with_background(
     title: &str,
     stages: &[Stage],
@@ -155,7 +155,7 @@ fn run_stage(title: &str, stage: &Stage, run_call: &dyn Fn(&Invocation) -> Resul
 pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
     eprintln!("    {}", call.shown());
     let watch = RocksDb::new(target_dir);
-    if call.needs_cpp() && !watch.is_compiled() {
+    if call.needs_cpp() && !watch.is_compiled() && crate::cargo::ROCKSDB_ENV.get().is_none() {
         eprintln!("    {}", RocksDb::ESTIMATE);
     }
     let status = with_ticks(&call.shown(), &watch, || call.status())?;
@@ -170,15 +170,10 @@ pub(crate) fn run_call(call: &Invocation, target_dir: &Path) -> Result<()> {
 
 /// Runs one call of cargo at the lowest priority, and prints its output when it exits.
 fn run_in_background(call: &Invocation, target_dir: &Path) -> Result<()> {
-    let folder = target_dir.join("background");
-    std::fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
-    let log = folder.join(format!("{}.log", std::process::id()));
-    let there = match call.needs_cpp() {
-        true => call.clone(),
-        false => call.clone().env("CARGO_TARGET_DIR", &folder.to_string_lossy()),
-    };
-    let status = with_ticks(&call.shown(), &RocksDb::new(&folder), || {
-        there.status_in_background(&log)
+    std::fs::create_dir_all(target_dir).with_context(|| format!("cannot create {}", target_dir.display()))?;
+    let log = target_dir.join(format!("background-{}.log", std::process::id()));
+    let status = with_ticks(&call.shown(), &RocksDb::new(target_dir), || {
+        call.status_in_background(&log)
     })?;
     let output = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
     eprint!("\n    {}\n{}", call.shown(), String::from_utf8_lossy(&output));

@@ -115,11 +115,13 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Installs the missing tools if this host allows it, and otherwise fails with the command that installs them.
+/// Installs the missing tools if this host allows it, and otherwise fails with the command that installs them. Then
+/// chooses the RocksDB that builds link.
 pub(crate) fn ensure(needs: Needs) -> Result<()> {
     rust_components()?;
     let tools: Vec<&Tool> = TOOLS.iter().filter(|tool| tool.is_needed(needs)).collect();
-    ensure_tools(&tools)
+    ensure_tools(&tools)?;
+    crate::prebuilt::link_if_present()
 }
 
 /// Finds or installs valgrind, which only tests need.

@@ -8,15 +8,20 @@ use crate::cargo::{Invocation, LIBRARIES, Metadata};
 use crate::progress::{self, Stage};
 use crate::{setup, simulate};
 
+const OPERATORS: &str = "operators";
 const SIMULATOR: &str = "simulator";
 const DOCTESTS: &str = "examples in the documentation";
 
-/// Runs one subset, or all.
+/// Runs one subset, or all. Options select tests as they do for `cargo test`, from the same build.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     let subset = match args {
         [] => "all",
+        [option, ..] if option.starts_with('-') => {
+            setup::ensure(setup::Needs::Everything)?;
+            return whole().args(args).run().map(|()| ExitCode::SUCCESS);
+        }
         [one] => one.as_str(),
-        _ => bail!("`cargo xtask test` takes one subset; for single tests use `cargo test -p PACKAGE NAME`"),
+        _ => bail!("`cargo xtask test` takes one subset, or options of `cargo test` such as `--test crash NAME`"),
     };
     let metadata = Metadata::read()?;
     let stages = stages(subset, &metadata)?;
@@ -29,10 +34,11 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
     if cfg!(target_os = "linux") && matches!(subset, "offline" | "all") {
         setup::ensure_valgrind()?;
     }
+    if subset == "all" {
+        progress::run_call(&whole().args(["--tests", "--no-run"]), &metadata.target_dir())?;
+    }
     // Tests that do not depend on the clock use the CPU time that the others spend waiting for brokers.
-    let can_wait = |stage: &Stage| {
-        [SIMULATOR, DOCTESTS].contains(&stage.name.as_str()) || !stage.calls().iter().any(Invocation::needs_cpp)
-    };
+    let can_wait = |stage: &Stage| [OPERATORS, SIMULATOR, DOCTESTS].contains(&stage.name.as_str());
     let (background, stages): (Vec<_>, Vec<_>) =
         stages.into_iter().partition(|stage| subset == "all" && can_wait(stage));
     progress::run_with_background(
@@ -80,10 +86,11 @@ pub(crate) fn core_tests() -> Invocation {
     ])
 }
 
-/// Where the libraries are built with C++ too, their unit tests and the examples in the documentation run there alone: what is left
-/// are the tests of the operators and decoders.
-fn operators() -> Stage {
-    Stage::cargo("operators without C++", core_tests().args(["--test", "*"]))
+/// The integration tests of the libraries: operators, metering, decoders and compile errors.
+fn operators(metadata: &Metadata) -> Stage {
+    let packages = LIBRARIES.iter().chain(&["compile-errors"]);
+    let targets = packages.flat_map(|package| test_targets(metadata, package));
+    Stage::cargo(OPERATORS, whole().args(targets.flat_map(|name| ["--test", name])))
 }
 
 /// Every call with C++ tests a part of the same build: all packages with all features. With a choice of packages cargo
@@ -98,7 +105,7 @@ fn offline_stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     let self_tests = ["adapters_", "an_adapter_", "the_same_seed_"];
     let skipped = self_tests.map(|name| format!("--skip=simulate::tests::{name}"));
     let mut stages = vec![
-        operators(),
+        operators(metadata),
         xtask_tests(),
         Stage::cargo(
             "libraries with RocksDB and librdkafka",
@@ -192,6 +199,20 @@ mod tests {
                 // Its parts run as operators, libraries and documentation.
                 let is_split = name == "core without C++";
                 assert!(is_split || all.contains(&name), "{subset} has `{name}`, all has not");
+            }
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn all_runs_every_test_target() -> Result<()> {
+        let metadata = Metadata::read()?;
+        let stages = stages("all", &metadata)?;
+        let calls = stages.iter().flat_map(Stage::calls);
+        let run: Vec<&str> = calls.flat_map(|call| call.values_of("--test")).collect();
+        for package in metadata.packages().iter().filter(|package| package.name() != "xtask") {
+            for target in package.targets("test") {
+                assert!(run.contains(&target), "no stage runs `{target}`");
             }
         }
         Ok(())

@@ -3,12 +3,11 @@
 //! The expected output is that of one rustc release, because each words its messages slightly differently. With another
 //! release, the test is reported as ignored. To update it, change the version here, in `.ci/run` and in
 //! `.github/workflows`, run the test with `TRYBUILD=overwrite` and review the changes. The test compiles a separate
-//! project, so it runs only where that needs no C++.
-#![cfg(not(any(feature = "kafka", feature = "rocksdb")))]
+//! project with the features of its package. This package has none, so that needs no C++.
 #![allow(missing_docs)]
 
 #[rustversion::attr(not(stable(1.95)), ignore = "the expected errors are those of rustc 1.95")]
 #[test]
-fn the_commonest_mistakes_are_told_at_the_users_own_token() {
+fn errors_point_at_the_users_code() {
     trybuild::TestCases::new().compile_fail("tests/compile_errors/*.rs");
 }
