@@ -261,15 +261,18 @@ impl<K: 'static, V: 'static> EventTimer for Suppress<K, V> {
     }
 
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult {
+        while self.fire_some(cx)? {}
+        Ok(())
+    }
+
+    fn fire_some(&self, cx: &mut TaskContext) -> ProcessResult<bool> {
+        const KEYS_PER_STEP: usize = 16;
         let observed = cx.observed(self.clock);
-        while self
-            .buffer
-            .first_time_ms()
-            .is_some_and(|time| self.hold.is_over(time, observed))
-        {
+        let is_due = || (self.buffer.first_time_ms()).is_some_and(|time| self.hold.is_over(time, observed));
+        for _ in (0..KEYS_PER_STEP).take_while(|_| is_due()) {
             self.emit_first(cx)?;
         }
-        Ok(())
+        Ok(is_due())
     }
 }
 

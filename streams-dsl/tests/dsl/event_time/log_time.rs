@@ -227,6 +227,26 @@ fn a_suppression_limit_counts_from_the_log_time() {
     }
 }
 
+#[test]
+fn suppress_releases_many_keys_over_several_commits() {
+    let keys = Vec::from_iter((100..200).map(|key| key.to_string()));
+    for crash_after in 1..9 {
+        let mut driver = of(|stream| {
+            suppressed(stream);
+            let windows = stream.group_by_key().windowed_by(TimeWindows::of(MINUTE).grace(SECOND));
+            send(&windows.emit_strategy(EmitStrategy::OnWindowClose).count("other"));
+        });
+        keys.iter().for_each(|key| write(&mut driver, key, T, T));
+        driver.crash_after(crash_after);
+        wait_until(&mut driver, T + 61_000);
+        assert_eq!(driver.crashes(), usize::from(crash_after <= 7), "{crash_after}");
+        let mut results = read(&mut driver);
+        results.sort();
+        let expected = keys.iter().flat_map(|key| [format!("{key} 1"), format!("{key} 1")]);
+        assert_eq!(results, Vec::from_iter(expected));
+    }
+}
+
 /// Forwards the records whose key has no row, and gives it one for a minute.
 struct First;
 

@@ -24,6 +24,15 @@ pub trait EventTimer {
     /// # Errors
     /// Fails if a downstream node fails.
     fn fire(&self, cx: &mut TaskContext) -> ProcessResult;
+
+    /// Emits the first results that are due, and returns whether more are. The task can commit before it emits those.
+    ///
+    /// # Errors
+    /// Fails if a downstream node fails.
+    #[doc(hidden)]
+    fn fire_some(&self, cx: &mut TaskContext) -> ProcessResult<bool> {
+        self.fire(cx).map(|()| false)
+    }
 }
 
 pub(crate) struct SourceClock {
@@ -233,10 +242,14 @@ impl TaskContext {
                 continue;
             };
             self.current = RecordContext::of_punctuation(time_ms);
-            let fired = timer.fire(self).and_then(|()| self.forward_bad_records());
+            // A punctuation of this time must follow all results, and would not run again after a restart.
+            let fired = match self.punctuations.is_empty() {
+                true => timer.fire_some(self),
+                false => timer.fire(self).map(|()| false),
+            };
+            let fired = fired.and_then(|has_more| self.forward_bad_records().map(|()| has_more));
             self.unlogged()?;
-            fired?;
-            if self.timer(at)?.is_some_and(|(due_ms, _)| due_ms <= time_ms) {
+            if !fired? && self.timer(at)?.is_some_and(|(due_ms, _)| due_ms <= time_ms) {
                 return Err(Error::bug(format!(
                     "a timer of task {} is still due after it fired",
                     self.task
