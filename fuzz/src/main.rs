@@ -11,6 +11,7 @@ static DECODER: LazyLock<&Target> = LazyLock::new(|| {
     let name = std::env::var("DECODER").unwrap_or_default();
     streams_core::fuzzing::targets()
         .chain(streams_http::fuzzing::TARGETS)
+        .chain(streams_metering::fuzzing::TARGETS)
         .chain(streams_serdes::fuzzing::TARGETS)
         .chain(streams_snapshots::fuzzing::TARGETS)
         .find(|target| target.name == name)

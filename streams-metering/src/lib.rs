@@ -23,6 +23,9 @@ mod credits;
 mod decimal;
 mod error;
 mod event;
+#[cfg(feature = "fuzzing")]
+#[doc(hidden)]
+pub mod fuzzing;
 #[doc(hidden)]
 pub mod inspect;
 mod ledger;

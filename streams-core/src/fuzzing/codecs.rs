@@ -7,10 +7,10 @@ use crate::codec::offset_copy::{CopyReader, CopyWriter, SavedOffset};
 use crate::codec::pack::{self, PackWriter};
 use crate::codec::row_pack::{self, RowPack};
 use crate::codec::{
-    BufferedValue, CommitMetadata, Instruction, JoinSide, ListEncoding, Position, RecordContext, Subscription,
-    SubscriptionResponse, TimestampedSideKey, combined_key, decode_change, decode_headers, decode_headers_session,
-    decode_headers_value, decode_list, decode_side_value, decode_timestamped, encode_change, encode_headers,
-    encode_headers_session, encode_headers_value, encode_list, encode_side_value, encode_timestamped,
+    BufferedValue, CommitMetadata, Instruction, JoinSide, ListEncoding, Pending, Position, RecordContext, Subscription,
+    SubscriptionResponse, TaskProgress, TimestampedSideKey, combined_key, decode_change, decode_headers,
+    decode_headers_session, decode_headers_value, decode_list, decode_side_value, decode_timestamped, encode_change,
+    encode_headers, encode_headers_session, encode_headers_value, encode_list, encode_side_value, encode_timestamped,
     split_combined_key,
 };
 use crate::config::StreamsConfig;
@@ -177,6 +177,11 @@ fn commit_metadata(bytes: &[u8]) -> Result<(), String> {
         let Ok(metadata) = CommitMetadata::decode(text) else {
             continue;
         };
+        for offset in [0, 7, i64::MAX] {
+            let _ = (metadata.processed(offset), metadata.pending(offset));
+        }
+        let _ = (metadata.progress(), metadata.written(), metadata.cutover_ms());
+        let _ = (metadata.sink_marks().count(), metadata.problem_counts().count());
         if let Ok(written) = metadata.encode() {
             read_back(Some(metadata), |_| CommitMetadata::decode(&written).ok())?;
         }
@@ -191,7 +196,20 @@ fn commit_metadata_seeds() -> Vec<Vec<u8>> {
     };
     metadata.raise("hourly-bill", 99);
     metadata.raise("KSTREAM-AGGREGATE-0000000003", -1);
-    [metadata, CommitMetadata::default()]
+    let mut ordered = CommitMetadata::default();
+    let time_ms = 9_000;
+    ordered.set_progress(TaskProgress {
+        time_ms,
+        rank: 1,
+        watermark_ms: 9_100,
+        timer_ms: 10_000,
+        highest_ms: 9_200,
+        out_of_order: 2,
+    });
+    ordered.set_pending(Pending { read_to: 9, time_ms }, 7);
+    ordered.set_cutover_ms(5_000);
+    ordered.mark_sink(3, 11);
+    [metadata, CommitMetadata::default(), ordered]
         .iter()
         .filter_map(|metadata| metadata.encode().ok())
         .map(String::into_bytes)

@@ -54,7 +54,7 @@ pub(super) enum Table {
 
 /// The part of an account that each event changes: the row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
 #[derive(Clone, Default, Serialize, Deserialize)]
-pub(super) struct Head {
+pub(crate) struct Head {
     pub(super) as_of: Time,
     /// The slice of the last event. It is newer than that slice's row.
     pub(super) slice: Option<Slice>,
@@ -287,13 +287,13 @@ impl Book<'_> {
 
 /// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
 #[derive(Clone)]
-pub(super) enum AccountRow {
+pub(crate) enum AccountRow {
     Head(Box<Head>),
     /// A whole account in format 1, which its next change migrates.
     Json(Vec<u8>),
 }
 
-pub(super) struct AccountRowSerde;
+pub(crate) struct AccountRowSerde;
 
 const HEAD_VERSION: u8 = 2;
 

@@ -119,7 +119,7 @@ fn fact<'a>(
 
 /// Reads the meters before the repartition, so that deduplication need not decode the event. Returns `None` for a correction,
 /// and for usage that will be rejected unless it is a retry.
-pub(super) fn measured(
+pub(crate) fn measured(
     settings: &Metering,
     key: EventKey,
     message: &Message,

@@ -13,6 +13,8 @@ use streams_dsl::prelude::*;
 use streams_dsl::{Problem, TaskContext};
 
 pub(crate) use self::dedupe::key_of;
+#[cfg(feature = "fuzzing")]
+pub(crate) use self::dedupe::measured;
 use self::dedupe::{CONFLICTS, Dedupe, IDS_STORE, Seen};
 use crate::error::ensure;
 use crate::inspect::{Pipeline, RejectObserver};

@@ -9,6 +9,7 @@ use streams_core::fuzzing::Target;
 fn targets() -> impl Iterator<Item = &'static Target> {
     let crates = [
         streams_http::fuzzing::TARGETS,
+        streams_metering::fuzzing::TARGETS,
         streams_serdes::fuzzing::TARGETS,
         streams_snapshots::fuzzing::TARGETS,
     ];

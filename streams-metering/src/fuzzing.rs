@@ -1,0 +1,131 @@
+//! Decoders of events, commands and internal records, for the fuzz targets in `fuzz/` and the test that runs them without a
+//! fuzzer. Requires the `fuzzing` feature and is not public API.
+
+use streams_core::fuzzing::{Target, law, read_back, serde_is_stable, valid};
+use streams_dsl::{DefaultSerde, Headers, Serde};
+
+use crate::event::Decoded;
+use crate::ledger::{AccountRow, AccountRowSerde};
+use crate::pipeline::wire::{Entry, Received, transcode};
+use crate::pipeline::{key_of, measured};
+use crate::rating::Fact;
+use crate::{AccountCommand, CloudEvent, Message, Meter, Metering, Origin, Time, UsageEvent};
+
+/// The decoders of this crate.
+pub const TARGETS: &[Target] = &[
+    Target {
+        name: "metering_event",
+        check: event,
+        seeds: || valid(&EVENTS, |seed| decode(seed, Headers::empty()).is_some()),
+    },
+    Target {
+        name: "metering_command",
+        check: |bytes| read_back(command(bytes), |read| command(&serde_json::to_vec(read).ok()?)),
+        seeds: || valid(&COMMANDS, |seed| command(seed).is_some()),
+    },
+    Target {
+        name: "metering_record",
+        check: |bytes| {
+            serde_is_stable(
+                &Received::shared(),
+                decode(EVENTS[0].as_bytes(), Headers::empty()).map(received),
+                bytes,
+            )?;
+            serde_is_stable(&Entry::shared(), [Entry::Duplicate(Time(0))], bytes)?;
+            serde_is_stable(&AccountRowSerde, [AccountRow::Head(Box::default())], bytes)
+        },
+        seeds: record_seeds,
+    },
+];
+
+const EVENTS: [&str; 3] = [
+    r#"{"specversion":"1.0","type":"call","source":"a","id":"1","subject":"acme","time":"2026-03-01T09:00:00.123456+01:00",
+"data":{"tokens":1.5e3,"model":"large","user":{"id":7}}}"#,
+    r#"{"specversion":"1.0","type":"call","source":"a","id":"2","subject":"acme","data_base64":"eyJ0b2tlbnMiOiIyIn0="}"#,
+    r#"{"specversion":"1.0","type":"metering.amend","source":"a","id":"3","time":"2026-03-02T00:00:00Z","data":{
+"original":{"specversion":"1.0","type":"call","source":"a","id":"1","subject":"acme","data":{"tokens":1}},
+"replacement":{"specversion":"1.0","type":"call","source":"a","id":"1","subject":"acme","time":"2026-03-01T00:00:00Z",
+"data":{"tokens":2}}}}"#,
+];
+
+const COMMANDS: [&str; 3] = [
+    r#"{"customer":"acme","action":"subscribe","at":"2026-01-01T00:00:00Z",
+"schedule":{"anchor":"2026-01-01","zone":"UTC","unit":"month"},"plan":{"name":"pro","version":1,"currency":"USD",
+"charges":[{"meter":"tokens","when":{"model":"large"},"price":{"graduated":[{"up_to":100,"unit":"0.02"},{"unit":"0.01"}]}}],
+"thresholds":[{"name":"quota","meter":"tokens","at":{"levels":[1000]}}]}}"#,
+    r#"{"customer":"acme","action":"grant","id":"trial","amount":"100","priority":1,"starts":"2026-01-01T00:00:00Z"}"#,
+    r#"{"customer":"acme","action":"cancel","at":"2026-12-31T23:00:00Z"}"#,
+];
+
+fn metering() -> Metering {
+    let tokens = Meter::sum("tokens", "tokens").group_by(["model"]);
+    Metering::new().meter(tokens).meter(Meter::count("calls"))
+}
+
+fn origin() -> Origin {
+    Origin {
+        topic: "usage".to_owned(),
+        partition: 1,
+        offset: 7,
+    }
+}
+
+fn decode(bytes: &[u8], headers: &Headers) -> Option<Decoded> {
+    let decoded = CloudEvent(bytes.to_vec()).decode(headers, Time(1_000)).ok()?;
+    decoded.check(&metering().meters).ok().map(|()| decoded)
+}
+
+fn received(Decoded { message, details, .. }: Decoded) -> Received {
+    let measured = measured(&metering(), key_of(message.event()), &message, &origin(), &details);
+    measured.map_or_else(
+        || Received::Detailed(Box::new(message), origin(), details),
+        Received::Measured,
+    )
+}
+
+/// The bytes are a structured event, and also the data of one in binary mode.
+fn event(bytes: &[u8]) -> Result<(), String> {
+    let names = ["ce_specversion", "ce_id", "ce_source", "ce_type", "ce_subject"];
+    let binary: Headers = names.map(|name| (name, Some(&b"1.0"[..]))).into_iter().collect();
+    for decoded in [Headers::empty(), &binary]
+        .into_iter()
+        .filter_map(|it| decode(bytes, it))
+    {
+        let message = decoded.message.clone();
+        let (passed, is_readable) = match transcode(&received(decoded)) {
+            Ok(Received::Measured(it)) => (
+                postcard::from_bytes::<Message>(&it.message).ok(),
+                postcard::from_bytes::<Fact>(&it.fact.bytes).is_ok(),
+            ),
+            Ok(Received::Detailed(passed, ..)) => (Some(*passed), true),
+            _ => (None, false),
+        };
+        law(passed == Some(message), "an accepted event passes the repartition")?;
+        law(is_readable, "the ledger can read an accepted event's fact")?;
+    }
+    Ok(())
+}
+
+fn command(bytes: &[u8]) -> Option<AccountCommand> {
+    let command = AccountCommand::parse(bytes).ok()?;
+    command.check(&metering().meters).ok().map(|()| command)
+}
+
+fn record_seeds() -> Vec<Vec<u8>> {
+    fn bytes<T: 'static>(serde: &dyn Serde<T>, value: &T) -> Vec<u8> {
+        let mut out = Vec::new();
+        serde.serialize("", value, &mut out).map_or(Vec::new(), |_| out)
+    }
+    let events = EVENTS
+        .iter()
+        .filter_map(|json| decode(json.as_bytes(), Headers::empty()));
+    let mut seeds = vec![bytes(&AccountRowSerde, &AccountRow::Head(Box::default()))];
+    for record in events.map(received) {
+        seeds.push(bytes(&*Received::shared(), &record));
+        if let Received::Measured(measured) = record {
+            let facts = postcard::from_bytes(&measured.fact.bytes).into_iter().collect();
+            seeds.push(bytes(&*Entry::shared(), &Entry::Facts(facts)));
+        }
+    }
+    seeds
+}
