@@ -5,8 +5,10 @@ use std::path::Path;
 
 use streams_dsl::BoxError;
 
-const MAX_BYTES: u64 = 1 << 30;
-const TOO_LARGE: &str = "it is larger than 1 GiB; split it, or write it to Kafka";
+const MAX_BYTES: u64 = 4 << 30;
+const TOO_LARGE: &str = "it is larger than 4 GiB; split it, or write it to Kafka";
+const MAX_LINE_BYTES: usize = 1 << 30;
+const TOO_LONG: &str = "a line is longer than 1 GiB; write one record on each line";
 const NOT_UTF16: &str = "it is not valid UTF-16; save it as UTF-8";
 
 pub(super) struct Lines {
@@ -59,9 +61,13 @@ impl Lines {
         }
     }
 
-    fn advance(&mut self, bytes: usize) -> Result<(), BoxError> {
+    fn advance(&mut self, bytes: usize, line_bytes: usize) -> Result<(), BoxError> {
         self.progress.0 += bytes as u64;
-        (self.progress.0 <= MAX_BYTES).then_some(()).ok_or(TOO_LARGE.into())
+        match (self.progress.0 > MAX_BYTES, line_bytes > MAX_LINE_BYTES) {
+            (true, _) => Err(TOO_LARGE.into()),
+            (_, true) => Err(TOO_LONG.into()),
+            _ => Ok(()),
+        }
     }
 
     fn read_utf8(&mut self) -> Result<(Vec<u8>, Option<u8>), BoxError> {
@@ -76,7 +82,7 @@ impl Lines {
             let end = buffer.get(text.len()).copied();
             let length = text.len() + usize::from(end.is_some());
             self.input.consume(length);
-            self.advance(length)?;
+            self.advance(length, line.len())?;
             if end.is_some() || length == 0 {
                 return Ok((line, end));
             }
@@ -87,12 +93,28 @@ impl Lines {
         let (mut units, mut end, mut pair) = (Vec::new(), None, [0; 2]);
         while end.is_none() && !self.input.fill_buf()?.is_empty() {
             self.input.read_exact(&mut pair).map_err(|_| NOT_UTF16)?;
-            self.advance(2)?;
+            self.advance(2, 2 * units.len())?;
             match u8::try_from(decode(pair)) {
                 Ok(byte @ (b'\n' | b'\r')) => end = Some(byte),
                 _ => units.push(decode(pair)),
             }
         }
         Ok((String::from_utf16(&units).map_err(|_| NOT_UTF16)?.into_bytes(), end))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_file_above_the_limit_is_refused() -> Result<(), BoxError> {
+        let file = tempfile::NamedTempFile::new()?;
+        for (bytes, error) in [(4 << 30, None), ((4 << 30) + 1, Some(TOO_LARGE))] {
+            file.as_file().set_len(bytes)?;
+            let opened = Lines::open(file.path()).err().map(|error| error.to_string());
+            assert_eq!(opened.as_deref(), error);
+        }
+        Ok(())
     }
 }

@@ -224,13 +224,16 @@ pub(crate) fn growth(bench: &Bench) -> Vec<Row> {
         (entry.shape.keys, entry.shape.key_padding) = (keys, 512);
         entry
     };
-    let mut rows = operators(bench, &[], |ours| {
+    let entries = |ours: Entry| {
         let large = with_keys(&ours, keys).setting("memory.max.bytes", MEMORY_BYTES);
         let (base, baseline) = (with_keys(&ours, keys / 10).named("base"), baseline(bench, &large));
         let both = [large.named("ten times the keys"), base];
         both.into_iter().chain(baseline).collect()
-    });
+    };
+    let mut rows = operators(bench, &[], entries);
     rows.retain(|row| !["copy", "sum-1m-keys"].contains(&row.name.as_str()));
+    let ordered = entries(rust(bench, "suppress", USAGE).like_a_service());
+    rows.push(row("suppress-ordered", Stream, 0, ordered));
     for row in &mut rows {
         (row.records, row.warm_up) = (50_000, KEYS);
     }
