@@ -152,12 +152,15 @@ pub(crate) fn baseline(bench: &Bench, ours: &Entry) -> Option<Entry> {
 
 pub(crate) fn java(bench: &Bench) -> Vec<Row> {
     let entries = |ours: Entry| {
+        // With larger fetches, Java reads one partition a whole horizon ahead of another, and so bills retries twice.
+        let has_expiry = ours.variables.contains(&("HORIZON_S", SHORT_HORIZON_S.to_string()));
+        let fetch_bytes = if has_expiry { 1 << 20 } else { 4 << 20 };
         let tuned = ours
             .on("tuned Java", Program::Java(&["-XX:+UseParallelGC"]))
             .setting("statestore.cache.max.bytes", 128 << 20)
             .setting("producer.batch.size", 256 << 10)
             .setting("consumer.max.poll.records", 5_000)
-            .setting("consumer.max.partition.fetch.bytes", 4 << 20)
+            .setting("consumer.max.partition.fetch.bytes", fetch_bytes)
             .setting("enable.transactional.statestores", true);
         let (java, baseline) = (ours.on("Java", Program::Java(&[])), baseline(bench, &ours));
         [ours, java, tuned].into_iter().chain(baseline).collect()
