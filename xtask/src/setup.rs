@@ -121,7 +121,10 @@ pub(crate) fn ensure(needs: Needs) -> Result<()> {
     rust_components()?;
     let tools: Vec<&Tool> = TOOLS.iter().filter(|tool| tool.is_needed(needs)).collect();
     ensure_tools(&tools)?;
-    crate::prebuilt::link_if_present()
+    match needs {
+        Needs::Rust => Ok(()),
+        _ => crate::prebuilt::link_if_present(),
+    }
 }
 
 /// Finds or installs valgrind, which only tests need.
