@@ -7,6 +7,8 @@ use std::net::TcpListener;
 
 use saas_billing::sample;
 use serde_json::{Value, json};
+use streams_dsl::StreamsConfig;
+use streams_dsl::reset::Reset;
 use streams_metering::{Schedule, Statement, StatementKind, Time, Unit};
 use streams_testkit::{ChildApp, Exit, NewRecord, RunningApp, wait_until};
 use streams_tests::log_time::{APPEND_TIME, now_ms};
@@ -352,6 +354,13 @@ fn statements_are_explained_and_an_altered_one_is_found() {
         exit == Exit::Code(1) && log.contains("was exported as 24.00 USD with"),
         "{log}"
     );
+
+    // A reset needs no lockfile, because the topology history names the internal topics.
+    let reset = Reset::new(StreamsConfig::new(&service.id, broker().bootstrap()));
+    wait_until("an empty group", LIMIT, || Ok(reset.plan().is_ok())).unwrap();
+    let topics = reset.plan().unwrap().deleted_topics;
+    let ledger = format!("{}-metering-ledger-changelog", service.id);
+    assert!(topics.contains(&ledger), "{topics:?}");
 }
 
 #[test]

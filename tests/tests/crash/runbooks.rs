@@ -176,7 +176,11 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
         .for_each(|block| shell.run(block));
     // It resumes from the restored offsets.
     running(&billing).0.terminate(LIMIT).unwrap();
-    // The other sections are for a classic group.
+    let [offset_reset, full_reset] = section("Offset reset and replay")[..] else {
+        panic!("changes.md has other resets");
+    };
+    shell.run(full_reset);
+    // The other sections are for a classic group. All is counted again.
     let [app, billing] = [app, billing].map(|app| app.env("STREAMS_GROUP_PROTOCOL", "classic"));
     let (mut process, _) = running(&billing);
     let canary_state = tempfile::tempdir().unwrap();
@@ -186,14 +190,9 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
     let (mut canary, _) = running(&canary);
     canary.terminate(LIMIT).unwrap();
     section("Canary").into_iter().for_each(|block| shell.run(block));
-    process.terminate(LIMIT).unwrap();
-    section("Offset reset and replay")
-        .into_iter()
-        .for_each(|block| shell.run(block));
-    // All is counted again.
-    let (mut process, _) = running(&billing);
     section("Disaster").into_iter().for_each(|block| shell.run(block));
     process.terminate(LIMIT).unwrap();
+    shell.run(offset_reset);
 }
 
 #[test]

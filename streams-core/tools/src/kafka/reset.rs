@@ -86,7 +86,8 @@ impl Reset {
         self
     }
 
-    /// Sets the lockfile that identifies the internal topics. Brokers report them only for a streams group.
+    /// Sets the lockfile that identifies the internal topics. Without it, they are known only for a streams group, and from
+    /// the topology history of rolling deploys.
     #[must_use]
     pub fn lock(mut self, lock: TopologyLock) -> Self {
         self.lock = Some(lock);
@@ -115,7 +116,7 @@ impl Reset {
         let outline = match (&self.lock, &group.kind) {
             (Some(lock), _) => lock.outline(application_id),
             (None, GroupType::Streams { topology }) => topology.clone(),
-            (None, _) => Vec::new(),
+            (None, _) => (clients.deployed_lock()?).map_or_else(Vec::new, |lock| lock.outline(application_id)),
         };
         let listed = clients
             .admin

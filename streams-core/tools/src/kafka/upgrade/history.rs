@@ -150,7 +150,7 @@ impl Clients {
     }
 
     /// Returns the lockfile of the topology that a rolling deploy activated last.
-    pub(super) fn deployed_lock(&self) -> Result<Option<TopologyLock>, UpgradeError> {
+    pub(in crate::kafka) fn deployed_lock(&self) -> Result<Option<TopologyLock>, UpgradeError> {
         Ok(self.history_if_any()?.versions.last().and_then(|last| last.lock().ok()))
     }
 
