@@ -52,16 +52,14 @@ fn statements_equal_those_of_a_live_run_on_two_instances_under_sigkills() {
             app.env("STATE", state.path().join(instance)).start().unwrap()
         })
     };
-    let written = || {
-        let ends = kafka
-            .topics()
-            .end_offsets(&format!("{id}-metering-by-customer-repartition"));
-        ends.map_or(0, |ends| ends.values().sum::<i64>())
+    let read = || {
+        let offsets = kafka.topics().committed_offsets(&id, &topic("usage"));
+        offsets.map_or(0, |offsets| offsets.values().sum::<i64>())
     };
     let mut seeded = Seeded::from_env().unwrap();
     for _ in 0..rounds {
-        let (before, running) = (written(), feed_and_start());
-        wait_until("deduplicated events", LIMIT, || Ok(written() > before + 10)).unwrap();
+        let (before, running) = (read(), feed_and_start());
+        wait_until("a commit of new usage", LIMIT, || Ok(read() > before)).unwrap();
         for mut app in running {
             pause(seeded.duration(&(Duration::ZERO..=Duration::from_millis(300))));
             assert_eq!(app.kill().unwrap(), Exit::Signal(9), "{:#?}", app.lines());

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use streams_core::metrics::{
     ALL_LATENCY, ALL_TOTAL, FINAL_EMIT_LATENCY, FINAL_EMIT_TOTAL, ITERATOR_DURATION, METRICS, Metric, NUM_KEYS,
-    PREFIX_SCAN_LATENCY, PREFIX_SCAN_TOTAL, PUNCTUATE_LATENCY, RANGE_LATENCY, RANGE_TOTAL, STANDBY_LAG,
+    PREFIX_SCAN_LATENCY, PREFIX_SCAN_TOTAL, PROBLEMS, PUNCTUATE_LATENCY, RANGE_LATENCY, RANGE_TOTAL, STANDBY_LAG,
     STORE_RESTORE_LATENCY, SUPPRESSION_BUFFER_COUNT, SUPPRESSION_BUFFER_SIZE, SUPPRESSION_EMIT_TOTAL,
     TASK_PUNCTUATE_LATENCY, UPDATE_TOTAL,
 };
@@ -26,8 +26,9 @@ const BILLED_LIMIT: Duration = Duration::from_secs(120);
 const STOP_LIMIT: Duration = Duration::from_secs(60);
 
 /// Features that a billing run without initial state never uses: punctuations, restores, standbys, iterators, in-memory
-/// stores and suppression.
-const NOT_HERE: [Metric; 18] = [
+/// stores, suppression and problems of its own.
+const NOT_HERE: [Metric; 19] = [
+    PROBLEMS,
     PUNCTUATE_LATENCY,
     TASK_PUNCTUATE_LATENCY,
     STORE_RESTORE_LATENCY,
