@@ -145,7 +145,7 @@ fn topics_of_the_billing_keep_their_records_for_ever_and_a_clean_restart_restore
         .into_iter()
         .filter(|topic| topic.starts_with(&prefix))
         .collect();
-    assert_eq!(ours.len(), 16, "{ours:?}");
+    assert_eq!(ours.len(), 17, "{ours:?}");
     for topic in ours {
         assert_eq!(kafka.topics().configs(&topic).unwrap()["retention.ms"], "-1", "{topic}");
     }
