@@ -93,8 +93,9 @@ impl Book<'_> {
             if row.start >= kept_from || straddling.contains(&key) {
                 ends.push(row.end);
             } else {
-                self.delete_all(Table::Periods, &key)?;
-                self.delete_all(Table::Issued, &key)?;
+                for table in [Table::Periods, Table::Issued, Table::Shares, Table::Late] {
+                    self.delete_all(table, &key)?;
+                }
             }
         }
         for slice in slices {

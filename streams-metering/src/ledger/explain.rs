@@ -1,18 +1,19 @@
 //! Finds the events that a statement's lines have counted.
 //!
-//! A line's offsets tell which of today's facts were known when it was issued. The line of a correction is the difference to
-//! the statements before it.
+//! A line's offsets tell which of today's facts were known when it was issued, and its statement's [`Shares`] which of those
+//! another subscription took. The line of a correction is the difference to the statements before it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::Fallible;
-use super::assignment::Assignment;
-use super::rows::Book;
+use super::assignment::Shares;
+use super::rows::{Book, Table};
+use super::window::period_key;
 use crate::meter::Aggregation;
 use crate::pipeline::wire::EventKey;
 use crate::rating::{Fact, FactKind, Tally};
-use crate::{Decimal, Group, Line, OffsetRange, Statement, StatementKind, Time};
+use crate::{Decimal, Group, Line, OffsetRange, PeriodState, Statement, StatementKind, Time};
 
 /// The lines of a statement that have the same meter and group, with their events.
 #[derive(Debug)]
@@ -45,70 +46,93 @@ pub struct ExplainedEvent {
     pub(crate) key: EventKey,
 }
 
-/// A fact with one reading, and whether today's contract bills it in the statement's period.
-type Candidate = (Fact, bool);
+/// The number of corrections that a period had when a late record arrived, by that record's [`position`].
+type Late = BTreeMap<Vec<u8>, u32>;
+
+fn position(fact: &Fact) -> Vec<u8> {
+    [&fact.partition.to_be_bytes()[..], &fact.offset.to_be_bytes()].concat()
+}
 
 /// What the statements up to one of them have billed for a meter and group.
 #[derive(Clone, Default)]
-struct Issued {
+struct Issued<'s> {
     quantity: Decimal,
     offsets: Vec<OffsetRange>,
     times: Range<Time>,
+    shares: Option<&'s Shares>,
+    corrections: u32,
     /// A statement has had a line for each of several plans.
     is_split: bool,
 }
 
-impl Issued {
-    fn add(&mut self, statement: &Statement, lines: &[&Line]) {
+impl<'s> Issued<'s> {
+    fn add(&mut self, statement: &Statement, shares: Option<&'s Shares>, lines: &[&Line]) {
         for line in lines {
             self.quantity += &line.quantity;
             OffsetRange::merge(&mut self.offsets, &line.offsets);
+            (self.times, self.shares) = (statement.start..statement.end, shares);
+            self.corrections = statement
+                .id
+                .rsplit('-')
+                .next()
+                .and_then(|it| it.parse().ok())
+                .unwrap_or(0);
         }
         self.is_split |= lines.len() > 1;
-        self.times = statement.start..statement.end;
     }
 
-    /// Returns the events that give the quantity, or else the most likely ones and `false`.
-    fn events<'f>(&self, candidates: &'f [Candidate], aggregation: Aggregation) -> (Vec<&'f Fact>, bool) {
-        let select = |is_wanted: fn(&Candidate) -> bool| {
-            let mut events = BTreeMap::<_, Vec<&Fact>>::new();
-            for (fact, _) in candidates.iter().filter(|candidate| is_wanted(candidate)) {
-                let is_known = |it: &OffsetRange| it.partition == fact.partition && fact.offset <= it.last;
-                if self.times.contains(&fact.time) && self.offsets.iter().any(is_known) {
-                    let equal = events.entry((fact.time, fact.key)).or_default();
-                    match fact.kind {
-                        FactKind::Voided => drop(equal.pop()),
-                        _ => equal.push(fact),
-                    }
+    /// Returns the events among facts with one reading each, and whether they give the quantity.
+    fn events<'f>(&self, facts: &'f [Fact], late: &Late, aggregation: Aggregation) -> (Vec<&'f Fact>, bool) {
+        let mut events = BTreeMap::<_, Vec<&Fact>>::new();
+        for fact in facts.iter().filter(|fact| self.times.contains(&fact.time)) {
+            let is_known = |it: &OffsetRange| it.partition == fact.partition && fact.offset <= it.last;
+            let is_taken = |shares: &Shares| {
+                fact.readings
+                    .iter()
+                    .all(|it| shares.contain(fact.time, &it.meter, &it.group))
+            };
+            let is_later = late.get(&position(fact)).is_some_and(|it| *it >= self.corrections);
+            if self.offsets.iter().any(is_known) && !is_later && self.shares.is_none_or(is_taken) {
+                let equal = events.entry((fact.time, fact.key)).or_default();
+                match fact.kind {
+                    FactKind::Voided => drop(equal.pop()),
+                    _ => equal.push(fact),
                 }
             }
-            Vec::from_iter(events.into_values().flatten())
-        };
-        let quantity = |events: &[&Fact]| {
-            let tallies = Tally::all(events.iter().copied(), |_| None).into_values();
-            tallies
-                .map(|tally| tally.quantity(aggregation))
-                .next()
-                .unwrap_or_default()
-        };
-        let owned = select(|(_, is_owned)| *is_owned);
+        }
+        let events = Vec::from_iter(events.into_values().flatten());
         let is_comparable = match aggregation {
             Aggregation::Count | Aggregation::Sum => true,
             Aggregation::Level => false,
             _ => !self.is_split,
         };
-        if !is_comparable || quantity(&owned) == self.quantity {
-            return (owned, true);
+        let mut tallies = Tally::all(events.iter().copied(), |_| None).into_values();
+        let quantity = tallies.next().map(|it| it.quantity(aggregation)).unwrap_or_default();
+        match !is_comparable || quantity == self.quantity {
+            true => (events, true),
+            // A line whose last event was voided keeps its earlier offsets.
+            false if self.quantity.is_zero() => (Vec::new(), true),
+            false => (events, false),
         }
-        // A later command may have moved the events to another period. A line that is gone keeps its last offsets.
-        let mut others = [select(|_| true), Vec::new()].into_iter();
-        others
-            .find(|events| quantity(events) == self.quantity)
-            .map_or((owned, false), |events| (events, true))
     }
 }
 
 impl Book<'_> {
+    /// Notes which statements precede a late fact. Events of one time overtake each other in the repartition, so offsets cannot
+    /// tell that where each event has its own correction.
+    pub(super) fn note_late(&mut self, fact: &Fact) -> Fallible {
+        if self.can_wait {
+            return Ok(());
+        }
+        let first = self.contract()?.first_start(fact.time);
+        for row in self.period_rows(first)? {
+            if row.state == PeriodState::Final && (row.start..row.end).contains(&fact.time) {
+                self.put(&self.key(Table::Late, &[&row.key(), &position(fact)]), &row.corrections)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Explains the lines of `statement` that `is_wanted`. `earlier` has the statements that it corrects, in order.
     pub(super) fn explain(
         &mut self,
@@ -131,16 +155,14 @@ impl Book<'_> {
             .lines
             .iter()
             .filter(|line| !line.meter.is_empty() && is_wanted(line));
-        let mut candidates: BTreeMap<(String, Group), Vec<Candidate>> = wanted
+        let mut candidates: BTreeMap<(String, Group), Vec<Fact>> = wanted
             .map(|line| ((line.meter.clone(), line.group.clone()), Vec::new()))
             .collect();
-        let period = statement.id.rsplit_once('/').map(|(period, _)| period);
         let end = earlier.iter().map(|it| it.end).fold(statement.end, Time::max);
         for slice in self.slices_from(statement.start)? {
             if slice.range.start >= end {
                 break;
             }
-            let assignment = Assignment::at(&contract, self.customer, slice.start());
             // In a copy, the account's row can be older than the pages, and still have some of their facts.
             let mut seen = BTreeSet::new();
             let is_new = |it: &Fact| seen.insert((it.partition, it.offset, it.kind == FactKind::Voided));
@@ -148,42 +170,43 @@ impl Book<'_> {
             for mut fact in facts.filter(|it| it.kind != FactKind::Unbilled).filter(is_new) {
                 for reading in std::mem::take(&mut fact.readings) {
                     if let Some(facts) = candidates.get_mut(&(reading.meter.clone(), reading.group.clone())) {
-                        let is_owned = assignment.period_of(&reading.meter, &reading.group) == period;
                         let readings = vec![reading];
-                        facts.push((
-                            Fact {
-                                readings,
-                                ..fact.clone()
-                            },
-                            is_owned,
-                        ));
+                        facts.push(Fact {
+                            readings,
+                            ..fact.clone()
+                        });
                     }
                 }
             }
         }
-        let by_line = Vec::from_iter(earlier.iter().chain([statement]).map(|statement| {
+        let mut by_line = Vec::new();
+        for statement in earlier.iter().chain([statement]) {
             let mut lines = BTreeMap::<_, Vec<&Line>>::new();
             for line in &statement.lines {
                 lines.entry((&line.meter, &line.group)).or_default().push(line);
             }
-            (statement, lines)
-        }));
-        let mut explained = Vec::new();
+            by_line.push((statement, self.shares_of(statement)?, lines));
+        }
+        let period = period_key(statement.start, statement.subscription.as_deref().unwrap_or_default());
+        let (mut explained, mut late) = (Vec::new(), Late::new());
+        for (mut key, corrections) in self.all(Table::Late, &period)? {
+            late.insert(key.split_off(period.len()), postcard::from_bytes(&corrections)?);
+        }
         for ((meter, group), facts) in &candidates {
             let known = self.settings.meters.iter().find(|known| known.name() == meter);
             let aggregation = known
                 .ok_or_else(|| format!("this program has no meter {meter:?}"))?
                 .aggregation();
             let (mut before, mut after, mut own) = (Issued::default(), Issued::default(), Vec::new());
-            for (statement, lines) in &by_line {
+            for (statement, shares, lines) in &by_line {
                 own = lines.get(&(meter, group)).cloned().unwrap_or_default();
                 before = after.clone();
-                after.add(statement, &own);
+                after.add(statement, shares.as_ref(), &own);
             }
             let (mut events, mut is_consistent) = (Vec::new(), true);
             // A preview changes only prices.
             if statement.kind != StatementKind::Preview {
-                let [(old, old_fits), (new, new_fits)] = [before, after].map(|it| it.events(facts, aggregation));
+                let [(old, old_fits), (new, new_fits)] = [before, after].map(|it| it.events(facts, &late, aggregation));
                 events.extend(difference(&old, &new).map(|fact| event(fact, true)));
                 events.extend(difference(&new, &old).map(|fact| event(fact, false)));
                 is_consistent = old_fits && new_fits;

@@ -15,7 +15,7 @@ use crate::pipeline::wire::Binary;
 use crate::rating::Headroom;
 use crate::{Counts, Time};
 
-/// All rows of an account besides its [`Head`]. A key is the customer, a zero byte, a [`Table`] and the rest.
+/// All rows of an account besides its head. A key is the customer, a zero byte, the byte of a table and the rest.
 pub const LEDGER_STORE: &str = "metering-ledger";
 
 /// The kinds of rows. Times and numbers in keys are big-endian. A period's key is its start, its subscription and a zero byte.
@@ -34,10 +34,14 @@ pub(super) enum Table {
     Statements = b'h',
     /// The lines of a final statement with its corrections, by period and page, as JSON.
     Issued = b'i',
+    /// The number of a period's corrections when a late event was corrected at once, by period, partition and offset.
+    Late = b'k',
     /// The value of each level after all changes, by the digest of its line.
     Levels = b'l',
     /// The periods under which each slice was emitted as counted usage.
     Counted = b'n',
+    /// The usage that a statement has taken while its period overlapped another, by period and the statement's name.
+    Shares = b'o',
     /// What has been emitted for each period. A large row continues under its key and a number.
     Periods = b'p',
     /// Commands that wait for the time at which they were written, for their next step, or for another command.

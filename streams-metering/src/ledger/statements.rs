@@ -1,5 +1,6 @@
 //! Issues statements. A correction is the rating of today's facts minus what was issued.
 
+use super::assignment::Shares;
 use super::rows::{Book, Table};
 use super::window::{PeriodRow, Window};
 use super::{Fallible, Output};
@@ -24,12 +25,14 @@ impl Book<'_> {
             return Ok(());
         }
         if row.state == PeriodState::Final && row.currency != period.plan.currency {
-            self.correct(contract, row, &[], &Drawn::default())?;
+            self.take_back(contract, row)?;
         }
         (row.end, row.rounding) = (period.range.end, period.plan.rounding);
         row.currency.clone_from(&period.plan.currency);
+        let shares = self.shares(contract, row, window);
         if row.state == PeriodState::Open {
             row.state = PeriodState::Draft;
+            self.keep_shares(row, "draft", shares.as_ref())?;
             self.emit(
                 row,
                 (StatementKind::Draft, "draft"),
@@ -42,6 +45,7 @@ impl Book<'_> {
         }
         if row.state == PeriodState::Draft {
             row.state = PeriodState::Final;
+            self.keep_shares(row, "final", shares.as_ref())?;
             self.emit(
                 row,
                 (StatementKind::Final, "final"),
@@ -51,7 +55,7 @@ impl Book<'_> {
             self.put_issued(row, &[], &period.lines)?;
             note_draws(contract, row, &period.drawn);
         } else {
-            self.correct(contract, row, &period.lines, &period.drawn)?;
+            self.correct(contract, row, (&period.lines, &period.drawn), shares.as_ref())?;
         }
         self.head.final_until = self.head.final_until.max(row.end);
 
@@ -68,14 +72,24 @@ impl Book<'_> {
     /// Takes back what was issued for a period that no longer exists.
     pub(super) fn withdraw(&mut self, contract: &mut Contract, row: &mut PeriodRow) -> Fallible {
         if row.published.take().is_some() {
-            self.correct(contract, row, &[], &Drawn::default())?;
+            self.take_back(contract, row)?;
             self.output
                 .push(Output::Period(row.id(self.customer), None, self.now()));
         }
         Ok(())
     }
 
-    fn correct(&mut self, contract: &mut Contract, row: &mut PeriodRow, lines: &[Line], drawn: &Drawn) -> Fallible {
+    fn take_back(&mut self, contract: &mut Contract, row: &mut PeriodRow) -> Fallible {
+        self.correct(contract, row, (&[], &Drawn::default()), Some(&Shares::default()))
+    }
+
+    fn correct(
+        &mut self,
+        contract: &mut Contract,
+        row: &mut PeriodRow,
+        (lines, drawn): (&[Line], &Drawn),
+        shares: Option<&Shares>,
+    ) -> Fallible {
         let pages = self.all(Table::Issued, &row.key())?;
         let mut issued = Vec::new();
         for (_, json) in &pages {
@@ -88,6 +102,7 @@ impl Book<'_> {
         if !changes.is_empty() || !credits.is_zero() {
             row.corrections += 1;
             let name = format!("correction-{}", row.corrections);
+            self.keep_shares(row, &name, shares)?;
             self.emit(row, (StatementKind::Correction, &name), &changes, &credits)?;
             self.put_issued(row, &pages, lines)?;
         }

@@ -42,6 +42,7 @@ impl Book<'_> {
                 self.draw_as_before(fact.time)?;
             }
             if fact.time < self.head.final_until {
+                self.note_late(fact)?;
                 late = Some(late.map_or(fact.time, |late: Time| late.min(fact.time)));
             } else if !self.head.headroom.is_unlimited() {
                 has_room &= self.head.headroom.take(fact);
