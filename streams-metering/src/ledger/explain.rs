@@ -15,6 +15,9 @@ use crate::pipeline::wire::EventKey;
 use crate::rating::{Fact, FactKind, Tally};
 use crate::{Decimal, Group, Line, OffsetRange, PeriodState, Statement, StatementKind, Time};
 
+const EXPIRED: &str = "the period's events have expired from the ledger; run `streams reprocess --as ID --until TIME` with a \
+                       time just after the statement, and repeat this command with --application-id ID";
+
 /// The lines of a statement that have the same meter and group, with their events.
 #[derive(Debug)]
 pub struct ExplainedUsage {
@@ -61,14 +64,15 @@ struct Issued<'s> {
     times: Range<Time>,
     shares: Option<&'s Shares>,
     corrections: u32,
-    /// A statement has had a line for each of several plans.
-    is_split: bool,
+    /// The plans that have had a line. With several, each has its own part of the period.
+    plans: BTreeSet<(String, u32)>,
 }
 
 impl<'s> Issued<'s> {
     fn add(&mut self, statement: &Statement, shares: Option<&'s Shares>, lines: &[&Line]) {
         for line in lines {
             self.quantity += &line.quantity;
+            self.plans.insert((line.plan.clone(), line.plan_version));
             OffsetRange::merge(&mut self.offsets, &line.offsets);
             (self.times, self.shares) = (statement.start..statement.end, shares);
             self.corrections = statement
@@ -78,7 +82,6 @@ impl<'s> Issued<'s> {
                 .and_then(|it| it.parse().ok())
                 .unwrap_or(0);
         }
-        self.is_split |= lines.len() > 1;
     }
 
     /// Returns the events among facts with one reading each, and whether they give the quantity.
@@ -104,7 +107,7 @@ impl<'s> Issued<'s> {
         let is_comparable = match aggregation {
             Aggregation::Count | Aggregation::Sum => true,
             Aggregation::Level => false,
-            _ => !self.is_split,
+            _ => self.plans.len() < 2,
         };
         let mut tallies = Tally::all(events.iter().copied(), |_| None).into_values();
         let quantity = tallies.next().map(|it| it.quantity(aggregation)).unwrap_or_default();
@@ -145,11 +148,7 @@ impl Book<'_> {
             return Err(super::query::ONLY_TOTALS.into());
         }
         if statement.start < contract.first_start(self.progress()?.kept_from) {
-            return Err(
-                "the period's events have expired from the ledger; run `streams reprocess --as ID --until TIME` \
-                        with a time just after the statement, and repeat this command with --application-id ID"
-                    .into(),
-            );
+            return Err(EXPIRED.into());
         }
         let wanted = statement
             .lines
@@ -159,10 +158,13 @@ impl Book<'_> {
             .map(|line| ((line.meter.clone(), line.group.clone()), Vec::new()))
             .collect();
         let end = earlier.iter().map(|it| it.end).fold(statement.end, Time::max);
+        // The events of a cancelled period wait for a subscription, and are removed if none comes.
+        let mut has_removed = false;
         for slice in self.slices_from(statement.start)? {
             if slice.range.start >= end {
                 break;
             }
+            has_removed |= slice.has_rejected;
             // In a copy, the account's row can be older than the pages, and still have some of their facts.
             let mut seen = BTreeSet::new();
             let is_new = |it: &Fact| seen.insert((it.partition, it.offset, it.kind == FactKind::Voided));
@@ -210,6 +212,9 @@ impl Book<'_> {
                 events.extend(difference(&old, &new).map(|fact| event(fact, true)));
                 events.extend(difference(&new, &old).map(|fact| event(fact, false)));
                 is_consistent = old_fits && new_fits;
+            }
+            if has_removed && !is_consistent {
+                return Err(EXPIRED.into());
             }
             events.sort_by_key(|event| event.time);
             explained.push(ExplainedUsage {

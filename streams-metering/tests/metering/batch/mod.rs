@@ -81,8 +81,11 @@ fn bills_equal_a_batch_computation() {
     let seeds = std::env::var("METERING_HISTORIES").unwrap_or("0..4".into());
     let (from, to) = seeds.split_once("..").unwrap();
     let (mut corrections, mut credited, mut explained) = (0, 0, 0);
-    // In these, a void removes a plan version's line, and late events overtake each other.
-    for seed in [38, 50].into_iter().chain(from.parse().unwrap()..to.parse().unwrap()) {
+    // These have rare cases of `explain`.
+    for seed in [38, 50, 228, 303]
+        .into_iter()
+        .chain(from.parse().unwrap()..to.parse().unwrap())
+    {
         println!("seed {seed}");
         let random = &mut Rng::with_seed(seed);
         let (history, mut expected) = (History::random(random), BTreeMap::new());
