@@ -7,7 +7,7 @@ use std::io::Write;
 
 use streams_dsl::inspect::ReadRecord;
 use streams_dsl::{BoxError, Headers, partition_for_key};
-use streams_metering::inspect::{CopiedRows, ExplainedUsage, LEDGER_STORE};
+use streams_metering::inspect::{CopiedRows, ExplainedUsage, LEDGER_STORE, split_id};
 use streams_metering::{ACCOUNTS_STORE, LINES_STORE, Line, LinePage, Statement, StatementKind, Time};
 
 use self::format::Format;
@@ -101,7 +101,7 @@ pub(crate) fn run(args: &Args, service: &Service<'_>, out: &mut dyn Write) -> Re
 
 /// Returns a statement and those that it corrects.
 fn find(service: &Service<'_>, id: &str) -> Result<(Statement, Vec<Statement>), BoxError> {
-    let (period, mut found) = (id.rsplit_once('/').map(|(period, _)| period), BTreeMap::new());
+    let (period, mut found) = (split_id(id).0, BTreeMap::new());
     let visit = |_, record: ReadRecord| {
         let is_own = record.key.is_none_or(|key| id.as_bytes().starts_with(&key));
         let statement = record
@@ -109,7 +109,7 @@ fn find(service: &Service<'_>, id: &str) -> Result<(Statement, Vec<Statement>), 
             .filter(|_| is_own)
             .map(|json| serde_json::from_slice::<Statement>(&json));
         if let Some(Ok(statement)) = statement
-            && statement.id.rsplit_once('/').map(|(period, _)| period) == period
+            && split_id(&statement.id).0 == period
         {
             found.insert(statement.id.clone(), statement);
         }
@@ -124,7 +124,11 @@ fn find(service: &Service<'_>, id: &str) -> Result<(Statement, Vec<Statement>), 
     };
     let number = |statement: &Statement| match statement.kind {
         StatementKind::Final => Some(0),
-        StatementKind::Correction => statement.id.rsplit('-').next()?.parse::<usize>().ok(),
+        StatementKind::Correction => split_id(&statement.id)
+            .1
+            .strip_prefix("correction-")?
+            .parse::<usize>()
+            .ok(),
         _ => None,
     };
     let count = number(&statement).unwrap_or(0);

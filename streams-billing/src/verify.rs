@@ -10,7 +10,7 @@ use std::time::UNIX_EPOCH;
 
 use streams_core::text::Printable;
 use streams_dsl::{BoxError, ProcessingOrder, partition_for_key};
-use streams_metering::inspect::{LEDGER_INPUT, LEDGER_STORE, migration};
+use streams_metering::inspect::{LEDGER_INPUT, LEDGER_STORE, migration, split_id};
 use streams_metering::{Statement, StatementKind, Time};
 
 use self::compare::{Doubts, Verdict};
@@ -46,10 +46,6 @@ impl Watermarks {
     fn highest(&self) -> Time {
         self.0.iter().copied().max().unwrap_or_default()
     }
-}
-
-fn period_of(id: &str) -> &str {
-    id.rsplit_once('/').map_or(id, |(period, _)| period)
 }
 
 /// Passes the final statements and corrections in a topic to `visit`, with the times at which they became due, which the
@@ -114,15 +110,15 @@ fn screen(service: &Service<'_>, replay: &Replay, watermarks: &Watermarks) -> Re
             }
             None => false,
         };
-        found.periods.insert(period_of(&statement.id).to_owned());
+        found.periods.insert(split_id(&statement.id).0.to_owned());
         found
             .suspects
-            .extend((!is_equal).then(|| period_of(&statement.id).to_owned()));
+            .extend((!is_equal).then(|| split_id(&statement.id).0.to_owned()));
     })?;
     for (id, (_, is_required, _)) in recomputed.into_iter().filter(|(_, (.., is_issued))| !is_issued) {
         if is_required {
-            found.periods.insert(period_of(&id).to_owned());
-            found.suspects.insert(period_of(&id).to_owned());
+            found.periods.insert(split_id(&id).0.to_owned());
+            found.suspects.insert(split_id(&id).0.to_owned());
         } else {
             found.later.insert(id);
         }
@@ -189,7 +185,7 @@ fn report(
         for (side, topic) in [&service.statements, &replay.topic].into_iter().enumerate() {
             scan(service, topic, |statement, _| {
                 let own = periods
-                    .get_mut(period_of(&statement.id))
+                    .get_mut(split_id(&statement.id).0)
                     .and_then(|sides| sides.get_mut(side));
                 if let Some(own) = own.filter(|own| !found.later.contains(&statement.id) && !own.contains(&statement)) {
                     own.push(statement);

@@ -21,6 +21,12 @@ pub const UNPRICED: &str = crate::problems::UNPRICED.name;
 /// The topic that the ledger reads, without the application's id.
 pub const LEDGER_INPUT: &str = "metering-by-customer-repartition";
 
+/// Splits a statement's id into its period's id and its name, such as `final`.
+#[must_use]
+pub fn split_id(id: &str) -> (&str, &str) {
+    id.rsplit_once('/').unwrap_or((id, ""))
+}
+
 /// Gets the record and the reason of each reject and conflict. After an abort, it gets them again.
 pub type RejectObserver = Box<dyn Fn(&Origin, &str) + Send + Sync>;
 

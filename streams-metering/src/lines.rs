@@ -77,16 +77,6 @@ pub(crate) fn difference(old: &[Line], new: &[Line]) -> Vec<Line> {
         changes.insert(key, line);
     }
     changes.retain(|_, line| !(line.quantity.is_zero() && line.amount.is_zero()));
-    // A line that a void has removed gets that void's offset from the line of another plan version.
-    let offsets = BTreeMap::from_iter(
-        new.iter()
-            .map(|line| ((line.kind, &line.meter, &line.group), &line.offsets)),
-    );
-    for ((kind, meter, group, ..), line) in &mut changes {
-        if let Some(offsets) = offsets.get(&(*kind, *meter, *group)) {
-            OffsetRange::merge(&mut line.offsets, offsets);
-        }
-    }
     changes.into_values().collect()
 }
 

@@ -1,5 +1,8 @@
 //! Plans: what a customer pays for a period.
 
+use std::borrow::Borrow;
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::error::{check_name, ensure};
@@ -51,12 +54,17 @@ pub struct Charge {
     pub adjust: Adjustments,
 }
 
+/// Returns whether a group has all values of a charge's `when`.
+pub(crate) fn is_selected<T: Ord + Borrow<str>>(group: &BTreeMap<T, T>, when: &Group) -> bool {
+    when.iter()
+        .all(|(name, value)| group.get(&**name).is_some_and(|own| own.borrow() == value))
+}
+
 impl Plan {
     /// Returns the charge that prices a group of a meter, with its index.
     pub(crate) fn charge(&self, meter: &str, group: &Group) -> Option<(usize, &Charge)> {
-        let matches = |charge: &Charge| charge.when.iter().all(|(name, value)| group.get(name) == Some(value));
         let mut charges = self.charges.iter().enumerate();
-        charges.find(|(_, charge)| charge.meter == meter && matches(charge))
+        charges.find(|(_, charge)| charge.meter == meter && is_selected(group, &charge.when))
     }
 
     /// Checks that the plan can price any usage of `meters`.

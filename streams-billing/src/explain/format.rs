@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use serde_json::json;
 use streams_core::text::Printable;
 use streams_metering::inspect::{ExplainedEvent, ExplainedUsage};
-use streams_metering::{Decimal, Line, LineKind, Statement};
+use streams_metering::{Decimal, Line, LineKind, Statement, Time};
 
 #[derive(Clone, Copy, Default, clap::ValueEnum)]
 pub(super) enum Format {
@@ -18,8 +18,8 @@ pub(super) enum Format {
     Csv,
 }
 
-/// Lines with their meter's kind and their events.
-type Section<'a> = (&'a [Line], &'a str, &'a [ExplainedEvent]);
+/// Lines with their meter's kind, their levels and their events.
+type Section<'a> = (&'a [Line], &'a str, &'a [(Time, Decimal)], &'a [ExplainedEvent]);
 
 fn group(line: &Line) -> String {
     Vec::from_iter(line.group.iter().map(|(name, value)| format!("{name}={value}"))).join(", ")
@@ -82,8 +82,14 @@ impl Format {
         fixed: &[&Line],
         usage: &[ExplainedUsage],
     ) -> io::Result<()> {
-        let fixed = fixed.iter().map(|line| (std::slice::from_ref(*line), "", &[][..]));
-        let sections = fixed.chain(usage.iter().map(|it| (&*it.lines, it.aggregation, &*it.events)));
+        let fixed = fixed
+            .iter()
+            .map(|line| (std::slice::from_ref(*line), "", &[][..], &[][..]));
+        let sections = fixed.chain(
+            usage
+                .iter()
+                .map(|it| (&*it.lines, it.aggregation, &*it.levels, &*it.events)),
+        );
         match self {
             Format::Table => table(out, statement, sections),
             Format::Jsonl => json_lines(out, statement, sections),
@@ -99,7 +105,7 @@ fn table<'a>(
 ) -> io::Result<()> {
     let (id, currency) = (Printable(&statement.id), Printable(&statement.currency));
     writeln!(out, "{id}\n{} to {}, in {currency}", statement.start, statement.end)?;
-    for (lines, aggregation, events) in sections {
+    for (lines, aggregation, levels, events) in sections {
         writeln!(out)?;
         for line in lines {
             let (plan, version) = (Printable(&line.plan), line.plan_version);
@@ -112,10 +118,12 @@ fn table<'a>(
         }
         match aggregation {
             "" => {}
-            "level" => writeln!(
-                out,
-                "  the time-weighted mean of a level, which has these changes in the period"
-            )?,
+            "level" => {
+                writeln!(out, "  time-weighted mean of a level with {} change(s)", events.len())?;
+                for (time, level) in levels {
+                    writeln!(out, "  the level was {level} before {time}")?;
+                }
+            }
             _ => writeln!(out, "  {aggregation} of {} event(s)", events.len())?,
         }
         let row = |event: &ExplainedEvent| {
@@ -152,7 +160,7 @@ fn json_lines<'a>(
 ) -> io::Result<()> {
     // JSON allows some characters inside strings that terminals interpret.
     let mut write = |value: serde_json::Value| writeln!(out, "{}", Printable(value.to_string()));
-    for (lines, aggregation, events) in sections {
+    for (lines, aggregation, levels, events) in sections {
         for line in lines {
             write(json!({
                 "record": "line", "statement": statement.id, "kind": line.kind, "meter": line.meter, "group": line.group,
@@ -160,11 +168,11 @@ fn json_lines<'a>(
                 "currency": statement.currency, "plan": line.plan, "plan_version": line.plan_version,
             }))?;
         }
-        for (line, event) in lines
-            .first()
-            .into_iter()
-            .flat_map(|line| events.iter().map(move |event| (line, event)))
-        {
+        let Some(line) = lines.first() else { continue };
+        for (time, level) in levels {
+            write(json!({"record": "level", "meter": line.meter, "group": line.group, "time": time, "value": level}))?;
+        }
+        for event in events {
             let (source, id) = event.id.clone().unzip();
             write(json!({
                 "record": if event.is_reversal { "reversal" } else { "event" }, "meter": line.meter, "group": line.group,
@@ -198,7 +206,7 @@ fn csv<'a>(out: &mut dyn Write, sections: impl Iterator<Item = Section<'a>>) -> 
         "amount",
         "calculation",
     ])?;
-    for (lines, aggregation, events) in sections {
+    for (lines, aggregation, levels, events) in sections {
         let Some(first) = lines.first() else { continue };
         let meter = cell(
             &Some(first.meter.clone())
@@ -222,6 +230,10 @@ fn csv<'a>(out: &mut dyn Write, sections: impl Iterator<Item = Section<'a>>) -> 
                 &amount,
                 &cell(&calculation(line)),
             ])?;
+        }
+        for (time, level) in levels {
+            let [time, level] = [time.to_string(), level.to_string()];
+            write(["level", &meter, &group, &time, "", "", &level, "", "", "", "", ""])?;
         }
         for event in events {
             let (source, id) = event

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_metering::inspect::Pipeline;
+use streams_metering::inspect::{Pipeline, split_id};
 use streams_metering::{Decimal, Line, LineKind, Statement, Time};
 
 /// Commands are lost, on which every period can depend.
@@ -114,10 +114,9 @@ fn is_consistent(statement: &Statement) -> bool {
 }
 
 fn differences(issued: &[Statement], recomputed: &[Statement]) -> Vec<String> {
-    let name = |statement: &Statement| statement.id.rsplit('/').next().unwrap_or_default().to_owned();
     let mut found = Vec::new();
     for statement in issued {
-        let (name, total) = (name(statement), &statement.total);
+        let (name, total) = (split_id(&statement.id).1, &statement.total);
         let Some(other) = recomputed.iter().find(|other| other.id == statement.id) else {
             found.push(format!(
                 "{name}: issued with a total of {total}, but the input gives no such statement"
@@ -140,7 +139,7 @@ fn differences(issued: &[Statement], recomputed: &[Statement]) -> Vec<String> {
         .iter()
         .filter(|it| issued.iter().all(|other| other.id != it.id))
     {
-        let (name, total) = (name(statement), &statement.total);
+        let (name, total) = (split_id(&statement.id).1, &statement.total);
         found.push(format!(
             "{name}: not issued, or no longer in the topic; the input gives a total of {total}"
         ));

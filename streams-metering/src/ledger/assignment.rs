@@ -1,18 +1,20 @@
 //! Which period a slice's readings belong to, and whether a charge prices them.
 
+use std::borrow::Borrow;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::rows::{Book, Table};
+use super::rows::Book;
 use super::slices::Slice;
-use super::window::{PeriodRow, Window, period_id, period_key};
+use super::window::period_id;
 use super::{Fallible, Output};
 use crate::meter::Reading;
 use crate::pipeline::wire::encode;
-use crate::rating::{Contract, Fact, FactKind};
-use crate::{Group, Statement, Time};
+use crate::plan::is_selected;
+use crate::rating::Contract;
+use crate::{Group, Time};
 
 /// The most sets of charges that a task remembers. Customers with the same plan share one.
 const MAX_KNOWN_CHARGES: usize = 1_000;
@@ -25,26 +27,15 @@ pub(super) struct Charges(Vec<(String, Group)>);
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Assignment(Vec<(String, Charges)>);
 
-/// The readings that a period takes: none that a period with precedence prices, and those that it prices itself. The last
-/// period has no charges here, because it takes all the rest.
-#[derive(Default, PartialEq, Serialize, Deserialize)]
-struct Share {
-    others: Charges,
-    own: Option<Charges>,
-}
-
-/// A period's shares of the usage, each from its time on. A withdrawn period has none.
-#[derive(Default, Serialize, Deserialize)]
-pub(super) struct Shares(Vec<(Time, Share)>);
-
 /// Charges by their checksum; `None` if they price all usage.
 #[derive(Default)]
 pub(super) struct KnownCharges(RefCell<BTreeMap<[u8; 4], Option<Charges>>>);
 
 impl Charges {
-    fn price<T: Ord + std::borrow::Borrow<str>>(&self, meter: &str, group: &BTreeMap<T, T>) -> bool {
-        let has = |(name, value): (&String, &String)| group.get(&**name).is_some_and(|own| own.borrow() == value);
-        self.0.iter().any(|(own, when)| own == meter && when.iter().all(has))
+    fn price<T: Ord + Borrow<str>>(&self, meter: &str, group: &BTreeMap<T, T>) -> bool {
+        self.0
+            .iter()
+            .any(|(own, when)| own == meter && is_selected(group, when))
     }
 
     /// Returns the charges that are in force at `time`.
@@ -82,50 +73,13 @@ impl Assignment {
     }
 }
 
-impl Shares {
-    /// Returns whether the period has billed a reading of `time`.
-    pub(super) fn contain(&self, time: Time, meter: &str, group: &Group) -> bool {
-        let share = self.0.iter().rfind(|(from, _)| *from <= time);
-        share.is_some_and(|(_, Share { others, own })| {
-            !others.price(meter, group) && own.as_ref().is_none_or(|own| own.price(meter, group))
-        })
-    }
-}
-
 impl Book<'_> {
-    /// Returns the shares of a period, unless it takes all usage of its time.
-    pub(super) fn shares(&self, contract: &Contract, row: &PeriodRow, window: &Window) -> Option<Shares> {
-        let slices = window.slices.iter().filter(|_| contract.subscriptions.len() > 1);
-        let (id, mut shares) = (row.id(""), Vec::new());
-        for slice in slices.filter(|slice| (row.start..row.end).contains(&slice.start())) {
-            let periods = Assignment::at(contract, "", slice.start()).0;
-            let at = periods.iter().position(|(other, _)| *other == id)?;
-            let (is_last, mut charges) = (at + 1 == periods.len(), periods.into_iter().map(|(_, it)| it));
-            let others = Charges(charges.by_ref().take(at).flat_map(|it| it.0).collect());
-            let own = charges.next().filter(|_| !is_last);
-            shares.push((slice.range.start, Share { others, own }));
-        }
-        shares.dedup_by(|(_, later), (_, earlier)| later == earlier);
-        let is_shared = shares.iter().any(|(_, share)| *share != Share::default());
-        is_shared.then_some(Shares(shares))
-    }
-
-    /// Keeps the shares under which the statement `name` of a period was issued, because later commands can change them.
-    pub(super) fn keep_shares(&mut self, row: &PeriodRow, name: &str, shares: Option<&Shares>) -> Fallible {
-        let key = || self.key(Table::Shares, &[&row.key(), name.as_bytes()]);
-        shares
-            .map(|it| (key(), it))
-            .map_or(Ok(()), |(key, it)| self.put(&key, it))
-    }
-
-    pub(super) fn shares_of(&mut self, statement: &Statement) -> Fallible<Option<Shares>> {
-        let period = period_key(statement.start, statement.subscription.as_deref().unwrap_or_default());
-        let name = statement.id.rsplit('/').next().unwrap_or_default();
-        self.get(&self.key(Table::Shares, &[&period, name.as_bytes()]))
-    }
-
-    /// Reports an encoded fact of the head's slice if no charge prices one of its readings.
-    pub(super) fn check_prices(&mut self, known: &KnownCharges, fact: &[u8]) -> Fallible {
+    /// Reports a new event of the head's slice if no charge prices one of its readings. Most plans need not read them.
+    pub(super) fn check_prices<T: Ord + Borrow<str>, N, R: AsRef<[Reading<T, N>]>>(
+        &mut self,
+        known: &KnownCharges,
+        readings: impl FnOnce() -> Fallible<R>,
+    ) -> Fallible {
         let Some(slice) = self.head.slice.as_ref().filter(|slice| slice.is_covered) else {
             return Ok(());
         };
@@ -139,9 +93,8 @@ impl Book<'_> {
             known.insert(checksum, is_partial.then_some(charges));
         }
         if let Some(Some(charges)) = known.get(&checksum) {
-            let fact: Fact<Reading<&str, &str>> = postcard::from_bytes(fact)?;
-            let is_priced = fact.readings.iter().all(|it| charges.price(it.meter, &it.group));
-            if fact.kind == FactKind::Added && !is_priced {
+            let is_priced = |it: &Reading<T, N>| charges.price(it.meter.borrow(), &it.group);
+            if !readings()?.as_ref().iter().all(is_priced) {
                 self.output.push(Output::Unpriced(1));
             }
         }

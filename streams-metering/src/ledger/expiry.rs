@@ -1,14 +1,12 @@
 //! Rejects usage that has waited for the whole horizon, and removes what is no longer kept.
 
-use std::collections::BTreeMap;
-
 use super::Fallible;
 use super::rows::{Book, Table};
 use super::slices::Slice;
 use super::window::period_key;
 use crate::meter::Aggregation;
 use crate::pipeline::counter;
-use crate::rating::{Contract, Fact, FactKind, Opening};
+use crate::rating::{Contract, FactKind, Opening, without_voided};
 use crate::{RejectReason, Time};
 
 /// A timer stops after it has handled this many rows or events, and continues a millisecond later.
@@ -30,16 +28,13 @@ impl Book<'_> {
 
     /// Rejects the events of a slice, and returns their number. Their changes of levels stay.
     fn reject_slice(&mut self, mut slice: Slice) -> Fallible<usize> {
-        let (mut kept, mut waiting) = (Vec::new(), BTreeMap::<_, Vec<Fact>>::new());
-        for fact in self.facts_by_time(&slice)? {
-            match fact.kind {
-                FactKind::Added => waiting.entry((fact.time, fact.key)).or_default().push(fact),
-                FactKind::Voided => drop(waiting.get_mut(&(fact.time, fact.key)).and_then(Vec::pop)),
-                FactKind::Unbilled | FactKind::Opening { .. } => kept.push(fact),
-            }
-        }
+        let (facts, mut kept) = (self.facts(&slice, 0)?, Vec::new());
         let events = std::mem::take(&mut slice.counts.billed);
-        for mut fact in waiting.into_values().flatten() {
+        for mut fact in without_voided(&facts).into_iter().cloned() {
+            if fact.kind != FactKind::Added {
+                kept.push(fact);
+                continue;
+            }
             let message = "no subscription covers the event's time; subscribe the customer and send it again with the \
                            current time (its changes of levels already count)";
             self.reject_fact(&fact, RejectReason::NoSubscription, message);
@@ -50,8 +45,7 @@ impl Book<'_> {
         }
         counter("released").increment(events);
         self.change_pending(-events.cast_signed())?;
-        (slice.counts.rejected, slice.has_rejected) = (slice.counts.rejected + events, true);
-        kept.sort_by_key(|fact| fact.time);
+        (slice.counts.rejected, slice.rejected_at) = (slice.counts.rejected + events, Some(self.head.statements));
         self.repack(&slice, &kept, |_| (slice.range.clone(), false))?;
         Ok(usize::try_from(events)?)
     }
@@ -93,7 +87,7 @@ impl Book<'_> {
             if row.start >= kept_from || straddling.contains(&key) {
                 ends.push(row.end);
             } else {
-                for table in [Table::Periods, Table::Issued, Table::Shares, Table::Late] {
+                for table in [Table::Periods, Table::Issued, Table::Extents] {
                     self.delete_all(table, &key)?;
                 }
             }
@@ -123,7 +117,6 @@ impl Book<'_> {
         } else {
             next.map(later)
         };
-        progress.history_at = self.expire_history()?;
         self.put_progress(progress)
     }
 

@@ -1,19 +1,19 @@
 //! Finds the events that a statement's lines have counted.
 //!
-//! A line's offsets tell which of today's facts were known when it was issued, and its statement's [`Shares`] which of those
-//! another subscription took. The line of a correction is the difference to the statements before it.
+//! An account numbers its statements, and each fact has the number of those before it. A statement also records the [`Extent`]
+//! of each line, because later commands can change it. The line of a correction is the difference to the statements before it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 
 use super::Fallible;
-use super::assignment::Shares;
 use super::rows::{Book, Table};
-use super::window::period_key;
+use super::slices::Slice;
+use super::window::{PeriodRow, period_key};
+use crate::inspect::split_id;
 use crate::meter::Aggregation;
-use crate::pipeline::wire::EventKey;
-use crate::rating::{Fact, FactKind, Tally};
-use crate::{Decimal, Group, Line, OffsetRange, PeriodState, Statement, StatementKind, Time};
+use crate::pipeline::wire::{EventKey, digest};
+use crate::rating::{Extent, Extents, Fact, FactKind, without_voided};
+use crate::{Decimal, Group, Line, Statement, StatementKind, Time};
 
 const EXPIRED: &str = "the period's events have expired from the ledger; run `streams reprocess --as ID --until TIME` with a \
                        time just after the statement, and repeat this command with --application-id ID";
@@ -25,6 +25,8 @@ pub struct ExplainedUsage {
     pub lines: Vec<Line>,
     /// The meter's kind, such as `sum`.
     pub aggregation: &'static str,
+    /// For a level, its value at the start of each stretch of time that the lines measure.
+    pub levels: Vec<(Time, Decimal)>,
     /// By time.
     pub events: Vec<ExplainedEvent>,
     /// Whether the events give the quantity of the lines.
@@ -49,88 +51,46 @@ pub struct ExplainedEvent {
     pub(crate) key: EventKey,
 }
 
-/// The number of corrections that a period had when a late record arrived, by that record's [`position`].
-type Late = BTreeMap<Vec<u8>, u32>;
+type Key = (String, Group);
 
-fn position(fact: &Fact) -> Vec<u8> {
-    [&fact.partition.to_be_bytes()[..], &fact.offset.to_be_bytes()].concat()
+/// What a period's statements up to one of them have billed for a meter and group.
+#[derive(Default)]
+struct Billed<'f> {
+    extent: Extent,
+    events: Vec<&'f Fact>,
 }
 
-/// What the statements up to one of them have billed for a meter and group.
-#[derive(Clone, Default)]
-struct Issued<'s> {
-    quantity: Decimal,
-    offsets: Vec<OffsetRange>,
-    times: Range<Time>,
-    shares: Option<&'s Shares>,
-    corrections: u32,
-    /// The plans that have had a line. With several, each has its own part of the period.
-    plans: BTreeSet<(String, u32)>,
+fn line_digest((meter, group): &Key) -> [u8; 12] {
+    let group = group.iter().flat_map(|(name, value)| [name.as_str(), value]);
+    digest([meter.as_str()].into_iter().chain(group))
 }
 
-impl<'s> Issued<'s> {
-    fn add(&mut self, statement: &Statement, shares: Option<&'s Shares>, lines: &[&Line]) {
-        for line in lines {
-            self.quantity += &line.quantity;
-            self.plans.insert((line.plan.clone(), line.plan_version));
-            OffsetRange::merge(&mut self.offsets, &line.offsets);
-            (self.times, self.shares) = (statement.start..statement.end, shares);
-            self.corrections = statement
-                .id
-                .rsplit('-')
-                .next()
-                .and_then(|it| it.parse().ok())
-                .unwrap_or(0);
-        }
+fn by_key(lines: &[Line]) -> BTreeMap<Key, Vec<&Line>> {
+    let mut found = BTreeMap::<_, Vec<_>>::new();
+    for line in lines.iter().filter(|line| !line.meter.is_empty()) {
+        found
+            .entry((line.meter.clone(), line.group.clone()))
+            .or_default()
+            .push(line);
     }
-
-    /// Returns the events among facts with one reading each, and whether they give the quantity.
-    fn events<'f>(&self, facts: &'f [Fact], late: &Late, aggregation: Aggregation) -> (Vec<&'f Fact>, bool) {
-        let mut events = BTreeMap::<_, Vec<&Fact>>::new();
-        for fact in facts.iter().filter(|fact| self.times.contains(&fact.time)) {
-            let is_known = |it: &OffsetRange| it.partition == fact.partition && fact.offset <= it.last;
-            let is_taken = |shares: &Shares| {
-                fact.readings
-                    .iter()
-                    .all(|it| shares.contain(fact.time, &it.meter, &it.group))
-            };
-            let is_later = late.get(&position(fact)).is_some_and(|it| *it >= self.corrections);
-            if self.offsets.iter().any(is_known) && !is_later && self.shares.is_none_or(is_taken) {
-                let equal = events.entry((fact.time, fact.key)).or_default();
-                match fact.kind {
-                    FactKind::Voided => drop(equal.pop()),
-                    _ => equal.push(fact),
-                }
-            }
-        }
-        let events = Vec::from_iter(events.into_values().flatten());
-        let is_comparable = match aggregation {
-            Aggregation::Count | Aggregation::Sum => true,
-            Aggregation::Level => false,
-            _ => self.plans.len() < 2,
-        };
-        let mut tallies = Tally::all(events.iter().copied(), |_| None).into_values();
-        let quantity = tallies.next().map(|it| it.quantity(aggregation)).unwrap_or_default();
-        match !is_comparable || quantity == self.quantity {
-            true => (events, true),
-            // A line whose last event was voided keeps its earlier offsets.
-            false if self.quantity.is_zero() => (Vec::new(), true),
-            false => (events, false),
-        }
-    }
+    found
 }
 
 impl Book<'_> {
-    /// Notes which statements precede a late fact. Events of one time overtake each other in the repartition, so offsets cannot
-    /// tell that where each event has its own correction.
-    pub(super) fn note_late(&mut self, fact: &Fact) -> Fallible {
-        if self.can_wait {
-            return Ok(());
-        }
-        let first = self.contract()?.first_start(fact.time);
-        for row in self.period_rows(first)? {
-            if row.state == PeriodState::Final && (row.start..row.end).contains(&fact.time) {
-                self.put(&self.key(Table::Late, &[&row.key(), &position(fact)]), &row.corrections)?;
+    fn statement_key(&self, period: &[u8], name: &str) -> Vec<u8> {
+        self.key(Table::Extents, &[period, name.as_bytes(), &[0]])
+    }
+
+    /// Numbers the statement `name` of a period, and records what its lines measure.
+    pub(super) fn keep_extents(&mut self, row: &PeriodRow, name: &str, lines: &[Line], extents: &Extents) -> Fallible {
+        self.head.statements += 1;
+        let (key, number) = (self.statement_key(&row.key(), name), self.head.statements);
+        self.put(&key, &number)?;
+        let (whole, nothing) = (Extent::whole(row.start..row.end), Extent::default());
+        for line in by_key(lines).keys() {
+            let extent = extents.get(line).unwrap_or(&nothing);
+            if *extent != whole {
+                self.put(&[&key, &line_digest(line)[..]].concat(), extent)?;
             }
         }
         Ok(())
@@ -143,35 +103,68 @@ impl Book<'_> {
         earlier: &[Statement],
         is_wanted: &dyn Fn(&Line) -> bool,
     ) -> Fallible<Vec<ExplainedUsage>> {
-        let contract = self.contract()?;
-        if statement.start < contract.migrated_until {
+        if statement.start < self.contract()?.migrated_until {
             return Err(super::query::ONLY_TOTALS.into());
         }
-        if statement.start < contract.first_start(self.progress()?.kept_from) {
-            return Err(EXPIRED.into());
-        }
-        let wanted = statement
-            .lines
-            .iter()
-            .filter(|line| !line.meter.is_empty() && is_wanted(line));
-        let mut candidates: BTreeMap<(String, Group), Vec<Fact>> = wanted
-            .map(|line| ((line.meter.clone(), line.group.clone()), Vec::new()))
-            .collect();
+        let mut wanted = by_key(&statement.lines);
+        wanted.retain(|_, lines| lines.iter().any(|line| is_wanted(line)));
         let end = earlier.iter().map(|it| it.end).fold(statement.end, Time::max);
-        // The events of a cancelled period wait for a subscription, and are removed if none comes.
-        let mut has_removed = false;
-        for slice in self.slices_from(statement.start)? {
-            if slice.range.start >= end {
-                break;
+        let mut slices = self.slices_from(statement.start)?;
+        slices.retain(|slice| slice.range.start < end);
+        let readings = self.readings(&slices, wanted.keys())?;
+        let earlier = Vec::from_iter(earlier.iter().map(|it| (it, by_key(&it.lines))));
+
+        let mut explained = Vec::new();
+        for ((key, lines), facts) in wanted.into_iter().zip(readings.values()) {
+            let meter = self.settings.meters.iter().find(|meter| meter.name() == key.0);
+            let aggregation = meter
+                .ok_or_else(|| format!("this program has no meter {:?}", key.0))?
+                .aggregation();
+            let (mut before, mut after, mut is_consistent) = (Billed::default(), Billed::default(), true);
+            // A preview changes only prices.
+            if statement.kind != StatementKind::Preview {
+                let earlier = Vec::from_iter(earlier.iter().filter_map(|(it, lines)| Some((*it, lines.get(&key)?))));
+                if let Some((last, _)) = earlier.last() {
+                    before = self.billed(last, &key, (&slices, facts))?;
+                }
+                after = self.billed(statement, &key, (&slices, facts))?;
+                let old: Decimal = earlier
+                    .iter()
+                    .flat_map(|(_, lines)| *lines)
+                    .map(|it| &it.quantity)
+                    .sum();
+                let new = &old + &lines.iter().map(|it| &it.quantity).sum();
+                is_consistent = [&before, &after].map(|it| it.extent.quantity(&it.events, aggregation)) == [old, new];
             }
-            has_removed |= slice.has_rejected;
+            let reversed = difference(&before.events, &after.events).map(|fact| event(fact, true));
+            let added = difference(&after.events, &before.events).map(|fact| event(fact, false));
+            let mut events = Vec::from_iter(reversed.chain(added));
+            events.sort_by_key(|event| event.time);
+            explained.push(ExplainedUsage {
+                lines: lines.into_iter().cloned().collect(),
+                aggregation: aggregation.name(),
+                levels: after.extent.levels(),
+                events,
+                is_consistent,
+            });
+        }
+        Ok(explained)
+    }
+
+    /// Returns the facts of each meter and group, with only that reading.
+    fn readings<'k>(
+        &mut self,
+        slices: &[Slice],
+        keys: impl Iterator<Item = &'k Key>,
+    ) -> Fallible<BTreeMap<Key, Vec<Fact>>> {
+        let mut found = BTreeMap::from_iter(keys.map(|key| (key.clone(), Vec::new())));
+        for slice in slices {
             // In a copy, the account's row can be older than the pages, and still have some of their facts.
             let mut seen = BTreeSet::new();
             let is_new = |it: &Fact| seen.insert((it.partition, it.offset, it.kind == FactKind::Voided));
-            let facts = self.facts(&slice, 0)?.into_iter();
-            for mut fact in facts.filter(|it| it.kind != FactKind::Unbilled).filter(is_new) {
+            for mut fact in self.facts(slice, 0)?.into_iter().filter(is_new) {
                 for reading in std::mem::take(&mut fact.readings) {
-                    if let Some(facts) = candidates.get_mut(&(reading.meter.clone(), reading.group.clone())) {
+                    if let Some(facts) = found.get_mut(&(reading.meter.clone(), reading.group.clone())) {
                         let readings = vec![reading];
                         facts.push(Fact {
                             readings,
@@ -181,50 +174,40 @@ impl Book<'_> {
                 }
             }
         }
-        let mut by_line = Vec::new();
-        for statement in earlier.iter().chain([statement]) {
-            let mut lines = BTreeMap::<_, Vec<&Line>>::new();
-            for line in &statement.lines {
-                lines.entry((&line.meter, &line.group)).or_default().push(line);
-            }
-            by_line.push((statement, self.shares_of(statement)?, lines));
-        }
+        Ok(found)
+    }
+
+    /// Returns which facts of a meter and group counted when a statement was issued.
+    fn billed<'f>(
+        &mut self,
+        statement: &Statement,
+        line: &Key,
+        (slices, facts): (&[Slice], &'f [Fact]),
+    ) -> Fallible<Billed<'f>> {
         let period = period_key(statement.start, statement.subscription.as_deref().unwrap_or_default());
-        let (mut explained, mut late) = (Vec::new(), Late::new());
-        for (mut key, corrections) in self.all(Table::Late, &period)? {
-            late.insert(key.split_off(period.len()), postcard::from_bytes(&corrections)?);
-        }
-        for ((meter, group), facts) in &candidates {
-            let known = self.settings.meters.iter().find(|known| known.name() == meter);
-            let aggregation = known
-                .ok_or_else(|| format!("this program has no meter {meter:?}"))?
-                .aggregation();
-            let (mut before, mut after, mut own) = (Issued::default(), Issued::default(), Vec::new());
-            for (statement, shares, lines) in &by_line {
-                own = lines.get(&(meter, group)).cloned().unwrap_or_default();
-                before = after.clone();
-                after.add(statement, shares.as_ref(), &own);
-            }
-            let (mut events, mut is_consistent) = (Vec::new(), true);
-            // A preview changes only prices.
-            if statement.kind != StatementKind::Preview {
-                let [(old, old_fits), (new, new_fits)] = [before, after].map(|it| it.events(facts, &late, aggregation));
-                events.extend(difference(&old, &new).map(|fact| event(fact, true)));
-                events.extend(difference(&new, &old).map(|fact| event(fact, false)));
-                is_consistent = old_fits && new_fits;
-            }
-            if has_removed && !is_consistent {
-                return Err(EXPIRED.into());
-            }
-            events.sort_by_key(|event| event.time);
-            explained.push(ExplainedUsage {
-                lines: own.into_iter().cloned().collect(),
-                aggregation: aggregation.name(),
-                events,
-                is_consistent,
+        let key = self.statement_key(&period, split_id(&statement.id).1);
+        let Some(number) = self.get::<u32>(&key)? else {
+            return Err(match statement.start < self.progress()?.kept_from {
+                true => EXPIRED.into(),
+                false => format!(
+                    "this application has not issued {:?}; check --application-id",
+                    statement.id
+                )
+                .into(),
             });
+        };
+        let extent = self.get(&[&key, &line_digest(line)[..]].concat())?;
+        let extent = extent.unwrap_or_else(|| Extent::whole(statement.start..statement.end));
+        // The events of a cancelled period wait for a subscription, and are removed if none comes.
+        let is_emptied = |slice: &Slice| slice.range.start < statement.end && slice.rejected_at >= Some(number);
+        if !extent.is_empty() && slices.iter().any(is_emptied) {
+            return Err(EXPIRED.into());
         }
-        Ok(explained)
+        let known = facts
+            .iter()
+            .filter(|it| it.statements < number && extent.contains(it.time));
+        let events = without_voided(known);
+        Ok(Billed { extent, events })
     }
 }
 

@@ -3,11 +3,11 @@
 use serde::{Deserialize, Serialize};
 use streams_dsl::Direction;
 
-use super::Fallible;
 use super::rows::{Book, Table, time_key};
 use super::window::PeriodRow;
+use super::{Fallible, Output};
 use crate::schedule::DAY_MS;
-use crate::{Origin, RejectReason, Statement, Time};
+use crate::{Origin, Reject, RejectReason, Statement, Time};
 
 /// Statements are kept this long after the end of their period, and at least as long as the period.
 const STATEMENTS_MS: i64 = 400 * DAY_MS;
@@ -27,6 +27,17 @@ pub struct RecentReject {
     pub message: String,
     /// Where the record is; `None` for a conflict.
     pub origin: Option<Origin>,
+}
+
+impl RecentReject {
+    fn new(time: Time, message: &str, reject: Option<&Reject>) -> Self {
+        RecentReject {
+            time,
+            reason: reject.map(|reject| reject.reason),
+            message: message.chars().take(MAX_MESSAGE_CHARS).collect(),
+            origin: reject.map(|reject| reject.origin.clone()),
+        }
+    }
 }
 
 impl Book<'_> {
@@ -52,29 +63,26 @@ impl Book<'_> {
         Ok((statements, next))
     }
 
-    pub(super) fn keep_reject(&mut self, reject: Option<(RejectReason, &Origin)>, message: &str) -> Fallible {
-        let mut rejects = self.rejects()?;
-        rejects.truncate(MAX_REJECTS - 1);
-        let reject = RecentReject {
-            time: self.now(),
-            reason: reject.map(|(reason, _)| reason),
-            message: message.chars().take(MAX_MESSAGE_CHARS).collect(),
-            origin: reject.map(|(_, origin)| origin.clone()),
-        };
-        rejects.insert(0, reject);
-        self.put(&self.key(Table::Rejects, &[]), &rejects)
+    pub(super) fn keep_conflict(&mut self, message: &str) -> Fallible {
+        self.add_rejects(vec![RecentReject::new(self.now(), message, None)])
     }
 
     /// Keeps the last rejects of the current change.
     pub(super) fn keep_rejects(&mut self) -> Fallible {
         let rejects = self.output.iter().rev().filter_map(|output| match output {
-            super::Output::Reject(reject) => Some(reject.clone()),
+            Output::Reject(reject) => Some(RecentReject::new(self.now(), &reject.message, Some(reject))),
             _ => None,
         });
-        for reject in Vec::from_iter(rejects.take(MAX_REJECTS)).iter().rev() {
-            self.keep_reject(Some((reject.reason, &reject.origin)), &reject.message)?;
+        self.add_rejects(rejects.take(MAX_REJECTS).collect())
+    }
+
+    fn add_rejects(&mut self, mut newest: Vec<RecentReject>) -> Fallible {
+        if newest.is_empty() {
+            return Ok(());
         }
-        Ok(())
+        newest.extend(self.rejects()?);
+        newest.truncate(MAX_REJECTS);
+        self.put(&self.key(Table::Rejects, &[]), &newest)
     }
 
     /// Returns the last rejects, newest first.
@@ -82,8 +90,8 @@ impl Book<'_> {
         Ok(self.get(&self.key(Table::Rejects, &[]))?.unwrap_or_default())
     }
 
-    /// Removes old statements and rejects, and returns when the next of them expires.
-    pub(super) fn expire_history(&mut self) -> Fallible<Option<Time>> {
+    /// Removes old statements and rejects, and notes when the next of them expires.
+    pub(super) fn expire_history(&mut self) -> Fallible {
         let (now, settings) = (self.now(), self.settings);
         let (mut expired, mut next) = (Vec::new(), None);
         self.scan(Table::Statements, (&[], &[]), Direction::Forward, |key, _| {
@@ -99,6 +107,8 @@ impl Book<'_> {
         if rejects.is_some_and(|expiry| expiry <= now) {
             self.rows.put(&self.key(Table::Rejects, &[]), None)?;
         }
-        Ok(next.into_iter().chain(rejects.filter(|expiry| *expiry > now)).min())
+        let mut progress = self.progress()?;
+        progress.history_at = next.into_iter().chain(rejects.filter(|expiry| *expiry > now)).min();
+        self.put_progress(progress)
     }
 }

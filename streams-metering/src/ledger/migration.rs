@@ -176,6 +176,7 @@ fn opening(time: Time, line: &LineKey, value: Decimal, member: &str, events: i64
         nanos: 0,
         partition: 0,
         offset: 0,
+        statements: 0,
         readings: vec![Reading {
             meter: line.meter.clone(),
             group: line.group.clone(),

@@ -45,7 +45,8 @@ pub use self::series::{Series, SeriesPosition, SeriesQuery, SeriesRow};
 use self::settle::Emit;
 pub use self::tallies::Memo;
 use self::unbilled::{PENDING_PREFIX, Pending};
-use crate::pipeline::wire::{Entry, Usage, encode};
+use crate::meter::Reading;
+use crate::pipeline::wire::{Entry, Usage};
 use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};
 use crate::rating::{Fact, FactKind};
 use crate::{Account, Alert, CountedUsage, LinePage, Meter, Period, Reject, RejectReason, Statement, Time, problems};
@@ -177,7 +178,8 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 let stores = self.stores()?;
                 stores.billed.increment(billed);
                 if billed > 0 {
-                    book.check_prices(&stores.charges, &fact.bytes)?;
+                    let decoded = || postcard::from_bytes::<Fact<Reading<&str, &str>>>(&fact.bytes);
+                    book.check_prices(&stores.charges, || Ok(decoded()?.readings))?;
                 }
                 Ok(())
             }),
@@ -201,7 +203,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 book.count(*time, |counts| &mut counts.rejected)
             }),
             Entry::Conflict(time) => self.update(cx, customer, now, |book| {
-                book.keep_reject(None, &format!("an event of {time}: {CONFLICT}"))?;
+                book.keep_conflict(&format!("an event of {time}: {CONFLICT}"))?;
                 book.count(*time, |counts| &mut counts.rejected)
             }),
             Entry::Duplicate(time) => self.update(cx, customer, now, |book| {
@@ -229,10 +231,9 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 .transpose()?;
             is_due(progress.pending_at).then(|| book.reject_pending()).transpose()?;
             is_due(progress.expires_at).then(|| book.expire()).transpose()?;
-            if is_due(book.progress()?.history_at) {
-                let (history_at, progress) = (book.expire_history()?, book.progress()?);
-                book.put_progress(rows::Progress { history_at, ..progress })?;
-            }
+            (is_due(progress.expires_at) || is_due(progress.history_at))
+                .then(|| book.expire_history())
+                .transpose()?;
             Ok(())
         })
     }
@@ -259,8 +260,8 @@ impl Ledger {
         self.update(cx, customer, now, |book| {
             let billed = book.book(facts)?;
             stores.billed.increment(billed);
-            let added = facts.last().filter(|_| billed > 0);
-            added.map_or(Ok(()), |fact| book.check_prices(&stores.charges, &encode(fact)?))
+            let added = facts.last().filter(|fact| billed > 0 && fact.kind == FactKind::Added);
+            added.map_or(Ok(()), |fact| book.check_prices(&stores.charges, || Ok(&fact.readings)))
         })
     }
 

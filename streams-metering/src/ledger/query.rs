@@ -1,6 +1,6 @@
 //! Reads one account, from a task's committed state or from a copy of its rows.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use streams_dsl::queries::TaskRows;
 use streams_dsl::{Direction, Serde};
@@ -15,7 +15,7 @@ use super::series::{Series, SeriesQuery};
 use super::tallies::Memo;
 use super::window::{PeriodRow, Window, period_key};
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
-use crate::rating::{Balance, Contract, FactKind};
+use crate::rating::{Balance, Contract, FactKind, without_voided};
 use crate::{Account, Counts, Credits, Line, Origin, PeriodState, Statement, Time};
 
 pub(super) const ONLY_TOTALS: &str = "an earlier release has stored only the totals of this usage, and not its events";
@@ -205,14 +205,11 @@ impl Book<'_> {
             if slice.outcomes().pending == 0 || pending.len() >= most_pending {
                 continue;
             }
-            let mut waiting = BTreeMap::new();
-            for fact in self.facts(slice, 0)? {
-                match fact.kind {
-                    FactKind::Added => drop(waiting.insert(fact.key, (fact.partition, fact.offset))),
-                    _ => drop(waiting.remove(&fact.key)),
-                }
-            }
-            pending.extend(std::collections::BTreeSet::from_iter(waiting.into_values()));
+            let facts = self.facts(slice, 0)?;
+            let waiting = without_voided(&facts)
+                .into_iter()
+                .filter(|it| it.kind == FactKind::Added);
+            pending.extend(BTreeSet::from_iter(waiting.map(|it| (it.partition, it.offset))));
         }
         let deferred = self.all(Table::Deferred, &[])?.into_iter();
         let deferred = deferred.map(|(_, row)| postcard::from_bytes::<Deferred>(&row).map(|(_, origin, _)| origin));

@@ -34,14 +34,13 @@ pub(super) enum Table {
     Statements = b'h',
     /// The lines of a final statement with its corrections, by period and page, as JSON.
     Issued = b'i',
-    /// The number of a period's corrections when a late event was corrected at once, by period, partition and offset.
-    Late = b'k',
     /// The value of each level after all changes, by the digest of its line.
     Levels = b'l',
     /// The periods under which each slice was emitted as counted usage.
     Counted = b'n',
-    /// The usage that a statement has taken while its period overlapped another, by period and the statement's name.
-    Shares = b'o',
+    /// The number of each statement in the account, by period, its name and a zero byte. The extents of its lines follow by
+    /// their digests, unless they are the whole period.
+    Extents = b'o',
     /// What has been emitted for each period. A large row continues under its key and a number.
     Periods = b'p',
     /// Commands that wait for the time at which they were written, for their next step, or for another command.
@@ -64,6 +63,8 @@ pub(crate) struct Head {
     pub(super) slice: Option<Slice>,
     /// The number of slices that were ever created.
     pub(super) slices: u32,
+    /// The number of its drafts, final statements and corrections.
+    pub(super) statements: u32,
     /// The end of the last period with a final statement.
     pub(super) final_until: Time,
     /// The earliest change that waits for its correction.

@@ -1,7 +1,6 @@
 //! Aggregates a customer's facts by hour or day.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
@@ -99,10 +98,7 @@ impl Book<'_> {
                     if !is_wanted || last.as_ref().is_some_and(|last| key <= *last) {
                         continue;
                     }
-                    match sums.entry(key) {
-                        Entry::Occupied(mut sum) => drop(sum.get_mut().merge(tally, aggregation)),
-                        Entry::Vacant(empty) => drop(empty.insert(tally)),
-                    }
+                    tally.add_to(aggregation, sums.entry(key));
                 }
             }
         }

@@ -31,8 +31,8 @@ pub(super) struct Slice {
     pub(super) charges: [u8; 4],
     /// It has totals of format 1, which cannot be split.
     pub(super) is_migrated: bool,
-    /// Some of its events were rejected after they had waited for a subscription.
-    pub(super) has_rejected: bool,
+    /// The account's number of statements when it last rejected events that had waited for a subscription.
+    pub(super) rejected_at: Option<u32>,
     /// The times of its facts.
     pub(super) times: Range<Time>,
     /// Outside periods, when its last event arrived or its period was cancelled.
@@ -286,7 +286,10 @@ impl Book<'_> {
     }
 
     fn append(&mut self, slice: &mut Slice, (kind, time): (&FactKind, Time), bytes: &[u8]) -> Fallible {
-        slice.tail.reserve_exact(bytes.len());
+        let mut buffer = [0; 5];
+        let statements = postcard::to_slice(&self.head.statements, &mut buffer)?;
+        slice.tail.reserve_exact(statements.len() + bytes.len());
+        slice.tail.extend_from_slice(statements);
         slice.tail.extend_from_slice(bytes);
         slice.note(kind, time);
         match slice.tail.len() {
@@ -308,7 +311,7 @@ impl Book<'_> {
     fn append_all(&mut self, slice: &mut Slice, facts: &[Fact]) -> Fallible {
         let mut page = Vec::new();
         for (number, fact) in (1..).zip(facts) {
-            page = postcard::to_extend(fact, page)?;
+            page = postcard::to_extend(&(fact.statements, fact), page)?;
             slice.note(&fact.kind, fact.time);
             if page.len() >= MAX_PAGE_BYTES || number == facts.len() {
                 self.add_page(slice, std::mem::take(&mut page))?;
@@ -328,8 +331,8 @@ impl Book<'_> {
         let (id, mut facts) = (slice.id.to_be_bytes(), Vec::new());
         let mut decode = |_: &[u8], mut page: &[u8]| {
             while !page.is_empty() {
-                let (fact, rest) = postcard::take_from_bytes(page)?;
-                facts.push(fact);
+                let ((statements, fact), rest) = postcard::take_from_bytes(page)?;
+                facts.push(Fact { statements, ..fact });
                 page = rest;
             }
             Ok(true)
@@ -365,7 +368,7 @@ impl Book<'_> {
                 range.start.max(old.range.start)..range.end.min(old.range.end),
                 is_covered,
             );
-            (slice.has_rejected, slice.waits_since, slice.charges) = (old.has_rejected, old.waits_since, old.charges);
+            (slice.rejected_at, slice.waits_since, slice.charges) = (old.rejected_at, old.waits_since, old.charges);
             if assignment.is_some() {
                 self.put_assignment(&slice, assignment.as_ref())?;
             }

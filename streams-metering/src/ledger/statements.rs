@@ -1,12 +1,11 @@
 //! Issues statements. A correction is the rating of today's facts minus what was issued.
 
-use super::assignment::Shares;
 use super::rows::{Book, Table};
 use super::window::{PeriodRow, Window};
 use super::{Fallible, Output};
 use crate::account::{Detail, LineTotal};
 use crate::pipeline::wire::digest;
-use crate::rating::{Contract, Rated};
+use crate::rating::{Contract, Extents, Rated};
 use crate::{Decimal, Drawn, Group, Line, LinePage, Period, PeriodState, Statement, StatementKind, lines};
 
 const MAX_DRAWS: usize = 250;
@@ -29,10 +28,9 @@ impl Book<'_> {
         }
         (row.end, row.rounding) = (period.range.end, period.plan.rounding);
         row.currency.clone_from(&period.plan.currency);
-        let shares = self.shares(contract, row, window);
         if row.state == PeriodState::Open {
             row.state = PeriodState::Draft;
-            self.keep_shares(row, "draft", shares.as_ref())?;
+            self.keep_extents(row, "draft", &period.lines, &period.extents)?;
             self.emit(
                 row,
                 (StatementKind::Draft, "draft"),
@@ -45,7 +43,7 @@ impl Book<'_> {
         }
         if row.state == PeriodState::Draft {
             row.state = PeriodState::Final;
-            self.keep_shares(row, "final", shares.as_ref())?;
+            self.keep_extents(row, "final", &period.lines, &period.extents)?;
             self.emit(
                 row,
                 (StatementKind::Final, "final"),
@@ -55,7 +53,7 @@ impl Book<'_> {
             self.put_issued(row, &[], &period.lines)?;
             note_draws(contract, row, &period.drawn);
         } else {
-            self.correct(contract, row, (&period.lines, &period.drawn), shares.as_ref())?;
+            self.correct(contract, row, (&period.lines, &period.drawn), &period.extents)?;
         }
         self.head.final_until = self.head.final_until.max(row.end);
 
@@ -80,7 +78,7 @@ impl Book<'_> {
     }
 
     fn take_back(&mut self, contract: &mut Contract, row: &mut PeriodRow) -> Fallible {
-        self.correct(contract, row, (&[], &Drawn::default()), Some(&Shares::default()))
+        self.correct(contract, row, (&[], &Drawn::default()), &Extents::new())
     }
 
     fn correct(
@@ -88,7 +86,7 @@ impl Book<'_> {
         contract: &mut Contract,
         row: &mut PeriodRow,
         (lines, drawn): (&[Line], &Drawn),
-        shares: Option<&Shares>,
+        extents: &Extents,
     ) -> Fallible {
         let pages = self.all(Table::Issued, &row.key())?;
         let mut issued = Vec::new();
@@ -102,7 +100,7 @@ impl Book<'_> {
         if !changes.is_empty() || !credits.is_zero() {
             row.corrections += 1;
             let name = format!("correction-{}", row.corrections);
-            self.keep_shares(row, &name, shares)?;
+            self.keep_extents(row, &name, &changes, extents)?;
             self.emit(row, (StatementKind::Correction, &name), &changes, &credits)?;
             self.put_issued(row, &pages, lines)?;
         }

@@ -24,10 +24,7 @@ pub struct Memo {
 /// Adds the tallies of later facts, none of which voids an extreme.
 fn merge(tallies: &mut Tallies, later: Tallies) {
     for (line, tally) in later {
-        match tallies.get_mut(&line) {
-            Some(known) => drop(known.merge(tally, line.aggregation)),
-            None => drop(tallies.insert(line, tally)),
-        }
+        tally.add_to(line.aggregation, tallies.entry(line));
     }
 }
 

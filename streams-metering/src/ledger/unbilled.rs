@@ -1,7 +1,6 @@
 //! Measures the usage that waits for a subscription, and the statements that are overdue.
 
 use std::cell::Cell;
-use std::rc::Rc;
 
 use streams_dsl::prelude::*;
 use streams_dsl::{TaskContext, TimerStore};
@@ -19,8 +18,8 @@ const OVERDUE_MS: i64 = 10 * 60_000;
 const MAX_EXAMINED: usize = 100;
 
 /// The number of a task's pending events. It is read from the stores once, and then follows the changes.
-#[derive(Clone, Default)]
-pub(super) struct Pending(Rc<Cell<Option<i64>>>);
+#[derive(Default)]
+pub(super) struct Pending(Cell<Option<i64>>);
 
 impl Pending {
     pub(super) fn add(&self, events: i64) {

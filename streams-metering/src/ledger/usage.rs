@@ -29,7 +29,7 @@ impl Book<'_> {
             match self.slice_at(fact.time)? {
                 Some(slice) if is_added && slice.is_covered => billed += 1,
                 Some(_) if is_added => counter("held").increment(1),
-                Some(slice) if !(slice.has_rejected && is_beyond_horizon) => {
+                Some(slice) if !(slice.rejected_at.is_some() && is_beyond_horizon) => {
                     counter("released").increment(u64::from(!slice.is_covered));
                 }
                 _ => {
@@ -42,7 +42,6 @@ impl Book<'_> {
                 self.draw_as_before(fact.time)?;
             }
             if fact.time < self.head.final_until {
-                self.note_late(fact)?;
                 late = Some(late.map_or(fact.time, |late: Time| late.min(fact.time)));
             } else if !self.head.headroom.is_unlimited() {
                 has_room &= self.head.headroom.take(fact);

@@ -114,6 +114,7 @@ fn fact<'a>(
             .emits_usage()
             .then(|| Box::new((event.source.clone(), event.id.clone()))),
         readings,
+        statements: 0,
     }
 }
 

@@ -96,6 +96,7 @@ impl Usage {
             partition: self.origin.partition,
             offset: self.origin.offset,
             readings: self.readings,
+            statements: 0,
         }
     }
 }

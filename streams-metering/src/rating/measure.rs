@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::contract::{Span, precedence};
+use super::extent::Measurement;
 use super::tally::{LineKey, LineUsage, Tally, Usage, best};
 use crate::meter::Aggregation;
 use crate::{Decimal, OffsetRange, PricePlan, Quantity, Rounding, RoundingMode, Time};
@@ -132,23 +133,42 @@ impl<'a> Measured<'a> {
         last.map(|(_, quantity)| quantity.clone()).unwrap_or_default()
     }
 
+    /// Returns the parts of `range` in which the line's readings belong to the period.
+    fn owned_within(&self, range: &Range<Time>) -> impl Iterator<Item = Range<Time>> {
+        let parts = self.owned.iter();
+        let parts = parts.map(|owned| owned.start.max(range.start)..owned.end.min(range.end));
+        parts.filter(|part| !part.is_empty())
+    }
+
+    fn level_before(&self, time: Time) -> Decimal {
+        let later = self.usage.within(&(time..Time::MAX));
+        &self.usage.level - &later.map(|(_, tally)| &tally.sum).sum()
+    }
+
+    /// Returns what the line measures within `range`.
+    pub(super) fn measurements(&self, range: &Range<Time>) -> Vec<Measurement> {
+        let mut all = Vec::<Measurement>::new();
+        for range in self.owned_within(range) {
+            match all.last_mut().filter(|last| last.range.end == range.start) {
+                Some(last) => last.range.end = range.end,
+                None => all.push(Measurement {
+                    level: (self.key.aggregation == Aggregation::Level).then(|| self.level_before(range.start)),
+                    range,
+                }),
+            }
+        }
+        all
+    }
+
     /// Returns the integral of a level over the part of `range` that belongs to the period, and that part's length.
     pub(super) fn area(&self, range: &Range<Time>) -> (Decimal, i64) {
         let (mut area, mut length_ms) = (Decimal::default(), 0);
-        for owned in &self.owned {
-            let (start, end) = (owned.start.max(range.start), owned.end.min(range.end));
-            if start < end {
-                let later: Decimal = self
-                    .usage
-                    .within(&(start..Time::MAX))
-                    .map(|(_, tally)| &tally.sum)
-                    .sum();
-                area += &(&(&self.usage.level - &later) * &(end.0 - start.0).into());
-                for (_, tally) in self.usage.within(&(start..end)) {
-                    area += &(&(&tally.sum * &end.0.into()) - &tally.moment);
-                }
-                length_ms += end.0 - start.0;
+        for Range { start, end } in self.owned_within(range) {
+            area += &(&self.level_before(start) * &(end.0 - start.0).into());
+            for (_, tally) in self.usage.within(&(start..end)) {
+                area += &(&(&tally.sum * &end.0.into()) - &tally.moment);
             }
+            length_ms += end.0 - start.0;
         }
         (area, length_ms)
     }

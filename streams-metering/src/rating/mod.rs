@@ -4,6 +4,7 @@
 
 mod contract;
 mod credits;
+mod extent;
 mod headroom;
 mod measure;
 mod pricing;
@@ -17,9 +18,10 @@ use serde::{Deserialize, Serialize};
 pub(crate) use self::contract::{Contract, Cycle, Span, Terms, Timeline};
 pub(crate) use self::credits::{Balance, Charges, Credit};
 use self::credits::{Cost, Wallet};
+pub(crate) use self::extent::{Extent, Extents};
 pub(crate) use self::headroom::Headroom;
 use self::pricing::{Cutoff, Pricing};
-pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, Usage};
+pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, Usage, without_voided};
 use crate::account::LineTotal;
 use crate::{Decimal, Drawn, Line, Plan, Time};
 
@@ -56,6 +58,8 @@ pub(crate) struct Rated {
     /// The lines that the period has at its end if nothing changes. Only ended periods and detailed ratings have them.
     pub(crate) lines: Vec<Line>,
     pub(crate) totals: Vec<LineTotal>,
+    /// Only ended periods have them.
+    pub(crate) extents: Extents,
 }
 
 /// The facts of a customer from some time on.
@@ -111,7 +115,8 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             wallet.charge(index, from, &cost, &through);
             (from, cost) = (until, through);
         }
-        let has_lines = is_detailed || now >= span.range.end;
+        let has_ended = now >= span.range.end;
+        let has_lines = is_detailed || has_ended;
         let lines = if has_lines { pricing.lines() } else { Vec::new() };
         let period = Rated {
             subscription: span.subscription.to_owned(),
@@ -124,6 +129,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             drawn: Drawn::default(),
             charges: Charges::new(),
             totals: if has_lines { pricing.totals(&lines) } else { Vec::new() },
+            extents: if has_ended { pricing.extents() } else { Extents::new() },
             lines,
         };
         periods.push((index, period));

@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use super::contract::Span;
 use super::credits::Cost;
+use super::extent::{Extent, Extents};
 use super::measure::{MEAN, Measured};
 use crate::account::LineTotal;
 use crate::meter::Aggregation;
@@ -138,6 +139,22 @@ impl<'a> Pricing<'a> {
             state: None,
         });
         totals.filter(|total| !total.quantity.is_empty()).collect()
+    }
+
+    /// Returns what the lines at the period's end measure.
+    pub(super) fn extents(&self) -> Extents {
+        let extent = |line: &Measured<'_>| {
+            let (key, period) = (line.key, &self.span.range);
+            let runs = self.runs_of(&key.meter, &key.group, self.end());
+            let (ranges, period_ms) = match key.aggregation {
+                Aggregation::Count | Aggregation::Sum => (vec![period.clone()], 0),
+                Aggregation::Level => (runs.map(|((run, _), _)| run).collect(), length_ms(&self.span.whole)),
+                _ => (runs.map(|_| period.clone()).collect(), 0),
+            };
+            let lines = ranges.iter().map(|range| line.measurements(range)).collect();
+            ((key.meter.clone(), key.group.clone()), Extent { lines, period_ms })
+        };
+        self.lines.iter().map(extent).collect()
     }
 
     fn end(&self) -> Cutoff {

@@ -1,6 +1,7 @@
 //! The facts of usage, and their aggregates. The order of the facts does not matter.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +23,9 @@ pub(crate) struct Fact<R = Reading> {
     /// The event's source and id, if the stream of counted usage is used.
     pub(crate) id: Option<Box<(String, String)>>,
     pub(crate) readings: Vec<R>,
+    /// The number of statements that the account had when it arrived. A page has this before each fact.
+    #[serde(skip)]
+    pub(crate) statements: u32,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -87,6 +91,19 @@ impl Fact {
             .iter()
             .filter(|reading| reading.aggregation == Aggregation::Level)
     }
+}
+
+/// Leaves out the voids among facts in the order of their arrival, and what they take back. The result is sorted by time.
+pub(crate) fn without_voided<'f>(facts: impl IntoIterator<Item = &'f Fact>) -> Vec<&'f Fact> {
+    let mut left = BTreeMap::<_, Vec<&Fact>>::new();
+    for fact in facts {
+        let equal = left.entry((fact.time, fact.key)).or_default();
+        match fact.kind {
+            FactKind::Voided => drop(equal.pop()),
+            _ => equal.push(fact),
+        }
+    }
+    left.into_values().flatten().collect()
 }
 
 impl LineKey {
@@ -204,6 +221,14 @@ impl Tally {
     /// Returns whether it knows what its events cost under a percentage with bounds per event, if there is one.
     pub(crate) fn has_fees(&self, wanted: Option<&Percentage>) -> bool {
         wanted.is_none_or(|wanted| self.fees.iter().any(|(bounds, _)| bounds == wanted))
+    }
+
+    /// Adds it to the tally of earlier facts, if there is one. It must not void their extreme.
+    pub(crate) fn add_to<K: Ord>(self, aggregation: Aggregation, earlier: Entry<'_, K, Tally>) {
+        match earlier {
+            Entry::Occupied(mut known) => drop(known.get_mut().merge(self, aggregation)),
+            Entry::Vacant(empty) => drop(empty.insert(self)),
+        }
     }
 
     /// Adds the tally of later facts. Returns `false` if they void the extreme, which only all facts can then give.

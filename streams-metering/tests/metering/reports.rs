@@ -234,3 +234,37 @@ fn a_statement_and_its_corrections_each_have_their_own_events() {
     service.pass("2027-03-09T00:00:00Z");
     assert!(!has_january(&mut service));
 }
+
+#[test]
+fn explain_notices_a_wrong_quantity_of_every_kind() {
+    let kinds = [Meter::sum, Meter::max, Meter::mean, Meter::distinct, Meter::level];
+    for new in kinds {
+        let mut service = Service::new(Metering::new().meter(new("units", "units")));
+        service.command("01-01", &subscribe("01-01", per_unit("1")));
+        service.send(&units("a", "01-05", 5));
+        service.send(&units("b", "02-05", 4));
+        let changed = subscribe("02-10", plan(json!({"per_unit": 2}), json!({"version": 2})));
+        service.command("02-10", &with(changed, json!({"keep_period": true})));
+        service.send(&units("c", "02-20", 3));
+        service.pass("03-05");
+        // A late change of a level also corrects the later period.
+        let late = units("late", "01-31T12:00", 2).to_string();
+        service.write("usage", time("03-06"), late.as_bytes(), Headers::empty());
+        service.pass("03-07");
+
+        let mut february = service.statements().remove(1);
+        assert_eq!((february.start, february.lines.len()), (time("02-01"), 2));
+        let mut explain = |statement: &Statement| {
+            service.inspect("acme", |it| it.explain(statement, &[], &|_| true).unwrap().remove(0))
+        };
+        let usage = explain(&february);
+        assert!(usage.is_consistent && usage.events.len() == 2, "{usage:?}");
+        if usage.aggregation == "level" {
+            assert_eq!(usage.levels, [(time("02-01"), 5.into()), (time("02-10"), 9.into())]);
+        }
+        february.lines[0].quantity += &1.into();
+        assert!(!explain(&february).is_consistent, "{}", usage.aggregation);
+        february.lines.iter_mut().for_each(|line| line.quantity = 0.into());
+        assert!(!explain(&february).is_consistent, "{}", usage.aggregation);
+    }
+}

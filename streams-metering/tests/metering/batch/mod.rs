@@ -47,7 +47,7 @@ fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng, explained: &m
             options.commit_each = random.u8(0..4) == 0;
         },
     );
-    let pipe = |driver: &mut TopologyTestDriver| {
+    let pipe = |driver: &mut TopologyTestDriver, inputs: &[Input]| {
         inputs.iter().try_for_each(|(written_ms, topic, key, value)| {
             driver.pipe(
                 topic,
@@ -58,11 +58,14 @@ fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng, explained: &m
             )
         })
     };
-    match random.bool() {
-        true => pipe(&mut service.driver).unwrap(),
-        false => service.driver.with_backlog(pipe).unwrap(),
+    let is_live = random.bool();
+    for inputs in inputs.chunks(if is_live { inputs.len().div_ceil(2) } else { usize::MAX }) {
+        match is_live {
+            true => pipe(&mut service.driver, inputs).unwrap(),
+            false => service.driver.with_backlog(|driver| pipe(driver, inputs)).unwrap(),
+        }
+        *explained += views::explain_all(&mut service);
     }
-    *explained += views::explain_all(&mut service);
     views::check_pending(&mut service);
     service.pass("2027-09-01T00:00:00Z");
     service.driver.advance_wall_clock_time(MINUTE).unwrap();
@@ -82,10 +85,8 @@ fn bills_equal_a_batch_computation() {
     let (from, to) = seeds.split_once("..").unwrap();
     let (mut corrections, mut credited, mut explained) = (0, 0, 0);
     // These have rare cases of `explain`.
-    for seed in [38, 50, 228, 303]
-        .into_iter()
-        .chain(from.parse().unwrap()..to.parse().unwrap())
-    {
+    let rare = [38, 50, 228, 303].into_iter().filter(|_| from == "0");
+    for seed in rare.chain(from.parse().unwrap()..to.parse().unwrap()) {
         println!("seed {seed}");
         let random = &mut Rng::with_seed(seed);
         let (history, mut expected) = (History::random(random), BTreeMap::new());
@@ -116,9 +117,7 @@ fn bills_equal_a_batch_computation() {
             for statement in service.read::<Statement>("statements") {
                 assert!(ids.insert(statement.id.clone()), "seed {seed}: {} twice", statement.id);
                 if statement.kind != StatementKind::Draft {
-                    let bill = billed
-                        .entry(statement.id.rsplit_once('/').unwrap().0.to_owned())
-                        .or_default();
+                    let bill = billed.entry(inspect::split_id(&statement.id).0.to_owned()).or_default();
                     *bill = [bill[0] + cents(&statement.total), bill[1] + cents(&statement.credits)];
                     corrections += usize::from(statement.kind == StatementKind::Correction);
                 }
@@ -146,7 +145,7 @@ fn bills_equal_a_batch_computation() {
             let left = rows
                 .iter()
                 .map(|(key, _)| key)
-                .find(|key| key.starts_with(b"c") && b"finprst".contains(&key[3]));
+                .find(|key| key.starts_with(b"c") && b"finoprst".contains(&key[3]));
             assert_eq!(left, None, "seed {seed}");
         }
     }

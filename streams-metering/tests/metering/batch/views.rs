@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use streams_metering::*;
 
+use super::history::DAY_MS;
 use crate::harness::Service;
 
 fn period_of(statement: &Statement) -> &str {
-    statement.id.rsplit_once('/').unwrap().0
+    inspect::split_id(&statement.id).0
 }
 
 fn is_additive(meter: &str) -> bool {
@@ -23,10 +24,18 @@ pub(super) fn explain_all(service: &mut Service) -> usize {
         let usage = service.inspect(&statement.customer, |account| {
             account.explain(statement, &earlier, &|_| true)
         });
-        for usage in usage
-            .inspect_err(|error| assert!(error.to_string().contains("expired")))
-            .unwrap_or_default()
-        {
+        let usage = usage.inspect_err(|error| {
+            let (as_of, rejected) = service.inspect(&statement.customer, |it| {
+                (it.account().unwrap().as_of, it.outcomes(0).unwrap().counts.rejected)
+            });
+            let may_expire = as_of.0 - statement.start.0 >= if rejected > 0 { 35 } else { 70 } * DAY_MS;
+            assert!(
+                may_expire && error.to_string().contains("expired"),
+                "{}: {error}",
+                statement.id
+            );
+        });
+        for usage in usage.unwrap_or_default() {
             assert!(usage.is_consistent, "{}: {usage:#?}", statement.id);
             let values = usage
                 .events
