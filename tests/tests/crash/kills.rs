@@ -251,9 +251,9 @@ fn commits_of_a_hundred_records() {
         .filter(|line| line.contains("committed") && line.contains("took_ms="))
         .collect();
     let records: u64 = commits.iter().map(|line| number(line, "records")).sum();
-    // Each commit also copies the offsets of its partitions.
-    let copies = records.checked_sub(100 * COMMITS as u64).unwrap();
-    assert!(copies <= 2 * commits.len() as u64, "{records}");
+    let topic = streams_core::codec::offset_copy::topic_name(&app.id);
+    let copies = broker().collect(&topic).unwrap();
+    assert_eq!(records, (100 * COMMITS + copies.len()) as u64);
     let mut times: Vec<u64> = commits
         .iter()
         .filter(|line| number(line, "records") > 0)
