@@ -95,10 +95,10 @@ impl Invocation {
     fn appended_to(&self, mut command: Command) -> Command {
         command.current_dir(root()).args(&self.args);
         // `cargo run` sets these for xtask itself. The build script of `ring` watches them, so inheriting them would compile
-        // it and its dependents again after every plain call of cargo. An `App` would reject the soak's duration as a setting.
+        // it and its dependents again after every plain call of cargo.
         let is_of_xtask = |key: &OsString| {
             let key = key.to_string_lossy();
-            key.starts_with("CARGO_PKG_") || key.starts_with("CARGO_MANIFEST_") || key == "STREAMS_SOAK_MINUTES"
+            key.starts_with("CARGO_PKG_") || key.starts_with("CARGO_MANIFEST_")
         };
         for key in std::env::vars_os().map(|(key, _)| key).filter(is_of_xtask) {
             command.env_remove(key);

@@ -193,9 +193,8 @@ fn long_crash_tests(calls: &[Invocation], target_dir: &Path) -> Vec<Stage> {
     let one = |test: &str| call.clone().args([test]);
     let of_the_night = |test: &str| one(test).args(["--", "--ignored"]);
     let eos = of_the_night("eos::kafkas_own_exactly_once_test").env("STREAMS_CRASH_EOS_SECONDS", "180");
-    // Set `STREAMS_SOAK_MINUTES=5` for a shorter run.
-    let minutes = std::env::var("STREAMS_SOAK_MINUTES").unwrap_or_else(|_| "120".to_owned());
-    let soak = of_the_night("soak::memory_handles_and_threads_are_flat").env("STREAMS_SOAK_MINUTES", &minutes);
+    // Set `SOAK_MINUTES=30` for a shorter run.
+    let soak = of_the_night("soak::memory_handles_and_threads_are_flat");
     let soak_result = target_dir.join(SOAK_RESULT).display().to_string();
     let smoke = of_the_night("smoke::kafkas_own_smoke_test").env("STREAMS_CRASH_SMOKE_SECONDS", "120");
     let beside_java = of_the_night("smoke::kafkas_own_smoke_test")
@@ -223,7 +222,7 @@ fn long_crash_tests(calls: &[Invocation], target_dir: &Path) -> Vec<Stage> {
         ),
         Stage::cargo("guarantees", copies),
         Stage::cargo("memory", of_the_night("soak::forty_eight_partitions")),
-        Stage::cargo("soak", soak.env("STREAMS_SOAK_RESULT", &soak_result)),
+        Stage::cargo("soak", soak.env("SOAK_RESULT", &soak_result)),
         Stage::cargo("kafka-eos", eos.env("STREAMS_CRASH_EOS_KILLS", "20")),
         Stage::cargo("kafka-smoke", smoke.env("STREAMS_CRASH_SMOKE_KILLS", "12")),
         Stage::cargo("kafka-smoke-java", beside_java.env("STREAMS_CRASH_SMOKE_KILLS", "6")),

@@ -50,9 +50,6 @@ impl Load {
         let orders = format!("{} {} {} {state}", self.id, self.input, self.repartitions);
         let app = ChildApp::this_test(APP).unwrap().env("SOAK", orders);
         let app = app.env("KAFKA_BOOTSTRAP", broker().bootstrap());
-        // `App` would reject these as unknown settings.
-        let own = ["STREAMS_SOAK_MINUTES", "STREAMS_SOAK_RESULT", "STREAMS_MEMORY_SECONDS"];
-        let app = app.through("env", own.into_iter().flat_map(|name| ["-u", name]));
         let mut running = app.start().unwrap();
         running.wait_for_line(LIMIT, |line| line.contains("RUNNING")).unwrap();
         running
@@ -171,7 +168,7 @@ fn run(load: &Load, length: Duration, every: Duration) -> Vec<Sample> {
 #[test]
 #[ignore = "run by cargo xtask nightly memory"]
 fn forty_eight_partitions_with_three_stores_each_stay_below_the_memory_number() {
-    let length = Duration::from_secs(number_from_env("STREAMS_MEMORY_SECONDS", 300));
+    let length = Duration::from_secs(number_from_env("SOAK_MEMORY_SECONDS", 300));
     let last = *run(&Load::new("memory-number", false), length, Duration::from_secs(5))
         .last()
         .unwrap();
@@ -183,17 +180,17 @@ fn number_from_env(name: &str, usual: u64) -> u64 {
     std::env::var(name).map_or(usual, |text| text.parse().unwrap_or_else(|_| panic!("{name}={text}")))
 }
 
-/// `STREAMS_SOAK_MINUTES` sets the duration, and `STREAMS_SOAK_RESULT` the file for the samples.
+/// `SOAK_MINUTES` sets the duration, and `SOAK_RESULT` the file for the samples.
 #[test]
 #[ignore = "run by cargo xtask nightly soak"]
 fn memory_handles_and_threads_are_flat_once_it_is_warm() {
-    let minutes = number_from_env("STREAMS_SOAK_MINUTES", 120);
+    let minutes = number_from_env("SOAK_MINUTES", 120);
     let load = Load::new("soak", true);
     let length = Duration::from_secs(minutes * 60);
     let every = (length / 240).max(Duration::from_secs(2));
     let samples = run(&load, length, every);
     let verdict = flat(&samples);
-    if let Ok(file) = std::env::var("STREAMS_SOAK_RESULT") {
+    if let Ok(file) = std::env::var("SOAK_RESULT") {
         std::fs::write(Path::new(&file), page(&samples, minutes, &verdict)).unwrap();
     }
     assert!(verdict.is_empty(), "{}", verdict.join("; "));
