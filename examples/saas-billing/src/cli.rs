@@ -67,8 +67,12 @@ fn in_memory(app: App, is_sample: bool) -> App {
     })
 }
 
+pub(crate) fn now() -> anyhow::Result<Time> {
+    Ok(Time(UNIX_EPOCH.elapsed()?.as_millis().try_into()?))
+}
+
 fn read(path: &Path) -> Result<Vec<Event>, BoxError> {
-    let now = Time(UNIX_EPOCH.elapsed()?.as_millis().try_into()?);
+    let now = now()?;
     let name = path.display().to_string();
     let read = || file::parse(&name, &examples_input::read(path)?, now);
     let events = read().with_context(|| format!("cannot read {name}"))?.into_iter();

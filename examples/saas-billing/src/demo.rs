@@ -1,11 +1,12 @@
 //! `--demo`: bills on a real broker, kills the service with SIGKILL, and verifies its statements.
 
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use streams_metering::{Schedule, Statement, StatementKind, Time, Unit};
 use streams_testkit::{ChildApp, Kafka, KafkaOptions, NewRecord, RunningApp, wait_until};
 
+use crate::cli::now;
 use crate::{Input, sample};
 
 const LIMIT: Duration = Duration::from_secs(300);
@@ -22,10 +23,6 @@ pub(crate) struct Args {
     /// After the demo, keep serving the customer page until Enter is pressed
     #[arg(long, requires = "demo")]
     stay: bool,
-}
-
-fn now() -> Result<Time> {
-    Ok(Time(UNIX_EPOCH.elapsed()?.as_millis().try_into()?))
 }
 
 fn produce(kafka: &Kafka, records: &[Input]) -> Result<()> {

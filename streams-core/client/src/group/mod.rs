@@ -72,6 +72,10 @@ pub use self::{EmptyGroupOutcome as WhenEmpty, InternalTopicManager as TopicKeep
 /// its membership ends.
 const EVENT_QUEUE_LIMIT: usize = 1024;
 
+/// After the application's id, this names the group that holds the end offsets of a bounded run.
+#[doc(hidden)]
+pub const BOUNDED_RUN_SUFFIX: &str = "-until";
+
 /// A group and the settings for connecting to it.
 #[derive(Clone, Debug)]
 pub struct GroupTarget {

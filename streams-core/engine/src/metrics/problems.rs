@@ -58,12 +58,16 @@ impl ProblemCount {
     #[doc(hidden)]
     #[must_use]
     pub fn new(name: &str, count: i64, last_ms: Option<i64>, now_ms: i64) -> Self {
-        let is_recent = last_ms.is_none_or(|last_ms| now_ms.saturating_sub(last_ms) < DroppedRecords::RECENT_MS);
         ProblemCount {
             name: name.to_owned(),
-            count: u64::try_from(count).ok().filter(|_| is_recent).unwrap_or(0),
+            count: Self::recent(count, last_ms, now_ms),
             last_ms,
         }
+    }
+
+    pub(crate) fn recent(count: i64, last_ms: Option<i64>, now_ms: i64) -> u64 {
+        let is_recent = last_ms.is_none_or(|last_ms| now_ms.saturating_sub(last_ms) < DroppedRecords::RECENT_MS);
+        u64::try_from(count).ok().filter(|_| is_recent).unwrap_or(0)
     }
 
     /// Adds up the counts of tasks by name, and leaves out the problems without cases.

@@ -7,7 +7,7 @@ use streams_state::{InputHistory, StateDirectory, StateDirectoryConfig};
 
 use super::admin::OffsetSpec;
 use super::at_time::offsets_at;
-use super::group::{EmptyGroupOutcome, delete_group, set_offsets};
+use super::group::{BOUNDED_RUN_SUFFIX, EmptyGroupOutcome, delete_group, set_offsets};
 use super::upgrade::{Clients, Topics as _, UpgradeError};
 use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
@@ -177,7 +177,7 @@ impl Reset {
         let mut topics = plan.deleted_topics.iter();
         topics.try_for_each(|topic| clients.delete_everywhere(topic))?;
         clients.delete_saved_offsets()?;
-        for suffix in ["", "-until"] {
+        for suffix in ["", BOUNDED_RUN_SUFFIX] {
             let mut target = clients.target.clone();
             target.group_id.push_str(suffix);
             delete_group(&target).map_err(UpgradeError::from)?;

@@ -82,7 +82,9 @@ impl TaskContext {
                 .filter_map(|key| Some(key.strip_prefix(&prefix)?.to_owned())),
         );
         self.clocks.known = times;
-        problems.iter().for_each(|name| self.resume_problem(name));
+        for name in problems {
+            self.open_problem(&name);
+        }
         for key in carried {
             self.operator_time(&key);
         }

@@ -19,7 +19,7 @@ pub(super) struct Problems {
 }
 
 #[derive(Clone)]
-struct Reported {
+pub(super) struct Reported {
     name: Rc<str>,
     count: OperatorTime,
     last: OperatorTime,
@@ -31,9 +31,7 @@ impl TaskContext {
     pub fn count_problem(&mut self, problem: &Problem, cases: u64) {
         let reported = self.open_problem(problem.name);
         let (count, last_ms) = (self.observed(reported.count), self.last_case_ms(&reported));
-        let total = ProblemCount::new("", count, last_ms, self.now_ms)
-            .count
-            .saturating_add(cases);
+        let total = ProblemCount::recent(count, last_ms, self.now_ms).saturating_add(cases);
         self.set_clock(reported.count, i64::try_from(total).unwrap_or(i64::MAX));
         self.advance_clock(reported.last, self.now_ms);
         let mut published = self.meters.problems.borrow_mut();
@@ -58,11 +56,7 @@ impl TaskContext {
     }
 
     /// Also keeps a committed count in later commits.
-    pub(super) fn resume_problem(&mut self, name: &str) {
-        self.open_problem(name);
-    }
-
-    fn open_problem(&mut self, name: &str) -> Reported {
+    pub(super) fn open_problem(&mut self, name: &str) -> Reported {
         if let Some(known) = self.problems.all.iter().find(|it| &*it.name == name) {
             return known.clone();
         }

@@ -12,7 +12,7 @@ use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
 use crate::kafka::errors::{ClientError, ClientErrorKind, TxnError};
-use crate::kafka::group::{GroupTarget, TransactionWatch, committed_offsets};
+use crate::kafka::group::{BOUNDED_RUN_SUFFIX, GroupTarget, TransactionWatch, committed_offsets};
 use crate::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use crate::kafka::shell::cluster::admin;
 use crate::kafka::shell::target::{group_target, with_tokens};
@@ -51,7 +51,7 @@ impl Agreement {
         let ids = ClientIds::new(config, "until");
         let application = group_target(config, &ids, 1)?;
         let mut group = application.clone();
-        group.group_id.push_str("-until");
+        group.group_id.push_str(BOUNDED_RUN_SUFFIX);
         if let Some(name) = &until.name {
             group.group_id.push('-');
             group.group_id.push_str(name);
