@@ -73,7 +73,8 @@ fn config_of(project: &Path) -> Result<PathBuf> {
         Prebuilt::Archive(directory(&cache_dir())),
         Prebuilt::conda(&cache_dir()),
     ];
-    let is_generated = |text: Vec<u8>| libraries.iter().any(|library| library.config().as_bytes() == text);
+    // Earlier releases wrote only the first lines.
+    let is_generated = |text: Vec<u8>| libraries.iter().any(|it| it.config().as_bytes().starts_with(&text));
     ensure!(
         !config.exists() || fs::read(&config).is_ok_and(is_generated),
         "{} has other settings; run `cargo xtask rocksdb`, and add the contents of the file that it prints",
@@ -183,7 +184,10 @@ impl Prebuilt {
         let library = self.library();
         let directory = json!(library.parent().unwrap_or(&library).to_string_lossy());
         let rest = match self.rpath() {
-            Some(flag) => format!("\n[target.'cfg(unix)']\nrustflags = [{}]", json!(flag)),
+            Some(flag) => format!(
+                "\n[target.'cfg(unix)']\nrustflags = [{0}]\n\n[build]\nrustdocflags = [{0}]",
+                json!(flag)
+            ),
             None => "ROCKSDB_STATIC = \"1\"".to_owned(),
         };
         format!("{HEADER}[env]\nROCKSDB_LIB_DIR = {directory}\n{rest}\n")
@@ -192,15 +196,16 @@ impl Prebuilt {
     /// Returns the same settings as variables, which also reach the tests that call cargo.
     fn variables(&self) -> Vec<(&'static str, OsString)> {
         let library = self.library();
-        let linking = match (self.rpath(), std::env::var("RUSTFLAGS")) {
-            (Some(rpath), Ok(flags)) => ("RUSTFLAGS", format!("{flags} {rpath}").into()),
-            (Some(rpath), Err(_)) => ("RUSTFLAGS", rpath.into()),
-            (None, _) => ("ROCKSDB_STATIC", "1".into()),
-        };
-        vec![
-            ("ROCKSDB_LIB_DIR", library.parent().unwrap_or(&library).into()),
-            linking,
-        ]
+        let mut variables = vec![("ROCKSDB_LIB_DIR", library.parent().unwrap_or(&library).into())];
+        match self.rpath() {
+            // Doctests are linked with rustdoc's flags.
+            Some(rpath) => variables.extend(["RUSTFLAGS", "RUSTDOCFLAGS"].map(|name| {
+                let flags = std::env::var(name).map_or(rpath.clone(), |flags| format!("{flags} {rpath}"));
+                (name, flags.into())
+            })),
+            None => variables.push(("ROCKSDB_STATIC", "1".into())),
+        }
+        variables
     }
 
     /// Makes this the library that `streams new` finds in `cache`.
@@ -315,6 +320,15 @@ mod tests {
         replace(&folder.join("debug/build/librocksdb-sys-0123/out").join(ARCHIVE), b"")?;
         assert_eq!(Prebuilt::for_target(&folder, &folder), None);
         Ok(fs::remove_dir_all(folder)?)
+    }
+
+    #[test]
+    fn doctests_find_the_shared_library() {
+        let conda = Prebuilt::conda(Path::new("/cache"));
+        let (variables, rpath) = (conda.variables(), conda.rpath().unwrap_or_default());
+        let flags = variables.iter().find(|(name, _)| *name == "RUSTDOCFLAGS");
+        assert!(flags.is_some_and(|(_, flags)| flags.to_string_lossy().ends_with("/conda/lib")));
+        assert!(conda.config().contains(&format!("rustdocflags = [{rpath:?}]")));
     }
 
     #[test]
