@@ -231,6 +231,13 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
     let windows = ordered::verify(&kafka, &mut instances, VERIFY_LIMIT);
     timeline.tell("the windows are verified");
     let bills = billing.map(|billing| format!(", {}", billing.verify(&kafka, &mut instances, VERIFY_LIMIT)));
+    // Faults also delay the drivers, which is not the application's recovery.
+    let waited_from = timeline.elapsed();
+    for driver in main.iter_mut().chain([&mut relational]) {
+        wait_for(driver, &mut instances, |line| line.contains("STAGE generated"));
+    }
+    let late_input = timeline.elapsed() - waited_from;
+    timeline.tell("the drivers have written all input");
     verify(&mut instances, main, relational, round.test, &timeline);
     compare(round, &kafka);
     let counts = &instances.counts;
@@ -240,7 +247,7 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
         bills.unwrap_or_default()
     );
     timeline.tell(&report);
-    (report, met, timeline.elapsed() - faults_ended)
+    (report, met, timeline.elapsed() - faults_ended - late_input)
 }
 
 /// Kills an instance that has done some work, and requires that a task resumes from its standby.
