@@ -42,7 +42,9 @@ fn clickstream_writes_each_visit_once() {
 #[test]
 #[ignore = "run by cargo xtask nightly examples-dsl"]
 fn delays_and_weather_counts_each_flight_of_january_once() {
-    let sent = delays_and_weather::sample::records(&project_file("examples"), 1..=31).unwrap();
+    // The tests have a directory `examples` too.
+    let examples = project_file("examples/usage-billing").join("..");
+    let sent = delays_and_weather::sample::records(&examples, 1..=31).unwrap();
     let written = under_kills("delays", &["departures", "weather"], "reports", &sent);
     let mut reports: BTreeMap<String, delays_and_weather::Report> = BTreeMap::new();
     reports.extend(written);

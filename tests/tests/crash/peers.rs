@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use streams_core::codec::offset_copy;
 use streams_core::kafka::group::{GroupTarget, describe_group};
 use streams_testkit::{Backlog, ChildApp, Exit, Kafka, NewRecord, Record, RunningApp, Seeded, wait_until};
 use streams_tests::{peers, unique};
@@ -281,6 +282,7 @@ impl Peers {
             running.iter_mut().for_each(|running| running.assert_runs());
             found = self.kafka.topics().list()?;
             found.retain(|name| name.starts_with(&format!("{app}-")) && !name.ends_with("-changelog"));
+            found.retain(|name| *name != offset_copy::topic_name(app));
             Ok(found.len() == own)
         })
         .unwrap();

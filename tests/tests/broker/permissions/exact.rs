@@ -156,12 +156,15 @@ fn none_of_the_printed_permissions_can_be_left_out_and_the_missing_one_is_named(
         let missing = rules.remove(left_out);
         grant(&app, &rules);
         let missed = prescribed(&app);
+        let operation = format!("{:?}", missing.operation);
+        // Only Write lets it describe the output. Without that, the broker does not tell which other permissions it has.
+        let is_hidden = operation == "Write" && missing.name == app.name("out");
+        let needless = missed.iter().filter(|rule| !missing.covers(rule)).count();
         assert!(
-            !missed.is_empty() && missed.iter().all(|rule| missing.covers(rule)),
+            missed.len() > needless && needless == usize::from(is_hidden),
             "{missing:?}: {missed:?}"
         );
         app.produce("in", &[("a", Some("x"), now_ms())]);
-        let operation = format!("{:?}", missing.operation);
         // The application only warns; see `limits`.
         if operation == "DescribeConfigs" && missing.name == app.name("out") {
             continue;
