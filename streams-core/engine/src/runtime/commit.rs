@@ -296,8 +296,12 @@ impl StreamThreadCore {
                 self.commit.purgeable.extend(task.take_purgeable());
             }
         }
-        self.commit.epoch_size.committed();
-        self.commit.pipelining.committed(self.settings.transaction_timeout_ms);
+        let (took_ms, timeout_ms) = (
+            now_ms - self.commit.last_commit_ms,
+            self.settings.transaction_timeout_ms,
+        );
+        self.commit.epoch_size.committed(took_ms, timeout_ms);
+        self.commit.pipelining.committed(timeout_ms);
         self.producer.epoch_ended();
         let epoch = self.commit.epoch;
         self.commit.epoch = epoch.wrapping_add(1).max(1);

@@ -1,8 +1,11 @@
 //! Limits the records per epoch after a transaction or delivery timeout: the limit is halved and then grows slowly.
-//! Otherwise slow user code or a low quota would cause the same timeout on the same records indefinitely.
+//! Otherwise slow user code or a low quota would cause the same timeout on the same records indefinitely. An outage of the
+//! brokers times out epochs of any size, so the limit doubles while it is low and its epochs are quick.
 
 /// A commit that reached the limit raises it by this fraction (1/n), and by at least one record.
 const GROWTH: usize = 8;
+/// An epoch is quick if it takes at most this fraction (1/n) of the transaction timeout.
+const QUICK: i64 = 4;
 
 /// The limit on an epoch's records; there is none until a transaction has timed out.
 #[derive(Debug, Default)]
@@ -51,11 +54,14 @@ impl EpochSize {
         (records, limit)
     }
 
-    /// Handles the commit of the closed epoch. If it was full, the limit grows slightly.
-    pub(in crate::runtime) fn committed(&mut self) {
+    /// Handles the commit of the closed epoch, `took_ms` after the previous commit. If it was full, the limit grows.
+    pub(in crate::runtime) fn committed(&mut self, took_ms: i64, timeout_ms: i64) {
         let records = self.closed.take().unwrap_or(0);
         if let Some(limit) = self.limit.filter(|limit| records >= *limit) {
-            let grown = limit + (limit / GROWTH).max(1);
+            let mut grown = limit + (limit / GROWTH).max(1);
+            if took_ms <= timeout_ms / QUICK {
+                grown = grown.max(limit.saturating_mul(2).min(self.enough / 2));
+            }
             self.limit = (grown <= self.enough).then_some(grown);
             if self.limit.is_none() {
                 self.enough = 0;
@@ -100,10 +106,27 @@ mod tests {
             limits.push(limit);
             assert!(size.processed(limit));
             size.closed();
-            size.committed();
+            size.committed(0, 10_000);
         }
         assert_eq!(limits, [40, 45, 50, 56, 63, 70, 78]);
         assert_eq!(size.room(), usize::MAX);
+    }
+
+    #[test]
+    fn rule_1_11_only_quick_epochs_double_after_an_outage() {
+        for (took_ms, expected) in [(2_500, [2, 4, 8, 16, 32, 40, 45]), (2_501, [2, 3, 4, 5, 6, 7, 8])] {
+            let mut size = EpochSize::default();
+            size.processed(80);
+            size.timed_out();
+            assert_eq!(size.timed_out(), (0, 1));
+            let limits = [(); 7].map(|()| {
+                size.processed(size.room());
+                size.closed();
+                size.committed(took_ms, 10_000);
+                size.room()
+            });
+            assert_eq!(limits, expected);
+        }
     }
 
     #[test]
@@ -114,7 +137,7 @@ mod tests {
         for _ in 0..100 {
             size.processed(10);
             size.closed();
-            size.committed();
+            size.committed(0, 10_000);
         }
         assert_eq!(size.limit(), Some(40));
         size.processed(10);
@@ -131,7 +154,7 @@ mod tests {
         size.closed();
         assert_eq!(size.room(), 40);
         size.processed(10);
-        size.committed();
+        size.committed(0, 10_000);
         assert_eq!((size.limit(), size.room()), (Some(45), 35));
         size.closed();
         size.processed(30);

@@ -84,7 +84,7 @@ fn rule_1_11_single_slow_record_commits() {
     }
     assert_eq!(status(&world).most_records, Some(1));
     let sizes = transactions(&mut world);
-    assert_eq!(sizes[..4], [1, 2, 3, 4]);
+    assert_eq!(sizes[..4], [1, 2, 4, 8]);
     assert_eq!(world.all("out").len(), RECORDS as usize);
 }
 
