@@ -37,7 +37,9 @@ pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
 
 /// Returns the long stages. A stage added here is listed, shown in errors and included in the feature check.
 pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
-    let many_cases = test::core_tests().env("PROPTEST_CASES", "20000");
+    let many_cases = test::core_tests()
+        .args(["--no-fail-fast"])
+        .env("PROPTEST_CASES", "20000");
     let mut stages = vec![Stage::cargo("properties", many_cases)];
     let each_alone = [false, true].map(|with_cpp| crate::features::checks(metadata, with_cpp));
     let without_cpp = Invocation::new(["clippy", "-p", "usage-billing", "--no-default-features"]);
