@@ -226,8 +226,13 @@ impl World {
                 }
                 self.answer(index, assignment);
             }
-            // The query endpoints are irrelevant here.
-            Some(MembershipEvent::Endpoints { .. }) => {}
+            // The query endpoints are irrelevant here, and a member that reports an unreachable coordinator keeps retrying.
+            Some(
+                MembershipEvent::Endpoints { .. }
+                | MembershipEvent::Refused {
+                    error: MembershipError::Unreachable { .. },
+                },
+            ) => {}
             Some(event) => panic!("{event:?}"),
             None => {
                 let work = self.random.below(3);
