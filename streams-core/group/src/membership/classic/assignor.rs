@@ -72,9 +72,16 @@ struct Load {
 }
 
 impl Load {
-    /// Returns whether moving one task from this process to `other` lowers the sum of their `tasks * tasks / threads`.
-    fn presses_more_than(self, other: Load) -> bool {
-        (2 * self.tasks).saturating_sub(1) * other.threads > (2 * other.tasks + 1) * self.threads
+    /// Returns what the last task adds to `tasks * tasks / threads`, whose sum over all processes is minimized.
+    fn of_last_task(self) -> Load {
+        let tasks = (2 * self.tasks).saturating_sub(1);
+        Load { tasks, ..self }
+    }
+
+    /// Returns what one more task would add to it.
+    fn of_next_task(self) -> Load {
+        let tasks = 2 * self.tasks + 1;
+        Load { tasks, ..self }
     }
 
     /// Compares by tasks per thread.
@@ -194,32 +201,44 @@ impl<'a> Plan<'a> {
     /// Moves tasks one by one from the most to the least loaded member, as long as that balances the members, or
     /// balances the processes without unbalancing the members. Each move lowers a sum of squares, so this terminates.
     fn balance(&mut self) {
-        loop {
-            let members = || 0..self.members.len();
-            let pressed = |a: &usize, b: &usize| {
-                let by_process = self.process(*a).compare(self.process(*b));
-                by_process.then_with(|| self.name(*b).cmp(self.name(*a)))
-            };
-            let most = members().max_by(|a, b| self.load(*a).cmp(&self.load(*b)).then_with(|| pressed(a, b)));
-            let least = members().min_by(|a, b| self.load(*a).cmp(&self.load(*b)).then_with(|| pressed(a, b)));
-            let (Some(most), Some(least)) = (most, least) else {
-                return;
-            };
-            let moves = match self.load(most) - self.load(least) {
-                0 => false,
-                1 => self.process(most).presses_more_than(self.process(least)),
-                _ => true,
-            };
-            let task = moves.then(|| self.cheapest(most, least)).flatten();
-            let Some(task) = task else { return };
-            self.take(task, most);
-            self.give(task, least);
+        // Tasks that their member does not have yet move first, because that revokes nothing.
+        while let Some((task, from, to)) = self
+            .best_move(|member| self.gains_tasks(member))
+            .or_else(|| self.best_move(|_| true))
+        {
+            self.take(task, from);
+            self.give(task, to);
         }
     }
 
-    /// Returns the cheapest task to move. It prefers one that `to` already holds, then an unowned one, then one of
-    /// which `to` has a standby replica, then one from the sub-topology in which `from` has the largest surplus over
-    /// `to`.
+    fn gains_tasks(&self, member: usize) -> bool {
+        let both = self.tasks.get(member).zip(self.members.get(member));
+        both.is_some_and(|(tasks, member)| !tasks.is_subset(&member.active))
+    }
+
+    /// Returns a task, its member, which `may_give`, and the member to which it should move.
+    fn best_move(&self, may_give: impl Fn(usize) -> bool) -> Option<(TaskId, usize, usize)> {
+        let order = |a: &usize, b: &usize, cost: fn(Load) -> Load| {
+            let by_process = cost(self.process(*a)).compare(cost(self.process(*b)));
+            (self.load(*a).cmp(&self.load(*b)).then(by_process)).then_with(|| self.name(*b).cmp(self.name(*a)))
+        };
+        let members = || 0..self.members.len();
+        let givers = members().filter(|member| may_give(*member));
+        let from = givers.max_by(|a, b| order(a, b, Load::of_last_task))?;
+        let to = members().min_by(|a, b| order(a, b, Load::of_next_task))?;
+        let improves = match self.load(from) - self.load(to) {
+            0 => false,
+            1 => (self.process(from).of_last_task())
+                .compare(self.process(to).of_next_task())
+                .is_gt(),
+            _ => true,
+        };
+        improves.then(|| Some((self.cheapest(from, to)?, from, to)))?
+    }
+
+    /// Returns the cheapest task to move. It prefers one that `to` already holds, then one that `from` does not hold,
+    /// then one of which `to` has a standby replica, then one from the sub-topology in which `from` has the largest surplus
+    /// over `to`.
     fn cheapest(&self, from: usize, to: usize) -> Option<TaskId> {
         let tasks = self.tasks.get(from)?.iter().copied();
         let surplus = |task: TaskId| {
@@ -230,9 +249,14 @@ impl<'a> Plan<'a> {
             here as i64 - there as i64
         };
         tasks.max_by_key(|task| {
-            let free = !self.holders.contains_key(task);
-            let returns = self.holders.get(task).is_some_and(|holders| holders.contains(&to));
-            (returns, free, self.has_copy(to, *task), surplus(*task), Reverse(*task))
+            let holds = |member| self.holders.get(task).is_some_and(|holders| holders.contains(&member));
+            (
+                holds(to),
+                !holds(from),
+                self.has_copy(to, *task),
+                surplus(*task),
+                Reverse(*task),
+            )
         })
     }
 

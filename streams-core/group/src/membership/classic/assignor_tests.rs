@@ -118,6 +118,19 @@ fn check_balance(members: &[Candidate]) {
     assert!(most - least <= 1, "{loads:?}");
 }
 
+#[test]
+fn released_tasks_cause_no_more_revocations() {
+    let layout = layout(&[1, 8]);
+    let (_, mut members) = settle(&layout, &members(&[3, 1, 1, 3, 3, 2, 3]), 2);
+    members.retain(|member| !["m00", "m04"].contains(&&*member.member_id));
+    members.extend([("n0", "p0"), ("n1", "p4")].map(|(member, process)| Candidate {
+        member_id: member.to_owned(),
+        process_id: process.to_owned(),
+        ..Candidate::default()
+    }));
+    assert!(settle(&layout, &members, 2).0 <= 2);
+}
+
 proptest! {
     #[test]
     fn every_task_has_one_owner_and_members_have_equally_many(
@@ -134,7 +147,7 @@ proptest! {
     }
 
     #[test]
-    fn members_that_come_and_go_leave_it_balanced_within_three_rounds(
+    fn membership_changes_settle_in_two_rounds(
         tasks in prop::collection::vec(1i32..9, 1..4),
         processes in prop::collection::vec(0u8..4, 2..8),
         gone in prop::collection::vec(any::<prop::sample::Index>(), 0..3),
@@ -158,7 +171,7 @@ proptest! {
         let shares = assign(&layout, &members, replicas);
         check(&layout, &members, &shares, replicas);
         let (rounds, members) = settle(&layout, &members, replicas);
-        prop_assert!(rounds <= 3, "{} rounds", rounds);
+        prop_assert!(rounds <= 2, "{} rounds", rounds);
         check_balance(&members);
         // The assignment is stable.
         let again = assign(&layout, &members, replicas);
