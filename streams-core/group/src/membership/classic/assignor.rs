@@ -201,11 +201,7 @@ impl<'a> Plan<'a> {
     /// Moves tasks one by one from the most to the least loaded member, as long as that balances the members, or
     /// balances the processes without unbalancing the members. Each move lowers a sum of squares, so this terminates.
     fn balance(&mut self) {
-        // Tasks that their member does not have yet move first, because that revokes nothing.
-        while let Some((task, from, to)) = self
-            .best_move(|member| self.gains_tasks(member))
-            .or_else(|| self.best_move(|_| true))
-        {
+        while let Some((task, from, to)) = self.best_move() {
             self.take(task, from);
             self.give(task, to);
         }
@@ -216,24 +212,31 @@ impl<'a> Plan<'a> {
         both.is_some_and(|(tasks, member)| !tasks.is_subset(&member.active))
     }
 
-    /// Returns a task, its member, which `may_give`, and the member to which it should move.
-    fn best_move(&self, may_give: impl Fn(usize) -> bool) -> Option<(TaskId, usize, usize)> {
+    /// Returns a task, its member, and the member to which it should move.
+    fn best_move(&self) -> Option<(TaskId, usize, usize)> {
         let order = |a: &usize, b: &usize, cost: fn(Load) -> Load| {
             let by_process = cost(self.process(*a)).compare(cost(self.process(*b)));
             (self.load(*a).cmp(&self.load(*b)).then(by_process)).then_with(|| self.name(*b).cmp(self.name(*a)))
         };
         let members = || 0..self.members.len();
-        let givers = members().filter(|member| may_give(*member));
-        let from = givers.max_by(|a, b| order(a, b, Load::of_last_task))?;
         let to = members().min_by(|a, b| order(a, b, Load::of_next_task))?;
-        let improves = match self.load(from) - self.load(to) {
+        let givers = || members().filter(|from| self.improves(*from, to));
+        let by_load = |a: &usize, b: &usize| order(a, b, Load::of_last_task);
+        // Tasks that their member does not have yet move first, because that revokes nothing.
+        let gaining = givers().filter(|from| self.gains_tasks(*from));
+        let from = gaining.max_by(by_load).or_else(|| givers().max_by(by_load))?;
+        Some((self.cheapest(from, to)?, from, to))
+    }
+
+    /// Returns whether moving a task improves the balance.
+    fn improves(&self, from: usize, to: usize) -> bool {
+        match self.load(from).saturating_sub(self.load(to)) {
             0 => false,
             1 => (self.process(from).of_last_task())
                 .compare(self.process(to).of_next_task())
                 .is_gt(),
             _ => true,
-        };
-        improves.then(|| Some((self.cheapest(from, to)?, from, to)))?
+        }
     }
 
     /// Returns the cheapest task to move. It prefers one that `to` already holds, then one that `from` does not hold,

@@ -25,13 +25,17 @@ fn layout(tasks: &[i32]) -> TaskLayout {
     }
 }
 
-/// Returns one member for each given process.
-fn members(processes: &[u8]) -> Vec<Candidate> {
-    let member = |(index, process): (usize, &u8)| Candidate {
-        member_id: format!("m{index:02}"),
+fn member(member_id: String, process: u8) -> Candidate {
+    Candidate {
+        member_id,
         process_id: format!("p{process}"),
         ..Candidate::default()
-    };
+    }
+}
+
+/// Returns one member for each given process.
+fn members(processes: &[u8]) -> Vec<Candidate> {
+    let member = |(index, process): (usize, &u8)| member(format!("m{index:02}"), *process);
     processes.iter().enumerate().map(member).collect()
 }
 
@@ -123,11 +127,7 @@ fn released_tasks_cause_no_more_revocations() {
     let layout = layout(&[1, 8]);
     let (_, mut members) = settle(&layout, &members(&[3, 1, 1, 3, 3, 2, 3]), 2);
     members.retain(|member| !["m00", "m04"].contains(&&*member.member_id));
-    members.extend([("n0", "p0"), ("n1", "p4")].map(|(member, process)| Candidate {
-        member_id: member.to_owned(),
-        process_id: process.to_owned(),
-        ..Candidate::default()
-    }));
+    members.extend([member("n0".into(), 0), member("n1".into(), 4)]);
     assert!(settle(&layout, &members, 2).0 <= 2);
 }
 
@@ -162,11 +162,7 @@ proptest! {
             }
         }
         for (index, process) in more.iter().enumerate() {
-            members.push(Candidate {
-                member_id: format!("n{index}"),
-                process_id: format!("p{process}"),
-                ..Candidate::default()
-            });
+            members.push(member(format!("n{index}"), *process));
         }
         let shares = assign(&layout, &members, replicas);
         check(&layout, &members, &shares, replicas);
