@@ -1,10 +1,13 @@
-//! Records that tools read: dead-letter records, redrive notes and event ids.
+//! Records that tools read: dead-letter records, redrive notes, event ids, drain requests, end offsets and lockfiles.
 
 use super::{Target, law, read_back, valid};
 use crate::Headers;
+use crate::codec::drain_request::Request;
+use crate::codec::end_offset;
 use crate::dead_letters::{FailedRecord, REDRIVEN_HEADER, Redriven};
 use crate::inspect::IdField;
 use crate::processor::{DEAD_LETTER_HEADERS, EVENT_ID_HEADER};
+use crate::topology::TopologyLock;
 
 pub(super) const TARGETS: &[Target] = &[
     Target {
@@ -25,6 +28,25 @@ pub(super) const TARGETS: &[Target] = &[
         },
         seeds: || valid(&IDS, |seed| ids(seed).is_some_and(|ids| !ids.is_empty())),
     },
+    Target {
+        name: "drain_request",
+        check: |bytes| read_back(request(bytes), |read| Request::decode(&read.encode())),
+        seeds: || valid(&REQUESTS, |seed| request(seed).is_some()),
+    },
+    Target {
+        name: "end_offset",
+        check: |bytes| {
+            read_back(Some(end(bytes)), |(range, end_ms)| {
+                Some(end(end_offset::encode(range.clone(), *end_ms).as_bytes()))
+            })
+        },
+        seeds: || valid(&[END], |seed| end(seed).1.is_some()),
+    },
+    Target {
+        name: "topology_lock",
+        check: |bytes| read_back(lock(bytes), |read| lock(read.to_text().as_bytes())),
+        seeds: || valid(&[LOCK], |seed| lock(seed).is_some()),
+    },
 ];
 
 const LETTER: &str = "ProcessingException\nno such account\n\norders\n3\n17\ne-1\n7f";
@@ -35,6 +57,24 @@ const IDS: [&str; 4] = [
     "header:id\ne-1",
     "items.id\n{\"items\":[{\"id\":7},[{\"id\":\"b\"}],null]}",
 ];
+
+const REQUESTS: [&str; 2] = ["1 hold 0 a", "1 stop 1800000000000 app-a-repartition app-b-repartition"];
+const END: &str = "from the oldest until now; log time 1800000000000";
+const LOCK: &str = "version = 1\n[sub-topology 0]\nreads = usage\n[store a]\ndefinition.b = c\n[repartition d]\nkey =";
+
+fn lock(bytes: &[u8]) -> Option<TopologyLock> {
+    TopologyLock::parse(&String::from_utf8_lossy(bytes)).ok()
+}
+
+fn request(bytes: &[u8]) -> Option<Request> {
+    Request::decode(&String::from_utf8_lossy(bytes))
+}
+
+fn end(bytes: &[u8]) -> (String, Option<i64>) {
+    let metadata = String::from_utf8_lossy(bytes);
+    let (range, end_ms) = end_offset::decode(&metadata);
+    (range.to_owned(), end_ms)
+}
 
 fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     bytes.split(|byte| *byte == b'\n')

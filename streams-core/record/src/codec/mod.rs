@@ -7,6 +7,10 @@
 mod buffer;
 mod change;
 mod commit_metadata;
+#[doc(hidden)]
+pub mod drain_request;
+#[doc(hidden)]
+pub mod end_offset;
 mod foreign_key;
 #[cfg(test)]
 mod golden_tests;

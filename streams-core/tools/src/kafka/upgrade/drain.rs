@@ -10,6 +10,7 @@ use super::history::History;
 use super::{Clients, UpgradeError};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
+use crate::codec::drain_request::Request;
 use crate::kafka::admin::OffsetSpec;
 use crate::kafka::clock::Clock;
 use crate::kafka::deadline::Deadline;
@@ -25,34 +26,9 @@ const MARGIN_MS: i64 = 10_000;
 const QUIET_MS: u64 = 1_500;
 const PAUSE: Duration = Duration::from_millis(200);
 
-/// A request to the instances of the active topology.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Request {
-    /// Whether they must leave the group, and not only hold back their input.
-    pub(super) stops: bool,
-    /// When it expires, in milliseconds since the Unix epoch.
-    pub(super) until_ms: i64,
-    pub(super) topics: Vec<String>,
-}
-
-impl Request {
-    pub(super) fn encode(&self) -> String {
-        let step = if self.stops { "stop" } else { "hold" };
-        format!("1 {step} {} {}", self.until_ms, self.topics.join(" "))
-    }
-
-    pub(super) fn decode(text: &str) -> Option<Self> {
-        let mut words = text.strip_prefix("1 ")?.split(' ');
-        Some(Request {
-            stops: words.next()? == "stop",
-            until_ms: words.next()?.parse().ok()?,
-            topics: words.map(str::to_owned).collect(),
-        })
-    }
-
-    pub(super) fn lasts(&self, ms: i64) -> bool {
-        Clock::new().now_ms() + ms < self.until_ms
-    }
+/// Returns whether a request is still valid in `ms` milliseconds.
+pub(super) fn lasts(request: &Request, ms: i64) -> bool {
+    Clock::new().now_ms() + ms < request.until_ms
 }
 
 /// Detects that topics are fully processed and get no more records.
@@ -108,7 +84,7 @@ impl Clients {
             if deadline.has_passed() {
                 return self.append_request(history, None).map(|()| false);
             }
-            let request = latest.request.as_ref().filter(|request| request.lasts(MARGIN_MS));
+            let request = latest.request.as_ref().filter(|request| lasts(request, MARGIN_MS));
             let is_empty = describe_classic_group(&self.target)?.members.is_empty();
             let is_processed =
                 || Ok::<_, UpgradeError>(self.unread(&names, &offsets_so_far(&self.target)?)?.is_empty());

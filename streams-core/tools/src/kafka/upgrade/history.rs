@@ -5,9 +5,9 @@
 //! value clears the history. A record with the key `drain` and that offset holds a [`Request`]; versions that do not know
 //! it take it for the loser of a race.
 
-use super::drain::Request;
 use super::{Clients, Copier, Topics, UpgradeError};
 use crate::TopicPartition;
+use crate::codec::drain_request::Request;
 use crate::config::StreamsConfig;
 use crate::kafka::admin::{Isolation, OffsetSpec, TopicSpec};
 use crate::topology::{LockError, TopologyLock};

@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use super::drain::{self, DRAIN_MS, DrainWatch, Request};
+use super::drain::{self, DRAIN_MS, DrainWatch};
 use super::history::{History, Version};
 use super::{Clients, MAX_STEPS, UpgradeError};
+use crate::codec::drain_request::Request;
 use crate::config::StreamsConfig;
 use crate::kafka::clock::Clock;
 use crate::kafka::group::{GroupTarget, describe_classic_group, offsets_so_far};
@@ -124,7 +125,9 @@ impl RollingDeploy {
     /// Returns the topics that a rollback has requested this topology to drain.
     pub fn requested_drain(&self) -> Option<Vec<String>> {
         let request = self.rollback().request.clone();
-        request.filter(|request| request.lasts(0)).map(|request| request.topics)
+        request
+            .filter(|request| drain::lasts(request, 0))
+            .map(|request| request.topics)
     }
 
     /// Returns the topics to drain before an instance with this many stream threads closes: those that a rollback would
@@ -210,7 +213,7 @@ impl RollingDeploy {
         };
         if *active == self.version {
             let previous = earlier.last().and_then(|previous| previous.lock().ok());
-            let request = history.request.clone().filter(|request| request.lasts(0));
+            let request = history.request.clone().filter(|request| drain::lasts(request, 0));
             let is_stopped = request.as_ref().is_some_and(|request| request.stops);
             let added = previous.map_or(Vec::new(), |previous| self.only_in(&self.lock, &previous));
             *self.rollback() = Rollback { added, request };

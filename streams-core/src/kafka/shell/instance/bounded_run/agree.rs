@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::RunUntil;
-use super::end_time::{self, Written};
+use super::end_time::Written;
 use super::ranges::{InputRange, ranges};
 use crate::TopicPartition;
+use crate::codec::end_offset;
 use crate::config::{ClientIds, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{AdminClient, Isolation, OffsetSpec};
@@ -116,13 +117,13 @@ impl Agreement {
             return Err(self.other_run(until, "with different inputs"));
         }
         for (partition, (_, metadata)) in &kept {
-            let (wanted, (request, _)) = (until.request(partition), end_time::decode(metadata));
+            let (wanted, (request, _)) = (until.request(partition), end_offset::decode(metadata));
             // End offsets that were set manually carry no request to compare.
             if !request.is_empty() && request != wanted {
                 return Err(self.other_run(until, &format!("reading {partition} {request} instead of {wanted}")));
             }
         }
-        let end_ms = kept.values().map(|(_, metadata)| end_time::decode(metadata).1).min();
+        let end_ms = kept.values().map(|(_, metadata)| end_offset::decode(metadata).1).min();
         let ends = kept.into_iter().map(|(partition, (end, _))| (partition, end));
         Ok(Some((ends.collect(), end_ms.flatten())))
     }
@@ -168,7 +169,7 @@ impl Agreement {
         }
         let store = |end_ms| {
             commit(&producer, &self.group, &ends, |at| {
-                end_time::encode(until.request(at), end_ms)
+                end_offset::encode(until.request(at), end_ms)
             })
         };
         let transact = || {

@@ -14,23 +14,6 @@ use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::hooks::wall_clock;
 use crate::runtime::EndingInputs;
 
-/// Separates the end time from the description of the range, in the metadata of a stored end offset.
-const SEPARATOR: &str = "; log time ";
-
-/// Returns the metadata of a stored end offset.
-pub(super) fn encode(request: String, end_ms: Option<i64>) -> String {
-    match end_ms {
-        Some(end_ms) => format!("{request}{SEPARATOR}{end_ms}"),
-        None => request,
-    }
-}
-
-/// Returns the description of the range and the end time.
-pub(super) fn decode(metadata: &str) -> (&str, Option<i64>) {
-    let parts = metadata.split_once(SEPARATOR);
-    parts.map_or((metadata, None), |(request, end_ms)| (request, end_ms.parse().ok()))
-}
-
 /// The inputs just before their end offsets are listed.
 pub(super) struct Written {
     pub(super) clock: Clock,
