@@ -103,7 +103,7 @@ impl Invocation {
         for key in std::env::vars_os().map(|(key, _)| key).filter(is_of_xtask) {
             command.env_remove(key);
         }
-        // The other profiles choose their library themselves.
+        // A call that names a profile chooses its library itself.
         if let Some(rocksdb) = ROCKSDB_ENV.get().filter(|_| !self.has("--profile")) {
             command.envs(rocksdb.iter().cloned());
         }

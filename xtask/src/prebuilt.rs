@@ -117,9 +117,7 @@ impl Prebuilt {
             return Ok(found);
         }
         eprintln!("{}", RocksDb::ESTIMATE);
-        // This is the build that the tests use.
-        let call = Invocation::new(["build", "-p", CPP_PACKAGES[0]]);
-        bar::run("compiling RocksDB", &call.process(), |_| build.position())?;
+        bar::run("compiling RocksDB", &source_build(), |_| build.position())?;
         kept()?.context("the build of RocksDB left no archive; unset ROCKSDB_LIB_DIR")
     }
 
@@ -224,6 +222,11 @@ impl Prebuilt {
     }
 }
 
+/// Returns the process that compiles RocksDB as the tests do. A call that names its profile links no prebuilt library.
+fn source_build() -> Command {
+    Invocation::new(["build", "--profile", "dev", "-p", CPP_PACKAGES[0]]).process()
+}
+
 /// Returns a program that installs conda packages. Only the Linux package of RocksDB is tested.
 fn conda_tool() -> Option<PathBuf> {
     // A shell in which conda is initialized has a function instead of a program on the PATH.
@@ -320,6 +323,14 @@ mod tests {
         replace(&folder.join("debug/build/librocksdb-sys-0123/out").join(ARCHIVE), b"")?;
         assert_eq!(Prebuilt::for_target(&folder, &folder), None);
         Ok(fs::remove_dir_all(folder)?)
+    }
+
+    #[test]
+    fn a_source_build_ignores_the_downloaded_library() {
+        ROCKSDB_ENV.get_or_init(|| vec![("ROCKSDB_LIB_DIR", "/cache/conda/lib".into())]);
+        let links = |command: Command| command.get_envs().any(|(name, _)| name == "ROCKSDB_LIB_DIR");
+        assert!(links(Invocation::new(["build"]).process()));
+        assert!(!links(source_build()));
     }
 
     #[test]
