@@ -22,7 +22,7 @@ jobs:
           - ledger
           - chaos log-time release-upgrade
           - soak memory
-          - slow example-guarantees examples-dsl examples-beyond browser
+          - example-guarantees examples-dsl examples-beyond browser slow static-binary
           - crash-loop crash-matrix guarantees scale million-keys billing-kills metering-kills
           - kafka-eos kafka-smoke kafka-smoke-java kafka-relational java-moves java-mixed
           - coordinators broker-3.9.1 crash-3.9.1 broker-4.0.1 crash-4.0.1 permissions sanitizer valgrind

@@ -5,7 +5,8 @@ use std::process::ExitCode;
 
 use anyhow::{Result, bail};
 
-use crate::cargo::{Invocation, Metadata};
+use crate::cargo::{Invocation, Metadata, cache_dir};
+use crate::prebuilt::Prebuilt;
 use crate::progress::{self, Stage, Work};
 use crate::{chaos, differential, fuzz, lint, msrv, release, sbom, setup, simulate, test};
 
@@ -74,6 +75,7 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     ));
     stages.extend(long_crash_tests(crash.calls(), &metadata.target_dir()));
     stages.push(Stage::cargo("slow", slow_tests()?));
+    stages.push(static_binary(Prebuilt::find(&cache_dir())));
     stages.push(crate::prebuilt::stage());
     stages.push(Stage::check("release-upgrade", release::upgrade));
     // The example starts a broker, kills its own processes, and fails if a guarantee is violated.
@@ -104,6 +106,19 @@ fn slow_tests() -> Result<Invocation> {
     let names = marked.filter_map(|rest| Some(rest.split_once("fn ")?.1.split_once('(')?.0));
     let call = test::whole().args(["--tests", "--no-fail-fast", "--", "--ignored"]);
     Ok(call.args(names))
+}
+
+/// Links a generated service statically with the host's RocksDB, and runs it in an empty root directory.
+fn static_binary(rocksdb: Option<Prebuilt>) -> Stage {
+    let call = test::test_binary_call("crash").args(["shipping::the_static_binary", "--", "--ignored"]);
+    let work = match rocksdb {
+        Some(Prebuilt::Conda(_)) => {
+            Work::Absent("RocksDB is a shared library; run `cargo xtask rocksdb --from-source`".to_owned())
+        }
+        Some(Prebuilt::Archive(_)) | None => Work::Cargo(vec![call]),
+    };
+    let name = "static-binary".to_owned();
+    Stage { name, work }
 }
 
 /// Tests the pages in headless Chromium, and snapshots on an S3-compatible server.

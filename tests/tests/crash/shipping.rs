@@ -193,8 +193,8 @@ fn slow_a_generated_service_passes_its_tests() {
 
 /// `SHIPPING_PROFILE=release` builds what the Dockerfile builds.
 #[test]
-#[ignore = "run by cargo xtask nightly slow"]
-fn slow_the_static_binary_runs_in_an_empty_root_as_a_user() {
+#[ignore = "run by cargo xtask nightly static-binary"]
+fn the_static_binary_runs_in_an_empty_root_as_a_user() {
     let (scratch, _target) = scratch();
     let (project, root) = (generate(scratch.path()), scratch.path().join("root"));
     let profile = profile();
