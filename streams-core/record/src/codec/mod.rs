@@ -1,7 +1,7 @@
-//! Byte layouts that Kafka Streams (Java) writes to topics and into stores, as pure functions over bytes.
+//! Byte layouts of topics and stores, as pure functions over bytes. No decoder panics on any input.
 //!
-//! Integers are big-endian; a "varint" is Kafka's zig-zag LEB128 (`ByteUtils.writeVarint`). Every layout is compared
-//! with bytes that the Java classes wrote (`golden_tests.rs`), and no decoder panics on any input. Encoders append to
+//! The layouts shared with Kafka Streams (Java) are compared with bytes that its classes wrote (`golden_tests.rs`). In them,
+//! integers are big-endian, and a "varint" is Kafka's zig-zag LEB128 (`ByteUtils.writeVarint`). Encoders append to
 //! `out`; an encoder that fails may leave a part of its output there.
 
 mod buffer;

@@ -35,8 +35,8 @@ fn member(member_id: String, process: u8) -> Candidate {
 
 /// Returns one member for each given process.
 fn members(processes: &[u8]) -> Vec<Candidate> {
-    let member = |(index, process): (usize, &u8)| member(format!("m{index:02}"), *process);
-    processes.iter().enumerate().map(member).collect()
+    let numbered = |(index, process): (usize, &u8)| member(format!("m{index:02}"), *process);
+    processes.iter().enumerate().map(numbered).collect()
 }
 
 /// Returns the members as they rejoin after applying these assignments.
