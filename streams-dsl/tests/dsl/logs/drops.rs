@@ -387,14 +387,14 @@ const CASES: &[Case] = &[
 /// Returns the guide's rows as place and reason.
 fn rows_of_the_guide() -> BTreeSet<(String, String)> {
     let page = include_str!("../../../../docs/guide/src/errors.md");
-    let rows = page
+    let table = page
         .lines()
-        .filter(|line| line.contains("`dropped-records-total{reason="));
-    rows.map(|row| {
+        .skip_while(|line| !line.contains("| Reasons in `dropped-records-total` |"));
+    let rows = table.skip(2).take_while(|line| !line.is_empty());
+    rows.flat_map(|row| {
         let cells: Vec<&str> = row.split('|').map(str::trim).collect();
-        let reason = cells[2].split('"').nth(1).unwrap_or_else(|| panic!("{row}"));
-        assert_eq!(cells[3], format!("`records were dropped`, `reason={reason}`"), "{row}");
-        (cells[1].to_owned(), reason.to_owned())
+        let (place, reasons) = (cells[1], cells[2].split(", "));
+        reasons.map(move |reason| (place.to_owned(), reason.trim_matches('`').to_owned()))
     })
     .collect()
 }
