@@ -1,5 +1,6 @@
 //! A multi-broker cluster that survives the loss of one broker.
 
+use std::path::Path;
 use std::time::Duration;
 
 use rdkafka::ClientConfig;
@@ -51,8 +52,15 @@ impl KafkaCluster {
     /// # Errors
     /// See [`Kafka::start`](super::Kafka::start).
     pub fn start(nodes: usize, options: KafkaOptions) -> Result<Self> {
-        let mut options = options;
-        options.data_dir = None;
+        Self::start_in(None, nodes, options)
+    }
+
+    /// Like [`start`](Self::start), but keeps each broker's log and data in a subdirectory of `folder`, if there is one.
+    ///
+    /// # Errors
+    /// See [`Kafka::start`](super::Kafka::start).
+    #[doc(hidden)]
+    pub fn start_in(folder: Option<&Path>, nodes: usize, options: KafkaOptions) -> Result<Self> {
         let java = Java::find()?;
         let jars = Distribution::locate(&options.version)?;
         let flags = options
@@ -64,7 +72,7 @@ impl KafkaCluster {
         let flags: Vec<String> = flags.into_iter().collect();
         let mut tries = 1;
         let brokers = loop {
-            match Self::try_start(nodes, &options, &java, &jars, &flags) {
+            match Self::try_start(folder, nodes, &options, &java, &jars, &flags) {
                 Ok(brokers) => break brokers,
                 Err(Error::BrokerStart { tail, .. }) if tail.contains("Address already in use") && tries < STARTS => {
                     tries += 1;
@@ -82,6 +90,7 @@ impl KafkaCluster {
     }
 
     fn try_start(
+        folder: Option<&Path>,
         nodes: usize,
         options: &KafkaOptions,
         java: &Java,
@@ -100,14 +109,9 @@ impl KafkaCluster {
                 voters: voters.clone(),
             };
             let (java, jars, flags) = (java.clone(), jars.clone(), flags.to_vec());
-            brokers.push(Broker::make(
-                options.clone(),
-                java,
-                jars,
-                flags,
-                node,
-                Some(&cluster_id),
-            )?);
+            let mut options = options.clone();
+            options.data_dir = folder.map(|folder| folder.join(format!("broker-{id}")));
+            brokers.push(Broker::make(options, java, jars, flags, node, Some(&cluster_id))?);
         }
         // No broker becomes ready until a majority is running.
         for broker in &mut brokers {

@@ -145,7 +145,7 @@ impl Drop for Explained<'_> {
             println!("FAILED seed={}: {}", self.round.seed, self.round.command());
             println!("{:#?}", self.schedule);
             println!(
-                "logs of instances and drivers, and the timeline: {}",
+                "the timeline, all logs and the brokers' data: {}",
                 self.folder.display()
             );
         }
@@ -183,7 +183,7 @@ fn run(round: Round) -> (String, Met) {
 
 fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Duration) {
     let timeline = Timeline::begin(folder);
-    let mut brokers = brokers(round.brokers);
+    let mut brokers = brokers(round.brokers, folder);
     timeline.tell(format!("{} brokers run", round.brokers));
     let go = folder.join("go");
     let kafka = brokers.as_external();

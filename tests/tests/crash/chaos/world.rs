@@ -1,6 +1,7 @@
 //! Brokers, their network and their disks, and the faults applied to them.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::time::Duration;
 
 use streams_testkit::{KafkaCluster, KafkaOptions, Link, Listener, Proxy, wait_until};
@@ -29,7 +30,8 @@ pub(crate) const GROUP_CONFIG: &str = "streams.num.standby.replicas=1,streams.se
 /// can repair.
 const KAFKA: &str = "4.2.1";
 
-pub(crate) fn brokers(count: usize) -> KafkaCluster {
+/// Starts the brokers in the round's folder, because only their logs and data show whether a difference is their fault.
+pub(crate) fn brokers(count: usize, folder: &Path) -> KafkaCluster {
     let users = "org.apache.kafka.common.security.plain.PlainLoginModule required user_chaos=\"chaos\";";
     let listener = Listener::new(NET, "SASL_PLAINTEXT")
         .setting("sasl.enabled.mechanisms", "PLAIN")
@@ -45,7 +47,7 @@ pub(crate) fn brokers(count: usize) -> KafkaCluster {
         .setting("group.streams.heartbeat.interval.ms", "1000")
         // Outputs are compared record by record.
         .setting("log.cleaner.backoff.ms", "86400000");
-    KafkaCluster::start(count, options).unwrap()
+    KafkaCluster::start_in(Some(folder), count, options).unwrap()
 }
 
 /// Where the instances find the brokers.
