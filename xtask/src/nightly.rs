@@ -111,14 +111,14 @@ fn slow_tests() -> Result<Invocation> {
 /// Links a generated service statically with the host's RocksDB, and runs it in an empty root directory.
 fn static_binary(rocksdb: Option<Prebuilt>) -> Stage {
     let call = test::test_binary_call("crash").args(["shipping::the_static_binary", "--", "--ignored"]);
-    let work = match rocksdb {
-        Some(Prebuilt::Conda(_)) => {
-            Work::Absent("RocksDB is a shared library; run `cargo xtask rocksdb --from-source`".to_owned())
-        }
-        Some(Prebuilt::Archive(_)) | None => Work::Cargo(vec![call]),
-    };
-    let name = "static-binary".to_owned();
-    Stage { name, work }
+    let name = "static-binary";
+    match rocksdb {
+        Some(Prebuilt::Conda(_)) => Stage::absent(
+            name,
+            "RocksDB is a shared library; run `cargo xtask rocksdb --from-source`",
+        ),
+        Some(Prebuilt::Archive(_)) | None => Stage::cargo(name, call),
+    }
 }
 
 /// Tests the pages in headless Chromium, and snapshots on an S3-compatible server.
@@ -135,10 +135,7 @@ fn with_other_programs() -> [Stage; 2] {
     ];
     stages.map(|(name, tests, program, hint)| match setup::on_path(program) {
         Some(_) => Stage::cargo(name, call.clone().args([tests, "--", "--ignored"])),
-        None => Stage {
-            name: name.to_owned(),
-            work: Work::Absent(format!("{program} is missing ({hint})")),
-        },
+        None => Stage::absent(name, format!("{program} is missing ({hint})")),
     })
 }
 
@@ -253,12 +250,10 @@ fn long_crash_tests(calls: &[Invocation], target_dir: &Path) -> Vec<Stage> {
         Stage::cargo("million-keys", keys.env("STREAMS_CRASH_ROUNDS", "20")),
         match std::env::var_os(YEAR) {
             Some(_) => Stage::cargo("billing-year", year.env("STREAMS_CRASH_BILLING_KILLS", "20")),
-            None => Stage {
-                name: "billing-year".to_owned(),
-                work: Work::Absent(format!(
-                    "set {YEAR} to a directory with a year's flights.csv, planes.csv and airlines.csv"
-                )),
-            },
+            None => Stage::absent(
+                "billing-year",
+                format!("set {YEAR} to a directory with a year's flights.csv, planes.csv and airlines.csv"),
+            ),
         },
     ]
 }

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail, ensure};
 use serde_json::json;
 
 use crate::cargo::{CPP_PACKAGES, Invocation, Metadata, ROCKSDB_ENV, cache_dir};
-use crate::progress::{RocksDb, Stage, Work, bar};
+use crate::progress::{RocksDb, Stage, bar};
 use crate::{demo, setup};
 
 /// The version that `librocksdb-sys` contains.
@@ -258,12 +258,11 @@ pub(crate) fn stage() -> Stage {
         demo::run(demo::SAAS, Some(&conda), &[]).run()?;
         demo::run(demo::FLIGHTS, Some(&conda), &[]).run()
     };
-    let work = match conda_tool() {
-        Some(_) => Work::Check(test),
-        None => Work::Absent("there is no micromamba, mamba or conda".to_owned()),
-    };
-    let name = "prebuilt-rocksdb".to_owned();
-    Stage { name, work }
+    let name = "prebuilt-rocksdb";
+    match conda_tool() {
+        Some(_) => Stage::check(name, test),
+        None => Stage::absent(name, "there is no micromamba, mamba or conda"),
+    }
 }
 
 #[cfg(test)]

@@ -64,6 +64,14 @@ impl Stage {
         }
     }
 
+    /// Creates a stage that cannot run on this host, for the given reason.
+    pub(crate) fn absent(name: impl Into<String>, why: impl Into<String>) -> Self {
+        Self {
+            name: name.into(),
+            work: Work::Absent(why.into()),
+        }
+    }
+
     /// Returns the calls of cargo in this stage.
     pub(crate) fn calls(&self) -> &[Invocation] {
         match &self.work {
