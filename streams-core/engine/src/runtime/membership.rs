@@ -134,6 +134,7 @@ impl StreamThreadCore {
     pub fn on_lost(&mut self) -> ProcessResult {
         self.membership.heard += 1;
         self.totals.memberships_lost += 1;
+        self.producer.evicted();
         self.membership.hold = Hold::default();
         self.membership.wanted = None;
         self.membership.outdated = false;

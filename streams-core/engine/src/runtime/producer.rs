@@ -2,7 +2,10 @@
 
 use super::AbortReason;
 
-/// Two fences within this time, each before the transaction's timeout, mean that two processes share a transactional id.
+/// This many consecutive fences, each before the transaction's timeout, mean that two processes share a transactional
+/// id. A classic group's leader also fences an evicted member, once per rebalance and possibly after it has rejoined.
+const DUEL_FENCES: u32 = 5;
+/// The longest time between two fences that count as consecutive, in milliseconds.
 const DUEL_MS: i64 = 300_000;
 
 #[derive(Default)]
@@ -17,7 +20,9 @@ pub(super) struct ProducerState {
     retries: u32,
     /// Producers that were abandoned since the last commit.
     abandoned: u32,
-    fenced_at_ms: Option<i64>,
+    /// Consecutive fences before the transaction's timeout, and the time of the last one.
+    fences: u32,
+    fenced_at_ms: i64,
     /// The reason for the next abort.
     pub(super) abort_reason: AbortReason,
 }
@@ -91,10 +96,16 @@ impl ProducerState {
         self.abandoned
     }
 
-    /// Records a fence before the transaction's timeout, and returns whether another one was recent.
+    /// Records a fence before the transaction's timeout, and returns whether only a second process explains it.
     pub(super) fn is_fenced_again(&mut self, now_ms: i64) -> bool {
-        self.fenced_at_ms
-            .replace(now_ms)
-            .is_some_and(|at_ms| now_ms - at_ms < DUEL_MS)
+        let is_consecutive = now_ms - self.fenced_at_ms < DUEL_MS;
+        self.fences = if is_consecutive { self.fences + 1 } else { 1 };
+        self.fenced_at_ms = now_ms;
+        self.fences >= DUEL_FENCES
+    }
+
+    /// Records that the group no longer recognizes this member, which explains the fences so far.
+    pub(super) fn evicted(&mut self) {
+        self.fences = 0;
     }
 }

@@ -9,6 +9,9 @@ use streams_testkit::{Kafka, KafkaOptions, NewRecord, RunningApp, wait_until};
 
 use super::{KEYS, LIMIT, PARTITIONS, Service, ready, stop};
 
+/// Settings with which a transaction outlasts the test.
+const NEVER_COMMITS: &str = "transaction.timeout.ms=600000 commit.interval.ms=500000 commit.adaptive=false";
+
 fn count_lines(app: &RunningApp, text: &str) -> usize {
     app.lines().iter().filter(|line| line.contains(text)).count()
 }
@@ -83,23 +86,33 @@ fn slow_metering_resumes_after_a_kill() {
     }
 }
 
-/// The transaction would outlast the test.
+fn produce(service: &Service<'_>, rounds: usize, value: &str) {
+    let records = (0..rounds * KEYS).map(|at| NewRecord::new(format!("k{}", at % KEYS), value));
+    service.kafka.produce(&format!("{}.in", service.id), records).unwrap();
+    *service.rounds.lock().unwrap() += rounds;
+}
+
+/// Writes large records until `app` has enough output to begin a transaction. Its log names its transactional id.
+fn open_transaction(service: &Service<'_>, app: &RunningApp) {
+    let target = GroupTarget::new(service.kafka.bootstrap(), &service.id);
+    wait_until("an open transaction", LIMIT, || {
+        produce(service, 1, &"x".repeat(10_000));
+        let open = list_transactions(&target, &["Ongoing"]).unwrap();
+        Ok(open
+            .iter()
+            .any(|(_, open)| count_lines(app, &open.transactional_id) > 0))
+    })
+    .unwrap();
+}
+
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_the_open_transaction_of_a_dead_instance_is_aborted() {
     let service = Service::new("");
-    let never_commits = "transaction.timeout.ms=600000 commit.interval.ms=500000 commit.adaptive=false";
-    let mut victim = ready(service.spawn("a", "r", never_commits));
+    let mut victim = ready(service.spawn("a", "r", NEVER_COMMITS));
     let mut running = Vec::new();
     service.under_load(|| {
-        let target = GroupTarget::new(service.kafka.bootstrap(), &service.id);
-        wait_until("an open transaction", LIMIT, || {
-            let open = list_transactions(&target, &["Ongoing"]).unwrap();
-            Ok(open
-                .iter()
-                .any(|(_, open)| open.transactional_id.starts_with(&service.id)))
-        })
-        .unwrap();
+        open_transaction(&service, &victim);
         victim.kill().unwrap();
         running.push(service.start("b", "r"));
         service.wait_for_output("r", &[&running[0]]);
@@ -108,19 +121,41 @@ fn slow_the_open_transaction_of_a_dead_instance_is_aborted() {
     running.into_iter().for_each(stop);
 }
 
+/// The leader fences the paused instance each time, as a second process with its identity would.
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_an_instance_survives_repeated_evictions() {
+    let service = Service::new("");
+    let leader = service.start("a", "r");
+    let mut victim = ready(service.spawn("b", "r", NEVER_COMMITS));
+    service.under_load(|| {
+        for evictions in 1..=6 {
+            service.wait_for_workers(2);
+            open_transaction(&service, &victim);
+            victim.pause().unwrap();
+            let is_fenced = || Ok(count_lines(&leader, "aborted the open transaction") >= evictions);
+            wait_until("the leader's abort", LIMIT, is_fenced).unwrap();
+            victim.resume().unwrap();
+            wait_until("a new producer", LIMIT, || {
+                assert_eq!(victim.exit()?, None, "{:#?}", victim.lines());
+                Ok(count_lines(&victim, "the producer was fenced") >= evictions)
+            })
+            .unwrap();
+        }
+    });
+    stop(victim);
+    service.assert_exact(&["r"]);
+    stop(leader);
+}
+
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_a_backlog_and_a_restore_cause_no_rebalance() {
     const ROUNDS: usize = 5_000;
     let service = Service::new("");
-    let produce = |rounds: usize| {
-        let records = (0..rounds * KEYS).map(|at| NewRecord::new(format!("k{}", at % KEYS), "x"));
-        service.kafka.produce(&format!("{}.in", service.id), records).unwrap();
-        *service.rounds.lock().unwrap() += rounds;
-    };
     // The second instance has an empty state directory.
     for instance in ["a", "b"] {
-        produce(ROUNDS);
+        produce(&service, ROUNDS, "x");
         let app = service.start(instance, "r");
         service.assert_exact(&["r"]);
         assert_eq!(count_lines(&app, "received a task assignment"), 1, "{:#?}", app.lines());

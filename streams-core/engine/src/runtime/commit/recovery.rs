@@ -201,6 +201,7 @@ impl StreamThreadCore {
                     epoch = self.commit.epoch,
                     "aborting the transaction: the group no longer recognizes this member or its epoch"
                 );
+                self.producer.evicted();
                 self.abort_and_rebuild(AbortReason::StaleMember);
                 // A fenced member would otherwise learn it only at its next heartbeat.
                 self.steps.push_back(Step::HeartbeatNow);
@@ -287,9 +288,8 @@ impl StreamThreadCore {
         self.producer.retries() < MAX_RETRIES && self.producer.is_in_time(now_ms, self.settings.transaction_timeout_ms)
     }
 
-    /// Handles a fenced producer: either its transaction timed out or another process has the same identity. A second
-    /// consecutive fencing within the timeout, by the local clock, must come from another process, and the two would
-    /// fence each other indefinitely.
+    /// Handles a fenced producer: its transaction timed out, the group's leader has evicted the member, or another
+    /// process has the same identity. Only the last would go on indefinitely, so it stops the thread.
     fn fenced(&mut self, failure: CallFailure, now_ms: i64) -> ProcessResult {
         let in_time = self.detect_duplicate(&failure, now_ms)?;
         tracing::warn!(

@@ -163,29 +163,6 @@ fn retries_past_transaction_timeout_replace_the_producer() {
 }
 
 #[test]
-fn rule_1_13_fenced_twice_in_time_means_another_process_has_our_identity() {
-    let mut world = world(false);
-    fail_at(&mut world, FailureClass::Fenced, |effect| {
-        matches!(effect, Effect::CommitTransaction { .. })
-    });
-    assert!(
-        world
-            .run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }))
-            .unwrap()
-    );
-    let now_ms = world.now_ms;
-    let error = world
-        .process
-        .as_mut()
-        .unwrap()
-        .core
-        .on_outcome(failure(FailureClass::Fenced), now_ms)
-        .unwrap_err();
-    assert!(matches!(*error, Error::TaskMigrated { .. }), "{error}");
-    assert!(error.to_string().contains("process.id"), "{error}");
-}
-
-#[test]
 fn a_stale_member_asks_for_a_heartbeat_at_once_and_its_work_is_not_committed() {
     let mut world = world(false);
     fail_at(&mut world, FailureClass::StaleMember, |effect| {
@@ -365,29 +342,6 @@ fn tasks_lost_in_the_middle_of_a_recovery_can_be_given_back() {
             .values()
             .all(|value| value.as_deref() == Some(b"10"))
     );
-}
-
-#[test]
-fn a_fencing_duel_ends_whatever_was_committed_in_between() {
-    let mut world = world(false);
-    fail_at(&mut world, FailureClass::Fenced, |effect| {
-        matches!(effect, Effect::CommitTransaction { .. })
-    });
-    let mut commits = 0;
-    let stopped = world.run(|_, effect| {
-        commits += usize::from(matches!(effect, Effect::CommitTransaction { .. }));
-        commits == 3
-    });
-    assert!(stopped.unwrap(), "only {commits} commits");
-    let now_ms = world.now_ms;
-    let error = world
-        .process
-        .as_mut()
-        .unwrap()
-        .core
-        .on_outcome(failure(FailureClass::Fenced), now_ms)
-        .unwrap_err();
-    assert!(matches!(*error, Error::TaskMigrated { .. }), "{error}");
 }
 
 /// Returns a world after a run, with its state on disk and its process dead.

@@ -11,6 +11,7 @@ mod control;
 mod crash;
 mod ends;
 mod faults;
+mod fencing;
 mod global;
 mod growing;
 mod in_time_order;

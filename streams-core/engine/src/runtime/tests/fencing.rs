@@ -1,0 +1,83 @@
+//! Repeated fencing: by a second process with the same identity, or by a leader that has evicted the member.
+
+use super::nodes::copy;
+use super::{World, failure};
+use crate::TaskId;
+use crate::error::{Error, ProcessResult};
+use crate::runtime::{Effect, FailureClass};
+
+fn world() -> World {
+    let mut world = World::new(copy(), 1 << 20);
+    world.start();
+    world
+}
+
+/// Feeds a record, and fails the request that sends its offset.
+fn fail(world: &mut World, class: FailureClass) -> ProcessResult {
+    world.feed([("a", 1)]);
+    world.answer_at(|effect| matches!(effect, Effect::SendOffsets { .. }), failure(class))
+}
+
+fn fence(world: &mut World, times: usize) {
+    for _ in 0..times {
+        fail(world, FailureClass::Fenced).unwrap();
+    }
+}
+
+fn assert_exact(mut world: World, records: usize) {
+    world.run_to_end();
+    assert_eq!(world.all("out").len(), records);
+}
+
+#[test]
+fn rule_1_13_repeated_fencing_stops_the_thread() {
+    for commits_between in [false, true] {
+        let mut world = world();
+        for _ in 0..4 {
+            fence(&mut world, 1);
+            if commits_between {
+                world.run_to_end();
+            }
+        }
+        let error = fail(&mut world, FailureClass::Fenced).unwrap_err();
+        assert!(matches!(*error, Error::TaskMigrated { .. }), "{error}");
+        assert!(error.to_string().contains("process.id"), "{error}");
+    }
+}
+
+#[test]
+fn rare_fencing_is_survived() {
+    let mut world = world();
+    for _ in 0..10 {
+        fence(&mut world, 1);
+        world.run_to_end();
+        world.now_ms += 300_000;
+    }
+    assert_exact(world, 10);
+}
+
+/// The leader fences once per rebalance, before or after the member learns of its eviction.
+#[test]
+fn repeated_evictions_are_survived() {
+    let mut world = world();
+    for _ in 0..5 {
+        fence(&mut world, 2);
+        world.core().on_lost().unwrap();
+        let member = world.new_member();
+        world.core().on_assigned(member, [TaskId::new(0, 0), TaskId::new(0, 1)]);
+        fence(&mut world, 1);
+        world.run_to_end();
+    }
+    assert_exact(world, 15);
+}
+
+/// While its heartbeats get no response, only rejected commits tell the member of its eviction.
+#[test]
+fn fencing_of_a_stale_member_is_survived() {
+    let mut world = world();
+    for _ in 0..5 {
+        fence(&mut world, 2);
+        fail(&mut world, FailureClass::StaleMember).unwrap();
+    }
+    assert_exact(world, 15);
+}
