@@ -119,8 +119,8 @@ pub(crate) const ALL: [Mutant; 33] = [
         rule: "1.13",
         what: "two processes with the same identity fence each other indefinitely",
         file: "streams-core/engine/src/runtime/commit/recovery.rs",
-        old: "        if in_time && self.producer.is_fenced_again(now_ms) {",
-        new: "        if in_time && self.producer.is_fenced_again(now_ms) && !BROKEN {",
+        old: "        if in_time && self.producer.record_fence(now_ms) >= DUEL_FENCES {",
+        new: "        if in_time && self.producer.record_fence(now_ms) >= DUEL_FENCES && !BROKEN {",
     },
     Mutant {
         name: "early-purge",

@@ -2,9 +2,6 @@
 
 use super::AbortReason;
 
-/// This many consecutive fences, each before the transaction's timeout, mean that two processes share a transactional
-/// id. A classic group's leader also fences an evicted member, once per rebalance and possibly after it has rejoined.
-const DUEL_FENCES: u32 = 5;
 /// The longest time between two fences that count as consecutive, in milliseconds.
 const DUEL_MS: i64 = 300_000;
 
@@ -96,12 +93,12 @@ impl ProducerState {
         self.abandoned
     }
 
-    /// Records a fence before the transaction's timeout, and returns whether only a second process explains it.
-    pub(super) fn is_fenced_again(&mut self, now_ms: i64) -> bool {
+    /// Records a fence before the transaction's timeout, and returns the number of consecutive ones.
+    pub(super) fn record_fence(&mut self, now_ms: i64) -> u32 {
         let is_consecutive = now_ms - self.fenced_at_ms < DUEL_MS;
         self.fences = if is_consecutive { self.fences + 1 } else { 1 };
         self.fenced_at_ms = now_ms;
-        self.fences >= DUEL_FENCES
+        self.fences
     }
 
     /// Records that the group no longer recognizes this member, which explains the fences so far.

@@ -10,6 +10,9 @@ use crate::runtime::status::meter::AbortReason;
 use crate::runtime::step::Step;
 
 const INIT: Failing = Failing::Call("init-transactions");
+/// This many consecutive fences, each before the transaction's timeout, mean that two processes share a transactional
+/// id. A classic group's leader also fences an evicted member, once per rebalance and possibly after it has rejoined.
+const DUEL_FENCES: u32 = 5;
 
 impl StreamThreadCore {
     pub(in crate::runtime) fn effect_of(&mut self, step: &Step, now_ms: i64) -> ProcessResult<Option<Effect>> {
@@ -138,6 +141,9 @@ impl StreamThreadCore {
 
     pub(in crate::runtime) fn step_failed(&mut self, step: Step, failure: CallFailure, now_ms: i64) -> ProcessResult {
         tracing::debug!(?step, code = failure.code, message = failure.message, class = ?failure.class, attempt = self.producer.retries() + 1, "step failed");
+        if failure.class == FailureClass::StaleMember {
+            self.producer.evicted();
+        }
         if step == Step::Unassign {
             self.partitions.unassign_failed();
         }
@@ -201,7 +207,6 @@ impl StreamThreadCore {
                     epoch = self.commit.epoch,
                     "aborting the transaction: the group no longer recognizes this member or its epoch"
                 );
-                self.producer.evicted();
                 self.abort_and_rebuild(AbortReason::StaleMember);
                 // A fenced member would otherwise learn it only at its next heartbeat.
                 self.steps.push_back(Step::HeartbeatNow);
@@ -305,7 +310,7 @@ impl StreamThreadCore {
     /// Returns whether the producer was fenced before the timeout expired by the local clock.
     fn detect_duplicate(&mut self, failure: &CallFailure, now_ms: i64) -> ProcessResult<bool> {
         let in_time = self.producer.is_in_time(now_ms, self.settings.transaction_timeout_ms);
-        if in_time && self.producer.is_fenced_again(now_ms) {
+        if in_time && self.producer.record_fence(now_ms) >= DUEL_FENCES {
             let reason = format!(
                 "another process is using the same transactional id ({}); give each process its own state.dir or \
                  process.id",

@@ -4,7 +4,7 @@ use super::nodes::copy;
 use super::{World, failure};
 use crate::TaskId;
 use crate::error::{Error, ProcessResult};
-use crate::runtime::{Effect, FailureClass};
+use crate::runtime::{AbortReason, Effect, FailureClass};
 
 fn world() -> World {
     let mut world = World::new(copy(), 1 << 20);
@@ -12,15 +12,31 @@ fn world() -> World {
     world
 }
 
-/// Feeds a record, and fails the request that sends its offset.
-fn fail(world: &mut World, class: FailureClass) -> ProcessResult {
+#[derive(Clone, Copy)]
+enum Call {
+    SendOffsets,
+    Commit,
+    /// Sending the offsets of an epoch that is dropped before the response arrives.
+    Orphaned,
+}
+
+/// Feeds a record, and fails one call of its transaction.
+fn fail(world: &mut World, call: Call, class: FailureClass) -> ProcessResult {
     world.feed([("a", 1)]);
-    world.answer_at(|effect| matches!(effect, Effect::SendOffsets { .. }), failure(class))
+    world.run_to(|effect| match call {
+        Call::SendOffsets | Call::Orphaned => matches!(effect, Effect::SendOffsets { .. }),
+        Call::Commit => matches!(effect, Effect::CommitTransaction { .. }),
+    });
+    if let Call::Orphaned = call {
+        world.core().abort_and_rebuild(AbortReason::OutOfRange);
+    }
+    let now_ms = world.now_ms;
+    world.core().on_outcome(failure(class), now_ms)
 }
 
 fn fence(world: &mut World, times: usize) {
     for _ in 0..times {
-        fail(world, FailureClass::Fenced).unwrap();
+        fail(world, Call::Commit, FailureClass::Fenced).unwrap();
     }
 }
 
@@ -31,17 +47,19 @@ fn assert_exact(mut world: World, records: usize) {
 
 #[test]
 fn rule_1_13_repeated_fencing_stops_the_thread() {
-    for commits_between in [false, true] {
-        let mut world = world();
-        for _ in 0..4 {
-            fence(&mut world, 1);
-            if commits_between {
-                world.run_to_end();
+    for call in [Call::SendOffsets, Call::Commit, Call::Orphaned] {
+        for commits_between in [false, true] {
+            let mut world = world();
+            for _ in 0..4 {
+                fail(&mut world, call, FailureClass::Fenced).unwrap();
+                if commits_between {
+                    world.run_to_end();
+                }
             }
+            let error = fail(&mut world, call, FailureClass::Fenced).unwrap_err();
+            assert!(matches!(*error, Error::TaskMigrated { .. }), "{error}");
+            assert!(error.to_string().contains("process.id"), "{error}");
         }
-        let error = fail(&mut world, FailureClass::Fenced).unwrap_err();
-        assert!(matches!(*error, Error::TaskMigrated { .. }), "{error}");
-        assert!(error.to_string().contains("process.id"), "{error}");
     }
 }
 
@@ -74,10 +92,12 @@ fn repeated_evictions_are_survived() {
 /// While its heartbeats get no response, only rejected commits tell the member of its eviction.
 #[test]
 fn fencing_of_a_stale_member_is_survived() {
-    let mut world = world();
-    for _ in 0..5 {
-        fence(&mut world, 2);
-        fail(&mut world, FailureClass::StaleMember).unwrap();
+    for call in [Call::SendOffsets, Call::Orphaned] {
+        let mut world = world();
+        for _ in 0..5 {
+            fence(&mut world, 2);
+            fail(&mut world, call, FailureClass::StaleMember).unwrap();
+        }
+        assert_exact(world, 15);
     }
-    assert_exact(world, 15);
 }
