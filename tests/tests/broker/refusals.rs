@@ -60,7 +60,7 @@ fn counting(proxy: &Proxy, case: &str) -> Local {
 }
 
 /// Injects each error code in turn into the calls with this API key. Each code gets a new incarnation of the
-/// application, because a second fencing within a few minutes correctly stops it.
+/// application, because repeated fencing within a few minutes correctly stops it.
 fn play(key: i16, case: &str) {
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting(&proxy, case);

@@ -183,6 +183,13 @@ impl<'k> Service<'k> {
         assert!(exit != Exit::Code(0) && printed.contains(reason), "{exit:?}: {printed}");
     }
 
+    /// Writes `rounds` records for each key.
+    fn produce(&self, rounds: usize, value: &str) {
+        let records = (0..rounds * KEYS).map(|at| NewRecord::new(format!("k{}", at % KEYS), value));
+        self.kafka.produce(&format!("{}.in", self.id), records).unwrap();
+        *self.rounds.lock().unwrap() += rounds;
+    }
+
     /// Runs `deploy` while records arrive for all keys. Returns the longest time without output for one key.
     fn under_load(&self, deploy: impl FnOnce()) -> Duration {
         let stopped = AtomicBool::new(false);
@@ -190,9 +197,7 @@ impl<'k> Service<'k> {
             let stop = Stop(&stopped);
             scope.spawn(|| {
                 while !stopped.load(Ordering::SeqCst) {
-                    let records = (0..KEYS).map(|key| NewRecord::new(format!("k{key}"), "x"));
-                    self.kafka.produce(&format!("{}.in", self.id), records).unwrap();
-                    *self.rounds.lock().unwrap() += 1;
+                    self.produce(1, "x");
                     std::thread::park_timeout(Duration::from_millis(50));
                 }
             });

@@ -86,17 +86,11 @@ fn slow_metering_resumes_after_a_kill() {
     }
 }
 
-fn produce(service: &Service<'_>, rounds: usize, value: &str) {
-    let records = (0..rounds * KEYS).map(|at| NewRecord::new(format!("k{}", at % KEYS), value));
-    service.kafka.produce(&format!("{}.in", service.id), records).unwrap();
-    *service.rounds.lock().unwrap() += rounds;
-}
-
 /// Writes large records until `app` has enough output to begin a transaction. Its log names its transactional id.
 fn open_transaction(service: &Service<'_>, app: &RunningApp) {
     let target = GroupTarget::new(service.kafka.bootstrap(), &service.id);
     wait_until("an open transaction", LIMIT, || {
-        produce(service, 1, &"x".repeat(10_000));
+        service.produce(1, &"x".repeat(10_000));
         let open = list_transactions(&target, &["Ongoing"]).unwrap();
         Ok(open
             .iter()
@@ -155,7 +149,7 @@ fn slow_a_backlog_and_a_restore_cause_no_rebalance() {
     let service = Service::new("");
     // The second instance has an empty state directory.
     for instance in ["a", "b"] {
-        produce(&service, ROUNDS, "x");
+        service.produce(ROUNDS, "x");
         let app = service.start(instance, "r");
         service.assert_exact(&["r"]);
         assert_eq!(count_lines(&app, "received a task assignment"), 1, "{:#?}", app.lines());
