@@ -66,43 +66,20 @@ fn a_serving_process_shows_every_metric_and_stops_gracefully() {
     let mut page = String::new();
     let billed = wait_until("every departure in the metrics", BILLED_LIMIT, || {
         page = scrape(&address);
-        // Storage properties are sampled every 10 s.
-        Ok(
-            of(&page, "kafka_streams_topic_records_consumed_total", &raw) >= departures as f64
-                && sum(&page, "kafka_streams_thread_commit_latency_count") > 0.0
-                && sum(&page, "kafka_streams_state_estimate_num_keys") > 0.0
-                && sum(&page, "kafka_streams_state_bytes_written_total") > 0.0
-                // The join and the window process a record only after the tasks upstream have committed.
-                && ["processor_node_join_misses_total", "state_fetch_total"]
-                    .iter()
-                    .all(|name| page.contains(&format!("kafka_streams_{name}{{")))
-                // librdkafka reports statistics every 5 s, and replicas are first checked after 5 s.
-                && ["task_records_lag", "under_min_isr_partitions"]
-                    .iter()
-                    .all(|name| page.contains(&format!("kafka_streams_{name}{{"))),
-        )
+        Ok(missing(&page).is_empty()
+            && of(&page, "kafka_streams_topic_records_consumed_total", &raw) >= departures as f64
+            && sum(&page, "kafka_streams_thread_commit_latency_count") > 0.0
+            && sum(&page, "kafka_streams_state_estimate_num_keys") > 0.0
+            && sum(&page, "kafka_streams_state_bytes_written_total") > 0.0)
     });
-    billed.unwrap_or_else(|error| panic!("{error}\n{}", without_buckets(&page)));
-    assert_complete(&page);
+    billed.unwrap_or_else(|error| panic!("{error}; not shown: {:?}\n{}", missing(&page), without_buckets(&page)));
+    assert_only_known_metrics(&page);
     let written = kafka.topics().end_offsets(&names.raw()).unwrap().values().sum::<i64>();
     let consumed = of(&page, "kafka_streams_topic_records_consumed_total", &raw);
     assert!(
         (consumed - written as f64).abs() < 0.5,
         "{consumed} of {written} records are counted"
     );
-    for part in [
-        "kafka_streams_thread_commit_total{thread_id=\"",
-        "kafka_streams_task_process_total{thread_id=\"",
-        "task_id=\"0_0\"",
-        "kafka_streams_client_state{client_id=\"",
-        "part=\"overlays\"",
-        "phase=\"first-record\"",
-        "step=\"send-offsets\"",
-        "rocksdb_window_state_id=\"",
-        "record_cache_id=\"",
-    ] {
-        assert!(page.contains(part), "no {part} in\n{}", without_buckets(&page));
-    }
     assert_eq!(
         running.terminate(STOP_LIMIT).unwrap(),
         Exit::Code(0),
@@ -177,20 +154,30 @@ pub(crate) fn address(running: &mut RunningApp) -> String {
     address.to_owned()
 }
 
-/// Every metric in the table has a help line and at least one value, and there are no other metrics.
-fn assert_complete(page: &str) {
-    let shown: BTreeSet<&str> = page
-        .lines()
-        .filter_map(|line| line.strip_prefix("# HELP "))
-        .filter_map(|rest| rest.split(' ').next())
-        .collect();
-    let missing: Vec<String> = METRICS
+/// Returns the table's metrics and the expected labels that the page lacks. They appear one by one as they are first
+/// sampled, so a single scrape may find any of them absent.
+fn missing(page: &str) -> Vec<String> {
+    let labels = [
+        "kafka_streams_thread_commit_total{thread_id=\"",
+        "kafka_streams_task_process_total{thread_id=\"",
+        "task_id=\"0_0\"",
+        "kafka_streams_client_state{client_id=\"",
+        "part=\"overlays\"",
+        "phase=\"first-record\"",
+        "step=\"send-offsets\"",
+        "rocksdb_window_state_id=\"",
+        "record_cache_id=\"",
+    ];
+    METRICS
         .iter()
         .filter(|metric| !NOT_HERE.contains(metric))
-        .map(Metric::published_name)
-        .filter(|name| !shown.contains(&**name))
-        .collect();
-    assert!(missing.is_empty(), "not shown: {missing:?}\n{}", without_buckets(page));
+        .map(|metric| format!("# HELP {} ", metric.published_name()))
+        .chain(labels.map(str::to_owned))
+        .filter(|text| !page.contains(text))
+        .collect()
+}
+
+fn assert_only_known_metrics(page: &str) {
     let table: BTreeSet<String> = METRICS.iter().map(Metric::published_name).collect();
     let unknown: Vec<_> = page
         .lines()
