@@ -169,25 +169,25 @@ impl Copy {
     /// time are in the DSL.
     fn test(&self, mutant: &Mutant) -> Result<Option<String>> {
         if is_among(&log_time::LOG_TIME, mutant) {
-            return self.test_of(mutant, "streams-dsl", &["--test", "dsl", "log_time::"]);
+            return self.test_of(mutant, "streams-dsl", "--test=dsl", "log_time::");
         }
         let package = mutant.file.split("/src/").next().unwrap_or_default().replace('/', "-");
-        match self.test_of(mutant, &package, &["--lib"])? {
-            None if package == "streams-state" => self.test_of(mutant, "streams-core-engine", &["--lib"]),
+        match self.test_of(mutant, &package, "--lib", "")? {
+            None if package == "streams-state" => self.test_of(mutant, "streams-core-engine", "--lib", ""),
             found => Ok(found),
         }
     }
 
-    fn test_of(&self, mutant: &Mutant, package: &str, target: &[&str]) -> Result<Option<String>> {
-        let call = Invocation::new(["test", "-p", package, "--no-default-features", "--no-fail-fast"]);
-        let call = call.args(target.iter().copied());
-        let output = self.output(mutant.name, &call)?;
+    fn test_of(&self, mutant: &Mutant, package: &str, target: &str, filter: &str) -> Result<Option<String>> {
+        let options = ["test", "-p", package, target, "--no-default-features", "--no-fail-fast"];
+        let call = |filter: &str| Invocation::new(options).args([filter]);
+        let output = self.output(mutant.name, &call(filter))?;
         let said = String::from_utf8_lossy(&output.stdout);
         let failed = said
             .lines()
             .filter_map(|line| line.strip_prefix("test ")?.strip_suffix(" ... FAILED"));
         let Some(test) = failed.min() else { return Ok(None) };
-        if !self.output("", &call.args([test]))?.status.success() {
+        if !self.output("", &call(test))?.status.success() {
             bail!("the test {test} of {package} fails without a mutant; fix it first");
         }
         Ok(Some(format!("{package} {test}")))
