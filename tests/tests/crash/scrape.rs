@@ -160,6 +160,10 @@ fn missing(page: &str) -> Vec<String> {
     let labels = [
         "kafka_streams_thread_commit_total{thread_id=\"",
         "kafka_streams_task_process_total{thread_id=\"",
+        "kafka_streams_processor_node_join_misses_total{",
+        "kafka_streams_state_fetch_total{",
+        "kafka_streams_task_records_lag{",
+        "kafka_streams_under_min_isr_partitions{",
         "task_id=\"0_0\"",
         "kafka_streams_client_state{client_id=\"",
         "part=\"overlays\"",

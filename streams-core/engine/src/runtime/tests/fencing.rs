@@ -34,9 +34,9 @@ fn fail(world: &mut World, call: Call, class: FailureClass) -> ProcessResult {
     world.core().on_outcome(failure(class), now_ms)
 }
 
-fn fence(world: &mut World, times: usize) {
+fn fence(world: &mut World, call: Call, times: usize) {
     for _ in 0..times {
-        fail(world, Call::Commit, FailureClass::Fenced).unwrap();
+        fail(world, call, FailureClass::Fenced).unwrap();
     }
 }
 
@@ -65,39 +65,45 @@ fn rule_1_13_repeated_fencing_stops_the_thread() {
 
 #[test]
 fn rare_fencing_is_survived() {
-    let mut world = world();
-    for _ in 0..10 {
-        fence(&mut world, 1);
-        world.run_to_end();
-        world.now_ms += 300_000;
+    for call in [Call::SendOffsets, Call::Commit] {
+        let mut world = world();
+        for _ in 0..10 {
+            fence(&mut world, call, 1);
+            world.run_to_end();
+            world.now_ms += 300_000;
+        }
+        assert_exact(world, 10);
     }
-    assert_exact(world, 10);
 }
 
 /// The leader fences once per rebalance, before or after the member learns of its eviction.
 #[test]
 fn repeated_evictions_are_survived() {
-    let mut world = world();
-    for _ in 0..5 {
-        fence(&mut world, 2);
-        world.core().on_lost().unwrap();
-        let member = world.new_member();
-        world.core().on_assigned(member, [TaskId::new(0, 0), TaskId::new(0, 1)]);
-        fence(&mut world, 1);
-        world.run_to_end();
+    for call in [Call::SendOffsets, Call::Commit] {
+        let mut world = world();
+        for _ in 0..5 {
+            fence(&mut world, call, 2);
+            world.core().on_lost().unwrap();
+            let member = world.new_member();
+            world.core().on_assigned(member, [TaskId::new(0, 0), TaskId::new(0, 1)]);
+            fence(&mut world, call, 1);
+            world.run_to_end();
+        }
+        assert_exact(world, 15);
     }
-    assert_exact(world, 15);
 }
 
 /// While its heartbeats get no response, only rejected commits tell the member of its eviction.
 #[test]
 fn fencing_of_a_stale_member_is_survived() {
-    for call in [Call::SendOffsets, Call::Orphaned] {
-        let mut world = world();
-        for _ in 0..5 {
-            fence(&mut world, 2);
-            fail(&mut world, call, FailureClass::StaleMember).unwrap();
+    for fenced in [Call::SendOffsets, Call::Commit] {
+        for rejected in [Call::SendOffsets, Call::Orphaned] {
+            let mut world = world();
+            for _ in 0..5 {
+                fence(&mut world, fenced, 2);
+                fail(&mut world, rejected, FailureClass::StaleMember).unwrap();
+            }
+            assert_exact(world, 15);
         }
-        assert_exact(world, 15);
     }
 }
