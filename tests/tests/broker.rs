@@ -44,6 +44,8 @@ mod identity;
 mod idle;
 #[path = "broker/invalid.rs"]
 mod invalid;
+#[path = "broker/late_requests.rs"]
+mod late_requests;
 #[path = "broker/lifecycle.rs"]
 mod lifecycle;
 #[path = "broker/log_time.rs"]

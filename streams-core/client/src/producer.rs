@@ -4,6 +4,7 @@
 //! an abort would hang while delivery reports are pending.
 
 pub(crate) mod coordinator_wait;
+pub(crate) mod late_requests;
 mod transactions;
 mod types;
 

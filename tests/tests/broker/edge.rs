@@ -21,7 +21,7 @@ use streams_testkit::Kafka;
 use streams_tests::{broker, unique};
 
 /// The timeout of every call, far more than it needs on a busy host.
-const LIMIT_MS: u64 = 60_000;
+pub(crate) const LIMIT_MS: u64 = 60_000;
 
 fn config(settings: &[(&str, &str)]) -> Vec<(String, String)> {
     let mut config = vec![("bootstrap.servers".to_owned(), kafka().bootstrap().to_owned())];
@@ -52,7 +52,7 @@ fn transactional(id: &str) -> TransactionalProducer {
 }
 
 /// `count` records `0, 1, …` as text for one partition, each with its slot.
-fn numbers(topic: &str, partition: i32, range: std::ops::Range<u32>, slot: u32) -> Outbox {
+pub(crate) fn numbers(topic: &str, partition: i32, range: std::ops::Range<u32>, slot: u32) -> Outbox {
     let mut outbox = Outbox::default();
     let index = outbox.topic(topic);
     for number in range {
@@ -65,7 +65,12 @@ fn numbers(topic: &str, partition: i32, range: std::ops::Range<u32>, slot: u32) 
 }
 
 /// Sends and commits one transaction without offsets.
-fn commit_numbers(producer: &mut TransactionalProducer, topic: &str, partition: i32, range: std::ops::Range<u32>) {
+pub(crate) fn commit_numbers(
+    producer: &mut TransactionalProducer,
+    topic: &str,
+    partition: i32,
+    range: std::ops::Range<u32>,
+) {
     producer.begin().unwrap();
     producer.send_all(&numbers(topic, partition, range, 0)).unwrap();
     producer.commit(LIMIT_MS).unwrap();

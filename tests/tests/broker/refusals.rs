@@ -51,7 +51,7 @@ fn with_code_of_partition(topics_at: usize, code: i16) -> impl FnOnce(&mut Vec<u
     }
 }
 
-fn counting(proxy: &Proxy, case: &str) -> Local {
+pub(crate) fn counting(proxy: &Proxy, case: &str) -> Local {
     Local::new(case, &[("in", 1), ("out", 1)], |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.group_by_key().count("c").to_stream().to(names.of("out"));

@@ -19,6 +19,7 @@ use crate::deadline::Deadline;
 use crate::errors::fetch_error_kind;
 use crate::logins::Logins;
 use crate::producer::coordinator_wait::CoordinatorWait;
+use crate::producer::late_requests::LateRequests;
 use crate::properties::ClientProperties;
 use crate::security::{is_token_source_setting, openssl_cipher_list};
 
@@ -48,6 +49,7 @@ pub(super) struct Shared {
     pub(super) token_requested: Mutex<Option<Deadline>>,
     pub(super) logins: Logins,
     pub(super) coordinator_wait: CoordinatorWait,
+    pub(super) late_requests: LateRequests,
     pub(super) member: Option<Member>,
 }
 
@@ -169,6 +171,10 @@ impl Client {
 
     pub(crate) fn coordinator_wait(&self) -> &CoordinatorWait {
         &self.shared().coordinator_wait
+    }
+
+    pub(crate) fn late_requests(&self) -> &LateRequests {
+        &self.shared().late_requests
     }
 
     /// Takes the latest statistics as JSON, if `statistics.interval.ms` is set.

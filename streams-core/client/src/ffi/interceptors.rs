@@ -78,6 +78,7 @@ unsafe extern "C" fn on_request(
 ) -> c_int {
     // SAFETY: the name belongs to the broker whose thread is calling, and `shared` is freed only after the instance.
     let (broker, shared) = unsafe { (CStr::from_ptr(broker), &*shared.cast::<Shared>()) };
+    shared.late_requests.sent(key);
     shared.coordinator_wait.sent(key, || {
         if socket < 0 || !broker.to_bytes().starts_with(b"TxnCoordinator") {
             return None;
@@ -106,8 +107,13 @@ unsafe extern "C" fn on_response(
     let shared = unsafe { &*shared.cast::<Shared>() };
     shared.coordinator_wait.received(key);
     // This is also called for a request that has timed out or lost its connection.
-    if let (code::NO_ERROR, Some(member)) = (error, &shared.member) {
-        member.set().note_response();
+    if error == code::NO_ERROR {
+        shared.late_requests.answered(key);
+        if let Some(member) = &shared.member {
+            member.set().note_response();
+        }
+    } else {
+        shared.late_requests.failed(key);
     }
     code::NO_ERROR
 }

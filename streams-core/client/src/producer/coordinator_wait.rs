@@ -8,11 +8,11 @@
 use std::net::{Shutdown, TcpStream};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use super::late_requests::TXN_OFFSET_COMMIT;
 use crate::deadline::Deadline;
 
 const FIND_COORDINATOR: i16 = 10;
 const ADD_OFFSETS_TO_TXN: i16 = 25;
-const TXN_OFFSET_COMMIT: i16 = 28;
 
 /// How long the call may wait before the connection is closed, in milliseconds.
 const FIRST_WAIT_MS: u64 = 500;

@@ -102,11 +102,18 @@ impl TransactionalProducer {
     /// Begins a transaction, if there is a transactional id, and a new report epoch. Returns the epoch's number.
     ///
     /// # Errors
-    /// Fails if the producer is not initialized, has an open transaction or has failed fatally.
+    /// Fails if the producer is not initialized, has an open transaction or has failed fatally. `Fatal` if a request of
+    /// an earlier transaction got no response, because it could still arrive and alter this one. Replace the producer.
     pub fn begin(&self) -> Result<u32, TxnError> {
         const BEGIN: &str = "begin_transaction";
         if self.transactional {
             self.usable(BEGIN)?;
+            if self.client.late_requests().are_possible() {
+                self.standing.give_up();
+                let text = "a request of an earlier transaction got no response and could still alter the next one; \
+                            a new producer must take over";
+                return Err(self.unusable(BEGIN, text));
+            }
             if let Err(error) = self.client.begin_transaction() {
                 let error = self.failed(BEGIN, error);
                 if error.class != TxnErrorClass::Abortable {
@@ -194,6 +201,7 @@ impl TransactionalProducer {
             return Ok(());
         }
         self.usable(ABORT)?;
+        self.client.late_requests().aborting();
         if !is_reusable {
             self.standing.give_up();
         }
@@ -263,11 +271,15 @@ impl TransactionalProducer {
             return Ok(());
         }
         let text = "the producer is unusable after an earlier failure; create a new one with the same transactional.id";
+        Err(self.unusable(call, text))
+    }
+
+    fn unusable(&self, call: &'static str, text: &str) -> TxnError {
         let error = NativeError {
             fatal: true,
             ..NativeError::new(code::STATE, text)
         };
-        Err(self.failed(call, error))
+        self.failed(call, error)
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::io::{Read as _, Write as _};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, mpsc};
 use std::time::Duration;
 
 use streams_core::membership::codec::api_versions::{ApiVersion, ApiVersionsRequest};
@@ -103,6 +103,18 @@ impl Proxy {
         self.on(true, key, |_| Some(Vec::new()));
     }
 
+    /// Holds back the next request with this key and closes its connection. The returned function delivers the request
+    /// to `broker` and waits for the response.
+    pub(crate) fn hold_back(&self, key: i16, broker: &'static str) -> impl FnOnce() + Send + use<> {
+        let (sender, held) = mpsc::channel();
+        self.on(true, key, move |request| {
+            let length = u32::try_from(request.len()).unwrap().to_be_bytes();
+            sender.send([&length[..], request].concat()).unwrap();
+            Some(Vec::new())
+        });
+        move || drop(raw_call(broker, &held.try_recv().unwrap()))
+    }
+
     /// Drops the next response that has tasks, and closes its connection.
     pub(crate) fn swallow_next_assignment(&self) {
         self.watch.armed.store(true, Ordering::SeqCst);
@@ -128,10 +140,12 @@ impl Proxy {
     /// Responds to the next request with this key with an error, without forwarding it. The response must consist of a
     /// throttle time and an error code, as EndTxn's does.
     pub(crate) fn refuse(&self, key: i16, code: i16) {
-        self.on(true, key, move |request| {
-            let correlation = request[4..8].to_vec();
-            Some([correlation, vec![0; 4], code.to_be_bytes().to_vec()].concat())
-        });
+        self.respond(key, [&[0; 4][..], &code.to_be_bytes()].concat());
+    }
+
+    /// Responds to the next request with this key without forwarding it. `response` follows the correlation id.
+    pub(crate) fn respond(&self, key: i16, response: Vec<u8>) {
+        self.on(true, key, move |request| Some([&request[4..8], &response[..]].concat()));
     }
 
     /// Forwards the next request with this key, and lets `change` modify its response.
