@@ -13,6 +13,7 @@ use crate::membership::proxy::Proxy;
 use crate::refusals::counting;
 
 const PRODUCE: i16 = 0;
+const OFFSET_FETCH: i16 = 9;
 const ADD_OFFSETS_TO_TXN: i16 = 25;
 const END_TXN: i16 = 26;
 const TXN_OFFSET_COMMIT: i16 = 28;
@@ -77,15 +78,18 @@ fn late_commit_duplicates_nothing() {
     counter.assert_exact();
 }
 
-/// The late request would replace the next transaction's offsets, so that a restart would repeat its records.
+/// Before `EndTxn`, the late request would replace the next transaction's offsets, so that a restart would repeat its
+/// records. Before the new producer starts that transaction, it would leave pending offsets that stall the task.
 #[test]
-fn late_offsets_do_not_rewind() {
-    let counter = Counter::start("late-offsets");
-    let deliver = counter.proxy.hold_back(TXN_OFFSET_COMMIT, broker().bootstrap());
-    counter.count(2);
-    counter.proxy.before_request(END_TXN, deliver);
-    counter.count(3);
-    counter.assert_exact();
+fn late_offsets_are_rejected() {
+    for arrives_before in [END_TXN, OFFSET_FETCH] {
+        let counter = Counter::start("late-offsets");
+        let deliver = counter.proxy.hold_back(TXN_OFFSET_COMMIT, broker().bootstrap());
+        counter.count(2);
+        counter.proxy.before_request(arrives_before, deliver);
+        counter.count(3);
+        counter.assert_exact();
+    }
 }
 
 /// Returns a Produce response (versions 9 to 12) that rejects partition 0 of a topic.

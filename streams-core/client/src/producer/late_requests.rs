@@ -1,12 +1,13 @@
 //! Detects requests that can still reach a broker after their transaction has ended.
 //!
-//! librdkafka retries a request whose connection breaks or times out, but the original may only be delayed. Its requests
-//! predate KIP-890, so all transactions of a producer have one epoch, and a broker applies the original to whichever is
-//! open. A late `EndTxn` ends that transaction halfway, and a late `TxnOffsetCommit` replaces its offsets. Only a new
-//! epoch makes the broker reject them.
+//! librdkafka retries a request whose connection breaks or times out, but the original may only be delayed. Because
+//! librdkafka predates KIP-890, all transactions of a producer have one epoch, and a broker applies the original to
+//! whichever is open. A late `EndTxn` ends that transaction halfway, and a late `TxnOffsetCommit` replaces its offsets. A
+//! late `Produce` adds its records, unless its retry was written, which is certain only after a commit. Other late
+//! requests can at worst fence the producer.
 //!
-//! A late `Produce` is recognized by its sequence number if its retry was written, which is certain only after a commit.
-//! Other requests are harmless: adding a partition twice changes nothing.
+//! A new epoch makes the brokers reject all three. Before Kafka 3.7, a partition's leader may not know that epoch until
+//! the new producer has written to it.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -19,7 +20,7 @@ pub(super) const TXN_OFFSET_COMMIT: i16 = 28;
 pub(crate) struct LateRequests {
     /// Whether the latest `EndTxn` or `TxnOffsetCommit` has no response. Only one is in flight at a time.
     pending: AtomicBool,
-    /// Whether any `Produce` has ended without a response.
+    /// Whether a `Produce` since the last commit has ended without a response.
     produce_failed: AtomicBool,
     /// Whether an earlier request can still take effect.
     abandoned: AtomicBool,
@@ -45,6 +46,11 @@ impl LateRequests {
         if key == PRODUCE {
             self.produce_failed.store(true, Ordering::SeqCst);
         }
+    }
+
+    /// Records a commit.
+    pub(super) fn committed(&self) {
+        self.produce_failed.store(false, Ordering::SeqCst);
     }
 
     /// Records an abort, after the transaction's delivery reports have arrived.
@@ -95,6 +101,8 @@ mod tests {
     #[test]
     fn a_failed_produce_matters_only_after_an_abort() {
         let requests = LateRequests::default();
+        requests.failed(PRODUCE);
+        requests.committed();
         requests.aborting();
         requests.failed(PRODUCE);
         assert!(!requests.are_possible());

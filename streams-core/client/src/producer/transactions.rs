@@ -102,8 +102,9 @@ impl TransactionalProducer {
     /// Begins a transaction, if there is a transactional id, and a new report epoch. Returns the epoch's number.
     ///
     /// # Errors
-    /// Fails if the producer is not initialized, has an open transaction or has failed fatally. `Fatal` if a request of
-    /// an earlier transaction got no response, because it could still arrive and alter this one. Replace the producer.
+    /// Fails if the producer is not initialized, has an open transaction or has failed fatally. If a request of an
+    /// earlier transaction got no response and could still alter this one, the error is `Fatal`, and the producer must
+    /// be replaced.
     pub fn begin(&self) -> Result<u32, TxnError> {
         const BEGIN: &str = "begin_transaction";
         if self.transactional {
@@ -179,16 +180,16 @@ impl TransactionalProducer {
     pub fn commit(&self, timeout_ms: u64) -> Result<(), TxnError> {
         const COMMIT: &str = "commit_transaction";
         self.usable(COMMIT)?;
-        match self.client.commit_transaction(native_ms(timeout_ms)) {
-            Ok(()) => Ok(()),
-            Err(error) => Err(self.settled_by_another(self.failed(COMMIT, error))),
-        }
+        let result = self.client.commit_transaction(native_ms(timeout_ms));
+        result.map_err(|error| self.settled_by_another(self.failed(COMMIT, error)))?;
+        self.client.late_requests().committed();
+        Ok(())
     }
 
     /// Aborts the transaction, and discards the epoch's delivery reports, including late ones.
     ///
-    /// Queued records get up to half of `timeout_ms` to be delivered first. If any must be discarded instead, the next
-    /// [`begin`](Self::begin) fails with `Fatal`, so that a new producer takes over.
+    /// Queued records get up to half of `timeout_ms` to be delivered first. If any must be discarded instead, or was
+    /// sent without a response, the next [`begin`](Self::begin) fails with `Fatal`, so that a new producer takes over.
     ///
     /// # Errors
     /// `Fatal` if the producer must be replaced, which also ends the transaction. This includes a timeout, and a
