@@ -21,6 +21,7 @@ use super::ffi::client::{Client, Kind};
 use super::ffi::error::{NativeError, code, name};
 use super::ffi::produce::{EventQueue, Topic};
 use super::properties::ClientProperties;
+use crate::client_set::ClientSet;
 use crate::clock::Clock;
 use crate::delivery_tracker::{DeliveryTracker, pack};
 use crate::output::{OutRecord, OutputBuffer};
@@ -412,6 +413,10 @@ fn serve(client: &Client, queue: &EventQueue, shared: &Shared) {
     while !shared.stop.load(Ordering::Acquire) {
         client.keep_a_broker();
         client.coordinator_wait().wake_if_stuck();
+        // The stream thread has abandoned this call, and the instance waits for the client to be destroyed.
+        if client.set().is_some_and(ClientSet::is_closing) && client.coordinator_wait().is_waiting() {
+            client.cancel_call(c"the instance closed while the group coordinator was unreachable");
+        }
         let Some(mut event) = queue.poll(EVENT_WAIT_MS) else {
             continue;
         };

@@ -1,6 +1,7 @@
 //! A broker outage that is longer than the transaction timeout: the application waits and then resumes.
 
 use std::panic::{catch_unwind, resume_unwind};
+use std::sync::Arc;
 use std::sync::mpsc::channel;
 use std::time::Duration;
 
@@ -221,4 +222,25 @@ fn a_close_under_load_ends_within_its_time_though_no_broker_answers() {
         stop(&streams);
         assert_eq!(app.rows("out").len(), usize::try_from(RECORDS).unwrap());
     });
+}
+
+/// librdkafka has no timeout for this wait.
+#[test]
+fn close_ends_a_commit_that_waits_for_the_group_coordinator() {
+    const FIND_COORDINATOR: i16 = 10;
+    const ADD_OFFSETS_TO_TXN: i16 = 25;
+    let proxy = Arc::new(Proxy::start(streams_tests::broker().bootstrap()));
+    let app = crate::refusals::counting(&proxy, "close-without-coordinator");
+    let streams = app.start_running();
+    // The producer looks up the group's coordinator after this response, in its first commit.
+    let network = Arc::clone(&proxy);
+    proxy.before_answer(ADD_OFFSETS_TO_TXN, move || network.block(FIND_COORDINATOR));
+    app.produce("in", &[("a", Some("x"), 1)]);
+    wait_until("the commit", LIMIT, || Ok(!proxy.is_armed())).unwrap();
+    assert!(streams.close(Duration::from_secs(20)), "{}", streams.state());
+
+    let streams = app.start_running_with("bootstrap.servers", streams_tests::broker().bootstrap());
+    app.wait_committed(&streams, "in", 1);
+    stop(&streams);
+    assert_counted(&app, &[1]);
 }

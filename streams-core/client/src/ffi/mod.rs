@@ -12,6 +12,7 @@
 
 pub(crate) mod admin;
 mod bootstrap;
+mod cancel;
 pub(crate) mod client;
 pub(crate) mod consume;
 pub(crate) mod error;

@@ -67,6 +67,11 @@ impl CoordinatorWait {
         }
     }
 
+    /// Returns whether the call is waiting with no request in flight, and so without a timeout.
+    pub(crate) fn is_waiting(&self) -> bool {
+        self.call().as_ref().is_some_and(|call| call.close_at.is_some())
+    }
+
     /// Closes the connection if the call has waited too long. Must be called regularly.
     pub(crate) fn wake_if_stuck(&self) {
         let mut call = self.call();

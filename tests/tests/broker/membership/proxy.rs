@@ -39,6 +39,8 @@ struct Watch {
     offers: Mutex<Vec<(i16, i16)>>,
     /// The keys and versions of requests that were not offered.
     not_offered: Mutex<Vec<(i16, i16)>>,
+    /// The keys of the requests that close their connection.
+    blocked: Mutex<Vec<i16>>,
     /// The client side of every connection.
     clients: Mutex<Vec<TcpStream>>,
 }
@@ -101,6 +103,11 @@ impl Proxy {
     /// Closes the connection that sends the next request with this key, in place of a response.
     pub(crate) fn disconnect_at(&self, key: i16) {
         self.on(true, key, |_| Some(Vec::new()));
+    }
+
+    /// From now on, closes every connection that sends a request with this key.
+    pub(crate) fn block(&self, key: i16) {
+        self.watch.blocked.lock().unwrap().push(key);
     }
 
     /// Holds back the next request with this key and closes its connection. The returned function delivers the request
@@ -236,6 +243,9 @@ fn relay(client: TcpStream, server: TcpStream, port: u16, broker: &str, watch: &
 
 impl Watch {
     fn happen(&self, is_request: bool, key: i16, frame: &mut Vec<u8>) -> Option<Vec<u8>> {
+        if is_request && self.blocked.lock().unwrap().contains(&key) {
+            return Some(Vec::new());
+        }
         let mut events = self.events.lock().unwrap();
         let at = events
             .iter()
