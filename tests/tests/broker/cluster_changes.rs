@@ -9,10 +9,8 @@ use streams_testkit::{Kafka, KafkaCluster, KafkaOptions, Link, NewRecord, wait_u
 use streams_tests::local::{LIMIT, Local, stop};
 use streams_tests::{broker, quotas, unique};
 
-use crate::membership::proxy::Proxy;
+use crate::membership::proxy::{DELETE_RECORDS, Proxy};
 use crate::other_brokers::counting;
-
-const DELETE_RECORDS: i16 = 21;
 
 fn copying(kafka: &'static Kafka, case: &str) -> Local {
     let mut local = Local::on(kafka, case, |builder, names| {

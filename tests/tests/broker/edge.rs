@@ -23,7 +23,7 @@ use streams_tests::{broker, unique};
 /// The timeout of every call, far more than it needs on a busy host.
 pub(crate) const LIMIT_MS: u64 = 60_000;
 
-fn config(settings: &[(&str, &str)]) -> Vec<(String, String)> {
+pub(crate) fn config(settings: &[(&str, &str)]) -> Vec<(String, String)> {
     let mut config = vec![("bootstrap.servers".to_owned(), kafka().bootstrap().to_owned())];
     config.extend(
         settings

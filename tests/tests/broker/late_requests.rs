@@ -8,15 +8,10 @@ use streams_testkit::Record;
 use streams_tests::local::{Local, expected, stop};
 use streams_tests::{broker, topic_with};
 
-use crate::edge::{LIMIT_MS, commit_numbers, numbers};
-use crate::membership::proxy::Proxy;
-use crate::refusals::counting;
+use crate::edge::{LIMIT_MS, commit_numbers, config, numbers};
+use crate::membership::proxy::{ADD_OFFSETS_TO_TXN, END_TXN, OFFSET_FETCH, PRODUCE, Proxy, TXN_OFFSET_COMMIT};
+use crate::refusals::{counting, with_code};
 
-const PRODUCE: i16 = 0;
-const OFFSET_FETCH: i16 = 9;
-const ADD_OFFSETS_TO_TXN: i16 = 25;
-const END_TXN: i16 = 26;
-const TXN_OFFSET_COMMIT: i16 = 28;
 const TRANSACTION_ABORTABLE: i16 = 120;
 
 /// A counting application behind a proxy.
@@ -57,7 +52,7 @@ impl Counter {
 fn late_abort_loses_nothing() {
     let counter = Counter::start("late-abort");
     counter.proxy.refuse(ADD_OFFSETS_TO_TXN, TRANSACTION_ABORTABLE);
-    let deliver = counter.proxy.hold_back(END_TXN, broker().bootstrap());
+    let deliver = counter.proxy.hold_back(END_TXN);
     counter.proxy.before_request(ADD_OFFSETS_TO_TXN, deliver);
     counter.count(2);
     counter.count(3);
@@ -68,12 +63,12 @@ fn late_abort_loses_nothing() {
 #[test]
 fn late_commit_duplicates_nothing() {
     let counter = Counter::start("late-commit");
-    let deliver = counter.proxy.hold_back(END_TXN, broker().bootstrap());
+    let deliver = counter.proxy.hold_back(END_TXN);
     counter.count(2);
     counter.proxy.before_request(ADD_OFFSETS_TO_TXN, deliver);
-    counter.proxy.misreport(ADD_OFFSETS_TO_TXN, |response| {
-        response[8..10].copy_from_slice(&TRANSACTION_ABORTABLE.to_be_bytes());
-    });
+    counter
+        .proxy
+        .misreport(ADD_OFFSETS_TO_TXN, with_code(TRANSACTION_ABORTABLE));
     counter.count(3);
     counter.assert_exact();
 }
@@ -84,7 +79,7 @@ fn late_commit_duplicates_nothing() {
 fn late_offsets_are_rejected() {
     for arrives_before in [END_TXN, OFFSET_FETCH] {
         let counter = Counter::start("late-offsets");
-        let deliver = counter.proxy.hold_back(TXN_OFFSET_COMMIT, broker().bootstrap());
+        let deliver = counter.proxy.hold_back(TXN_OFFSET_COMMIT);
         counter.count(2);
         counter.proxy.before_request(arrives_before, deliver);
         counter.count(3);
@@ -117,18 +112,14 @@ fn late_records_of_an_aborted_transaction_are_rejected() {
     let topic = topic_with("late-records", 1, &[]);
     let proxy = Proxy::start(broker().bootstrap());
     let start = || {
-        let settings = [
-            ("bootstrap.servers", proxy.address()),
-            ("transactional.id", topic.clone()),
-        ];
-        let settings = settings.map(|(name, value)| (name.to_owned(), value));
-        let producer = TransactionalProducer::new(settings.to_vec()).unwrap();
+        let settings = config(&[("bootstrap.servers", &proxy.address()), ("transactional.id", &topic)]);
+        let producer = TransactionalProducer::new(settings).unwrap();
         producer.init_transactions(LIMIT_MS).unwrap();
         producer
     };
     let mut producer = start();
     commit_numbers(&mut producer, &topic, 0, 0..1);
-    let deliver = proxy.hold_back(PRODUCE, broker().bootstrap());
+    let deliver = proxy.hold_back(PRODUCE);
     proxy.respond(PRODUCE, rejection(&topic));
     let epoch = producer.begin().unwrap();
     producer.send_all(&numbers(&topic, 0, 1..2, 0)).unwrap();

@@ -8,10 +8,7 @@ use streams_dsl::KafkaStreams;
 use streams_testkit::wait_until;
 use streams_tests::local::{LIMIT, Local, expected, stop};
 
-use crate::membership::proxy::Proxy;
-
-const END_TXN: i16 = 26;
-const DESCRIBE_TRANSACTIONS: i16 = 65;
+use crate::membership::proxy::{DESCRIBE_TRANSACTIONS, END_TXN, Proxy};
 
 struct Copying {
     proxy: Proxy,

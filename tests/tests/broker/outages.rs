@@ -11,7 +11,7 @@ use streams_dsl::{KafkaStreams, State};
 use streams_testkit::{Kafka, KafkaOptions, NewRecord, freeze, thaw, wait_until};
 use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
 
-use crate::membership::proxy::Proxy;
+use crate::membership::proxy::{ADD_OFFSETS_TO_TXN, END_TXN, FIND_COORDINATOR, Proxy};
 
 /// Brokers that a test may try.
 const BROKERS: usize = 8;
@@ -21,9 +21,6 @@ const AWAY: Duration = Duration::from_secs(7);
 
 /// More than are processed before the broker is frozen.
 const RECORDS: i64 = 200_000;
-
-/// The request that ends a transaction.
-const END_TXN: i16 = 26;
 
 /// Runs a test on a dedicated broker. If the broker itself breaks a transaction, the run proves nothing and is repeated
 /// on another.
@@ -227,8 +224,6 @@ fn a_close_under_load_ends_within_its_time_though_no_broker_answers() {
 /// librdkafka has no timeout for this wait.
 #[test]
 fn close_ends_a_commit_that_waits_for_the_group_coordinator() {
-    const FIND_COORDINATOR: i16 = 10;
-    const ADD_OFFSETS_TO_TXN: i16 = 25;
     let proxy = Arc::new(Proxy::start(streams_tests::broker().bootstrap()));
     let app = crate::refusals::counting(&proxy, "close-without-coordinator");
     let streams = app.start_running();

@@ -10,7 +10,7 @@ use streams_tests::local::{LIMIT, Local, stop, wait_running};
 
 use streams_dsl::prelude::*;
 
-use crate::membership::proxy::Proxy;
+use crate::membership::proxy::{Proxy, STREAMS_GROUP_HEARTBEAT};
 
 const KEYS: i64 = 40;
 
@@ -138,7 +138,6 @@ fn uncommitted_state_is_told_by_the_stream_thread() {
 /// It keeps its tasks, which the group may have given to another instance.
 #[test]
 fn an_instance_that_does_not_hear_from_its_group_answers_only_who_takes_old_rows() {
-    const STREAMS_GROUP_HEARTBEAT: i16 = 88;
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting("cut-off")
         .with("bootstrap.servers", &proxy.address())

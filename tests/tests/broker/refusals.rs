@@ -5,10 +5,7 @@
 use streams_testkit::{Isolation, Kafka, KafkaOptions, Record, wait_until};
 use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
 
-use crate::membership::proxy::Proxy;
-
-const ADD_OFFSETS_TO_TXN: i16 = 25;
-const END_TXN: i16 = 26;
+use crate::membership::proxy::{ADD_OFFSETS_TO_TXN, END_TXN, PRODUCE, Proxy, TXN_OFFSET_COMMIT};
 
 /// The error codes that an application must survive, by name.
 const CODES: [(&str, i16); 16] = [
@@ -31,7 +28,7 @@ const CODES: [(&str, i16); 16] = [
 ];
 
 /// Sets the code in a response that consists of a throttle time and a code.
-fn with_code(code: i16) -> impl FnOnce(&mut Vec<u8>) + Send {
+pub(crate) fn with_code(code: i16) -> impl FnOnce(&mut Vec<u8>) + Send {
     move |answer| answer[8..10].copy_from_slice(&code.to_be_bytes())
 }
 
@@ -115,7 +112,6 @@ fn output_is_exact_after_coordinator_errors_for_offsets() {
 
 #[test]
 fn output_is_exact_after_group_errors_for_offsets() {
-    const TXN_OFFSET_COMMIT: i16 = 28;
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting(&proxy, "refused-by-group");
     let streams = app.start_running();
@@ -148,7 +144,6 @@ fn output_is_exact_after_group_errors_for_offsets() {
 /// The rejected record is in the log anyway, so without an abort it would count twice.
 #[test]
 fn a_record_that_its_leader_refuses_is_aborted_and_made_again_once() {
-    const PRODUCE: i16 = 0;
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting(&proxy, "refused-by-leader");
     let streams = app.start_running();

@@ -53,14 +53,12 @@ impl LateRequests {
         self.produce_failed.store(false, Ordering::SeqCst);
     }
 
-    /// Records an abort, after the transaction's delivery reports have arrived.
-    pub(super) fn aborting(&self) {
-        if self.produce_failed.load(Ordering::SeqCst) {
-            self.abandoned.store(true, Ordering::SeqCst);
-        }
+    /// Returns whether records could join the next transaction if the open one is aborted.
+    pub(super) fn may_have_records(&self) -> bool {
+        self.produce_failed.load(Ordering::SeqCst)
     }
 
-    /// Returns whether a request could alter the next transaction.
+    /// Returns whether an `EndTxn` or a `TxnOffsetCommit` could alter the next transaction.
     pub(super) fn are_possible(&self) -> bool {
         self.pending.load(Ordering::SeqCst) || self.abandoned.load(Ordering::SeqCst)
     }
@@ -103,10 +101,9 @@ mod tests {
         let requests = LateRequests::default();
         requests.failed(PRODUCE);
         requests.committed();
-        requests.aborting();
+        assert!(!requests.may_have_records());
         requests.failed(PRODUCE);
         assert!(!requests.are_possible());
-        requests.aborting();
-        assert!(requests.are_possible());
+        assert!(requests.may_have_records());
     }
 }

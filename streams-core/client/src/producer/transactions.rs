@@ -23,8 +23,8 @@
 //! record that waits for a retry may already be in the log. The broker would acknowledge an equal batch of the next
 //! transaction as a duplicate, without writing it. A producer that has purged a record is therefore not used again.
 
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::atomic::Ordering;
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use super::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use crate::deadline::{Deadline, native_ms};
@@ -39,11 +39,16 @@ const ABORT_MARGIN_MS: u64 = 250;
 /// The longest time that an abort waits for queued records, in milliseconds.
 const DRAIN_MS: u64 = 5_000;
 
+// The causes of an unusable producer.
+const FAILED_CALL: &str = "an earlier call failed";
+const DISCARDED_RECORDS: &str = "an abort discarded records that may be in the log";
+const LATE_REQUEST: &str = "a request got no response and could still alter the next transaction";
+
 /// The known state of the client's transaction.
 #[derive(Debug)]
 pub(super) struct TransactionState {
-    /// Whether a call has left the client in an unknown state, so that it can only be dropped.
-    given_up: AtomicBool,
+    /// Why the client can only be dropped, if so.
+    given_up: OnceLock<&'static str>,
     /// How long a record may wait for its delivery.
     record_ms: u64,
     /// The earliest time at which a record of the open transaction can time out.
@@ -62,7 +67,7 @@ impl TransactionState {
         // Without a delivery timeout, a record has the transaction's timeout. 0 means no limit.
         let record_ms = record_ms.or_else(|| last(&["transaction.timeout.ms"]));
         TransactionState {
-            given_up: AtomicBool::new(false),
+            given_up: OnceLock::new(),
             record_ms: match record_ms.unwrap_or(LIBRDKAFKAS_MS) {
                 0 => u64::MAX,
                 record_ms => record_ms,
@@ -82,8 +87,9 @@ impl TransactionState {
         end.map_or(u64::MAX, |end| end.remaining_ms().saturating_sub(ABORT_MARGIN_MS))
     }
 
-    fn give_up(&self) {
-        self.given_up.store(true, Ordering::Relaxed);
+    /// Marks the client as unusable. The first cause is kept.
+    fn give_up(&self, cause: &'static str) {
+        self.given_up.get_or_init(|| cause);
     }
 }
 
@@ -108,17 +114,14 @@ impl TransactionalProducer {
     pub fn begin(&self) -> Result<u32, TxnError> {
         const BEGIN: &str = "begin_transaction";
         if self.transactional {
-            self.usable(BEGIN)?;
             if self.client.late_requests().are_possible() {
-                self.standing.give_up();
-                let text = "a request of an earlier transaction got no response and could still alter the next one; \
-                            a new producer must take over";
-                return Err(self.unusable(BEGIN, text));
+                self.standing.give_up(LATE_REQUEST);
             }
+            self.usable(BEGIN)?;
             if let Err(error) = self.client.begin_transaction() {
                 let error = self.failed(BEGIN, error);
                 if error.class != TxnErrorClass::Abortable {
-                    self.standing.give_up();
+                    self.standing.give_up(FAILED_CALL);
                 }
                 return Err(error);
             }
@@ -196,15 +199,16 @@ impl TransactionalProducer {
     /// transaction so old that its records may time out.
     pub fn abort(&self, timeout_ms: u64) -> Result<(), TxnError> {
         const ABORT: &str = "abort_transaction";
-        let is_reusable = self.transactional && self.usable(ABORT).is_ok() && self.drain(timeout_ms / 2);
+        let is_drained = self.transactional && self.usable(ABORT).is_ok() && self.drain(timeout_ms / 2);
         self.shared.tally().drop_through(self.epoch());
         if !self.transactional {
             return Ok(());
         }
         self.usable(ABORT)?;
-        self.client.late_requests().aborting();
-        if !is_reusable {
-            self.standing.give_up();
+        if !is_drained {
+            self.standing.give_up(DISCARDED_RECORDS);
+        } else if self.client.late_requests().may_have_records() {
+            self.standing.give_up(LATE_REQUEST);
         }
         let left_ms = self.standing.abort_ms();
         let aborted = match left_ms {
@@ -221,7 +225,7 @@ impl TransactionalProducer {
             let mut error = self.settled_by_another(self.failed(ABORT, error));
             if error.class == TxnErrorClass::Abortable {
                 // Retrying a rejected abort does not help.
-                self.standing.give_up();
+                self.standing.give_up(FAILED_CALL);
                 error.class = TxnErrorClass::Fatal;
             }
             error
@@ -261,26 +265,22 @@ impl TransactionalProducer {
             error.message += "; the transaction's outcome is unknown until a new producer resolves it";
         }
         if error.class != TxnErrorClass::Abortable {
-            self.standing.give_up();
+            self.standing.give_up(FAILED_CALL);
         }
         error
     }
 
-    /// Fails if an earlier call left the client in an unknown state.
+    /// Fails if the client has been given up.
     fn usable(&self, call: &'static str) -> Result<(), TxnError> {
-        if !self.standing.given_up.load(Ordering::Relaxed) {
+        let Some(cause) = self.standing.given_up.get() else {
             return Ok(());
-        }
-        let text = "the producer is unusable after an earlier failure; create a new one with the same transactional.id";
-        Err(self.unusable(call, text))
-    }
-
-    fn unusable(&self, call: &'static str, text: &str) -> TxnError {
+        };
+        let text = format!("the producer is unusable because {cause}; create a new one with the same transactional.id");
         let error = NativeError {
             fatal: true,
             ..NativeError::new(code::STATE, text)
         };
-        self.failed(call, error)
+        Err(self.failed(call, error))
     }
 }
 

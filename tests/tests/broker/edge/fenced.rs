@@ -6,9 +6,8 @@ use streams_core::kafka::admin::AdminClient;
 use streams_testkit::{NewRecord, wait_until};
 
 use super::*;
-use crate::membership::proxy::Proxy;
+use crate::membership::proxy::{METADATA, Proxy};
 
-const METADATA: i16 = 3;
 const LIMIT: Duration = Duration::from_millis(LIMIT_MS);
 /// librdkafka usually recovers by itself, depending on a race between two of its threads.
 const CLIENTS: usize = 8;

@@ -7,7 +7,7 @@ use streams_core::kafka::producer::Reports;
 use streams_testkit::{Isolation, KafkaOptions, Link, Listener, wait_until};
 
 use super::*;
-use crate::membership::proxy::Proxy;
+use crate::membership::proxy::{END_TXN, Proxy};
 
 /// The error codes with which the broker and the client reject records.
 const MSG_SIZE_TOO_LARGE: i32 = 10;
@@ -355,7 +355,6 @@ fn commits_of_100_records_are_timed() {
 /// resolves the transaction. The old producers are kept until all responses have arrived.
 #[test]
 fn rule_1_7_new_producer_resolves_commit_with_late_response() {
-    const END_TXN: i16 = 26;
     let topic = topic("edge-late", 1, &[]);
     let proxy = Proxy::start(kafka().bootstrap());
     let producer = || {

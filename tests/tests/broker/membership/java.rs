@@ -10,9 +10,8 @@ use streams_core::membership::codec::wire::{Reader, Writer};
 use streams_testkit::ChildApp;
 use streams_tests::peers;
 
+use super::proxy::STREAMS_GROUP_HEARTBEAT;
 use super::*;
-
-const HEARTBEAT: i16 = 88;
 
 /// Starts Java's application with a repartition topic, waits until it is running, and stops it gracefully. Returns the
 /// recorded heartbeats.
@@ -43,7 +42,10 @@ fn heartbeats_of(version: &str) -> Vec<proxy::Frame> {
     });
     java.terminate(JAVA_LIMIT).unwrap();
     let frames = proxy.frames();
-    frames.into_iter().filter(|frame| frame.key == HEARTBEAT).collect()
+    frames
+        .into_iter()
+        .filter(|frame| frame.key == STREAMS_GROUP_HEARTBEAT)
+        .collect()
 }
 
 /// Long enough for a JVM that compiles its source on a busy host.

@@ -12,8 +12,21 @@ use streams_core::membership::codec::decode_response;
 use streams_core::membership::codec::heartbeat::HeartbeatRequest;
 use streams_core::membership::codec::wire::Writer;
 
+// API keys.
+pub(crate) const PRODUCE: i16 = 0;
+pub(crate) const METADATA: i16 = 3;
+pub(crate) const OFFSET_FETCH: i16 = 9;
+pub(crate) const FIND_COORDINATOR: i16 = 10;
+pub(crate) const SASL_HANDSHAKE: i16 = 17;
 const API_VERSIONS: i16 = 18;
-const HEARTBEAT: i16 = 88;
+pub(crate) const DELETE_RECORDS: i16 = 21;
+pub(crate) const ADD_OFFSETS_TO_TXN: i16 = 25;
+pub(crate) const END_TXN: i16 = 26;
+pub(crate) const TXN_OFFSET_COMMIT: i16 = 28;
+pub(crate) const SASL_AUTHENTICATE: i16 = 36;
+pub(crate) const DESCRIBE_TRANSACTIONS: i16 = 65;
+pub(crate) const STREAMS_GROUP_HEARTBEAT: i16 = 88;
+
 const HEARTBEAT_VERSION: i16 = 1;
 
 /// A hook that runs once, on the connection's thread, before a frame of this kind passes. It may change the frame. If
@@ -57,6 +70,7 @@ pub(crate) struct Frame {
 /// Proxies the connections to one broker, replacing the broker's address in responses with its own.
 pub(crate) struct Proxy {
     port: u16,
+    broker: String,
     watch: Arc<Watch>,
 }
 
@@ -64,8 +78,12 @@ impl Proxy {
     pub(crate) fn start(broker: &str) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let port = listener.local_addr().unwrap().port();
-        let watch = Arc::new(Watch::default());
-        let (broker, watched) = (broker.to_owned(), Arc::clone(&watch));
+        let proxy = Proxy {
+            port,
+            broker: broker.to_owned(),
+            watch: Arc::default(),
+        };
+        let (broker, watched) = (broker.to_owned(), Arc::clone(&proxy.watch));
         std::thread::spawn(move || {
             for client in listener.incoming() {
                 let (client, server) = (client.unwrap(), TcpStream::connect(&broker).unwrap());
@@ -76,7 +94,7 @@ impl Proxy {
                 relay(client, server, port, &broker, &watched);
             }
         });
-        Self { port, watch }
+        proxy
     }
 
     pub(crate) fn address(&self) -> String {
@@ -111,15 +129,15 @@ impl Proxy {
     }
 
     /// Holds back the next request with this key and closes its connection. The returned function delivers the request
-    /// to `broker` and waits for the response.
-    pub(crate) fn hold_back(&self, key: i16, broker: &'static str) -> impl FnOnce() + Send + use<> {
-        let (sender, held) = mpsc::channel();
+    /// and waits for the response.
+    pub(crate) fn hold_back(&self, key: i16) -> impl FnOnce() + Send + use<> {
+        let ((sender, held), broker) = (mpsc::channel(), self.broker.clone());
         self.on(true, key, move |request| {
             let length = u32::try_from(request.len()).unwrap().to_be_bytes();
             sender.send([&length[..], request].concat()).unwrap();
             Some(Vec::new())
         });
-        move || drop(raw_call(broker, &held.try_recv().unwrap()))
+        move || drop(raw_call(&broker, &held.try_recv().unwrap()))
     }
 
     /// Drops the next response that has tasks, and closes its connection.
@@ -230,7 +248,7 @@ fn relay(client: TcpStream, server: TcpStream, port: u16, broker: &str, watch: &
                 watch.limit_offers(version, correlation, &mut frame);
             }
             watch.happen(false, key, &mut frame);
-            if (key == HEARTBEAT && lost(&frame, version, correlation, &watch))
+            if (key == STREAMS_GROUP_HEARTBEAT && lost(&frame, version, correlation, &watch))
                 || write_frame(&mut to_client.lock().unwrap(), &frame).is_none()
             {
                 break;

@@ -9,11 +9,8 @@ use streams_testkit::wait_until;
 use streams_tests::local::LIMIT;
 
 use super::*;
-use crate::membership::proxy::Proxy;
+use crate::membership::proxy::{Proxy, SASL_AUTHENTICATE, SASL_HANDSHAKE};
 use crate::other_brokers::REDPANDA;
-
-const SASL_HANDSHAKE: i16 = 17;
-const SASL_AUTHENTICATE: i16 = 36;
 
 #[test]
 fn connections_lost_during_a_login_are_retried() {
