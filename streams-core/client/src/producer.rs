@@ -79,6 +79,8 @@ struct Shared {
     tally: Mutex<DeliveryTracker>,
     progress: Condvar,
     stop: AtomicBool,
+    /// Whether a thread is waiting in `commit_transaction`.
+    is_committing: AtomicBool,
 }
 
 impl Shared {
@@ -413,9 +415,10 @@ fn serve(client: &Client, queue: &EventQueue, shared: &Shared) {
     while !shared.stop.load(Ordering::Acquire) {
         client.keep_a_broker();
         client.coordinator_wait().wake_if_stuck();
+        let is_waiting = || shared.is_committing.load(Ordering::Relaxed) || client.coordinator_wait().is_waiting();
         // The stream thread has abandoned this call, and the instance waits for the client to be destroyed.
-        if client.set().is_some_and(ClientSet::is_closing) && client.coordinator_wait().is_waiting() {
-            client.cancel_call(c"the instance closed while the group coordinator was unreachable");
+        if client.set().is_some_and(ClientSet::is_closing) && is_waiting() {
+            client.cancel_call(c"the instance closed while a coordinator was unreachable");
         }
         let Some(mut event) = queue.poll(EVENT_WAIT_MS) else {
             continue;

@@ -221,15 +221,14 @@ fn a_close_under_load_ends_within_its_time_though_no_broker_answers() {
     });
 }
 
-/// librdkafka has no timeout for this wait.
-#[test]
-fn close_ends_a_commit_that_waits_for_the_group_coordinator() {
+/// Closes an application in its first commit, once the network drops the requests with the key `blocked`.
+fn close_during_commit(blocked: i16) {
     let proxy = Arc::new(Proxy::start(streams_tests::broker().bootstrap()));
-    let app = crate::refusals::counting(&proxy, "close-without-coordinator");
+    let app = crate::refusals::counting(&proxy, "close-in-a-commit");
     let streams = app.start_running();
-    // The producer looks up the group's coordinator after this response, in its first commit.
+    // The producer looks up the group's coordinator after this response.
     let network = Arc::clone(&proxy);
-    proxy.before_answer(ADD_OFFSETS_TO_TXN, move || network.block(FIND_COORDINATOR));
+    proxy.before_answer(ADD_OFFSETS_TO_TXN, move || network.block(blocked));
     app.produce("in", &[("a", Some("x"), 1)]);
     wait_until("the commit", LIMIT, || Ok(!proxy.is_armed())).unwrap();
     assert!(streams.close(Duration::from_secs(20)), "{}", streams.state());
@@ -238,4 +237,16 @@ fn close_ends_a_commit_that_waits_for_the_group_coordinator() {
     app.wait_committed(&streams, "in", 1);
     stop(&streams);
     assert_counted(&app, &[1]);
+}
+
+/// librdkafka has no timeout for this wait.
+#[test]
+fn close_ends_a_commit_that_waits_for_the_group_coordinator() {
+    close_during_commit(FIND_COORDINATOR);
+}
+
+/// The commit would be retried until the transaction's timeout.
+#[test]
+fn close_ends_a_commit_that_waits_for_the_transaction_coordinator() {
+    close_during_commit(END_TXN);
 }

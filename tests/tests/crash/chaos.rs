@@ -22,7 +22,7 @@ mod schedule;
 #[path = "chaos/timeline.rs"]
 mod timeline;
 #[path = "chaos/world.rs"]
-mod world;
+pub(crate) mod world;
 
 use std::path::Path;
 use std::time::Duration;

@@ -1,6 +1,8 @@
 //! Rolling deploys of an `App` with a changed topology, in event-time order and under load.
 #![allow(clippy::disallowed_methods, reason = "the tests measure the pause")]
 
+#[path = "rolling/coordinator.rs"]
+mod coordinator;
 #[path = "rolling/failover.rs"]
 mod failover;
 #[path = "rolling/order.rs"]
@@ -162,6 +164,10 @@ impl<'k> Service<'k> {
     }
 
     fn spawn(&self, instance: &str, version: &str, settings: &str) -> RunningApp {
+        self.child(instance, version, settings).start().unwrap()
+    }
+
+    fn child(&self, instance: &str, version: &str, settings: &str) -> ChildApp {
         let child = ChildApp::this_test(APP).unwrap().env("ID", &self.id);
         let child = child
             .env("KAFKA_BOOTSTRAP", self.kafka.bootstrap())
@@ -170,7 +176,7 @@ impl<'k> Service<'k> {
             "SETTINGS",
             format!("{} {settings}", self.settings.replace('@', instance)),
         );
-        child.env("STATE", self.state.path().join(instance)).start().unwrap()
+        child.env("STATE", self.state.path().join(instance))
     }
 
     fn start(&self, instance: &str, version: &str) -> RunningApp {

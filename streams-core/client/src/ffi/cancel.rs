@@ -19,6 +19,9 @@ type SetFatalError = unsafe extern "C" fn(*mut b::rd_kafka_t, c_int, c_int, *con
 
 impl Client {
     /// Fails the transactional producer, which makes its current call return a fatal error.
+    ///
+    /// Use it only for a call that has stalled. librdkafka releases its lock briefly while it handles a successful `EndTxn`,
+    /// and aborts the process if the producer fails in that instant.
     pub(crate) fn cancel_call(&self, reason: &CStr) {
         // SAFETY: returns a constant.
         let is_checked = unsafe { b::rd_kafka_version() } >> 16 == CHECKED_VERSION;

@@ -183,7 +183,9 @@ impl TransactionalProducer {
     pub fn commit(&self, timeout_ms: u64) -> Result<(), TxnError> {
         const COMMIT: &str = "commit_transaction";
         self.usable(COMMIT)?;
+        self.shared.is_committing.store(true, Ordering::Relaxed);
         let result = self.client.commit_transaction(native_ms(timeout_ms));
+        self.shared.is_committing.store(false, Ordering::Relaxed);
         result.map_err(|error| self.settled_by_another(self.failed(COMMIT, error)))?;
         self.client.late_requests().committed();
         Ok(())

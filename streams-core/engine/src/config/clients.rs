@@ -83,14 +83,22 @@ impl Client {
         }
     }
 
-    /// Returns Kafka Streams' default client overrides (`StreamsConfig`). Java's unlimited `delivery.timeout.ms` is
-    /// omitted, because librdkafka limits it to the transaction timeout.
+    /// Returns the overrides of the client's defaults. Java's unlimited `delivery.timeout.ms` is omitted, because
+    /// librdkafka limits it to the transaction timeout.
     fn defaults(self, config: &StreamsConfig) -> &'static [(&'static str, &'static str)] {
+        let has_transaction_timeout = config.given(self, "transaction.timeout.ms").is_some();
         match (self, config.processing_guarantee) {
+            // librdkafka derives the request timeout from the transaction's.
+            (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) if has_transaction_timeout => {
+                &[("linger.ms", "100"), ("statistics.interval.ms", STATISTICS_MS)]
+            }
+            // A transaction must outlast a broker's failover. If it expires while its commit is retried, Kafka can commit
+            // some partitions and abort the others. A request to a silent broker must time out early enough for that retry.
             (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) => &[
                 ("linger.ms", "100"),
+                ("request.timeout.ms", "9900"),
                 ("statistics.interval.ms", STATISTICS_MS),
-                ("transaction.timeout.ms", "10000"),
+                ("transaction.timeout.ms", "30000"),
             ],
             // Nothing fences a process that wakes up after its session has expired (at least 45 s by default). With
             // this timeout, its queued records are too old to be sent by then.
@@ -177,10 +185,10 @@ impl StreamsConfig {
         self.own(Client::Main, "auto.offset.reset").unwrap_or_default()
     }
 
-    /// Returns `transaction.timeout.ms`, after which the broker aborts an open transaction. Default 10,000.
+    /// Returns `transaction.timeout.ms`, after which the broker aborts an open transaction. Default 30,000.
     #[must_use]
     pub fn transaction_timeout_ms(&self) -> i64 {
-        self.own(Client::Producer, "transaction.timeout.ms").unwrap_or(10_000)
+        self.own(Client::Producer, "transaction.timeout.ms").unwrap_or(30_000)
     }
 
     /// Returns `client.rack`, which is reported to the group.

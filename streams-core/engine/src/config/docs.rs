@@ -97,7 +97,7 @@ You can override these defaults:
 | Client | Property | Default |
 |---|---|---|
 | producers | `linger.ms` | `100` |
-| producers | `transaction.timeout.ms` | `10000` under `exactly_once_v2` |
+| producers | `transaction.timeout.ms` | `30000` under `exactly_once_v2` (Java: `10000`) |
 | producers | `delivery.timeout.ms` | `30000` without transactions |
 | main consumer | `max.poll.records` | `1000` |
 | main consumer | `auto.offset.reset` | `earliest` |

@@ -215,12 +215,12 @@ fn all_findings_are_told_together() {
 
 #[test]
 fn a_commit_interval_must_be_below_the_transaction_timeout() {
-    assert!(parsed(&[("commit.interval.ms", "10000")]).is_err());
-    assert!(parsed(&[("commit.interval.ms", "9999")]).is_ok());
+    assert!(parsed(&[("commit.interval.ms", "30000")]).is_err());
+    assert!(parsed(&[("commit.interval.ms", "29999")]).is_ok());
     assert!(
         parsed(&[
-            ("commit.interval.ms", "10000"),
-            ("producer.transaction.timeout.ms", "10001")
+            ("commit.interval.ms", "30000"),
+            ("producer.transaction.timeout.ms", "30001")
         ])
         .is_ok()
     );

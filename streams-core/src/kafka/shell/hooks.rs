@@ -43,6 +43,7 @@ pub(crate) fn reach(point: &str) -> bool {
         Some(Action::Fail) => true,
         Some(Action::Abort) => std::process::abort(),
         Some(Action::Pause) => {
+            tracing::info!(point, "paused at a test hook");
             let go_on = std::env::var_os("STREAMS_TEST_HOOKS_GO_ON").map(std::path::PathBuf::from);
             while !go_on.as_ref().is_some_and(|file| file.exists()) {
                 std::thread::park_timeout(std::time::Duration::from_millis(20));

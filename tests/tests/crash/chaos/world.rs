@@ -28,7 +28,7 @@ pub(crate) const GROUP_CONFIG: &str = "streams.num.standby.replicas=1,streams.se
     streams.heartbeat.interval.ms=1000,streams.initial.rebalance.delay.ms=0";
 /// Later brokers lose a transaction's markers while one of its partitions has no leader (KAFKA-20734), which no client
 /// can repair.
-const KAFKA: &str = "4.2.1";
+pub(crate) const KAFKA: &str = "4.2.1";
 
 /// Starts the brokers in the round's folder, because only their logs and data show whether a difference is their fault.
 pub(crate) fn brokers(count: usize, folder: &Path) -> KafkaCluster {

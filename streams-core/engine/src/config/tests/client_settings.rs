@@ -93,6 +93,18 @@ fn without_transactions_a_producer_has_no_transactional_id_and_commits_come_ever
 }
 
 #[test]
+fn a_request_times_out_before_the_default_transaction() {
+    let producer = with(&[], Client::Producer);
+    assert_eq!(producer["transaction.timeout.ms"], "30000");
+    assert_eq!(producer["socket.timeout.ms"], "9900");
+    for key in ["request.timeout.ms", "socket.timeout.ms"] {
+        assert_eq!(with(&[(key, "20000")], Client::Producer)["socket.timeout.ms"], "20000");
+    }
+    let producer = with(&[("transaction.timeout.ms", "60000")], Client::Producer);
+    assert!(!producer.contains_key("socket.timeout.ms"), "{producer:?}");
+}
+
+#[test]
 fn a_producers_times_stay_within_its_transactions() {
     let pairs = [
         ("request.timeout.ms", "40000"),
@@ -104,13 +116,13 @@ fn a_producers_times_stay_within_its_transactions() {
             producer["message.timeout.ms"].as_str(),
             producer["socket.timeout.ms"].as_str()
         ),
-        ("10000", "10100")
+        ("30000", "30100")
     );
     assert_eq!(with(&pairs, Client::Main)["socket.timeout.ms"], "40000");
     assert_eq!(warnings(&pairs).len(), 2);
     assert_eq!(
         with(&[("producer.message.timeout.ms", "0")], Client::Producer)["message.timeout.ms"],
-        "10000"
+        "30000"
     );
 }
 

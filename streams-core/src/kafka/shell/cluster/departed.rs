@@ -1,7 +1,7 @@
 //! Aborts the open transactions of processes that have left a classic group.
 //!
 //! Such a transaction blocks every reader of its partitions, and the next owner of its tasks. The brokers would abort it
-//! only at their first check after `transaction.timeout.ms`: by default after 10 to 20 s.
+//! only at their first check after `transaction.timeout.ms`: by default after 30 to 40 s.
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;

@@ -21,7 +21,7 @@ use crate::runtime::CallFailure;
 /// The timeout of one attempt of a retriable call, in milliseconds.
 pub(super) const SLICE_MS: u64 = 2_000;
 /// The longest wait for a commit, in milliseconds. A commit is requested only once, so it gets the transaction's
-/// timeout: a coordinator responds late during a failover, and giving up discards the processed work.
+/// timeout: a coordinator responds late during a failover, and the abort that follows giving up can tear the transaction.
 const MAX_COMMIT_MS: u64 = 30_000;
 /// How long a stopping thread waits for a call in flight, in milliseconds.
 const LAST_WAIT_MS: u64 = 5_000;
