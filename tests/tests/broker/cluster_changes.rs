@@ -74,26 +74,37 @@ fn slow_the_shutdown_of_the_coordinator_costs_no_producer() {
     assert_eq!(local.records("out").len(), 6);
 }
 
-#[test]
-#[ignore = "run by cargo xtask nightly slow"]
-fn slow_at_least_once_writes_a_backlog_once_under_a_quota() {
+/// Copies a backlog that takes longer than a transaction's or a delivery's timeout, and requires each record once.
+fn copy_under_a_quota(guarantee: &str, commit_interval_ms: &str) {
     const RECORDS: i64 = 80_000;
     let kafka = Box::leak(Box::new(Kafka::start(KafkaOptions::own_broker()).unwrap()));
     let local = copying(kafka, "quota")
-        .with("processing.guarantee", "at_least_once")
-        .with("commit.interval.ms", "30000");
+        .with("processing.guarantee", guarantee)
+        .with("commit.interval.ms", commit_interval_ms);
     let value = "x".repeat(1_000);
     let backlog = (0..RECORDS).map(|number| NewRecord::new(number.to_string(), &*value));
     kafka.produce(local.name("in"), backlog).unwrap();
     assert!(quotas::limit_producers(kafka.bootstrap(), "ANONYMOUS", Some(1_000_000)));
     let started = Instant::now();
     let streams = local.start();
-    let written = || kafka.topics().end_offsets(local.name("out")).map(|ends| ends[&0]);
-    wait_until("the output", 3 * LIMIT, || Ok(written()? >= RECORDS)).unwrap();
-    local.wait_committed(&streams, "in", RECORDS);
+    let committed = || kafka.topics().committed_offsets(&local.id, local.name("in"));
+    let is_done = || Ok(committed().is_ok_and(|offsets| offsets.get(&0) == Some(&RECORDS)));
+    wait_until("the last commit", 4 * LIMIT, is_done).unwrap();
     println!("80 MB at 1 MB/s were committed after {:?}", started.elapsed());
     stop(&streams);
-    assert_eq!(written().unwrap(), RECORDS);
+    assert_eq!(local.records("out").len(), usize::try_from(RECORDS).unwrap());
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_at_least_once_writes_a_backlog_once_under_a_quota() {
+    copy_under_a_quota("at_least_once", "30000");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_exactly_once_commits_a_backlog_under_a_quota() {
+    copy_under_a_quota("exactly_once_v2", "100");
 }
 
 #[test]

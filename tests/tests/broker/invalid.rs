@@ -88,6 +88,8 @@ pub(crate) fn skip_bad_record(app: &Local, results: usize, words: &[&str]) -> Fa
     let collector = app.kafka().collector();
     let limit = streams_tests::local::LIMIT;
     collector.wait_for_count(app.name("out"), results, limit).unwrap();
+    let totals = streams.threads().remove(0).status.unwrap().totals;
+    assert_eq!(totals.transaction_timeouts, 0, "the rejection stalled the transaction");
     stop(&streams);
     let messages = handler.0.lock().unwrap();
     let place = format!("{}-0 at offset 2", app.name("in"));

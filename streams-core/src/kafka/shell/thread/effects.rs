@@ -246,6 +246,8 @@ impl Clients {
                 self.producer = Some(producer);
                 match (call, result) {
                     (ProducerCall::Flush, Ok(())) => self.flushed(core, now_ms())?,
+                    // librdkafka holds back the remaining records of a failed transaction until they time out.
+                    (ProducerCall::Flush, Err(_)) if self.has_failed_delivery()? => self.flushed(core, now_ms())?,
                     (ProducerCall::SendOffsets(..), Ok(())) => {
                         Some(hooked("after-offsets-sent-before-commit", Outcome::Done))
                     }

@@ -79,7 +79,15 @@ impl Clients {
         Ok(Some(self.refused(&error)))
     }
 
-    /// Checks the epoch's complete delivery reports. Returns `None` if the core already has the outcome.
+    /// Returns whether a record of the open transaction has failed, so that it cannot commit. A timeout does not count,
+    /// because the core must see it to make the next transaction smaller.
+    pub(super) fn has_failed_delivery(&self) -> ProcessResult<bool> {
+        let reports = self.producer()?.reports(self.producer_epoch);
+        Ok(self.transactional && reports.cause().is_some_and(|failure| failure.name != "_MSG_TIMED_OUT"))
+    }
+
+    /// Checks the epoch's delivery reports, which must be complete unless a record of the transaction has failed. Returns
+    /// `None` if the core already has the outcome.
     pub(super) fn flushed(&mut self, core: &mut StreamThreadCore, now_ms: i64) -> ProcessResult<Option<Outcome>> {
         // Without transactions, an epoch that sent nothing has no producer epoch.
         let reports = match self.transactional || self.sent_epoch == Some(self.flushing_epoch) {
