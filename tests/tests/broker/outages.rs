@@ -222,9 +222,9 @@ fn a_close_under_load_ends_within_its_time_though_no_broker_answers() {
 }
 
 /// Closes an application in its first commit, once the network drops the requests with the key `blocked`.
-fn close_during_commit(blocked: i16) {
+fn close_during_commit(blocked: i16, pipelined: &str) {
     let proxy = Arc::new(Proxy::start(streams_tests::broker().bootstrap()));
-    let app = crate::refusals::counting(&proxy, "close-in-a-commit");
+    let app = crate::refusals::counting(&proxy, "close-in-a-commit").with("commit.pipelined", pipelined);
     let streams = app.start_running();
     // The producer looks up the group's coordinator after this response.
     let network = Arc::clone(&proxy);
@@ -242,11 +242,16 @@ fn close_during_commit(blocked: i16) {
 /// librdkafka has no timeout for this wait.
 #[test]
 fn close_ends_a_commit_that_waits_for_the_group_coordinator() {
-    close_during_commit(FIND_COORDINATOR);
+    close_during_commit(FIND_COORDINATOR, "true");
 }
 
 /// The commit would be retried until the transaction's timeout.
 #[test]
 fn close_ends_a_commit_that_waits_for_the_transaction_coordinator() {
-    close_during_commit(END_TXN);
+    close_during_commit(END_TXN, "true");
+}
+
+#[test]
+fn close_ends_a_commit_without_pipelining() {
+    close_during_commit(END_TXN, "false");
 }

@@ -86,10 +86,9 @@ impl Client {
     /// Returns the overrides of the client's defaults. Java's unlimited `delivery.timeout.ms` is omitted, because
     /// librdkafka limits it to the transaction timeout.
     fn defaults(self, config: &StreamsConfig) -> &'static [(&'static str, &'static str)] {
-        let has_transaction_timeout = config.given(self, "transaction.timeout.ms").is_some();
         match (self, config.processing_guarantee) {
-            // librdkafka derives the request timeout from the transaction's.
-            (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) if has_transaction_timeout => {
+            // librdkafka derives a shorter request timeout from the transaction's.
+            (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) if config.transaction_timeout_ms() < 10_000 => {
                 &[("linger.ms", "100"), ("statistics.interval.ms", STATISTICS_MS)]
             }
             // A transaction must outlast a broker's failover. If it expires while its commit is retried, Kafka can commit

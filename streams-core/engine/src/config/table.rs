@@ -190,7 +190,7 @@ pub static TABLE: &[Key] = &[
     key("reconnect.backoff.ms", Long, "50", Translated).default("100"),
     key("reconnect.backoff.max.ms", Long, "1000", Translated).default("10000"),
     key("request.timeout.ms", Int, "40000", Translated).default("60000").note(
-        "`socket.timeout.ms`. For a transactional producer it defaults to 9900, or to 100 less than a configured `transaction.timeout.ms`.",
+        "`socket.timeout.ms`. For a transactional producer it defaults to 9900, or to `transaction.timeout.ms` - 100 if that is less.",
     ),
     key("retry.backoff.ms", Long, "100", Translated),
     key("num.standby.replicas", Int, "0", Honoured).note("Applies to classic groups. For a streams group, set the group config on the broker: `kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type groups --entity-name <application.id> --add-config streams.num.standby.replicas=1`."),

@@ -17,6 +17,9 @@ use crate::TaskId;
 use crate::error::ProcessResult;
 use crate::task::Task;
 
+/// The longest hold, in milliseconds. A rebalance that waits for a dead member must not pause the others' output for long.
+const MAX_HOLD_MS: i64 = 2_500;
+
 /// A hold on commits. A classic group's generation is about to change and the coordinator accepts commits of the
 /// current one only, so no commit starts until the next one is known.
 #[derive(Debug, Default)]
@@ -86,12 +89,12 @@ impl StreamThreadCore {
     }
 
     /// Handles an imminent change of the group's epoch. Processing continues, but no commit starts until the next epoch
-    /// is known, for at most a quarter of the transaction timeout. [`Effect::Acknowledge`](super::Effect::Acknowledge)
-    /// follows once no commit is in flight.
+    /// is known, for at most 2.5 s and a quarter of the transaction timeout.
+    /// [`Effect::Acknowledge`](super::Effect::Acknowledge) follows once no commit is in flight.
     pub fn on_rebalancing(&mut self, now_ms: i64) {
         self.membership.heard += 1;
         self.membership.hold = Hold {
-            until_ms: Some(now_ms + self.settings.transaction_timeout_ms / 4),
+            until_ms: Some(now_ms + MAX_HOLD_MS.min(self.settings.transaction_timeout_ms / 4)),
             unanswered: true,
         };
     }

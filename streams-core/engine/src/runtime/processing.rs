@@ -185,7 +185,10 @@ impl StreamThreadCore {
         let slow = self
             .commit
             .is_too_slow_to_pipeline(self.settings.transaction_timeout_ms);
-        let waits = self.changes_tasks() || self.claims() || (self.is_transactional() && slow);
+        let waits = !self.settings.commit_pipelined
+            || self.changes_tasks()
+            || self.claims()
+            || (self.is_transactional() && slow);
         let has_no_room = self.commit.epoch_size().room() == 0;
         self.is_committing() && (waits || has_no_room || self.is_full() || much() || self.has_ordered_output())
     }

@@ -93,7 +93,7 @@ fn without_transactions_a_producer_has_no_transactional_id_and_commits_come_ever
 }
 
 #[test]
-fn a_request_times_out_before_the_default_transaction() {
+fn a_request_times_out_before_its_transaction() {
     let producer = with(&[], Client::Producer);
     assert_eq!(producer["transaction.timeout.ms"], "30000");
     assert_eq!(producer["socket.timeout.ms"], "9900");
@@ -101,6 +101,8 @@ fn a_request_times_out_before_the_default_transaction() {
         assert_eq!(with(&[(key, "20000")], Client::Producer)["socket.timeout.ms"], "20000");
     }
     let producer = with(&[("transaction.timeout.ms", "60000")], Client::Producer);
+    assert_eq!(producer["socket.timeout.ms"], "9900");
+    let producer = with(&[("transaction.timeout.ms", "3000")], Client::Producer);
     assert!(!producer.contains_key("socket.timeout.ms"), "{producer:?}");
 }
 

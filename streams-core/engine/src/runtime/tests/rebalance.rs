@@ -146,6 +146,7 @@ fn a_thread_with_less_memory_evicts_at_once_and_loses_nothing() {
 fn rebalancing(guarantee: ProcessingGuarantee) -> (World, i64) {
     let mut world = World::new(counting(), 0);
     world.settings.guarantee = guarantee;
+    world.settings.transaction_timeout_ms = 30_000;
     world.feed([("a", 1), (KEY, 2)]);
     world.start();
     world.run_to_end();

@@ -163,7 +163,7 @@ impl Committer {
 
     /// Returns the total time that a call may take, in milliseconds. Sending offsets waits for in-flight responses from
     /// two coordinators; no other call takes longer than a commit.
-    pub(super) fn bound_ms(&self) -> u64 {
+    fn bound_ms(&self) -> u64 {
         self.commit_ms * 2 + SLICE_MS
     }
 

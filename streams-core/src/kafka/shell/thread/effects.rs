@@ -91,7 +91,8 @@ impl Clients {
             return Ok(());
         }
         if !self.pipelined && self.committer.is_busy() {
-            self.await_commit(core, self.committer.bound_ms(), || clock.now_ms())?;
+            // The loop waits for a slower call, so that it notices a stop.
+            self.await_commit(core, SLICE_MS, || clock.now_ms())?;
         }
         Ok(())
     }
