@@ -29,8 +29,8 @@ const EFFECTS_MS: i64 = 1_000;
 const COMMIT_WAIT_MS: u64 = 20;
 /// The interval of [`ThreadIo::alive`].
 const ALIVE_MS: i64 = 100;
-/// The longest that the last commit may take.
-const STOP_MS: i64 = 30_000;
+/// The longest that the last commit may take. By then, a transaction with the default timeout has committed or been given up.
+const STOP_MS: i64 = 70_000;
 /// How long a stopping thread with nothing to commit waits for a change of its tasks. Its stores are at committed points anyway.
 const STOP_IDLE_MS: i64 = 5_000;
 /// The time that a thread needs after its last commit when no broker responds: for a call in flight, the abort, the leave and
@@ -270,7 +270,7 @@ impl ThreadLoop {
             return Err(Box::new(Error::Timeout {
                 what: "the final commit (uncommitted records will be reprocessed after the next start)".to_owned(),
                 waited_ms: within_ms,
-                setting: "transaction.timeout.ms",
+                setting: "the timeout of `close`",
             }));
         }
         Ok(Some(Stage::Start))
