@@ -87,15 +87,10 @@ impl Client {
     /// librdkafka limits it to the transaction timeout.
     fn defaults(self, config: &StreamsConfig) -> &'static [(&'static str, &'static str)] {
         match (self, config.processing_guarantee) {
-            // librdkafka derives a shorter request timeout from the transaction's.
-            (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) if config.transaction_timeout_ms() < 10_000 => {
-                &[("linger.ms", "100"), ("statistics.interval.ms", STATISTICS_MS)]
-            }
             // A transaction must outlast a broker's failover. If it expires while its commit is retried, Kafka can commit
-            // some partitions and abort the others. A request to a silent broker must time out early enough for that retry.
+            // some partitions and abort the others.
             (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) => &[
                 ("linger.ms", "100"),
-                ("request.timeout.ms", "9900"),
                 ("statistics.interval.ms", STATISTICS_MS),
                 ("transaction.timeout.ms", "30000"),
             ],

@@ -61,6 +61,12 @@ impl Built {
     /// Caps the delivery and request timeouts. librdkafka rejects a producer whose deliveries or requests may outlast
     /// its transactions.
     pub(super) fn bound_by_transaction(&mut self, timeout_ms: i64) {
+        /// A request to a silent broker must time out early enough for a retry within the transaction.
+        const REQUEST_TIMEOUT_MS: i64 = 9_900;
+        // librdkafka's own default is 100 ms less than the transaction's timeout.
+        if timeout_ms > REQUEST_TIMEOUT_MS + 100 && !self.properties.contains_key("socket.timeout.ms") {
+            self.set("socket.timeout.ms", REQUEST_TIMEOUT_MS.to_string());
+        }
         self.bound("message.timeout.ms", "delivery.timeout.ms", timeout_ms, true);
         self.bound(
             "socket.timeout.ms",
