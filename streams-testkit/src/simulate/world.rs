@@ -22,7 +22,7 @@ use crate::Seeded;
 /// The virtual wall-clock time at the start, in milliseconds since the Unix epoch. A topology that rejects timestamps from
 /// the future starts at the latest timestamp of its input instead, if that is later.
 pub const START_MS: i64 = 1_000_000;
-/// `transaction.timeout.ms`.
+/// `transaction.timeout.ms`. Shorter than the default, so that more transactions expire.
 pub(super) const TRANSACTION_TIMEOUT_MS: i64 = 10_000;
 /// How long the application may take to finish after the faults have ended, in ms.
 pub(super) const QUIET_MS: i64 = 20 * 60_000;

@@ -69,7 +69,7 @@ impl Default for RuntimeSettings {
             commit_pipelined: true,
             max_task_idle_ms: 0,
             buffered_records_per_partition: 1_000,
-            transaction_timeout_ms: 10_000,
+            transaction_timeout_ms: 30_000,
             task_timeout_ms: 300_000,
             purge_interval_ms: 30_000,
             cache_bytes: 10 << 20,

@@ -146,7 +146,10 @@ fn a_thread_with_less_memory_evicts_at_once_and_loses_nothing() {
 fn rebalancing(guarantee: ProcessingGuarantee) -> (World, i64) {
     let mut world = World::new(counting(), 0);
     world.settings.guarantee = guarantee;
-    world.settings.transaction_timeout_ms = 30_000;
+    begin_rebalance(world)
+}
+
+fn begin_rebalance(mut world: World) -> (World, i64) {
     world.feed([("a", 1), (KEY, 2)]);
     world.start();
     world.run_to_end();
@@ -176,6 +179,16 @@ fn rule_1_1_pending_epoch_change_delays_commits_for_a_bounded_time() {
         let waited_ms = world.now_ms - logged_ms;
         assert!((2_500..2_700).contains(&waited_ms), "{guarantee:?}: {waited_ms}");
     }
+}
+
+#[test]
+fn a_short_transaction_timeout_shortens_the_hold() {
+    let mut world = World::new(counting(), 0);
+    world.settings.transaction_timeout_ms = 4_000;
+    let (mut world, logged_ms) = begin_rebalance(world);
+    world.run_to(names_offsets);
+    let waited_ms = world.now_ms - logged_ms;
+    assert!((1_000..1_200).contains(&waited_ms), "{waited_ms}");
 }
 
 #[test]
