@@ -270,7 +270,10 @@ impl ThreadLoop {
             return Err(Box::new(Error::Timeout {
                 what: "the final commit (uncommitted records will be reprocessed after the next start)".to_owned(),
                 waited_ms: within_ms,
-                setting: "the timeout of `close`",
+                setting: match within_ms {
+                    STOP_MS => "the maximum duration of a final commit",
+                    _ => "the timeout of `close`",
+                },
             }));
         }
         Ok(Some(Stage::Start))
