@@ -246,10 +246,25 @@ impl Local {
     /// # Panics
     /// As there.
     pub fn wait_committed_of(&self, streams: &KafkaStreams, short: &str, partition: i32, offset: i64) {
+        self.wait_committed_within(LIMIT, streams, short, partition, offset);
+    }
+
+    /// As [`wait_committed_of`](Self::wait_committed_of), with another limit.
+    ///
+    /// # Panics
+    /// As there.
+    pub fn wait_committed_within(
+        &self,
+        limit: Duration,
+        streams: &KafkaStreams,
+        short: &str,
+        partition: i32,
+        offset: i64,
+    ) {
         let topic = self.name(short);
         // A broker that has just restarted may refuse connections or lead no partitions yet.
         let mut refused = None;
-        let waited = wait_until(&format!("offset {offset} of {short}-{partition}"), LIMIT, || {
+        let waited = wait_until(&format!("offset {offset} of {short}-{partition}"), limit, || {
             assert!(
                 !streams.state().is_final(),
                 "{}: {:?}",

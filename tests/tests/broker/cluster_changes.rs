@@ -87,9 +87,7 @@ fn copy_under_a_quota(guarantee: &str, commit_interval_ms: &str) {
     assert!(quotas::limit_producers(kafka.bootstrap(), "ANONYMOUS", Some(1_000_000)));
     let started = Instant::now();
     let streams = local.start();
-    let committed = || kafka.topics().committed_offsets(&local.id, local.name("in"));
-    let is_done = || Ok(committed().is_ok_and(|offsets| offsets.get(&0) == Some(&RECORDS)));
-    wait_until("the last commit", 4 * LIMIT, is_done).unwrap();
+    local.wait_committed_within(4 * LIMIT, &streams, "in", 0, RECORDS);
     println!("80 MB at 1 MB/s were committed after {:?}", started.elapsed());
     stop(&streams);
     assert_eq!(local.records("out").len(), usize::try_from(RECORDS).unwrap());
