@@ -11,7 +11,7 @@ use streams_dsl::{KafkaStreams, State};
 use streams_testkit::{Kafka, KafkaOptions, NewRecord, freeze, thaw, wait_until};
 use streams_tests::local::{LIMIT, Local, expected, stop, wait_running};
 
-use crate::membership::proxy::{ADD_OFFSETS_TO_TXN, END_TXN, FIND_COORDINATOR, Proxy};
+use crate::membership::proxy::{ADD_OFFSETS_TO_TXN, END_TXN, FIND_COORDINATOR, PRODUCE, Proxy};
 
 /// Brokers that a test may try.
 const BROKERS: usize = 8;
@@ -254,4 +254,23 @@ fn close_ends_a_commit_that_waits_for_the_transaction_coordinator() {
 #[test]
 fn close_ends_a_commit_without_pipelining() {
     close_during_commit(END_TXN, "false");
+}
+
+/// Otherwise a transaction that is too large for its timeout would be retried at the same size.
+#[test]
+fn expired_records_halve_the_next_transaction() {
+    let proxy = Proxy::start(streams_tests::broker().bootstrap());
+    let app = crate::refusals::counting(&proxy, "expired-records").with("transaction.timeout.ms", "3000");
+    let streams = app.start_running();
+    proxy.block(PRODUCE);
+    app.produce("in", &[("a", Some("x"), 1); 100]);
+    let limit = || streams.threads().remove(0).status.unwrap().most_records;
+    wait_until("the timeout", LIMIT, || Ok(limit().is_some())).unwrap();
+    assert!((2..=50).contains(&limit().unwrap()), "{:?}", limit());
+    assert!(streams.close(Duration::from_secs(20)), "{}", streams.state());
+
+    let streams = app.start_running_with("bootstrap.servers", streams_tests::broker().bootstrap());
+    app.wait_committed(&streams, "in", 100);
+    stop(&streams);
+    assert_eq!(app.counts("out").pop(), expected(&[("a", "100", 1)]).pop());
 }

@@ -302,7 +302,6 @@ impl StreamThreadCore {
         );
         self.commit.epoch_size.committed(took_ms, timeout_ms);
         self.commit.pipelining.committed(timeout_ms);
-        self.producer.epoch_ended();
         let epoch = self.commit.epoch;
         self.commit.epoch = epoch.wrapping_add(1).max(1);
         if self.is_at_least_once() && !closed.offsets_follow {

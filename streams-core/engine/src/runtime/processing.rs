@@ -170,8 +170,9 @@ impl StreamThreadCore {
         self.in_flight.as_ref().is_some_and(Step::is_in_background)
     }
 
-    /// Returns whether processing must wait for the in-flight commit, because tasks are being revoked or the next epoch
-    /// is full. A shell that executes effects asynchronously should then wait for the outcome.
+    /// Returns whether processing must wait for the in-flight commit, because commits are not pipelined, tasks are
+    /// being revoked or the next epoch is full. A shell that executes effects asynchronously should then wait for the
+    /// outcome.
     #[must_use]
     pub fn waits_for_commit(&self) -> bool {
         /// The maximum output buffered during a commit, in multiples of one send. It is what a pass-through topology

@@ -11,7 +11,7 @@ pub(super) struct ProducerState {
     /// Its settings have changed: it is replaced when nothing is uncommitted.
     needs_renewal: bool,
     began_ms: Option<i64>,
-    /// The epoch's transaction has exceeded its timeout, and that has been counted.
+    /// The open transaction has exceeded its timeout, and that has been counted.
     has_overrun: bool,
     /// Consecutive retries of one call.
     retries: u32,
@@ -48,6 +48,7 @@ impl ProducerState {
 
     pub(super) fn begin_transaction(&mut self, now_ms: i64) {
         self.began_ms = Some(now_ms);
+        self.has_overrun = false;
     }
 
     pub(super) fn end_transaction(&mut self) {
@@ -65,14 +66,10 @@ impl ProducerState {
         self.began_ms.is_some_and(|began_ms| now_ms - began_ms < timeout_ms)
     }
 
-    /// Returns the age of a transaction that has exceeded its timeout, once per epoch.
+    /// Returns the age of a transaction that has exceeded its timeout, once per transaction.
     pub(super) fn take_overrun(&mut self, now_ms: i64, timeout_ms: i64) -> Option<i64> {
         let open_ms = now_ms - self.began_ms?;
         (open_ms >= timeout_ms && !std::mem::replace(&mut self.has_overrun, true)).then_some(open_ms)
-    }
-
-    pub(super) fn epoch_ended(&mut self) {
-        self.has_overrun = false;
     }
 
     pub(super) fn retries(&self) -> u32 {

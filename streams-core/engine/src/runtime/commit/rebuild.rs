@@ -52,7 +52,6 @@ impl StreamThreadCore {
         self.commit.epoch = self.commit.epoch.wrapping_add(1).max(1);
         self.commit.epoch_size.dropped();
         self.plain_lost();
-        self.producer.epoch_ended();
     }
 
     pub(in crate::runtime) fn drop_uncommitted(&mut self) {
@@ -64,7 +63,6 @@ impl StreamThreadCore {
         self.commit.is_requested = false;
         self.membership.tasks_recreated();
         self.commit.epoch_size.dropped();
-        self.producer.epoch_ended();
         self.partitions.new_incarnation();
         self.commit.epoch = self.commit.epoch.wrapping_add(1).max(1);
         let running: Vec<_> = self

@@ -76,6 +76,22 @@ fn rule_1_11_after_a_transaction_timeout_transactions_are_half_as_large_and_grow
 }
 
 #[test]
+fn a_failed_abort_does_not_count_the_timeout_again() {
+    let mut world = slow_world(counting());
+    overrun(&mut world, FailureClass::Abortable);
+    let limit = status(&world).most_records;
+    assert!(limit > Some(10), "{limit:?}");
+    let (code, message) = ("_TIMED_OUT".to_owned(), "the outcome is unknown".to_owned());
+    let class = FailureClass::Fatal;
+    let is_abort = |effect: &Effect| matches!(effect, Effect::AbortTransaction);
+    world
+        .answer_at(is_abort, Outcome::Failed(CallFailure { class, code, message }))
+        .unwrap();
+    assert_eq!(status(&world).most_records, limit);
+    assert_eq!(status(&world).totals.transaction_timeouts, 1);
+}
+
+#[test]
 fn rule_1_11_single_slow_record_commits() {
     let mut world = slow_world(copy());
     for at in 1..=10 {

@@ -178,7 +178,6 @@ impl Launcher {
             committer,
             purger: Default::default(),
             markers,
-            pipelined: config.commit_pipelined,
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
             sizes: Sizes::new(
                 &inner.plan,

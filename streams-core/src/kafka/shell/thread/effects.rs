@@ -40,8 +40,6 @@ pub(crate) struct Clients {
     pub(crate) purger: Purger,
     /// Present only with transactions.
     pub(crate) markers: Option<MarkersWatch>,
-    /// `commit.pipelined`: whether the stream thread keeps processing during a commit.
-    pub(crate) pipelined: bool,
     /// Whether there are transactions (exactly once).
     pub(crate) transactional: bool,
     pub(crate) producer_config: ClientProperties,
@@ -88,11 +86,6 @@ impl Clients {
             if let Some(markers) = self.markers.as_mut().filter(|_| applies && !has_failed) {
                 core.watch_markers(|| markers.ask());
             }
-            return Ok(());
-        }
-        if !self.pipelined && self.committer.is_busy() {
-            // The loop waits for a slower call, so that it notices a stop.
-            self.await_commit(core, SLICE_MS, || clock.now_ms())?;
         }
         Ok(())
     }
@@ -158,7 +151,7 @@ impl Clients {
                         Err(error) => return Ok(Some(refused(&error))),
                     }
                 }
-                return self.send(core);
+                return self.send(core, now_ms);
             }
             Effect::Flush { epoch } => {
                 self.flushing_epoch = epoch;
