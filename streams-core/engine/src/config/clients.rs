@@ -85,8 +85,8 @@ impl Client {
 
     /// Returns the overrides of the client's defaults. Java's unlimited `delivery.timeout.ms` is omitted, because
     /// librdkafka limits it to the transaction timeout.
-    fn defaults(self, config: &StreamsConfig) -> &'static [(&'static str, &'static str)] {
-        match (self, config.processing_guarantee) {
+    fn defaults(self, guarantee: ProcessingGuarantee) -> &'static [(&'static str, &'static str)] {
+        match (self, guarantee) {
             // A transaction must outlast a broker's failover. If it expires while its commit is retried, Kafka can commit
             // some partitions and abort the others.
             (Client::Producer, ProcessingGuarantee::ExactlyOnceV2) => &[
@@ -246,7 +246,8 @@ impl StreamsConfig {
     /// Returns a client's Java keys and values, each with the scope that set it (`None` for a Kafka Streams default).
     pub(super) fn effective(&self, client: Client) -> BTreeMap<&str, (Option<Scope>, &str)> {
         let mut map = BTreeMap::from([("bootstrap.servers", (None, self.bootstrap_servers.as_str()))]);
-        map.extend(client.defaults(self).iter().map(|(key, value)| (*key, (None, *value))));
+        let defaults = client.defaults(self.processing_guarantee);
+        map.extend(defaults.iter().map(|(key, value)| (*key, (None, *value))));
         for scope in client.scopes() {
             let given = self.clients.iter().filter(|((of, _), _)| of == scope);
             map.extend(given.map(|((_, key), value)| (key.as_str(), (Some(*scope), value.as_str()))));

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use streams_state::MemoryDisk;
 
-use super::World;
 use super::nodes::{copy, counting};
+use super::{World, failure};
 use crate::config::ProcessingGuarantee;
 use crate::error::Error;
 use crate::processor::{ErrorHandlers, LogAndContinue};
-use crate::runtime::{CallFailure, CoreTotals, Effect, FailureClass, GroupIdentity, Outcome, Reports, Undelivered};
+use crate::runtime::{CoreTotals, Effect, FailureClass, GroupIdentity, Outcome, Reports, Undelivered};
 use crate::topology::Topology;
 use crate::{TaskId, TopicPartition};
 
@@ -47,14 +47,6 @@ fn run_to_end(world: &mut World) {
         false
     });
     assert!(!stopped.unwrap());
-}
-
-fn failure(class: FailureClass) -> Outcome {
-    Outcome::Failed(CallFailure {
-        class,
-        code: "TEST".to_owned(),
-        message: "told to fail".to_owned(),
-    })
 }
 
 fn answer(world: &mut World, outcome: Outcome) -> crate::error::ProcessResult {

@@ -2,16 +2,15 @@
 
 use std::sync::Arc;
 
-use super::World;
 use super::at_least_once::is_of_a_transaction;
 use super::nodes::{copy, counting, merge};
+use super::{World, failure};
 use crate::config::ProcessingGuarantee;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::FetchErrorKind;
 use crate::processor::{ErrorHandlers, LogAndContinue};
 use crate::runtime::{
-    CallFailure, CommittedOffset, Controls, CoreTotals, Effect, FailureClass, GroupIdentity, Outcome, Reports,
-    Undelivered,
+    CommittedOffset, Controls, CoreTotals, Effect, FailureClass, GroupIdentity, Outcome, Reports, Undelivered,
 };
 use crate::topology::Topology;
 use crate::{TaskId, TopicPartition};
@@ -61,14 +60,6 @@ fn run(world: &mut World, mut stop: impl FnMut(usize, &Effect) -> bool) -> Proce
         );
     }
     Ok(stopped)
-}
-
-fn failure(class: FailureClass) -> Outcome {
-    Outcome::Failed(CallFailure {
-        class,
-        code: "TEST".to_owned(),
-        message: "told to fail".to_owned(),
-    })
 }
 
 fn answer(world: &mut World, outcome: Outcome) -> ProcessResult {

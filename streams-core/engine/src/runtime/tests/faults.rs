@@ -2,25 +2,17 @@
 
 use std::sync::Arc;
 
-use super::World;
 use super::nodes::{copy, counting};
+use super::{World, failure};
 use crate::error::Error;
 use crate::processor::{ErrorHandlers, LogAndContinue};
-use crate::runtime::{AbortReason, CallFailure, Effect, FailureClass, GroupIdentity, Outcome};
+use crate::runtime::{AbortReason, Effect, FailureClass, GroupIdentity, Outcome};
 
 fn world(counts: bool) -> World {
     let mut world = World::new(if counts { counting() } else { copy() }, 1 << 20);
     world.feed((0..30).map(|at| (["a", "b", "c"][at as usize % 3], i64::from(at))));
     world.start();
     world
-}
-
-fn failure(class: FailureClass) -> Outcome {
-    Outcome::Failed(CallFailure {
-        class,
-        code: "TEST".to_owned(),
-        message: "told to fail".to_owned(),
-    })
 }
 
 /// Runs to the first effect that matches `is`, and fails it instead of executing it.
