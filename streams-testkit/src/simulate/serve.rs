@@ -363,7 +363,6 @@ impl World<'_> {
                     .map(|queued| queued.topic_partition.clone());
                 let on = on.unwrap_or_else(|| TopicPartition::new("out", 0));
                 self.note(|| format!("{} #{number} a record for {on} was not delivered", thread.key));
-                thread.core.check_transaction_timeout(clock_ms);
                 return thread.core.on_undelivered(&on, "_MSG_TIMED_OUT", "simulated", true);
             }
             (Fate::Refused(class) | Fate::DoneButFailed(class) | Fate::Late(class), _) => failed(class, "SIMULATED"),

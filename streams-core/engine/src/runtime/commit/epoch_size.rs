@@ -17,6 +17,8 @@ pub(in crate::runtime) struct EpochSize {
     records: usize,
     /// Records of the epoch that is being committed, if one is.
     closed: Option<usize>,
+    /// Records of the discarded epoch, until processing resumes. Its timeout may be noticed only during the abort.
+    discarded: usize,
 }
 
 impl EpochSize {
@@ -33,6 +35,9 @@ impl EpochSize {
 
     /// Counts processed records and returns whether the epoch is full.
     pub(in crate::runtime) fn processed(&mut self, records: usize) -> bool {
+        if records > 0 {
+            self.discarded = 0;
+        }
         self.records = self.records.saturating_add(records);
         records > 0 && self.room() == 0
     }
@@ -45,12 +50,11 @@ impl EpochSize {
     /// Handles a transaction timeout, which discards the uncommitted work. Returns the number of records in that
     /// transaction and the limit for the next.
     pub(in crate::runtime) fn timed_out(&mut self) -> (usize, usize) {
-        let records = self.closed.take().unwrap_or(self.records);
-        let records = records.min(self.limit.unwrap_or(usize::MAX));
+        self.dropped();
+        let records = std::mem::take(&mut self.discarded).min(self.limit.unwrap_or(usize::MAX));
         let limit = (records / 2).max(1);
         self.enough = self.enough.max(records);
         self.limit = Some(limit);
-        self.records = 0;
         (records, limit)
     }
 
@@ -69,10 +73,10 @@ impl EpochSize {
         }
     }
 
-    /// Handles uncommitted work being discarded for a reason other than a timeout.
+    /// Handles uncommitted work being discarded.
     pub(in crate::runtime) fn dropped(&mut self) {
-        self.records = 0;
-        self.closed = None;
+        let open = std::mem::take(&mut self.records);
+        self.discarded = self.discarded.max(self.closed.take().unwrap_or(open));
     }
 }
 

@@ -19,7 +19,11 @@ impl StreamThreadCore {
         match step {
             Step::InitTransactions => Ok(Some(Effect::InitTransactions)),
             Step::RecreateProducer => Ok(Some(Effect::RecreateProducer)),
-            Step::Abort => Ok(self.producer.began_ms().map(|_| Effect::AbortTransaction)),
+            Step::Abort => {
+                // Expired records cause an abort although no call has failed.
+                self.check_transaction_timeout(now_ms);
+                Ok(self.producer.began_ms().map(|_| Effect::AbortTransaction))
+            }
             Step::Unassign => {
                 let partitions = self.partitions.start_unassign();
                 Ok((!partitions.is_empty()).then_some(Effect::Unassign { partitions }))
@@ -237,10 +241,8 @@ impl StreamThreadCore {
     }
 
     /// Checks whether the failed transaction exceeded its timeout. If so, the timeout counts as the cause and the next
-    /// transaction gets fewer records. Call it before [`on_undelivered`](Self::on_undelivered), which discards the
-    /// transaction's size.
-    #[doc(hidden)]
-    pub fn check_transaction_timeout(&mut self, now_ms: i64) {
+    /// transaction gets fewer records.
+    fn check_transaction_timeout(&mut self, now_ms: i64) {
         let timeout_ms = self.settings.transaction_timeout_ms;
         let Some(open_ms) = self.producer.take_overrun(now_ms, timeout_ms) else {
             return;

@@ -1,10 +1,10 @@
 //! Transactions that are open for too long: our own, and another producer's.
 
-use super::World;
 use super::nodes::{copy, counting};
+use super::{World, failure};
 use crate::config::ProcessingGuarantee;
 use crate::fetch::FetchErrorKind;
-use crate::runtime::{CallFailure, CoreStatus, Effect, FailureClass, Outcome};
+use crate::runtime::{CoreStatus, Effect, FailureClass, Outcome};
 use crate::test_driver::LogRecord;
 use crate::topology::Topology;
 use crate::{Headers, TopicPartition};
@@ -31,10 +31,17 @@ fn overrun(world: &mut World, class: FailureClass) {
     let stopped = world.run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }));
     assert!(stopped.unwrap(), "no commit any more");
     world.now_ms += 61_000;
-    let (code, message) = ("_FENCED".to_owned(), "the broker ended the transaction".to_owned());
-    let core = &mut world.process.as_mut().unwrap().core;
-    core.on_outcome(Outcome::Failed(CallFailure { class, code, message }), world.now_ms)
-        .unwrap();
+    fail(world, class);
+}
+
+/// Fails the call in flight.
+fn fail(world: &mut World, class: FailureClass) {
+    let now_ms = world.now_ms;
+    world.core().on_outcome(failure(class), now_ms).unwrap();
+}
+
+fn is_abort(effect: &Effect) -> bool {
+    matches!(effect, Effect::AbortTransaction)
 }
 
 /// Runs to the end and returns the number of input records in each transaction.
@@ -81,14 +88,29 @@ fn a_failed_abort_does_not_count_the_timeout_again() {
     overrun(&mut world, FailureClass::Abortable);
     let limit = status(&world).most_records;
     assert!(limit > Some(10), "{limit:?}");
-    let (code, message) = ("_TIMED_OUT".to_owned(), "the outcome is unknown".to_owned());
-    let class = FailureClass::Fatal;
-    let is_abort = |effect: &Effect| matches!(effect, Effect::AbortTransaction);
-    world
-        .answer_at(is_abort, Outcome::Failed(CallFailure { class, code, message }))
-        .unwrap();
+    world.answer_at(is_abort, failure(FailureClass::Fatal)).unwrap();
     assert_eq!(status(&world).most_records, limit);
     assert_eq!(status(&world).totals.transaction_timeouts, 1);
+}
+
+#[test]
+fn a_timeout_before_or_during_the_abort_halves_the_next_transaction() {
+    let mut expected = slow_world(counting());
+    overrun(&mut expected, FailureClass::Abortable);
+    for (before_ms, during_ms) in [(61_000, 0), (0, 61_000)] {
+        let mut world = slow_world(counting());
+        world.run_to(|effect| matches!(effect, Effect::Flush { .. }));
+        let out = TopicPartition::new("out", 0);
+        world.core().on_undelivered(&out, "_MSG_TIMED_OUT", "", true).unwrap();
+        world.now_ms += before_ms;
+        world.run_to(is_abort);
+        if during_ms > 0 {
+            world.now_ms += during_ms;
+            fail(&mut world, FailureClass::Fatal);
+        }
+        assert_eq!(status(&world).most_records, status(&expected).most_records);
+        assert_eq!(status(&world).totals.transaction_timeouts, 1);
+    }
 }
 
 #[test]
@@ -112,11 +134,8 @@ fn a_failure_in_time_leaves_the_size_of_transactions_alone() {
             .run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }))
             .unwrap()
     );
-    let (code, message) = ("TEST".to_owned(), "told to fail".to_owned());
-    let class = FailureClass::Abortable;
-    let core = &mut world.process.as_mut().unwrap().core;
-    core.on_outcome(Outcome::Failed(CallFailure { class, code, message }), world.now_ms)
-        .unwrap();
+    fail(&mut world, FailureClass::Abortable);
+    world.run_to_end();
     assert_eq!(status(&world).most_records, None);
     assert_eq!(status(&world).totals.transaction_timeouts, 0);
 }

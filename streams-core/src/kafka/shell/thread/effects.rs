@@ -151,7 +151,7 @@ impl Clients {
                         Err(error) => return Ok(Some(refused(&error))),
                     }
                 }
-                return self.send(core, now_ms);
+                return self.send(core);
             }
             Effect::Flush { epoch } => {
                 self.flushing_epoch = epoch;

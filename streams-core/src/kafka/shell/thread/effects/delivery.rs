@@ -18,7 +18,7 @@ const TOO_LARGE: [&str; 2] = ["MSG_SIZE_TOO_LARGE", "RECORD_LIST_TOO_LARGE"];
 impl Clients {
     /// Sends every output buffer. A record that the client rejects as too large never reached the broker, so the
     /// production handler may skip it.
-    pub(super) fn send(&mut self, core: &mut StreamThreadCore, now_ms: i64) -> ProcessResult<Option<Outcome>> {
+    pub(super) fn send(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
         let producer = self.producer.as_mut().ok_or_else(no_producer)?;
         let (mut dropped, mut failed_before) = (0, false);
         'all: for outbox in core.outboxes() {
@@ -52,7 +52,7 @@ impl Clients {
             }
         }
         if failed_before {
-            return self.failed_before(core, now_ms);
+            return self.failed_before(core);
         }
         core.outboxes_sent();
         core.count_dropped(dropped);
@@ -61,7 +61,7 @@ impl Clients {
 
     /// Handles a transaction that accepts no more records because an earlier one failed. That failure determines the
     /// recovery, because it would recur if the transaction were only aborted.
-    fn failed_before(&mut self, core: &mut StreamThreadCore, now_ms: i64) -> ProcessResult<Option<Outcome>> {
+    fn failed_before(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
         let producer = self.producer()?;
         // librdkafka discards the records in flight, so this returns quickly.
         if let Err(error) = producer.flush(SLICE_MS) {
@@ -72,7 +72,7 @@ impl Clients {
             return Ok(Some(replay));
         }
         if let Some(failure) = reports.cause() {
-            return self.undelivered(core, failure, now_ms);
+            return self.undelivered(core, failure);
         }
         // No record failed. The cause may be a partition without Write permission, for example.
         let error = self.producer()?.why_not();
@@ -112,7 +112,7 @@ impl Clients {
             }));
         }
         if let Some(failure) = reports.cause() {
-            return self.undelivered(core, failure, now_ms);
+            return self.undelivered(core, failure);
         }
         if self.producer()?.unreported(&reports) > 0 {
             // The client has abandoned the transaction. Ask it for the reason.
@@ -162,7 +162,6 @@ impl Clients {
         &mut self,
         core: &mut StreamThreadCore,
         failure: &DeliveryFailure,
-        now_ms: i64,
     ) -> ProcessResult<Option<Outcome>> {
         let DeliveryFailure {
             topic, name, message, ..
@@ -173,7 +172,6 @@ impl Clients {
                 let retriable = offsets::is_retriable(reaction);
                 let message = format!("{message}{}", self.sizes.explain(&self.cluster, topic, name));
                 let topic_partition = TopicPartition::new(topic.clone(), failure.partition);
-                core.check_transaction_timeout(now_ms);
                 core.on_undelivered(&topic_partition, name, &message, retriable)
                     .map(|()| None)
             }
