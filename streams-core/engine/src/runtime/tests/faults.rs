@@ -17,15 +17,7 @@ fn world(counts: bool) -> World {
 
 /// Runs to the first effect that matches `is`, and fails it instead of executing it.
 pub(super) fn fail_at(world: &mut World, class: FailureClass, is: impl Fn(&Effect) -> bool) {
-    assert!(world.run(|_, effect| is(effect)).unwrap());
-    let now_ms = world.now_ms;
-    world
-        .process
-        .as_mut()
-        .unwrap()
-        .core
-        .on_outcome(failure(class), now_ms)
-        .unwrap();
+    world.answer_at(is, failure(class)).unwrap();
 }
 
 fn totals(world: &World) -> crate::runtime::CoreTotals {

@@ -30,8 +30,7 @@ fn fail(world: &mut World, call: Call, class: FailureClass) -> ProcessResult {
     if let Call::Orphaned = call {
         world.core().abort_and_rebuild(AbortReason::OutOfRange);
     }
-    let now_ms = world.now_ms;
-    world.core().on_outcome(failure(class), now_ms)
+    world.answer(failure(class))
 }
 
 fn fence(world: &mut World, call: Call, times: usize) {

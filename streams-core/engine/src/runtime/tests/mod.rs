@@ -264,11 +264,16 @@ impl World {
         assert!(self.run(|_, effect| is(effect)).unwrap(), "there was no such effect");
     }
 
+    /// Reports the outcome of the pending call to the core.
+    pub(super) fn answer(&mut self, outcome: Outcome) -> ProcessResult {
+        let now_ms = self.now_ms;
+        self.core().on_outcome(outcome, now_ms)
+    }
+
     /// Runs to the first effect that matches `is`, and reports `outcome` instead of executing it.
     pub(super) fn answer_at(&mut self, is: impl Fn(&Effect) -> bool, outcome: Outcome) -> ProcessResult {
         self.run_to(is);
-        let now_ms = self.now_ms;
-        self.core().on_outcome(outcome, now_ms)
+        self.answer(outcome)
     }
 
     /// Reports a fetch error of this kind to the core.

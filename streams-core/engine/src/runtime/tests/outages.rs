@@ -106,8 +106,7 @@ fn client_in_wrong_state_is_replaced_without_loss() {
                 let process = world.process.as_mut().unwrap();
                 process.shell.end_transaction(&mut world.broker, true);
             }
-            let now_ms = world.now_ms;
-            world.core().on_outcome(failure(FailureClass::Fatal), now_ms).unwrap();
+            world.answer(failure(FailureClass::Fatal)).unwrap();
             world.run_to_end();
             assert_exact(&world, &format!("at step {at}, carried out: {carried_out}"));
         }

@@ -1,10 +1,10 @@
 //! Tests that processing the next epoch during a commit always produces the same output as waiting for each commit.
 
-use super::World;
 use super::nodes::{copy, counting};
+use super::{World, failure};
 use crate::TaskId;
 use crate::config::ProcessingGuarantee;
-use crate::runtime::{CallFailure, Effect, FailureClass, GroupIdentity, Outcome};
+use crate::runtime::{Effect, FailureClass, GroupIdentity};
 use crate::topology::Topology;
 
 const KEYS: [&str; 5] = ["a", "b", "c", "d", "e"];
@@ -130,7 +130,7 @@ fn a_failure_of_any_call_drops_both_epochs_and_loses_nothing() {
             assert!(run_late(&mut world, 3, |calls| calls == cut).0);
             // Part of the next epoch is processed before the response arrives.
             work_on(&mut world);
-            answer(&mut world, class);
+            world.answer(failure(class)).unwrap();
             run_late(&mut world, 3, |_| false);
             assert_exact(&world, true, &format!("{class:?} at call {cut}"));
         }
@@ -184,17 +184,6 @@ fn work_on(world: &mut World) {
     }
 }
 
-fn answer(world: &mut World, class: FailureClass) {
-    let failure = CallFailure {
-        class,
-        code: "TEST".to_owned(),
-        message: "told to fail".to_owned(),
-    };
-    let now_ms = world.now_ms;
-    let core = &mut world.process.as_mut().unwrap().core;
-    core.on_outcome(Outcome::Failed(failure), now_ms).unwrap();
-}
-
 fn group() -> GroupIdentity {
     GroupIdentity {
         member_id: "m".to_owned(),
@@ -238,7 +227,7 @@ fn rule_1_4_in_flight_commit_is_not_applied_to_lost_tasks() {
                     if carried_out && matches!(effect, Effect::CommitTransaction { .. }) {
                         process.shell.end_transaction(&mut world.broker, true);
                     }
-                    answer(&mut world, class);
+                    world.answer(failure(class)).unwrap();
                 }
             }
             let process = world.process.as_mut().unwrap();

@@ -90,8 +90,7 @@ fn unknown_member_aborts_heartbeats_and_continues() {
         .answer_at(is, refused(FailureClass::StaleMember, "UNKNOWN_MEMBER_ID"))
         .unwrap();
     world.run_to(|effect| matches!(effect, Effect::HeartbeatNow));
-    let now_ms = world.now_ms;
-    world.core().on_outcome(Outcome::Done, now_ms).unwrap();
+    world.answer(Outcome::Done).unwrap();
     world.run_to_end();
     assert_exact(&world, "after the abort");
     assert_eq!(world.core().status().totals.aborts_by(AbortReason::StaleMember), 1);
@@ -206,11 +205,7 @@ fn connection_trouble_while_fetching_is_the_clients_own_business() {
     for kind in [FetchErrorKind::Transport, FetchErrorKind::Other(-1)] {
         world.fetch_fails(1, kind).unwrap();
     }
-    let now_ms = world.now_ms;
-    world
-        .core()
-        .on_outcome(failure(FailureClass::Retriable), now_ms)
-        .unwrap();
+    world.answer(failure(FailureClass::Retriable)).unwrap();
     world.run_to_end();
     assert_exact(&world, "after trouble");
     assert_eq!(world.core().status().totals.aborts, 0);
@@ -433,8 +428,7 @@ fn timed_out_abort_is_resolved_by_a_new_producer() {
     let is = |effect: &Effect| matches!(effect, Effect::AbortTransaction);
     world.answer_at(is, failure(FailureClass::Retriable)).unwrap();
     world.run_to(|effect| matches!(effect, Effect::RecreateProducer));
-    let now_ms = world.now_ms;
-    world.core().on_outcome(Outcome::Done, now_ms).unwrap();
+    world.answer(Outcome::Done).unwrap();
     world.run_to_end();
     assert_exact(&world, "with a new producer");
 }

@@ -568,8 +568,7 @@ fn a_standby_that_can_not_be_taken_up_holds_up_no_active_task() {
                 message: "told to fail".to_owned(),
             });
             if warm.run(|_, effect| of_standby(effect)).unwrap() {
-                let now_ms = warm.now_ms;
-                warm.core().on_outcome(refused, now_ms).unwrap();
+                warm.answer(refused).unwrap();
                 failed += 1;
             }
             warm.feed([("b", 100 + failed)]);

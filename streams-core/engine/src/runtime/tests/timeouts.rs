@@ -31,13 +31,7 @@ fn overrun(world: &mut World, class: FailureClass) {
     let stopped = world.run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }));
     assert!(stopped.unwrap(), "no commit any more");
     world.now_ms += 61_000;
-    fail(world, class);
-}
-
-/// Fails the call in flight.
-fn fail(world: &mut World, class: FailureClass) {
-    let now_ms = world.now_ms;
-    world.core().on_outcome(failure(class), now_ms).unwrap();
+    world.answer(failure(class)).unwrap();
 }
 
 fn is_abort(effect: &Effect) -> bool {
@@ -106,7 +100,7 @@ fn a_timeout_before_or_during_the_abort_halves_the_next_transaction() {
         world.run_to(is_abort);
         if during_ms > 0 {
             world.now_ms += during_ms;
-            fail(&mut world, FailureClass::Fatal);
+            world.answer(failure(FailureClass::Fatal)).unwrap();
         }
         assert_eq!(status(&world).most_records, status(&expected).most_records);
         assert_eq!(status(&world).totals.transaction_timeouts, 1);
@@ -134,7 +128,7 @@ fn a_failure_in_time_leaves_the_size_of_transactions_alone() {
             .run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }))
             .unwrap()
     );
-    fail(&mut world, FailureClass::Abortable);
+    world.answer(failure(FailureClass::Abortable)).unwrap();
     world.run_to_end();
     assert_eq!(status(&world).most_records, None);
     assert_eq!(status(&world).totals.transaction_timeouts, 0);
