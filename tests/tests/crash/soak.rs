@@ -136,14 +136,14 @@ fn now() -> Instant {
     Instant::now()
 }
 
-/// Runs the load for the given time and samples the process periodically.
-fn run(load: &Load, length: Duration, every: Duration) -> Vec<Sample> {
+/// Runs the load and samples the process periodically, until `is_last` accepts a sample.
+fn run(load: &Load, every: Duration, is_last: impl Fn(&Sample) -> bool) -> Vec<Sample> {
     let mut app = load.start();
     let (stop, processed, started) = (AtomicBool::new(false), AtomicU64::new(0), now());
     let mut samples = Vec::new();
     std::thread::scope(|scope| {
         scope.spawn(|| load.produce(&stop, &processed));
-        while started.elapsed() < length {
+        while !samples.last().is_some_and(&is_last) {
             let ended = wait_until("the next look", every, || Ok(app.exit()?.is_some()));
             if ended.is_ok() {
                 break;
@@ -168,8 +168,10 @@ fn run(load: &Load, length: Duration, every: Duration) -> Vec<Sample> {
 #[test]
 #[ignore = "run by cargo xtask nightly memory"]
 fn forty_eight_partitions_with_three_stores_each_stay_below_the_memory_number() {
-    let length = Duration::from_secs(number_from_env("SOAK_MEMORY_SECONDS", 300));
-    let last = *run(&Load::new("memory-number", false), length, Duration::from_secs(5))
+    let seconds = number_from_env("SOAK_MEMORY_SECONDS", 300);
+    // A slow host runs longer, until the memory is full. The upper limit ends a stalled run.
+    let is_last = |sample: &Sample| sample.second >= seconds * if sample.processed > KEYS { 1 } else { 6 };
+    let last = *run(&Load::new("memory-number", false), Duration::from_secs(5), is_last)
         .last()
         .unwrap();
     assert!(last.processed > KEYS, "too few records to fill the memory: {last:?}");
@@ -188,7 +190,7 @@ fn memory_handles_and_threads_are_flat_once_it_is_warm() {
     let load = Load::new("soak", true);
     let length = Duration::from_secs(minutes * 60);
     let every = (length / 240).max(Duration::from_secs(2));
-    let samples = run(&load, length, every);
+    let samples = run(&load, every, |sample| sample.second >= length.as_secs());
     let verdict = flat(&samples);
     if let Ok(file) = std::env::var("SOAK_RESULT") {
         std::fs::write(Path::new(&file), page(&samples, minutes, &verdict)).unwrap();
