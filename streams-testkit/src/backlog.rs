@@ -8,8 +8,8 @@ use rdkafka::error::KafkaError;
 use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 
 use crate::error::{Error, Result};
-use crate::topics::{REQUEST_LIMIT, is_settling, partitions_of};
-use crate::wait::{Deadline, POLL_INTERVAL, poll};
+use crate::topics::{REQUEST_LIMIT, committed, partitions_of};
+use crate::wait::{Deadline, poll};
 
 /// Within this many offsets of the end, check whether the remainder contains any records.
 const MARKERS: i64 = 64;
@@ -65,7 +65,8 @@ impl Backlog {
     /// Trailing transaction markers and aborted records do not count.
     ///
     /// A result of 0 holds until new input is produced. Committed offsets are fetched before end offsets, so records
-    /// that the application concurrently wrote to its own inputs are included.
+    /// that the application concurrently wrote to its own inputs are included. Waits up to 120 s while a transactional
+    /// offset commit is pending.
     ///
     /// # Errors
     /// [`Error::Client`].
@@ -98,29 +99,7 @@ impl Backlog {
         for (topic, partition) in &self.partitions {
             asked.add_partition(topic, *partition);
         }
-        let deadline = Deadline::after(REQUEST_LIMIT);
-        let found = poll(deadline, || {
-            match self
-                .consumer
-                .committed_offsets(asked.clone(), deadline.remaining().max(POLL_INTERVAL))
-            {
-                Err(error) if is_settling(&error) => Ok(None),
-                answer => answer.map(Some).map_err(Error::client("fetch the committed offsets")),
-            }
-        })?;
-        let found = found.ok_or_else(|| Error::Timeout {
-            waiting_for: "the coordinator of the group".to_owned(),
-            waited: REQUEST_LIMIT,
-            seen: "it was not ready".to_owned(),
-        })?;
-        let offsets = found
-            .elements()
-            .into_iter()
-            .filter_map(|element| match element.offset() {
-                Offset::Offset(offset) => Some(((element.topic().to_owned(), element.partition()), offset)),
-                _ => None,
-            });
-        Ok(offsets.collect())
+        committed(&self.consumer, &asked, "fetch the committed offsets")
     }
 
     /// Returns whether any partition has a record after the given offset.

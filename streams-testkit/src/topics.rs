@@ -12,10 +12,13 @@ use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 use crate::collector::Isolation;
 use crate::error::{Error, Result};
 use crate::produce::{NewRecord, produce};
-use crate::wait::{Deadline, block_on, poll};
+use crate::wait::{Deadline, POLL_INTERVAL, block_on, pause, poll};
 
 /// The timeout of each request and of each wait for its effect.
 pub(crate) const REQUEST_LIMIT: Duration = Duration::from_secs(30);
+/// The timeout for reading committed offsets. A killed application's transaction blocks the read until the broker aborts
+/// it, by default after 30 to 40 s.
+const OFFSETS_LIMIT: Duration = Duration::from_secs(120);
 
 /// Topic helpers for one broker. Each call opens its own connection, so the broker may restart between calls.
 #[derive(Debug, Clone)]
@@ -150,7 +153,7 @@ impl Topics {
         ends(&self.reader(Isolation::ReadCommitted)?, topic)
     }
 
-    /// Returns a group's committed offsets for a topic, omitting partitions without one. Waits up to 30 s while the
+    /// Returns a group's committed offsets for a topic, omitting partitions without one. Waits up to 120 s while the
     /// coordinator is loading or a transactional offset commit is pending.
     ///
     /// # Errors
@@ -166,27 +169,8 @@ impl Topics {
         for partition in 0..partitions_of(&consumer, topic)? {
             asked.add_partition(topic, partition);
         }
-        let deadline = Deadline::after(REQUEST_LIMIT);
-        let found = poll(deadline, || {
-            let limit = deadline.remaining().max(Duration::from_secs(1));
-            match consumer.committed_offsets(asked.clone(), limit) {
-                Err(error) if is_settling(&error) && !deadline.expired() => Ok(None),
-                answer => answer.map(Some).map_err(Error::client(what())),
-            }
-        })?;
-        let found = found.ok_or_else(|| Error::Timeout {
-            waiting_for: format!("the coordinator of group {group}"),
-            waited: REQUEST_LIMIT,
-            seen: "it was not ready".to_owned(),
-        })?;
-        Ok(found
-            .elements()
-            .iter()
-            .filter_map(|element| match element.offset() {
-                Offset::Offset(offset) => Some((element.partition(), offset)),
-                _ => None,
-            })
-            .collect())
+        let found = committed(&consumer, &asked, &what())?.into_iter();
+        Ok(found.map(|((_, partition), offset)| (partition, offset)).collect())
     }
 
     /// Produces records and returns the partition and offset of each, in order. Unless a record sets its partition,
@@ -251,9 +235,33 @@ fn answer<T>(what: &str, future: impl Future<Output = Result<T, KafkaError>>) ->
         .map_err(Error::client(what))
 }
 
+/// Returns the stable committed offsets of the consumer's group, omitting partitions without one.
+pub(crate) fn committed(
+    consumer: &BaseConsumer,
+    asked: &TopicPartitionList,
+    what: &str,
+) -> Result<BTreeMap<(String, i32), i64>> {
+    let deadline = Deadline::after(OFFSETS_LIMIT);
+    let found = loop {
+        let limit = deadline.remaining().max(Duration::from_secs(1));
+        match consumer.committed_offsets(asked.clone(), limit) {
+            Err(error) if is_settling(&error) && !deadline.expired() => pause(POLL_INTERVAL),
+            answer => break answer.map_err(Error::client(what))?,
+        }
+    };
+    let offsets = found
+        .elements()
+        .into_iter()
+        .filter_map(|element| match element.offset() {
+            Offset::Offset(offset) => Some(((element.topic().to_owned(), element.partition()), offset)),
+            _ => None,
+        });
+    Ok(offsets.collect())
+}
+
 /// Returns whether the coordinator's topic is being created or loaded (on first use or after a restart), or a
 /// transaction is pending.
-pub(crate) fn is_settling(error: &KafkaError) -> bool {
+fn is_settling(error: &KafkaError) -> bool {
     use rdkafka::types::RDKafkaErrorCode as Code;
     matches!(
         error.rdkafka_error_code(),

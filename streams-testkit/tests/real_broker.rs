@@ -6,8 +6,11 @@ use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use rdkafka::consumer::{BaseConsumer, Consumer as _};
+use rdkafka::producer::{BaseProducer, Producer as _};
+use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 use streams_testkit::{
-    ChildApp, Collector, Error, Isolation, Kafka, KafkaOptions, NewRecord, Record, Topics, Transaction,
+    Backlog, ChildApp, Collector, Error, Isolation, Kafka, KafkaOptions, NewRecord, Record, Topics, Transaction,
     is_child_of_test, latest_by_key, wait_until,
 };
 
@@ -147,6 +150,50 @@ fn aborted_and_undecided_records_are_not_collected() {
     open.commit().unwrap();
     let seen = kafka.wait_until(&topic, LIMIT, |records| records.len() == 3).unwrap();
     assert_eq!(values(&seen), ["committed", "open", "plain, behind the open one"]);
+}
+
+/// By default, the transaction of a killed application stays open for up to 40 s.
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_offset_reads_wait_for_an_abandoned_transaction() {
+    let kafka = shared();
+    let name = format!("abandoned-{}", std::process::id());
+    kafka.create_topic(&name, 1, &[]).unwrap();
+    kafka.produce(&name, vec![NewRecord::new("k", "v"); 3]).unwrap();
+
+    let config = || ClientConfig::new().set("bootstrap.servers", kafka.bootstrap()).clone();
+    let consumer: BaseConsumer = config().set("group.id", &name).create().unwrap();
+    let producer: BaseProducer = config()
+        .set("transactional.id", &name)
+        .set("transaction.timeout.ms", "40000")
+        .create()
+        .unwrap();
+    let begin_with_offset = |offset| {
+        let mut offsets = TopicPartitionList::new();
+        offsets.add_partition_offset(&name, 0, Offset::Offset(offset)).unwrap();
+        let group = consumer.group_metadata().unwrap();
+        producer.begin_transaction().unwrap();
+        producer.send_offsets_to_transaction(&offsets, &group, LIMIT).unwrap();
+    };
+    producer.init_transactions(LIMIT).unwrap();
+    begin_with_offset(1);
+    producer.commit_transaction(LIMIT).unwrap();
+    begin_with_offset(3);
+
+    let (committed, remaining) = std::thread::scope(|scope| {
+        let remaining = scope.spawn(|| Backlog::open(kafka.bootstrap(), &name, [&name])?.remaining());
+        (
+            kafka.topics().committed_offsets(&name, &name),
+            remaining.join().unwrap(),
+        )
+    });
+    assert_eq!(
+        (
+            committed.map_err(|error| error.to_string()),
+            remaining.map_err(|error| error.to_string())
+        ),
+        (Ok([(0, 1)].into()), Ok(2))
+    );
 }
 
 #[test]
