@@ -170,7 +170,8 @@ fn run(load: &Load, every: Duration, is_last: impl Fn(&Sample) -> bool) -> Vec<S
 fn forty_eight_partitions_with_three_stores_each_stay_below_the_memory_number() {
     let seconds = number_from_env("SOAK_MEMORY_SECONDS", 300);
     // A slow host runs longer, until the memory is full. The upper limit ends a stalled run.
-    let is_last = |sample: &Sample| sample.second >= seconds * if sample.processed > KEYS { 1 } else { 6 };
+    let is_last =
+        |sample: &Sample| (sample.second >= seconds && sample.processed > KEYS) || sample.second >= 6 * seconds;
     let last = *run(&Load::new("memory-number", false), Duration::from_secs(5), is_last)
         .last()
         .unwrap();

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use streams_state::MemoryDisk;
 
 use super::nodes::{copy, counting};
-use super::{World, failure};
+use super::{World, failure, is_flush};
 use crate::config::ProcessingGuarantee;
 use crate::error::Error;
 use crate::processor::{ErrorHandlers, LogAndContinue};
@@ -51,10 +51,6 @@ fn run_to_end(world: &mut World) {
 
 fn is_offsets(effect: &Effect) -> bool {
     matches!(effect, Effect::CommitOffsets { .. })
-}
-
-fn is_flush(effect: &Effect) -> bool {
-    matches!(effect, Effect::Flush { .. })
 }
 
 fn totals(world: &World) -> CoreTotals {

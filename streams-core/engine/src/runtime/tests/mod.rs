@@ -99,6 +99,10 @@ pub(super) fn failure(class: FailureClass) -> Outcome {
     })
 }
 
+fn is_flush(effect: &Effect) -> bool {
+    matches!(effect, Effect::Flush { .. })
+}
+
 impl World {
     pub(super) fn new(topology: Topology, cache_bytes: usize) -> Self {
         let mut broker = MemoryBroker::default();

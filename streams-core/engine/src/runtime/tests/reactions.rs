@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::nodes::{copy, copy_from, counting};
-use super::{World, failure};
+use super::{World, failure, is_flush};
 use crate::TopicPartition;
 use crate::error::{Error, ProcessResult};
 use crate::fetch::FetchErrorKind;
@@ -40,10 +40,6 @@ fn refused(class: FailureClass, code: &str) -> Outcome {
 
 fn out() -> TopicPartition {
     TopicPartition::new("out", 0)
-}
-
-fn is_flush(effect: &Effect) -> bool {
-    matches!(effect, Effect::Flush { .. })
 }
 
 /// Returns the result of an undeliverable record with this production handler.
