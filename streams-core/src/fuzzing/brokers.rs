@@ -1,7 +1,7 @@
 //! Broker responses about the cluster, its transactions and its logs.
 
 use super::Target;
-use super::group::{answer, frame, list_of};
+use super::group::{check_response, frame, list_of};
 use crate::membership::codec::describe_consumer::{ConsumerGroupState, ConsumerMember, DescribeConsumerRequest};
 use crate::membership::codec::fetch::{FetchRequest, batch_heads};
 use crate::membership::codec::list_offsets::LogEndsRequest;
@@ -17,32 +17,32 @@ use crate::membership::codec::wire::Writer;
 pub(super) const TARGETS: &[Target] = &[
     Target {
         name: "metadata_v9",
-        check: answer::<MetadataRequest, 9>,
+        check: check_response::<MetadataRequest, 9>,
         seeds: metadata,
     },
     Target {
         name: "metadata_v8",
-        check: answer::<MetadataRequest, 8>,
+        check: check_response::<MetadataRequest, 8>,
         seeds: metadata_v8,
     },
     Target {
         name: "fetch_v11",
-        check: answer::<FetchRequest, 11>,
+        check: check_response::<FetchRequest, 11>,
         seeds: fetch_v11,
     },
     Target {
         name: "list_offsets_v5",
-        check: answer::<LogEndsRequest, 5>,
+        check: check_response::<LogEndsRequest, 5>,
         seeds: list_offsets,
     },
     Target {
         name: "consumer_group_v0",
-        check: answer::<DescribeConsumerRequest, 0>,
+        check: check_response::<DescribeConsumerRequest, 0>,
         seeds: consumer_group,
     },
     Target {
         name: "fetch_v12",
-        check: answer::<FetchRequest, 12>,
+        check: check_response::<FetchRequest, 12>,
         seeds: fetch,
     },
     Target {
@@ -55,22 +55,22 @@ pub(super) const TARGETS: &[Target] = &[
     },
     Target {
         name: "list_transactions_v0",
-        check: answer::<ListTransactionsRequest, 0>,
+        check: check_response::<ListTransactionsRequest, 0>,
         seeds: list_transactions,
     },
     Target {
         name: "describe_transactions_v0",
-        check: answer::<DescribeTransactionsRequest, 0>,
+        check: check_response::<DescribeTransactionsRequest, 0>,
         seeds: describe_transactions,
     },
     Target {
         name: "describe_producers_v0",
-        check: answer::<DescribeProducersRequest, 0>,
+        check: check_response::<DescribeProducersRequest, 0>,
         seeds: describe_producers,
     },
     Target {
         name: "write_txn_markers_v1",
-        check: answer::<WriteTxnMarkersRequest, 1>,
+        check: check_response::<WriteTxnMarkersRequest, 1>,
         seeds: write_txn_markers,
     },
 ];

@@ -1,6 +1,6 @@
 //! The messages that a client receives during authentication, and the client's statistics.
 
-use super::group::{answer, frame};
+use super::group::{check_response, frame};
 use super::{Target, law, valid};
 use crate::membership::codec::decode_response;
 use crate::membership::codec::sasl::{SaslAuthenticateRequest, SaslHandshakeRequest};
@@ -10,7 +10,7 @@ use crate::metrics::statistics;
 pub(super) const TARGETS: &[Target] = &[
     Target {
         name: "sasl_handshake_v1",
-        check: answer::<SaslHandshakeRequest, 1>,
+        check: check_response::<SaslHandshakeRequest, 1>,
         seeds: || {
             valid(&[HANDSHAKE], |seed| {
                 decode_response::<SaslHandshakeRequest>(1, 1, seed).is_ok()
@@ -19,7 +19,7 @@ pub(super) const TARGETS: &[Target] = &[
     },
     Target {
         name: "sasl_authenticate_v2",
-        check: answer::<SaslAuthenticateRequest, 2>,
+        check: check_response::<SaslAuthenticateRequest, 2>,
         seeds: || vec![authenticate(0, None, FIRST), authenticate(58, Some("refused"), "")],
     },
     Target {

@@ -25,52 +25,52 @@ const RECORDED: &str = include_str!("frames.txt");
 pub(super) const TARGETS: &[Target] = &[
     Target {
         name: "api_versions_v0",
-        check: answer::<ApiVersionsRequest, 0>,
+        check: check_response::<ApiVersionsRequest, 0>,
         seeds: || vec![vec![0, 0, 0, 1, 0, 0, 0, 0, 0, 1, 0, 88, 0, 0, 0, 1]],
     },
     Target {
         name: "api_versions_v3",
-        check: answer::<ApiVersionsRequest, 3>,
+        check: check_response::<ApiVersionsRequest, 3>,
         seeds: || recorded("18"),
     },
     Target {
         name: "find_coordinator_v4",
-        check: answer::<FindCoordinatorRequest, 4>,
+        check: check_response::<FindCoordinatorRequest, 4>,
         seeds: find_coordinator,
     },
     Target {
         name: "find_coordinator_v3",
-        check: answer::<FindCoordinatorRequest, 3>,
+        check: check_response::<FindCoordinatorRequest, 3>,
         seeds: find_coordinator_v3,
     },
     Target {
         name: "join_group_v7",
-        check: answer::<JoinGroupRequest, 7>,
+        check: check_response::<JoinGroupRequest, 7>,
         seeds: || join_group(7),
     },
     Target {
         name: "join_group_v9",
-        check: answer::<JoinGroupRequest, 9>,
+        check: check_response::<JoinGroupRequest, 9>,
         seeds: || join_group(9),
     },
     Target {
         name: "sync_group_v5",
-        check: answer::<SyncGroupRequest, 5>,
+        check: check_response::<SyncGroupRequest, 5>,
         seeds: sync_group,
     },
     Target {
         name: "classic_heartbeat_v4",
-        check: answer::<ClassicHeartbeatRequest, 4>,
+        check: check_response::<ClassicHeartbeatRequest, 4>,
         seeds: || vec![frame(|out| out.raw(&[0, 0, 0, 0, 0, 27, 0]))],
     },
     Target {
         name: "leave_group_v4",
-        check: answer::<LeaveGroupRequest, 4>,
+        check: check_response::<LeaveGroupRequest, 4>,
         seeds: || vec![frame(|out| out.raw(b"\0\0\0\0\0\0\x02\x03m1\0\0\x19\0\0"))],
     },
     Target {
         name: "consumer_heartbeat_v1",
-        check: answer::<ConsumerHeartbeatRequest, 1>,
+        check: check_response::<ConsumerHeartbeatRequest, 1>,
         seeds: consumer_heartbeat,
     },
     Target {
@@ -85,49 +85,49 @@ pub(super) const TARGETS: &[Target] = &[
     },
     Target {
         name: "heartbeat_v0",
-        check: answer::<HeartbeatRequest, 0>,
+        check: check_response::<HeartbeatRequest, 0>,
         seeds: || heartbeats(0),
     },
     Target {
         name: "heartbeat_v1",
-        check: answer::<HeartbeatRequest, 1>,
+        check: check_response::<HeartbeatRequest, 1>,
         seeds: || recorded("88").into_iter().chain(heartbeats(1)).collect(),
     },
     Target {
         name: "describe_v0",
-        check: answer::<DescribeRequest, 0>,
+        check: check_response::<DescribeRequest, 0>,
         seeds: || describe(0),
     },
     Target {
         name: "describe_v1",
-        check: answer::<DescribeRequest, 1>,
+        check: check_response::<DescribeRequest, 1>,
         seeds: || recorded("89").into_iter().chain(describe(1)).collect(),
     },
     Target {
         name: "offset_commit_v9",
-        check: answer::<OffsetCommitRequest, 9>,
+        check: check_response::<OffsetCommitRequest, 9>,
         seeds: offset_commit,
     },
     Target {
         name: "offset_fetch_v8",
-        check: answer::<OffsetFetchRequest, 8>,
+        check: check_response::<OffsetFetchRequest, 8>,
         seeds: offset_fetch,
     },
     Target {
         name: "delete_groups_v2",
-        check: answer::<DeleteGroupsRequest, 2>,
+        check: check_response::<DeleteGroupsRequest, 2>,
         seeds: delete_groups,
     },
     Target {
         name: "describe_groups_v5",
-        check: answer::<DescribeClassicRequest, 5>,
+        check: check_response::<DescribeClassicRequest, 5>,
         seeds: describe_classic,
     },
 ];
 
 /// Decodes a response using the correlation id that it contains, because a mismatch would be rejected immediately.
 #[allow(clippy::unnecessary_wraps, reason = "the shape of all checks")]
-pub(super) fn answer<R: Request, const VERSION: i16>(bytes: &[u8]) -> Result<(), String> {
+pub(super) fn check_response<R: Request, const VERSION: i16>(bytes: &[u8]) -> Result<(), String> {
     let correlation_id = bytes.first_chunk().map_or(0, |id| i32::from_be_bytes(*id));
     let _ = decode_response::<R>(VERSION, correlation_id, bytes);
     Ok(())

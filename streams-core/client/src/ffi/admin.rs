@@ -360,7 +360,7 @@ pub(crate) fn delete_records(
 
 /// Turns a missing offset into an error. If a leader does not respond, librdkafka returns its partitions with neither
 /// an offset nor an error (`rd_kafka_ListOffsets_response_merge`), which would look like an empty log.
-fn answered(mut entry: ListEntry) -> ListEntry {
+fn require_offset(mut entry: ListEntry) -> ListEntry {
     if entry.code == code::NO_ERROR && entry.offset == OFFSET_INVALID {
         entry.code = code::OFFSET_NOT_AVAILABLE;
     }
@@ -401,7 +401,7 @@ pub(crate) fn list_offsets(
         let mut count = 0;
         let infos = b::rd_kafka_ListOffsets_result_infos(result, &raw mut count);
         let entry = |index| read_element(b::rd_kafka_ListOffsetsResultInfo_topic_partition(*infos.add(index)));
-        Ok((0..count).map(entry).map(answered).collect())
+        Ok((0..count).map(entry).map(require_offset).collect())
     }
 }
 
@@ -420,7 +420,7 @@ mod tests {
                 metadata: None,
                 code,
             };
-            answered(entry).code
+            require_offset(entry).code
         };
         assert_eq!(code_of(OFFSET_INVALID, code::NO_ERROR), code::OFFSET_NOT_AVAILABLE);
         assert_eq!(code_of(OFFSET_INVALID, code::NOT_LEADER), code::NOT_LEADER);

@@ -108,7 +108,7 @@ unsafe extern "C" fn on_response(
     shared.coordinator_wait.received(key);
     // This is also called for a request that has timed out or lost its connection.
     if error == code::NO_ERROR {
-        shared.late_requests.answered(key);
+        shared.late_requests.on_response(key);
         if let Some(member) = &shared.member {
             member.set().note_response();
         }

@@ -57,7 +57,7 @@ impl Session {
         }
     }
 
-    pub(super) fn ask<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, Failed> {
+    pub(super) fn request<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, Failed> {
         self.request_in(request, (version, version))
     }
 
@@ -140,7 +140,7 @@ pub fn may_read_group(target: &GroupTarget) -> Result<bool, MembershipError> {
         generation: -1,
         ..ClassicHeartbeatRequest::default()
     };
-    let answer = repeat(target, || Session::any(target)?.ask(&request, HEARTBEAT_VERSION))?;
+    let answer = repeat(target, || Session::any(target)?.request(&request, HEARTBEAT_VERSION))?;
     Ok(answer.error_code != GROUP_AUTHORIZATION_FAILED)
 }
 
@@ -175,7 +175,7 @@ pub fn list_transactions(
     for broker in cluster_metadata(target, &[], false)?.brokers {
         let listed = repeat(target, || {
             let response =
-                Session::to(&address(&broker.host, broker.port), target)?.ask(&request, transactions::VERSION)?;
+                Session::to(&address(&broker.host, broker.port), target)?.request(&request, transactions::VERSION)?;
             match response.error_code {
                 0 => Ok(response.transactions),
                 code => Err(Failed::Retry(format!("broker {} returned error {code}", broker.id))),
@@ -198,7 +198,7 @@ pub fn describe_transactions(
 ) -> Result<Vec<DescribedTransaction>, MembershipError> {
     let request = DescribeTransactionsRequest { transactional_ids };
     let mut described = repeat(target, || {
-        Session::to(&address(&coordinator.host, coordinator.port), target)?.ask(&request, transactions::VERSION)
+        Session::to(&address(&coordinator.host, coordinator.port), target)?.request(&request, transactions::VERSION)
     })?;
     described.retain(|transaction| transaction.error_code == 0);
     Ok(described)
@@ -214,7 +214,7 @@ pub fn producers_of(target: &GroupTarget, partition: &TopicPartition) -> Result<
         topics: vec![one(partition)],
     };
     on_leader(target, partition, |leader| {
-        let topics = leader.ask(&request, transactions::VERSION)?;
+        let topics = leader.request(&request, transactions::VERSION)?;
         let told = topics.into_iter().flat_map(|topic| topic.partitions).next();
         let told = told.ok_or_else(|| Failed::Retry(format!("the response does not include {partition}")))?;
         match told.error_code {
@@ -242,7 +242,7 @@ pub fn write_abort_marker(
         topic: one(partition),
     };
     on_leader(target, partition, |leader| {
-        let topics = leader.ask(&request, transactions::MARKERS_VERSION)?;
+        let topics = leader.request(&request, transactions::MARKERS_VERSION)?;
         let told = topics.into_iter().flat_map(|topic| topic.partitions).next();
         match told.map_or(0, |told| told.error_code) {
             0 => Ok(()),

@@ -120,7 +120,7 @@ impl Protocol for Classic {
             if let (TopicsReport::Ready(layout), true) = (&report, self.member.inherits_assignment()) {
                 let group_id = self.group_id.clone();
                 let request = DescribeClassicRequest { group_id };
-                let groups = self.line.session()?.ask(&request, describe_classic::VERSION)?;
+                let groups = self.line.session()?.request(&request, describe_classic::VERSION)?;
                 let members = groups.iter().flat_map(|group| &group.members);
                 let assignments = members.map(|member| &*member.assignment);
                 self.member.on_inherited(layout, assignments, clock.now_ms());
@@ -152,7 +152,7 @@ impl Protocol for Classic {
                 }
             }
             ClassicStep::Heartbeat(request) => {
-                let response = session.ask(&request, HEARTBEAT_VERSION)?;
+                let response = session.request(&request, HEARTBEAT_VERSION)?;
                 Ok(self.member.on_heartbeat(response, clock.now_ms()))
             }
             ClassicStep::Leave(request) => Ok(self.member.on_left(session.request_in(&request, LEAVE_VERSIONS)?)),

@@ -48,7 +48,7 @@ pub fn describe_classic_group(target: &GroupTarget) -> Result<ClassicGroup, Memb
         group_id: target.group_id.clone(),
     };
     repeat(target, || {
-        let groups = Session::open(target, SessionProtocol::OfGroups)?.ask(&request, describe_classic::VERSION)?;
+        let groups = Session::open(target, SessionProtocol::OfGroups)?.request(&request, describe_classic::VERSION)?;
         let group = groups.into_iter().next().ok_or_else(|| no_response("DescribeGroups"))?;
         match group.error_code {
             0 => Ok(group),
@@ -71,7 +71,7 @@ pub fn describe_consumer_group(target: &GroupTarget) -> Result<Option<ConsumerGr
         if !session.offers::<DescribeConsumerRequest>(describe_consumer::VERSION) {
             return Ok(None);
         }
-        let groups = session.ask(&request, describe_consumer::VERSION)?;
+        let groups = session.request(&request, describe_consumer::VERSION)?;
         let group = groups
             .into_iter()
             .next()
@@ -165,7 +165,7 @@ pub fn delete_group(target: &GroupTarget) -> Result<EmptyGroupOutcome, Membershi
         group_id: target.group_id.clone(),
     };
     repeat(target, || {
-        let groups = Session::open(target, SessionProtocol::OfGroups)?.ask(&request, delete_groups::VERSION)?;
+        let groups = Session::open(target, SessionProtocol::OfGroups)?.request(&request, delete_groups::VERSION)?;
         let group = groups.into_iter().next().ok_or_else(|| no_response("DeleteGroups"))?;
         match group.error_code {
             // Deleted, or no such group.

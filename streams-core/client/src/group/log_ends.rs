@@ -48,7 +48,7 @@ impl LogEnds {
     /// # Errors
     /// Fails if a second attempt, with the current leaders, fails too.
     pub fn raise(&mut self, ends: &mut BTreeMap<TopicPartition, i64>) -> Result<(), LogEndsError> {
-        let mut attempt = || self.ask(ends).inspect_err(|_| self.leaders.clear());
+        let mut attempt = || self.request_ends(ends).inspect_err(|_| self.leaders.clear());
         attempt().or_else(|_| attempt()).map_err(|failed| {
             let (is_refused, cause) = match failed {
                 Failed::Retry(cause) => (false, cause),
@@ -58,7 +58,7 @@ impl LogEnds {
         })
     }
 
-    fn ask(&mut self, ends: &mut BTreeMap<TopicPartition, i64>) -> Result<(), Failed> {
+    fn request_ends(&mut self, ends: &mut BTreeMap<TopicPartition, i64>) -> Result<(), Failed> {
         if !ends.keys().all(|at| self.leaders.contains_key(at)) {
             self.find_leaders(ends.keys().map(|at| &*at.topic).collect())?;
         }

@@ -21,7 +21,7 @@ pub(super) fn explain(server: &Endpoint, target: &GroupTarget) -> Option<String>
         ));
     }
     let plaintext = Security::plaintext();
-    if security.encrypts() && answers(server, target, &plaintext).is_some() {
+    if security.encrypts() && probe(server, target, &plaintext).is_some() {
         let protocol = if security.logs_in() {
             "SASL_PLAINTEXT"
         } else {
@@ -35,7 +35,7 @@ pub(super) fn explain(server: &Endpoint, target: &GroupTarget) -> Option<String>
     if security.logs_in() {
         return None;
     }
-    let mut connection = answers(server, target, security)?;
+    let mut connection = probe(server, target, security)?;
     let request = SaslHandshakeRequest {
         mechanism: "PLAIN".to_owned(),
     };
@@ -55,7 +55,7 @@ pub(super) fn explain(server: &Endpoint, target: &GroupTarget) -> Option<String>
 }
 
 /// Returns a connection if the listener responds to `ApiVersions`, which needs no authentication.
-fn answers(server: &Endpoint, target: &GroupTarget, security: &Security) -> Option<Connection> {
+fn probe(server: &Endpoint, target: &GroupTarget, security: &Security) -> Option<Connection> {
     let mut connection = Connection::open(server, &target.client_id, target.request_timeout(), security).ok()?;
     connection.call(&ApiVersionsRequest, 0).ok()?;
     Some(connection)

@@ -139,11 +139,11 @@ impl Session {
     }
 
     /// Sends a request and reads its response. Fails if the coordinator does not support `version`.
-    pub(super) fn ask<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, SessionError> {
+    pub(super) fn request<R: Request>(&mut self, request: &R, version: i16) -> Result<R::Response, SessionError> {
         self.request_in(request, (version, version))
     }
 
-    /// Like [`ask`](Self::ask), using the highest version in the given range that the coordinator supports.
+    /// Like [`request`](Self::request), using the highest version in the given range that the coordinator supports.
     pub(super) fn request_in<R: Request>(
         &mut self,
         request: &R,
@@ -177,7 +177,7 @@ impl Session {
             task_end_offsets: None,
             ..request.clone()
         });
-        self.ask(without.as_ref().unwrap_or(request), version)
+        self.request(without.as_ref().unwrap_or(request), version)
     }
 
     /// Sends a consumer group heartbeat.
@@ -193,7 +193,7 @@ impl Session {
         let version = version.ok_or_else(|| {
             SessionError::Retry(format!("{} cannot describe streams groups", self.connection.server()))
         })?;
-        let groups = self.ask(request, version)?;
+        let groups = self.request(request, version)?;
         let group = groups.into_iter().find(|group| group.group_id == request.group_id);
         group.ok_or_else(|| {
             SessionError::Retry(format!(

@@ -28,7 +28,7 @@ const SASL_AUTHENTICATE: i16 = 36;
 
 /// A received request.
 #[derive(Debug)]
-struct Asked {
+struct ReceivedRequest {
     key: i16,
     version: i16,
     body: Vec<u8>,
@@ -42,7 +42,7 @@ struct Broker {
 }
 
 impl Broker {
-    fn start(script: impl Fn(i32, &Asked) -> Option<Vec<u8>> + Send + 'static) -> Self {
+    fn start(script: impl Fn(i32, &ReceivedRequest) -> Option<Vec<u8>> + Send + 'static) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let port = i32::from(listener.local_addr().unwrap().port());
         let (sender, heartbeats) = channel();
@@ -62,7 +62,7 @@ impl Broker {
 fn serve(
     mut stream: TcpStream,
     port: i32,
-    script: &dyn Fn(i32, &Asked) -> Option<Vec<u8>>,
+    script: &dyn Fn(i32, &ReceivedRequest) -> Option<Vec<u8>>,
     heartbeats: &Sender<Option<HeartbeatRequest>>,
 ) {
     while let Some((correlation, asked)) = read_request(&mut stream) {
@@ -82,7 +82,7 @@ fn serve(
     let _gone = heartbeats.send(None);
 }
 
-fn read_request(stream: &mut TcpStream) -> Option<(i32, Asked)> {
+fn read_request(stream: &mut TcpStream) -> Option<(i32, ReceivedRequest)> {
     let mut len = [0; 4];
     stream.read_exact(&mut len).ok()?;
     let mut frame = vec![0; u32::from_be_bytes(len) as usize];
@@ -93,7 +93,7 @@ fn read_request(stream: &mut TcpStream) -> Option<(i32, Asked)> {
     let flexible = (key != API_VERSIONS || version >= 3) && key != SASL_HANDSHAKE;
     Some((
         correlation,
-        Asked {
+        ReceivedRequest {
             key,
             version,
             body: frame[header + usize::from(flexible)..].to_vec(),
@@ -145,7 +145,7 @@ fn coordinator(port: i32, error_code: i16) -> Vec<u8> {
     out.into_bytes()
 }
 
-fn heartbeat_answer(response: &HeartbeatResponse) -> Vec<u8> {
+fn heartbeat_response(response: &HeartbeatResponse) -> Vec<u8> {
     let mut out = Writer::new();
     response.write(1, &mut out);
     out.into_bytes()
@@ -162,7 +162,7 @@ fn one_task() -> TaskLists {
 }
 
 /// A coordinator that assigns one task on join and accepts every request.
-fn friendly(port: i32, asked: &Asked) -> Option<Vec<u8>> {
+fn friendly(port: i32, asked: &ReceivedRequest) -> Option<Vec<u8>> {
     match asked.key {
         API_VERSIONS => Some(api_versions(ALL_KEYS, Some(1))),
         FIND_COORDINATOR => Some(coordinator(port, 0)),
@@ -171,7 +171,7 @@ fn friendly(port: i32, asked: &Asked) -> Option<Vec<u8>> {
             let tasks = (request.member_epoch == 0).then(one_task);
             let member_epoch = if request.member_epoch == -1 { -1 } else { 3 };
             let (heartbeat_interval_ms, status) = (60_000, Some(vec![]));
-            Some(heartbeat_answer(&HeartbeatResponse {
+            Some(heartbeat_response(&HeartbeatResponse {
                 member_epoch,
                 heartbeat_interval_ms,
                 status,

@@ -31,7 +31,7 @@ impl TransactionWatch {
     /// Fails if the state is unknown. Brokers before Kafka 3.0 do not support the request. The next call rediscovers
     /// the coordinator.
     pub fn is_committing(&mut self) -> Result<bool, String> {
-        let described = self.ask().map_err(|failed| match failed {
+        let described = self.request_description().map_err(|failed| match failed {
             Failed::Retry(cause) => cause,
             Failed::Fatal(error) => error.to_string(),
         });
@@ -40,11 +40,14 @@ impl TransactionWatch {
 
     /// Returns when the open transaction began by the coordinator's clock, in milliseconds since the Unix epoch, if that is known.
     pub fn start_time_ms(&mut self) -> Option<i64> {
-        let open = self.ask().ok().filter(|described| described.state == "Ongoing");
+        let open = self
+            .request_description()
+            .ok()
+            .filter(|described| described.state == "Ongoing");
         open.map(|described| described.start_time_ms)
     }
 
-    fn ask(&mut self) -> Result<DescribedTransaction, Failed> {
+    fn request_description(&mut self) -> Result<DescribedTransaction, Failed> {
         // Drop the connection if its SASL session is about to expire.
         let usable = self
             .session
@@ -54,7 +57,7 @@ impl TransactionWatch {
         let request = DescribeTransactionsRequest {
             transactional_ids: vec![self.transactional_id.clone()],
         };
-        match session.ask(&request, transactions::VERSION)?.first() {
+        match session.request(&request, transactions::VERSION)?.first() {
             Some(told) if told.error_code == 0 => {
                 self.session = Some(session);
                 Ok(told.clone())

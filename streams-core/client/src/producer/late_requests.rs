@@ -35,7 +35,7 @@ impl LateRequests {
     }
 
     /// Records a broker's response, whatever its error code.
-    pub(crate) fn answered(&self, key: i16) {
+    pub(crate) fn on_response(&self, key: i16) {
         if is_commit_request(key) {
             self.pending.store(false, Ordering::SeqCst);
         }
@@ -78,9 +78,9 @@ mod tests {
         for key in [TXN_OFFSET_COMMIT, END_TXN, END_TXN] {
             requests.sent(PRODUCE);
             requests.sent(key);
-            requests.answered(PRODUCE);
+            requests.on_response(PRODUCE);
             assert!(requests.are_possible());
-            requests.answered(key);
+            requests.on_response(key);
             assert!(!requests.are_possible());
         }
     }
@@ -91,7 +91,7 @@ mod tests {
             let requests = LateRequests::default();
             requests.sent(abandoned);
             requests.sent(END_TXN);
-            requests.answered(END_TXN);
+            requests.on_response(END_TXN);
             assert!(requests.are_possible());
         }
     }

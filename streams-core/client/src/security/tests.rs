@@ -72,7 +72,7 @@ impl Exchange for Script {
     }
 }
 
-fn says(bytes: &str, session_lifetime_ms: i64) -> SaslAuthenticateResponse {
+fn sasl_response(bytes: &str, session_lifetime_ms: i64) -> SaslAuthenticateResponse {
     SaslAuthenticateResponse {
         auth_bytes: bytes.into(),
         session_lifetime_ms,
@@ -166,10 +166,10 @@ fn secrets_are_not_shown() {
 
 #[test]
 fn a_password_is_said_as_rfc_4616_has_it_and_the_session_is_told() {
-    let mut script = Script::of([says("", 60_000)]);
+    let mut script = Script::of([sasl_response("", 60_000)]);
     assert_eq!(log_in(&by_password("PLAIN"), &mut script).unwrap(), Some(60_000));
     assert_eq!(script.said, [b"\0ann\0hunter2".to_vec()]);
-    let mut endless = Script::of([says("", 0)]);
+    let mut endless = Script::of([sasl_response("", 0)]);
     assert_eq!(log_in(&by_password("PLAIN"), &mut endless).unwrap(), None);
     assert_eq!(log_in(&Security::plaintext(), &mut Script::default()).unwrap(), None);
 }
@@ -225,8 +225,8 @@ fn a_broker_without_the_users_verifier_is_refused() {
             self.0 += 1;
             let text = String::from_utf8(request.auth_bytes.clone()).unwrap();
             Ok(match text.rsplit_once("r=") {
-                Some((_, nonce)) if self.0 == 1 => says(&format!("r={nonce}xyz,s=c2FsdA==,i=4096"), 0),
-                _ => says("v=AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=", 0),
+                Some((_, nonce)) if self.0 == 1 => sasl_response(&format!("r={nonce}xyz,s=c2FsdA==,i=4096"), 0),
+                _ => sasl_response("v=AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=", 0),
             })
         }
     }
@@ -240,14 +240,14 @@ fn a_broker_without_the_users_verifier_is_refused() {
 fn a_token_is_said_as_rfc_7628_has_it_with_its_extensions() {
     let mut token = OAuthBearerToken::new("a.b.c", 5, "ann");
     token.extensions.insert("pool".to_owned(), "x".to_owned());
-    let mut script = Script::of([says("", 0)]);
+    let mut script = Script::of([sasl_response("", 0)]);
     assert!(log_in(&by_token(Ok(token)), &mut script).is_ok());
     assert_eq!(script.said, [b"n,,\x01auth=Bearer a.b.c\x01pool=x\x01\x01".to_vec()]);
 }
 
 #[test]
 fn a_refused_token_is_acknowledged_and_the_brokers_reason_told_without_the_token() {
-    let mut script = Script::of([says("{\"status\":\"invalid_token\"}", 0), refuses("…")]);
+    let mut script = Script::of([sasl_response("{\"status\":\"invalid_token\"}", 0), refuses("…")]);
     let text = refusal(&by_token(Ok(OAuthBearerToken::new("a.b.c", 5, "ann"))), &mut script);
     assert!(
         text.contains("invalid_token") && text.contains("`ann`") && !text.contains("a.b.c"),

@@ -43,11 +43,11 @@ impl fmt::Debug for OAuthBearerToken {
     }
 }
 
-type Ask = dyn Fn() -> Result<OAuthBearerToken, BoxError> + Send + Sync;
+type FetchToken = dyn Fn() -> Result<OAuthBearerToken, BoxError> + Send + Sync;
 
 /// A token callback; see [`StreamsConfig::oauthbearer_token`]. A callback equals only its own clones.
 #[derive(Clone)]
-pub struct OAuthBearerTokenCallback(Arc<Ask>);
+pub struct OAuthBearerTokenCallback(Arc<FetchToken>);
 
 impl OAuthBearerTokenCallback {
     /// Creates a callback from a function.

@@ -43,7 +43,7 @@ pub(super) fn translate_encoding<'s>(get: &impl Fn(&str) -> Option<&'s str>, bui
     match get(URLENCODE).map(|value| value.trim().to_ascii_lowercase()).as_deref() {
         None | Some("false") => {}
         Some("true") => built.set(URLENCODE, "true"),
-        Some(_) => built.refuse(URLENCODE, "must be `true` or `false`"),
+        Some(_) => built.reject(URLENCODE, "must be `true` or `false`"),
     }
 }
 
@@ -63,7 +63,7 @@ pub(super) fn check_classes<'s>(get: &impl Fn(&str) -> Option<&'s str>, built: &
         let Some(class) = get(key) else { continue };
         let name = class.strip_prefix("org.apache.kafka.common.security.oauthbearer.");
         if !name.is_some_and(|name| BUILT_IN.contains(&name)) {
-            built.refuse(
+            built.reject(
                 key,
                 format!("Java classes cannot be loaded; remove this setting and {USE_A_CALLBACK}"),
             );

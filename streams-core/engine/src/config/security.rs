@@ -12,7 +12,7 @@ pub(super) fn translate(settings: &BTreeMap<&str, &str>, built: &mut Built) {
     key_store(&get, built);
     if let Some(jaas) = get("sasl.jaas.config") {
         if let Err(message) = login(jaas, &get, built) {
-            built.refuse("sasl.jaas.config", message);
+            built.reject("sasl.jaas.config", message);
         }
     }
     oidc::check_classes(&get, built);
@@ -64,7 +64,7 @@ fn trust_store<'s>(get: &impl Fn(&str) -> Option<&'s str>, built: &mut Built) {
     if let Some(path) = get("ssl.truststore.location") {
         match store_type(get("ssl.truststore.type"), path) {
             Store::Pem => built.set("ssl.ca.location", path),
-            Store::Pkcs12 | Store::Other => built.refuse(
+            Store::Pkcs12 | Store::Other => built.reject(
                 "ssl.truststore.location",
                 "only PEM is supported; export the certificates (`keytool -exportcert -rfc`, or `openssl pkcs12 \
                  -nokeys`) and set `ssl.truststore.type=PEM`",
@@ -131,7 +131,7 @@ fn key_store<'s>(get: &impl Fn(&str) -> Option<&'s str>, built: &mut Built) {
                 built.set("ssl.keystore.password", password);
             }
         }
-        Store::Other => built.refuse(
+        Store::Other => built.reject(
             "ssl.keystore.location",
             "JKS is not supported; convert it (`keytool -importkeystore -deststoretype pkcs12`) and set \
              `ssl.keystore.type=PKCS12`",

@@ -29,14 +29,14 @@ impl Built {
         self.warnings.push((key.to_owned(), message.into()));
     }
 
-    pub(super) fn refuse(&mut self, key: &str, message: impl Into<String>) {
+    pub(super) fn reject(&mut self, key: &str, message: impl Into<String>) {
         self.problems.push((key.to_owned(), message.into()));
     }
 
     /// Rejects security settings that cannot work.
     pub(super) fn check_security(&mut self) {
         for (key, message) in security::check(&self.properties) {
-            self.refuse(key, message);
+            self.reject(key, message);
         }
     }
 
@@ -132,10 +132,10 @@ fn apply(built: &mut Built, rule: Rule, key: &str, value: &str) {
         Rule::SystemSize(name) => built.set(name, if value == "-1" { "0" } else { value }),
         Rule::Kilobytes(name) => match value.parse::<u64>() {
             Ok(bytes) => built.set(name, bytes.div_ceil(1024).max(1).to_string()),
-            Err(_) => built.refuse(key, format!("`{value}` is not a number of bytes")),
+            Err(_) => built.reject(key, format!("`{value}` is not a number of bytes")),
         },
         Rule::Security | Rule::Ours => {}
         Rule::NotApplicable(reason) => built.warn(key, format!("has no effect: {reason}")),
-        Rule::Refused(advice) => built.refuse(key, advice),
+        Rule::Refused(advice) => built.reject(key, advice),
     }
 }

@@ -9,12 +9,12 @@ use super::StoreSerdes;
 use crate::error::BoxError;
 use crate::serde::{Format, SerdeError, SharedSerde};
 
-type Ask<'a> = dyn FnMut(&str, &StoreQuery, &PageOf) -> Result<StorePage, BoxError> + 'a;
+type ReadStore<'a> = dyn FnMut(&str, &StoreQuery, &PageOf) -> Result<StorePage, BoxError> + 'a;
 type Compute = dyn Fn(&[u8], &[u8], &mut TaskRows<'_>) -> Result<Vec<u8>, BoxError> + Send + Sync;
 
 /// The stores of the task that answers a query, as of the same commit as the row that was found.
 #[doc(hidden)]
-pub struct TaskRows<'a>(pub(crate) &'a mut Ask<'a>);
+pub struct TaskRows<'a>(pub(crate) &'a mut ReadStore<'a>);
 
 impl TaskRows<'_> {
     /// Passes the keys and values in a range of a timestamped key-value store to `visit`, until it returns `false`.
@@ -68,7 +68,7 @@ impl ComputedValues {
     }
 
     /// Replaces the values of a page, and keeps their timestamps.
-    pub(crate) fn apply<'a>(&self, page: &mut StorePage, ask: &'a mut Ask<'a>) -> Result<(), SerdeError> {
+    pub(crate) fn apply<'a>(&self, page: &mut StorePage, ask: &'a mut ReadStore<'a>) -> Result<(), SerdeError> {
         let mut rows = TaskRows(ask);
         for row in &mut page.rows {
             let stored = row.value.split_off(row.value.len().min(8));

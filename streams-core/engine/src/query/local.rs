@@ -172,7 +172,7 @@ impl LocalStores {
             (request.freshness.isolation, place.sub, &source.role)
         {
             drop(snapshot);
-            return Self::answer(place, (&request.query, &request.page), source, |store, query, page| {
+            return Self::execute(place, (&request.query, &request.page), source, |store, query, page| {
                 let request = StoreRequest {
                     store: store.to_owned(),
                     query: query.clone(),
@@ -182,7 +182,7 @@ impl LocalStores {
                 self.around.ask(TaskId::new(sub.id, partition), &request)
             });
         }
-        Self::answer(place, (&request.query, &request.page), source, |store, query, page| {
+        Self::execute(place, (&request.query, &request.page), source, |store, query, page| {
             let page = snapshot.query(store, query, page);
             page.map_err(|error| self.unreadable(store, Some(partition), error))
         })
@@ -251,7 +251,7 @@ impl LocalStores {
         query: &StoreQuery,
         page: &PageOf,
     ) -> Result<StoreAnswer, QueryError> {
-        Self::answer(
+        Self::execute(
             self.place(store)?,
             (query, page),
             held.source.clone(),
@@ -429,7 +429,7 @@ impl LocalStores {
     }
 
     /// Answers a query with `read`, which reads any store of the task.
-    fn answer(
+    fn execute(
         place: Place<'_>,
         (query, page): (&StoreQuery, &PageOf),
         source: AnswerSource,

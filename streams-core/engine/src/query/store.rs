@@ -125,7 +125,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
         }
     }
 
-    fn ask(&self, partition: i32, query: &StoreQuery, page: &PageOf) -> Result<StoreAnswer, QueryError> {
+    fn query_partition(&self, partition: i32, query: &StoreQuery, page: &PageOf) -> Result<StoreAnswer, QueryError> {
         let store = self.serdes.store();
         match &self.held {
             Some(held) => self
@@ -149,7 +149,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
             rows: 1,
             ..PageOf::default()
         };
-        let ask = |partition, query: &StoreQuery, page: &PageOf| self.ask(partition, query, page);
+        let ask = |partition, query: &StoreQuery, page: &PageOf| self.query_partition(partition, query, page);
         self.stores.search(self.serdes.store(), key, (query, &page), &ask)
     }
 
@@ -161,7 +161,7 @@ impl<T: StoreView, K: 'static, V: 'static> ReadOnlyStore<T, K, V> {
     ) -> Result<Answer<Option<R>>, QueryError> {
         let answer = match (self.partition, query.key()) {
             (None, Some(key)) => self.search(key, &query)?.single(self.serdes.store())?,
-            (partition, _) => self.ask(partition.unwrap_or(0), &query, &PageOf::default())?,
+            (partition, _) => self.query_partition(partition.unwrap_or(0), &query, &PageOf::default())?,
         };
         Ok(Answer {
             result: answer.rows.first().map(decode).transpose()?,

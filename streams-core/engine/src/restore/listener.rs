@@ -179,9 +179,9 @@ mod tests {
     use crate::restore::StorePosition;
 
     #[derive(Default)]
-    struct Told(Mutex<Vec<String>>);
+    struct Recorder(Mutex<Vec<String>>);
 
-    impl StandbyUpdateListener for Told {
+    impl StandbyUpdateListener for Recorder {
         fn on_update_start(&self, changelog: &TopicPartition, store: &str, offset: i64) {
             self.0
                 .lock()
@@ -205,7 +205,7 @@ mod tests {
         }
     }
 
-    impl StateRestoreListener for Told {
+    impl StateRestoreListener for Recorder {
         fn on_restore_start(&self, changelog: &TopicPartition, store: &str, from: i64, to: i64) {
             self.0
                 .lock()
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn a_listener_of_restores_is_told_each_step_and_a_panic_changes_nothing() {
-        let told = Told::default();
+        let told = Recorder::default();
         let at = StorePosition {
             store: "counts".to_owned(),
             scope: "rocksdb",
@@ -252,7 +252,7 @@ mod tests {
 
     #[test]
     fn a_listener_is_told_in_the_words_of_kip_988_and_a_panic_changes_nothing() {
-        let told = Told::default();
+        let told = Recorder::default();
         let (task, at) = (
             TaskId::new(0, 1),
             StorePosition {

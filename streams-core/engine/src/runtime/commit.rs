@@ -103,7 +103,7 @@ impl CommitState {
     }
 
     pub(super) fn observe_time(&mut self, now_ms: i64) {
-        self.pipelining.told(now_ms);
+        self.pipelining.on_time_update(now_ms);
     }
 
     pub(super) fn processed(&mut self, records: usize, now_ms: i64) {

@@ -190,9 +190,9 @@ impl<F: Fn(&KeyValueStore<String, i64>, &mut TaskContext, &str)> FlushListener<S
     }
 }
 
-type Told = (Rc<KeyValueStore<String, i64>>, TaskContext);
+type StoreAndContext = (Rc<KeyValueStore<String, i64>>, TaskContext);
 
-fn listened<F>(act: F, send_old: bool) -> (Told, Rc<Downstream<F>>)
+fn listened<F>(act: F, send_old: bool) -> (StoreAndContext, Rc<Downstream<F>>)
 where
     F: Fn(&KeyValueStore<String, i64>, &mut TaskContext, &str) + 'static,
 {

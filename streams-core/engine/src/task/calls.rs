@@ -45,7 +45,7 @@ pub(super) fn connect(
         };
         let steps: Vec<_> = behind.map(|(step, _)| ahead(Rc::clone(step))).collect();
         if !steps.is_empty() {
-            queue.answered(0);
+            queue.mark_completed(0);
             all.push(QueueCalls { queue: at, steps });
         }
     }
@@ -83,7 +83,7 @@ impl Task {
                 let known = step.passed(&mut self.cx, queue.head().map(|(batch, index)| batch.offset(index)));
                 answered = answered.min(step.advance(&mut self.cx, queue.records_after(known))?);
             }
-            queue.answered(answered);
+            queue.mark_completed(answered);
         }
         Ok(())
     }

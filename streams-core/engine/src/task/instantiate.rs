@@ -142,7 +142,7 @@ impl Task {
         for queue in &mut queues {
             if sources.get(queue.source).is_some_and(|source| source.waits_until_due()) {
                 queue.wait_until_due();
-                queue.told(now_ms);
+                queue.set_wall_clock(now_ms);
             }
             if let Some(end) = ends.and_then(|ends| ends.get(&queue.topic_partition)) {
                 queue.end_at(*end);

@@ -175,7 +175,7 @@ impl Task {
         self.cx.now_ms = now_ms;
         self.cx.log_dropped(false);
         let is_traced = self.cx.traces.tracing.is_some() || crate::trace::wants_record_spans();
-        self.queues.iter_mut().for_each(|queue| queue.told(now_ms));
+        self.queues.iter_mut().for_each(|queue| queue.set_wall_clock(now_ms));
         self.release_held_records();
         self.advance_calls()?;
         let mut done = 0;

@@ -133,7 +133,7 @@ impl PartitionQueue {
     }
 
     /// Updates the wall clock of a queue whose records wait until they are due.
-    pub(crate) fn told(&mut self, now_ms: i64) {
+    pub(crate) fn set_wall_clock(&mut self, now_ms: i64) {
         if let Some(delay) = &mut self.delay {
             delay.now_ms = now_ms;
         }
@@ -159,7 +159,7 @@ impl PartitionQueue {
 
     /// Marks the first `records` waiting records as having their call results. The others, and later arrivals, are
     /// treated as not yet fetched.
-    pub(crate) fn answered(&mut self, records: usize) {
+    pub(crate) fn mark_completed(&mut self, records: usize) {
         self.unanswered = Some(self.buffered.saturating_sub(records));
     }
 

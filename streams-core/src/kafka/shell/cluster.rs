@@ -200,13 +200,13 @@ impl Cluster {
                 policies.into_iter().map(|asked| asked.join()).collect::<Vec<_>>(),
             )
         });
-        let (starts, ends) = (answer(starts)?, ends?);
+        let (starts, ends) = (propagate_panic(starts)?, ends?);
         let mut ids = BTreeMap::new();
-        for (name, described) in answer(topics)? {
+        for (name, described) in propagate_panic(topics)? {
             ids.insert(name, described?.topic_id);
         }
         for policy in policies {
-            let (name, policy) = answer(policy)?;
+            let (name, policy) = propagate_panic(policy)?;
             self.policies.insert(name, policy);
         }
         let mut facts = Vec::new();
@@ -283,7 +283,7 @@ impl Cluster {
 }
 
 /// Returns the result of a concurrent request, propagating its panic to this thread.
-fn answer<T>(asked: std::thread::Result<Result<T, ClientError>>) -> Result<T, ClientError> {
+fn propagate_panic<T>(asked: std::thread::Result<Result<T, ClientError>>) -> Result<T, ClientError> {
     asked.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 

@@ -104,7 +104,7 @@ impl Inner {
         let level = self.config.metrics_recording_level;
         let metrics = ClientMetrics::new(level, ids.client_id(), &self.config.application_id);
         let supervisor = std::thread::Builder::new().name(format!("{}-supervisor", ids.client_id()));
-        let queues = ClientQueues::ask(directory.memory(), threads, &self.plan, &cluster);
+        let queues = ClientQueues::for_cluster(directory.memory(), threads, &self.plan, &cluster);
         let launcher = Launcher {
             queues,
             kept: Arc::default(),

@@ -1,6 +1,5 @@
 //! A stream thread: one OS thread with its own core, clients and membership.
 
-pub(super) mod asks;
 pub(super) mod client_queues;
 pub(super) mod committed;
 pub(super) mod committer;
@@ -16,6 +15,7 @@ pub(super) mod partition_counts;
 pub(super) mod progress;
 mod publish;
 pub(super) mod purger;
+pub(super) mod query_queue;
 pub(super) mod rejections;
 pub(super) mod size_limits;
 

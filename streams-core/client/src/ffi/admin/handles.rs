@@ -80,14 +80,14 @@ impl<'c> Request<'c> {
 
     /// Waits for the response. Fails if the entire request failed.
     pub(super) fn wait(&self) -> Result<Event<'c>, NativeError> {
-        self.answer().inspect_err(|error| {
+        self.wait_for_result().inspect_err(|error| {
             if error.code == code::TIMED_OUT {
                 self.client.refresh_metadata();
             }
         })
     }
 
-    fn answer(&self) -> Result<Event<'c>, NativeError> {
+    fn wait_for_result(&self) -> Result<Event<'c>, NativeError> {
         let deadline = Deadline::after_ms(self.timeout_ms.saturating_add(EVENT_MARGIN_MS).unsigned_abs().into());
         let event = loop {
             // SAFETY: the queue is alive; the event is ours.

@@ -44,7 +44,7 @@ impl Pace {
     }
 
     /// Records the result of the watch; `None` means unknown. A result for an earlier commit is ignored.
-    pub(in crate::runtime) fn told(&mut self, written_after_ms: Option<i64>) {
+    pub(in crate::runtime) fn on_markers(&mut self, written_after_ms: Option<i64>) {
         if self.markers == Markers::Watched {
             self.markers = written_after_ms.map_or(Markers::Unknown, |after_ms| Markers::Written {
                 after_ms: after_ms.clamp(0, WATCHED_MARKERS_MS),
@@ -115,7 +115,7 @@ mod tests {
             let mut pace = after(took_ms, took_ms);
             pace.watched();
             assert_eq!(pace.markers_ms(), WATCHED_MARKERS_MS, "news that never comes");
-            pace.told(told);
+            pace.on_markers(told);
             assert_eq!((pace.markers_ms(), pace.pause_ms(true)), (markers_ms, pause_ms));
         }
     }
@@ -125,7 +125,7 @@ mod tests {
         let mut pace = after(30, 30);
         pace.watched();
         pace.committed(30);
-        pace.told(Some(0));
+        pace.on_markers(Some(0));
         assert_eq!(pace.markers_ms(), 15);
     }
 }

@@ -32,7 +32,7 @@ impl Pipelining {
     }
 
     /// Records a time update, which means that the current records are done.
-    pub(in crate::runtime) fn told(&mut self, now_ms: i64) {
+    pub(in crate::runtime) fn on_time_update(&mut self, now_ms: i64) {
         if let Some(since_ms) = self.since_ms.take() {
             self.longest_ms = self.longest_ms.max(now_ms - since_ms);
         }
@@ -72,7 +72,7 @@ mod tests {
 
     fn record(pipelining: &mut Pipelining, took_ms: i64) {
         pipelining.processed(1_000);
-        pipelining.told(1_000 + took_ms);
+        pipelining.on_time_update(1_000 + took_ms);
     }
 
     /// Returns how many commits with such records it takes until pipelining resumes.
@@ -113,7 +113,7 @@ mod tests {
     #[test]
     fn a_time_that_is_told_without_a_record_says_nothing() {
         let mut pipelining = Pipelining::default();
-        pipelining.told(1_000_000);
+        pipelining.on_time_update(1_000_000);
         assert!(pipelining.may(TIMEOUT_MS));
     }
 }

@@ -102,7 +102,7 @@ impl StreamThreadCore {
     pub fn on_markers(&mut self, are_written: bool, now_ms: i64) {
         self.commit
             .pace
-            .told(are_written.then(|| now_ms - self.commit.last_commit_ms));
+            .on_markers(are_written.then(|| now_ms - self.commit.last_commit_ms));
     }
 
     /// Returns whether all received records are processed. This does not require being at the log end, or records that

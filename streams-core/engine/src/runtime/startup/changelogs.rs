@@ -56,7 +56,7 @@ impl StreamThreadCore {
                 continue;
             };
             self.check_marks(*id, inputs, facts)?;
-            if state.is_none() && !self.is_being_brought(*id, facts, now_ms)? {
+            if state.is_none() && !self.is_being_fetched(*id, facts, now_ms)? {
                 to_open.push((*id, self.specs(self.subtopology(*id)?)));
             }
         }
@@ -278,7 +278,7 @@ impl StreamThreadCore {
     }
 
     /// Returns whether the state of a task with no local state is being fetched from elsewhere.
-    pub(super) fn is_being_brought(
+    pub(super) fn is_being_fetched(
         &self,
         id: TaskId,
         facts: &BTreeMap<TopicPartition, ChangelogFacts>,

@@ -85,7 +85,7 @@ impl StreamThreadCore {
         };
         let opened = match state {
             Some(state) => Ok(Some(state)),
-            None => match self.is_being_brought(id, facts, now_ms) {
+            None => match self.is_being_fetched(id, facts, now_ms) {
                 Ok(true) => return self.standbys.wait_for_copy(id, now_ms),
                 Ok(false) => self.open_state(id),
                 Err(error) => Err(error),

@@ -230,7 +230,7 @@ fn a_commit_that_may_pass_is_made_again_with_the_same_offsets_and_repeats_nothin
                     .broker
                     .commit_offsets(offsets.map(|o| (o.topic_partition, o.offset, o.metadata)).collect());
             }
-            world.answer(failure(class)).unwrap();
+            world.respond(failure(class)).unwrap();
             let mut second = None;
             world
                 .run(|_, effect| match effect {
@@ -242,7 +242,7 @@ fn a_commit_that_may_pass_is_made_again_with_the_same_offsets_and_repeats_nothin
                 })
                 .unwrap();
             assert_eq!(second, Some(first), "{class:?}");
-            world.answer(Outcome::Done).unwrap();
+            world.respond(Outcome::Done).unwrap();
             run_to_end(&mut world);
             assert_eq!(copies(&world), [1; RECORDS], "{class:?}, carried out: {carried_out}");
         }
@@ -258,7 +258,7 @@ fn a_commit_that_fails_for_longer_than_the_task_timeout_stops_the_thread_and_say
     let error = loop {
         assert!(world.run(|_, effect| is_offsets(effect)).unwrap());
         world.now_ms += 1_000;
-        if let Err(error) = world.answer(failure(FailureClass::Retriable)) {
+        if let Err(error) = world.respond(failure(FailureClass::Retriable)) {
             break error;
         }
     };
@@ -276,7 +276,9 @@ fn epoch(member_epoch: i32) -> GroupIdentity {
 #[test]
 fn a_stale_epoch_is_asked_for_and_the_commit_made_once_more_with_the_newer_one() {
     let mut world = started(false);
-    world.answer_at(is_offsets, failure(FailureClass::StaleMember)).unwrap();
+    world
+        .respond_at(is_offsets, failure(FailureClass::StaleMember))
+        .unwrap();
     let now_ms = world.now_ms;
     let core = &mut world.process.as_mut().unwrap().core;
     assert!(matches!(core.next_effect(now_ms).unwrap(), Some(Effect::HeartbeatNow)));
@@ -302,8 +304,12 @@ fn a_stale_epoch_is_asked_for_and_the_commit_made_once_more_with_the_newer_one()
 fn a_member_that_stays_unknown_rewinds_asks_the_group_and_loses_nothing() {
     for counts in [false, true] {
         let mut world = started(counts);
-        world.answer_at(is_offsets, failure(FailureClass::StaleMember)).unwrap();
-        world.answer_at(is_offsets, failure(FailureClass::StaleMember)).unwrap();
+        world
+            .respond_at(is_offsets, failure(FailureClass::StaleMember))
+            .unwrap();
+        world
+            .respond_at(is_offsets, failure(FailureClass::StaleMember))
+            .unwrap();
         let mut heartbeats = 0;
         world
             .run(|_, effect| {
@@ -323,7 +329,7 @@ fn a_member_that_stays_unknown_rewinds_asks_the_group_and_loses_nothing() {
 fn a_refusal_that_nothing_mends_stops_the_thread() {
     let mut world = started(false);
     assert!(world.run(|_, effect| is_offsets(effect)).unwrap());
-    let error = world.answer(failure(FailureClass::Stop)).unwrap_err();
+    let error = world.respond(failure(FailureClass::Stop)).unwrap_err();
     assert!(matches!(*error, Error::Kafka { .. }), "{error}");
 }
 
@@ -337,7 +343,7 @@ fn failures_of_the_producer_rewind_and_lose_nothing() {
         for is in steps {
             for counts in [false, true] {
                 let mut world = started(counts);
-                world.answer_at(is, failure(class)).unwrap();
+                world.respond_at(is, failure(class)).unwrap();
                 run_to_end(&mut world);
                 match counts {
                     false => assert!(copies(&world).iter().all(|times| *times >= 1), "{class:?}"),
@@ -354,7 +360,7 @@ fn failures_of_the_producer_rewind_and_lose_nothing() {
 #[test]
 fn what_was_sent_has_settled_before_the_changelogs_are_read_again() {
     let mut world = started(true);
-    world.answer_at(is_flush, failure(FailureClass::Abortable)).unwrap();
+    world.respond_at(is_flush, failure(FailureClass::Abortable)).unwrap();
     let mut order = Vec::new();
     world
         .run(|_, effect| {
@@ -385,7 +391,7 @@ fn tasks_lost_while_the_offsets_are_on_their_way_come_back_without_a_loss() {
         let mut world = started(true);
         assert!(world.run(|_, effect| is_offsets(effect)).unwrap());
         world.process.as_mut().unwrap().core.on_lost().unwrap();
-        world.answer(outcome.map_or(Outcome::Done, failure)).unwrap();
+        world.respond(outcome.map_or(Outcome::Done, failure)).unwrap();
         let core = &mut world.process.as_mut().unwrap().core;
         core.on_assigned(epoch(2), [TaskId::new(0, 0), TaskId::new(0, 1)]);
         run_to_end(&mut world);
@@ -397,7 +403,7 @@ fn tasks_lost_while_the_offsets_are_on_their_way_come_back_without_a_loss() {
 fn a_revoked_task_is_committed_before_the_rest_is_acknowledged() {
     let mut world = started(true);
     assert!(world.run(|_, effect| matches!(effect, Effect::Send { .. })).unwrap());
-    world.answer(Outcome::Done).unwrap();
+    world.respond(Outcome::Done).unwrap();
     let core = &mut world.process.as_mut().unwrap().core;
     core.on_assigned(epoch(2), [TaskId::new(0, 0)]);
     let mut order = Vec::new();
@@ -444,13 +450,13 @@ fn an_undelivered_output_is_left_out_repeated_or_fatal_as_the_production_handler
     world.handlers = lenient();
     world.kill();
     world.start();
-    world.answer_at(is_flush, undelivered(false, false)).unwrap();
+    world.respond_at(is_flush, undelivered(false, false)).unwrap();
     run_to_end(&mut world);
     assert_eq!((totals(&world).dropped_at_send, totals(&world).tasks_created), (1, 2));
     assert_eq!(counted(&world), [8; 5]);
     // Retry: processed again from the last commit.
     let mut world = started(true);
-    world.answer_at(is_flush, undelivered(false, true)).unwrap();
+    world.respond_at(is_flush, undelivered(false, true)).unwrap();
     run_to_end(&mut world);
     assert_eq!(totals(&world).tasks_created, 4);
     assert!(counted(&world).iter().all(|count| *count >= 8));
@@ -464,7 +470,7 @@ fn an_undelivered_output_is_left_out_repeated_or_fatal_as_the_production_handler
         world.kill();
         world.start();
         assert!(world.run(|_, effect| is_flush(effect)).unwrap());
-        let error = world.answer(outcome).unwrap_err();
+        let error = world.respond(outcome).unwrap_err();
         assert!(matches!(*error, Error::Produce { .. }), "{error}");
     }
 }
@@ -489,7 +495,7 @@ fn no_handler_can_drop_records_for_a_topic_that_may_not_be_written_or_can_not_ex
             if let Outcome::PartlyFlushed { undelivered, .. } = &mut refused {
                 undelivered[0].code = code.to_owned();
             }
-            let answered = world.answer_at(is_flush, refused);
+            let answered = world.respond_at(is_flush, refused);
             let error = answered.expect_err(code).to_string();
             assert!(error.contains(code) && error.contains("out-0"), "{error}");
             assert_eq!(totals(&world).dropped_at_send, 0);
@@ -513,7 +519,7 @@ fn rule_1_16_a_delivery_timeout_makes_epochs_smaller() {
         undelivered: vec![timed_out],
         total: 1,
     };
-    world.answer_at(is_flush, outcome).unwrap();
+    world.respond_at(is_flush, outcome).unwrap();
     let limit = world.core().status().most_records.unwrap();
 
     // The thread sleeps if the next epoch fills up during a commit.
@@ -524,7 +530,7 @@ fn rule_1_16_a_delivery_timeout_makes_epochs_smaller() {
     assert!(!process.core.waits_for_commit());
     assert_eq!(process.core.process(world.now_ms, RECORDS).unwrap(), limit);
     assert!(process.core.waits_for_commit());
-    world.answer(Outcome::Done).unwrap();
+    world.respond(Outcome::Done).unwrap();
     run_to_end(&mut world);
     assert!(copies(&world).iter().all(|copies| *copies >= 1));
 }

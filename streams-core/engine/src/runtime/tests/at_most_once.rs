@@ -203,7 +203,7 @@ fn rule_7_a_claim_of_unknown_outcome_that_the_group_holds_is_processed() {
         let mut world = started(false);
         let claim = run_to_claim(&mut world, nth);
         execute(&mut world, &claim);
-        world.answer(failure(FailureClass::Unknown)).unwrap();
+        world.respond(failure(FailureClass::Unknown)).unwrap();
         let next = world.process.as_mut().unwrap().core.next_effect(world.now_ms).unwrap();
         let Some(Effect::FetchCommitted { partitions }) = &next else {
             panic!("{next:?}")
@@ -214,7 +214,7 @@ fn rule_7_a_claim_of_unknown_outcome_that_the_group_holds_is_processed() {
             .iter()
             .map(|at| (at.clone(), world.broker.committed(at).cloned()));
         let found = Outcome::Committed(found.collect());
-        world.answer(found).unwrap();
+        world.respond(found).unwrap();
         run_to_end(&mut world);
         assert_eq!(copies(&world), [1; RECORDS], "claim {nth}");
     }
@@ -227,7 +227,7 @@ fn rule_7_a_claim_of_unknown_outcome_that_the_group_does_not_hold_makes_a_new_me
     for nth in 0..3 {
         let mut world = started(false);
         run_to_claim(&mut world, nth);
-        world.answer(failure(FailureClass::Unknown)).unwrap();
+        world.respond(failure(FailureClass::Unknown)).unwrap();
         let mut rejoined = 0;
         let stopped = run(&mut world, |_, effect| {
             rejoined += usize::from(matches!(effect, Effect::Rejoin));
@@ -251,7 +251,7 @@ fn rule_7_the_same_offsets_by_another_member_are_not_our_claim() {
         ..offset
     });
     execute(&mut world, &other.collect::<Vec<_>>());
-    world.answer(failure(FailureClass::Unknown)).unwrap();
+    world.respond(failure(FailureClass::Unknown)).unwrap();
     let mut rejoined = false;
     run(&mut world, |_, effect| {
         rejoined |= matches!(effect, Effect::Rejoin);
@@ -292,7 +292,7 @@ fn a_claim_that_was_refused_for_now_is_made_again() {
     for nth in 0..3 {
         let mut world = started(false);
         run_to_claim(&mut world, nth);
-        world.answer(failure(FailureClass::Retriable)).unwrap();
+        world.respond(failure(FailureClass::Retriable)).unwrap();
         let now_ms = world.now_ms;
         let core = &mut world.process.as_mut().unwrap().core;
         assert!(core.next_effect(now_ms).unwrap().is_none(), "not at once");
@@ -306,7 +306,7 @@ fn a_stale_member_asks_the_group_and_processes_nothing_meanwhile() {
     let mut world = started(false);
     run_to_claim(&mut world, 1);
     let before = copies(&world);
-    world.answer(failure(FailureClass::StaleMember)).unwrap();
+    world.respond(failure(FailureClass::StaleMember)).unwrap();
     let now_ms = world.now_ms;
     let core = &mut world.process.as_mut().unwrap().core;
     assert!(matches!(core.next_effect(now_ms).unwrap(), Some(Effect::HeartbeatNow)));
@@ -329,7 +329,7 @@ fn a_stale_member_asks_the_group_and_processes_nothing_meanwhile() {
 fn a_claim_that_nothing_mends_stops_the_thread() {
     let mut world = started(false);
     run_to_claim(&mut world, 0);
-    assert!(world.answer(failure(FailureClass::Stop)).is_err());
+    assert!(world.respond(failure(FailureClass::Stop)).is_err());
     let mut world = started(false);
     world.settings.task_timeout_ms = 3_000;
     world.kill();
@@ -337,7 +337,7 @@ fn a_claim_that_nothing_mends_stops_the_thread() {
     let error = loop {
         run_to_claim(&mut world, 0);
         world.now_ms += 1_000;
-        if let Err(error) = world.answer(failure(FailureClass::Retriable)) {
+        if let Err(error) = world.respond(failure(FailureClass::Retriable)) {
             break error;
         }
     };
@@ -360,7 +360,7 @@ fn rule_7_tasks_lost_during_claim_repeat_nothing() {
         if carried_out {
             execute(&mut world, &claim);
         }
-        world.answer(class.map_or(Outcome::Done, failure)).unwrap();
+        world.respond(class.map_or(Outcome::Done, failure)).unwrap();
         let group = world.new_member();
         let core = &mut world.process.as_mut().unwrap().core;
         core.on_assigned(group, [TaskId::new(0, 0), TaskId::new(0, 1)]);
@@ -380,7 +380,7 @@ fn rule_7_claimed_records_are_processed_before_revocation() {
     let mut world = started(false);
     let claim = run_to_claim(&mut world, 1);
     execute(&mut world, &claim);
-    world.answer(Outcome::Done).unwrap();
+    world.respond(Outcome::Done).unwrap();
     let group = world.new_member();
     let core = &mut world.process.as_mut().unwrap().core;
     assert!(core.has_claimed());
@@ -407,7 +407,7 @@ fn rule_7_revoked_task_processes_claimed_records_without_waiting() {
         });
         let claim = run_to_claim(&mut world, 0);
         execute(&mut world, &claim);
-        world.answer(Outcome::Done).unwrap();
+        world.respond(Outcome::Done).unwrap();
         let (group, now_ms) = (world.new_member(), world.now_ms);
         while world.core().process(now_ms, 1).unwrap() > 0 {}
         assert!(
@@ -451,7 +451,7 @@ fn rule_7_delivery_errors_are_counted_and_nothing_is_repeated() {
         world.kill();
         world.start();
         assert!(run(&mut world, |_, effect| matches!(effect, Effect::Flush { .. })).unwrap());
-        world.answer(undelivered(changelog)).unwrap();
+        world.respond(undelivered(changelog)).unwrap();
         run_to_end(&mut world);
         assert_eq!(totals(&world).dropped_at_send, 1);
         assert_eq!(totals(&world).tasks_created, if changelog { 4 } else { 2 });
@@ -469,7 +469,7 @@ fn failures_of_the_producer_repeat_nothing() {
         for is in steps {
             let mut world = started(true);
             assert!(run(&mut world, |_, effect| is(effect)).unwrap());
-            world.answer(failure(class)).unwrap();
+            world.respond(failure(class)).unwrap();
             run_to_end(&mut world);
             assert!(counted(&world) >= (RECORDS - BOTH) as i64, "{class:?}");
         }
@@ -483,10 +483,10 @@ fn rule_7_no_recovery_forgets_a_claim_in_doubt() {
     for (is_read_back, is_lost) in [(false, false), (true, false), (false, true), (true, true)] {
         let mut world = started(false);
         run_to_claim(&mut world, 1);
-        world.answer(failure(FailureClass::Unknown)).unwrap();
+        world.respond(failure(FailureClass::Unknown)).unwrap();
         if is_read_back {
             let reads = |effect: &Effect| matches!(effect, Effect::FetchCommitted { .. });
-            world.answer_at(reads, Outcome::Committed(Vec::new())).unwrap();
+            world.respond_at(reads, Outcome::Committed(Vec::new())).unwrap();
         }
         if is_lost {
             let group = world.new_member();

@@ -17,7 +17,7 @@ fn world(counts: bool) -> World {
 
 /// Runs to the first effect that matches `is`, and fails it instead of executing it.
 pub(super) fn fail_at(world: &mut World, class: FailureClass, is: impl Fn(&Effect) -> bool) {
-    world.answer_at(is, failure(class)).unwrap();
+    world.respond_at(is, failure(class)).unwrap();
 }
 
 fn totals(world: &World) -> crate::runtime::CoreTotals {

@@ -30,7 +30,7 @@ fn fail(world: &mut World, call: Call, class: FailureClass) -> ProcessResult {
     if let Call::Orphaned = call {
         world.core().abort_and_rebuild(AbortReason::OutOfRange);
     }
-    world.answer(failure(class))
+    world.respond(failure(class))
 }
 
 fn fence(world: &mut World, call: Call, times: usize) {

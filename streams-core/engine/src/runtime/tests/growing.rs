@@ -14,7 +14,7 @@ use crate::{Headers, TaskId, TopicPartition};
 const RECORDS: usize = 20;
 
 /// Notifies the core that the second input has `partitions` partitions.
-fn tell(world: &mut World, partitions: i32) {
+fn report_partitions(world: &mut World, partitions: i32) {
     let mut topics = Topics::clone(world.core().topics());
     topics.set_partitions("other", partitions);
     world.core().set_topics(Arc::new(topics));
@@ -39,7 +39,7 @@ fn merging(guarantee: ProcessingGuarantee) -> World {
         world.broker.log_mut(&partition).unwrap().append(record, None);
     }
     world.start();
-    tell(&mut world, 1);
+    report_partitions(&mut world, 1);
     world
 }
 
@@ -78,7 +78,7 @@ fn a_new_partition_of_a_task_that_is_there_is_read_whenever_it_comes_and_nothing
         for cut in 0.. {
             let mut world = merging(guarantee);
             let (held, stopped) = take_turns(&mut world, cut);
-            tell(&mut world, 2);
+            report_partitions(&mut world, 2);
             if let Some(effect) = held {
                 let (process, now_ms) = (world.process.as_mut().unwrap(), world.now_ms);
                 let (shell, core) = (&mut process.shell, &mut process.core);
@@ -101,7 +101,7 @@ fn a_new_partition_of_a_task_that_is_there_is_read_whenever_it_comes_and_nothing
 fn counts_that_are_told_again_disturb_no_task() {
     let mut world = merging(ProcessingGuarantee::ExactlyOnceV2);
     world.run_to_end();
-    tell(&mut world, 1);
+    report_partitions(&mut world, 1);
     world.run_to_end();
     assert_eq!(world.core().status().totals.tasks_created, 2);
 }

@@ -82,7 +82,7 @@ fn the_order_outlives_an_abort() {
     let mut world = world(true);
     world.start();
     let is_commit = |effect: &Effect| matches!(effect, Effect::CommitTransaction { .. });
-    world.answer_at(is_commit, failure(FailureClass::Abortable)).unwrap();
+    world.respond_at(is_commit, failure(FailureClass::Abortable)).unwrap();
     assert_eq!(handed_on(&mut world), in_order());
 }
 

@@ -28,7 +28,7 @@ fn an_abort_of_the_first_transaction_skips_nothing() {
     for class in [FailureClass::Abortable, FailureClass::Fenced] {
         let mut world = world(ProcessingGuarantee::ExactlyOnceV2);
         let is_commit = |effect: &Effect| matches!(effect, Effect::CommitTransaction { .. });
-        world.answer_at(is_commit, failure(class)).unwrap();
+        world.respond_at(is_commit, failure(class)).unwrap();
         world.feed([("b", 2), ("a", 3)]);
         assert_eq!(copied_times(&mut world), [2, 3], "{class:?}");
         assert!(world.core().start_ups.is_empty());
@@ -75,7 +75,7 @@ fn a_reset_by_duration_starts_at_the_first_young_record_and_leaves_out_nothing_b
 fn a_start_by_duration_does_not_move_with_the_clock() {
     let is_commit = |effect: &Effect| matches!(effect, Effect::CommitTransaction { .. });
     let mut aborted = by_duration(Duration::from_secs(1));
-    aborted.answer_at(is_commit, failure(FailureClass::Abortable)).unwrap();
+    aborted.respond_at(is_commit, failure(FailureClass::Abortable)).unwrap();
     aborted.now_ms += 5_000;
     assert_eq!(copied_times(&mut aborted), [9_500, 2_000]);
 

@@ -269,15 +269,15 @@ impl World {
     }
 
     /// Reports the outcome of the pending call to the core.
-    pub(super) fn answer(&mut self, outcome: Outcome) -> ProcessResult {
+    pub(super) fn respond(&mut self, outcome: Outcome) -> ProcessResult {
         let now_ms = self.now_ms;
         self.core().on_outcome(outcome, now_ms)
     }
 
     /// Runs to the first effect that matches `is`, and reports `outcome` instead of executing it.
-    pub(super) fn answer_at(&mut self, is: impl Fn(&Effect) -> bool, outcome: Outcome) -> ProcessResult {
+    pub(super) fn respond_at(&mut self, is: impl Fn(&Effect) -> bool, outcome: Outcome) -> ProcessResult {
         self.run_to(is);
-        self.answer(outcome)
+        self.respond(outcome)
     }
 
     /// Reports a fetch error of this kind to the core.

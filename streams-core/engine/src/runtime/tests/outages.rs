@@ -17,7 +17,7 @@ fn world(guarantee: ProcessingGuarantee) -> World {
 }
 
 /// Returns whether an effect is a request to a group or transaction coordinator.
-fn asks_a_coordinator(effect: &Effect) -> bool {
+fn is_coordinator_request(effect: &Effect) -> bool {
     matches!(
         effect,
         Effect::InitTransactions
@@ -54,8 +54,8 @@ fn survives_30_s_coordinator_outage_at_any_step() {
             let mut asked = 0;
             let reached = world
                 .run(|_, effect| {
-                    asked += usize::from(asks_a_coordinator(effect));
-                    asks_a_coordinator(effect) && asked > first
+                    asked += usize::from(is_coordinator_request(effect));
+                    is_coordinator_request(effect) && asked > first
                 })
                 .unwrap();
             if !reached {
@@ -68,7 +68,7 @@ fn survives_30_s_coordinator_outage_at_any_step() {
                 let now_ms = world.now_ms;
                 let answered = world.core().on_outcome(not_coordinator(), now_ms);
                 answered.unwrap_or_else(|error| panic!("{what}: {error}"));
-                if !world.run(|_, effect| asks_a_coordinator(effect)).unwrap() {
+                if !world.run(|_, effect| is_coordinator_request(effect)).unwrap() {
                     break;
                 }
             }
@@ -106,7 +106,7 @@ fn client_in_wrong_state_is_replaced_without_loss() {
                 let process = world.process.as_mut().unwrap();
                 process.shell.end_transaction(&mut world.broker, true);
             }
-            world.answer(failure(FailureClass::Fatal)).unwrap();
+            world.respond(failure(FailureClass::Fatal)).unwrap();
             world.run_to_end();
             assert_exact(&world, &format!("at step {at}, carried out: {carried_out}"));
         }
@@ -121,7 +121,7 @@ fn client_stuck_in_wrong_state_stops_the_thread() {
     let error = loop {
         tries += 1;
         assert!(tries < 1_000, "it is tried for ever");
-        if let Err(error) = world.answer_at(is, failure(FailureClass::Fatal)) {
+        if let Err(error) = world.respond_at(is, failure(FailureClass::Fatal)) {
             break error;
         }
     };

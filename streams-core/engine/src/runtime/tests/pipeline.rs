@@ -130,7 +130,7 @@ fn a_failure_of_any_call_drops_both_epochs_and_loses_nothing() {
             assert!(run_late(&mut world, 3, |calls| calls == cut).0);
             // Part of the next epoch is processed before the response arrives.
             work_on(&mut world);
-            world.answer(failure(class)).unwrap();
+            world.respond(failure(class)).unwrap();
             run_late(&mut world, 3, |_| false);
             assert_exact(&world, true, &format!("{class:?} at call {cut}"));
         }
@@ -227,7 +227,7 @@ fn rule_1_4_in_flight_commit_is_not_applied_to_lost_tasks() {
                     if carried_out && matches!(effect, Effect::CommitTransaction { .. }) {
                         process.shell.end_transaction(&mut world.broker, true);
                     }
-                    world.answer(failure(class)).unwrap();
+                    world.respond(failure(class)).unwrap();
                 }
             }
             let process = world.process.as_mut().unwrap();

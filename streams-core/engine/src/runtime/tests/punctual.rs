@@ -51,7 +51,7 @@ fn rule_1_3_punctuation_repeats_only_after_abort() {
     for class in [FailureClass::Abortable, FailureClass::StaleMember, FailureClass::Fatal] {
         let mut world = world();
         world.now_ms += BILL_MS;
-        world.answer_at(is_commit, failure(class)).unwrap();
+        world.respond_at(is_commit, failure(class)).unwrap();
         world.run_to_end();
         assert_eq!(bills(&world), 2, "{class:?}");
         world.now_ms += BILL_MS;

@@ -47,7 +47,7 @@ fn count(bytes: &[u8]) -> i64 {
 }
 
 /// Returns the committed count of a key, and the source of the result.
-fn ask(world: &World, request: &StoreRequest) -> Result<(Option<i64>, StoreRole), QueryError> {
+fn query_count(world: &World, request: &StoreRequest) -> Result<(Option<i64>, StoreRole), QueryError> {
     let answer = stores(world).ask(request)?;
     Ok((answer.rows.first().map(|row| count(&row.value)), answer.source.role))
 }
@@ -70,7 +70,7 @@ fn uncommitted_rows_are_visible_only_on_request() {
     world.feed([("a", 3)]);
     world.run_to(|effect| matches!(effect, Effect::CommitTransaction { .. }));
     let (task, request) = (TaskId::new(0, 1), request("a"));
-    assert_eq!(ask(&world, &request).unwrap(), (Some(2), StoreRole::Active));
+    assert_eq!(query_count(&world, &request).unwrap(), (Some(2), StoreRole::Active));
     let now = world.core().query(task, &request).unwrap().unwrap();
     assert_eq!(count(&now.rows[0].value[8..]), 3);
     assert!(world.core().query(TaskId::new(7, 0), &request).is_none());
@@ -80,14 +80,14 @@ fn uncommitted_rows_are_visible_only_on_request() {
 fn a_task_that_is_on_its_way_is_an_error_that_says_so() {
     let mut world = World::new(counting(), 1 << 20);
     world.feed([("a", 1)]);
-    let elsewhere = ask(&world, &request("a")).unwrap_err();
+    let elsewhere = query_count(&world, &request("a")).unwrap_err();
     assert!(
         matches!(elsewhere, QueryError::NotHere { owner: None, .. }),
         "{elsewhere}"
     );
     world.start();
     world.run_to(|effect| matches!(effect, Effect::ListChangelogs { .. }));
-    let starting = ask(&world, &request("a")).unwrap_err();
+    let starting = query_count(&world, &request("a")).unwrap_err();
     assert!(matches!(starting, QueryError::Moving { .. }), "{starting}");
 }
 
@@ -99,10 +99,16 @@ fn a_task_that_was_given_away_or_lost_answers_no_more() {
     world.run_to_end();
     assign(&mut world, 2, &[TaskId::new(0, 0)], &[]);
     world.run_to_end();
-    assert_eq!(ask(&world, &request("b")).unwrap().0, Some(1));
-    assert!(matches!(ask(&world, &request("a")), Err(QueryError::NotHere { .. })));
+    assert_eq!(query_count(&world, &request("b")).unwrap().0, Some(1));
+    assert!(matches!(
+        query_count(&world, &request("a")),
+        Err(QueryError::NotHere { .. })
+    ));
     world.core().on_lost().unwrap();
-    assert!(matches!(ask(&world, &request("b")), Err(QueryError::NotHere { .. })));
+    assert!(matches!(
+        query_count(&world, &request("b")),
+        Err(QueryError::NotHere { .. })
+    ));
 }
 
 #[test]
@@ -119,23 +125,23 @@ fn a_copy_answers_within_the_staleness_that_is_allowed() {
     }
     let (fresh, mut stale) = (request("a"), request("a"));
     assert!(
-        matches!(ask(&world, &fresh), Err(QueryError::NotHere { .. })),
+        matches!(query_count(&world, &fresh), Err(QueryError::NotHere { .. })),
         "copies are asked for by name"
     );
     stale.freshness.max_staleness_ms = Some(1_000);
-    let (found, role) = ask(&world, &stale).unwrap();
+    let (found, role) = query_count(&world, &stale).unwrap();
     let StoreRole::Standby { lag: 0, age_ms } = role else {
         panic!("{role:?}")
     };
     assert_eq!((found, age_ms < 1_000), (Some(2), true));
     world.now_ms += 5_000;
-    let error = ask(&world, &stale).unwrap_err();
+    let error = query_count(&world, &stale).unwrap_err();
     assert!(matches!(error, QueryError::Behind { .. }), "{error}");
     stale.freshness = fresh.freshness.clone();
     stale.freshness.max_lag = Some(0);
-    assert_eq!(ask(&world, &stale).unwrap().0, Some(2));
+    assert_eq!(query_count(&world, &stale).unwrap().0, Some(2));
     // It becomes active, and is no longer a standby.
     assign(&mut world, 3, &both, &[]);
     world.run_to_end();
-    assert_eq!(ask(&world, &stale).unwrap(), (Some(2), StoreRole::Active));
+    assert_eq!(query_count(&world, &stale).unwrap(), (Some(2), StoreRole::Active));
 }

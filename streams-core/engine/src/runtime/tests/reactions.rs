@@ -70,7 +70,7 @@ fn fenced_producer_is_replaced_without_loss_or_duplicates() {
     for class in [FailureClass::Fenced, FailureClass::Fatal] {
         for (at, is) in steps.into_iter().enumerate() {
             let mut world = world();
-            world.answer_at(is, failure(class)).unwrap();
+            world.respond_at(is, failure(class)).unwrap();
             world.run_to_end();
             assert_exact(&world, &format!("{class:?} at step {at}"));
             assert_eq!(world.core().status().totals.producers, 1, "{class:?} at step {at}");
@@ -83,10 +83,10 @@ fn unknown_member_aborts_heartbeats_and_continues() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::SendOffsets { .. });
     world
-        .answer_at(is, refused(FailureClass::StaleMember, "UNKNOWN_MEMBER_ID"))
+        .respond_at(is, refused(FailureClass::StaleMember, "UNKNOWN_MEMBER_ID"))
         .unwrap();
     world.run_to(|effect| matches!(effect, Effect::HeartbeatNow));
-    world.answer(Outcome::Done).unwrap();
+    world.respond(Outcome::Done).unwrap();
     world.run_to_end();
     assert_exact(&world, "after the abort");
     assert_eq!(world.core().status().totals.aborts_by(AbortReason::StaleMember), 1);
@@ -97,7 +97,7 @@ fn fatal_error_stops_the_thread_with_broker_message() {
     let is = |effect: &Effect| matches!(effect, Effect::SendOffsets { .. });
     for code in ["FENCED_INSTANCE_ID", "OFFSET_METADATA_TOO_LARGE", "_STATE"] {
         let mut world = world();
-        let error = world.answer_at(is, refused(FailureClass::Stop, code)).unwrap_err();
+        let error = world.respond_at(is, refused(FailureClass::Stop, code)).unwrap_err();
         let text = error.to_string();
         assert!(text.contains(code) && text.contains("Broker: refused"), "{text}");
         assert!(world.all("out").is_empty());
@@ -136,7 +136,7 @@ fn missing_permissions_stop_the_thread_and_are_reported() {
     ];
     for (is, code, permission) in rows {
         let mut world = world();
-        let error = world.answer_at(is, refused(FailureClass::Stop, code)).unwrap_err();
+        let error = world.respond_at(is, refused(FailureClass::Stop, code)).unwrap_err();
         assert!(error.to_string().contains(permission), "{error}");
     }
     let (_, answer) = undelivered(None, "TOPIC_AUTHORIZATION_FAILED", false);
@@ -201,7 +201,7 @@ fn connection_trouble_while_fetching_is_the_clients_own_business() {
     for kind in [FetchErrorKind::Transport, FetchErrorKind::Other(-1)] {
         world.fetch_fails(1, kind).unwrap();
     }
-    world.answer(failure(FailureClass::Retriable)).unwrap();
+    world.respond(failure(FailureClass::Retriable)).unwrap();
     world.run_to_end();
     assert_exact(&world, "after trouble");
     assert_eq!(world.core().status().totals.aborts, 0);
@@ -326,7 +326,7 @@ fn producer_init_is_retried_until_task_timeout() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::InitTransactions);
     for _ in 0..10 {
-        world.answer_at(is, failure(FailureClass::Retriable)).unwrap();
+        world.respond_at(is, failure(FailureClass::Retriable)).unwrap();
         world.now_ms += 29_000;
     }
     world.run_to_end();
@@ -335,7 +335,7 @@ fn producer_init_is_retried_until_task_timeout() {
     world.start();
     let mut waited = 0;
     let error = loop {
-        match world.answer_at(is, failure(FailureClass::Retriable)) {
+        match world.respond_at(is, failure(FailureClass::Retriable)) {
             Ok(()) => world.now_ms += 30_000,
             Err(error) => break error,
         }
@@ -355,7 +355,7 @@ fn startup_requests_are_retried_until_task_timeout() {
     for is in steps {
         let mut world = world();
         for _ in 0..5 {
-            world.answer_at(is, failure(FailureClass::Retriable)).unwrap();
+            world.respond_at(is, failure(FailureClass::Retriable)).unwrap();
         }
         world.run_to_end();
         assert_exact(&world, "after five failures");
@@ -366,7 +366,7 @@ fn startup_requests_are_retried_until_task_timeout() {
         for _ in 0..400 {
             world.now_ms += 1_000;
             error = world
-                .answer_at(is, refused(FailureClass::Retriable, "UNKNOWN_TOPIC_OR_PART"))
+                .respond_at(is, refused(FailureClass::Retriable, "UNKNOWN_TOPIC_OR_PART"))
                 .err();
             if error.is_some() {
                 break;
@@ -385,13 +385,13 @@ fn a_question_that_is_answered_in_between_has_not_failed_for_long() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::FetchCommitted { .. });
     for _ in 0..10 {
-        world.answer_at(is, failure(FailureClass::Retriable)).unwrap();
+        world.respond_at(is, failure(FailureClass::Retriable)).unwrap();
         world.run_to_end();
         world.now_ms += 200_000;
         // All tasks are rebuilt.
         world.feed([("a", 1)]);
         let commit = |effect: &Effect| matches!(effect, Effect::CommitTransaction { .. });
-        world.answer_at(commit, failure(FailureClass::Fatal)).unwrap();
+        world.respond_at(commit, failure(FailureClass::Fatal)).unwrap();
     }
 }
 
@@ -420,11 +420,11 @@ fn an_assignment_that_fails_beside_an_open_transaction_leaves_no_task_without_in
 #[test]
 fn timed_out_abort_is_resolved_by_a_new_producer() {
     let mut world = world();
-    world.answer_at(is_flush, failure(FailureClass::Abortable)).unwrap();
+    world.respond_at(is_flush, failure(FailureClass::Abortable)).unwrap();
     let is = |effect: &Effect| matches!(effect, Effect::AbortTransaction);
-    world.answer_at(is, failure(FailureClass::Retriable)).unwrap();
+    world.respond_at(is, failure(FailureClass::Retriable)).unwrap();
     world.run_to(|effect| matches!(effect, Effect::RecreateProducer));
-    world.answer(Outcome::Done).unwrap();
+    world.respond(Outcome::Done).unwrap();
     world.run_to_end();
     assert_exact(&world, "with a new producer");
 }
@@ -433,7 +433,7 @@ fn timed_out_abort_is_resolved_by_a_new_producer() {
 fn a_begin_that_wants_an_abort_is_settled_by_a_new_producer() {
     let mut world = world();
     let is = |effect: &Effect| matches!(effect, Effect::BeginTransaction);
-    world.answer_at(is, failure(FailureClass::Abortable)).unwrap();
+    world.respond_at(is, failure(FailureClass::Abortable)).unwrap();
     world.run_to_end();
     assert_exact(&world, "with a new producer");
     assert_eq!(world.core().status().totals.producers, 1);

@@ -157,7 +157,7 @@ fn begin_rebalance(mut world: World) -> (World, i64) {
     world.core().on_rebalancing(now_ms);
     world.feed([("a", 3), (KEY, 4)]);
     let is_answer = |effect: &Effect| matches!(effect, Effect::Acknowledge { .. });
-    world.answer_at(is_answer, Outcome::Done).unwrap();
+    world.respond_at(is_answer, Outcome::Done).unwrap();
     (world, now_ms)
 }
 

@@ -100,7 +100,7 @@ fn rule_1_6_nothing_is_read_before_the_producer_is_settled_and_no_log_before_the
         .core()
         .on_outcome(failure(FailureClass::Retriable), now_ms)
         .unwrap();
-    world.answer_at(is_commit, failure(FailureClass::Fatal)).unwrap();
+    world.respond_at(is_commit, failure(FailureClass::Fatal)).unwrap();
     let again = [
         "recreate-producer",
         "init-transactions",
@@ -155,7 +155,7 @@ fn rule_1_6_offsets_that_were_read_before_the_producer_was_fenced_are_read_again
     let [short, long] = [(); 2].map(|()| super::restoring::next_restore(&mut world));
     assert_eq!([short.task, long.task], tasks());
     finish(&mut world, short);
-    world.answer_at(is_commit, failure(FailureClass::Fenced)).unwrap();
+    world.respond_at(is_commit, failure(FailureClass::Fenced)).unwrap();
     // The other owner has processed the record of the restoring task.
     let input = TopicPartition::new("in", 1);
     let end = world.broker.log(&input).unwrap().high_watermark();
@@ -178,7 +178,7 @@ fn rule_1_7_failed_producer_is_replaced_even_if_tasks_are_lost() {
         (FailureClass::Fenced, true),
     ] {
         let mut world = world(true);
-        world.answer_at(is_commit, failure(class)).unwrap();
+        world.respond_at(is_commit, failure(class)).unwrap();
         // The loss is in the channel before the next effect is requested.
         world.core().on_lost().unwrap();
         if given_back {
@@ -215,7 +215,7 @@ fn rule_1_5_revocation_is_acknowledged_when_recovery_restarts() {
         .unwrap();
     // The abort of the lost work fails too.
     let abort = |effect: &Effect| matches!(effect, Effect::AbortTransaction);
-    world.answer_at(abort, failure(FailureClass::Fatal)).unwrap();
+    world.respond_at(abort, failure(FailureClass::Fatal)).unwrap();
     let mut answers = 0;
     world
         .run(|_, effect| {

@@ -568,7 +568,7 @@ fn a_standby_that_can_not_be_taken_up_holds_up_no_active_task() {
                 message: "told to fail".to_owned(),
             });
             if warm.run(|_, effect| of_standby(effect)).unwrap() {
-                warm.answer(refused).unwrap();
+                warm.respond(refused).unwrap();
                 failed += 1;
             }
             warm.feed([("b", 100 + failed)]);

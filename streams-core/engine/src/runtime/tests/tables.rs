@@ -193,9 +193,9 @@ fn rule_2_3_a_restore_stops_at_a_row_that_processing_would_stop_at_and_names_it(
 
 /// Records its calls.
 #[derive(Default)]
-struct Asked(Mutex<Vec<(i64, Option<String>, Option<Vec<u8>>)>>);
+struct Recorder(Mutex<Vec<(i64, Option<String>, Option<Vec<u8>>)>>);
 
-impl DeserializationHandler for Asked {
+impl DeserializationHandler for Recorder {
     fn handle(&self, context: &ErrorContext, what: &'static str, _: &SerdeError) -> HandlerResponse {
         assert_eq!(what, "value");
         let asked = (context.offset, context.node.clone(), context.source_value.clone());
@@ -206,7 +206,7 @@ impl DeserializationHandler for Asked {
 
 #[test]
 fn rule_2_3_restore_and_processing_call_the_handler_alike() {
-    let asked = Arc::new(Asked::default());
+    let asked = Arc::new(Recorder::default());
     let mut world = World::new(table(Timestamps::FailOnInvalid), 0);
     world.handlers = Arc::new(ErrorHandlers {
         deserialization: Arc::clone(&asked) as Arc<dyn DeserializationHandler>,

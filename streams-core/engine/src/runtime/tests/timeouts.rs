@@ -31,7 +31,7 @@ fn overrun(world: &mut World, class: FailureClass) {
     let stopped = world.run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }));
     assert!(stopped.unwrap(), "no commit any more");
     world.now_ms += 61_000;
-    world.answer(failure(class)).unwrap();
+    world.respond(failure(class)).unwrap();
 }
 
 fn is_abort(effect: &Effect) -> bool {
@@ -82,7 +82,7 @@ fn a_failed_abort_does_not_count_the_timeout_again() {
     overrun(&mut world, FailureClass::Abortable);
     let limit = status(&world).most_records;
     assert!(limit > Some(10), "{limit:?}");
-    world.answer_at(is_abort, failure(FailureClass::Fatal)).unwrap();
+    world.respond_at(is_abort, failure(FailureClass::Fatal)).unwrap();
     assert_eq!(status(&world).most_records, limit);
     assert_eq!(status(&world).totals.transaction_timeouts, 1);
 }
@@ -100,7 +100,7 @@ fn a_timeout_before_or_during_the_abort_halves_the_next_transaction() {
         world.run_to(is_abort);
         if during_ms > 0 {
             world.now_ms += during_ms;
-            world.answer(failure(FailureClass::Fatal)).unwrap();
+            world.respond(failure(FailureClass::Fatal)).unwrap();
         }
         assert_eq!(status(&world).most_records, status(&expected).most_records);
         assert_eq!(status(&world).totals.transaction_timeouts, 1);
@@ -128,7 +128,7 @@ fn a_failure_in_time_leaves_the_size_of_transactions_alone() {
             .run(|_, effect| matches!(effect, Effect::CommitTransaction { .. }))
             .unwrap()
     );
-    world.answer(failure(FailureClass::Abortable)).unwrap();
+    world.respond(failure(FailureClass::Abortable)).unwrap();
     world.run_to_end();
     assert_eq!(status(&world).most_records, None);
     assert_eq!(status(&world).totals.transaction_timeouts, 0);
@@ -250,7 +250,7 @@ fn waiting_for_a_word() -> World {
     world.feed((0..RECORDS).map(|at| ("b", at)));
     world.now_ms += 60_000;
     let asks = |effect: &Effect| matches!(effect, Effect::HeartbeatNow);
-    world.answer_at(asks, Outcome::Done).unwrap();
+    world.respond_at(asks, Outcome::Done).unwrap();
     let process = world.process.as_mut().unwrap();
     let mut fetched = process.shell.fetch(&world.broker, 1_000);
     process.core.accept(&mut fetched).unwrap();

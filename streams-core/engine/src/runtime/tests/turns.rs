@@ -59,13 +59,13 @@ fn a_turn_that_is_cut_short_ends_with_the_record_in_hand_and_the_other_task_is_n
 /// The coordinator may be down for 30 s. The thread keeps fetching for tasks that have run out of records.
 #[test]
 fn queues_stay_bounded_however_long_a_commit_takes() {
-    assert!(most_buffered(|settings| settings.buffered_records_per_partition = 20) <= 30);
-    assert!(most_buffered(|settings| settings.max_uncommitted_bytes = 16_000) <= 400);
-    assert!(most_buffered(|_| {}) > 800);
+    assert!(peak_buffered(|settings| settings.buffered_records_per_partition = 20) <= 30);
+    assert!(peak_buffered(|settings| settings.max_uncommitted_bytes = 16_000) <= 400);
+    assert!(peak_buffered(|_| {}) > 800);
 }
 
 /// Returns the peak number of buffered records during a long commit.
-fn most_buffered(limit: fn(&mut crate::runtime::RuntimeSettings)) -> usize {
+fn peak_buffered(limit: fn(&mut crate::runtime::RuntimeSettings)) -> usize {
     let mut world = World::new(copy(), 0);
     limit(&mut world.settings);
     world.settings.send_bytes = 1_000;

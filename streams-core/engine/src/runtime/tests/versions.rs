@@ -72,7 +72,7 @@ fn topology() -> Topology {
     topology
 }
 
-fn told(world: &World) -> BTreeSet<(String, String)> {
+fn emitted(world: &World) -> BTreeSet<(String, String)> {
     let text = |bytes: Option<Vec<u8>>| String::from_utf8(bytes.unwrap()).unwrap();
     let records = world.all("out").into_iter();
     records.map(|(_, _, key, value)| (text(key), text(value))).collect()
@@ -94,7 +94,7 @@ fn rule_2_7_versions_expire_only_after_offset_commit() {
         };
         let mut whole = world();
         whole.run_to_end();
-        let expected = told(&whole);
+        let expected = emitted(&whole);
         assert_eq!(expected.len(), 30);
         assert!(expected.iter().filter(|(_, found)| found != "nothing").count() > 10);
         for cut in 0..whole.effects {
@@ -107,7 +107,7 @@ fn rule_2_7_versions_expire_only_after_offset_commit() {
             world.start();
             world.run_to_end();
             assert_eq!(
-                told(&world),
+                emitted(&world),
                 expected,
                 "killed before effect {cut}, disk kept: {keeps_its_disk}"
             );

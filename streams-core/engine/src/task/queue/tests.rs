@@ -84,7 +84,7 @@ fn due_at(times: &[i64]) -> PartitionBatch {
 fn records_that_are_not_due_wait_and_the_position_stays_in_front_of_them() {
     let mut queue = queue(0);
     queue.wait_until_due();
-    queue.told(1_000);
+    queue.set_wall_clock(1_000);
     queue.push_records(due_at(&[900, 1_500, 1_400]));
     assert_eq!((queue.ready(), queue.held_until_ms()), (3, None));
     queue.pop();
@@ -92,7 +92,7 @@ fn records_that_are_not_due_wait_and_the_position_stays_in_front_of_them() {
         (queue.ready(), queue.held_until_ms(), queue.position()),
         (0, Some(1_500), 1)
     );
-    queue.told(1_500);
+    queue.set_wall_clock(1_500);
     assert_eq!((queue.ready(), queue.held_until_ms()), (2, None));
     queue.pop();
     queue.pop();
@@ -104,14 +104,14 @@ fn rule_7_only_records_that_are_due_are_claimed() {
     let mut queue = queue(0);
     queue.claim_first();
     queue.wait_until_due();
-    queue.told(1_000);
+    queue.set_wall_clock(1_000);
     queue.push_records(due_at(&[900, 1_000, 1_400]));
     assert_eq!(queue.claimable(10), Some(2));
     queue.claim(2);
     queue.pop();
     queue.pop();
     assert_eq!((queue.claimable(10), queue.workable()), (None, 0));
-    queue.told(1_400);
+    queue.set_wall_clock(1_400);
     assert_eq!((queue.claimable(10), queue.workable()), (Some(3), 1));
 }
 

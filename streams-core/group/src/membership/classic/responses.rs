@@ -17,7 +17,7 @@ const INVALID_SESSION_TIMEOUT: i16 = 26;
 
 /// Error codes, grouped by the member's reaction. Source: `AbstractCoordinator`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Answer {
+enum ResponseKind {
     /// 0.
     Accepted,
     /// 15, 16: the coordinator is unavailable or has moved.
@@ -38,7 +38,7 @@ enum Answer {
     Refused(i16),
 }
 
-impl From<i16> for Answer {
+impl From<i16> for ResponseKind {
     fn from(code: i16) -> Self {
         match code {
             0 => Self::Accepted,
@@ -60,8 +60,8 @@ impl ClassicMember {
         if self.phase != Phase::Joining {
             return Coordination::Keep;
         }
-        let answer = Answer::from(response.error_code);
-        if answer != Answer::Accepted {
+        let answer = ResponseKind::from(response.error_code);
+        if answer != ResponseKind::Accepted {
             return self.refused(answer, response.throttle_time_ms, now_ms);
         }
         self.barred = None;
@@ -99,8 +99,8 @@ impl ClassicMember {
             self.leave_now();
             return Coordination::Keep;
         }
-        let answer = Answer::from(response.error_code);
-        if answer != Answer::Accepted {
+        let answer = ResponseKind::from(response.error_code);
+        if answer != ResponseKind::Accepted {
             return self.refused(answer, response.throttle_time_ms, now_ms);
         }
         // The coordinator sends an assignment only after persisting it, together with the members.
@@ -161,8 +161,8 @@ impl ClassicMember {
         if self.phase != Phase::Stable {
             return Coordination::Keep;
         }
-        let answer = Answer::from(response.error_code);
-        if answer != Answer::Accepted {
+        let answer = ResponseKind::from(response.error_code);
+        if answer != ResponseKind::Accepted {
             return self.refused(answer, response.throttle_time_ms, now_ms);
         }
         if self.cadence.is_awaited() {
@@ -184,8 +184,8 @@ impl ClassicMember {
             return Coordination::Keep;
         };
         *attempts_left = attempts_left.saturating_sub(1);
-        match Answer::from(response.error_code) {
-            Answer::OtherCoordinator | Answer::Retry if *attempts_left > 0 => Coordination::FindAgain,
+        match ResponseKind::from(response.error_code) {
+            ResponseKind::OtherCoordinator | ResponseKind::Retry if *attempts_left > 0 => Coordination::FindAgain,
             // The member has left or was not a member. After any other error, the session timeout removes it.
             _ => {
                 self.end(MembershipEvent::Left);
@@ -253,15 +253,15 @@ impl ClassicMember {
         }
     }
 
-    fn refused(&mut self, answer: Answer, throttle_ms: i32, now_ms: i64) -> Coordination {
+    fn refused(&mut self, answer: ResponseKind, throttle_ms: i32, now_ms: i64) -> Coordination {
         if self.alarm_until_ms.is_some() {
             self.leave_now();
             return Coordination::Keep;
         }
         let joining = self.phase == Phase::Joining;
         match answer {
-            Answer::Accepted => {}
-            Answer::OtherCoordinator | Answer::Retry => {
+            ResponseKind::Accepted => {}
+            ResponseKind::OtherCoordinator | ResponseKind::Retry => {
                 if matches!(self.phase, Phase::Leading { .. } | Phase::Syncing { .. }) {
                     self.rebalance(now_ms);
                 }
@@ -269,14 +269,14 @@ impl ClassicMember {
                 self.notices
                     .failing(&mut self.cadence, "the coordinator is loading or has moved", now_ms);
                 self.throttle(throttle_ms, now_ms);
-                if answer == Answer::OtherCoordinator {
+                if answer == ResponseKind::OtherCoordinator {
                     return Coordination::FindAgain;
                 }
             }
-            Answer::Rebalancing if joining => self.cadence.failed(now_ms),
-            Answer::Rebalancing => self.rebalance(now_ms),
-            Answer::OldGeneration | Answer::Unknown => {
-                if answer == Answer::Unknown {
+            ResponseKind::Rebalancing if joining => self.cadence.failed(now_ms),
+            ResponseKind::Rebalancing => self.rebalance(now_ms),
+            ResponseKind::OldGeneration | ResponseKind::Unknown => {
+                if answer == ResponseKind::Unknown {
                     self.member_id.clear();
                 }
                 let was_member = self.generation >= 0;
@@ -293,7 +293,7 @@ impl ClassicMember {
             }
             // The coordinator has moved to a broker that never read this id, so there the identity still belongs to the
             // previous member.
-            Answer::Replaced if !self.is_stored && self.fences < MAX_FENCES => {
+            ResponseKind::Replaced if !self.is_stored && self.fences < MAX_FENCES => {
                 self.fences += 1;
                 if self.generation >= 0 {
                     self.lose(LostReason::Fenced);
@@ -302,7 +302,7 @@ impl ClassicMember {
                 self.phase = Phase::Joining;
                 self.cadence.failed(now_ms);
             }
-            Answer::Replaced => {
+            ResponseKind::Replaced => {
                 let (key, value) = ("group.instance.id", self.config.instance_id.clone());
                 let reason = "another process with the same identity has replaced this one; give each process its own \
                      state.dir, process.id or group.instance.id"
@@ -310,12 +310,12 @@ impl ClassicMember {
                 let error = MembershipError::Setting { key, value, reason };
                 self.end(MembershipEvent::Fatal { error });
             }
-            Answer::Barred => self.barred(now_ms),
-            Answer::Refused(INVALID_SESSION_TIMEOUT) if self.short_session_ms.is_some() => {
+            ResponseKind::Barred => self.barred(now_ms),
+            ResponseKind::Refused(INVALID_SESSION_TIMEOUT) if self.short_session_ms.is_some() => {
                 self.short_session_ms = None;
                 self.cadence.at_once(now_ms);
             }
-            Answer::Refused(code) => {
+            ResponseKind::Refused(code) => {
                 let error = self.fatal(code);
                 self.end(MembershipEvent::Fatal { error });
             }

@@ -133,7 +133,7 @@ impl<const VERSION: i16> Wire for InVersion<VERSION> {
 }
 
 /// The value of `AuthorizedOperations` if they were not requested.
-const NOT_ASKED: i32 = i32::MIN;
+const NOT_REQUESTED: i32 = i32::MIN;
 
 impl DescribedGroup {
     /// Writes the group, for tests and mock coordinators.
@@ -146,7 +146,7 @@ impl DescribedGroup {
         out.i32(self.assignment_epoch);
         out.opt_struct(self.topology.as_ref());
         out.list(&self.members);
-        out.i32(NOT_ASKED);
+        out.i32(NOT_REQUESTED);
         if version >= 1 {
             // No topology description, because none was requested (status 0).
             out.i8(-1);

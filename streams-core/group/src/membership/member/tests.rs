@@ -62,7 +62,7 @@ fn lists(active: &[i32]) -> TaskLists {
     }
 }
 
-fn answer(epoch: i32, active: Option<&[i32]>) -> HeartbeatResponse {
+fn response_with(epoch: i32, active: Option<&[i32]>) -> HeartbeatResponse {
     HeartbeatResponse {
         member_id: "m1".into(),
         member_epoch: epoch,
@@ -138,11 +138,11 @@ fn owned(assignment: u64, active: &[i32]) -> MembershipCommand {
 fn settled(active: &[i32]) -> Member {
     let mut member = member();
     heartbeat(&mut member, 0);
-    member.on_answer(answer(3, Some(active)), 0);
+    member.on_answer(response_with(3, Some(active)), 0);
     let (assignment, ..) = assigned(&event(&mut member));
     member.on_command(owned(assignment, active), 0);
     assert_eq!(heartbeat(&mut member, 0).tasks, Some(lists(active)));
-    member.on_answer(answer(3, None), 0);
+    member.on_answer(response_with(3, None), 0);
     assert!(events(&mut member).is_empty());
     member
 }
@@ -173,7 +173,7 @@ fn a_join_says_everything_and_later_heartbeats_only_what_is_new() {
     member.on_answer(
         HeartbeatResponse {
             endpoint_epoch: 7,
-            ..answer(3, Some(&[0, 1]))
+            ..response_with(3, Some(&[0, 1]))
         },
         0,
     );
@@ -199,7 +199,7 @@ fn an_acknowledgement_is_sent_at_once_and_once() {
 fn rule_1_1_every_change_of_the_epoch_is_an_event() {
     let mut member = settled(&[0]);
     heartbeat(&mut member, 10_000);
-    member.on_answer(answer(4, None), 10_000);
+    member.on_answer(response_with(4, None), 10_000);
     match event(&mut member) {
         MembershipEvent::Epoch { member } => assert_eq!(
             member,
@@ -216,13 +216,13 @@ fn rule_1_1_every_change_of_the_epoch_is_an_event() {
 fn rule_1_5_a_revocation_keeps_the_old_epoch_until_it_is_acknowledged() {
     let mut member = settled(&[0, 1]);
     heartbeat(&mut member, 10_000);
-    member.on_answer(answer(3, Some(&[0])), 10_000);
+    member.on_answer(response_with(3, Some(&[0])), 10_000);
     assert_eq!(assigned(&event(&mut member)), (2, 3, vec![0]));
     assert_eq!(heartbeat(&mut member, 20_000).tasks, None, "not released yet");
-    member.on_answer(answer(3, None), 20_000);
+    member.on_answer(response_with(3, None), 20_000);
     member.on_command(owned(2, &[0]), 20_001);
     assert_eq!(heartbeat(&mut member, 20_001).tasks, Some(lists(&[0])));
-    member.on_answer(answer(4, None), 20_002);
+    member.on_answer(response_with(4, None), 20_002);
     assert!(matches!(event(&mut member), MembershipEvent::Epoch { .. }));
 }
 
@@ -232,7 +232,7 @@ fn the_answer_to_an_older_assignment_releases_nothing() {
     let mut now = 10_000;
     for tasks in [&[0][..], &[0, 1], &[0]] {
         later(&mut member, &mut now);
-        member.on_answer(answer(3, Some(tasks)), now);
+        member.on_answer(response_with(3, Some(tasks)), now);
     }
     let events = events(&mut member);
     assert_eq!(
@@ -242,7 +242,7 @@ fn the_answer_to_an_older_assignment_releases_nothing() {
     // The thread has applied number 2 and may be about to apply 3, so this acknowledgement does not release task 1.
     member.on_command(owned(2, &[0]), now);
     assert_eq!(later(&mut member, &mut now).tasks, None);
-    member.on_answer(answer(3, None), now);
+    member.on_answer(response_with(3, None), now);
     member.on_command(owned(4, &[0]), now);
     assert_eq!(heartbeat(&mut member, now).tasks, Some(lists(&[0])));
 }
@@ -251,9 +251,9 @@ fn the_answer_to_an_older_assignment_releases_nothing() {
 fn a_revocation_is_acknowledged_even_by_lists_that_were_said_before() {
     let mut member = member();
     heartbeat(&mut member, 0);
-    member.on_answer(answer(3, Some(&[0])), 0);
+    member.on_answer(response_with(3, Some(&[0])), 0);
     heartbeat(&mut member, 200);
-    member.on_answer(answer(3, Some(&[])), 200);
+    member.on_answer(response_with(3, Some(&[])), 200);
     assert_eq!(events(&mut member).len(), 2);
     // The join already sent empty lists, but the coordinator waits for them to be sent again.
     member.on_command(owned(2, &[]), 210);
@@ -264,9 +264,9 @@ fn a_revocation_is_acknowledged_even_by_lists_that_were_said_before() {
 fn after_an_error_the_lists_name_whatever_the_thread_may_hold() {
     let mut member = member();
     heartbeat(&mut member, 0);
-    member.on_answer(answer(3, Some(&[0, 1])), 0);
+    member.on_answer(response_with(3, Some(&[0, 1])), 0);
     heartbeat(&mut member, 200);
-    member.on_answer(answer(3, Some(&[1])), 200);
+    member.on_answer(response_with(3, Some(&[1])), 200);
     // Nothing is acknowledged, so the thread may run task 0. Sending lists without it would release it.
     let mut now = 400;
     heartbeat(&mut member, now);
@@ -298,7 +298,7 @@ fn fenced_member_loses_tasks_and_rejoins_with_its_id() {
             (join.member_id.as_str(), join.member_epoch, join.tasks),
             ("m1", 0, Some(TaskLists::default()))
         );
-        member.on_answer(answer(8, Some(&[0])), 10_002);
+        member.on_answer(response_with(8, Some(&[0])), 10_002);
         assert_eq!(assigned(&event(&mut member)), (3, 8, vec![0]));
     }
 }
@@ -354,7 +354,7 @@ fn in_doubt(epoch: i32) -> (Member, i64) {
     heartbeat(&mut member, now);
     member.on_failure("connection reset", now);
     assert_eq!(later(&mut member, &mut now).tasks, Some(lists(&[0])));
-    member.on_answer(answer(epoch, None), now);
+    member.on_answer(response_with(epoch, None), now);
     // Under the newer epoch, a commit would be accepted for tasks that now belong to another member.
     assert!(events(&mut member).is_empty());
     assert!(matches!(member.next(now), Step::Describe(_)));
@@ -391,7 +391,7 @@ fn readiness_that_comes_in_doubt_is_told_when_the_tasks_are_known() {
     let mut member = member();
     let mut now = 0;
     heartbeat(&mut member, now);
-    let missing = with_status(3, "Internal topics are missing.", answer(1, Some(&[0, 1])));
+    let missing = with_status(3, "Internal topics are missing.", response_with(1, Some(&[0, 1])));
     member.on_answer(missing, now);
     events(&mut member);
     later(&mut member, &mut now);
@@ -399,7 +399,7 @@ fn readiness_that_comes_in_doubt_is_told_when_the_tasks_are_known() {
     later(&mut member, &mut now);
     let ready = HeartbeatResponse {
         status: Some(Vec::new()),
-        ..answer(2, None)
+        ..response_with(2, None)
     };
     member.on_answer(ready, now);
     assert!(events(&mut member).is_empty());
@@ -433,7 +433,7 @@ fn an_answer_with_tasks_settles_the_doubt_without_a_description() {
     heartbeat(&mut member, now);
     member.on_failure("time-out", now);
     later(&mut member, &mut now);
-    member.on_answer(answer(4, Some(&[0, 2])), now);
+    member.on_answer(response_with(4, Some(&[0, 2])), now);
     assert_eq!(assigned(&event(&mut member)).2, [0, 2]);
     assert!(matches!(member.next(now), Step::Wait { .. }));
 }
@@ -445,7 +445,7 @@ fn a_join_whose_answer_is_lost_is_a_join_again() {
     heartbeat(&mut member, now);
     member.on_failure("connection reset", now);
     assert_eq!(later(&mut member, &mut now).member_epoch, 0);
-    member.on_answer(answer(1, Some(&[0])), now);
+    member.on_answer(response_with(1, Some(&[0])), now);
     assert_eq!(assigned(&event(&mut member)).2, [0]);
     assert!(
         matches!(member.next(now), Step::Wait { .. }),
@@ -462,7 +462,7 @@ fn rule_6_3_stalled_thread_leaves_and_rejoins_on_resume() {
         match member.next(now) {
             Step::Heartbeat(request) => {
                 assert_eq!(request.member_epoch, 3);
-                member.on_answer(answer(3, None), now);
+                member.on_answer(response_with(3, None), now);
             }
             Step::Wait { until_ms } => now = until_ms,
             other => panic!("{other:?}"),
@@ -477,7 +477,7 @@ fn rule_6_3_stalled_thread_leaves_and_rejoins_on_resume() {
             ..
         }
     ));
-    member.on_answer(answer(-1, None), now);
+    member.on_answer(response_with(-1, None), now);
     assert!(
         matches!(member.next(now + 60_000), Step::Wait { .. }),
         "no heartbeat while it stands still"
@@ -513,7 +513,7 @@ fn rule_7_a_member_in_doubt_leaves_and_joins_under_another_id() {
     let join = heartbeat(&mut member, 1_000);
     assert_eq!((join.member_id.as_str(), join.member_epoch), ("m2", JOIN_EPOCH));
     assert!(join.topology.is_some());
-    member.on_answer(answer(9, Some(&[0])), 1_000);
+    member.on_answer(response_with(9, Some(&[0])), 1_000);
     let events = events(&mut member);
     let identity = events.iter().find_map(|event| match event {
         MembershipEvent::Assigned { member, .. } => Some(member.clone()),
@@ -540,7 +540,7 @@ fn a_leave_is_sent_at_once_and_ends_the_member() {
         (leave.member_epoch, leave.shutdown_application, leave.tasks),
         (-1, true, None)
     );
-    member.on_answer(answer(-1, None), 6);
+    member.on_answer(response_with(-1, None), 6);
     assert!(matches!(event(&mut member), MembershipEvent::Left));
     assert_eq!(member.next(6), Step::End);
 }
@@ -566,7 +566,10 @@ fn a_leave_without_answer_is_tried_twice_and_no_more() {
 fn statuses_are_told_when_they_change_and_only_some_stop_tasks() {
     let mut member = member();
     heartbeat(&mut member, 0);
-    member.on_answer(with_status(1, "Source topics in are missing.", answer(1, Some(&[]))), 0);
+    member.on_answer(
+        with_status(1, "Source topics in are missing.", response_with(1, Some(&[]))),
+        0,
+    );
     match event(&mut member) {
         MembershipEvent::Assigned { ready, status, .. } => {
             assert!(!ready);
@@ -578,10 +581,13 @@ fn statuses_are_told_when_they_change_and_only_some_stop_tasks() {
         other => panic!("{other:?}"),
     }
     heartbeat(&mut member, 100);
-    member.on_answer(with_status(1, "Source topics in are missing.", answer(1, None)), 100);
+    member.on_answer(
+        with_status(1, "Source topics in are missing.", response_with(1, None)),
+        100,
+    );
     assert!(events(&mut member).is_empty(), "nothing new");
     heartbeat(&mut member, 200);
-    member.on_answer(with_status(5, "delayed", answer(1, None)), 200);
+    member.on_answer(with_status(5, "delayed", response_with(1, None)), 200);
     assert!(matches!(
         event(&mut member),
         MembershipEvent::Status { ready: true, .. }
@@ -590,7 +596,7 @@ fn statuses_are_told_when_they_change_and_only_some_stop_tasks() {
     member.on_answer(
         HeartbeatResponse {
             status: None,
-            ..answer(1, None)
+            ..response_with(1, None)
         },
         300,
     );
@@ -615,7 +621,7 @@ fn warm_ups_run_as_standbys_and_are_acknowledged_as_warm_ups() {
     member.on_answer(
         HeartbeatResponse {
             tasks: Some(tasks.clone()),
-            ..answer(1, None)
+            ..response_with(1, None)
         },
         0,
     );
@@ -645,11 +651,11 @@ fn warm_ups_run_as_standbys_and_are_acknowledged_as_warm_ups() {
 fn a_refused_commit_asks_at_once() {
     let mut member = settled(&[0]);
     heartbeat(&mut member, 20_000);
-    member.on_answer(answer(3, None), 20_000);
+    member.on_answer(response_with(3, None), 20_000);
     assert_eq!(member.next(20_001), Step::Wait { until_ms: 25_000 });
     member.on_command(MembershipCommand::HeartbeatNow, 20_002);
     heartbeat(&mut member, 20_002);
-    member.on_answer(answer(3, None), 20_002);
+    member.on_answer(response_with(3, None), 20_002);
     assert_eq!(member.next(20_003), Step::Wait { until_ms: 20_202 });
 }
 
@@ -660,7 +666,7 @@ fn a_broker_that_wants_silence_gets_it() {
     member.on_answer(
         HeartbeatResponse {
             throttle_time_ms: 30_000,
-            ..answer(3, None)
+            ..response_with(3, None)
         },
         10_000,
     );

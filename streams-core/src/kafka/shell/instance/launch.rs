@@ -215,7 +215,7 @@ impl Launcher {
         }
         let joined_tables = Arc::clone(joined_tables);
         let shared = Arc::new(Shared::default());
-        shared.asks.wake_by(clients.consumer.wake_handle());
+        shared.query_queue.wake_by(clients.consumer.wake_handle());
         let (inner, shared_in, directory, globals) = (
             Arc::clone(inner),
             Arc::clone(&shared),

@@ -1,6 +1,6 @@
 //! Interactive queries from any thread. Java: `KafkaStreams.store`, `query` and the host metadata.
 
-use crate::kafka::shell::thread::asks::Ask;
+use crate::kafka::shell::thread::query_queue::QueuedQuery;
 use std::sync::mpsc::sync_channel;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -93,7 +93,7 @@ impl QueryEnvironment for Around {
         // Only the threads know for certain which of them owns the task.
         let (answer, answers) = sync_channel(threads.len().max(1));
         for thread in &threads {
-            thread.asks.push(Ask {
+            thread.query_queue.push(QueuedQuery {
                 task,
                 request: request.clone(),
                 answer: answer.clone(),

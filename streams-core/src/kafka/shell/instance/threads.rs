@@ -15,7 +15,7 @@ use crate::kafka::shell::thread::{Removal, ThreadEvent};
 impl Inner {
     /// Asks the supervisor for one more thread.
     pub(super) fn add_thread(&self) -> ProcessResult<Option<String>> {
-        self.refuse_in_listener()?;
+        self.reject_in_listener()?;
         let (answer, answered) = channel();
         self.order(ThreadEvent::Add { answer });
         // A stopped instance does not reply.
@@ -24,7 +24,7 @@ impl Inner {
 
     /// Asks the supervisor to stop one thread, and waits for it unless it is the calling thread.
     pub(super) fn remove_thread(&self, timeout: Duration) -> ProcessResult<Option<String>> {
-        self.refuse_in_listener()?;
+        self.reject_in_listener()?;
         let caller = std::thread::current().name().map(str::to_owned);
         let (answer, answered) = channel();
         let clock = Clock::new();
@@ -61,7 +61,7 @@ impl Inner {
         supervisor == Some(std::thread::current().id())
     }
 
-    fn refuse_in_listener(&self) -> ProcessResult {
+    fn reject_in_listener(&self) -> ProcessResult {
         if self.is_in_listener() {
             return Err(Box::new(Error::Config {
                 message:

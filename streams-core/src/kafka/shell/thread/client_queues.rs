@@ -42,7 +42,7 @@ pub(crate) struct ClientQueues {
 
 impl ClientQueues {
     /// Computes the limits after requesting the inputs' partition counts.
-    pub(crate) fn ask(memory: &MemoryBudget, threads: usize, plan: &TopologyPlan, cluster: &Cluster) -> Self {
+    pub(crate) fn for_cluster(memory: &MemoryBudget, threads: usize, plan: &TopologyPlan, cluster: &Cluster) -> Self {
         let sources: Vec<&str> = plan
             .subtopologies
             .iter()

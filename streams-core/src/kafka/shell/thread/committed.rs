@@ -69,11 +69,11 @@ impl CommittedReader {
             return Err(error);
         }
         self.unanswered = 0;
-        self.ask(partitions).ok_or(error)
+        self.fetch_offsets(partitions).ok_or(error)
     }
 
     /// Returns `None` if the coordinator does not respond or a transaction is still open.
-    fn ask(&self, partitions: &[TopicPartition]) -> Option<Vec<Committed>> {
+    fn fetch_offsets(&self, partitions: &[TopicPartition]) -> Option<Vec<Committed>> {
         match committed_offsets(&self.target, Some(partitions)) {
             Ok(found) if found.undecided.is_empty() => {
                 tracing::info!(

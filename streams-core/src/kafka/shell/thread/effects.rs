@@ -84,7 +84,7 @@ impl Clients {
             let has_failed = matches!(outcome, Outcome::Failed(_));
             core.on_outcome(outcome, if has_failed { clock.now_ms() } else { now_ms })?;
             if let Some(markers) = self.markers.as_mut().filter(|_| applies && !has_failed) {
-                core.watch_markers(|| markers.ask());
+                core.watch_markers(|| markers.request_check());
             }
         }
         Ok(())
@@ -220,7 +220,7 @@ impl Clients {
         timeout_ms: u64,
         now_ms: impl Fn() -> i64,
     ) -> ProcessResult<bool> {
-        if let Some(are_written) = self.markers.as_mut().and_then(MarkersWatch::answer) {
+        if let Some(are_written) = self.markers.as_mut().and_then(MarkersWatch::take_result) {
             core.on_markers(are_written, now_ms());
         }
         let mut finished = match timeout_ms {

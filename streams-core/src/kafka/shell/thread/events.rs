@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::Sender;
 
-use super::asks::QueryQueue;
+use super::query_queue::QueryQueue;
 use crate::TaskId;
 use crate::error::ProcessResult;
 use crate::kafka::shell::clock::Clock;
@@ -63,7 +63,7 @@ pub(crate) struct Shared {
     /// starts.
     lost_at_ns: AtomicU64,
     /// Queries of uncommitted state.
-    pub(crate) asks: QueryQueue,
+    pub(crate) query_queue: QueryQueue,
     /// When the running tasks were last sampled, in nanoseconds of the clock, and their activity.
     pub(crate) activity: Mutex<(u64, BTreeMap<TaskId, TaskActivity>)>,
     status: Mutex<Option<CoreStatus>>,

@@ -182,7 +182,7 @@ impl StreamThread {
             }
             Ok(mut topics) => {
                 self.unresponsive_since_ms = None;
-                self.counts.asked(now_ms);
+                self.counts.mark_requested(now_ms);
                 self.warn_of_missing_outputs(&topics);
                 if !tasks.is_empty() {
                     self.joined_tables.verify(&topics)?;

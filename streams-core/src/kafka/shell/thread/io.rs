@@ -158,7 +158,7 @@ impl ThreadIo for StreamThread {
     fn start_round(&mut self, now_ms: i64) {
         self.counts
             .look(&self.clients.cluster, &self.plan, &mut self.core, now_ms);
-        self.shared.asks.answer(&mut self.core);
+        self.shared.query_queue.serve(&mut self.core);
         self.core.hold_from(self.controlled.hold_ms());
         if let Some((controls, handlers)) = self.controlled.news(&self.shares, &mut self.controls_seen) {
             self.core.control(controls);

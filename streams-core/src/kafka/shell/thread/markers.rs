@@ -27,11 +27,11 @@ pub(crate) struct MarkersWatch {
 impl MarkersWatch {
     /// Starts the thread, if possible. It exits when this handle is dropped and any request in flight has returned.
     pub(crate) fn start(name: &str, mut watch: TransactionWatch, wake: WakeHandle) -> Option<Self> {
-        Self::asking(name, move || watch.is_committing(), move || wake.wake())
+        Self::with_check(name, move || watch.is_committing(), move || wake.wake())
     }
 
     /// Calls `wake` with each result.
-    fn asking(
+    fn with_check(
         name: &str,
         mut is_committing: impl FnMut() -> Result<bool, String> + Send + 'static,
         wake: impl Fn() + Send + 'static,
@@ -56,14 +56,14 @@ impl MarkersWatch {
 
     /// Requests a check and returns whether a result will follow. None does while the previous one is outstanding, so a
     /// hanging coordinator is waited for only once.
-    pub(crate) fn ask(&mut self) -> bool {
+    pub(crate) fn request_check(&mut self) -> bool {
         let asks = !self.is_requested && self.rest.has_passed() && self.questions.send(()).is_ok();
         self.is_requested |= asks;
         asks
     }
 
     /// Returns the result if it has arrived: whether the markers are known to be written.
-    pub(crate) fn answer(&mut self) -> Option<bool> {
+    pub(crate) fn take_result(&mut self) -> Option<bool> {
         let answer = self.answers.try_recv().ok()?;
         self.is_requested = false;
         Some(answer.unwrap_or_else(|reason| {
@@ -103,28 +103,28 @@ mod tests {
     fn watch() -> (MarkersWatch, Sender<Result<bool, String>>, Receiver<()>) {
         let ((coordinator, said), (wake, woken)) = (mpsc::channel(), mpsc::channel());
         let is_committing = move || said.recv().unwrap_or(Ok(true));
-        let watch = MarkersWatch::asking("test", is_committing, move || wake.send(()).unwrap());
+        let watch = MarkersWatch::with_check("test", is_committing, move || wake.send(()).unwrap());
         (watch.unwrap(), coordinator, woken)
     }
 
     #[test]
     fn no_answer_is_promised_while_the_last_is_missing() {
         let (mut watch, coordinator, woken) = watch();
-        assert!(watch.ask());
-        assert_eq!((watch.answer(), watch.ask()), (None, false));
+        assert!(watch.request_check());
+        assert_eq!((watch.take_result(), watch.request_check()), (None, false));
         coordinator.send(Ok(false)).unwrap();
         woken.recv_timeout(LIMIT).unwrap();
-        assert_eq!((watch.answer(), watch.answer()), (Some(true), None));
-        assert!(watch.ask());
+        assert_eq!((watch.take_result(), watch.take_result()), (Some(true), None));
+        assert!(watch.request_check());
     }
 
     #[test]
     fn a_coordinator_that_can_not_be_asked_is_left_alone() {
         let (mut watch, coordinator, woken) = watch();
         coordinator.send(Err("too old".to_owned())).unwrap();
-        assert!(watch.ask());
+        assert!(watch.request_check());
         woken.recv_timeout(LIMIT).unwrap();
-        assert_eq!((watch.answer(), watch.ask()), (Some(false), false));
+        assert_eq!((watch.take_result(), watch.request_check()), (Some(false), false));
     }
 
     #[test]

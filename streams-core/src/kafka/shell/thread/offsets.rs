@@ -166,7 +166,7 @@ mod tests {
         }
     }
 
-    fn answer(codes: &[i16]) -> Result<Vec<CommittedTopic>, OffsetCommitFailure> {
+    fn response_with(codes: &[i16]) -> Result<Vec<CommittedTopic>, OffsetCommitFailure> {
         let partitions = (0..).zip(codes);
         let partitions = partitions.map(|(partition, code)| CommittedPartition {
             partition,
@@ -202,8 +202,8 @@ mod tests {
 
     #[test]
     fn of_several_refusals_the_one_that_forces_the_most_counts() {
-        let class = |codes: &[i16]| result_of(answer(codes)).unwrap_err().class;
-        assert!(result_of(answer(&[0, 0])).is_ok());
+        let class = |codes: &[i16]| result_of(response_with(codes)).unwrap_err().class;
+        assert!(result_of(response_with(&[0, 0])).is_ok());
         assert_eq!(class(&[0, 14]), FailureClass::Retriable);
         assert_eq!(class(&[14, 16, 0]), FailureClass::Unknown);
         assert_eq!(class(&[16, 113]), FailureClass::StaleMember);
@@ -217,7 +217,7 @@ mod tests {
             (22, "ILLEGAL_GENERATION", FailureClass::StaleMember),
             (25, "UNKNOWN_MEMBER_ID", FailureClass::StaleMember),
         ] {
-            let failure = result_of(answer(&[0, code])).unwrap_err();
+            let failure = result_of(response_with(&[0, code])).unwrap_err();
             assert_eq!((failure.class, failure.code.as_str()), (class, name));
             assert!(failure.message.contains("in-1"), "{}", failure.message);
         }

@@ -52,7 +52,7 @@ impl Counts {
     }
 
     /// Records that the counts were just requested.
-    pub(crate) fn asked(&mut self, now_ms: i64) {
+    pub(crate) fn mark_requested(&mut self, now_ms: i64) {
         self.next_ms = now_ms.saturating_add(self.max_age_ms);
     }
 
@@ -66,7 +66,7 @@ impl Counts {
         if now_ms < self.next_ms {
             return;
         }
-        self.asked(now_ms);
+        self.mark_requested(now_ms);
         update(core, cluster.partitions_of(&topics_of(plan), REFRESH_TIMEOUT_MS));
     }
 }
@@ -117,7 +117,7 @@ struct OtherTopics {
 }
 
 impl OtherTopics {
-    fn ask(&self, topic: &str, timeout_ms: u64) -> Result<Option<i32>, ClientError> {
+    fn fetch_count(&self, topic: &str, timeout_ms: u64) -> Result<Option<i32>, ClientError> {
         match self.admin.describe_topics(&[topic], timeout_ms)?.pop() {
             Some((_, Ok(described))) => Ok(Some(described.partitions)),
             Some((_, Err(error))) if error.kind != ClientErrorKind::UnknownTopic => Err(error.of_output()),
@@ -131,12 +131,18 @@ impl PartitionSource for OtherTopics {
         let (known, now_ms) = (lock(&self.known).get(topic).copied(), self.clock.now_ms());
         let count = match known {
             Some((count, asked_ms)) if now_ms - asked_ms < self.max_age_ms => return Ok(Some(count)),
-            Some((count, _)) => self.ask(topic, REFRESH_TIMEOUT_MS).ok().flatten().or(Some(count)),
-            None => self.ask(topic, DEFAULT_SEND_WAIT_MS).map_err(|error| Error::Kafka {
-                what: format!("fetching the partition count of topic {topic}"),
-                code: error.name.clone(),
-                message: error.to_string(),
-            })?,
+            Some((count, _)) => self
+                .fetch_count(topic, REFRESH_TIMEOUT_MS)
+                .ok()
+                .flatten()
+                .or(Some(count)),
+            None => self
+                .fetch_count(topic, DEFAULT_SEND_WAIT_MS)
+                .map_err(|error| Error::Kafka {
+                    what: format!("fetching the partition count of topic {topic}"),
+                    code: error.name.clone(),
+                    message: error.to_string(),
+                })?,
         };
         if let Some(count) = count {
             lock(&self.known).insert(topic.to_owned(), (count, self.clock.now_ms()));

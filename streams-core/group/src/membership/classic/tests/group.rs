@@ -201,7 +201,7 @@ impl World {
         match self.nodes[index].thread.events.pop_front() {
             Some(MembershipEvent::Rebalancing { assignment }) => {
                 self.nodes[index].thread.holds = true;
-                self.answer(index, assignment);
+                self.respond(index, assignment);
             }
             Some(MembershipEvent::Epoch { member }) => {
                 self.nodes[index].thread.identity = Some(member);
@@ -224,7 +224,7 @@ impl World {
                     let tasks = &mut self.nodes[index].thread.tasks;
                     tasks.entry(task).or_insert((committed, committed));
                 }
-                self.answer(index, assignment);
+                self.respond(index, assignment);
             }
             // The query endpoints are irrelevant here, and a member that reports an unreachable coordinator keeps retrying.
             Some(
@@ -246,7 +246,7 @@ impl World {
         }
     }
 
-    fn answer(&mut self, index: usize, assignment: u64) {
+    fn respond(&mut self, index: usize, assignment: u64) {
         let active: Vec<TaskId> = self.nodes[index].thread.tasks.keys().copied().collect();
         self.nodes[index]
             .member

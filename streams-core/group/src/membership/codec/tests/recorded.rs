@@ -19,7 +19,7 @@ fn correlation(frame: &[u8]) -> i32 {
     i32::from_be_bytes(frame[..4].try_into().unwrap())
 }
 
-fn answer<R: Request>(name: &str, version: i16) -> R::Response {
+fn recorded_response<R: Request>(name: &str, version: i16) -> R::Response {
     let frame = frame(name);
     decode_response::<R>(version, correlation(&frame), &frame).unwrap()
 }
@@ -96,35 +96,35 @@ fn heartbeat_answers_are_read_and_written_back() {
         "answer-without-tasks",
         "left",
     ] {
-        let read: HeartbeatResponse = answer::<HeartbeatRequest>(name, 1);
+        let read: HeartbeatResponse = recorded_response::<HeartbeatRequest>(name, 1);
         let mut out = Writer::new();
         read.write(1, &mut out);
         assert_eq!(out.into_bytes(), frame(name)[5..], "{name}");
     }
-    let joined = answer::<HeartbeatRequest>("joined", 1);
+    let joined = recorded_response::<HeartbeatRequest>("joined", 1);
     assert_eq!(joined.tasks, Some(TaskLists::default()));
     let status = &joined.status.unwrap()[0];
     assert!(
         status.code == 3 && status.detail.starts_with("Internal topics are missing: "),
         "{status:?}"
     );
-    let assigned = answer::<HeartbeatRequest>("assigned", 1);
+    let assigned = recorded_response::<HeartbeatRequest>("assigned", 1);
     assert_eq!(
         (assigned.member_epoch, assigned.tasks.unwrap().active),
         (3, vec![tasks("0", &[0, 1, 2, 3])])
     );
-    let revoked = answer::<HeartbeatRequest>("revoked", 1);
+    let revoked = recorded_response::<HeartbeatRequest>("revoked", 1);
     assert_eq!(
         (revoked.member_epoch, revoked.tasks.unwrap().active),
         (3, vec![tasks("0", &[0, 1])])
     );
-    assert_eq!(answer::<HeartbeatRequest>("next-epoch", 1).member_epoch, 4);
-    assert_eq!(answer::<HeartbeatRequest>("left", 1).member_epoch, -1);
+    assert_eq!(recorded_response::<HeartbeatRequest>("next-epoch", 1).member_epoch, 4);
+    assert_eq!(recorded_response::<HeartbeatRequest>("left", 1).member_epoch, -1);
 }
 
 #[test]
 fn a_broker_tells_versions_feature_and_coordinator() {
-    let offers = answer::<ApiVersionsRequest>("api-versions", 3);
+    let offers = recorded_response::<ApiVersionsRequest>("api-versions", 3);
     assert_eq!(offers.streams_version(), Some(1));
     assert_eq!(
         (
@@ -136,10 +136,10 @@ fn a_broker_tells_versions_feature_and_coordinator() {
         (Some(1), Some(1), Some(4), Some(9))
     );
     assert_eq!(
-        answer::<FindCoordinatorRequest>("no-coordinator-yet", 4)[0].error_code,
+        recorded_response::<FindCoordinatorRequest>("no-coordinator-yet", 4)[0].error_code,
         15
     );
-    let coordinator = answer::<FindCoordinatorRequest>("coordinator", 4).remove(0);
+    let coordinator = recorded_response::<FindCoordinatorRequest>("coordinator", 4).remove(0);
     assert_eq!(
         (coordinator.host.as_str(), coordinator.node_id, coordinator.error_code),
         ("127.0.0.1", 1, 0)
@@ -148,7 +148,7 @@ fn a_broker_tells_versions_feature_and_coordinator() {
 
 #[test]
 fn a_description_shows_the_assignment_that_the_lost_answer_had() {
-    let group = answer::<DescribeRequest>("described", 1).remove(0);
+    let group = recorded_response::<DescribeRequest>("described", 1).remove(0);
     assert_eq!(
         (group.state.as_str(), group.assignor_name.as_deref()),
         ("Stable", Some("sticky"))
@@ -156,7 +156,7 @@ fn a_description_shows_the_assignment_that_the_lost_answer_had() {
     let member = &group.members[0];
     assert_eq!((member.member_id.as_str(), member.member_epoch), ("m1", 5));
     assert_eq!(member.assignment.active, [tasks("0", &[0, 1, 2, 3])]);
-    let next = answer::<HeartbeatRequest>("answer-without-tasks", 1);
+    let next = recorded_response::<HeartbeatRequest>("answer-without-tasks", 1);
     assert_eq!(
         (next.member_epoch, next.tasks),
         (5, None),

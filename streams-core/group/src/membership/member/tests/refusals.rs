@@ -169,6 +169,6 @@ fn a_member_that_was_refused_for_its_protocol_can_join_when_the_group_has_change
     );
     member.take_over(before + 5, 20_000);
     assert_eq!(heartbeat(&mut member, 20_000).member_epoch, 0);
-    member.on_answer(answer(7, Some(&[0])), 20_000);
+    member.on_answer(response_with(7, Some(&[0])), 20_000);
     assert_eq!(assigned(&event(&mut member)), (before + 6, 7, vec![0]));
 }

@@ -22,7 +22,7 @@ fn refusal(error_code: i16, message: &str) -> HeartbeatResponse {
 fn a_static_member_says_its_identity_always_and_leaves_to_come_back() {
     let mut member = static_member();
     assert_eq!(heartbeat(&mut member, 0).instance_id.as_deref(), Some("shop-1"));
-    member.on_answer(answer(3, Some(&[0])), 0);
+    member.on_answer(response_with(3, Some(&[0])), 0);
     assert_eq!(heartbeat(&mut member, 200).instance_id.as_deref(), Some("shop-1"));
     let leave = MembershipCommand::Leave {
         shutdown_application: false,
@@ -35,7 +35,7 @@ fn a_static_member_says_its_identity_always_and_leaves_to_come_back() {
 fn a_static_member_that_stops_the_whole_application_is_not_expected_back() {
     let mut member = static_member();
     heartbeat(&mut member, 0);
-    member.on_answer(answer(3, Some(&[0])), 0);
+    member.on_answer(response_with(3, Some(&[0])), 0);
     let leave = MembershipCommand::Leave {
         shutdown_application: true,
     };
@@ -61,7 +61,7 @@ fn brokers_without_static_members_are_joined_without_and_that_is_said() {
     }
     let join = heartbeat(&mut member, 5);
     assert_eq!((join.member_epoch, join.instance_id), (JOIN_EPOCH, None));
-    member.on_answer(answer(3, Some(&[0])), 5);
+    member.on_answer(response_with(3, Some(&[0])), 5);
     assert_eq!(assigned(&event(&mut member)), (1, 3, vec![0]));
 }
 
@@ -77,6 +77,6 @@ fn an_identity_that_is_not_free_yet_is_waited_for() {
     }
     assert!(member.pop_event().is_none());
     later(&mut member, &mut now_ms);
-    member.on_answer(answer(3, Some(&[0])), now_ms);
+    member.on_answer(response_with(3, Some(&[0])), now_ms);
     assert_eq!(assigned(&event(&mut member)), (1, 3, vec![0]));
 }

@@ -18,7 +18,7 @@ const MAX_WAITING: usize = 1_000;
 pub(crate) type QueryOutcome = Option<Result<StorePage, QueryError>>;
 
 /// A query of uncommitted state.
-pub(crate) struct Ask {
+pub(crate) struct QueuedQuery {
     pub(crate) task: TaskId,
     pub(crate) request: StoreRequest,
     /// Receives `None` if the thread does not own the task.
@@ -29,7 +29,7 @@ pub(crate) struct Ask {
 #[derive(Default)]
 pub(crate) struct QueryQueue {
     any: AtomicBool,
-    waiting: Mutex<Vec<Ask>>,
+    waiting: Mutex<Vec<QueuedQuery>>,
     wake: OnceLock<WakeHandle>,
 }
 
@@ -39,11 +39,11 @@ impl QueryQueue {
         let _ = self.wake.set(handle);
     }
 
-    pub(crate) fn push(&self, ask: Ask) {
+    pub(crate) fn push(&self, query: QueuedQuery) {
         let mut waiting = lock(&self.waiting);
         if waiting.len() < MAX_WAITING {
             // A query that is not queued is dropped, which its caller notices immediately.
-            waiting.push(ask);
+            waiting.push(query);
         }
         drop(waiting);
         self.any.store(true, Ordering::Release);
@@ -53,14 +53,14 @@ impl QueryQueue {
     }
 
     /// Serves the queued queries. The stream thread calls this between iterations.
-    pub(crate) fn answer(&self, core: &mut StreamThreadCore) {
+    pub(crate) fn serve(&self, core: &mut StreamThreadCore) {
         if !self.any.load(Ordering::Relaxed) || !self.any.swap(false, Ordering::Acquire) {
             return;
         }
         let waiting = std::mem::take(&mut *lock(&self.waiting));
-        for ask in waiting {
+        for query in waiting {
             // The caller may have stopped waiting.
-            let _ = ask.answer.try_send(core.query(ask.task, &ask.request));
+            let _ = query.answer.try_send(core.query(query.task, &query.request));
         }
     }
 }
