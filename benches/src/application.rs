@@ -103,7 +103,7 @@ fn run_one(told: &str, topology: Topology, config: StreamsConfig, stop: &Notify)
                 changed = changes.changed() => {
                     changed?;
                     let state = *changes.borrow_and_update();
-                    tell(&restored, state, started.elapsed(), told);
+                    print_state(&restored, state, started.elapsed(), told);
                     if state.is_final() {
                         break;
                     }
@@ -154,7 +154,7 @@ impl StateRestoreListener for Timed {
     }
 }
 
-fn tell(restored: &Restored, state: State, elapsed: Duration, told: &str) {
+fn print_state(restored: &Restored, state: State, elapsed: Duration, told: &str) {
     let seconds = elapsed.as_secs_f64();
     if state != State::Running {
         println!("STATE {state} t={seconds:.2}{told}");

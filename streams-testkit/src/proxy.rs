@@ -205,7 +205,7 @@ impl Shared {
         };
         let (shared, answers) = (Arc::clone(&self), Arc::clone(&connection));
         let answering = pump::spawn("proxy-answers", move || {
-            pump::answers(&shared, &answers);
+            pump::responses(&shared, &answers);
             answers.close();
         });
         if answering.is_ok() {

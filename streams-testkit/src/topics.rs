@@ -44,7 +44,7 @@ impl Topics {
         let topic = NewTopic::new(name, partitions, TopicReplication::Fixed(-1));
         let topic = configs.iter().fold(topic, |topic, (key, value)| topic.set(key, value));
         let admin = self.admin()?;
-        let results = answer(&what(), admin.create_topics([&topic], &options()))?;
+        let results = admin_result(&what(), admin.create_topics([&topic], &options()))?;
         for result in results {
             result.map_err(|(_, code)| Error::client(what())(KafkaError::AdminOp(code)))?;
         }
@@ -60,7 +60,7 @@ impl Topics {
         let length = || self.end_offsets(name).ok().map(|ends| ends.values().sum::<i64>());
         let length_before = length();
         let admin = self.admin()?;
-        let results = answer(&what(), admin.delete_topics(&[name], &options()))?;
+        let results = admin_result(&what(), admin.delete_topics(&[name], &options()))?;
         for result in results {
             result.map_err(|(_, code)| Error::client(what())(KafkaError::AdminOp(code)))?;
         }
@@ -101,7 +101,7 @@ impl Topics {
         let what = || format!("describe topic {topic}");
         let admin = self.admin()?;
         let resource = ResourceSpecifier::Topic(topic);
-        let results = answer(&what(), admin.describe_configs([&resource], &options()))?;
+        let results = admin_result(&what(), admin.describe_configs([&resource], &options()))?;
         let mut configs = BTreeMap::new();
         for result in results {
             let found = result.map_err(|code| Error::client(what())(KafkaError::AdminOp(code)))?;
@@ -125,7 +125,7 @@ impl Topics {
         let request = configs
             .iter()
             .fold(request, |request, (key, value)| request.set(key, value));
-        for result in answer(&what(), self.admin()?.alter_configs([&request], &options()))? {
+        for result in admin_result(&what(), self.admin()?.alter_configs([&request], &options()))? {
             result.map_err(|(_, code)| Error::client(what())(KafkaError::AdminOp(code)))?;
         }
         crate::wait_until(&what(), REQUEST_LIMIT, || {
@@ -223,7 +223,7 @@ impl Topics {
 }
 
 /// Blocks on a future of the admin client.
-fn answer<T>(what: &str, future: impl Future<Output = Result<T, KafkaError>>) -> Result<T> {
+fn admin_result<T>(what: &str, future: impl Future<Output = Result<T, KafkaError>>) -> Result<T> {
     // Let the client time out first, because its message is better.
     let limit = REQUEST_LIMIT + Duration::from_secs(5);
     block_on(future, Deadline::after(limit))

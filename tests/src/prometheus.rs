@@ -13,7 +13,7 @@ use serde_json::Value;
 use streams_testkit::{ChildApp, RunningApp};
 
 const START_LIMIT: Duration = Duration::from_secs(60);
-const ANSWER_LIMIT: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Runs `promtool` in the `ops` directory.
 ///
@@ -73,7 +73,7 @@ impl Prometheus {
     /// If the response is invalid.
     pub fn alerts(&self) -> Vec<Value> {
         let data = self
-            .ask("/api/v1/rules?type=alert")
+            .request("/api/v1/rules?type=alert")
             .unwrap_or_else(|error| panic!("{error}"));
         let groups = data["groups"].as_array().cloned().unwrap_or_default();
         let rules = groups.iter().filter_map(|group| group["rules"].as_array());
@@ -85,11 +85,11 @@ impl Prometheus {
     /// # Errors
     /// Returns Prometheus's message if it rejects the expression.
     pub fn query(&self, expression: &str) -> Result<Vec<Value>, String> {
-        let data = self.ask(&format!("/api/v1/query?query={}", encoded(expression)))?;
+        let data = self.request(&format!("/api/v1/query?query={}", encoded(expression)))?;
         Ok(data["result"].as_array().cloned().unwrap_or_default())
     }
 
-    fn ask(&self, target: &str) -> Result<Value, String> {
+    fn request(&self, target: &str) -> Result<Value, String> {
         let (_, body) = get(&self.address, target);
         let answer: Value = serde_json::from_str(&body).map_err(|error| format!("{error}: {body}"))?;
         match answer["status"].as_str() {
@@ -106,7 +106,7 @@ impl Prometheus {
 pub fn get(address: &str, target: &str) -> (String, String) {
     let answered = || -> std::io::Result<String> {
         let mut stream = TcpStream::connect(address)?;
-        stream.set_read_timeout(Some(ANSWER_LIMIT))?;
+        stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
         // With HTTP/1.0 the body is not chunked and ends when the connection closes.
         write!(stream, "GET {target} HTTP/1.0\r\nHost: localhost\r\n\r\n")?;
         let mut answer = String::new();

@@ -105,7 +105,7 @@ fn serve(stream: impl Read + Write, contents: &Mutex<Contents>) -> io::Result<()
         Some(Fault::HangUp) => return Ok(()),
         Some(Fault::Answer(status, body)) => (status, body.to_owned()),
         None if contents.login != header("authorization: ") => (401, String::new()),
-        None => match contents.answer(request, serde_json::from_slice(&body).unwrap_or_default()) {
+        None => match contents.respond(request, serde_json::from_slice(&body).unwrap_or_default()) {
             Ok(answer) => (200, answer.to_string()),
             Err((code, message)) => {
                 let status = if code > 999 { code / 100 } else { code };
@@ -121,7 +121,7 @@ fn serve(stream: impl Read + Write, contents: &Mutex<Contents>) -> io::Result<()
 }
 
 impl Contents {
-    fn answer(&mut self, request: &str, mut schema: Value) -> Result<Value, (u16, String)> {
+    fn respond(&mut self, request: &str, mut schema: Value) -> Result<Value, (u16, String)> {
         // Responses omit the default type.
         if schema["schemaType"] == "AVRO" {
             schema.as_object_mut().unwrap().remove("schemaType");

@@ -45,7 +45,7 @@ fn copy(input: &str, output: &str, app: &str) -> Result<()> {
     let mut producer = TransactionalProducer::new(settings("PRODUCER", &[("transactional.id", app)]))?;
     producer.init_transactions(LIMIT_MS)?;
     let mut input = Input::open(input, app)?;
-    let group = nobody(app);
+    let group = anonymous_member(app);
     let mut outbox = Outbox::default();
     let output = outbox.topic(output);
     let (mut fetched, mut meter, mut commits_us) = (Vec::new(), Meter::start(), Vec::new());
@@ -111,7 +111,7 @@ fn copy(input: &str, output: &str, app: &str) -> Result<()> {
 fn commits(output: &str, app: &str) -> Result<()> {
     let mut producer = TransactionalProducer::new(settings("PRODUCER", &[("transactional.id", app)]))?;
     producer.init_transactions(LIMIT_MS)?;
-    let group = nobody(app);
+    let group = anonymous_member(app);
     let mut outbox = Outbox::default();
     let topic = outbox.topic(output);
     for number in 0..100_u32 {
@@ -164,7 +164,7 @@ fn commits(output: &str, app: &str) -> Result<()> {
 }
 
 /// A member without identity: commits without fencing, which is right for a benchmark only.
-fn nobody(app: &str) -> GroupIdentity {
+fn anonymous_member(app: &str) -> GroupIdentity {
     GroupIdentity {
         group_id: app.to_owned(),
         member_id: String::new(),

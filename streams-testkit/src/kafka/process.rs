@@ -355,7 +355,7 @@ impl Broker {
                 return Err(self.why_it_ended(exit, log_start));
             }
             if TcpStream::connect_timeout(&address, deadline.slice(REQUEST_SLICE).max(POLL_INTERVAL)).is_ok()
-                && self.answers(deadline)
+                && self.responds(deadline)
             {
                 return Ok(());
             }
@@ -367,7 +367,7 @@ impl Broker {
         }
     }
 
-    fn answers(&self, deadline: Deadline) -> bool {
+    fn responds(&self, deadline: Deadline) -> bool {
         let slice = deadline.slice(REQUEST_SLICE).max(POLL_INTERVAL);
         // Use a new client each time, because a failed connection would make it back off.
         let client: Result<BaseConsumer, _> = ClientConfig::new().set("bootstrap.servers", &self.bootstrap).create();

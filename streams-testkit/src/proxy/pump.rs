@@ -28,7 +28,7 @@ pub(super) fn requests(shared: &Shared, connection: &Connection) {
 }
 
 /// Forwards responses.
-pub(super) fn answers(shared: &Shared, connection: &Connection) {
+pub(super) fn responses(shared: &Shared, connection: &Connection) {
     let mut buffer = vec![0; CHUNK];
     while let Some(bytes) = read(&connection.broker, &mut buffer) {
         match shared.pass() {

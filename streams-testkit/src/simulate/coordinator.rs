@@ -192,7 +192,7 @@ impl Coordinator {
         let id = &request.member_id;
         if request.member_epoch == LEAVE_EPOCH {
             self.remove(id);
-            return self.answer(id, LEAVE_EPOCH, None, now_ms);
+            return self.heartbeat_response(id, LEAVE_EPOCH, None, now_ms);
         }
         let owned = request.tasks.as_ref().map(ids_of);
         if let Err(code) = self.check_epoch(request, owned.as_ref()) {
@@ -226,7 +226,7 @@ impl Coordinator {
         let changed = joins || before != Some(member.tasks());
         let tasks = changed.then(|| member.lists());
         let epoch = member.epoch;
-        let mut response = self.answer(id, epoch, tasks, now_ms);
+        let mut response = self.heartbeat_response(id, epoch, tasks, now_ms);
         if delayed && now_ms >= self.ready_at_ms {
             response.status = Some(vec![status(
                 ASSIGNMENT_DELAYED,
@@ -236,7 +236,7 @@ impl Coordinator {
         response
     }
 
-    fn answer(&self, id: &str, epoch: i32, tasks: Option<TaskLists>, now_ms: i64) -> HeartbeatResponse {
+    fn heartbeat_response(&self, id: &str, epoch: i32, tasks: Option<TaskLists>, now_ms: i64) -> HeartbeatResponse {
         let missing = status(MISSING_INTERNAL_TOPICS, "Internal topics are missing.");
         HeartbeatResponse {
             member_id: id.to_owned(),

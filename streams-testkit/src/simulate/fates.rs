@@ -56,15 +56,15 @@ impl Fate {
 pub(super) fn possible(kind: RequestKind) -> &'static [(usize, Fate)] {
     use FailureClass::{Abortable, Fatal, Retriable, Unknown};
     const LOST: (usize, Fate) = (0, Fate::Lost);
-    const ANSWER: (usize, Fate) = (1, Fate::AnswerLost);
+    const RESPONSE: (usize, Fate) = (1, Fate::AnswerLost);
     const TWICE: (usize, Fate) = (2, Fate::Doubled);
     match kind {
-        RequestKind::Init => &[LOST, ANSWER, TWICE],
-        RequestKind::Question | RequestKind::Purge => &[LOST, ANSWER],
+        RequestKind::Init => &[LOST, RESPONSE, TWICE],
+        RequestKind::Question | RequestKind::Purge => &[LOST, RESPONSE],
         RequestKind::Flush => &[LOST, (3, Fate::Refused(Abortable)), (3, Fate::Refused(Fatal))],
         RequestKind::SendOffsets => &[
             LOST,
-            ANSWER,
+            RESPONSE,
             TWICE,
             (3, Fate::Refused(Abortable)),
             (3, Fate::Refused(Fatal)),
@@ -74,14 +74,14 @@ pub(super) fn possible(kind: RequestKind) -> &'static [(usize, Fate)] {
         ],
         RequestKind::Offsets => &[
             LOST,
-            ANSWER,
+            RESPONSE,
             (3, Fate::Refused(Retriable)),
             (4, Fate::DoneButFailed(Unknown)),
             (5, Fate::Late(Unknown)),
         ],
         RequestKind::Commit => &[
             LOST,
-            ANSWER,
+            RESPONSE,
             TWICE,
             (3, Fate::Refused(Abortable)),
             (3, Fate::Refused(Fatal)),
@@ -90,7 +90,7 @@ pub(super) fn possible(kind: RequestKind) -> &'static [(usize, Fate)] {
         ],
         RequestKind::Abort => &[
             LOST,
-            ANSWER,
+            RESPONSE,
             TWICE,
             (3, Fate::Refused(Fatal)),
             (4, Fate::DoneButFailed(Fatal)),

@@ -245,7 +245,7 @@ impl Membership {
 }
 
 impl ClassicResponse {
-    pub(super) fn tell(self, member: &mut ClassicMember, clock_ms: i64) {
+    pub(super) fn deliver_to(self, member: &mut ClassicMember, clock_ms: i64) {
         match self {
             ClassicResponse::Joined(response) => drop(member.on_joined(response, clock_ms)),
             ClassicResponse::Synced(response) => drop(member.on_synced(&response, clock_ms)),

@@ -126,7 +126,7 @@ impl World<'_> {
                 if !thread.beating || thread.request != request {
                     return self.put_back(thread);
                 }
-                answer.tell(member, clock_ms);
+                answer.deliver_to(member, clock_ms);
             }
             (Membership::Classic(_), _) => {}
         }

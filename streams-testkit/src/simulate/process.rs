@@ -317,7 +317,7 @@ impl Producer {
     }
 
     /// Permanently rejects the first record and all later ones of its partition. Only without transactions.
-    pub(super) fn refuse_first(&mut self) -> Vec<Undelivered> {
+    pub(super) fn reject_first(&mut self) -> Vec<Undelivered> {
         let Some(first) = self.queue.front().map(|queued| queued.topic_partition.clone()) else {
             return Vec::new();
         };

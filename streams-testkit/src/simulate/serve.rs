@@ -254,7 +254,7 @@ impl World<'_> {
             return timed_out();
         };
         let producer = &mut thread.producer;
-        let mut undelivered = producer.refuse_first();
+        let mut undelivered = producer.reject_first();
         while !producer.queue.is_empty() {
             if producer.deliver(0, &mut self.broker, self.now_ms).is_err() {
                 return timed_out();
@@ -289,7 +289,7 @@ impl World<'_> {
         self.put_back(thread);
     }
 
-    pub(super) fn answer(&mut self, number: u64) {
+    pub(super) fn deliver_response(&mut self, number: u64) {
         let Some(call) = self.calls.get(&number) else { return };
         let key = call.from;
         if self.lives(key)
@@ -336,10 +336,10 @@ impl World<'_> {
             _ => self.calls.remove(&number).and_then(|call| call.answer),
         };
         thread.call = None;
-        self.tell(thread, &request, fate, answer, number)
+        self.report_outcome(thread, &request, fate, answer, number)
     }
 
-    fn tell(
+    fn report_outcome(
         &mut self,
         thread: &mut Thread,
         request: &Request,

@@ -256,7 +256,7 @@ impl<'s> World<'s> {
         match event {
             Event::Round(key, token) => self.round(key, token),
             Event::Execute(call) => self.execute(call),
-            Event::Answer(call) => self.answer(call),
+            Event::Answer(call) => self.deliver_response(call),
             Event::Deliver(key) => self.deliver(key),
             Event::Beat(key, token) => self.beat(key, token),
             Event::BeatArrives(key, asked, answered) => self.beat_arrives(key, &asked, answered),

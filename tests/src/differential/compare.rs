@@ -151,7 +151,13 @@ pub(crate) fn difference(ours: &Outcome, java: &Outcome) -> Option<String> {
     let (mine, theirs) = match (ours, java) {
         (Outcome::Refused(_), Outcome::Refused(_)) => return None,
         (Outcome::Ran(mine), Outcome::Ran(theirs)) => (mine, theirs),
-        (ours, java) => return Some(format!("  ours {}\n  java {}\n", told(ours), told(java))),
+        (ours, java) => {
+            return Some(format!(
+                "  ours {}\n  java {}\n",
+                describe_outcome(ours),
+                describe_outcome(java)
+            ));
+        }
     };
     let mut lines = String::new();
     let topics: std::collections::BTreeSet<_> = mine.outputs.keys().chain(theirs.outputs.keys()).collect();
@@ -194,7 +200,7 @@ pub(crate) fn difference(ours: &Outcome, java: &Outcome) -> Option<String> {
     (!lines.is_empty()).then_some(lines)
 }
 
-fn told(outcome: &Outcome) -> String {
+fn describe_outcome(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Refused(reason) => format!("refuses the topology: {reason}"),
         Outcome::Missing(what) => format!("can't run the case: {what}"),

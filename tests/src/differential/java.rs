@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::{peers, project_file};
 
 /// Far more than any case needs: startup and compilation take about three seconds, and a case takes milliseconds.
-const ANSWER_LIMIT: Duration = Duration::from_secs(120);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The running JVM. It ends when this is dropped.
 pub struct Java {
@@ -60,7 +60,7 @@ impl Java {
         let orders = self.orders.as_mut().ok_or("no input of the JVM")?;
         writeln!(orders, "{case}").map_err(|error| format!("the JVM has ended: {error}"))?;
         orders.flush().map_err(|error| format!("the JVM has ended: {error}"))?;
-        match self.answers.recv_timeout(ANSWER_LIMIT) {
+        match self.answers.recv_timeout(RESPONSE_TIMEOUT) {
             Ok(line) => serde_json::from_str(&line).map_err(|error| format!("{error}: {line}")),
             Err(RecvTimeoutError::Timeout) => Err(format!("the JVM does not answer: {case}")),
             Err(RecvTimeoutError::Disconnected) => Err(format!("the JVM has ended: {case}")),

@@ -10,9 +10,9 @@ mod calls;
 use serde_json::{Value, json};
 
 use calls::{
-    any_call, asks_for_old_values, asks_for_stream_time, brings_ways_together, calls, each_call,
-    is_padding_stream_join, is_self_join, is_stored_join, is_stream_join, is_suppress, is_windowed_aggregate, leads_to,
-    remove_calls, remove_setting, text, window_kind,
+    any_call, brings_ways_together, calls, each_call, is_padding_stream_join, is_self_join, is_stored_join,
+    is_stream_join, is_suppress, is_windowed_aggregate, leads_to, needs_old_values, needs_stream_time, remove_calls,
+    remove_setting, text, window_kind,
 };
 
 /// Whose case is changed.
@@ -184,10 +184,10 @@ pub(crate) const KNOWN: &[Known] = &[
         side: Side::Both,
         refusal: None,
         compared: Compared::InOrder,
-        applies: |case| any_call(case, asks_for_stream_time),
+        applies: |case| any_call(case, needs_stream_time),
         remove: |case| {
             each_call(case, |call| {
-                if asks_for_stream_time(call) {
+                if needs_stream_time(call) {
                     call["fn"] = json!("forward");
                 }
             })
@@ -247,7 +247,7 @@ pub(crate) const KNOWN: &[Known] = &[
         compared: Compared::InOrder,
         applies: |case| {
             any_call(case, |call| {
-                is_stored_join(call) && leads_to(case, call, asks_for_old_values)
+                is_stored_join(call) && leads_to(case, call, needs_old_values)
             })
         },
         remove: |case| {
@@ -270,11 +270,7 @@ pub(crate) const KNOWN: &[Known] = &[
         side: Side::Both,
         refusal: None,
         compared: Compared::InOrder,
-        applies: |case| {
-            any_call(case, |call| {
-                is_suppress(call) && leads_to(case, call, asks_for_old_values)
-            })
-        },
+        applies: |case| any_call(case, |call| is_suppress(call) && leads_to(case, call, needs_old_values)),
         remove: |case| remove_calls(case, is_suppress),
     },
     Known {
@@ -287,7 +283,7 @@ pub(crate) const KNOWN: &[Known] = &[
         compared: Compared::InOrder,
         applies: |case| {
             any_call(case, |call| {
-                text(call, "op") == Some("aggregate") && leads_to(case, call, asks_for_old_values)
+                text(call, "op") == Some("aggregate") && leads_to(case, call, needs_old_values)
             })
         },
         remove: |case| {

@@ -16,7 +16,7 @@ use streams_tests::local::{LIMIT, Local, stop};
 use streams_tests::{broker, topic, unique};
 
 /// Runs a command, prints its output, and checks its exit code.
-fn ask(line: &str, exit_code: u8) -> String {
+fn run_command(line: &str, exit_code: u8) -> String {
     let printed = printed(line);
     println!("$ streams {line}\n{}{}", printed.out, printed.err);
     assert_eq!(printed.exit_code, exit_code, "{line}");
@@ -29,7 +29,7 @@ fn printed(line: &str) -> Printed {
 }
 
 fn json(line: &str, exit_code: u8) -> Value {
-    serde_json::from_str(&ask(&format!("{line} --output json"), exit_code)).unwrap()
+    serde_json::from_str(&run_command(&format!("{line} --output json"), exit_code)).unwrap()
 }
 
 /// The words of the records of partition 0.
@@ -72,7 +72,7 @@ fn each_record_is_told_with_its_fate_and_the_one_that_holds_a_topic_can_be_ended
         pair("d", "committed"),
     ];
     assert_eq!(states(&input), expected);
-    let text = ask(&format!("read {input} --last 3"), 0);
+    let text = run_command(&format!("read {input} --last 3"), 0);
     assert!(
         text.contains("last stable offset 4") && text.contains(&format!("held back by {id}")),
         "{text}"
@@ -80,16 +80,16 @@ fn each_record_is_told_with_its_fate_and_the_one_that_holds_a_topic_can_be_ended
     let only = json(&format!("read {input} --beginning --isolation committed"), 0);
     assert_eq!(only["partitions"][0]["records"].as_array().unwrap().len(), 1, "{only}");
 
-    assert!(ask("txn list", 0).contains(&id));
-    assert!(ask(&format!("txn list --topic {input}"), 0).contains(&id));
-    assert!(ask(&format!("txn abort --id {id}"), 0).contains("Nothing was changed"));
+    assert!(run_command("txn list", 0).contains(&id));
+    assert!(run_command(&format!("txn list --topic {input}"), 0).contains(&id));
+    assert!(run_command(&format!("txn abort --id {id}"), 0).contains("Nothing was changed"));
     assert_eq!(states(&input)[2], pair("c", "open"));
-    assert!(ask(&format!("txn abort --topic {input} --partition 0 --apply"), 0).contains(&id));
+    assert!(run_command(&format!("txn abort --topic {input} --partition 0 --apply"), 0).contains(&id));
     let is_aborted = || Ok(states(&input)[2] == pair("c", "aborted"));
     wait_until("the marker", LIMIT, is_aborted).unwrap();
-    assert!(ask(&format!("txn list --topic {input}"), 0).contains("no open transactions"));
+    assert!(run_command(&format!("txn list --topic {input}"), 0).contains("no open transactions"));
     assert!(holder.commit().is_err(), "its producer is shut out");
-    ask(&format!("txn abort --id {} --apply", unique("nobody")), 2);
+    run_command(&format!("txn abort --id {} --apply", unique("nobody")), 2);
 }
 
 /// Tests how `txn abort --topic` aborts a hanging transaction. One cannot be created on purpose, so the coordinator
@@ -156,7 +156,7 @@ fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_throug
         stream.filter(|_, value| value != "lost").to(names.of("out"));
     });
     let of_app = |line: &str| format!("{line} --application-id {}", app.id);
-    assert!(ask(&of_app("lag"), 2).contains("does not exist or has no committed offsets"));
+    assert!(run_command(&of_app("lag"), 2).contains("does not exist or has no committed offsets"));
     let streams = app.start_running();
     app.produce("in", &[("a", Some("1"), 1_000), ("b", Some("2"), 2_000)]);
     app.wait_lag_0(&streams, "in");
@@ -167,14 +167,14 @@ fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_throug
         serde_json::json!(["0_0", "0_1"]),
         "{tasks}"
     );
-    ask(&of_app("tasks"), 0);
-    assert!(ask(&of_app("lag --max 0"), 0).contains("has a total lag of 0"));
+    run_command(&of_app("tasks"), 0);
+    assert!(run_command(&of_app("lag --max 0"), 0).contains("has a total lag of 0"));
     let audit = of_app(&format!(
         "audit --in {} --out {} --id value",
         app.name("in"),
         app.name("out")
     ));
-    assert!(ask(&audit, 0).contains("in   2 events, 2 ids"));
+    assert!(run_command(&audit, 0).contains("in   2 events, 2 ids"));
     app.produce("in", &[("c", Some("lost"), 3_000)]);
     app.wait_lag_0(&streams, "in");
     stop(&streams);
@@ -188,11 +188,11 @@ fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_throug
         "{lag}"
     );
     assert_eq!(json(&of_app("tasks"), 1)["members"].as_array().unwrap().len(), 0);
-    let found = ask(&audit, 1);
+    let found = run_command(&audit, 1);
     assert!(found.contains("MISSING: 1\n  lost (in 1, out 0)"), "{found}");
     assert!(found.contains("events not processed yet: 1"), "{found}");
     broker().produce(app.name("out"), [NewRecord::new("a", "1")]).unwrap();
-    assert!(ask(&audit, 1).contains("TOO MANY: 1\n  1 (in 1, out 2)"));
+    assert!(run_command(&audit, 1).contains("TOO MANY: 1\n  1 (in 1, out 2)"));
     open.abort(30_000).unwrap();
 }
 
@@ -211,7 +211,7 @@ fn an_application_begins_anew_after_a_reset_and_counts_everything_once() {
         app.id,
         app.state.path().display()
     );
-    assert!(ask(&reset, 2).contains("has members"));
+    assert!(run_command(&reset, 2).contains("has members"));
     stop(&streams);
 
     let counts = || {
@@ -223,7 +223,7 @@ fn an_application_begins_anew_after_a_reset_and_counts_everything_once() {
     };
     assert_eq!(counts(), [1, 2]);
     let changelog = app.changelog("c");
-    let planned = ask(&reset, 0);
+    let planned = run_command(&reset, 0);
     assert!(
         planned.contains(&changelog) && planned.contains("local task state): 0_0"),
         "{planned}"
@@ -232,7 +232,7 @@ fn an_application_begins_anew_after_a_reset_and_counts_everything_once() {
         broker().topics().list().unwrap().contains(&changelog),
         "nothing was changed"
     );
-    ask(&format!("{reset} --apply"), 0);
+    run_command(&format!("{reset} --apply"), 0);
     let streams = app.start_running();
     app.wait_lag_0(&streams, "in");
     stop(&streams);

@@ -123,7 +123,7 @@ fn records_are_processed_while_a_purge_waits_for_the_broker() {
         .with("bootstrap.servers", &proxy.address())
         .with("repartition.purge.interval.ms", "1");
     let ((arrived, arrival), (release, released)) = (channel(), channel::<()>());
-    proxy.before_answer(DELETE_RECORDS, move || {
+    proxy.before_response(DELETE_RECORDS, move || {
         arrived.send(()).unwrap();
         let _ = released.recv();
     });

@@ -139,7 +139,7 @@ fn eof_offset(all: &[Fetched], id: u32) -> Option<i64> {
 }
 
 /// Commits without fencing, as a plain group: fine where the test is not about membership.
-fn nobody(group: &str) -> GroupIdentity {
+fn anonymous_member(group: &str) -> GroupIdentity {
     GroupIdentity {
         group_id: group.to_owned(),
         member_id: String::new(),

@@ -51,7 +51,7 @@ impl Counter {
 #[test]
 fn late_abort_loses_nothing() {
     let counter = Counter::start("late-abort");
-    counter.proxy.refuse(ADD_OFFSETS_TO_TXN, TRANSACTION_ABORTABLE);
+    counter.proxy.reject(ADD_OFFSETS_TO_TXN, TRANSACTION_ABORTABLE);
     let deliver = counter.proxy.hold_back(END_TXN);
     counter.proxy.before_request(ADD_OFFSETS_TO_TXN, deliver);
     counter.count(2);

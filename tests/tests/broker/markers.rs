@@ -44,7 +44,7 @@ impl Copying {
     /// Two records; the second is processed while the first one's commit is in flight.
     fn commit_twice_in_a_row(&mut self) {
         let ((arrive, arrived), (release, released)) = (channel(), channel::<()>());
-        self.proxy.before_answer(END_TXN, move || {
+        self.proxy.before_response(END_TXN, move || {
             arrive.send(()).unwrap();
             let _ = released.recv_timeout(LIMIT);
         });

@@ -159,7 +159,7 @@ fn rule_1_7_survives_late_commit_response() {
     let streams = app.start_running();
     let mut rows = Vec::new();
     for (round, late_ms) in (1..).zip([1_900, 2_000, 2_100, 2_900, 2_990, 3_000, 3_010, 4_000]) {
-        proxy.before_answer(END_TXN, move || std::thread::sleep(Duration::from_millis(late_ms)));
+        proxy.before_response(END_TXN, move || std::thread::sleep(Duration::from_millis(late_ms)));
         rows.push(round);
         app.produce("in", &[("a", Some("x"), round)]);
         app.wait_committed(&streams, "in", round);
@@ -228,7 +228,7 @@ fn close_during_commit(blocked: i16, pipelined: &str) {
     let streams = app.start_running();
     // The producer looks up the group's coordinator after this response.
     let network = Arc::clone(&proxy);
-    proxy.before_answer(ADD_OFFSETS_TO_TXN, move || network.block(blocked));
+    proxy.before_response(ADD_OFFSETS_TO_TXN, move || network.block(blocked));
     app.produce("in", &[("a", Some("x"), 1)]);
     wait_until("the commit", LIMIT, || Ok(!proxy.is_armed())).unwrap();
     assert!(streams.close(Duration::from_secs(20)), "{}", streams.state());

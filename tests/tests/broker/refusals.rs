@@ -71,7 +71,7 @@ fn play(key: i16, case: &str) {
             if carried_out {
                 proxy.misreport(key, with_code(code));
             } else {
-                proxy.refuse(key, code);
+                proxy.reject(key, code);
             }
             let at = rows.len() as i64 + 1;
             rows.push(at);

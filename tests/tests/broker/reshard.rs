@@ -81,7 +81,7 @@ impl App {
     }
 }
 
-fn tell<K: Debug + 'static, V: Debug + 'static>(what: &'static str, stream: &KStream<K, V>, topic: &str) {
+fn write_debug<K: Debug + 'static, V: Debug + 'static>(what: &'static str, stream: &KStream<K, V>, topic: &str) {
     stream
         .map(move |key, value| (format!("{what} {key:?}"), format!("{value:?}")))
         .to(topic);
@@ -96,25 +96,25 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
     );
     let (grouped, on_close) = (left.group_by_key(), EmitStrategy::OnWindowClose);
     let halves = || grouped.windowed_by(TimeWindows::of(30 * SECOND));
-    tell(
+    write_debug(
         "window",
         &halves().emit_strategy(on_close).count("window").to_stream(),
         events,
     );
     let suppressed = halves().count("suppressed").suppress(Suppressed::until_window_closes());
-    tell("suppressed", &suppressed.to_stream(), events);
+    write_debug("suppressed", &suppressed.to_stream(), events);
     let sessions = grouped
         .windowed_by(SessionWindows::of(15 * SECOND))
         .emit_strategy(on_close);
-    tell("session", &sessions.count("session").to_stream(), events);
+    write_debug("session", &sessions.count("session").to_stream(), events);
     let sliding = grouped.windowed_by(SlidingWindows::of(12 * SECOND).grace(5 * SECOND));
-    tell(
+    write_debug(
         "sliding",
         &sliding.emit_strategy(on_close).count("sliding").to_stream(),
         events,
     );
     let near = JoinWindows::of(12 * SECOND);
-    tell(
+    write_debug(
         "outer",
         &left.outer_join(&right, |_, left, right| format!("{left:?} {right:?}"), near),
         events,
@@ -123,13 +123,13 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
         .map_values(|_, value| Some(value.clone()))
         .to_table(Materialized::named("prices").versioned(8 * SECOND));
     let waiting = Joined::named("priced").grace(5 * SECOND);
-    tell(
+    write_debug(
         "priced",
         &left.join_table_with(&prices, |_, left, price| format!("{left} {price}"), waiting),
         events,
     );
-    tell("first", &left.drop_duplicates(HOUR, "first"), events);
-    tell(
+    write_debug("first", &left.drop_duplicates(HOUR, "first"), events);
+    write_debug(
         "ids",
         &left.drop_duplicates_by(HOUR, |key, value| format!("{value} of {key}"), "ids"),
         events,
@@ -137,7 +137,7 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
     builder.add_state_store(
         Stores::key_value::<String, i64>("own").partitioned_by(|row| row.split(|byte| *byte == b'/').next()),
     );
-    tell("own", &left.process_with(|| ByBoth, Connect::stores(["own"])), events);
+    write_debug("own", &left.process_with(|| ByBoth, Connect::stores(["own"])), events);
     let own = [
         Stores::ttl::<String, i64>("own-ttl", HOUR),
         Stores::lru("own-lru", 1_000),
@@ -149,10 +149,10 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
         builder.add_state_store(store.partitioned_by_key());
     }
     let own = Connect::stores(["own-ttl", "own-lru", "own-windows", "own-sessions", "own-versions"]);
-    tell("others", &left.process_with(|| OwnStores, own), events);
+    write_debug("others", &left.process_with(|| OwnStores, own), events);
     let threes = grouped.count_windowed(3);
-    tell("threes", &threes.reduce(|_, value, all| all + value, "threes"), events);
-    tell("spread", &grouped.spread_over(2).count("spread").to_stream(), rows);
+    write_debug("threes", &threes.reduce(|_, value, all| all + value, "threes"), events);
+    write_debug("spread", &grouped.spread_over(2).count("spread").to_stream(), rows);
 
     let by_value = left.group_by_with(|_, value| value.clone(), Grouped::named("by-value"));
     let popularity = by_value.count("popularity");
@@ -162,7 +162,7 @@ fn every_store([left, right]: &[String; 2], [events, rows]: &[String; 2]) -> Top
         .map_values(|_, value| Some(value.clone()))
         .to_table(Materialized::named("favourites"));
     let joined = favourites.join_foreign_key(&popularity, |_, value| Some(value.clone()), |_, _, count| *count);
-    tell("foreign", &joined.to_stream(), rows);
+    write_debug("foreign", &joined.to_stream(), rows);
     builder.build().unwrap()
 }
 

@@ -123,7 +123,7 @@ impl Secured {
     }
 
     /// Describes a group with these client settings. Returns `Ok` if the request reached the broker.
-    fn ask(&self, way: &Way<'_>, tokens: Option<OAuthBearerTokenCallback>) -> Result<(), String> {
+    fn describe_group(&self, way: &Way<'_>, tokens: Option<OAuthBearerTokenCallback>) -> Result<(), String> {
         let pairs = way.settings.iter().map(|(key, value)| (*key, value.as_str()));
         let required = [("application.id", "asked"), ("bootstrap.servers", "127.0.0.1:1")];
         let config = StreamsConfig::from_properties(required.into_iter().chain(pairs)).map_err(|e| e.to_string())?;
@@ -375,11 +375,13 @@ fn what_does_not_get_in_is_told_with_what_to_change() {
             "not support SASL mechanism SCRAM-SHA-256, only PLAIN",
         ),
     ] {
-        let told = secured.ask(&way, None).expect_err(what);
+        let told = secured.describe_group(&way, None).expect_err(what);
         assert!(told.contains(words) && !told.contains("wrong"), "{what}: {told}");
     }
     let expired = OAuthBearerTokenCallback::new(|| Ok(OAuthBearerToken::new("not.a.token", i64::MAX, "ann")));
-    let told = secured.ask(&by_token(), Some(expired)).expect_err("a wrong token");
+    let told = secured
+        .describe_group(&by_token(), Some(expired))
+        .expect_err("a wrong token");
     assert!(
         told.contains("rejected the token of `ann`") && !told.contains("not.a.token"),
         "{told}"
@@ -391,7 +393,7 @@ fn what_does_not_get_in_is_told_with_what_to_change() {
             .tls("ELSEWHERE")
             .with("ssl.endpoint.identification.algorithm", ""),
     ] {
-        assert_eq!(secured.ask(&way, None), Ok(()), "{}", way.listener);
+        assert_eq!(secured.describe_group(&way, None), Ok(()), "{}", way.listener);
     }
 }
 

@@ -242,9 +242,9 @@ fn retries_and_the_dead_letter_continue_the_trace_with_failed_spans_that_name_th
 }
 
 /// Starts a custom span and forwards a record without headers.
-struct Anew(SdkTracerProvider);
+struct CustomSpan(SdkTracerProvider);
 
-impl Processor<String, String, String, String> for Anew {
+impl Processor<String, String, String, String> for CustomSpan {
     fn process(
         &mut self,
         cx: &mut ProcessorContext<'_, String, String>,
@@ -261,7 +261,7 @@ fn spans_and_new_records_of_a_processor_are_children_of_the_record_in_hand() {
     let mut driver = driven(DriverOptions::of(&config(&provider)), &headers(PRODUCER), |builder| {
         builder
             .stream::<String, String>("in")
-            .process(move || Anew(provider.clone()))
+            .process(move || CustomSpan(provider.clone()))
             .to("out");
     });
     assert!(driver.read_all("out")[0].headers.last(TRACESTATE).is_some());

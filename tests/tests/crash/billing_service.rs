@@ -104,7 +104,7 @@ impl Service {
 }
 
 /// Waits until a route of the API gives an answer that `is_expected`.
-fn answer(address: &str, route: &str, is_expected: impl Fn(&Value) -> bool) -> Value {
+fn wait_for_response(address: &str, route: &str, is_expected: impl Fn(&Value) -> bool) -> Value {
     let mut body = Value::Null;
     let answered = wait_until(route, LIMIT, || {
         let (head, text) = get(address, &format!("/billing/customers/{route}"));
@@ -198,7 +198,7 @@ fn every_instance_answers_and_unbilled_usage_shows() {
         wait_until("tasks on both instances", LIMIT, || Ok(has_tasks())).unwrap();
     }
     for ((_, address), (_, customer)) in instances.iter().flat_map(|it| customers.map(|customer| (it, customer))) {
-        let allowance = answer(address, &format!("{customer}/allowance"), |it| {
+        let allowance = wait_for_response(address, &format!("{customer}/allowance"), |it| {
             it["limits"][0]["used"] == "4000000"
         });
         assert_eq!(
@@ -209,9 +209,9 @@ fn every_instance_answers_and_unbilled_usage_shows() {
             "{customer}/usage?from={start}&to={}&meter=input_tokens&limit=1",
             Time(now + 1)
         );
-        let first = answer(address, &route, |it| it["rows"][0]["quantity"] == "1000000");
+        let first = wait_for_response(address, &route, |it| it["rows"][0]["quantity"] == "1000000");
         let route = format!("{route}&after={}", first["next"].as_str().unwrap());
-        answer(address, &route, |it| {
+        wait_for_response(address, &route, |it| {
             it["rows"][0]["quantity"] == "4000000" && it["next"].is_null()
         });
         let has_period = |bill: &Value| {
@@ -221,24 +221,24 @@ fn every_instance_answers_and_unbilled_usage_shows() {
                 .iter()
                 .any(|it| it["total"] == "12.00")
         };
-        answer(address, &format!("{customer}/bill"), has_period);
-        answer(address, &format!("{customer}/statements"), |it| {
+        wait_for_response(address, &format!("{customer}/bill"), has_period);
+        wait_for_response(address, &format!("{customer}/statements"), |it| {
             it["statements"][0]["total"] == "3.00"
         });
     }
     let [(_, address), (_, other)] = &instances;
-    answer(address, "acme/rejects", |it| {
+    wait_for_response(address, "acme/rejects", |it| {
         it["rejects"].as_array().unwrap().len() == 2
     });
-    answer(address, "acme/allowance?prepaid=true", |it| it["allowed"] == false);
+    wait_for_response(address, "acme/allowance?prepaid=true", |it| it["allowed"] == false);
     service.send(
         "accounts",
         [json!({"customer": "acme", "action": "grant", "id": "top-up", "amount": 100})],
     );
-    answer(other, "acme/allowance?prepaid=true", |it| {
+    wait_for_response(other, "acme/allowance?prepaid=true", |it| {
         it["allowed"] == true && it["balance"] == "100"
     });
-    answer(other, "acme/bill", |it| it["grants"][0]["left"] == "100");
+    wait_for_response(other, "acme/bill", |it| it["grants"][0]["left"] == "100");
     for (route, status, remedy) in [
         ("nobody/bill", " 404 ", "no usage and no subscription"),
         ("acme/usage?from=2026-02-30", " 400 ", "use a date such as"),
@@ -298,7 +298,7 @@ fn statements_are_explained_and_an_altered_one_is_found() {
         [first.clone(), event("secret", "other", start.0 + 1, 5), first, voided],
     );
     let (mut running, address) = service.start("a", |app| app.env("DATABASE_URL", server.database("bills")));
-    answer(&address, &format!("{ODD_IN_URL}/bill"), |it| it["pending"] == 2);
+    wait_for_response(&address, &format!("{ODD_IN_URL}/bill"), |it| it["pending"] == 2);
     service.send(
         "accounts",
         [ODD, "secret"].map(|name| sample::subscribe(name, start, "UTC", &plan)),

@@ -184,7 +184,7 @@ fn run(round: Round) -> (String, Met) {
 fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Duration) {
     let timeline = Timeline::begin(folder);
     let mut brokers = brokers(round.brokers, folder);
-    timeline.tell(format!("{} brokers run", round.brokers));
+    timeline.log(format!("{} brokers run", round.brokers));
     let go = folder.join("go");
     let kafka = brokers.as_external();
     let mut relational = driver(round, RELATIONAL, folder, &kafka, &go);
@@ -197,7 +197,7 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
     let was_full = WasFull::default();
     let (disks, why_not) = Disks::new(folder);
     if let Some(why) = why_not {
-        timeline.tell(format!("no disk will be full, because none can be mounted: {why}"));
+        timeline.log(format!("no disk will be full, because none can be mounted: {why}"));
     }
     let clients = format!("{},{RELATIONAL},{ORDERED}", round.test);
     ordered::create_topics(&kafka);
@@ -215,13 +215,13 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
         .then(|| Billing::subscribe(&kafka, round.seed, round.seconds));
     std::fs::write(go, "").unwrap();
     let end = timeline.elapsed() + Duration::from_secs(round.seconds).saturating_sub(CALM);
-    timeline.tell(format!("{INSTANCES} instances run, the drivers generate"));
+    timeline.log(format!("{INSTANCES} instances run, the drivers generate"));
     match round.uses_app() {
         true => assert_classic_groups(&kafka),
         false => show_takeover(round, &mut instances, &kafka),
     }
     let met = all_lanes(&mut instances, &mut brokers, &disks, billing.as_ref(), schedule, end);
-    timeline.tell("nothing goes wrong any more");
+    timeline.log("nothing goes wrong any more");
     let faults_ended = timeline.elapsed();
     assert_eq!(
         brokers.forgotten_markers(),
@@ -229,7 +229,7 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
         "this Kafka has broken transactions (KAFKA-20734)"
     );
     let windows = ordered::verify(&kafka, &mut instances, VERIFY_LIMIT);
-    timeline.tell("the windows are verified");
+    timeline.log("the windows are verified");
     let bills = billing.map(|billing| format!(", {}", billing.verify(&kafka, &mut instances, VERIFY_LIMIT)));
     // Faults also delay the drivers, which is not the application's recovery.
     let waited_from = timeline.elapsed();
@@ -237,7 +237,7 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
         wait_for(driver, &mut instances, |line| line.contains("STAGE generated"));
     }
     let late_input = timeline.elapsed() - waited_from;
-    timeline.tell("the drivers have written all input");
+    timeline.log("the drivers have written all input");
     verify(&mut instances, main, relational, round.test, &timeline);
     compare(round, &kafka);
     let counts = &instances.counts;
@@ -246,7 +246,7 @@ fn suffer(round: Round, schedule: &Schedule, folder: &Path) -> (String, Met, Dur
         timeline.elapsed().as_secs_f64(),
         bills.unwrap_or_default()
     );
-    timeline.tell(&report);
+    timeline.log(&report);
     (report, met, timeline.elapsed() - faults_ended - late_input)
 }
 
@@ -373,7 +373,7 @@ fn verify(
 
 fn passes(driver: &mut RunningApp, test: &str, instances: &mut Instances<'_>, timeline: &Timeline) {
     let verdict = wait_for(driver, instances, |line| line.contains(&format!(" {test} guarantee=")));
-    timeline.tell(&verdict);
+    timeline.log(&verdict);
     let exit = driver.wait(VERIFY_LIMIT).unwrap();
     let passed = verdict.starts_with(&format!("PASS {test} guarantee=exactly_once_v2 "));
     assert!(

@@ -40,7 +40,7 @@ fn after<T: Unpin>(mut polls: usize, answer: T) -> impl Future<Output = T> {
 
 /// Eventually returns the value in upper case. The last attempt completes immediately, because a stalled thread can
 /// make any other attempt time out.
-fn ask(stream: &KStream<String, String>, name: &str, faults: &UserFaults) -> KStream<String, String> {
+fn call_service(stream: &KStream<String, String>, name: &str, faults: &UserFaults) -> KStream<String, String> {
     let calls = AsyncCalls::named(name)
         .concurrency(3)
         .look_ahead(8)
@@ -69,7 +69,7 @@ fn calls(rng: &mut Seeded) -> Simulation {
     let topology = built(|b| {
         let stream = b.stream::<String, String>("in");
         stream.group_by_key().count("beside").to_stream().to("counts");
-        let asked = ask(&stream, "ask", &faults);
+        let asked = call_service(&stream, "ask", &faults);
         let windows = asked
             .group_by_key()
             .windowed_by(TimeWindows::of(2 * SECOND).grace(SECOND));
@@ -111,11 +111,11 @@ fn behind_state(rng: &mut Seeded) -> Simulation {
         let punctuated = b
             .stream::<String, String>("in")
             .process_with(|| Outbox, Connect::stores(["waiting"]));
-        let counts = ask(&punctuated, "first", &faults)
+        let counts = call_service(&punctuated, "first", &faults)
             .group_by_key()
             .count("counts")
             .to_stream();
-        ask(
+        call_service(
             &counts.map_values(|_, count| format!("n{}", count.unwrap_or(0))),
             "second",
             &faults,
@@ -141,7 +141,7 @@ fn behind_state(rng: &mut Seeded) -> Simulation {
 fn without_transactions(rng: &mut Seeded) -> Simulation {
     let faults = UserFaults::default();
     let topology = built(|b| {
-        ask(&ask(&b.stream("in"), "first", &faults), "second", &faults).to("out");
+        call_service(&call_service(&b.stream("in"), "first", &faults), "second", &faults).to("out");
     });
     let guarantee = match rng.below(2) {
         0 => ProcessingGuarantee::AtLeastOnce,

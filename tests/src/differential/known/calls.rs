@@ -30,7 +30,7 @@ pub(super) fn is_suppress(call: &Value) -> bool {
 }
 
 /// Groups and joins of tables.
-pub(super) fn asks_for_old_values(call: &Value) -> bool {
+pub(super) fn needs_old_values(call: &Value) -> bool {
     call.get("valueFn").is_some()
         || matches!(text(call, "op"), Some("join" | "leftJoin" | "outerJoin")) && call.get("window").is_none()
 }
@@ -51,7 +51,7 @@ pub(super) fn leads_to(case: &Value, from: &Value, is: fn(&Value) -> bool) -> bo
     false
 }
 
-pub(super) fn asks_for_stream_time(call: &Value) -> bool {
+pub(super) fn needs_stream_time(call: &Value) -> bool {
     text(call, "fn").is_some_and(|function| function == "streamtime" || function.starts_with("punct-stream"))
 }
 

@@ -3,7 +3,7 @@
 use streams_testkit::NewRecord;
 use streams_tests::{broker, topic};
 
-use super::{ask, json};
+use super::{json, run_command};
 
 const HOSTILE: &str = "a\u{1b}[2J\u{9b}1m\u{7f}\u{202e}\r\n7  forged";
 
@@ -34,17 +34,17 @@ fn keys_values_and_headers_are_escaped_in_every_format() {
     }
     broker().produce(&records, [record]).unwrap();
     for format in ["auto", "string", "json"] {
-        let text = ask(&format!("read {records} --headers --key {format} --value {format}"), 0);
+        let text = run_command(&format!("read {records} --headers --key {format} --value {format}"), 0);
         assert_plain(&text);
         assert_eq!(text.lines().count(), 3);
     }
-    assert_plain(&ask(&format!("read {records} --value json --output json"), 0));
+    assert_plain(&run_command(&format!("read {records} --value json --output json"), 0));
     let document = json(&format!("read {records} --value json"), 0);
     assert_eq!(document["partitions"][0]["records"][0]["value"], HOSTILE);
     let letters = format!("--application-id hostile --dlq {records}");
     for text in [
-        ask(&format!("dlq list {letters}"), 0),
-        ask(&format!("dlq redrive {letters}"), 1),
+        run_command(&format!("dlq list {letters}"), 0),
+        run_command(&format!("dlq redrive {letters}"), 1),
     ] {
         assert_plain(&text);
         assert!(text.contains("forged"), "{text}");

@@ -181,7 +181,11 @@ fn committed_offsets_come_back_with_epoch_and_metadata_and_absence_is_not_an_err
     producer.begin().unwrap();
     producer.send_all(&numbers(&topic, 0, 0..5, 0)).unwrap();
     producer
-        .send_offsets(&[offset_commit(&topic, 0, 5, "bWV0YQ==")], &nobody(&topic), LIMIT_MS)
+        .send_offsets(
+            &[offset_commit(&topic, 0, 5, "bWV0YQ==")],
+            &anonymous_member(&topic),
+            LIMIT_MS,
+        )
         .unwrap();
     producer.commit(LIMIT_MS).unwrap();
     let committed = consumer(&topic)
@@ -205,7 +209,7 @@ fn offsets_pending_in_a_transaction_are_not_known_until_it_ends() {
     producer.begin().unwrap();
     producer.send_all(&numbers(&topic, 0, 0..3, 0)).unwrap();
     producer
-        .send_offsets(&[offset_commit(&topic, 0, 3, "")], &nobody(&topic), LIMIT_MS)
+        .send_offsets(&[offset_commit(&topic, 0, 3, "")], &anonymous_member(&topic), LIMIT_MS)
         .unwrap();
     let consumer = consumer(&topic);
     let error = consumer.committed(&[partition(&topic, 0)], 500).unwrap_err();

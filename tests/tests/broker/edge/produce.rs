@@ -153,7 +153,7 @@ fn commit_by_unknown_member_must_abort() {
     let member = GroupIdentity {
         member_id: "nobody-knows-me".to_owned(),
         member_epoch: 3,
-        ..nobody(&topic)
+        ..anonymous_member(&topic)
     };
     let error = producer
         .send_offsets(&[offset_commit(&topic, 0, 3, "")], &member, LIMIT_MS)
@@ -175,7 +175,9 @@ fn metadata_above_the_brokers_limit_stops_the_commit() {
     let producer = transactional(&topic);
     producer.begin().unwrap();
     let commit = offset_commit(&topic, 0, 0, &"x".repeat(4097));
-    let error = producer.send_offsets(&[commit], &nobody(&topic), LIMIT_MS).unwrap_err();
+    let error = producer
+        .send_offsets(&[commit], &anonymous_member(&topic), LIMIT_MS)
+        .unwrap_err();
     assert_eq!(error.reaction(), Reaction::AbortAndStop, "{error}");
     producer.abort(LIMIT_MS).unwrap();
 }
@@ -338,7 +340,9 @@ fn commits_of_100_records_are_timed() {
         let start = Instant::now();
         producer.flush(LIMIT_MS).unwrap();
         let commit = offset_commit(&topic, 0, i64::from(round), "");
-        producer.send_offsets(&[commit], &nobody(&topic), LIMIT_MS).unwrap();
+        producer
+            .send_offsets(&[commit], &anonymous_member(&topic), LIMIT_MS)
+            .unwrap();
         producer.commit(LIMIT_MS).unwrap();
         times_us.push(start.elapsed().as_micros());
     }
@@ -369,7 +373,7 @@ fn rule_1_7_new_producer_resolves_commit_with_late_response() {
     let (mut committed, mut unknown, mut kept) = (Vec::new(), Vec::new(), Vec::new());
     let mut current = producer();
     for (number, wait_ms) in (0..).zip([0, 0, 0, 1, 1, 2, 3, 5, 8, 13, 21, 34, 55, 89, 99, 100, 101, 144, 5_000]) {
-        proxy.before_answer(END_TXN, || std::thread::sleep(Duration::from_millis(100)));
+        proxy.before_response(END_TXN, || std::thread::sleep(Duration::from_millis(100)));
         current.begin().unwrap();
         current.send_all(&numbers(&topic, 0, number..number + 1, 0)).unwrap();
         let Err(error) = current.commit(wait_ms) else {

@@ -155,7 +155,7 @@ impl Proxy {
 
     /// Calls `act` before forwarding the next response to a request with this key. The response waits until `act`
     /// returns.
-    pub(crate) fn before_answer(&self, key: i16, act: impl FnOnce() + Send + 'static) {
+    pub(crate) fn before_response(&self, key: i16, act: impl FnOnce() + Send + 'static) {
         self.on(false, key, move |_| {
             act();
             None
@@ -164,7 +164,7 @@ impl Proxy {
 
     /// Responds to the next request with this key with an error, without forwarding it. The response must consist of a
     /// throttle time and an error code, as EndTxn's does.
-    pub(crate) fn refuse(&self, key: i16, code: i16) {
+    pub(crate) fn reject(&self, key: i16, code: i16) {
         self.respond(key, [&[0; 4][..], &code.to_be_bytes()].concat());
     }
 
@@ -206,10 +206,10 @@ impl Proxy {
 }
 
 /// The keys and versions of requests by correlation id.
-type Asked = Arc<Mutex<HashMap<i32, (i16, i16)>>>;
+type PendingRequests = Arc<Mutex<HashMap<i32, (i16, i16)>>>;
 
 fn relay(client: TcpStream, server: TcpStream, port: u16, broker: &str, watch: &Arc<Watch>) {
-    let asked = Asked::default();
+    let asked = PendingRequests::default();
     let (mut from_client, mut to_server) = (client.try_clone().unwrap(), server.try_clone().unwrap());
     let (seen, watched) = (Arc::clone(&asked), Arc::clone(watch));
     let to_client = Arc::new(Mutex::new(client));

@@ -41,7 +41,7 @@ fn application() -> Local {
 }
 
 /// Returns a command's output in the application's own binary, authenticated as the application.
-fn ask(app: &Local, line: &str) -> String {
+fn run_command(app: &Local, line: &str) -> String {
     let address = address();
     let named = [
         ("application.id", app.id.as_str()),
@@ -57,14 +57,14 @@ fn ask(app: &Local, line: &str) -> String {
 }
 
 fn printed_rules(app: &Local) -> Vec<Rule> {
-    let commands = ask(app, "describe --acls --principal User:app");
+    let commands = run_command(app, "describe --acls --principal User:app");
     assert!(commands.contains(&address()), "{commands}");
     commands.lines().flat_map(Rule::of_command).collect()
 }
 
 /// Returns the grants that the doctor recommends. It must find no problem with the broker.
 fn prescribed(app: &Local) -> Vec<Rule> {
-    let findings: Vec<serde_json::Value> = serde_json::from_str(&ask(app, "doctor --output json")).unwrap();
+    let findings: Vec<serde_json::Value> = serde_json::from_str(&run_command(app, "doctor --output json")).unwrap();
     assert!(
         findings
             .iter()
@@ -119,7 +119,7 @@ fn the_printed_permissions_are_enough_and_the_doctor_misses_each_until_it_is_gra
     let app = application();
     let (printed, missed) = (printed_rules(&app), prescribed(&app));
     assert_eq!(printed.len(), 10);
-    let report = ask(&app, "doctor");
+    let report = run_command(&app, "doctor");
     for skipped in [
         "Not checked: the retention",
         "Not checked: the brokers' transaction.max.timeout.ms",

@@ -164,7 +164,7 @@ impl<'a> Instances<'a> {
         if self.started_under_faults[instance] && exit == Exit::Code(streams_app::Exit::Unavailable as i32) {
             let cause = lines.last().map_or("", String::as_str);
             self.timeline
-                .tell(format!("instance {instance} could not start: {cause}"));
+                .log(format!("instance {instance} could not start: {cause}"));
             self.counts.failed_starts += 1;
             return;
         }
@@ -173,7 +173,7 @@ impl<'a> Instances<'a> {
             was_full && exit == Exit::Code(1) && last.contains("no space left"),
             "instance {instance} ended by itself with {exit}:\n{last}"
         );
-        self.timeline.tell(format!(
+        self.timeline.log(format!(
             "instance {instance} ended with {exit}, because its disk was full"
         ));
         self.counts.ends_by_disk += 1;
@@ -203,10 +203,10 @@ impl<'a> Instances<'a> {
                 break;
             }
             self.timeline
-                .tell(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
+                .log(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
             note(&mut met, step.fault);
             self.meet(step);
-            self.timeline.tell(format!("over: {}", step.fault));
+            self.timeline.log(format!("over: {}", step.fault));
         }
         // Make sure that every instance is running until the other lanes end.
         (0..INSTANCES).for_each(|instance| self.start(instance));
@@ -265,7 +265,7 @@ impl<'a> Instances<'a> {
             .map(|one| one.as_ref().map_or(0, |one| one.lines().len()))
             .collect();
         self.timeline
-            .tell(format!("SIGKILL of instance {victim}, until its tasks run elsewhere"));
+            .log(format!("SIGKILL of instance {victim}, until its tasks run elsewhere"));
         self.kill(victim);
         for takeover in before {
             let group = takeover.group.clone();
@@ -335,7 +335,7 @@ impl<'a> Instances<'a> {
             }
         }
         let all = takeover.tasks.len();
-        self.timeline.tell(format!(
+        self.timeline.log(format!(
             "{}: {from_standby} of {all} tasks went on from a standby",
             takeover.group
         ));

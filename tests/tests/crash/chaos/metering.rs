@@ -139,7 +139,7 @@ impl Billing {
                 records.push(record(&original, &follow_up));
             }
             while let Err(error) = kafka.produce("usage", records.clone()) {
-                timeline.tell(format!("a batch of usage failed: {error}"));
+                timeline.log(format!("a batch of usage failed: {error}"));
                 if !timeline.pass(Duration::from_secs(1)) || timeline.elapsed() >= end {
                     return;
                 }

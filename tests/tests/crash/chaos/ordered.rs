@@ -35,7 +35,7 @@ pub(crate) fn feed(kafka: &Kafka, timeline: &Timeline, end: Duration) {
             return;
         }
         if let Err(error) = kafka.produce(INPUT, (first..first + BATCH).map(record)) {
-            timeline.tell(format!("a batch of the ordered input failed: {error}"));
+            timeline.log(format!("a batch of the ordered input failed: {error}"));
         }
     }
 }

@@ -43,7 +43,7 @@ impl Timeline {
     }
 
     /// Logs an event with its time.
-    pub(crate) fn tell(&self, what: impl Display) {
+    pub(crate) fn log(&self, what: impl Display) {
         let line = format!("{:7.1} s  {what}", self.elapsed().as_secs_f64());
         println!("{line}");
         // Ignore a write error, because the line was printed.

@@ -69,7 +69,7 @@ pub(crate) fn of_brokers(brokers: &mut KafkaCluster, steps: &[Step], timeline: &
         if !timeline.pass(step.after) || timeline.elapsed() + step.lasts >= end {
             break;
         }
-        timeline.tell(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
+        timeline.log(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
         note(&mut met, step.fault);
         match step.fault {
             Fault::KillBroker(node) => {
@@ -91,7 +91,7 @@ pub(crate) fn of_brokers(brokers: &mut KafkaCluster, steps: &[Step], timeline: &
             _ => panic!("{} is no fault of a broker", step.fault),
         }
         wait_in_sync(brokers);
-        timeline.tell(format!("over: {}", step.fault));
+        timeline.log(format!("over: {}", step.fault));
     }
     met
 }
@@ -121,12 +121,12 @@ pub(crate) fn of_quotas(bootstrap: &str, steps: &[Step], timeline: &Timeline, en
         let Fault::Quota(rate) = step.fault else {
             panic!("{} is no quota", step.fault)
         };
-        timeline.tell(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
+        timeline.log(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
         note(&mut met, step.fault);
         limit(Some(rate));
         timeline.pass(step.lasts);
         limit(None);
-        timeline.tell(format!("over: {}", step.fault));
+        timeline.log(format!("over: {}", step.fault));
     }
     met
 }
@@ -142,7 +142,7 @@ pub(crate) fn of_network(brokers: &[Proxy], steps: &[Step], timeline: &Timeline,
             panic!("{} is no fault of the network", step.fault)
         };
         let proxy = &brokers[usize::try_from(node).unwrap() - 1];
-        timeline.tell(format!(
+        timeline.log(format!(
             "{}, for {:.1} s, {} connections",
             step.fault,
             step.lasts.as_secs_f64(),
@@ -152,7 +152,7 @@ pub(crate) fn of_network(brokers: &[Proxy], steps: &[Step], timeline: &Timeline,
         proxy.set(link);
         timeline.pass(step.lasts);
         proxy.set(Link::Open);
-        timeline.tell(format!("over: {}", step.fault));
+        timeline.log(format!("over: {}", step.fault));
     }
     met
 }
@@ -167,7 +167,7 @@ pub(crate) fn of_disks(disks: &Disks, was_full: &WasFull, steps: &[Step], timeli
         let Fault::FillDisk(instance) = step.fault else {
             panic!("{} is no fault of a disk", step.fault)
         };
-        timeline.tell(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
+        timeline.log(format!("{}, for {:.1} s", step.fault, step.lasts.as_secs_f64()));
         note(&mut met, step.fault);
         let until = timeline.elapsed() + step.lasts;
         loop {
@@ -179,7 +179,7 @@ pub(crate) fn of_disks(disks: &Disks, was_full: &WasFull, steps: &[Step], timeli
             }
         }
         disks.clear(instance);
-        timeline.tell(format!("over: {}", step.fault));
+        timeline.log(format!("over: {}", step.fault));
     }
     met
 }

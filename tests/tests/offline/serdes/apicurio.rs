@@ -13,7 +13,7 @@ use streams_dsl::Serde;
 use streams_serdes::{Avro, BigDecimal};
 use streams_tests::{cache_folder, project_file};
 
-use super::{asking_once, bad, framed, from_hex, record, unavailable};
+use super::{bad, framed, from_hex, record, unavailable, without_retries};
 
 const APICURIO: &str = "3.3.3";
 const CLIENT: &str = "2.16.2";
@@ -85,7 +85,7 @@ impl Apicurio {
         };
         streams_testkit::wait_until("the registry", Duration::from_secs(300), || {
             assert!(registry.process.try_wait().unwrap().is_none(), "see {}", log.display());
-            Ok(asking_once(&registry.url).schema(1).is_ok())
+            Ok(without_retries(&registry.url).schema(1).is_ok())
         })
         .unwrap();
         registry
@@ -160,7 +160,7 @@ fn payment(branches: [&str; 2], unit: &str) -> String {
 fn slow_records_pass_between_confluents_client_and_ours_through_a_real_registry() {
     const ID: &str = "123e4567-e89b-12d3-a456-426614174000";
     let server = Apicurio::start();
-    let registry = asking_once(&server.url);
+    let registry = without_retries(&server.url);
     let ours = registry.avro(Avro::<Payment>::schema(&payment(["Charge", "Refund"], "micros")).unwrap());
     let amount = "-1234.50".parse().unwrap();
     let refund = Payment {

@@ -11,7 +11,7 @@ use streams_serdes::registry::{Reference, Schema, SchemaRegistry, SchemaType};
 use streams_serdes::{Avro, BigDecimal};
 use streams_tests::registry::TestRegistry;
 
-use super::{asking_once, bad, framed, from_hex, read, record, written};
+use super::{bad, framed, from_hex, read, record, without_retries, written};
 
 #[derive(Debug, Serialize, Deserialize)]
 struct R<T> {
@@ -109,7 +109,7 @@ fn run<T: Debug + Serialize + DeserializeOwned + 'static>(
 
 #[test]
 fn the_bytes_of_other_writers_are_read_and_written_back() {
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     register(
         &registry,
         "Money",
@@ -166,7 +166,7 @@ fn union(names: &[&str]) -> String {
 }
 
 fn as_written<T: DeserializeOwned + 'static>(schema: &str, bytes: &[u8]) -> Result<T, SerdeError> {
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     let id = register(&registry, "t-value", schema, &[""; 0]);
     read(&registry.avro_as_written(), &framed(id, bytes))
 }
@@ -305,7 +305,7 @@ fn recursion_is_limited_by_the_levels_of_the_value() {
             next: Some(next.into()),
         })
     };
-    let serde = asking_once(&TestRegistry::start(None).url).avro(Avro::schema(&schema).unwrap());
+    let serde = without_retries(&TestRegistry::start(None).url).avro(Avro::schema(&schema).unwrap());
     assert_eq!(read(&serde, &written(&serde, &list(128))).unwrap().v, 127);
     assert!(write_error(&schema, list(129)).contains("nested deeper"));
     assert!(bad(as_written::<Endless>(r#""long""#, &[0])).contains("nested deeper"));
@@ -313,7 +313,7 @@ fn recursion_is_limited_by_the_levels_of_the_value() {
 
 #[test]
 fn the_schema_bytes_has_a_length_only_in_internal_topics() {
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     let serde = registry.avro(Avro::<Vec<u8>>::schema(r#""bytes""#).unwrap());
     for (topic, datum) in [("raw", &b"ab"[..]), ("app-raw-changelog", b"\x04ab")] {
         let mut bytes = Vec::new();
@@ -366,7 +366,7 @@ fn layouts_of_the_release_keep_their_meaning() {
 
 #[test]
 fn a_value_that_could_be_misread_is_an_error() {
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     let decimal = r#"{"name":"f","type":{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}}"#;
     let id = register(&registry, "t-value", &record("R", decimal), &[""; 0]);
     let text = Avro::<R<String>>::schema(&record("R", r#"{"name":"f","type":"string"}"#)).unwrap();

@@ -15,7 +15,7 @@ use streams_dsl::prelude::*;
 use streams_serdes::Avro;
 use streams_tests::registry::TestRegistry;
 
-use super::{asking_once, bad, framed, record};
+use super::{bad, framed, record, without_retries};
 use dynamic::{Data, Dynamic, SHAPE, Shape};
 use generate::Generator;
 
@@ -181,7 +181,7 @@ fn crossed_variants_keep_their_positions_only_in_stored_data() {
     assert_eq!(first(&avro.clone().legacy_layout(true), "events"), Event::Charge(ORDER));
 
     // A new schema version that only reorders the branches.
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     let old = registry.avro(Avro::schema(&union(["Charge", "Refund"])).unwrap());
     let stored = write(&old, CHANGELOG, &Event::Charge(ORDER)).unwrap();
     assert!(bad(registry.avro(avro).deserialize(CHANGELOG, Some(&stored))).contains("legacy_layout"));
@@ -189,7 +189,7 @@ fn crossed_variants_keep_their_positions_only_in_stored_data() {
 
 /// Returns the row that a table has after a record with `datum`, if its source topic is its changelog.
 fn row_of_source_table(avro: Avro<Vec<u8>>, datum: &[u8]) -> Result<Vec<u8>, String> {
-    let serde = asking_once(&TestRegistry::start(None).url).avro(avro);
+    let serde = without_retries(&TestRegistry::start(None).url).avro(avro);
     let value = framed(serde.id_for("blobs").unwrap(), datum);
     let builder = StreamsBuilder::new();
     builder.table_with(

@@ -11,7 +11,7 @@ use streams_serdes::debezium::{
 use streams_serdes::registry::{Schema, SchemaType};
 use streams_tests::registry::TestRegistry;
 
-use super::{asking_once, bad, framed, from_hex, read, record, unavailable, written};
+use super::{bad, framed, from_hex, read, record, unavailable, without_retries, written};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Customer {
@@ -72,7 +72,7 @@ fn an_envelope_in_avro_is_read_by_the_connectors_schema() {
         r#"{{"name":"before","type":["null",{row}]}},{{"name":"after","type":["null","Value"]}},
         {{"name":"source","type":{source}}},{{"name":"op","type":"string"}},{{"name":"ts_ms","type":["null","long"]}}"#
     );
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     registry
         .id(
             "t-value",
@@ -109,7 +109,7 @@ fn captured<T: Serialize + serde::de::DeserializeOwned + 'static>(
     let event: Value = serde_json::from_str(line).unwrap();
     let text = |key: &str| event[key].as_str().unwrap();
     let envelope: Envelope<T> = if encoding == "avro" {
-        let registry = asking_once(&TestRegistry::start(None).url);
+        let registry = without_retries(&TestRegistry::start(None).url);
         let id = registry
             .id("t-value", &Schema::new(SchemaType::Avro, text("avsc")))
             .unwrap();

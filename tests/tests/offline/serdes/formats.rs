@@ -11,7 +11,7 @@ use streams_serdes::{Avro, Cbor, MessagePack, Postcard, Protobuf, Versioned};
 use streams_testkit::Seeded;
 use streams_tests::registry::TestRegistry;
 
-use super::{asking_once, bad, read, record, written};
+use super::{bad, read, record, without_retries, written};
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 struct Pair {
@@ -162,7 +162,7 @@ fn hostile_bytes_make_no_decoder_panic_quote_data_or_take_much_memory() {
     assert_withstands(ConnectJson, &order, 0);
     // Behind version and id: what other ones mean has tests of its own.
     assert_withstands(Versioned::since(1, Json::new()), &order, 4);
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     assert_withstands(registry.avro(avro), &order, 5);
     assert_withstands(
         registry.protobuf(Schema::new(SchemaType::Protobuf, ""), &[1, 2]),

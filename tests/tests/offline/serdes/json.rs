@@ -12,7 +12,7 @@ use streams_serdes::registry::{Schema, SchemaType};
 use streams_serdes::{Avro, Cbor, MessagePack, Postcard, Protobuf, Versioned};
 use streams_tests::registry::TestRegistry;
 
-use super::{asking_once, bad, read, written};
+use super::{bad, read, without_retries, written};
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Mean {
@@ -315,7 +315,7 @@ fn a_registry_frame_is_named_and_the_serde_that_the_error_suggests_reads_it() {
         );
     }
     let registry = TestRegistry::start(None);
-    let serde = asking_once(&registry.url).json::<String>(Schema::new(SchemaType::Json, "{}"));
+    let serde = without_retries(&registry.url).json::<String>(Schema::new(SchemaType::Json, "{}"));
     assert_eq!(read(&serde, framed).unwrap(), "text");
 }
 

@@ -45,7 +45,7 @@ fn unavailable<T: Debug>(result: Result<T, SerdeError>) -> String {
     }
 }
 
-fn asking_once(url: &str) -> SchemaRegistry {
+fn without_retries(url: &str) -> SchemaRegistry {
     SchemaRegistry::new(HttpRegistry::new(url).unwrap())
         .unwrap()
         .retry_for(Duration::ZERO)

@@ -10,7 +10,7 @@ use streams_serdes::registry::{
 use streams_tests::certificates::Authority;
 use streams_tests::registry::{Fault, TestRegistry};
 
-use super::{asking_once, bad, read, record, unavailable, written};
+use super::{bad, read, record, unavailable, without_retries, written};
 
 fn longs(registry: &SchemaRegistry) -> Registered<i64> {
     registry.avro(Avro::schema(r#""long""#).unwrap())
@@ -19,7 +19,7 @@ fn longs(registry: &SchemaRegistry) -> Registered<i64> {
 #[test]
 fn a_schema_is_registered_once_fetched_once_and_known_during_an_outage() {
     let server = TestRegistry::start(None);
-    let serde = longs(&asking_once(&server.url));
+    let serde = longs(&without_retries(&server.url));
     for serde in [serde.clone(), serde] {
         assert_eq!(written(&serde, &7), [0, 0, 0, 0, 1, 14]);
         assert_eq!(read(&serde, &[0, 0, 0, 0, 1, 14]).unwrap(), 7);
@@ -35,7 +35,7 @@ fn a_schema_is_registered_once_fetched_once_and_known_during_an_outage() {
 
 #[test]
 fn protobuf_has_its_message_indexes_behind_the_id_and_json_nothing() {
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     for (indexes, bytes) in [(&[0][..], &[0][..]), (&[1], &[2, 2]), (&[64, 0], &[4, 0x80, 1, 0])] {
         let serde = registry.protobuf(Schema::new(SchemaType::Protobuf, "message M { int64 n = 1; }"), indexes);
         let framed = [&[0, 0, 0, 0, 1], bytes, &[8, 7]].concat();
@@ -53,7 +53,7 @@ fn protobuf_has_its_message_indexes_behind_the_id_and_json_nothing() {
 async fn subjects_are_named_by_the_strategy() {
     use SubjectNameStrategy::{RecordName, TopicKey, TopicRecordName, TopicValue};
     let server = TestRegistry::start(None);
-    let serde = longs(&asking_once(&server.url));
+    let serde = longs(&without_retries(&server.url));
     for strategy in [
         TopicValue,
         TopicKey,
@@ -77,7 +77,7 @@ fn old_records_are_resolved_with_defaults_aliases_promotions_and_references() {
     struct Order {
         price: Option<Price>,
     }
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     let price = record(
         "shop.Price",
         r#"{"name":"gone","type":"string"},{"name":"amount","type":"int"}"#,
@@ -117,7 +117,7 @@ fn resolved<T: Serialize + serde::de::DeserializeOwned + 'static>(
     new: &str,
     datum: &[u8],
 ) -> Result<T, streams_dsl::SerdeError> {
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     registry.id("old", &Schema::new(SchemaType::Avro, old)).unwrap();
     read(
         &registry.avro(Avro::schema(new).unwrap()),
@@ -162,7 +162,7 @@ fn numbers_are_widened_and_never_cut_or_shifted() {
 
 #[test]
 fn a_schema_that_is_incompatible_or_may_not_be_registered_is_explained() {
-    let registry = asking_once(&TestRegistry::start(None).url);
+    let registry = without_retries(&TestRegistry::start(None).url);
     let id = |registry: &SchemaRegistry, fields| {
         registry
             .avro::<()>(Avro::schema(&record("R", fields)).unwrap())
@@ -180,7 +180,7 @@ fn a_schema_that_is_incompatible_or_may_not_be_registered_is_explained() {
 #[test]
 fn only_the_registrys_own_word_makes_a_record_bad() {
     let server = TestRegistry::start(None);
-    let registry = asking_once(&server.url);
+    let registry = without_retries(&server.url);
     let serde = longs(&registry);
     let good = written(&serde, &7);
     for fault in [
@@ -198,7 +198,7 @@ fn only_the_registrys_own_word_makes_a_record_bad() {
         server.contents().fault = Some(fault);
         unavailable(read(&serde, &good));
     }
-    unavailable(read(&longs(&asking_once("http://127.0.0.1:1")), &good));
+    unavailable(read(&longs(&without_retries("http://127.0.0.1:1")), &good));
     server.contents().fault = None;
     server
         .contents()
@@ -218,7 +218,7 @@ fn only_the_registrys_own_word_makes_a_record_bad() {
 fn an_unknown_id_makes_no_bad_record_unless_the_subject_can_be_read() {
     // Karapace responds like this to a user without the permission, and so does an empty registry.
     let (server, record) = (TestRegistry::start(None), [0, 0, 0, 0, 1, 14]);
-    let error = unavailable(read(&longs(&asking_once(&server.url)), &record));
+    let error = unavailable(read(&longs(&without_retries(&server.url)), &record));
     assert!(error.contains("`t-value`") && error.contains("permission"), "{error}");
     let trusting = SchemaRegistry::new(HttpRegistry::new(&server.url).unwrap().trust_not_found(true)).unwrap();
     assert_eq!(bad(read(&longs(&trusting), &record)), "the registry has no schema 1");
@@ -227,7 +227,7 @@ fn an_unknown_id_makes_no_bad_record_unless_the_subject_can_be_read() {
 #[test]
 fn an_id_is_looked_up_for_each_topic_because_contexts_reuse_ids() {
     let server = TestRegistry::start(None);
-    let serde = asking_once(&server.url).avro_as_written::<serde_json::Value>();
+    let serde = without_retries(&server.url).avro_as_written::<serde_json::Value>();
     for (topic, schema, value) in [
         ("here", r#"{"schema":"\"long\""}"#, serde_json::json!(0)),
         ("linked", r#"{"schema":"\"string\""}"#, serde_json::json!("")),
@@ -236,7 +236,7 @@ fn an_id_is_looked_up_for_each_topic_because_contexts_reuse_ids() {
         let read = streams_dsl::Serde::deserialize(&serde, topic, Some(&[0, 0, 0, 0, 1, 0]));
         assert_eq!(read.unwrap(), value);
     }
-    let staging = longs(&asking_once(&server.url).context(".staging"));
+    let staging = longs(&without_retries(&server.url).context(".staging"));
     assert_eq!(read(&staging, &written(&staging, &7)).unwrap(), 7);
     let expected = [
         "GET /schemas/ids/1?subject=here-value",
@@ -280,10 +280,10 @@ fn a_short_outage_is_waited_for_at_each_address_in_turn_and_a_long_one_is_not() 
     let (dead, alive) = (TestRegistry::start(None), TestRegistry::start(None));
     dead.contents().fault = Some(Fault::HangUp);
     alive.contents().faults.push_back(Fault::Answer(503, ""));
-    let both = asking_once(&format!("{}, {}/", dead.url, alive.url)).retry_for(Duration::from_secs(90));
+    let both = without_retries(&format!("{}, {}/", dead.url, alive.url)).retry_for(Duration::from_secs(90));
     assert_eq!(longs(&both).id_for("t").unwrap(), 1);
     assert_eq!(dead.contents().requests.len(), 2);
-    let one = asking_once(&dead.url).retry_for(Duration::from_millis(100));
+    let one = without_retries(&dead.url).retry_for(Duration::from_millis(100));
     for _ in 0..500 {
         assert!(unavailable(longs(&one).id_for("t")).contains(&dead.url));
     }

@@ -19,7 +19,7 @@ use streams_serdes::{Avro, Cbor, MessagePack, Postcard, Protobuf, Versioned};
 use streams_testkit::Seeded;
 use streams_tests::registry::TestRegistry;
 
-use super::{asking_once, read, record};
+use super::{read, record, without_retries};
 use values::{Chain, Node, ROW, Row, double, float, maybe, text};
 
 /// Returns whether the serde accepted `value`. Values are compared by `Debug`, which tells all floats apart and equates NaNs.
@@ -72,7 +72,7 @@ fn serdes_around_json_read_back_what_they_write() {
     check_any_shape(ConnectJson);
     check_any_shape(Versioned::since(1, Json::new()));
     let registry = TestRegistry::start(None);
-    check_any_shape(asking_once(&registry.url).json(Schema::new(SchemaType::Json, "{}")));
+    check_any_shape(without_retries(&registry.url).json(Schema::new(SchemaType::Json, "{}")));
 
     #[derive(Debug, Serialize, Deserialize)]
     struct LikeAnEnvelope {
@@ -110,7 +110,7 @@ fn avro_reads_back_what_it_writes() {
     }
     let rows = avro::<Row>(&record("Row", ROW));
     let registry = TestRegistry::start(None);
-    let framed = asking_once(&registry.url).avro(rows.clone());
+    let framed = without_retries(&registry.url).avro(rows.clone());
     for (percent, most_levels) in [(100, 8), (10, 40)] {
         check(rows.clone(), percent, |random| Row::any(random, most_levels));
         check(framed.clone(), percent, |random| Row::any(random, most_levels));
@@ -131,7 +131,7 @@ fn avro_reads_back_what_it_writes() {
 fn protobuf_reads_back_what_it_writes() {
     let registry = TestRegistry::start(None);
     let schema = Schema::new(SchemaType::Protobuf, "");
-    let framed = asking_once(&registry.url).protobuf(schema, &[1, 2]);
+    let framed = without_retries(&registry.url).protobuf(schema, &[1, 2]);
     for (percent, most_levels) in [(100, 100), (30, 200)] {
         check(Protobuf::new(), percent, |random| Chain::of(random.below(most_levels)));
         check(framed.clone(), percent, |random| Chain::of(random.below(most_levels)));
