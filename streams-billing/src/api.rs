@@ -42,8 +42,8 @@ const HOUR_MS: i64 = 3_600_000;
 const MAX_INTERVALS: i64 = 1_000;
 const USUAL_INTERVALS: i64 = 31;
 
-type Answer<T = Value> = Result<T, ViewError>;
-type Route = fn(&Request<'_>, &mut Parameters) -> Answer;
+type ViewResult<T = Value> = Result<T, ViewError>;
+type Route = fn(&Request<'_>, &mut Parameters) -> ViewResult;
 
 const ROUTES: [(&str, Route); 5] = [
     ("allowance", allowance),
@@ -83,7 +83,7 @@ pub(crate) fn add(server: StateServer, pipeline: &Pipeline) -> StateServer {
 }
 
 impl Request<'_> {
-    fn read<T>(&self, read: impl FnOnce(&mut AccountReader<'_>) -> Result<T, BoxError>) -> Answer<T> {
+    fn read<T>(&self, read: impl FnOnce(&mut AccountReader<'_>) -> Result<T, BoxError>) -> ViewResult<T> {
         let customer = self.customer;
         let found = self.stores.read_task(ACCOUNTS_STORE, customer.as_bytes(), |task| {
             let row = Pipeline::row(task, customer)?;
@@ -99,7 +99,7 @@ impl Request<'_> {
     }
 }
 
-fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let name: Option<String> = parameters.take("limit")?;
     let is_prepaid = parameters.take("prepaid")?.unwrap_or(false);
     parameters.finish()?;
@@ -117,7 +117,7 @@ fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
     Ok(answer)
 }
 
-fn usage(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+fn usage(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let (unit, unit_ms, plural) = match parameters.take::<String>("by")?.as_deref() {
         None | Some("day") => (Unit::Day, 24 * HOUR_MS, "days"),
         Some("hour") => (Unit::Hour, HOUR_MS, "hours"),
@@ -162,7 +162,7 @@ fn usage(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
     Ok(json!({ "rows": series.rows, "complete_from": series.complete_from, "next": next.map(cursor) }))
 }
 
-fn bill(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+fn bill(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
     let account = request.read(|account| account.account())?;
     let periods = account.periods.iter().map(|period| {
@@ -181,14 +181,14 @@ fn bill(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
     }))
 }
 
-fn statements(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+fn statements(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let (after, limit) = (parameters.after()?.unwrap_or_default(), parameters.limit(50, 1_000)?);
     parameters.finish()?;
     let (statements, next) = request.read(|account| account.statements(&after, limit))?;
     Ok(json!({ "statements": statements, "next": next.map(cursor) }))
 }
 
-fn rejects(request: &Request<'_>, parameters: &mut Parameters) -> Answer {
+fn rejects(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     parameters.finish()?;
     let rejects = request.read(|account| account.rejects())?.into_iter().map(|reject| {
         let reason = reject.reason.map_or(json!("conflict"), |reason| json!(reason));

@@ -65,15 +65,15 @@ const NO_APPLICATION: &str = "streams-cli";
 impl Target {
     /// Returns an inspector for requests about the application.
     pub(crate) fn inspector(&self, application: Option<&Application>) -> Result<Inspector, Failure> {
-        self.asking(&self.config(application)?)
+        self.inspector_for(&self.config(application)?)
     }
 
     /// Returns an inspector for requests about topics and transactions, which need no application.
     pub(crate) fn topic_inspector(&self, application: Option<&Application>) -> Result<Inspector, Failure> {
-        self.asking(&self.config_or(application, Some(NO_APPLICATION))?)
+        self.inspector_for(&self.config_or(application, Some(NO_APPLICATION))?)
     }
 
-    fn asking(&self, config: &StreamsConfig) -> Result<Inspector, Failure> {
+    fn inspector_for(&self, config: &StreamsConfig) -> Result<Inspector, Failure> {
         let inspector = Inspector::new(config).map_err(Failure::of)?;
         Ok(inspector.within_ms(self.timeout.saturating_mul(1_000)))
     }

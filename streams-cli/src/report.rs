@@ -85,7 +85,7 @@ impl Console {
     }
 
     /// Prints a result and returns the exit code.
-    pub(crate) fn answer(&mut self, answer: Result<Report, Failure>, output: Output) -> u8 {
+    pub(crate) fn print_result(&mut self, answer: Result<Report, Failure>, output: Output) -> u8 {
         match (answer, output) {
             (Ok(report), _) => {
                 match output {

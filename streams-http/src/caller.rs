@@ -58,7 +58,7 @@ impl Caller {
 
     /// Queries an instance. A failure includes what to do next. An unreachable instance means retry, because the group
     /// will reassign its partitions.
-    pub(crate) async fn ask(
+    pub(crate) async fn query(
         &self,
         host: &HostInfo,
         store: &str,

@@ -134,7 +134,11 @@ impl StoresClient {
     }
 
     /// Retries a query until it succeeds, fails permanently or times out.
-    pub(crate) async fn ask(&self, request: &StoreRequest, formats: (String, String)) -> Result<StoreAnswer, AskError> {
+    pub(crate) async fn query_with_retries(
+        &self,
+        request: &StoreRequest,
+        formats: (String, String),
+    ) -> Result<StoreAnswer, AskError> {
         let end = Instant::now() + self.timeout;
         let store = &request.store;
         let remembers = !request.freshness.allows_copies() && request.freshness.isolation == Isolation::Committed;
@@ -148,7 +152,7 @@ impl StoresClient {
             let no_seed = || AskError::retry("the client has no seed instance; pass at least one to StoresClient::new");
             let (partition, host) = self.target(request).ok_or_else(no_seed)?;
             let left = end.saturating_duration_since(Instant::now()).min(ATTEMPT);
-            let problem = match self.caller.ask(&host, store, &ask, (0, left)).await {
+            let problem = match self.caller.query(&host, store, &ask, (0, left)).await {
                 Ok(answer) => {
                     let count = answer.source.partitions;
                     let (answer, owner) = answer.into_parts();

@@ -18,13 +18,13 @@ use crate::wire::{Answer, Ask, Problem};
 pub const TARGETS: &[Target] = &[
     Target {
         name: "http_question",
-        check: question,
+        check: decode_request,
         seeds: request_seeds,
     },
     Target {
         name: "http_answer",
-        check: answer,
-        seeds: || valid(&ANSWERS, |seed| parse_response(seed).is_some()),
+        check: decode_response,
+        seeds: || valid(&RESPONSES, |seed| parse_response(seed).is_some()),
     },
     Target {
         name: "http_problem",
@@ -65,7 +65,7 @@ const QUERIES: [&str; 8] = [
     r#"{"version":{"key":"YQ","as_of_ms":7}}"#,
     r#"{"versions":{"key":"YQ","from_ms":0,"to_ms":9,"reverse":true}}"#,
 ];
-const ANSWERS: [&str; 2] = [
+const RESPONSES: [&str; 2] = [
     r#"{"rows":[{"key":"YW5u","value":"eyJhIjoxfQ","timestamp_ms":7,"start_ms":0,"end_ms":9}],"next":"Yg",
 "source":{"partition":1,"role":"standby","lag":2,"age_ms":3,"position":{"in":{"1":7}},"host":"[::1]:80"}}"#,
     r#"{"rows":[],"source":{"partition":0,"role":"active","position":{},"partitions":4}}"#,
@@ -102,7 +102,7 @@ fn request_of(body: &[u8]) -> Option<StoreRequest> {
     Some(ask.request("store", MAX_ROWS))
 }
 
-fn question(bytes: &[u8]) -> Result<(), String> {
+fn decode_request(bytes: &[u8]) -> Result<(), String> {
     let request = request_of(bytes);
     request.iter().try_for_each(is_bounded)?;
     read_back(request, |request| {
@@ -119,7 +119,7 @@ fn parse_response(body: &[u8]) -> Option<Answer> {
     serde_json::from_slice(body).ok()
 }
 
-fn answer(bytes: &[u8]) -> Result<(), String> {
+fn decode_response(bytes: &[u8]) -> Result<(), String> {
     let Some(answer) = parse_response(bytes) else {
         return Ok(());
     };

@@ -58,7 +58,10 @@ impl<'c, K: 'static, V: 'static> RemoteStore<'c, K, V> {
         query: StoreQuery,
         decode: impl FnOnce(&QueryRow) -> Result<R, QueryError>,
     ) -> Result<Answer<Option<R>>, AskError> {
-        let answer = self.client.ask(&self.request(query), self.serdes.formats()).await?;
+        let answer = self
+            .client
+            .query_with_retries(&self.request(query), self.serdes.formats())
+            .await?;
         if answer.rows.len() > 1 && self.partition.is_none() {
             return Err(AskError {
                 message: format!(
@@ -195,7 +198,7 @@ impl<K: 'static, V: 'static, T> RemoteRows<'_, K, V, T> {
             let Some(request) = &mut self.request else {
                 return Ok(None);
             };
-            let answer = self.client.ask(request, self.serdes.formats()).await?;
+            let answer = self.client.query_with_retries(request, self.serdes.formats()).await?;
             self.buffered.extend(answer.rows);
             let at = answer.source.partition;
             let more = self.lists_all

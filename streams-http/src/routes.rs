@@ -44,7 +44,7 @@ pub(crate) fn router(app: Arc<App>) -> Router {
         .route("/topology.lock", get(lock))
         .route("/stores", get(list))
         .route("/stores/{store}", get(rows))
-        .route("/stores/{store}/ask", post(ask))
+        .route("/stores/{store}/ask", post(raw_query))
         .layer(DefaultBodyLimit::max(1 << 20))
         .with_state(app)
 }
@@ -72,7 +72,7 @@ pub(crate) async fn blocking<T: Send + 'static>(
 }
 
 /// Serves a query from as many partitions as necessary.
-async fn answer(
+async fn serve_query(
     app: &Arc<App>,
     request: StoreRequest,
     about: (Option<(String, String)>, Option<i32>),
@@ -118,7 +118,7 @@ pub(crate) async fn serve_partition(
     for (host, to_ask) in hosts.into_iter().zip((1..=count).rev()) {
         // An unresponsive owner must leave time for the standby replicas.
         let left = end.saturating_duration_since(Instant::now()) / to_ask;
-        match app.caller.ask(&host, &request.store, &ask, (hops + 1, left)).await {
+        match app.caller.query(&host, &request.store, &ask, (hops + 1, left)).await {
             Ok(answer) => return Ok(answer),
             Err(error) => problem = error,
         }
@@ -147,7 +147,7 @@ async fn lock(State(app): Shared) -> Result<String, Problem> {
 }
 
 /// Handles a query with raw keys and values.
-async fn ask(
+async fn raw_query(
     State(app): Shared,
     Path(store): Path<String>,
     headers: HeaderMap,
@@ -166,7 +166,7 @@ async fn ask(
         return Err(Problem::new(400, text));
     }
     let request = ask.request(&store, MAX_ROWS);
-    let answer = answer(&app, request, (formats, info.partitions), bounds(&headers)).await;
+    let answer = serve_query(&app, request, (formats, info.partitions), bounds(&headers)).await;
     answer.map(Json)
 }
 
@@ -297,7 +297,7 @@ async fn rows(
     let info = info(&app, &store).await?;
     let request = wanted.request(store, &info).map_err(refuse)?;
     let all_partitions = request.query.key().is_none() && wanted.partition.is_none();
-    let answer = answer(&app, request, (None, info.partitions), bounds(&headers)).await?;
+    let answer = serve_query(&app, request, (None, info.partitions), bounds(&headers)).await?;
     Ok(Json(page(&info, answer, all_partitions)))
 }
 

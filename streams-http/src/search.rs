@@ -13,7 +13,7 @@ use crate::wire::{Answer, Problem};
 /// The prefix of a `next` token that continues across partitions. The partition and its own `next` follow.
 const CONTINUATION: &[u8] = b"\xffall partitions\xff";
 
-type Answers = BTreeMap<i32, Result<Answer, Problem>>;
+type PartitionResults = BTreeMap<i32, Result<Answer, Problem>>;
 
 /// The partitions to query for a key.
 pub(crate) struct Search {
@@ -47,7 +47,7 @@ impl Search {
             (request.partition, request.page.after) = (Some(partition), after);
             async move { (partition, serve_partition(&app, request, about, (hops, end)).await) }
         };
-        let mut answers = Answers::new();
+        let mut answers = PartitionResults::new();
         // A `next` without the prefix was returned by the expected partition alone.
         let continues_expected = resume.is_none() && request.page.after.is_some();
         if resume.is_none() && (route.is_placed || continues_expected) {
@@ -73,7 +73,7 @@ impl Search {
 }
 
 /// Merges the partitions' pages in partition order, then sorts by time.
-fn combine(request: &StoreRequest, expected: i32, answers: Answers) -> Result<Answer, Problem> {
+fn combine(request: &StoreRequest, expected: i32, answers: PartitionResults) -> Result<Answer, Problem> {
     let (mut hits, mut miss, mut failure) = (Vec::new(), None, None);
     for (partition, answer) in answers {
         match answer {

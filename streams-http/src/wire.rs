@@ -1,6 +1,6 @@
 //! Queries and results as JSON, with keys and values in base64.
 
-mod question;
+mod query;
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use streams_core::query::{
     StoreRequest, StoreRole,
 };
 
-pub(crate) use question::Query;
+pub(crate) use query::Query;
 
 /// Bytes that serialize as base64.
 #[derive(Clone, Debug, PartialEq, Eq)]

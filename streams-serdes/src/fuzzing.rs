@@ -77,7 +77,7 @@ pub const TARGETS: &[Target] = &[
         registry::fixed()?.json::<Vec<i64>>(Schema::new(SchemaType::Json, "{}")),
         vec![1, -300]
     ),
-    registry::ANSWER,
+    registry::RESPONSE,
     registry::AVRO_SCHEMA,
 ];
 

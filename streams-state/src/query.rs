@@ -1,10 +1,10 @@
 //! Paginated byte-level store queries, for both snapshots and current state.
 
-mod answer;
+mod execute;
 
 use crate::range::Direction;
 
-pub(crate) use answer::answer;
+pub(crate) use execute::execute;
 
 /// A store query. Keys are serialized and times are milliseconds of event time. Range bounds are inclusive, and `None`
 /// is unbounded.

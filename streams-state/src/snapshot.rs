@@ -118,7 +118,7 @@ impl Shape {
     }
 
     /// Looks up the store that a query specifies.
-    pub(crate) fn asked(&self, store: &str) -> Result<StoreId, StateError> {
+    pub(crate) fn queried_store(&self, store: &str) -> Result<StoreId, StateError> {
         self.id(store).ok_or_else(|| StateError::UnknownStore {
             task: self.task.clone(),
             store: store.to_owned(),
@@ -265,9 +265,9 @@ impl StateSnapshot {
     /// # Errors
     /// Unknown store, a query for another kind of store, or the storage could not be read.
     pub fn query(&self, store: &str, query: &StoreQuery, of: &PageOf) -> Result<StorePage, StateError> {
-        let id = self.shape.asked(store)?;
+        let id = self.shape.queried_store(store)?;
         let rows = ReadOnly { snapshot: self, id };
-        let page = query::answer(rows, self.shape.store(id)?.0.kind, query, of)?;
+        let page = query::execute(rows, self.shape.store(id)?.0.kind, query, of)?;
         page.ok_or_else(|| self.shape.not_of_this_kind(id, query))
     }
 
@@ -431,7 +431,7 @@ struct ReadOnly<'a> {
 }
 
 impl ReadOnly<'_> {
-    fn refuse(&self) -> StateError {
+    fn read_only_error(&self) -> StateError {
         StateError::EpochOrder {
             task: self.snapshot.shape.task.clone(),
             reason: "cannot write to a read-only snapshot",
@@ -445,7 +445,7 @@ impl KeyValueStore for ReadOnly<'_> {
     }
 
     fn put(&mut self, _: &[u8], _: Option<&[u8]>) -> Result<(), StateError> {
-        Err(self.refuse())
+        Err(self.read_only_error())
     }
 
     fn range(
@@ -459,6 +459,6 @@ impl KeyValueStore for ReadOnly<'_> {
     }
 
     fn delete_below(&mut self, _: &[u8]) -> Result<(), StateError> {
-        Err(self.refuse())
+        Err(self.read_only_error())
     }
 }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use streams_metering::inspect::{Allowance, Memo};
 
-use super::{Answer, Request};
+use super::{Request, ViewResult};
 use crate::service::now;
 
 /// A request computes its own answer unless the last one took longer.
@@ -39,7 +39,7 @@ impl Allowances {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn get(request: &Request<'_>) -> Answer<Allowance> {
+    pub(super) fn get(request: &Request<'_>) -> ViewResult<Allowance> {
         let mut guard = request.allowances.state();
         let State { customers, threads } = &mut *guard;
         let known = customers.get_mut(request.customer);
@@ -78,7 +78,7 @@ fn refresh(request: &Request<'_>, memo: Memo) -> bool {
 }
 
 #[allow(clippy::disallowed_methods, reason = "it measures how long a rating takes")]
-fn compute(request: &Request<'_>, mut memo: Memo) -> Answer<Allowance> {
+fn compute(request: &Request<'_>, mut memo: Memo) -> ViewResult<Allowance> {
     let started = Instant::now();
     let result = request.read(|account| account.allowance(now(), &mut memo));
     let (took, mut state) = (started.elapsed(), request.allowances.state());

@@ -9,7 +9,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use streams_app::http::ViewError;
 use streams_metering::{Schedule, Time, Unit};
 
-use super::Answer;
+use super::ViewResult;
 
 pub(super) const INVALID_AFTER: &str = "invalid `after`: pass the `next` value of the previous response";
 /// 1970 to 8999.
@@ -28,13 +28,13 @@ pub(super) fn cursor(bytes: Vec<u8>) -> String {
 }
 
 impl Parameters {
-    pub(super) fn take<T: FromStr<Err: Display>>(&mut self, name: &str) -> Answer<Option<T>> {
+    pub(super) fn take<T: FromStr<Err: Display>>(&mut self, name: &str) -> ViewResult<Option<T>> {
         let parsed = self.0.remove(name).map(|text| text.parse()).transpose();
         parsed.map_err(|error| invalid(format!("invalid `{name}`: {error}")))
     }
 
     /// Takes an RFC 3339 time, or a date or time in `zone`.
-    pub(super) fn time(&mut self, name: &str, zone: &str) -> Answer<Option<Time>> {
+    pub(super) fn time(&mut self, name: &str, zone: &str) -> ViewResult<Option<Time>> {
         let Some(text) = self.0.remove(name) else {
             return Ok(None);
         };
@@ -48,12 +48,12 @@ impl Parameters {
             .ok_or_else(|| invalid(wrong()))
     }
 
-    pub(super) fn after(&mut self) -> Answer<Option<Vec<u8>>> {
+    pub(super) fn after(&mut self) -> ViewResult<Option<Vec<u8>>> {
         let bytes = self.0.remove("after").map(|text| BASE64_URL_SAFE_NO_PAD.decode(text));
         bytes.transpose().map_err(|_| invalid(INVALID_AFTER))
     }
 
-    pub(super) fn limit(&mut self, usual: usize, most: usize) -> Answer<usize> {
+    pub(super) fn limit(&mut self, usual: usize, most: usize) -> ViewResult<usize> {
         match self.take("limit") {
             Ok(None) => Ok(usual),
             Ok(Some(limit)) if (1..=most).contains(&limit) => Ok(limit),
@@ -62,7 +62,7 @@ impl Parameters {
     }
 
     /// Fails if a parameter was not taken.
-    pub(super) fn finish(&self) -> Answer<()> {
+    pub(super) fn finish(&self) -> ViewResult<()> {
         let unknown = |name| invalid(format!("unknown parameter {name:.40?}; see /billing/openapi.json"));
         self.0.keys().next().map_or(Ok(()), |name| Err(unknown(name)))
     }

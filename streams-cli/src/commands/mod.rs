@@ -89,7 +89,7 @@ impl Cli {
             Command::Migrate(args) => migrate::run(args, target, application),
             Command::Completions(args) => Ok(completions::run(args)),
         };
-        console.answer(answer, self.output)
+        console.print_result(answer, self.output)
     }
 }
 

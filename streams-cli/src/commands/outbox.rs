@@ -68,11 +68,11 @@ pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime
         .map_err(Failure::of)?
-        .block_on(answer(connection, &args.command))
+        .block_on(execute_command(connection, &args.command))
         .map_err(Failure::of)
 }
 
-async fn answer(connection: &str, command: &Command) -> Result<Report, OutboxError> {
+async fn execute_command(connection: &str, command: &Command) -> Result<Report, OutboxError> {
     let outbox = Outbox::open(&Database::new(connection)?).await?;
     Ok(match command {
         Command::Status => status(&outbox.status().await?),

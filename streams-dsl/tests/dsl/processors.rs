@@ -215,9 +215,9 @@ fn repartitions_are_not_moved_above_what_makes_other_values() {
 }
 
 /// Requests a commit for each `c`.
-struct Asks;
+struct CommitRequester;
 
-impl Processor<String, String, String, String> for Asks {
+impl Processor<String, String, String, String> for CommitRequester {
     fn process(
         &mut self,
         cx: &mut ProcessorContext<'_, String, String>,
@@ -233,7 +233,10 @@ impl Processor<String, String, String, String> for Asks {
 #[test]
 fn a_commit_that_is_asked_for_comes_behind_its_record() {
     let builder = StreamsBuilder::new();
-    builder.stream::<String, String>("in").process(|| Asks).to("out");
+    builder
+        .stream::<String, String>("in")
+        .process(|| CommitRequester)
+        .to("out");
     let options = DriverOptions {
         settings: streams_core::runtime::RuntimeSettings {
             commit_adaptive: false,

@@ -13,9 +13,9 @@ use crate::{RunningServer, Security, StateServer, StoresClient};
 
 /// Records each change and who made it.
 #[derive(Clone, Default)]
-struct Told(Arc<Mutex<Vec<(String, Change)>>>);
+struct Recorder(Arc<Mutex<Vec<(String, Change)>>>);
 
-impl Operations for Told {
+impl Operations for Recorder {
     fn status(&self) -> OperationsStatus {
         OperationsStatus {
             stream_threads: 2,
@@ -38,7 +38,7 @@ impl Operations for Told {
     }
 }
 
-fn serve(told: &Told, security: Security) -> RunningServer {
+fn serve(told: &Recorder, security: Security) -> RunningServer {
     let server = StateServer::new().operations(told.clone()).security(security);
     server.listen("127.0.0.1:0".parse().unwrap()).unwrap()
 }
@@ -58,7 +58,7 @@ fn post(server: &RunningServer, headers: &str, body: &Value) -> (u16, Value) {
 
 #[test]
 fn without_a_token_operations_are_shown_and_never_changed() {
-    let told = Told::default();
+    let told = Recorder::default();
     let open = serve(&told, Security::default());
     let (status, answer) = super::get(&open, "/operations");
     assert_eq!((status, &answer["stream_threads"]), (200, &json!(2)));
@@ -74,7 +74,7 @@ fn without_a_token_operations_are_shown_and_never_changed() {
 
 #[test]
 fn every_change_is_made_for_who_asks_until_one_is_refused() {
-    let told = Told::default();
+    let told = Recorder::default();
     let server = serve(&told, Security::default().bearer_token("secret"));
     let headers = "Authorization: Bearer secret\r\nx-operator: ann\r\n";
     let wanted = json!({

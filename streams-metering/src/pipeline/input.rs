@@ -100,7 +100,7 @@ fn read<V: DefaultSerde, T: 'static, K2: 'static, V2: 'static>(
     let source = builder.stream_with(topic, consumed);
     let good = source.process_with(move || Accept(accept.clone()), step(&format!("read-{name}")));
     let bad = source.bad_records();
-    good.merge(&bad.process_with(move || Refuse(reject), step(&format!("reject-{name}"))))
+    good.merge(&bad.process_with(move || RejectUnreadable(reject), step(&format!("reject-{name}"))))
 }
 
 fn origin(cx: &TaskContext) -> Origin {
@@ -131,9 +131,9 @@ impl<V, T, K2, V2, F: Fn(T, Origin) -> (K2, V2) + 'static> Processor<Raw, Decode
     }
 }
 
-struct Refuse<F>(F);
+struct RejectUnreadable<F>(F);
 
-impl<K2, V2, F: Fn(Reject) -> (K2, V2) + 'static> Processor<Raw, Raw, K2, V2> for Refuse<F> {
+impl<K2, V2, F: Fn(Reject) -> (K2, V2) + 'static> Processor<Raw, Raw, K2, V2> for RejectUnreadable<F> {
     fn process(&mut self, cx: &mut ProcessorContext<'_, K2, V2>, record: Record<'_, Raw, Raw>) -> Result<(), BoxError> {
         let excerpt = |bytes: &[u8]| String::from_utf8_lossy(bytes.get(..EXCERPT_BYTES).unwrap_or(bytes)).into_owned();
         let message = record.headers.last("__streams.errors.message");

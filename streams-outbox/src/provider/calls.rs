@@ -9,7 +9,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::Instant;
 use tokio_postgres::Client;
 
-use super::json::{Fingerprint, read_answer, write_answer};
+use super::json::{Fingerprint, read_response, write_response};
 use super::{Breaker, BreakerSettings, BreakerState, Provider, ProviderError};
 use crate::database::interval_ms;
 use crate::error::OutboxError;
@@ -193,7 +193,7 @@ impl<P: Provider> Calls<P> {
         let _permit = self.permits.acquire().await;
         let (mut tries, mut last) = (0, None);
         loop {
-            match (self.ask(), last.take()) {
+            match (self.check_breaker(), last.take()) {
                 (Err(retry_ms), None) => return Err(CallError::Paused { retry_ms }),
                 // An attempt was sent before the breaker opened.
                 (Err(_), Some(last)) => return Err(CallError::Unknown { tries, last }),
@@ -217,7 +217,7 @@ impl<P: Provider> Calls<P> {
             self.record_outcome(&answer);
             match answer {
                 Ok(answer) => {
-                    self.end(client, idempotency_key, "done", Some(write_answer(&answer)?), None)
+                    self.end(client, idempotency_key, "done", Some(write_response(&answer)?), None)
                         .await?;
                     return Ok(answer);
                 }
@@ -259,7 +259,7 @@ impl<P: Provider> Calls<P> {
         for row in rows.map_err(OutboxError::database("reading open attempts"))? {
             let key: String = row.try_get(0).map_err(OutboxError::database("reading open attempts"))?;
             if let Ok(Some(answer)) = self.look_up(&key).await {
-                self.end(client, &key, "done", Some(write_answer(&answer)?), None)
+                self.end(client, &key, "done", Some(write_response(&answer)?), None)
                     .await?;
                 known += 1;
             }
@@ -298,7 +298,7 @@ impl<P: Provider> Calls<P> {
             return Err(CallError::KeyReused(key.to_owned()));
         }
         match (status.as_str(), answer) {
-            ("done", Some(answer)) => Ok(Some(Ok(read_answer(&answer)?))),
+            ("done", Some(answer)) => Ok(Some(Ok(read_response(&answer)?))),
             ("refused", _) => Ok(Some(Err(CallError::Refused(error)))),
             _ => Ok(None),
         }
@@ -338,7 +338,7 @@ impl<P: Provider> Calls<P> {
         self.breaker.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn ask(&self) -> Result<(), i64> {
+    fn check_breaker(&self) -> Result<(), i64> {
         let mut breaker = self.breaker_locked();
         let asked = breaker.ask(self.now_ms());
         self.publish(breaker.state());

@@ -36,12 +36,12 @@ fn remove_null_fields(value: &mut Value) {
     }
 }
 
-pub(super) fn write_answer<T: Serialize + DeserializeOwned>(answer: &T) -> Result<String, Error> {
+pub(super) fn write_response<T: Serialize + DeserializeOwned>(answer: &T) -> Result<String, Error> {
     let mut bytes = Vec::new();
     to_json(answer, &mut bytes).map_err(Error::custom)?;
     String::from_utf8(bytes).map_err(Error::custom)
 }
 
-pub(super) fn read_answer<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
+pub(super) fn read_response<T: DeserializeOwned>(text: &str) -> Result<T, Error> {
     from_json(text.as_bytes()).map_err(Error::custom)
 }

@@ -36,7 +36,7 @@ pub struct PostgresSource {
     settings: SourceSettings,
 }
 
-type Answer<T> = Result<T, tokio_postgres::Error>;
+type SqlResult<T> = Result<T, tokio_postgres::Error>;
 
 impl PostgresSource {
     /// Creates a source that connects on first use.
@@ -157,7 +157,7 @@ impl OutboxSource for PostgresSource {
                          returning seq, event_id, topic, partition, record_key, record_value, header_names, header_values, \
                          coalesce(timestamp_ms, (extract(epoch from created_at) * 1000)::bigint)";
             let rows = sql::query(&transaction, claim, &[&slot.number, &batch, &chosen]).await?;
-            let mut events = rows.iter().map(event_of).collect::<Answer<Vec<ClaimedEvent>>>()?;
+            let mut events = rows.iter().map(event_of).collect::<SqlResult<Vec<ClaimedEvent>>>()?;
             events.sort_unstable_by_key(|event| event.seq);
             transaction.commit().await?;
             Ok((Outcome::Claimed(Some((batch, events.len()))), events))
@@ -186,7 +186,7 @@ impl OutboxSource for PostgresSource {
                 return Ok(Outcome::Lost);
             };
             for refusal in refusals {
-                refuse(&transaction, refusal, retry).await?;
+                record_rejection(&transaction, refusal, retry).await?;
             }
             let free = "update streams_outbox set status = 'pending', slot = null, batch = null \
                         where status = 'claimed' and slot = $1 and batch = $2";
@@ -242,7 +242,7 @@ impl OutboxSource for PostgresSource {
     }
 }
 
-async fn within<T>(doing: &'static str, step: impl Future<Output = Answer<T>>) -> Result<T, OutboxError> {
+async fn within<T>(doing: &'static str, step: impl Future<Output = SqlResult<T>>) -> Result<T, OutboxError> {
     let limit = Duration::from_millis(STEP_LIMIT_MS);
     match tokio::time::timeout(limit, step).await {
         Ok(answer) => answer.map_err(OutboxError::database(doing)),
@@ -251,7 +251,7 @@ async fn within<T>(doing: &'static str, step: impl Future<Output = Answer<T>>) -
 }
 
 /// Begins a transaction. Its settings are local, because a pooler may give the connection to another client afterwards.
-async fn begin(client: &mut Client) -> Answer<Transaction<'_>> {
+async fn begin(client: &mut Client) -> SqlResult<Transaction<'_>> {
     // Each statement must see earlier commits of other relays; see `first_unsent`.
     let transaction = client
         .build_transaction()
@@ -267,7 +267,7 @@ async fn begin(client: &mut Client) -> Answer<Transaction<'_>> {
 
 /// Begins a transaction and locks the slot's row. Returns it with the last claimed batch, or `None` if another relay
 /// owns the slot.
-async fn own(client: &mut Client, slot: Slot) -> Answer<Option<(Transaction<'_>, i64)>> {
+async fn own(client: &mut Client, slot: Slot) -> SqlResult<Option<(Transaction<'_>, i64)>> {
     let transaction = begin(client).await?;
     let mine = "select batch from streams_outbox_slot where slot = $1 and epoch = $2 for update";
     let row = sql::query_opt(&transaction, mine, &[&slot.number, &slot.epoch]).await?;
@@ -275,7 +275,7 @@ async fn own(client: &mut Client, slot: Slot) -> Answer<Option<(Transaction<'_>,
     Ok(batch.map(|batch| (transaction, batch)))
 }
 
-async fn keep(transaction: &Transaction<'_>, slot: Slot, lease_ms: i64) -> Answer<()> {
+async fn keep(transaction: &Transaction<'_>, slot: Slot, lease_ms: i64) -> SqlResult<()> {
     let keep = "update streams_outbox_slot set backend = pg_backend_pid(), lease_until = now() + $2::bigint * interval '1 millisecond' where slot = $1";
     sql::execute(transaction, keep, &[&slot.number, &lease_ms]).await?;
     Ok(())
@@ -283,7 +283,7 @@ async fn keep(transaction: &Transaction<'_>, slot: Slot, lease_ms: i64) -> Answe
 
 /// Locks the first due rows. Skips rows locked by another relay and blocked aggregates, so that a long queue delays no
 /// others.
-async fn due(transaction: &Transaction<'_>, most: usize) -> Answer<Vec<Candidate>> {
+async fn due(transaction: &Transaction<'_>, most: usize) -> SqlResult<Vec<Candidate>> {
     const DUE: &str = "
         select seq, aggregate, coalesce(length(record_key), 0) + coalesce(length(record_value), 0)
         from streams_outbox as event
@@ -307,7 +307,7 @@ async fn due(transaction: &Transaction<'_>, most: usize) -> Answer<Vec<Candidate
 
 /// Returns, for each of the candidates' aggregates, its first unsent row that is not a candidate. This is a separate
 /// statement after locking, so it sees other relays' concurrent claims and releases.
-async fn first_unsent(transaction: &Transaction<'_>, candidates: &[Candidate]) -> Answer<HashMap<String, i64>> {
+async fn first_unsent(transaction: &Transaction<'_>, candidates: &[Candidate]) -> SqlResult<HashMap<String, i64>> {
     const FIRST: &str = "
         select name, (
             select seq from streams_outbox
@@ -328,7 +328,7 @@ async fn first_unsent(transaction: &Transaction<'_>, candidates: &[Candidate]) -
     Ok(first)
 }
 
-async fn mark_sent(transaction: &Transaction<'_>, slot: Slot, receipt: Receipt) -> Answer<()> {
+async fn mark_sent(transaction: &Transaction<'_>, slot: Slot, receipt: Receipt) -> SqlResult<()> {
     let sent = "update streams_outbox set status = 'sent', sent_at = now(), slot = null, batch = null, last_error = null \
                 where status = 'claimed' and slot = $1 and batch = $2";
     sql::execute(transaction, sent, &[&slot.number, &receipt.batch]).await?;
@@ -337,7 +337,7 @@ async fn mark_sent(transaction: &Transaction<'_>, slot: Slot, receipt: Receipt) 
     Ok(())
 }
 
-async fn refuse(transaction: &Transaction<'_>, refusal: &Refusal, retry: Retry) -> Answer<()> {
+async fn record_rejection(transaction: &Transaction<'_>, refusal: &Refusal, retry: Retry) -> SqlResult<()> {
     let counted =
         "update streams_outbox set attempts = attempts + 1 where seq = $1 returning attempts, event_id, topic";
     let row = sql::query_one(transaction, counted, &[&refusal.seq]).await?;
@@ -368,14 +368,14 @@ async fn refuse(transaction: &Transaction<'_>, refusal: &Refusal, retry: Retry) 
 }
 
 /// Deletes a bounded number of rows that were sent more than `retention_ms` ago.
-pub(crate) async fn delete_sent(client: &Client, retention_ms: i64) -> Answer<u64> {
+pub(crate) async fn delete_sent(client: &Client, retention_ms: i64) -> SqlResult<u64> {
     let delete = "delete from streams_outbox where seq in (select seq from streams_outbox \
                   where status = 'sent' and sent_at < now() - $1::bigint * interval '1 millisecond' \
                   order by sent_at limit $2 for update skip locked)";
     sql::execute(client, delete, &[&retention_ms, &MAX_DELETED_ROWS]).await
 }
 
-fn slot_of(row: &Row) -> Answer<Slot> {
+fn slot_of(row: &Row) -> SqlResult<Slot> {
     let (batch, offset): (Option<i64>, Option<i64>) = (row.try_get(2)?, row.try_get(3)?);
     Ok(Slot {
         number: row.try_get(0)?,
@@ -384,7 +384,7 @@ fn slot_of(row: &Row) -> Answer<Slot> {
     })
 }
 
-fn event_of(row: &Row) -> Answer<ClaimedEvent> {
+fn event_of(row: &Row) -> SqlResult<ClaimedEvent> {
     let (names, values): (Vec<String>, Vec<Option<Vec<u8>>>) = (row.try_get(6)?, row.try_get(7)?);
     Ok(ClaimedEvent {
         seq: row.try_get(0)?,

@@ -8,13 +8,13 @@ use crate::avro::schema::Schema as AvroSchema;
 use crate::registry::http::{Config, Id, parse_response};
 use crate::registry::{RegistryClient, RegistryError, Schema, SchemaRegistry, SchemaType};
 
-pub(super) const ANSWER: Target = Target {
+pub(super) const RESPONSE: Target = Target {
     name: "registry_answer",
     check: |bytes| {
         let _ = is_response(bytes);
         read_back(schema_of(bytes), |schema| schema_of(&serde_json::to_vec(schema).ok()?))
     },
-    seeds: || valid(&ANSWERS, is_response),
+    seeds: || valid(&RESPONSES, is_response),
 };
 
 pub(super) const AVRO_SCHEMA: Target = Target {
@@ -26,7 +26,7 @@ pub(super) const AVRO_SCHEMA: Target = Target {
     seeds: || valid(&[ORDER, OLD_ORDER, WITH_REFERENCE], is_avro),
 };
 
-const ANSWERS: [&str; 5] = [
+const RESPONSES: [&str; 5] = [
     r#"{"schemaType":"AVRO","schema":"[\"null\",\"Id\"]","references":[{"name":"Id","subject":"ids","version":1}]}"#,
     r#"{"id":7}"#,
     r#"{"compatibilityLevel":"BACKWARD"}"#,

@@ -104,7 +104,7 @@ impl SchemaRegistry {
     /// unregistered and auto-registration is off.
     pub fn id(&self, subject: &str, schema: &Schema) -> Result<u32, RegistryError> {
         let question = (self.qualified(subject), schema.clone(), self.auto_register);
-        self.ask(question, |client, (subject, schema, register)| async move {
+        self.request(question, |client, (subject, schema, register)| async move {
             // Look up first, because that needs no write permission.
             match client.look_up(&subject, &schema).await? {
                 Some(id) => Ok(id),
@@ -129,7 +129,7 @@ impl SchemaRegistry {
     pub(crate) fn find_schema(&self, id: u32, subject: Option<&str>) -> Result<Option<Schema>, RegistryError> {
         let first_time = self.unknown.get(&id).is_none();
         let subject = self.qualified(subject.unwrap_or_default());
-        let schema = self.ask(subject, move |client, subject| async move {
+        let schema = self.request(subject, move |client, subject| async move {
             let fetch = || match subject.is_empty() {
                 true => client.schema_by_id(id),
                 false => client.schema_by_subject_and_id(&subject, id),
@@ -164,7 +164,7 @@ impl SchemaRegistry {
                     "a schema has more than {MAX_REFERENCES} references"
                 )));
             }
-            let used = self.ask(self.qualified(&subject), move |client, subject| async move {
+            let used = self.request(self.qualified(&subject), move |client, subject| async move {
                 let used = client.schema_by_version(&subject, version).await?;
                 used.ok_or_else(|| {
                     RegistryError::Refused(format!(
@@ -178,7 +178,7 @@ impl SchemaRegistry {
         Ok(found)
     }
 
-    fn ask<Q, T, F>(
+    fn request<Q, T, F>(
         &self,
         question: Q,
         attempt: impl Fn(Arc<dyn RegistryClient>, Q) -> F + Send + 'static,

@@ -141,7 +141,7 @@ impl HttpRegistry {
     }
 
     /// Sends a GET, or a POST with `schema`. The inner error is the registry's own error response.
-    async fn ask<T: DeserializeOwned>(
+    async fn request<T: DeserializeOwned>(
         &self,
         path: &str,
         schema: Option<&Schema>,
@@ -159,7 +159,7 @@ impl HttpRegistry {
     }
 
     async fn find<T: DeserializeOwned>(&self, path: &str, schema: Option<&Schema>) -> Result<Option<T>, RegistryError> {
-        match self.ask(path, schema).await? {
+        match self.request(path, schema).await? {
             Ok(found) => Ok(Some(found)),
             Err(refusal) if NOT_THERE.contains(&refusal.error_code) => Ok(None),
             Err(refusal) => Err(refusal.at(path)),
@@ -227,7 +227,7 @@ impl RegistryClient for HttpRegistry {
 
     async fn register(&self, subject: &str, schema: &Schema) -> Result<u32, RegistryError> {
         let path = format!("/subjects/{}/versions", in_path(subject));
-        match self.ask(&path, Some(schema)).await? {
+        match self.request(&path, Some(schema)).await? {
             Ok(Id { id }) => Ok(id),
             Err(Refusal {
                 error_code: 409 | 40901,
@@ -246,7 +246,7 @@ impl RegistryClient for HttpRegistry {
     }
 
     async fn subjects(&self) -> Result<Vec<String>, RegistryError> {
-        self.ask("/subjects", None)
+        self.request("/subjects", None)
             .await?
             .map_err(|refusal| refusal.at("/subjects"))
     }

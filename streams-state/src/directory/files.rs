@@ -15,7 +15,7 @@ const LOCK: &str = "lock";
 const BEFORE_MARKER: [&str; 2] = [LOCK, "format.new"];
 
 /// Rejects a `state.dir` that is an application directory of Kafka Streams for Java (`StateDirectory`).
-pub(super) fn refuse_java(state_dir: &Path) -> Result<(), StateError> {
+pub(super) fn reject_java_directory(state_dir: &Path) -> Result<(), StateError> {
     let java = |found: &str| StateError::JavaDirectory {
         path: state_dir.to_path_buf(),
         found: found.to_owned(),

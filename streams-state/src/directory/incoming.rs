@@ -12,7 +12,7 @@ pub(super) const COPY: &str = ".copy";
 /// The suffix of state that is being imported.
 pub(super) const INCOMING: &str = ".incoming";
 /// The marker file of imported state that has not been validated against the changelogs yet.
-const BROUGHT: &str = "brought-from-elsewhere";
+const IMPORT_MARKER: &str = "brought-from-elsewhere";
 
 /// A staging directory for importing the state of a task that has none locally. If the task is opened in the meantime,
 /// the import is too late. When this is dropped, its files stay for the next attempt.
@@ -87,7 +87,7 @@ impl IncomingState {
             return self.too_late();
         }
         let failed = |error| StateError::io("rename", &self.folder, error);
-        std::fs::write(self.folder.join(BROUGHT), b"").map_err(failed)?;
+        std::fs::write(self.folder.join(IMPORT_MARKER), b"").map_err(failed)?;
         std::fs::File::open(&self.folder)
             .and_then(|folder| folder.sync_all())
             .map_err(failed)?;
@@ -116,13 +116,13 @@ impl IncomingState {
 /// Returns whether a task's state was imported and has not been validated yet.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn is_from_copy(task: &Path) -> bool {
-    task.join(BROUGHT).exists()
+    task.join(IMPORT_MARKER).exists()
 }
 
 /// Marks imported state as validated.
 #[cfg(feature = "rocksdb")]
 pub(crate) fn trust_copy(task: &Path) -> Result<(), StateError> {
-    let mark = task.join(BROUGHT);
+    let mark = task.join(IMPORT_MARKER);
     match std::fs::remove_file(&mark) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(StateError::io("remove", &mark, error)),
         _ => Ok(()),

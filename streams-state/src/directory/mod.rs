@@ -86,7 +86,7 @@ impl StateDirectory {
     /// Fails if the directory is locked, foreign, newer or Java's, the disk is full, or access is denied. At most empty
     /// directories and the lock file are then created.
     pub fn open(config: StateDirectoryConfig) -> Result<Arc<Self>, StateError> {
-        files::refuse_java(&config.state_dir)?;
+        files::reject_java_directory(&config.state_dir)?;
         files::check_application_id(&config.application_id)?;
         let folder = config.state_dir.join(&config.application_id).join(DIRECTORY);
         files::check_marker(&folder)?;

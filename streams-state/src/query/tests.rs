@@ -41,7 +41,7 @@ fn commit(state: &mut TaskState) {
     state.apply(&EpochMetadata::default()).unwrap();
 }
 
-fn questions() -> Vec<(&'static str, StoreQuery, usize)> {
+fn queries() -> Vec<(&'static str, StoreQuery, usize)> {
     use Direction::{Forward, Reverse};
     let key = |text: &str| Some(text.as_bytes().to_vec());
     let range = |from, to, direction| StoreQuery::Range { from, to, direction };
@@ -111,7 +111,7 @@ fn pages_of_any_size_are_the_whole_answer() {
     let mut state = state();
     commit(&mut state);
     let snapshot = state.snapshot().unwrap();
-    for (store, question, expected) in questions() {
+    for (store, question, expected) in queries() {
         let whole = snapshot.query(store, &question, &PageOf::default()).unwrap();
         assert_eq!((whole.rows.len(), whole.next), (expected, None), "{store} {question:?}");
         for rows in 1..7 {
@@ -137,7 +137,7 @@ fn a_page_ends_when_its_bytes_are_reached() {
 #[test]
 fn only_the_state_itself_shows_what_is_not_committed() {
     let mut state = state();
-    for (store, question, expected) in questions() {
+    for (store, question, expected) in queries() {
         let of = PageOf::default();
         let now = state.query(store, &question, &of).unwrap();
         assert_eq!(now.rows.len(), expected, "{store} {question:?}");

@@ -313,9 +313,9 @@ impl TaskState {
     /// # Errors
     /// Unknown store, a query for another kind of store, or the storage could not be read.
     pub fn query(&mut self, store: &str, query: &StoreQuery, of: &PageOf) -> Result<StorePage, StateError> {
-        let id = self.shape.asked(store)?;
+        let id = self.shape.queried_store(store)?;
         let kind = self.shape.store(id)?.0.kind;
-        let page = query::answer(self.view(id)?, kind, query, of)?;
+        let page = query::execute(self.view(id)?, kind, query, of)?;
         page.ok_or_else(|| self.shape.not_of_this_kind(id, query))
     }
 

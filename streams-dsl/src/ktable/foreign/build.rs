@@ -142,7 +142,7 @@ fn add_right_side<K: 'static, V, KO: 'static, VO: Clone + 'static>(
         &[registration],
         Processor::with_store(receive, store, None),
     );
-    let join = receive::answer(&topic, &left.key, &right.key, &right.view, left_join);
+    let join = receive::responder(&topic, &left.key, &right.key, &right.view, left_join);
     let join = graph.add(
         names.join_foreign.clone(),
         &[receive],

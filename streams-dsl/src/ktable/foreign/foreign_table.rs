@@ -60,7 +60,7 @@ impl<K: 'static, KO: 'static, VO: Clone> Notifier<K, KO, VO> {
     }
 
     /// Returns a subscriber's key and its response.
-    fn answer(&self, key: &[u8], row: &[u8], value: Option<&VO>) -> Result<(K, Answer<VO>), BoxError> {
+    fn response_for(&self, key: &[u8], row: &[u8], value: Option<&VO>) -> Result<(K, Answer<VO>), BoxError> {
         let (_, primary_key) = split_combined_key(key)?;
         let key = self.key.deserialize(&self.topics.primary_key, Some(primary_key))?;
         let message = Message::decode(row)?;
@@ -92,7 +92,7 @@ impl<K: 'static, KO: 'static, VO: Clone + 'static> Downstream<KO, Change<VO>> fo
         let subscribers = self.store.prefix_scan(cx, &prefix)?;
         for subscriber in subscribers {
             let (key, row) = subscriber?;
-            let told = cx.try_user(&self.name, || self.answer(&key, &row.value, change.new.as_ref()))?;
+            let told = cx.try_user(&self.name, || self.response_for(&key, &row.value, change.new.as_ref()))?;
             if let Some((key, answer)) = told {
                 self.children.forward(cx, record.with_key(&key).with_value(&answer))?;
             }

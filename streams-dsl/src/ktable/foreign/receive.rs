@@ -84,7 +84,7 @@ impl<KO: 'static> Downstream<Option<KO>, Message> for Receive<KO> {
 }
 
 /// Returns the factory of the node that responds to subscriptions.
-pub(super) fn answer<K: 'static, KO: 'static, VO: Clone + 'static>(
+pub(super) fn responder<K: 'static, KO: 'static, VO: Clone + 'static>(
     topic: &Arc<str>,
     key: &SharedSerde<K>,
     foreign_key: &SharedSerde<KO>,

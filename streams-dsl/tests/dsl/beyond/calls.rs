@@ -17,15 +17,15 @@ const GUARANTEES: [ProcessingGuarantee; 3] = [
 ];
 const NOTHING: [&str; 0] = [];
 
-type Answer = Result<String, BoxError>;
-type Place = Weak<Mutex<Option<Answer>>>;
+type CallResult = Result<String, BoxError>;
+type Place = Weak<Mutex<Option<CallResult>>>;
 
 /// Every call made, with a slot for its response while its future is alive.
 #[derive(Clone, Default)]
 struct Service(Arc<Mutex<Vec<(String, Place)>>>);
 
 impl Service {
-    fn call(&self, request: String) -> impl Future<Output = Answer> + use<> {
+    fn call(&self, request: String) -> impl Future<Output = CallResult> + use<> {
         let answer = Arc::new(Mutex::new(None));
         self.0.lock().unwrap().push((request, Arc::downgrade(&answer)));
         std::future::poll_fn(move |_| answer.lock().unwrap().take().map_or(Poll::Pending, Poll::Ready))
@@ -71,7 +71,7 @@ impl App {
         open.map(|(request, _)| request.clone()).collect()
     }
 
-    fn end(&mut self, request: &str, answer: Answer) -> streams_dsl::ProcessResult {
+    fn end(&mut self, request: &str, answer: CallResult) -> streams_dsl::ProcessResult {
         let calls = self.service.0.lock().unwrap().clone();
         let open = calls
             .iter()
@@ -84,7 +84,7 @@ impl App {
         self.driver.advance_wall_clock_ms(0)
     }
 
-    fn answer(&mut self, requests: &[&str]) {
+    fn respond(&mut self, requests: &[&str]) {
         for request in requests {
             self.end(request, Ok(request.to_uppercase())).unwrap();
         }

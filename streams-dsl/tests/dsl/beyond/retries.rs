@@ -16,7 +16,7 @@ struct Bank {
 }
 
 impl Bank {
-    fn refuse(&self, times: usize) {
+    fn reject(&self, times: usize) {
         self.refusals.store(times, Ordering::Relaxed);
     }
 
@@ -38,7 +38,7 @@ impl Bank {
         }
     }
 
-    fn asked(&self) -> Vec<String> {
+    fn requests(&self) -> Vec<String> {
         std::mem::take(&mut self.asked.lock().unwrap())
     }
 }
@@ -86,18 +86,18 @@ fn pair(customer: &str, cents: i64) -> (String, i64) {
 fn a_failed_record_waits_through_its_tiers_while_others_go_on() {
     let bank = Bank::default();
     let mut driver = driver(&bank, DriverOptions::default());
-    bank.refuse(2);
+    bank.reject(2);
     order(&mut driver, "ann", 500, 1);
     order(&mut driver, "ann", 7, 2);
     assert_eq!(receipts(&mut driver), [pair("ann", 7)]);
     seconds(&mut driver, 9);
     assert_eq!(
-        bank.asked(),
+        bank.requests(),
         ["orders-0@0 1", "orders-0@1 1"],
         "it is tried before its time"
     );
     seconds(&mut driver, 1);
-    assert_eq!(bank.asked(), ["orders-0@0 2"]);
+    assert_eq!(bank.requests(), ["orders-0@0 2"]);
     order(&mut driver, "bob", 8, 3);
     seconds(&mut driver, 59);
     assert_eq!(receipts(&mut driver), [pair("bob", 8)]);
@@ -108,7 +108,7 @@ fn a_failed_record_waits_through_its_tiers_while_others_go_on() {
         (1, 0),
         "it has its own time, and no header of ours"
     );
-    assert_eq!(bank.asked(), ["orders-0@2 1", "orders-0@0 3"]);
+    assert_eq!(bank.requests(), ["orders-0@2 1", "orders-0@0 3"]);
     let counters = driver.core().status().counters;
     assert_eq!((counters.retried_records, counters.dropped_records), (2, 0));
 }
@@ -117,13 +117,13 @@ fn a_failed_record_waits_through_its_tiers_while_others_go_on() {
 fn a_killed_process_goes_on_waiting() {
     let bank = Bank::default();
     let mut driver = driver(&bank, DriverOptions::default());
-    bank.refuse(1);
+    bank.reject(1);
     order(&mut driver, "ann", 500, 1);
     seconds(&mut driver, 5);
     driver.restart().unwrap();
-    bank.asked();
+    bank.requests();
     seconds(&mut driver, 4);
-    assert_eq!(bank.asked(), Vec::<String>::new());
+    assert_eq!(bank.requests(), Vec::<String>::new());
     seconds(&mut driver, 1);
     assert_eq!(receipts(&mut driver), [pair("ann", 500)]);
     driver.restart().unwrap();
@@ -146,7 +146,7 @@ fn after_the_last_tier_it_is_a_dead_letter_and_goes_back_to_that_tier() {
             ..DriverOptions::default()
         },
     );
-    bank.refuse(3);
+    bank.reject(3);
     order(&mut driver, "ann", 500, 1);
     seconds(&mut driver, 10);
     assert!(driver.read_record("dead").is_none());
@@ -154,13 +154,13 @@ fn after_the_last_tier_it_is_a_dead_letter_and_goes_back_to_that_tier() {
     let letter = driver.read_record("dead").unwrap();
     let failed = FailedRecord::of(letter.key, letter.value, letter.timestamp_ms, &letter.headers).unwrap();
     assert_eq!((&*failed.place.topic, &*failed.message), (SECOND_TIER, "closed"));
-    assert_eq!((driver.dropped_records(), bank.asked().len()), (1, 3));
+    assert_eq!((driver.dropped_records(), bank.requests().len()), (1, 3));
     // Written back as it was.
     let (key, value) = (failed.key.as_deref(), failed.value.as_deref());
     driver
         .pipe(&failed.place.topic, key, value, failed.timestamp_ms, &failed.headers)
         .unwrap();
-    assert_eq!(bank.asked(), ["orders-0@0 3"]);
+    assert_eq!(bank.requests(), ["orders-0@0 3"]);
     assert_eq!(receipts(&mut driver), [pair("ann", 500)]);
 }
 
@@ -168,7 +168,7 @@ fn after_the_last_tier_it_is_a_dead_letter_and_goes_back_to_that_tier() {
 fn without_such_a_handler_the_last_failure_stops_the_thread() {
     let bank = Bank::default();
     let mut driver = driver(&bank, DriverOptions::default());
-    bank.refuse(3);
+    bank.reject(3);
     order(&mut driver, "ann", 500, 1);
     seconds(&mut driver, 10);
     let error = driver.advance_wall_clock_ms(60_000).unwrap_err().to_string();
@@ -215,7 +215,7 @@ fn a_retried_record_meets_the_state_of_its_key() {
     };
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), options).unwrap();
     for customer in CUSTOMERS {
-        bank.refuse(1);
+        bank.reject(1);
         order(&mut driver, customer, 500, 0);
         order(&mut driver, customer, 7, 0);
     }
@@ -237,7 +237,7 @@ fn under_every_guarantee_a_record_that_waits_holds_nobody_up() {
         let mut options = DriverOptions::default();
         options.settings.guarantee = guarantee;
         let mut driver = driver(&bank, options);
-        bank.refuse(1);
+        bank.reject(1);
         order(&mut driver, "ann", 500, 1);
         order(&mut driver, "bob", 7, 2);
         assert_eq!(receipts(&mut driver), [pair("bob", 7)], "{guarantee:?}");

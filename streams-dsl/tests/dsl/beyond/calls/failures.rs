@@ -18,7 +18,7 @@ fn a_silent_call_is_dropped_tried_again_and_in_the_end_a_dead_letter() {
     app.wait_ms(1);
     assert_eq!(app.open(), ["a0"]);
     app.wait_ms(1_000);
-    app.answer(&["b1"]);
+    app.respond(&["b1"]);
     assert_eq!([app.read("dead"), app.read("out")], [["a0"], ["B1"]]);
     let counters = app.driver.core().status().counters;
     assert_eq!(
@@ -45,7 +45,7 @@ fn a_failure_stops_at_its_own_offset_and_its_key_does_not_overtake_it() {
     );
     assert_eq!(app.open(), NOTHING);
     app.driver.restart().unwrap();
-    app.answer(&["b1", "b2"]);
+    app.respond(&["b1", "b2"]);
     assert_eq!(app.read("out"), ["A0", "B1", "B2"]);
 }
 
@@ -78,7 +78,7 @@ fn what_the_source_drops_is_not_called_and_is_counted_once() {
     app.pipe("in", &["a0"]);
     app.driver.pipe("in", Some(b"a"), None, 1, Headers::empty()).unwrap();
     app.pipe("in", &["x2", "x3", "x4", "a5"]);
-    app.answer(&["a0", "a5"]);
+    app.respond(&["a0", "a5"]);
     assert_eq!(app.read("out"), ["A0", "A5"]);
     let counters = app.driver.core().status().counters;
     assert_eq!(
@@ -94,7 +94,7 @@ fn a_pause_holds_all_new_calls_and_fails_nothing_however_often_it_comes() {
         app.pipe("in", &["a0", "b1", "c2"]);
         let open = || Err(PauseInput::new(HOUR, "the breaker is open").into());
         app.end("b1", open()).unwrap();
-        app.answer(&["a0"]);
+        app.respond(&["a0"]);
         for _ in 0..3 {
             app.wait_ms(3_599_999);
             assert_eq!((app.open().len(), app.committed()), (0, 1));
@@ -103,7 +103,7 @@ fn a_pause_holds_all_new_calls_and_fails_nothing_however_often_it_comes() {
             app.end("c2", open()).unwrap();
         }
         app.wait_ms(3_600_000);
-        app.answer(&["b1", "c2"]);
+        app.respond(&["b1", "c2"]);
         assert_eq!(app.read("out"), ["A0", "B1", "C2"]);
         let status = app.driver.core().status();
         assert_eq!(
@@ -144,7 +144,7 @@ fn a_serde_that_is_away_when_the_call_is_due_makes_no_dead_letter() {
     let piped = TestInput::<String, String>::of("in").pipe(&mut app.driver, "a", "a0".to_owned(), 0);
     assert!(piped.unwrap_err().to_string().contains("no registry"));
     app.driver.restart().unwrap();
-    app.answer(&["a0"]);
+    app.respond(&["a0"]);
     assert_eq!(app.read("out"), ["A0"]);
     assert_eq!(app.read("dead"), NOTHING);
 }

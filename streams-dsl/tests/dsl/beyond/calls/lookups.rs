@@ -35,9 +35,9 @@ fn the_cache_keeps_the_rows_used_last_until_their_time_is_over() {
     let mut app = joining(Lookups::from("rows").cache(2, SECOND), false);
     app.pipe("in", &["a0", "b1"]);
     app.wait_ms(999);
-    app.answer(&["a", "b"]);
+    app.respond(&["a", "b"]);
     app.pipe("in", &["a2", "c3"]);
-    app.answer(&["c"]);
+    app.respond(&["c"]);
     app.pipe("in", &["a4", "c5", "b6"]);
     assert_eq!(app.open(), ["b"]);
     assert_eq!(app.read("out"), ["a0 A", "b1 B", "a2 A", "c3 C", "a4 A", "c5 C"]);

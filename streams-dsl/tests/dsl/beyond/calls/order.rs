@@ -7,11 +7,11 @@ fn calls_are_bounded_those_of_a_key_take_turns_and_results_keep_their_order() {
     let mut app = App::mapping(DriverOptions::default(), calls().concurrency(2).look_ahead(4));
     app.pipe("in", &["a0", "b1", "b2", "c3", "d4"]);
     assert_eq!(app.open(), ["a0", "b1"]);
-    app.answer(&["b1", "b2", "c3"]);
+    app.respond(&["b1", "b2", "c3"]);
     assert_eq!(app.open(), ["a0"], "d4 is too far ahead");
     assert_eq!(app.read("out"), NOTHING);
     app.pipe("in", &["d5", "e6"]);
-    app.answer(&["a0"]);
+    app.respond(&["a0"]);
     assert_eq!(app.read("out"), ["A0", "B1", "B2", "C3"]);
     assert_eq!(app.open(), ["d4", "e6"], "d5 waits for d4");
 }
@@ -25,13 +25,13 @@ fn no_commit_covers_a_call_in_flight_and_a_kill_repeats_calls_alone() {
             service.map(&stream, "ask").to("out")
         });
         app.pipe("in", &["a0", "b1", "c2"]);
-        app.answer(&["c2", "a0"]);
+        app.respond(&["c2", "a0"]);
         app.wait_ms(20_000);
         assert_eq!(app.committed(), 1, "{guarantee:?}");
         assert!(!app.driver.broker().has_open_transaction());
         app.driver.restart().unwrap();
         assert_eq!(app.open(), ["b1", "c2"]);
-        app.answer(&["c2", "b1"]);
+        app.respond(&["c2", "b1"]);
         assert_eq!(app.read("out"), ["A0", "B1", "C2"]);
         assert_eq!(app.read("beside"), ["a0", "b1", "c2"]);
         assert_eq!(app.committed(), 3);
@@ -59,7 +59,7 @@ fn what_a_cache_above_emits_is_called_with_one_identity_and_counted_once() {
         let request = "2 app-ask-repartition-0@0";
         assert_eq!(app.open(), [request], "{guarantee:?}");
         app.driver.restart().unwrap();
-        app.answer(&[request]);
+        app.respond(&[request]);
         assert_eq!(app.read("out").len(), 1);
         app.pipe("in", &["a2"]);
         assert!(app.open()[0].starts_with("3 "), "{:?}", app.open());
@@ -81,9 +81,9 @@ fn a_table_and_stream_time_do_not_run_ahead_of_a_record_that_waits() {
         app.wait_ms(5_000);
         assert_eq!(app.driver.core().status().tasks[0].stream_time_ms, 1);
         assert_eq!(app.driver.core().buffered(), 0, "the thread would spin");
-        app.answer(&["a2"]);
+        app.respond(&["a2"]);
         app.wait_ms(5_000);
-        app.answer(&["a4"]);
+        app.respond(&["a4"]);
         assert_eq!(app.read("out"), ["A2 a1", "A4 a3"], "{guarantee:?}");
     }
 }
@@ -97,10 +97,10 @@ fn two_steps_on_one_topic_call_side_by_side_and_other_tasks_go_on() {
     });
     app.pipe("in", &["a0"]);
     assert_eq!(app.open(), ["a0", "a0"]);
-    app.answer(&["a0"]);
+    app.respond(&["a0"]);
     app.pipe("other", &["x1"]);
     assert_eq!(app.read("out"), ["x1"]);
-    app.answer(&["a0"]);
+    app.respond(&["a0"]);
     assert_eq!(app.read("out"), ["A0", "A0"]);
 }
 
@@ -117,7 +117,7 @@ fn null_keys_pass_the_topic_in_front_with_their_times_and_headers() {
     for value in [b"x", b"y"] {
         app.driver.pipe("in", None, Some(value), 42, &headers).unwrap();
     }
-    app.answer(&["y", "x"]);
+    app.respond(&["y", "x"]);
     let first = app.driver.read_record("out").unwrap();
     assert_eq!((first.key, first.timestamp_ms, first.headers), (None, 42, headers));
     assert_eq!(app.read("out"), ["Y"]);

@@ -43,7 +43,7 @@ impl<'p> Gathered<'p> {
 }
 
 /// Executes a query against the local rows of a store of this kind. Returns `None` if the query is for another kind.
-pub(crate) fn answer<S: KeyValueStore>(
+pub(crate) fn execute<S: KeyValueStore>(
     mut rows: S,
     kind: StoreKind,
     query: &StoreQuery,
