@@ -92,7 +92,8 @@ impl Invocation {
         self.appended_to(Command::new(program()))
     }
 
-    fn appended_to(&self, mut command: Command) -> Command {
+    /// Returns `command` with this call's arguments and environment, to start in the workspace root.
+    pub(crate) fn appended_to(&self, mut command: Command) -> Command {
         command.current_dir(root()).args(&self.args);
         // `cargo run` sets these for xtask itself. The build script of `ring` watches them, so inheriting them would compile
         // it and its dependents again after every plain call of cargo.

@@ -1,4 +1,4 @@
-//! Builds the released commits, to write their fixtures and to upgrade from them (docs/compatibility.md).
+//! Builds the released commits, to pin their API, write their fixtures and upgrade from them (docs/compatibility.md).
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -30,6 +30,14 @@ const SECOND: Release = Release {
     examples: &["release", "release-metering"],
 };
 
+const THIRD: Release = Release {
+    commit: "c7a3ad34",
+    patch: 997,
+    examples: &["release"],
+};
+
+const RELEASES: [Release; 3] = [FIRST, SECOND, THIRD];
+
 /// The package that uses every released item.
 pub(crate) const API_PACKAGE: &str = "released-api";
 
@@ -38,10 +46,28 @@ pub(crate) fn api_check() -> Invocation {
     Invocation::new(["clippy", "-p", API_PACKAGE])
 }
 
+/// Returns the release that the only argument names.
+fn named(args: &[String]) -> Result<Release> {
+    let commits = RELEASES.map(|release| release.commit).join(", ");
+    let release = RELEASES.into_iter().find(|release| args == [release.commit]);
+    release.with_context(|| format!("name one released commit: {commits}"))
+}
+
+/// `cargo xtask release-api COMMIT`: rewrites the code that uses a release's API.
+pub(crate) fn write_api(args: &[String]) -> Result<ExitCode> {
+    let release = named(args)?;
+    setup::ensure(setup::Needs::Cpp)?;
+    build(&release)?;
+    // The generator calls cargo, which would compile RocksDB with another environment.
+    let mut generator =
+        Invocation::new(["-B", "tests/compatibility/api/generate"]).appended_to(Command::new("python3"));
+    run(generator.arg(Metadata::read()?.target_dir()).arg(release.commit))?;
+    Ok(ExitCode::SUCCESS)
+}
+
 /// `cargo xtask release-fixtures COMMIT`: rewrites a release's fixtures with its code.
 pub(crate) fn write_fixtures(args: &[String]) -> Result<ExitCode> {
-    let release = [FIRST, SECOND].into_iter().find(|release| args == [release.commit]);
-    let release = release.with_context(|| format!("name a released commit: {} or {}", FIRST.commit, SECOND.commit))?;
+    let release = named(args)?;
     setup::ensure(setup::Needs::Everything)?;
     let (programs, fixtures) = (build(&release)?, cargo::root().join("tests/compatibility/fixtures"));
     let program = |example: &str| programs.join(format!("{example}-{}", release.commit));

@@ -1,8 +1,6 @@
 """Writes `src/COMMIT`: Rust that uses the whole API of a release.
 
-    python3 -B tests/compatibility/api/generate TARGET_DIRECTORY COMMIT
-
-`cargo xtask nightly release-upgrade` exports the releases to the target directory, so run it first.
+`cargo xtask release-api COMMIT` exports and builds the release, and runs this with the target directory and the commit.
 """
 
 import re

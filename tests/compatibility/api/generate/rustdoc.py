@@ -8,7 +8,10 @@ from pathlib import Path
 
 # The crates that applications import. The others are reached through re-exports.
 ROOTS = ["streams_state", "streams_core", "streams_dsl", "streams_app", "streams_metering", "streams_http",
-         "streams_outbox", "streams_opentelemetry", "streams_serdes", "streams_snapshots", "streams_testkit", "streams_cli"]
+         "streams_outbox", "streams_opentelemetry", "streams_serdes", "streams_snapshots", "streams_testkit", "streams_cli",
+         "streams_billing"]
+# A module with this name is public only for another crate of the workspace, and is outside the promise.
+PRIVATE = "__private"
 # The features of each set that a crate has are enabled. `None` enables all.
 FEATURE_SETS = {"no_features": set(), "default_features": {"default", "kafka", "rocksdb"}, "all_features": None}
 
@@ -94,7 +97,7 @@ class Api:
             key = self.key(crate, use["id"] if use else number)
             if use and use["is_glob"]:
                 self.visit(self.items.get(key) or (crate, crate["index"][str(use["id"])]), path, hides, (*above, item))
-            elif (name := use["name"] if use else child["name"]) not in (None, "_"):
+            elif (name := use["name"] if use else child["name"]) not in (None, "_", PRIVATE):
                 self.paths[key].append((hides, (*path, name)))
                 if key in self.items and key[0] == "module":
                     self.visit(self.items[key], (*path, name), hides, (*above, item))

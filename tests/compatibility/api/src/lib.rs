@@ -2,7 +2,7 @@
 //!
 //! Each module has the items that its feature set adds. `paths` imports every item by every public path. `signatures`
 //! calls every function, builds or reads every struct, matches every enum and implements every trait. The modules at the top
-//! level are those of the first release, and `cc7ad39a` has those of the second.
+//! level are those of the first release, and each later release has a module that is named after its commit.
 //!
 //! If this crate stops compiling, restore the old API. Do not edit the generated files.
 #![allow(unused, deprecated, opaque_hidden_inferred_bound, clippy::all)]
@@ -30,6 +30,26 @@ mod all_features {
 
 #[rustfmt::skip]
 mod cc7ad39a {
+    mod no_features {
+        mod paths;
+        mod signatures;
+    }
+
+    #[cfg(feature = "default")]
+    mod default_features {
+        mod paths;
+        mod signatures;
+    }
+
+    #[cfg(feature = "all")]
+    mod all_features {
+        mod paths;
+        mod signatures;
+    }
+}
+
+#[rustfmt::skip]
+mod c7a3ad34 {
     mod no_features {
         mod paths;
         mod signatures;
