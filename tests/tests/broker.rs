@@ -68,6 +68,8 @@ mod packing;
 mod page;
 #[path = "broker/permissions.rs"]
 mod permissions;
+#[path = "broker/polls.rs"]
+mod polls;
 #[path = "broker/queries.rs"]
 mod queries;
 #[path = "broker/refusals.rs"]

@@ -37,3 +37,9 @@ pub use ffi::error::{NativeError, code, name as code_name};
 use streams_core_engine::*;
 use streams_core_group::membership;
 use streams_core_record::*;
+
+/// Items that only other crates of this workspace use. They may change in any release.
+#[doc(hidden)]
+pub mod __private {
+    pub use crate::group::log_ends::EndsReader;
+}

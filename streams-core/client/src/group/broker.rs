@@ -62,11 +62,13 @@ impl Session {
     }
 
     /// Sends a request in the highest version of the range that the broker supports.
-    pub(super) fn request_in<R: Request>(
-        &mut self,
-        request: &R,
-        (lowest, highest): (i16, i16),
-    ) -> Result<R::Response, Failed> {
+    pub(super) fn request_in<R: Request>(&mut self, request: &R, versions: (i16, i16)) -> Result<R::Response, Failed> {
+        let version = self.send(request, versions)?;
+        self.receive::<R>(version)
+    }
+
+    /// Like [`request_in`](Self::request_in), without waiting. Returns the version to pass to [`receive`](Self::receive).
+    pub(super) fn send<R: Request>(&mut self, request: &R, (lowest, highest): (i16, i16)) -> Result<i16, Failed> {
         let Some(version) = self
             .offers
             .highest(R::API_KEY, highest)
@@ -78,8 +80,14 @@ impl Session {
                 version: lowest,
             }));
         };
-        let answer = self.connection.call(request, version);
-        answer.map_err(|error| SessionError::of(error, &self.target).into())
+        let sent = self.connection.send(request, version);
+        sent.map_err(|error| SessionError::of(error, &self.target))?;
+        Ok(version)
+    }
+
+    pub(super) fn receive<R: Request>(&mut self, version: i16) -> Result<R::Response, Failed> {
+        let response = self.connection.receive::<R>(version);
+        response.map_err(|error| SessionError::of(error, &self.target).into())
     }
 }
 

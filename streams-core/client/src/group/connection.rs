@@ -161,7 +161,7 @@ impl Connection {
         }
     }
 
-    fn send<R: Request>(&mut self, request: &R, version: i16) -> Result<(), ConnectionError> {
+    pub(super) fn send<R: Request>(&mut self, request: &R, version: i16) -> Result<(), ConnectionError> {
         self.correlation_id = self.correlation_id.wrapping_add(1);
         let frame = encode_request(request, version, self.correlation_id, &self.client_id);
         self.stream.set_deadline(after(self.timeout));
@@ -169,7 +169,7 @@ impl Connection {
         sent.map_err(|source| self.failed(source))
     }
 
-    fn receive<R: Request>(&mut self, version: i16) -> Result<R::Response, ConnectionError> {
+    pub(super) fn receive<R: Request>(&mut self, version: i16) -> Result<R::Response, ConnectionError> {
         self.stream.set_deadline(after(self.timeout));
         let mut len = [0; 4];
         self.read(&mut len)?;

@@ -15,7 +15,7 @@ mod connection;
 mod coordinator;
 mod group_admin;
 mod known_brokers;
-mod log_ends;
+pub(crate) mod log_ends;
 mod mailbox;
 mod member_connection;
 mod oneshot;

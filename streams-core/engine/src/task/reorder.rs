@@ -166,7 +166,8 @@ impl ReorderBuffer {
     pub(crate) fn add_fence(&mut self, fence: OrderFence) -> ProcessResult<Vec<PartitionBatch>> {
         (self.live_from, self.polled_to) = (self.live_from.min(fence.end), fence.end);
         self.fences.truncate(MAX_FENCES - 1);
-        if self.fences.back().is_some_and(|last| last.end == fence.end) {
+        // A new leader may lack records that an earlier poll's log end offset included, so that end may never be reached.
+        while self.fences.back().is_some_and(|last| last.end >= fence.end) {
             self.fences.pop_back();
         }
         self.fences.push_back(fence);

@@ -14,6 +14,7 @@ use streams_core::membership::codec::wire::Writer;
 
 // API keys.
 pub(crate) const PRODUCE: i16 = 0;
+pub(crate) const LIST_OFFSETS: i16 = 2;
 pub(crate) const METADATA: i16 = 3;
 pub(crate) const OFFSET_FETCH: i16 = 9;
 pub(crate) const FIND_COORDINATOR: i16 = 10;
@@ -47,6 +48,8 @@ struct Watch {
     assignments_since: AtomicU32,
     /// The forwarded frames, in order.
     frames: Mutex<Vec<Frame>>,
+    /// The number of requests by key.
+    counts: Mutex<HashMap<i16, usize>>,
     events: Mutex<Vec<Event>>,
     /// The keys and highest versions to offer in place of the broker's; empty for no change.
     offers: Mutex<Vec<(i16, i16)>>,
@@ -196,6 +199,11 @@ impl Proxy {
         self.watch.frames.lock().unwrap().clone()
     }
 
+    /// Returns the number of forwarded requests with this key.
+    pub(crate) fn count(&self, key: i16) -> usize {
+        self.watch.counts.lock().unwrap().get(&key).copied().unwrap_or(0)
+    }
+
     pub(crate) fn swallowed(&self) -> u32 {
         self.watch.swallowed.load(Ordering::SeqCst)
     }
@@ -300,6 +308,7 @@ impl Watch {
         if is_request && !offers.is_empty() && !offers.iter().any(|offer| offer.0 == key && offer.1 >= version) {
             self.not_offered.lock().unwrap().push((key, version));
         }
+        *self.counts.lock().unwrap().entry(key).or_default() += usize::from(is_request);
         if matches!(key, 88 | 89) {
             let bytes = bytes.to_vec();
             let frame = Frame {

@@ -103,6 +103,14 @@ fn a_watermark_holds_only_after_its_fence_and_for_records_below_it() {
 }
 
 #[test]
+fn an_end_that_a_new_leader_has_lost_is_not_waited_for() {
+    let mut buffer = ReorderBuffer::new(0, None, writers());
+    buffer.accept(batch(&[(0, 30)], 0..1), usize::MAX).unwrap();
+    assert!(buffer.add_fence(fence(5, 100)).unwrap().is_empty());
+    assert_eq!(offsets(&buffer.add_fence(fence(1, 100)).unwrap()), [0]);
+}
+
+#[test]
 fn a_record_whose_place_has_passed_is_released_at_once_and_marked() {
     let log = [(0, 30), (1, 10)];
     let mut buffer = ReorderBuffer::new(0, None, writers());

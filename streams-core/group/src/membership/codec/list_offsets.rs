@@ -1,4 +1,4 @@
-//! `ListOffsets` v4 and v5, for a leader's log end offset. librdkafka can only request the high watermark.
+//! `ListOffsets` v4 and v5. librdkafka can request neither a leader's log end offset nor a partition that it does not know.
 //!
 //! Source: `ListOffsetsRequest.json`, `ListOffsetsResponse.json`, `ReplicaManager.fetchOffset`.
 
@@ -12,6 +12,7 @@ pub const VERSIONS: (i16, i16) = (4, 5);
 /// A consumer (-1) gets the high watermark, and a debugging tool (-2) gets a response from followers too. With any other id,
 /// only the leader responds, with its log end offset. No broker has this id, and Describe on the topic is sufficient.
 const REPLICA_ID: i32 = -3;
+const CONSUMER_ID: i32 = -1;
 const LATEST: i64 = -1;
 
 /// Requests the log end offsets of partitions from their leader.
@@ -46,7 +47,18 @@ impl Request for LogEndsRequest {
     }
 
     fn write(&self, _version: i16, out: &mut Writer) {
-        out.i32(REPLICA_ID);
+        self.write_as(REPLICA_ID, out);
+    }
+
+    fn read_response(_version: i16, bytes: &mut Reader<'_>) -> Result<Self::Response, WireError> {
+        let _throttle_time_ms = bytes.i32()?;
+        bytes.list()
+    }
+}
+
+impl LogEndsRequest {
+    fn write_as(&self, replica_id: i32, out: &mut Writer) {
+        out.i32(replica_id);
         // `read_uncommitted`.
         out.i8(0);
         out.length(self.topics.len());
@@ -61,9 +73,29 @@ impl Request for LogEndsRequest {
             }
         }
     }
+}
 
-    fn read_response(_version: i16, bytes: &mut Reader<'_>) -> Result<Self::Response, WireError> {
-        let _throttle_time_ms = bytes.i32()?;
-        bytes.list()
+pub(crate) mod high_watermarks {
+    use super::{CONSUMER_ID, LogEndsRequest, Reader, Request, WireError, Writer};
+
+    /// Requests the high watermarks of the same partitions instead.
+    #[derive(Clone, Debug)]
+    pub struct HighWatermarksRequest(pub LogEndsRequest);
+
+    impl Request for HighWatermarksRequest {
+        type Response = <LogEndsRequest as Request>::Response;
+        const API_KEY: i16 = LogEndsRequest::API_KEY;
+
+        fn flexible(version: i16) -> bool {
+            LogEndsRequest::flexible(version)
+        }
+
+        fn write(&self, _version: i16, out: &mut Writer) {
+            self.0.write_as(CONSUMER_ID, out);
+        }
+
+        fn read_response(version: i16, bytes: &mut Reader<'_>) -> Result<Self::Response, WireError> {
+            LogEndsRequest::read_response(version, bytes)
+        }
     }
 }

@@ -6,7 +6,7 @@ use std::sync::mpsc::Sender;
 use streams_state::StateDirectory;
 
 use super::inner::{Inner, ThreadHandle};
-use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee, ProcessingOrder};
+use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::group::{
@@ -209,10 +209,8 @@ impl Launcher {
         let conditions = Arc::clone(&inner.uncaught.recent.conditions);
         let limits = clients.cluster.limits();
         limits.on_expired_output(config.stop_on_expired_output, Arc::clone(&conditions));
-        let mut progress = ProgressPoller::new(config, ids, number, clients.consumer.wake_handle(), conditions);
-        if config.processing_order == ProcessingOrder::LogTime {
-            progress.log_ends = Some((clients.committed.target().clone(), Arc::clone(&inner.plan)));
-        }
+        let (target, wake) = (clients.committed.target().clone(), clients.consumer.wake_handle());
+        let progress = ProgressPoller::new(config, ids, number, target, wake, conditions);
         let joined_tables = Arc::clone(joined_tables);
         let shared = Arc::new(Shared::default());
         shared.query_queue.wake_by(clients.consumer.wake_handle());

@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
+use streams_core_client::__private::EndsReader;
+
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
-use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::producer::DEFAULT_SEND_WAIT_MS;
 use crate::kafka::properties::ClientProperties;
@@ -21,8 +22,6 @@ use crate::topology::TopologyPlan;
 const MAX_AGE_MS: i64 = 300_000;
 /// How long a thread that already has counts waits for newer ones, in milliseconds.
 const REFRESH_TIMEOUT_MS: u64 = 1_000;
-/// How long a progress poll waits for the counts, in milliseconds.
-const POLL_MS: u64 = 500;
 
 /// The schedule on which a stream thread refreshes partition counts.
 pub(crate) struct Counts {
@@ -80,19 +79,18 @@ fn update(core: &mut StreamThreadCore, counts: BTreeMap<String, i32>) {
     core.set_topics(Arc::new(topics));
 }
 
-/// The partition counts of the polled topics, read at the end of a progress poll. A poll that missed a new partition
+/// The partition counts of the polled topics, read with the end offsets of a progress poll. A poll that missed a new partition
 /// would let time pass that partition's records.
 #[derive(Debug, Default)]
 pub(super) struct PolledCounts(BTreeMap<String, i32>);
 
 impl PolledCounts {
-    /// Reads the counts. Without a response, the known counts are assumed.
-    pub(super) fn read(consumer: &BatchConsumer, request: &ProgressRequest) -> Self {
+    /// Returns the counts that `reader` has just confirmed.
+    pub(super) fn of(reader: &EndsReader, request: &ProgressRequest) -> Self {
         let mut names: Vec<&str> = request.ends.iter().map(|at| &*at.topic).collect();
         names.dedup();
-        let described = consumer.metadata(&names, POLL_MS).unwrap_or_default().into_iter();
-        let counts = described.filter_map(|(name, topic)| Some((name, topic.ok()?.partitions)));
-        PolledCounts(counts.collect())
+        let count = |name: &str| Some((name.to_owned(), reader.partitions(name)?));
+        PolledCounts(names.into_iter().filter_map(count).collect())
     }
 
     /// Returns the response to pass to the core. If a topic has grown, the tasks are rebuilt and the response is empty.

@@ -1,30 +1,27 @@
 //! Runs a stream thread's progress polls (see `runtime/processing/progress.rs`) in the background, because an
 //! unreachable broker would otherwise block the thread.
 
-mod unreplicated;
+mod ends;
 
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender, TryRecvError};
 use std::time::Duration;
 
 use super::partition_counts::PolledCounts;
-use crate::config::{ClientIds, StreamsConfig};
+use crate::config::{ClientIds, ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
-use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::{BatchConsumer, WakeHandle};
-use crate::kafka::errors::ClientError;
 use crate::kafka::group::GroupTarget;
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::conditions::{ConditionKind, Conditions};
 use crate::kafka::shell::target::with_tokens;
 use crate::runtime::{ProgressRequest, ProgressResponse, StreamThreadCore};
-use crate::topology::TopologyPlan;
-use unreplicated::Unreplicated;
+use ends::Ends;
 
-/// The timeout of each request, in milliseconds.
+/// The timeout of the request for committed offsets, in milliseconds.
 const REQUEST_MS: u64 = 5_000;
-/// Polls that have been failing for this many milliseconds are reported. A change of leader causes a single failure.
+/// Polls that have been failing for this many milliseconds are reported. An election causes only a few failures.
 const FAILING_MS: i64 = 5_000;
 /// The pause between polls that keep failing. Each of them refreshes the cluster's metadata.
 const BACKOFF: Duration = Duration::from_secs(1);
@@ -37,8 +34,8 @@ pub(crate) struct ProgressPoller {
     properties: ClientProperties,
     wake: WakeHandle,
     conditions: Arc<Conditions>,
-    /// In log-time order: where to list log end offsets, and the plan that identifies the inputs.
-    pub(crate) log_ends: Option<(GroupTarget, Arc<TopologyPlan>)>,
+    target: GroupTarget,
+    is_log_time: bool,
     /// Started by the first poll: most topologies never need one.
     worker: Option<(Sender<ProgressRequest>, Receiver<Polled>)>,
 }
@@ -48,6 +45,7 @@ impl ProgressPoller {
         config: &StreamsConfig,
         ids: &ClientIds,
         thread: usize,
+        target: GroupTarget,
         wake: WakeHandle,
         conditions: Arc<Conditions>,
     ) -> Self {
@@ -63,7 +61,8 @@ impl ProgressPoller {
             properties: with_tokens(config, properties),
             wake,
             conditions,
-            log_ends: None,
+            target,
+            is_log_time: config.processing_order == ProcessingOrder::LogTime,
             worker: None,
         }
     }
@@ -100,13 +99,13 @@ impl ProgressPoller {
             self.thread_name.clone(),
             Arc::clone(&self.conditions),
         );
-        let mut unreplicated = (self.log_ends.clone()).map(|(target, plan)| Unreplicated::new(target, plan));
+        let mut ends = Ends::new(self.target.clone(), self.is_log_time);
         let work = move || {
             let _stream_thread = span.entered();
             let mut failing_since_ms = None;
             for request in &pending {
                 let started_ms = clock.now_ms();
-                let response = poll(&consumer, unreplicated.as_mut(), &request, started_ms);
+                let response = poll(&consumer, &mut ends, &request, started_ms);
                 let finished_ms = clock.now_ms();
                 // Nothing is assigned. This serves the client's events, which would otherwise pile up.
                 let _ = consumer.fetch(0, 0, &mut Vec::new());
@@ -146,41 +145,23 @@ fn describe(cause: &str, failing_ms: i64) -> String {
     )
 }
 
+/// Reads the committed offsets and then the end offsets.
 fn poll(
     consumer: &BatchConsumer,
-    unreplicated: Option<&mut Unreplicated>,
+    ends: &mut Ends,
     request: &ProgressRequest,
     now_ms: i64,
 ) -> Result<(ProgressResponse, PolledCounts), String> {
-    let mut listed =
-        list(consumer, request).map_err(|error| format!("{} {}: {}", error.operation, error.subject, error.message));
-    match (&mut listed, unreplicated) {
-        (Ok(response), Some(unreplicated)) => {
-            let included = unreplicated.include(&mut response.ends, now_ms);
-            included.map_err(|error| error.to_string())?;
-        }
-        (Err(_), Some(unreplicated)) => unreplicated.note_outage(),
-        (_, None) => {}
-    }
-    Ok((listed?, PolledCounts::read(consumer, request)))
-}
-
-/// Reads the committed offsets and then the high watermarks.
-fn list(consumer: &BatchConsumer, request: &ProgressRequest) -> Result<ProgressResponse, ClientError> {
     let mut response = ProgressResponse::default();
     if !request.committed.is_empty() {
-        let committed = consumer.committed(&request.committed, REQUEST_MS)?.into_iter();
-        for (at, found) in committed.filter_map(|(at, found)| Some((at, found?))) {
+        let committed = consumer.committed(&request.committed, REQUEST_MS);
+        let committed =
+            committed.map_err(|error| format!("{} {}: {}", error.operation, error.subject, error.message))?;
+        for (at, found) in committed.into_iter().filter_map(|(at, found)| Some((at, found?))) {
             response.committed.insert(at.clone(), found.offset);
             response.metadata.insert(at, found.metadata);
         }
     }
-    let ends = consumer.list_offsets(
-        &request.ends,
-        OffsetSpec::Latest,
-        Isolation::ReadUncommitted,
-        REQUEST_MS,
-    )?;
-    response.ends = ends.into_iter().map(|(at, listed)| (at, listed.offset)).collect();
-    Ok(response)
+    response.ends = ends.list(&request.ends, now_ms).map_err(|error| error.to_string())?;
+    Ok((response, PolledCounts::of(&ends.reader, request)))
 }

@@ -1,54 +1,58 @@
-//! Makes a progress poll see the input records that wait for replication.
+//! Lists the end offsets of a progress poll.
 //!
-//! Such a record has its log time but is above the high watermark, for many seconds if a follower has failed. Its partition
-//! must not count as idle, or time would pass the record.
+//! In log-time order, they must include the input records that wait for replication. Such a record has its log time but is above
+//! the high watermark, for many seconds if a follower has failed. Its partition must not count as idle, or time would pass the
+//! record. The same request lists the repartition topics, where a higher end only makes a reader wait for more records.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+
+use streams_core_client::__private::EndsReader;
 
 use crate::TopicPartition;
-use crate::kafka::group::{GroupTarget, LogEnds, LogEndsError};
-use crate::topology::TopologyPlan;
+use crate::kafka::group::{GroupTarget, LogEndsError};
 
 /// The timeout of each request, in milliseconds.
 const REQUEST_MS: u64 = 2_500;
-/// If only this request has been failing for so many milliseconds, a proxy probably drops it.
+/// If only the request for log end offsets has been failing for so many milliseconds, a proxy probably drops it.
 const REFUSED_AFTER_MS: i64 = 60_000;
 /// The interval at which a refused request is tried again, in milliseconds.
 const RETRY_MS: i64 = 60_000;
 
-pub(super) struct Unreplicated {
-    log_ends: LogEnds,
-    plan: Arc<TopologyPlan>,
+pub(super) struct Ends {
+    pub(super) reader: EndsReader,
+    is_log_time: bool,
     fallback: Fallback,
 }
 
-impl Unreplicated {
-    pub(super) fn new(mut target: GroupTarget, plan: Arc<TopologyPlan>) -> Self {
+impl Ends {
+    pub(super) fn new(mut target: GroupTarget, is_log_time: bool) -> Self {
         target.request_timeout_ms = REQUEST_MS;
-        Unreplicated {
-            log_ends: LogEnds::new(target),
-            plan,
+        Ends {
+            reader: EndsReader::new(target),
+            is_log_time,
             fallback: Fallback::default(),
         }
     }
 
-    /// Replaces the high watermarks of input topics with their log end offsets, unless the brokers refuse to list them.
-    pub(super) fn include(
+    /// Returns the log end offsets in log-time order, unless the brokers refuse to list them, and otherwise the high watermarks.
+    pub(super) fn list(
         &mut self,
-        ends: &mut BTreeMap<TopicPartition, i64>,
+        partitions: &[TopicPartition],
         now_ms: i64,
-    ) -> Result<(), LogEndsError> {
-        if self.fallback.until_ms.is_some_and(|until_ms| now_ms < until_ms) {
-            return Ok(());
+    ) -> Result<BTreeMap<TopicPartition, i64>, LogEndsError> {
+        if !self.is_log_time || self.fallback.until_ms.is_some_and(|until_ms| now_ms < until_ms) {
+            return self.reader.high_watermarks(partitions);
         }
-        let mut inputs = ends.clone();
-        inputs.retain(|at, _| !self.plan.reads_repartition(&at.topic));
-        let Err(error) = self.log_ends.raise(&mut inputs) else {
-            self.fallback = Fallback::default();
-            ends.extend(inputs);
-            return Ok(());
+        let error = match self.reader.log_ends(partitions) {
+            Ok(ends) => {
+                self.fallback = Fallback::default();
+                return Ok(ends);
+            }
+            Err(error) => error,
         };
+        // If this fails too, the cause is an outage.
+        let high_watermarks = self.reader.high_watermarks(partitions);
+        let high_watermarks = high_watermarks.inspect_err(|_| self.fallback.failing_since_ms = None)?;
         let is_new = self.fallback.until_ms.is_none();
         if !self.fallback.fail(error.is_refused, now_ms) {
             return Err(error);
@@ -60,12 +64,7 @@ impl Unreplicated {
                  takes longer than max.input.delay.ms is processed out of order"
             );
         }
-        Ok(())
-    }
-
-    /// Notes that the high watermarks cannot be listed either, which is an outage.
-    pub(super) fn note_outage(&mut self) {
-        self.fallback.failing_since_ms = None;
+        Ok(high_watermarks)
     }
 }
 
