@@ -90,9 +90,10 @@ impl StreamsBuilder {
 
     /// Reads all topics whose entire names match a pattern, as [`stream_of`](Self::stream_of) reads topics by name.
     ///
-    /// Members of a streams group must list their topics (KIP-1071), so `KafkaStreams` rejects such a topology, as Java
-    /// does under that protocol, until [`Topology::with_topics`] supplies the topics. The test driver reads the
-    /// matching topics of [`DriverOptions::partitions`](crate::DriverOptions::partitions).
+    /// The application runs in a classic group, and also reads matching topics that are created later. It skips the topics
+    /// that it writes itself, except those of `to_dynamic`. `KafkaStreams` rejects `group.protocol=streams` and `consumer`
+    /// unless [`Topology::with_topics`] fixes the topics. The test driver reads the matching topics of
+    /// [`DriverOptions::partitions`](crate::DriverOptions::partitions).
     ///
     /// ```
     /// use streams_dsl::prelude::*;

@@ -192,7 +192,11 @@ pub(crate) fn exchange(server: &str, request: &[u8]) -> Vec<u8> {
     try_exchange(server, request).unwrap_or_else(|error| panic!("{server}: {error}"))
 }
 
-pub(crate) fn try_exchange(server: &str, request: &[u8]) -> std::io::Result<Vec<u8>> {
+/// Sends a request, given without its length, and returns the response.
+///
+/// # Errors
+/// When the connection fails.
+pub fn try_exchange(server: &str, request: &[u8]) -> std::io::Result<Vec<u8>> {
     let mut stream = TcpStream::connect(server)?;
     stream.set_read_timeout(Some(std::time::Duration::from_secs(60)))?;
     let length = u32::try_from(request.len()).unwrap_or(0);

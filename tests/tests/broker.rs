@@ -66,6 +66,8 @@ mod outages;
 mod packing;
 #[path = "broker/page.rs"]
 mod page;
+#[path = "broker/patterns.rs"]
+mod patterns;
 #[path = "broker/permissions.rs"]
 mod permissions;
 #[path = "broker/polls.rs"]

@@ -37,6 +37,12 @@ pub trait InternalTopicManager: fmt::Debug + Send + Sync {
     /// Receives the process ids of all members when the leader is about to assign tasks. It must not block.
     #[doc(hidden)]
     fn on_processes(&self, _processes: BTreeSet<String>) {}
+
+    /// Returns the known topics of the pattern sources, or `None` if there is no such source. It must not block.
+    #[doc(hidden)]
+    fn matched_topics(&self) -> Option<Vec<String>> {
+        None
+    }
 }
 
 /// A member of a classic group with its connection.
@@ -98,6 +104,7 @@ impl Protocol for Classic {
     }
 
     fn next(&mut self, now_ms: i64) -> Turn<ClassicStep> {
+        streams_core_group::__private::set_matched_topics(&mut self.member, self.topics.matched_topics());
         match self.member.next(now_ms) {
             ClassicStep::End => Turn::End,
             ClassicStep::Elsewhere => {

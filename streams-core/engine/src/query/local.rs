@@ -269,7 +269,7 @@ impl LocalStores {
     /// Returns whether a store partition receives the records of partition `at` of a topic.
     fn is_input(&self, place: Place<'_>, partition: i32, topic: &str, at: i32) -> bool {
         match place.sub {
-            Some(sub) => at == partition && sub.source_topics.contains_key(topic),
+            Some(sub) => at == partition && (sub.source_topics.contains_key(topic) || self.matches_pattern(sub, topic)),
             None => self.plan.global.iter().any(|global| &*global.topic == topic),
         }
     }

@@ -5,10 +5,18 @@ use std::sync::Arc;
 
 use super::{LocalStores, QueryError};
 use crate::murmur2::partition_for_key;
-use crate::topology::{NodeKind, Placement, SinkTopic, SourceTopic, SubtopologyPlan, Topology, TopologyPlan};
+use crate::topology::{
+    NodeKind, Placement, SinkTopic, SourceTopic, SubtopologyPlan, TopicPattern, Topology, TopologyPlan,
+};
 
 /// The topics whose records reach each store. Its tasks may also read other topics with more partitions.
-pub(super) type StoreSources = BTreeMap<Arc<str>, Vec<Arc<str>>>;
+pub(super) type StoreSources = BTreeMap<Arc<str>, Sources>;
+
+pub(super) struct Sources {
+    topics: Vec<Arc<str>>,
+    /// Their topics change while the instance runs.
+    patterns: Vec<TopicPattern>,
+}
 
 /// Returns a store's source topics. Java: `InternalTopologyBuilder.stateStoreNameToFullSourceTopicNames`.
 pub(super) fn store_sources(topology: &Topology, plan: &TopologyPlan) -> StoreSources {
@@ -19,7 +27,7 @@ pub(super) fn store_sources(topology: &Topology, plan: &TopologyPlan) -> StoreSo
         .collect()
 }
 
-fn upstream(topology: &Topology, sub: &SubtopologyPlan, store: &Arc<str>) -> Vec<Arc<str>> {
+fn upstream(topology: &Topology, sub: &SubtopologyPlan, store: &Arc<str>) -> Sources {
     let node = |at: &usize| topology.nodes().get(*at);
     let mut above = BTreeSet::new();
     // Children before their parents.
@@ -31,7 +39,12 @@ fn upstream(topology: &Topology, sub: &SubtopologyPlan, store: &Arc<str>) -> Vec
     }
     let sources = sub.source_topics.iter();
     let sources = sources.filter(|(_, at)| node(at).is_some_and(|source| above.contains(&source.name)));
-    sources.map(|(topic, _)| Arc::clone(topic)).collect()
+    let is_above = |source: &str| above.iter().any(|name| ***name == *source);
+    let patterns = topology.source_patterns().filter(|(source, _)| is_above(source));
+    Sources {
+        topics: sources.map(|(topic, _)| Arc::clone(topic)).collect(),
+        patterns: patterns.map(|(_, pattern)| pattern.clone()).collect(),
+    }
 }
 
 /// Returns the stores whose input topics are all written by this topology with a custom partitioner.
@@ -51,7 +64,9 @@ pub(super) fn custom_partitioned(
         let source = source.and_then(|at| topology.nodes().get(*at));
         source.is_some_and(|node| matches!(&node.kind, NodeKind::Source { topics, .. } if topics.iter().any(is_custom)))
     };
-    let stores = sources.iter().filter(|(_, topics)| topics.iter().all(reads_custom));
+    let stores = sources
+        .iter()
+        .filter(|(_, read)| read.patterns.is_empty() && read.topics.iter().all(reads_custom));
     stores.map(|(store, _)| Arc::clone(store)).collect()
 }
 
@@ -113,7 +128,21 @@ impl LocalStores {
 
     /// Returns the store's partition count, or `None` if it is unknown or the store is global.
     pub(super) fn known_partitions(&self, store: &str) -> Option<i32> {
-        self.board.max_partitions(self.sources.get(store)?)
+        let Sources { topics, patterns } = self.sources.get(store)?;
+        let of_pattern = |pattern: &TopicPattern| {
+            (self.board).max_partitions_where(|topic| pattern.matches(topic) && !self.plan.reads_repartition(topic))
+        };
+        let matched = patterns.iter().filter_map(of_pattern).max();
+        self.board.max_partitions(topics).max(matched)
+    }
+
+    /// Returns whether one of a sub-topology's patterns matches a topic.
+    pub(super) fn matches_pattern(&self, sub: &SubtopologyPlan, topic: &str) -> bool {
+        let mut nodes = sub.nodes.iter().filter_map(|at| self.topology.nodes().get(*at));
+        !self.plan.reads_repartition(topic)
+            && nodes.any(
+                |node| matches!(&node.kind, NodeKind::Source { pattern: Some(pattern), .. } if pattern.matches(topic)),
+            )
     }
 
     pub(super) fn partitions(&self, store: &str) -> Result<i32, QueryError> {

@@ -187,7 +187,7 @@ impl QueryRegistry {
         let count = |topic: &str| topics.partitions(topic);
         if let Ok(derived) = plan.resolve(count) {
             // Repartition topics keep their counts when an input grows.
-            let resolved = plan.resolve_keeping(&derived, count, |_| true).unwrap_or(derived);
+            let resolved = plan.resolve_keeping(count, |_, _| true).unwrap_or(derived);
             let external = plan.subtopologies.iter().flat_map(|sub| sub.external_sources());
             let external = external.filter_map(|topic| Some((Arc::clone(topic), topics.partitions(topic)?)));
             let mut list = self.write();
@@ -251,6 +251,13 @@ impl QueryRegistry {
             .filter_map(|topic| list.partitions.get(topic))
             .copied()
             .max()
+    }
+
+    /// Returns the largest partition count of the known topics that `is_wanted` accepts.
+    pub(super) fn max_partitions_where(&self, is_wanted: impl Fn(&str) -> bool) -> Option<i32> {
+        let list = self.read();
+        let wanted = list.partitions.iter().filter(|(topic, _)| is_wanted(topic));
+        wanted.map(|(_, count)| *count).max()
     }
 
     /// Returns [`GroupContact::lost_for_ms`] of the thread that owns a task.

@@ -2,7 +2,7 @@
 //! uses the member id and epoch of the last event applied here, so a thread that was fenced and has rejoined cannot
 //! commit old work under its new epoch.
 
-pub(super) mod outdated;
+pub(crate) mod outdated;
 
 use crate::query::{AssignedTasks, GroupContact};
 use std::collections::BTreeSet;

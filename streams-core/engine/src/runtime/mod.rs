@@ -46,6 +46,7 @@ pub use global::{GlobalCore, GlobalState};
 pub use guards::GuardSettings;
 #[doc(hidden)]
 pub use logins::LoginWatch;
+pub(crate) use membership::outdated;
 pub use processing::control::Controls;
 #[doc(hidden)]
 pub use processing::in_time_order::feeding_windows;

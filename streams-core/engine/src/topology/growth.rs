@@ -26,15 +26,16 @@ impl Topology {
             sub.changelogs.iter().all(|log| log.source_topic)
                 && self.store_inputs(sub).iter().any(|topic| !sub.reads_repartition(topic))
         };
-        let may_keep = |topic: &str| {
+        // Inputs never shrink, so a count above the derived one is wrong, unless a pattern has lost its largest topic.
+        let may_shrink = self.source_patterns().next().is_some();
+        let may_keep = |topic: &str, actual: i32| {
             let writes = |sub: &SubtopologyPlan| sub.repartition_sinks.contains(topic);
             let upstream = plan.feeding(writes);
             let mut subs = plan.subtopologies.iter();
-            !subs.any(|sub| (writes(sub) || upstream.contains(&sub.id)) && is_unchecked(sub))
+            (may_shrink || derived.repartition.get(topic) >= Some(&actual))
+                && !subs.any(|sub| (writes(sub) || upstream.contains(&sub.id)) && is_unchecked(sub))
         };
-        let mut resolved = plan
-            .resolve_keeping(&derived, &partitions_of, may_keep)
-            .ok_or(mismatch)?;
+        let mut resolved = plan.resolve_keeping(&partitions_of, may_keep).ok_or(mismatch)?;
         // Tasks that read only inputs which bypass the stores need no changelog partition.
         for sub in &plan.subtopologies {
             let count = |topic: &Arc<str>| resolved.repartition.get(topic).copied().or(partitions_of(topic));
@@ -68,17 +69,16 @@ impl Topology {
 
 impl TopologyPlan {
     /// Resolves the plan again, with the counts of the existing repartition topics that `may_keep` accepts. Returns
-    /// `None` if a join does not allow that. Inputs never shrink, so a topic above its derived count is not kept.
+    /// `None` if a join does not allow that.
     pub(crate) fn resolve_keeping(
         &self,
-        derived: &ResolvedTopics,
         partitions_of: impl Fn(&str) -> Option<i32>,
-        may_keep: impl Fn(&str) -> bool,
+        may_keep: impl Fn(&str, i32) -> bool,
     ) -> Option<ResolvedTopics> {
         let mut kept = self.clone();
         let subs = kept.subtopologies.iter_mut();
         for topic in subs.flat_map(|sub| &mut sub.repartition_sources) {
-            let is_kept = |actual: &i32| derived.repartition.get(&topic.name) >= Some(actual) && may_keep(&topic.name);
+            let is_kept = |actual: &i32| may_keep(&topic.name, *actual);
             topic.partitions = topic.partitions.or(partitions_of(&topic.name).filter(is_kept));
         }
         kept.resolve(partitions_of).ok()

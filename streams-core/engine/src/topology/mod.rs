@@ -16,6 +16,7 @@ mod growth;
 mod history;
 mod joins;
 mod lock;
+pub(crate) mod matching;
 mod model;
 mod options;
 mod order;

@@ -80,8 +80,8 @@ impl Topology {
     }
 
     /// Returns a copy of the topology whose pattern sources read the matching `topics`, sorted by name. Topics that a
-    /// source reads by name are excluded. Java does this whenever the group's metadata changes
-    /// (`InternalTopologyBuilder.setSubscriptionUpdates`).
+    /// source reads by name are excluded. An instance of the result reads only these topics, whereas a pattern without topics
+    /// follows the cluster. Java: `InternalTopologyBuilder.setSubscriptionUpdates`.
     #[must_use]
     pub fn with_topics<'a>(&self, topics: impl IntoIterator<Item = &'a str>) -> Topology {
         let topics: BTreeSet<&str> = topics.into_iter().collect();
@@ -119,9 +119,8 @@ impl Topology {
         });
         let findings = unbound.map(|(node, pattern)| {
             TopologyError::Invalid(format!(
-                "source `{node}` subscribes to the pattern `{}`, but a streams group (KIP-1071) requires explicit \
-                 topic names; list them with `stream_of`, or resolve the pattern against the existing topics with \
-                 `Topology::with_topics`. The group must be reset if its topics change",
+                "source `{node}` subscribes to the pattern `{}`, but a streams group (KIP-1071) or a consumer group \
+                 (KIP-848) requires explicit topic names; set group.protocol=classic, or list the topics with `stream_of`",
                 pattern.as_str()
             ))
         });

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use crate::TopicPartition;
+use crate::codec::offset_copy;
 use crate::config::{ClientIds, ProcessingGuarantee, ProcessingOrder, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
@@ -18,9 +19,13 @@ use crate::runtime::{EndingInputs, feeding_windows};
 use crate::topology::{InternalTopicDefaults, Topology};
 use streams_core_client::clock::Clock;
 use streams_core_client::target::with_tokens;
+use streams_core_engine::__private::{is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics};
 
 pub use report::{InputPart, ReprocessPreview, ReprocessWarning};
 pub(in crate::kafka) use warnings::{configs_of, is_compacted};
+
+/// The timeout for listing the topics, in milliseconds.
+const LIST_MS: u64 = 30_000;
 
 /// A run that reprocesses a time or offset range of the input, with a separate group, changelogs and local state. It
 /// does not affect the live application's offsets or state, nor the outputs that you redirect.
@@ -227,7 +232,7 @@ impl Reprocess {
         let (mut outputs, written) = (self.renamed(), self.topology.outputs());
         let is_letters = |old: &String| Some(old) == self.config.errors_dead_letter_queue_topic_name.as_ref();
         outputs.retain(|old, _| !is_letters(old) || written.contains(&**old));
-        let topology = self.topology.with_outputs(&outputs).map_err(Error::from)?;
+        let topology = self.with_live_inputs()?.with_outputs(&outputs).map_err(Error::from)?;
         let plan = topology.plan(&self.config.application_id, &InternalTopicDefaults::default());
         let plan = plan.map_err(Error::from)?;
         let own = |topic: &&Arc<str>| !plan.reads_repartition(topic);
@@ -238,6 +243,33 @@ impl Reprocess {
             ));
         }
         Ok(topology)
+    }
+
+    /// Returns the topology with the topics that the patterns of the live application read.
+    fn with_live_inputs(&self) -> ProcessResult<Topology> {
+        if unmatched_patterns(&self.topology).is_empty() {
+            return Ok(self.topology.clone());
+        }
+        let mut live = self.config.clone();
+        live.application_id.clone_from(&self.running);
+        let id = &self.config.application_id;
+        let plan = self.topology.plan(id, &InternalTopicDefaults::default());
+        let plan = plan.map_err(Error::from)?;
+        let internal = plan.internal_topics().into_iter().map(|topic| topic.name.to_string());
+        let mut written = (self.renamed().into_values().chain(internal)).chain([offset_copy::topic_name(id)]);
+        if let Some(topic) =
+            written.find(|topic| matches_pattern(&self.topology, topic) && !is_reserved(&self.topology, &live, topic))
+        {
+            let message = format!(
+                "the live application would read `{topic}`, because it matches a pattern; choose another application id or output"
+            );
+            return Err(Box::new(Error::Config { message }));
+        }
+        let listed = self.admin()?.list_topics(LIST_MS).map_err(|error| Error::Topics {
+            message: error.to_string(),
+        })?;
+        let topics = listed.iter().map(|(topic, _)| &**topic);
+        Ok(with_cluster_topics(&self.topology, &live, topics))
     }
 
     /// Returns the cut-over that the live application has stored, or `None` if it does not run in log-time order.

@@ -1,6 +1,7 @@
 //! Reads partition counts and changelog metadata from the cluster. Every request has a timeout.
 
 mod departed;
+pub(super) mod inputs;
 pub(super) mod internal_topics;
 mod time_limits;
 pub(super) mod topic_creation;

@@ -26,7 +26,7 @@ use streams_state::{MemoryBudget, StateDirectory, StateDirectoryConfig};
 use super::clock::Clock;
 use super::cluster::admin;
 use super::cluster::internal_topics::InternalTopics;
-use super::cluster::{Cluster, topics_of};
+use super::cluster::{Cluster, REQUEST_TIMEOUT_MS, topics_of};
 use super::restore::global::{self};
 use super::restore::snapshots::{Opener, Snapshots};
 use super::state::State;
@@ -83,11 +83,13 @@ impl Inner {
         let ids = ClientIds::new(&self.config, &directory.identity().process_id);
         let admin_client = admin(with_tokens(&self.config, self.config.admin_properties(&ids)))?;
         let mut cluster = Cluster::new(admin_client);
-        let (topology, plan) = (Arc::clone(&self.topology), Arc::clone(&self.plan));
+        // If the request fails, the stream threads repeat it.
+        let listed = self.inputs.refresh(cluster.admin(), REQUEST_TIMEOUT_MS);
+        drop(listed.map_err(|message| Error::Topics { message })?);
+        let inputs = self.inputs.current();
         let short_session_ms = lock(&self.running).short_session_ms;
         let topics = Arc::new(InternalTopics::new(
-            topology,
-            plan,
+            Arc::clone(&self.inputs),
             &self.config,
             &ids,
             short_session_ms,
@@ -104,16 +106,16 @@ impl Inner {
         let level = self.config.metrics_recording_level;
         let metrics = ClientMetrics::new(level, ids.client_id(), &self.config.application_id);
         let supervisor = std::thread::Builder::new().name(format!("{}-supervisor", ids.client_id()));
-        let queues = ClientQueues::for_cluster(directory.memory(), threads, &self.plan, &cluster);
+        let queues = ClientQueues::for_cluster(directory.memory(), threads, &inputs.plan, &cluster);
         let launcher = Launcher {
             queues,
             kept: Arc::default(),
             history: Arc::new(SharedHistory::new(
                 Arc::clone(&directory),
-                InputCheck::new(&self.topology, &self.plan),
+                InputCheck::new(&inputs.topology, &inputs.plan),
             )),
             joined_tables: Arc::new(JoinedTables::new(
-                JoinChecks::new(&self.topology, &self.plan),
+                JoinChecks::new(&inputs.topology, &inputs.plan),
                 &self.config,
             )),
             topics,
@@ -153,7 +155,11 @@ impl Inner {
     fn watch_replicas(&self, cluster: &Cluster, ids: &ClientIds) -> ReplicaWatch {
         let config = &self.config;
         let dead_letters = config.errors_dead_letter_queue_topic_name.clone();
-        let topics = topics_of(&self.plan).into_iter().map(str::to_owned).chain(dead_letters);
+        let inputs = self.inputs.current();
+        let topics = topics_of(&inputs.plan)
+            .into_iter()
+            .map(str::to_owned)
+            .chain(dead_letters);
         let metrics = ReplicaMetrics::new(config.metrics_recording_level, ids.client_id(), &config.application_id);
         ReplicaWatch::start(
             format!("{}-replicas", ids.client_id()),
@@ -239,10 +245,11 @@ impl Inner {
             snapshots: running.snapshots.as_ref().map(|(snapshots, _)| Arc::clone(snapshots)),
         };
         drop(running);
+        let inputs = self.inputs.current();
         CoreParts {
             settings,
-            topology: Arc::clone(&self.topology),
-            plan: Arc::clone(&self.plan),
+            topology: Arc::clone(&inputs.topology),
+            plan: Arc::clone(&inputs.plan),
             topics: Arc::new(Topics::new(&self.config.application_id)),
             handlers: Arc::clone(&lock(&self.handlers)),
             globals: Arc::clone(globals),

@@ -7,6 +7,7 @@ pub(super) mod effects;
 mod events;
 mod external;
 mod group;
+mod inputs;
 mod io;
 pub(super) mod joined_tables;
 pub(super) mod markers;
@@ -27,6 +28,7 @@ use std::time::Duration;
 use streams_state::MemoryBudget;
 
 use super::clock::Clock;
+use super::cluster::inputs::InputTopics;
 use super::controls::{Controlled, Seen};
 use super::memory_quota::{MemoryQuotas, Share};
 use super::state::State;
@@ -55,6 +57,7 @@ pub(super) struct StreamThread {
     pub(super) clients: Clients,
     pub(super) events: Receiver<MembershipEvent>,
     pub(super) plan: Arc<TopologyPlan>,
+    pub(super) inputs: Arc<InputTopics>,
     pub(super) shared: Arc<Shared>,
     pub(super) report: Sender<ThreadEvent>,
     pub(super) clock: Clock,

@@ -62,16 +62,17 @@ impl OwnTopics {
                 || crate::topology::is_repartition_name(application_id, topic)
         };
         let mut sorted = OwnTopics::default();
-        let mut changelogs = BTreeSet::new();
+        let (mut changelogs, mut has_pattern) = (BTreeSet::new(), false);
         for line in outline {
             let mut words = line.split(' ').skip(1);
             match (words.next(), words.next()) {
+                (Some("reads"), Some(pattern)) if pattern.starts_with('/') => has_pattern = true,
                 (Some("reads"), Some(topic)) => drop(sorted.inputs.insert(topic.to_owned())),
                 (Some("changelog" | "repartition"), Some(topic)) => drop(changelogs.insert(topic.to_owned())),
                 _ => {}
             }
         }
-        if outline.is_empty() {
+        if outline.is_empty() || has_pattern {
             let inputs = committed
                 .iter()
                 .map(|offset| &offset.topic)

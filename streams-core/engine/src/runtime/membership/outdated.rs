@@ -1,5 +1,5 @@
-//! Handles partitions added while tasks run. A task's inputs and output partition counts are fixed when it starts, so
-//! the tasks commit and restart.
+//! Handles partitions and input topics that are added while tasks run. A task's inputs and output partition counts are fixed
+//! when it starts, so the tasks commit and restart.
 
 use std::sync::Arc;
 
@@ -8,6 +8,17 @@ use crate::runtime::commit::non_transactional::Offsets;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::step::Step;
 use crate::topics::Topics;
+use crate::topology::{Topology, TopologyPlan};
+
+/// Replaces the plan with one that differs only in the topics of its patterns. Their partition counts must follow, with
+/// [`StreamThreadCore::set_topics`].
+pub fn set_plan(core: &mut StreamThreadCore, topology: &Arc<Topology>, plan: &Arc<TopologyPlan>) {
+    if !Arc::ptr_eq(&core.plan, plan) {
+        (core.topology, core.plan) = (Arc::clone(topology), Arc::clone(plan));
+        core.order = topology.order_plan(plan).map(Arc::new);
+        core.mark_outdated();
+    }
+}
 
 impl StreamThreadCore {
     /// Updates the topics' partition counts and record size limits. If the counts changed, the tasks are committed and
@@ -29,9 +40,13 @@ impl StreamThreadCore {
         self.queries.know_topics(&self.plan, &topics);
         self.topics = topics;
         if changed {
-            self.refetch_offsets();
-            self.membership.outdated = self.running().count() > 0;
+            self.mark_outdated();
         }
+    }
+
+    fn mark_outdated(&mut self) {
+        self.refetch_offsets();
+        self.membership.outdated = self.running().count() > 0;
     }
 
     /// Returns `max.time.ahead.ms`.

@@ -100,9 +100,16 @@ impl FactCollector<'_> {
         }
     }
 
+    /// Returns the topics and patterns that a sub-topology reads.
+    fn reads(&self, plan: &SubtopologyPlan) -> Vec<String> {
+        let nodes = plan.nodes.iter().filter_map(|at| self.topology.nodes().get(*at));
+        let topics = plan.source_topics.keys().map(|topic| self.shown(topic));
+        topics.chain(nodes.filter_map(pattern_of)).collect()
+    }
+
     fn subtopology(&self, plan: &SubtopologyPlan) -> Facts {
         let mut facts = Facts::new();
-        let reads: Vec<String> = plan.source_topics.keys().map(|topic| self.shown(topic)).collect();
+        let reads = self.reads(plan);
         put(&mut facts, "reads", joined(reads.iter().map(String::as_str)));
         let repartitions = plan.repartition_sinks.iter().map(|topic| undecorated(topic));
         put(&mut facts, "repartitions", joined(repartitions));
@@ -183,10 +190,7 @@ impl FactCollector<'_> {
             .subtopologies
             .iter()
             .filter(|plan| plan.repartition_sinks.contains(&topic.name));
-        let feeders: Vec<String> = feeders
-            .flat_map(|plan| plan.source_topics.keys())
-            .map(|topic| self.shown(topic))
-            .collect();
+        let feeders: Vec<String> = feeders.flat_map(|plan| self.reads(plan)).collect();
         let partitions = match topic.partitions {
             Some(count) => count.to_string(),
             None => format!(
@@ -212,6 +216,7 @@ impl FactCollector<'_> {
             let NodeKind::Source { topics, .. } = &node.kind else {
                 continue;
             };
+            origins.extend(pattern_of(node));
             for topic in topics {
                 if topic.internal {
                     let writers = self.topology.nodes().iter().filter(|node| writes(node, &topic.name));
@@ -223,6 +228,16 @@ impl FactCollector<'_> {
         }
         origins
     }
+}
+
+/// Returns the pattern of a source that follows the cluster's topics. It is between slashes, which no topic name has.
+fn pattern_of(node: &NodeDefinition) -> Option<String> {
+    let NodeKind::Source { topics, pattern, .. } = &node.kind else {
+        return None;
+    };
+    let pattern = pattern.as_ref().filter(|_| topics.is_empty())?;
+    // Spaces separate the names in a list.
+    Some(format!("/{}/", pattern.as_str().replace(' ', "\\x20")))
 }
 
 /// Returns whether a node is a sink of this repartition topic.

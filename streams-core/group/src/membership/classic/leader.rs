@@ -15,6 +15,8 @@ use crate::record::TaskId;
 
 /// How often the leader checks for new topics and partitions, in milliseconds.
 const CHECK_INTERVAL_MS: i64 = 10_000;
+/// The interval if the topology has patterns. Time passes the records of a new topic until it is found.
+const PATTERN_CHECK_MS: i64 = 1_000;
 /// The interval while topics are missing.
 const RECHECK_MS: i64 = 500;
 /// The maximum timeout of that check, in milliseconds.
@@ -62,14 +64,15 @@ impl ClassicMember {
         self.phase == Phase::Stable && self.leads && self.topics.is_none()
     }
 
-    /// Starts a rebalance unless the members' assignments cover all partitions.
+    /// Starts a rebalance unless the members' assignments cover exactly the existing partitions.
     #[doc(hidden)]
     pub fn on_inherited<'a>(&mut self, layout: &TaskLayout, assignments: impl Iterator<Item = &'a [u8]>, now_ms: i64) {
         let assigned = assignments.filter_map(|bytes| Assignment::read(bytes).ok());
         let assigned = assigned.flat_map(|assignment| assignment.partitions);
         let existing = layout.partitions_of(&Vec::from_iter(layout.task_ids()));
-        let count = |topic: TopicPartitions| topic.partitions.len();
-        if assigned.map(count).sum::<usize>() < existing.into_iter().map(count).sum() {
+        let each = |of: TopicPartitions| of.partitions.into_iter().map(move |at| (of.topic.clone(), at));
+        let assigned = BTreeSet::from_iter(assigned.flat_map(each));
+        if assigned != existing.into_iter().flat_map(each).collect() {
             self.rebalance(now_ms);
         }
     }
@@ -87,6 +90,7 @@ impl ClassicMember {
 
     pub(super) fn recheck_topics(&mut self, report: &TopicsReport, now_ms: i64) {
         let pause_ms = match report {
+            TopicsReport::Ready(_) if self.matched.has_patterns() => PATTERN_CHECK_MS,
             TopicsReport::Ready(_) => CHECK_INTERVAL_MS,
             TopicsReport::NotReady(_) | TopicsReport::Unknown(_) => RECHECK_MS,
         };

@@ -218,7 +218,7 @@ impl ClassicMember {
                 if known {
                     self.topics = Some(report);
                 }
-                if known && changed {
+                if known && (changed || self.matched.have_changed()) {
                     self.rebalance(now_ms);
                 }
             }

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex};
 
 use super::REQUEST_TIMEOUT_MS;
 use super::departed::Departed;
+use super::inputs::{InputTopics, NO_MATCH};
 use super::time_limits;
 use super::topic_limits::{Described, LimitCache};
 use crate::config::{ClientIds, StreamsConfig};
@@ -21,7 +22,7 @@ use crate::kafka::shell::target::with_tokens;
 use crate::membership::classic::{TaskLayout, TopicsReport};
 use crate::membership::{ORDER_MARK, Status, StatusCode};
 use crate::topics::requirements;
-use crate::topology::{ResolvedTopics, Topology, TopologyError, TopologyPlan};
+use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan};
 use streams_core_client::deadline::Deadline;
 
 /// The pause between checks for newly created topics, in milliseconds.
@@ -33,8 +34,7 @@ pub(crate) const CREATION_FAILED: &str = "The group leader failed to create inte
 
 /// The manager of one application's topics, shared by the stream threads of an instance.
 pub(crate) struct InternalTopics {
-    topology: Arc<Topology>,
-    plan: Arc<TopologyPlan>,
+    inputs: Arc<InputTopics>,
     config: StreamsConfig,
     ids: ClientIds,
     short_session_ms: Option<i32>,
@@ -45,7 +45,7 @@ pub(crate) struct InternalTopics {
 
 impl fmt::Debug for InternalTopics {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let application_id = &self.plan.application_id;
+        let application_id = &self.config.application_id;
         f.debug_struct("InternalTopics")
             .field("application_id", application_id)
             .finish_non_exhaustive()
@@ -83,7 +83,10 @@ impl InternalTopicManager for InternalTopics {
         match self.prepare(Deadline::after_ms(timeout_ms)) {
             Ok(layout) => TopicsReport::Ready(layout),
             Err(Obstacle::Status(code, detail)) => {
-                tracing::warn!(?code, detail, "the application's topics are missing or misconfigured");
+                // Each member reports that once.
+                if !detail.starts_with(NO_MATCH) {
+                    tracing::warn!(?code, detail, "the application's topics are missing or misconfigured");
+                }
                 TopicsReport::NotReady(vec![Status { code, detail }])
             }
             Err(Obstacle::Silence(cause)) => {
@@ -96,7 +99,7 @@ impl InternalTopicManager for InternalTopics {
     fn group_standbys(&self, timeout_ms: u64) -> Option<u32> {
         let admin = self.admin().ok()?;
         let configs = admin
-            .describe_group_configs(&self.plan.application_id, timeout_ms)
+            .describe_group_configs(&self.config.application_id, timeout_ms)
             .ok()?;
         configs.get(GROUP_STANDBYS)?.value.as_ref()?.parse().ok()
     }
@@ -108,19 +111,21 @@ impl InternalTopicManager for InternalTopics {
     fn on_processes(&self, processes: BTreeSet<String>) {
         self.departed.abort_transactions(&self.config, &self.ids, processes);
     }
+
+    fn matched_topics(&self) -> Option<Vec<String>> {
+        self.inputs.matched()
+    }
 }
 
 impl InternalTopics {
     pub(crate) fn new(
-        topology: Arc<Topology>,
-        plan: Arc<TopologyPlan>,
+        inputs: Arc<InputTopics>,
         config: &StreamsConfig,
         ids: &ClientIds,
         short_session_ms: Option<i32>,
     ) -> Self {
         Self {
-            topology,
-            plan,
+            inputs,
             config: config.clone(),
             ids: ids.clone(),
             short_session_ms,
@@ -140,13 +145,18 @@ impl InternalTopics {
 
     fn prepare(&self, deadline: Deadline) -> Result<TaskLayout, Obstacle> {
         let admin = self.admin()?;
-        let plan = &self.plan;
+        let inputs = self.inputs.refresh(&admin, deadline.remaining_ms().max(1));
+        let inputs = inputs.map_err(|detail| Obstacle::Status(StatusCode::IncorrectlyPartitionedTopics, detail))??;
+        if let Some(detail) = inputs.unmatched() {
+            return Err(Obstacle::Status(StatusCode::MissingSourceTopics, detail));
+        }
+        let (topology, plan) = (&inputs.topology, &inputs.plan);
         let mut known = describe_own(&admin, plan, deadline)?;
         let count = |topic: &str| known.get(topic).map(|topic| topic.partitions);
-        let resolved = self.topology.resolve_existing(plan, count)?;
+        let resolved = topology.resolve_existing(plan, count)?;
         let mut missing = specs_of_missing(plan, &resolved, &known);
         if !missing.is_empty() {
-            let lifted = time_limits::of_brokers(&admin, plan, self.topology.time.max_time_ahead_ms, deadline);
+            let lifted = time_limits::of_brokers(&admin, plan, topology.time.max_time_ahead_ms, deadline);
             let given = self
                 .config
                 .topic_configs()

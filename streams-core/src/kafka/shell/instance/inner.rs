@@ -14,6 +14,7 @@ use super::rolling::HistoryWatch;
 use crate::TopicPartition;
 use crate::config::StreamsConfig;
 use crate::error::Error;
+use crate::kafka::shell::cluster::inputs::InputTopics;
 use crate::kafka::shell::controls::Controlled;
 use crate::kafka::shell::memory_quota::MemoryQuotas;
 use crate::kafka::shell::restore::global::GlobalThread;
@@ -31,6 +32,8 @@ use crate::topology::{Topology, TopologyPlan};
 pub(super) struct Inner {
     pub(super) topology: Arc<Topology>,
     pub(super) plan: Arc<TopologyPlan>,
+    /// Both with the topics that match the patterns.
+    pub(super) inputs: Arc<InputTopics>,
     pub(super) config: StreamsConfig,
     pub(super) handlers: Mutex<Arc<ErrorHandlers>>,
     pub(super) listener: Mutex<Option<Arc<StateListener>>>,

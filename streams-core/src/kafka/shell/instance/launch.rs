@@ -239,6 +239,7 @@ impl Launcher {
             let (plan, uncaught) = (Arc::clone(&inner.plan), Arc::clone(&inner.uncaught));
             let (shares, memory) = (Arc::clone(&inner.shares), *directory.memory());
             let controlled = Arc::clone(&inner.controlled);
+            let inputs = Arc::clone(&inner.inputs);
             drop(inner);
             let metrics = ThreadMetrics::new(level, &thread_id, clock.now_ms(), Clock::now_ns());
             let thread = StreamThread {
@@ -250,6 +251,7 @@ impl Launcher {
                 clients,
                 events,
                 plan,
+                inputs,
                 shared: shared_in,
                 report,
                 clock,

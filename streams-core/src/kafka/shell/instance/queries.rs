@@ -12,8 +12,7 @@ use super::streams::KafkaStreams;
 use crate::TaskId;
 use crate::config::ClientIds;
 use crate::kafka::shell::clock::Clock;
-use crate::kafka::shell::cluster::Cluster;
-use crate::kafka::shell::cluster::admin;
+use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, admin};
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::with_tokens;
@@ -71,12 +70,12 @@ impl QueryEnvironment for Around {
         let topics = admin(with_tokens(&inner.config, inner.config.admin_properties(&ids)))
             .map_err(|error| error.to_string())
             .and_then(|admin| {
-                Cluster::new(admin)
-                    .topics(&inner.plan)
-                    .map_err(|error| error.to_string())
+                let inputs = inner.inputs.refresh(&admin, REQUEST_TIMEOUT_MS)?;
+                let described = inputs.and_then(|inputs| Ok((Cluster::new(admin).topics(&inputs.plan)?, inputs)));
+                described.map_err(|error| error.to_string())
             });
         match topics {
-            Ok(topics) => inner.queries.know_topics(&inner.plan, &topics),
+            Ok((topics, inputs)) => inner.queries.know_topics(&inputs.plan, &topics),
             Err(error) => tracing::debug!(
                 error,
                 "failed to fetch the partition counts; will retry on the next query"

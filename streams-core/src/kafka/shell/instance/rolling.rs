@@ -262,6 +262,10 @@ impl InternalTopicManager for Rollout {
     fn on_processes(&self, processes: std::collections::BTreeSet<String>) {
         self.topics.on_processes(processes);
     }
+
+    fn matched_topics(&self) -> Option<Vec<String>> {
+        self.topics.matched_topics()
+    }
 }
 
 /// The thread that follows the history.

@@ -11,9 +11,10 @@ use tokio::sync::watch;
 
 use super::inner::{Inner, ThreadHandle};
 use crate::TaskId;
-use crate::config::StreamsConfig;
+use crate::config::{GroupProtocol, StreamsConfig};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::shell::clock::Clock;
+use crate::kafka::shell::cluster::inputs::InputTopics;
 use crate::kafka::shell::memory_quota::MemoryQuotas;
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
@@ -140,7 +141,11 @@ impl KafkaStreams {
         };
         let topology = topology.with_time_settings(&config);
         topology.check_config(&config).map_err(Error::from)?;
-        topology.check_for_streams_group().map_err(Error::from)?;
+        let group_protocol = match (topology.check_for_streams_group(), config.group_protocol) {
+            (Ok(()), protocol) => protocol,
+            (Err(_), GroupProtocol::Auto | GroupProtocol::Classic) => GroupProtocol::Classic,
+            (Err(error), _) => return Err(Error::from(error).into()),
+        };
         let plan = topology.plan(&config.application_id, &defaults).map_err(Error::from)?;
         if let Some(warning) = topology.order_warning(&plan) {
             tracing::warn!("{warning}");
@@ -148,10 +153,13 @@ impl KafkaStreams {
         let handlers = ErrorHandlers::of(&config);
         let threads = usize::try_from(config.num_stream_threads).unwrap_or(1);
         let mut own_config = config.clone();
+        own_config.group_protocol = group_protocol;
         ClientSet::attach(&mut own_config);
+        let (topology, plan) = (Arc::new(topology), Arc::new(plan));
         let inner = Inner {
-            topology: Arc::new(topology),
-            plan: Arc::new(plan),
+            inputs: Arc::new(InputTopics::new(&topology, &plan, &config, defaults)),
+            topology,
+            plan,
             config: own_config,
             handlers: Mutex::new(Arc::new(handlers)),
             listener: Mutex::new(None),
@@ -202,6 +210,7 @@ impl KafkaStreams {
         let mut all = lock(&self.inner.handlers);
         *all = Arc::new(handlers);
         self.inner.controlled.handlers_of_code(&all);
+        self.inner.inputs.set_dead_letter_topic(all.dead_letter_topic.clone());
     }
 
     /// Sets the handler for errors that end a stream thread. Call it before [`start`](Self::start). Without one the

@@ -8,11 +8,11 @@ use crate::TaskId;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::TopicOperation;
 use crate::kafka::shell::cluster;
+use crate::kafka::shell::cluster::inputs::{NO_MATCH, UNREADABLE};
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::thread::effects::Clients;
 use crate::membership::grant_text;
 use crate::membership::{MembershipError, MembershipEvent, Status, StatusCode};
-use crate::query::HostMap;
 use crate::runtime::FailureClass;
 use crate::topics::Topics;
 
@@ -58,9 +58,7 @@ impl StreamThread {
                 let message = self.with_topics(error);
                 return Err(Box::new(Error::Membership { message }));
             }
-            MembershipEvent::Endpoints { endpoints } => {
-                self.core.queries().know_hosts(HostMap::of(&self.plan, endpoints))
-            }
+            MembershipEvent::Endpoints { endpoints } => self.core.queries().know_hosts(self.hosts_of(endpoints)),
             MembershipEvent::Epoch { .. } | MembershipEvent::Rebalancing { .. } | MembershipEvent::Left => {}
         }
         Ok(())
@@ -70,6 +68,7 @@ impl StreamThread {
     pub(super) fn check_missing_topics(&self, gate: &TaskGate) -> ProcessResult {
         let now_ms = self.clock.now_ms();
         match gate.missing_source_topics(now_ms) {
+            Some(detail) if detail.starts_with(NO_MATCH) => Ok(()),
             Some(detail) => Err(Box::new(Error::Topics {
                 message: format!(
                     "{detail} Create them, correct their names in the topology, or grant this client DESCRIBE on them"
@@ -106,6 +105,13 @@ impl StreamThread {
                 let _ = self.report.send(ThreadEvent::ShutdownApplication {
                     detail: status.detail.clone(),
                 });
+                Ok(())
+            }
+            _ if status.detail.starts_with(UNREADABLE) => Err(Box::new(Error::Topics {
+                message: status.detail.clone(),
+            })),
+            _ if status.detail.starts_with(NO_MATCH) => {
+                tracing::warn!("{}; no task runs until such a topic is created", status.detail);
                 Ok(())
             }
             StatusCode::IncorrectlyPartitionedTopics => Err(Box::new(Error::Topics {
@@ -167,20 +173,18 @@ impl StreamThread {
     /// Reads the partition counts. Returns `false` if the cluster is not responding or does not know these tasks'
     /// inputs yet.
     pub(super) fn learn_topics(&mut self, tasks: &[TaskId]) -> ProcessResult<bool> {
-        let answer = self
-            .clients
-            .cluster
-            .checked_topics(&self.plan, self.core.max_time_ahead_ms())?;
+        let answer = self.describe_inputs()?;
         let now_ms = self.clock.now_ms();
         let waited_ms = now_ms - *self.unresponsive_since_ms.get_or_insert(now_ms);
         let error = match answer {
-            Ok(topics)
-                if waited_ms < METADATA_LAG_MS && !tasks.iter().all(|task| topics.explain(&self.plan, *task)) =>
+            Ok((inputs, topics))
+                if waited_ms < METADATA_LAG_MS && !tasks.iter().all(|task| topics.explain(&inputs.plan, *task)) =>
             {
                 tracing::info!("the broker's metadata does not include all task inputs yet; delaying the assignment");
                 return Ok(false);
             }
-            Ok(mut topics) => {
+            Ok((inputs, mut topics)) => {
+                self.use_inputs(&inputs);
                 self.unresponsive_since_ms = None;
                 self.counts.mark_requested(now_ms);
                 self.warn_of_missing_outputs(&topics);

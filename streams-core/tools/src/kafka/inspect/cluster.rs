@@ -57,6 +57,8 @@ fn broker_facts(name: String, offers: &ApiVersionsResponse) -> BrokerFacts {
 
 /// Returns the error that startup would report for the partition counts. Missing topics have a separate rule.
 pub(super) fn partition_mismatch(topology: &Topology, plan: &TopologyPlan, metadata: &Metadata) -> Option<String> {
+    // The metadata lacks the topics of patterns.
+    topology.check_for_streams_group().ok()?;
     let count = |name: &str| {
         let topic = metadata.topics.iter().find(|topic| topic.name == name)?;
         i32::try_from(topic.partitions.len()).ok().filter(|count| *count > 0)

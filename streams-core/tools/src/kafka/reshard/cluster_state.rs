@@ -1,5 +1,7 @@
 //! The cluster's state for the old and the new application.
 
+use streams_core_engine::__private::{is_reserved, with_cluster_topics};
+
 use super::{Reshard, ReshardBlocker, ReshardError};
 use crate::TopicPartition;
 use crate::codec::CommitMetadata;
@@ -25,7 +27,6 @@ pub(super) struct ClusterState<'a> {
 
 impl<'a> ClusterState<'a> {
     pub(super) fn at(asked: &'a Reshard, partitions: Option<i32>) -> Result<Self, ReshardError> {
-        let planned = asked.topology.plan(&asked.new_id, &InternalTopicDefaults::default())?;
         let mut config = asked.config.clone();
         config.application_id.clone_from(&asked.new_id);
         let (old, new) = (
@@ -38,6 +39,11 @@ impl<'a> ClusterState<'a> {
             partitions: old.admin.list_topics(old.timeout_ms)?.into_iter().collect(),
             instead_of: asked.instead_of.clone(),
         };
+        // The topics of an earlier attempt are not inputs.
+        let topics = facts.partitions.keys().map(String::as_str);
+        let topics = topics.filter(|topic| !is_reserved(&asked.topology, &config, topic));
+        let topology = with_cluster_topics(&asked.topology, &asked.config, topics);
+        let planned = topology.plan(&asked.new_id, &InternalTopicDefaults::default())?;
         let inputs = planned.subtopologies.iter().flat_map(SubtopologyPlan::external_sources);
         let mut actual = Vec::new();
         for (topic, count) in inputs.filter_map(|topic| Some((topic.to_string(), partitions?))) {
@@ -48,12 +54,12 @@ impl<'a> ClusterState<'a> {
                     .map(|count| (topic, count)),
             );
         }
-        let plan = Plan::of(&asked.topology, &planned, &facts)?;
+        let plan = Plan::of(&topology, &planned, &facts)?;
         let mut conditions = Vec::new();
         for (topic, count) in actual.into_iter().filter(|(_, count)| Some(*count) != partitions) {
             let mut unchanged = facts.clone();
             unchanged.partitions.insert(topic.clone(), count);
-            let problems = Plan::count_problems(&asked.topology, &planned, &unchanged).into_iter();
+            let problems = Plan::count_problems(&topology, &planned, &unchanged).into_iter();
             conditions.extend(
                 problems
                     .map(|problem| format!("--apply is refused if {topic} keeps its {count} partitions: {problem}")),

@@ -11,10 +11,12 @@ use std::time::Duration;
 
 use super::streams::KafkaStreams;
 use crate::TopicPartition;
-use crate::config::ProcessingGuarantee;
+use crate::config::{ClientIds, ProcessingGuarantee};
 use crate::error::{Error, ProcessResult};
+use crate::kafka::shell::cluster::admin;
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
+use crate::kafka::shell::target::with_tokens;
 use crate::processor::DropReason;
 use crate::runtime::{EndingInputs, feeding_windows};
 
@@ -214,9 +216,11 @@ impl KafkaStreams {
                 message: format!("an instance can be started only once; its state is {}", self.state()),
             }));
         }
-        let inputs = EndingInputs::of(&inner.plan);
+        let ids = ClientIds::new(&inner.config, "until");
+        let fixed = (inner.inputs).fix(|| admin(with_tokens(&inner.config, inner.config.admin_properties(&ids))))?;
+        let inputs = EndingInputs::of(&fixed.plan);
         let (ends, end_time_ms) =
-            Agreement::new(&inner.config, &inner.plan, &until)?.reach(&inner.topology, &inputs, &until)?;
+            Agreement::new(&inner.config, &fixed.plan, &until)?.reach(&fixed.topology, &inputs, &until)?;
         let ends = Arc::new(ends);
         tracing::info!(
             partitions = ends.len(),

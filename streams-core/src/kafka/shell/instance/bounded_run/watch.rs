@@ -167,7 +167,8 @@ impl Watch {
             .iter()
             .filter_map(|(partition, committed)| Some((&*partition.topic, &*committed.as_ref()?.metadata)));
         let end_ms = self.inner.end_time_ms.get().copied();
-        let timers = self.inner.topology.timers_due_by(&self.inner.plan, metadata, end_ms) as u64;
+        let inputs = self.inner.inputs.current();
+        let timers = inputs.topology.timers_due_by(&inputs.plan, metadata, end_ms) as u64;
         let committed = committed
             .into_iter()
             .filter_map(|(partition, committed)| Some((partition, committed?.offset)))

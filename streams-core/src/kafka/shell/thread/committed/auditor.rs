@@ -15,6 +15,7 @@ use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::errors::ClientErrorKind;
 use crate::kafka::group::{GroupTarget, committed_offsets, offsets_so_far};
+use crate::kafka::shell::cluster::inputs::Inputs;
 use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::membership::MembershipError;
@@ -33,6 +34,8 @@ const PAUSE_MS: u64 = 2_000;
 pub(crate) struct Auditor {
     config: StreamsConfig,
     plan: Arc<TopologyPlan>,
+    /// The matching topics that have appeared while the instance was running.
+    new_topics: BTreeSet<String>,
     target: GroupTarget,
     pub(crate) settings: GuardSettings,
     pub(crate) history: Arc<SharedHistory>,
@@ -70,6 +73,7 @@ impl Auditor {
             },
             config: config.clone(),
             plan,
+            new_topics: BTreeSet::new(),
             target,
             history,
             has_passed: false,
@@ -82,6 +86,16 @@ impl Auditor {
             has_warned_of_copy: false,
             cutover_ms: None,
         }
+    }
+
+    pub(crate) fn set_inputs(&mut self, inputs: &Inputs) {
+        self.plan = Arc::clone(&inputs.plan);
+        self.new_topics.clone_from(&inputs.new_topics);
+    }
+
+    /// Returns whether a partition of a starting task has no offset because its topic has just appeared.
+    pub(crate) fn is_new(&self, at: &TopicPartition) -> bool {
+        self.missing.contains(at) && self.new_topics.contains(&*at.topic)
     }
 
     /// Requires another audit, because the group may have been deleted or retired while the thread was not a member.
@@ -103,8 +117,16 @@ impl Auditor {
         let missing = committed.iter().filter(|(_, offset)| offset.is_none());
         self.missing = missing.map(|(at, _)| at.clone()).collect();
         let is_manual = |(_, offset): &Committed| offset.as_ref().is_some_and(|(_, metadata)| metadata.is_empty());
-        if self.has_passed && self.missing.is_empty() && !committed.iter().any(is_manual) {
-            return Ok(Ok(()));
+        // The group has not lost offsets while this thread was a member. After the last topic of a pattern was deleted, an audit
+        // would conclude that it has.
+        if self.has_passed && self.missing.iter().all(|at| self.is_new(at)) && !committed.iter().any(is_manual) {
+            // Another thread may have committed the first offsets of a new topic.
+            let is_described = |(at, _): &Committed| !self.new_topics.contains(&*at.topic);
+            if committed.iter().all(is_described) {
+                return Ok(Ok(()));
+            }
+            let described = self.describe(cluster, &GroupOffsets::new(&[]));
+            return Ok(described.map(|topics| self.topics.extend(topics)));
         }
         let waits = || Ok(Err(retry("waiting for the first commit of another member".to_owned())));
         if self.waiting.is_some_and(|(_, pause)| !pause.has_passed()) {
@@ -299,7 +321,9 @@ impl Auditor {
         places: &[(TopicPartition, StartAt)],
         starts: &[(TopicPartition, i64)],
     ) {
-        let is_reset = |at: &&TopicPartition| self.missing.contains(at) && !self.plan.reads_repartition(&at.topic);
+        let is_reset = |at: &&TopicPartition| {
+            self.missing.contains(at) && !self.is_new(at) && !self.plan.reads_repartition(&at.topic)
+        };
         let reset: Vec<_> = places.iter().map(|(at, _)| at).filter(is_reset).cloned().collect();
         if reset.is_empty() {
             return;

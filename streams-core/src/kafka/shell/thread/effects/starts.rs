@@ -32,7 +32,12 @@ impl Clients {
     }
 
     pub(super) fn starts(&mut self, places: &[(TopicPartition, StartAt)], core: &StreamThreadCore) -> Outcome {
-        let starts = match self.cluster.starts(places.to_vec()) {
+        let mut places = places.to_vec();
+        // `latest` would skip the records that were written before the topic was found.
+        for (_, place) in places.iter_mut().filter(|(at, _)| self.auditor.is_new(at)) {
+            *place = StartAt::Beginning;
+        }
+        let starts = match self.cluster.starts(places.clone()) {
             Ok(starts) => starts,
             Err(error) => return failed(&error),
         };
@@ -51,7 +56,7 @@ impl Clients {
                 return Outcome::Failed(failure);
             }
         }
-        self.auditor.warn_of_resets(&self.cluster, places, &starts);
+        self.auditor.warn_of_resets(&self.cluster, &places, &starts);
         Outcome::Started(starts)
     }
 }

@@ -1,0 +1,198 @@
+//! Keeps an instance's plan in step with the topics that match its patterns.
+//!
+//! The group's leader lists the topics whenever it checks them, and starts a rebalance if they have changed. Each stream thread lists
+//! them again before it applies an assignment, so it knows at least the topics that the assignment is based on.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+
+use streams_core_engine::__private::{check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns};
+
+use super::REQUEST_TIMEOUT_MS;
+use crate::config::StreamsConfig;
+use crate::error::{Error, ProcessResult};
+use crate::kafka::admin::AdminClient;
+use crate::kafka::errors::ClientError;
+use crate::kafka::shell::sync::lock;
+use crate::topology::{InternalTopicDefaults, Topology, TopologyError, TopologyPlan};
+
+/// The start of the status that a leader reports while a pattern has no topic.
+pub(crate) const NO_MATCH: &str = "no topic matches the pattern";
+/// The start of the status that it reports for matching topics that the topology cannot read.
+pub(crate) const UNREADABLE: &str = "cannot read the topics that match";
+
+/// The topology and its plan for one set of matching topics.
+pub(crate) struct Inputs {
+    pub(crate) topology: Arc<Topology>,
+    pub(crate) plan: Arc<TopologyPlan>,
+    matched: Vec<String>,
+    /// The matching topics that have appeared while the instance was running.
+    pub(crate) new_topics: BTreeSet<String>,
+}
+
+impl Inputs {
+    /// Returns the message about the patterns without topics, if there are any.
+    pub(crate) fn unmatched(&self) -> Option<String> {
+        let patterns = unmatched_patterns(&self.topology);
+        (!patterns.is_empty()).then(|| format!("{NO_MATCH} `{}`", patterns.join("` or `")))
+    }
+}
+
+/// The inputs of an instance. They change only if the topology has a pattern without topics.
+pub(crate) struct InputTopics {
+    /// As the application has built it.
+    topology: Arc<Topology>,
+    config: StreamsConfig,
+    defaults: InternalTopicDefaults,
+    has_patterns: bool,
+    state: Mutex<State>,
+}
+
+struct State {
+    current: Arc<Inputs>,
+    /// The dead-letter topic of the error handlers.
+    dead_letters: Option<Arc<str>>,
+    is_fixed: bool,
+    /// The numbers of the last listing that was started, and of the last that was applied.
+    started: u64,
+    applied: u64,
+}
+
+impl InputTopics {
+    pub(crate) fn new(
+        topology: &Arc<Topology>,
+        plan: &Arc<TopologyPlan>,
+        config: &StreamsConfig,
+        defaults: InternalTopicDefaults,
+    ) -> Self {
+        let current = Inputs {
+            topology: Arc::clone(topology),
+            plan: Arc::clone(plan),
+            matched: Vec::new(),
+            new_topics: BTreeSet::new(),
+        };
+        let has_patterns = current.unmatched().is_some();
+        InputTopics {
+            topology: Arc::clone(topology),
+            config: config.clone(),
+            defaults,
+            has_patterns,
+            state: Mutex::new(State {
+                current: Arc::new(current),
+                dead_letters: None,
+                is_fixed: !has_patterns,
+                started: 0,
+                applied: 0,
+            }),
+        }
+    }
+
+    pub(crate) fn current(&self) -> Arc<Inputs> {
+        Arc::clone(&lock(&self.state).current)
+    }
+
+    /// Returns the matching topics, or `None` if there is no pattern.
+    pub(crate) fn matched(&self) -> Option<Vec<String>> {
+        self.has_patterns.then(|| self.current().matched.clone())
+    }
+
+    pub(crate) fn set_dead_letter_topic(&self, topic: Option<Arc<str>>) {
+        lock(&self.state).dead_letters = topic;
+    }
+
+    /// Returns the plan for the topics that a leader has assigned, which this instance may not have listed yet.
+    pub(crate) fn plan_for<'t>(&self, topics: impl Iterator<Item = &'t str>) -> Arc<TopologyPlan> {
+        let current = self.current();
+        let external = topics.filter(|topic| !current.plan.reads_repartition(topic));
+        let planned = self.has_patterns.then(|| self.plan(external).ok()).flatten();
+        planned.map_or_else(|| Arc::clone(&current.plan), |(_, plan)| Arc::new(plan))
+    }
+
+    fn plan<'t>(&self, topics: impl Iterator<Item = &'t str>) -> Result<(Topology, TopologyPlan), TopologyError> {
+        let topology = self.topology.with_topics(topics);
+        let plan = topology.plan(&self.config.application_id, &self.defaults)?;
+        Ok((topology, plan))
+    }
+
+    /// Lists the topics for the last time, because a bounded run has no end offsets for later ones.
+    pub(crate) fn fix(&self, admin: impl FnOnce() -> ProcessResult<AdminClient>) -> ProcessResult<Arc<Inputs>> {
+        if !self.has_patterns {
+            return Ok(self.current());
+        }
+        let failed = |message| Box::new(Error::Topics { message });
+        let listed = self.refresh(&admin()?, REQUEST_TIMEOUT_MS).map_err(failed)?;
+        let inputs = listed.map_err(|error| failed(error.to_string()))?;
+        if let Some(message) = inputs.unmatched() {
+            return Err(failed(format!("{message}, so a bounded run has no input")));
+        }
+        lock(&self.state).is_fixed = true;
+        Ok(inputs)
+    }
+
+    /// Lists the topics and returns the inputs. The outer error is the reason why the topology cannot read them; the inner one is a
+    /// failed request.
+    pub(crate) fn refresh(
+        &self,
+        admin: &AdminClient,
+        timeout_ms: u64,
+    ) -> Result<Result<Arc<Inputs>, ClientError>, String> {
+        let number = {
+            let mut state = lock(&self.state);
+            if state.is_fixed {
+                return Ok(Ok(Arc::clone(&state.current)));
+            }
+            state.started += 1;
+            state.started
+        };
+        match admin.list_topics(timeout_ms) {
+            Ok(listed) => (self.apply(number, listed).map(Ok)).map_err(|error| format!("{UNREADABLE}: {error}")),
+            Err(error) => Ok(Err(error)),
+        }
+    }
+
+    fn apply(&self, number: u64, listed: Vec<(String, i32)>) -> Result<Arc<Inputs>, TopologyError> {
+        let mut state = lock(&self.state);
+        let current = Arc::clone(&state.current);
+        if number < state.applied {
+            return Ok(current);
+        }
+        let listed = listed
+            .into_iter()
+            .filter(|(topic, _)| matches_pattern(&self.topology, topic));
+        let (skipped, counts): (BTreeMap<_, _>, BTreeMap<_, _>) = listed.partition(|(topic, _)| {
+            is_reserved(&self.topology, &self.config, topic) || state.dead_letters.as_deref() == Some(topic)
+        });
+        let count = |topic: &str| counts.get(topic).copied();
+        if state.applied > 0 && counts.keys().eq(&current.matched) {
+            check_pattern_counts(&current.topology, &current.plan, count)?;
+            state.applied = number;
+            return Ok(current);
+        }
+        let (topology, plan) = self.plan(counts.keys().map(String::as_str))?;
+        check_pattern_counts(&topology, &plan, count)?;
+        let matched = Vec::from_iter(counts.into_keys());
+        tracing::info!(topics = ?matched, own_topics = ?skipped.keys(), "reading the topics that match, except the application's own");
+        for topic in (current.matched.iter()).filter(|topic| matched.binary_search(topic).is_err()) {
+            tracing::warn!(
+                topic,
+                "a matching topic was deleted or may no longer be described; it is not read any more"
+            );
+        }
+        let is_new =
+            |topic: &&String| current.new_topics.contains(*topic) || current.matched.binary_search(topic).is_err();
+        let new_topics = matched
+            .iter()
+            .filter(|_| state.applied > 0)
+            .filter(is_new)
+            .cloned()
+            .collect();
+        state.applied = number;
+        state.current = Arc::new(Inputs {
+            topology: Arc::new(topology),
+            plan: Arc::new(plan),
+            matched,
+            new_topics,
+        });
+        Ok(Arc::clone(&state.current))
+    }
+}

@@ -1,0 +1,40 @@
+//! Applies the topics that match the patterns. A thread's plan changes only with an assignment, so no task is left without inputs.
+
+use std::sync::Arc;
+
+use streams_core_engine::__private::set_plan;
+
+use super::StreamThread;
+use crate::error::{Error, ProcessResult};
+use crate::kafka::errors::ClientError;
+use crate::kafka::shell::cluster::REQUEST_TIMEOUT_MS;
+use crate::kafka::shell::cluster::inputs::Inputs;
+use crate::membership::codec::structs::EndpointPartitions;
+use crate::query::HostMap;
+use crate::topics::Topics;
+
+impl StreamThread {
+    /// Returns the current inputs and their partition counts. The inner error is a failed request.
+    pub(super) fn describe_inputs(&self) -> ProcessResult<Result<(Arc<Inputs>, Topics), ClientError>> {
+        let cluster = &self.clients.cluster;
+        let listed = self.inputs.refresh(cluster.admin(), REQUEST_TIMEOUT_MS);
+        let inputs = match listed.map_err(|message| Error::Topics { message })? {
+            Ok(inputs) => inputs,
+            Err(error) => return Ok(Err(error)),
+        };
+        let topics = cluster.checked_topics(&inputs.plan, self.core.max_time_ahead_ms())?;
+        Ok(topics.map(|topics| (inputs, topics)))
+    }
+
+    /// Restarts the tasks if the inputs have changed.
+    pub(super) fn use_inputs(&mut self, inputs: &Inputs) {
+        self.plan = Arc::clone(&inputs.plan);
+        self.clients.auditor.set_inputs(inputs);
+        set_plan(&mut self.core, &inputs.topology, &inputs.plan);
+    }
+
+    pub(super) fn hosts_of(&self, endpoints: &[EndpointPartitions]) -> HostMap {
+        let topics = endpoints.iter().flat_map(|row| row.active.iter().chain(&row.standby));
+        HostMap::of(&self.inputs.plan_for(topics.map(|of| &*of.topic)), endpoints)
+    }
+}
