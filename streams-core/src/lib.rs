@@ -21,6 +21,12 @@
 //! ```
 #![forbid(unsafe_code)]
 
+/// Items that are public only for the other crates of this workspace. They may change in any release.
+#[doc(hidden)]
+pub mod __private {
+    pub use streams_core_engine::__private::*;
+    pub use streams_core_group::__private::*;
+}
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;

@@ -24,6 +24,8 @@
 //! ```
 #![forbid(unsafe_code)]
 
+#[doc(hidden)]
+pub mod __private;
 mod assess;
 mod buckets;
 mod budget;

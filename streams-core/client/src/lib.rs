@@ -4,6 +4,8 @@
 //! only `unsafe` code. [`errors`] maps each client error to a recovery action. [`group`] keeps the group membership
 //! over a separate connection, secured by [`security`].
 
+#[doc(hidden)]
+pub mod __private;
 pub mod admin;
 #[doc(hidden)]
 pub mod at_time;
@@ -37,9 +39,3 @@ pub use ffi::error::{NativeError, code, name as code_name};
 use streams_core_engine::*;
 use streams_core_group::membership;
 use streams_core_record::*;
-
-/// Items that only other crates of this workspace use. They may change in any release.
-#[doc(hidden)]
-pub mod __private {
-    pub use crate::group::log_ends::EndsReader;
-}

@@ -5,6 +5,8 @@
 //! records and effects for its caller to execute.
 #![forbid(unsafe_code)]
 
+#[doc(hidden)]
+pub mod __private;
 pub mod calls;
 pub mod config;
 pub mod dead_letters;
@@ -36,12 +38,3 @@ pub use event_id::{EventId, EventIdText};
 // The lower layers, under the paths that `streams-core` uses for them.
 use streams_core_group::membership;
 use streams_core_record::*;
-
-/// Items that only other crates of this workspace use. They may change in any release.
-#[doc(hidden)]
-pub mod __private {
-    pub use crate::runtime::outdated::set_plan;
-    pub use crate::topology::matching::{
-        check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
-    };
-}

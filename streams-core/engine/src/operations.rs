@@ -1,9 +1,12 @@
 //! Run-time controls for operators. Each change is logged with its author, the setting, and the old and new values.
 
+pub(crate) mod hand_over;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::error::ProcessResult;
+use crate::error::{Error, ProcessResult};
+pub use hand_over::{HandOver, WarmUp};
 
 /// A change to a running application. Changes are not persisted: a restart uses the configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -85,4 +88,19 @@ pub trait Operations: Send + Sync {
     /// # Errors
     /// Fails without changing anything if the value is invalid or cannot be applied now.
     fn change(&self, who: &str, change: &Change) -> ProcessResult<Changed>;
+
+    /// Asks the other instances to take over all tasks of this one, or withdraws that, and logs it.
+    ///
+    /// # Errors
+    /// Fails if the application cannot hand over its tasks, which is the default.
+    fn set_hand_over(&self, who: &str, is_wanted: bool) -> ProcessResult<Changed> {
+        let _ = (who, is_wanted);
+        let message = "this application cannot hand over its tasks".to_owned();
+        Err(Box::new(Error::Config { message }))
+    }
+
+    /// Returns the progress of the handover, or `None` if none is requested.
+    fn hand_over(&self) -> Option<HandOver> {
+        None
+    }
 }

@@ -17,6 +17,7 @@ mod task;
 #[cfg(test)]
 mod tests;
 mod thread;
+pub(crate) mod warm_ups;
 
 use crate::metrics::float;
 use ::metrics::{Counter, Gauge, Histogram, Label};

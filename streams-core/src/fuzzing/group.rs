@@ -1,6 +1,10 @@
 //! Responses from the group coordinator.
 
 use super::Target;
+use crate::__private::{
+    Advice, Report, StateCopy, read_assignment, read_subscription, write_assignment, write_subscription,
+};
+use crate::TaskId;
 use crate::membership::codec::api_versions::ApiVersionsRequest;
 use crate::membership::codec::classic::{
     ClassicHeartbeatRequest, JoinGroupRequest, JoinGroupResponse, JoinedMember, LeaveGroupRequest, SyncGroupRequest,
@@ -75,13 +79,13 @@ pub(super) const TARGETS: &[Target] = &[
     },
     Target {
         name: "member_subscription",
-        check: |bytes| keeps(bytes, Subscription::read, Subscription::to_bytes),
-        seeds: || vec![subscription().to_bytes()],
+        check: |bytes| keeps(bytes, read_subscription, write_subscription),
+        seeds: || Vec::from([None, Some(report())].map(|report| write_subscription(&(subscription(), report)))),
     },
     Target {
         name: "member_assignment",
-        check: |bytes| keeps(bytes, Assignment::read, Assignment::to_bytes),
-        seeds: || vec![assignment().to_bytes()],
+        check: |bytes| keeps(bytes, read_assignment, write_assignment),
+        seeds: || Vec::from([None, Some(advice())].map(|advice| write_assignment(&(assignment(), advice)))),
     },
     Target {
         name: "heartbeat_v0",
@@ -251,6 +255,23 @@ fn subscription() -> Subscription {
             ..MemberData::default()
         }),
         generation: 3,
+    }
+}
+
+fn report() -> Report {
+    let (position, is_warm) = (900, true);
+    Report {
+        copies: [(TaskId::new(0, 1), StateCopy { position, is_warm })].into(),
+        rack: Some("a".to_owned()),
+        ..Report::default()
+    }
+}
+
+fn advice() -> Advice {
+    Advice {
+        warm_ups: [TaskId::new(0, 1)].into(),
+        best_elsewhere: [(TaskId::new(0, 2), 900)].into(),
+        ..Advice::default()
     }
 }
 

@@ -16,6 +16,7 @@ mod iter;
 mod offline;
 mod open;
 mod options;
+pub(crate) mod positions;
 mod statistics;
 #[cfg(test)]
 mod tests;

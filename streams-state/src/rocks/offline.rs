@@ -281,10 +281,10 @@ fn row_of<'a>(kind: &str, key: &'a [u8], value: &'a [u8]) -> Option<StoredRow<'a
 }
 
 /// A temporary directory for RocksDB's info log, removed on drop.
-struct LogDirectory(PathBuf);
+pub(super) struct LogDirectory(pub(super) PathBuf);
 
 impl LogDirectory {
-    fn new() -> Self {
+    pub(super) fn new() -> Self {
         static NEXT: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
         let number = NEXT.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
         let name = format!("streams-state-{}-{number}", std::process::id());

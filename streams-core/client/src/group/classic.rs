@@ -5,6 +5,8 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use streams_core_group::__private::WarmUps;
+
 use super::GroupTarget;
 use super::mailbox::Mailbox;
 use super::member_connection::MemberConnection;
@@ -64,10 +66,14 @@ impl Classic {
         mut target: GroupTarget,
         topics: Arc<dyn InternalTopicManager>,
         short_session_ms: Option<i32>,
+        warm_ups: Option<WarmUps>,
         now_ms: i64,
     ) -> Self {
         let rebalance_ms = u64::try_from(config.rebalance_timeout_ms).unwrap_or(0);
         let mut member = ClassicMember::new(config, now_ms);
+        if let Some(warm_ups) = warm_ups {
+            warm_ups.enable(&mut member);
+        }
         if let Some(session_ms) = short_session_ms {
             member.prefer_session_timeout(session_ms);
             // After a coordinator has failed silently, the member must reach the next one within a session.

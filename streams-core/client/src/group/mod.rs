@@ -32,6 +32,8 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::time::Duration;
 
+use streams_core_group::__private::WarmUps;
+
 use self::classic::Classic;
 use self::clock::Clock;
 use self::mailbox::Mailbox;
@@ -217,7 +219,7 @@ impl MembershipConfig {
         }
     }
 
-    fn classic(&self, clock: Clock) -> Option<Classic> {
+    fn classic(&self, clock: Clock, warm_ups: Option<WarmUps>) -> Option<Classic> {
         let classic = self.classic.as_ref()?;
         let config = ClassicConfig {
             group_id: self.target.group_id.clone(),
@@ -240,6 +242,7 @@ impl MembershipConfig {
             target,
             topics,
             self.short_session_ms(),
+            warm_ups,
             clock.now_ms(),
         ))
     }
@@ -253,8 +256,8 @@ impl MembershipConfig {
         classic?.topics.short_session_ms()
     }
 
-    fn beginning(&self, clock: Clock) -> Result<Beginning, MembershipError> {
-        let classic = self.classic(clock);
+    fn beginning(&self, clock: Clock, warm_ups: Option<WarmUps>) -> Result<Beginning, MembershipError> {
+        let classic = self.classic(clock, warm_ups);
         let nobody = || MembershipError::Setting {
             key: "group.protocol",
             value: format!("{:?}", self.protocol).to_lowercase(),
@@ -296,9 +299,16 @@ impl StreamsMembership {
     /// # Errors
     /// [`MembershipError::Setting`] or [`MembershipError::TopologyNotDescribable`]. Broker errors arrive as events.
     pub fn start(config: MembershipConfig) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
+        Self::start_with(config, None)
+    }
+
+    pub(crate) fn start_with(
+        config: MembershipConfig,
+        warm_ups: Option<WarmUps>,
+    ) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
         config.target.check()?;
         let clock = Clock::start();
-        let beginning = config.beginning(clock)?;
+        let beginning = config.beginning(clock, warm_ups)?;
         let (mailbox, short_session_ms) = (Arc::new(Mailbox::new(clock)), config.short_session_ms());
         let (events, received) = sync_channel(EVENT_QUEUE_LIMIT);
         thread::spawn(config.target.group_id, beginning, Arc::clone(&mailbox), events)?;

@@ -194,6 +194,11 @@ settings! {
     /// The number of standby replicas per stateful task in a classic group. Default 0. A streams group uses its group
     /// config instead.
     "num.standby.replicas" num_standby_replicas: i32 = 0, (value: i32) => value;
+    /// The number of changelog offsets by which a standby may lag when its task moves to it. It must also be within about
+    /// a second of restoring. Default 10,000.
+    "acceptable.recovery.lag" acceptable_recovery_lag: i64 = 10_000, (value: i64) => value;
+    /// How many copies a classic group warms up at a time, beyond its standby replicas. Default 2; at least 1 is used.
+    "max.warmup.replicas" max_warmup_replicas: i32 = 2, (value: i32) => value;
     /// The average number of changelog bytes per second that a stream thread's standby tasks may apply; 0 is unlimited.
     /// Default 33,554,432. Not in Java.
     "standby.update.max.bytes.per.second" standby_update_max_bytes_per_second: i64 = 33_554_432, (value: i64) => value;

@@ -36,6 +36,9 @@ const OF_REGISTRY: [&str; 14] = [
     "value.subject.name.strategy",
 ];
 
+/// The keys that an earlier release accepted with any value. An invalid one therefore causes only a warning.
+const LENIENT: [&str; 2] = ["acceptable.recovery.lag", "max.warmup.replicas"];
+
 const TOPIC: &str = "topic.";
 const CLIENT_TAG: &str = "client.tag.";
 
@@ -148,7 +151,13 @@ impl StreamsConfig {
             return self.put(new, value);
         }
         if let Some(field) = FIELDS.iter().find(|field| field.key == key) {
-            return (field.set)(self, value);
+            return match (field.set)(self, value) {
+                Err(problem) if LENIENT.contains(&key) => {
+                    self.note(key, format!("ignored: {problem}"));
+                    Ok(())
+                }
+                result => result,
+            };
         }
         if let Some(known) = table::find(key).filter(|known| known.class != Class::Translated) {
             return self.put_without_field(known, value);

@@ -161,11 +161,15 @@ pub static TABLE: &[Key] = &[
         "the broker's interval",
         "The maximum time between heartbeats in a streams group. It limits how long a member takes to learn that a task was revoked.",
     ),
+    key("acceptable.recovery.lag", Long, "10000", Honoured)
+        .note("In a classic group, a task moves to a standby that is within this many changelog offsets, and also within about a second of restoring."),
+    key("max.warmup.replicas", Int, "2", Honoured)
+        .note("How many copies a classic group warms up at a time, beyond its standby replicas. The leader's value applies, and at least 1."),
     ours(
         "standby.update.max.bytes.per.second",
         Long,
         "33554432",
-        "Limits the average rate at which a stream thread's standby tasks apply changelog data. 0 is unlimited.",
+        "Limits the average rate at which a stream thread's standby tasks and warm-ups apply changelog data. 0 is unlimited.",
     ),
     ours(
         "snapshot.interval.ms",
@@ -285,9 +289,7 @@ pub static TABLE: &[Key] = &[
     key("default.list.value.serde.type", Clazz, "null", IN_TYPES),
     key("windowed.inner.class.serde", Text, "null", IN_TYPES),
     key("window.size.ms", Long, "null", IN_TYPES),
-    key("acceptable.recovery.lag", Long, "10000", BY_BROKER),
-    key("max.warmup.replicas", Int, "2", BY_BROKER),
-    key("probing.rebalance.interval.ms", Long, "600000", BY_BROKER),
+    key("probing.rebalance.interval.ms", Long, "600000", NotApplicable("a task moves as soon as its warm-up has caught up")),
     key("rack.aware.assignment.non_overlap_cost", Int, "null", BY_BROKER),
     key("rack.aware.assignment.strategy", Text, "none", BY_BROKER),
     key("rack.aware.assignment.tags", List, "[]", BY_BROKER),

@@ -273,17 +273,29 @@ fn the_environment_wins_over_the_program_where_the_program_lets_it() {
 }
 
 #[test]
+fn invalid_warm_up_settings_only_warn() {
+    let found = warnings(&[("max.warmup.replicas", "many"), ("acceptable.recovery.lag", "-5")]);
+    assert!(
+        matches!(&found[..], [only] if only.starts_with("max.warmup.replicas: ignored")),
+        "{found:?}"
+    );
+}
+
+#[test]
 fn keys_without_effect_are_told_with_the_reason() {
     assert_eq!(
-        warnings(&[("acceptable.recovery.lag", "10000"), ("default.key.serde", "null")]),
+        warnings(&[
+            ("rack.aware.assignment.strategy", "none"),
+            ("default.key.serde", "null")
+        ]),
         [""; 0]
     );
     let told = warnings(&[
-        ("acceptable.recovery.lag", "5"),
+        ("rack.aware.assignment.strategy", "min_traffic"),
         ("consumer.group.remote.assignor", "range"),
     ]);
     assert!(
-        told[0].starts_with("acceptable.recovery.lag: has no effect: tasks are assigned"),
+        told[0].starts_with("rack.aware.assignment.strategy: has no effect: tasks are assigned"),
         "{told:?}"
     );
     assert!(

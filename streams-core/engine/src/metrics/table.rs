@@ -131,6 +131,8 @@ metrics! {
     RESTORE_RECORDS_TOTAL: StateUpdater "restore-records-total" Counter Records Ours
         => "Changelog records applied (Java reports only the rate).";
     STANDBY_UPDATING_TASKS: StateUpdater "standby-updating-tasks" Gauge Count Java => "Standby tasks that are being updated from their changelogs.";
+    WARM_UP_TASKS: StateUpdater "warm-up-tasks" Gauge Count Ours => "Standby tasks that have not caught up with their changelogs.";
+    STALLED_WARM_UP_TASKS: StateUpdater "stalled-warm-up-tasks" Gauge Count Ours => "Warm-ups that have not gained on their changelogs for a minute.";
     STANDBYS_PROMOTED_TOTAL: StateUpdater "standbys-promoted-total" Counter Count Ours
         => "Standby tasks that became active without reopening their state.";
     STATES_OPENED_TOTAL: StateUpdater "states-opened-total" Counter Count Ours
@@ -160,6 +162,10 @@ metrics! {
     UPDATE_TOTAL: Task "update-total" Counter Records Java => "Changelog records applied by the standby task.";
     RESTORE_REMAINING_RECORDS_TOTAL: Task "restore-remaining-records-total" Gauge Records Java
         => "Changelog offsets that remain to be restored (a gauge, despite its name).";
+    WARM_UP_RESTORED: Task "warm-up-restored-offsets" Gauge Records Ours => "Changelog offsets that a warm-up has read.";
+    WARM_UP_REMAINING: Task "warm-up-remaining-offsets" Gauge Records Ours => "Changelog offsets that a warm-up has yet to read; -1 until it has started to read.";
+    WARM_UP_LEFT: Task "warm-up-remaining-seconds" Gauge Seconds Ours
+        => "Estimated time until a warm-up has caught up, by how much it has gained in the last minute; -1 if it has gained nothing.";
     RESTORE_REMAINING_SECONDS: Task "restore-remaining-seconds" Gauge Seconds Ours
         => "Estimated time until the restore completes, at its recent rate; 0 if the task is not restoring, -1 if there is no rate to estimate from.";
     ACTIVE_BUFFER_COUNT: Task "active-buffer-count" Gauge Records Java => "Records buffered in the task's input queues.";

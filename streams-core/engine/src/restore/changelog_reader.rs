@@ -1,6 +1,7 @@
 //! Runs a stream thread's restores concurrently, so that one that waits for another producer's transaction does not
 //! block the others. It has no client, so the simulator runs the production code.
 
+pub(crate) mod catch_up;
 mod changed;
 mod events;
 mod follow;
@@ -21,6 +22,7 @@ use crate::restore::job::{
 };
 
 use crate::query::{QueryRegistry, ServedTask, StandbyFreshness};
+use catch_up::{AcceptableLag, CatchUp};
 use changed::Confirmation;
 pub use events::RestoreEvent;
 use events::Speed;
@@ -51,6 +53,7 @@ struct Running {
     is_held: bool,
     speed: Speed,
     confirmation: Confirmation,
+    catch_up: CatchUp,
     /// A fetch error, which ends the restore in the next round.
     failure: Option<RestoreFailure>,
     /// Set once a standby's stores are complete and can be queried.
@@ -93,6 +96,7 @@ pub struct ChangelogReader {
     running: Vec<Running>,
     next_id: u32,
     pace: Pace,
+    acceptable_lag: AcceptableLag,
     /// Partitions of standbys that are not fetched now.
     paused: BTreeSet<PartitionId>,
     limits_due_ms: i64,
@@ -147,6 +151,7 @@ impl ChangelogReader {
         let mut running = Running {
             parts: parts.collect(),
             confirmation: Confirmation::of(&job.changelogs),
+            catch_up: CatchUp::default(),
             job,
             span: Span::current(),
             standstill: StallDetector::since(now_ms),
@@ -253,6 +258,7 @@ impl ChangelogReader {
                     Err(panic) => Some(Error::bug(crate::processor::panic_message(&*panic)).into()),
                 },
             };
+            running.check_ends(&self.paused, now_ms);
             if failure.is_none()
                 && let Some(queries) = &self.queries
             {

@@ -21,6 +21,7 @@ use crate::restore::job::ChangelogRestore;
 #[doc(hidden)]
 pub use crate::task::scope_of;
 pub use buffered::BufferedRows;
+pub(crate) use changelog_reader::catch_up;
 pub use changelog_reader::{ChangelogReader, EndedRestore, RestoreEvent, StandbyEvent, StorePosition};
 pub use listener::{
     RestoreListeners, StandbyUpdateListener, StateRestoreListener, tell_restore_event, tell_standby_event,

@@ -52,6 +52,7 @@ pub use processing::control::Controls;
 pub use processing::in_time_order::feeding_windows;
 pub use processing::progress::{ProgressRequest, ProgressResponse};
 pub use settings::{CoreParts, RuntimeSettings, StateOpener};
+pub(crate) use standby::copy_tracker;
 pub use standby::retained_stores::RetainedStores;
 pub use status::hanging::HangingTransaction;
 pub use status::meter::{AbortReason, CommitSample};

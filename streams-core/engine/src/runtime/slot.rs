@@ -44,3 +44,15 @@ pub(super) enum Slot {
     /// At work.
     Running(Box<Task>),
 }
+
+impl Slot {
+    /// Returns the state, unless it is closed or the restorer has it.
+    pub(super) fn state(&self) -> Option<&TaskState> {
+        match self {
+            Slot::Waiting { state, .. } | Slot::Starting { state, .. } | Slot::Restored { state, .. } => state.as_ref(),
+            Slot::Restorable { job, .. } => job.as_ref().map(|job| &job.state),
+            Slot::Running(task) => Some(task.state()),
+            Slot::Recalled { .. } | Slot::Restoring { .. } => None,
+        }
+    }
+}

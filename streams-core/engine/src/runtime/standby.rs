@@ -3,6 +3,7 @@
 //!
 //! Java counterpart: `StandbyTask`, and `TaskManager.handleAssignment` where tasks are recycled.
 
+pub(crate) mod copy_tracker;
 pub(super) mod retained_stores;
 
 use crate::restore::job::{SuspendReason, SuspendedStandby};
@@ -37,6 +38,8 @@ const REST_MS: i64 = 10_000;
 pub(super) enum StandbySlot {
     /// Its changelogs need to be checked. Holds the state if it is open.
     Waiting { state: Option<TaskState>, after_ms: i64 },
+    /// Its state is being downloaded. Its changelogs are checked again after this time.
+    Downloading { after_ms: i64 },
     /// The state is ready to be handed to the restorer.
     Ready(Option<Box<RestoreJob>>),
     /// The restorer has the state and follows the changelogs.
@@ -75,6 +78,19 @@ impl Standbys {
         self.slots.keys().copied()
     }
 
+    /// Returns a standby's state, unless it is closed or the restorer has it.
+    fn state(&self, id: TaskId) -> Option<&TaskState> {
+        match self.slots.get(&id)? {
+            StandbySlot::Waiting { state, .. } => state.as_ref(),
+            StandbySlot::Ready(job) => job.as_ref().map(|job| &job.state),
+            StandbySlot::Downloading { .. } | StandbySlot::Following { .. } | StandbySlot::Recalled { .. } => None,
+        }
+    }
+
+    fn is_downloading(&self, id: TaskId) -> bool {
+        matches!(self.slots.get(&id), Some(StandbySlot::Downloading { .. }))
+    }
+
     /// Returns whether the restorer should continue this job.
     pub(super) fn follows(&self, task: TaskId, incarnation: u64) -> bool {
         matches!(self.slots.get(&task), Some(StandbySlot::Following { lease }) if *lease == incarnation)
@@ -104,7 +120,7 @@ impl Standbys {
             }
             Some(StandbySlot::Waiting { state, .. }) => state,
             Some(StandbySlot::Ready(job)) => job.map(|job| job.state),
-            None => None,
+            Some(StandbySlot::Downloading { .. }) | None => None,
         };
         Slot::Waiting { state, schedules }
     }
@@ -153,7 +169,10 @@ impl Standbys {
 
     /// Returns the standbys whose changelogs should be checked now.
     pub(super) fn due(&self, now_ms: i64) -> Vec<TaskId> {
-        let due = |slot: &StandbySlot| matches!(slot, StandbySlot::Waiting { after_ms, .. } if *after_ms <= now_ms);
+        let due = |slot: &StandbySlot| match slot {
+            StandbySlot::Waiting { after_ms, .. } | StandbySlot::Downloading { after_ms } => *after_ms <= now_ms,
+            _ => false,
+        };
         if now_ms < self.after_ms {
             return Vec::new();
         }
@@ -171,6 +190,7 @@ impl Standbys {
     pub(super) fn take_state(&mut self, id: TaskId) -> Option<Option<TaskState>> {
         match self.slots.get_mut(&id) {
             Some(StandbySlot::Waiting { state, .. }) => Some(state.take()),
+            Some(StandbySlot::Downloading { .. }) => Some(None),
             _ => None,
         }
     }
@@ -187,8 +207,8 @@ impl Standbys {
 
     /// Makes a standby wait while its state is being downloaded.
     pub(super) fn wait_for_copy(&mut self, id: TaskId, now_ms: i64) {
-        let (state, after_ms) = (None, now_ms + BRING_MS);
-        self.slots.insert(id, StandbySlot::Waiting { state, after_ms });
+        let after_ms = now_ms + BRING_MS;
+        self.slots.insert(id, StandbySlot::Downloading { after_ms });
     }
 
     /// Schedules a retry after a longer backoff because the state is unusable. The state is reopened if `state` is
@@ -208,8 +228,12 @@ impl Standbys {
 }
 
 impl StreamThreadCore {
-    /// Returns the next step for standbys. Active tasks take priority.
+    /// Returns the next step for standbys. None starts before all active tasks run: its first fetches are large, and would
+    /// delay the few records that a promoted task still needs.
     pub(super) fn next_standby_step(&self, now_ms: i64) -> Option<Step> {
+        if self.standbys.slots.is_empty() || !self.status_settled() {
+            return None;
+        }
         if let Some(task) = self.standbys.ready() {
             return Some(Step::Follow(task));
         }

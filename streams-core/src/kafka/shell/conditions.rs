@@ -35,6 +35,8 @@ pub enum ConditionKind {
     ProgressPollFailing,
     /// A record that was older than its topic's retention was written within the last 24 hours.
     ExpiredOutput,
+    /// A standby task has not gained on its changelogs for a minute, so its active task cannot move to it.
+    WarmUpStalled,
 }
 
 impl ConditionKind {
@@ -45,6 +47,7 @@ impl ConditionKind {
             ConditionKind::BrokersUnreachable => "brokers-unreachable",
             ConditionKind::ProgressPollFailing => "progress-poll-failing",
             ConditionKind::ExpiredOutput => "expired-output",
+            ConditionKind::WarmUpStalled => "warm-up-stalled",
         }
     }
 }
@@ -53,7 +56,9 @@ impl Condition {
     /// Returns whether it still counts. A thread that has lost its tasks no longer polls, and so never clears its condition.
     fn is_recent(&self, now_ms: i64) -> bool {
         let lifetime_ms = match self.kind {
-            ConditionKind::BrokersUnreachable | ConditionKind::ProgressPollFailing => LOG_INTERVAL_MS,
+            ConditionKind::BrokersUnreachable | ConditionKind::ProgressPollFailing | ConditionKind::WarmUpStalled => {
+                LOG_INTERVAL_MS
+            }
             ConditionKind::ExpiredOutput => DroppedRecords::RECENT_MS,
         };
         now_ms - self.last_ms < lifetime_ms

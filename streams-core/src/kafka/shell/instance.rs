@@ -3,6 +3,7 @@
 pub(super) mod bounded_run;
 pub(super) mod calls;
 pub(super) mod cleaner;
+mod closed_state;
 mod inner;
 pub(super) mod lags;
 pub(super) mod launch;
@@ -11,6 +12,7 @@ pub(super) mod overview;
 pub(super) mod queries;
 pub(super) mod replicas;
 mod rolling;
+mod scale_in;
 pub(super) mod stale_members;
 pub(super) mod streams;
 pub(super) mod supervise;
@@ -94,7 +96,17 @@ impl Inner {
             &ids,
             short_session_ms,
         ));
-        let rollout = Rollout::prepare(self, &directory, &ids, &cluster, &topics)?;
+        // One reads the disk while the other waits for the brokers.
+        let rollout = std::thread::scope(|scope| {
+            let finder = std::thread::Builder::new().name(format!("{}-state", ids.client_id()));
+            if finder
+                .spawn_scoped(scope, || self.find_closed_state(&directory))
+                .is_err()
+            {
+                self.find_closed_state(&directory);
+            }
+            Rollout::prepare(self, &directory, &ids, &cluster, &topics)
+        })?;
         describe();
         self.keep_snapshots(&directory, &ids);
         let (report, reports) = channel();
@@ -128,7 +140,10 @@ impl Inner {
         };
         lock(&self.running).orders = Some(launcher.report.clone());
         // The old version processes until here, so restoring the global stores adds nothing to the pause.
-        let is_active = rollout.as_ref().map_or(Ok(true), |rollout| rollout.activate(threads))?;
+        let is_active = match &rollout {
+            Some(rollout) => rollout.activate(&launcher, &mut cluster, threads)?,
+            None => true,
+        };
         if !is_active {
             self.check_threads();
         }

@@ -8,6 +8,7 @@ mod cluster;
 mod conditions;
 mod controls;
 mod failures;
+mod handover;
 mod hooks;
 mod instance;
 mod memory_quota;

@@ -30,6 +30,7 @@ use streams_state::MemoryBudget;
 use super::clock::Clock;
 use super::cluster::inputs::InputTopics;
 use super::controls::{Controlled, Seen};
+use super::handover::MoveReporter;
 use super::memory_quota::{MemoryQuotas, Share};
 use super::state::State;
 use super::uncaught::Uncaught;
@@ -86,6 +87,9 @@ pub(super) struct StreamThread {
     pub(super) controlled: Arc<Controlled>,
     /// The version of the controls that this thread has applied.
     pub(super) controls_seen: Seen,
+    pub(super) moves: MoveReporter,
+    /// Whether the thread has been running. Until then it also waits for the tasks that are to move to it.
+    pub(super) has_run: bool,
 }
 
 impl StreamThread {

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use crate::membership::codec::consumer_protocol::Assignment;
+use streams_core_group::__private::read_assignment;
+
 use crate::membership::codec::describe::{DescribedGroup, DescribedMember, DescribedTopology};
 use crate::membership::codec::describe_classic::{ClassicGroup, ClassicMember};
 use crate::membership::codec::describe_consumer::{ConsumerGroupState, ConsumerMember};
@@ -48,7 +49,7 @@ pub struct MemberReport {
     pub active: Vec<String>,
     /// Standby tasks.
     pub standby: Vec<String>,
-    /// Warm-up tasks, which will become active here.
+    /// Warm-up tasks, which will become active here or replace a standby.
     pub warmup: Vec<String>,
     /// Active tasks that it must release.
     pub leaving: Vec<String>,
@@ -103,12 +104,17 @@ impl GroupReport {
     /// Creates the report for a classic group.
     #[must_use]
     pub fn of_classic(group: &ClassicGroup) -> Self {
+        let mut members = Vec::from_iter(group.members.iter().map(classic_member));
+        let moving = BTreeSet::from_iter(members.iter().flat_map(|member| member.coming.clone()));
+        for member in &mut members {
+            member.leaving = (member.active.iter().filter(|task| moving.contains(*task)).cloned()).collect();
+        }
         GroupReport {
             application_id: group.group_id.clone(),
             protocol: "classic",
             state: group.state.clone(),
             epoch: None,
-            members: group.members.iter().map(classic_member).collect(),
+            members,
             without_member: Vec::new(),
         }
     }
@@ -140,7 +146,8 @@ fn streams_member(member: &DescribedMember) -> MemberReport {
 
 fn classic_member(member: &ClassicMember) -> MemberReport {
     // Empty while the group rebalances.
-    let assignment = Assignment::read(&member.assignment).unwrap_or_default();
+    let (assignment, advice) = read_assignment(&member.assignment).unwrap_or_default();
+    let advice = advice.unwrap_or_default();
     let mut report = MemberReport {
         member_id: member.member_id.clone(),
         instance_id: member.instance_id.clone(),
@@ -151,7 +158,9 @@ fn classic_member(member: &ClassicMember) -> MemberReport {
     match assignment.data {
         Some(data) => {
             report.active = texts(ids(&data.active));
-            report.standby = texts(ids(&data.standby));
+            report.standby = texts(ids(&data.standby).difference(&advice.warm_ups).copied());
+            report.warmup = texts(advice.warm_ups);
+            report.coming = texts(advice.target.incoming);
         }
         None => report.partitions = names(&assignment.partitions),
     }
@@ -207,7 +216,7 @@ fn texts(tasks: impl IntoIterator<Item = TaskId>) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::membership::codec::consumer_protocol::AssignedData;
+    use crate::membership::codec::consumer_protocol::{AssignedData, Assignment};
     use crate::membership::codec::describe::DescribedSubtopology;
     use crate::membership::codec::structs::TaskLists;
 

@@ -30,21 +30,23 @@ impl Confirmation {
 }
 
 impl ChangelogReader {
-    /// Returns the changelogs to check with the brokers now: all of them every few seconds, and those of a restore that
-    /// has fetched everything, which waits for the response before it ends. Call it between [`take`](Self::take) and
-    /// [`round`](Self::round).
+    /// Returns the changelogs to check with the brokers now: all of them every few seconds, those of a standby that may
+    /// have caught up, and those of a restore that has fetched everything, which waits for the response before it ends.
+    /// Call it between [`take`](Self::take) and [`round`](Self::round).
     pub fn logs_wanted(&mut self, now_ms: i64) -> Vec<LogCheck> {
         let is_due = self.looks.take_due(now_ms);
-        let asking = self
-            .running
-            .iter()
-            .filter(|running| is_due || running.waits_for_confirmation());
-        let parts = asking.flat_map(|running| running.parts.iter().zip(&running.job.changelogs));
-        let question = |(part, changelog): (&Part, &ChangelogRestore)| LogCheck {
-            topic_partition: changelog.topic_partition.clone(),
-            with_end: part.following.at_end && part.buffered_to < part.following.target,
-        };
-        parts.map(question).collect()
+        let mut checks = Vec::new();
+        for running in &mut self.running {
+            if running.takes_attempt(now_ms) || is_due || running.waits_for_confirmation() {
+                let parts = running.parts.iter().zip(&running.job.changelogs);
+                checks.extend(parts.map(|(part, changelog)| LogCheck {
+                    topic_partition: changelog.topic_partition.clone(),
+                    with_end: running.job.standby
+                        || (part.following.at_end && part.buffered_to < part.following.target),
+                }));
+            }
+        }
+        checks
     }
 
     /// Handles the responses to [`logs_wanted`](Self::logs_wanted); no data may be buffered in between. Jobs whose logs
@@ -77,6 +79,7 @@ impl ChangelogReader {
                     .get_or_insert(again("CHANGELOG_CHANGED", message).into());
             }
             running.confirm(logs, now_ms);
+            running.ends_known(logs, self.acceptable_lag, now_ms);
         }
         is_any_remade
     }

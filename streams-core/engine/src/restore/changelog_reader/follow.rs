@@ -84,7 +84,7 @@ pub(super) struct Following {
     /// The target offset of the initial restore.
     pub(super) target: i64,
     /// Whether the initial restore is done. After that, each batch is written separately.
-    settled: bool,
+    pub(super) settled: bool,
     /// The last known log end offset.
     end: i64,
     /// Nothing was fetched after the last partition EOF.

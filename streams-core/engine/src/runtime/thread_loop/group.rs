@@ -68,11 +68,14 @@ impl GroupEvents {
             assignment,
             ready,
             active,
+            standby,
             ..
         } = &event
         {
             self.assignment = *assignment;
-            if *ready && !active.is_empty() && !self.is_closed && !io.refresh_topics(active)? {
+            // A standby needs the partition counts too, to know which of its changelogs exist.
+            let has_tasks = !(active.is_empty() && standby.is_empty());
+            if *ready && has_tasks && !self.is_closed && !io.refresh_topics(active)? {
                 self.waiting = Some((event, io.now_ms() + RETRY_MS));
                 return Ok(());
             }

@@ -1,20 +1,29 @@
 //! Assigns tasks to the members of a classic group. The leader calls this pure function.
 //!
-//! Invariants of every assignment (`assignor_tests.rs`):
+//! It first computes a balanced *target* for the active tasks (`balance`) and their standbys (`standbys`). It then goes
+//! only as far towards that as the members' state allows. These hold for every assignment:
 //!
 //! * An active task has one member. It is reassigned only after any member that may still be processing it has released
 //!   it and rejoined.
-//! * Active task counts differ by at most one between members, and between processes per thread.
-//! * Members keep their tasks where balance allows. A departed member's task goes to a holder of its state.
-//! * A task's standby replicas are on different processes, none of them that of the active task.
+//! * A running task moves only to a process whose copy is warm. Until then its target warms it up, as a standby task.
+//! * Any other task goes to a warm copy, or else to the most complete one.
+//! * A task's standbys are on different processes, none of them that of the active task. A warm standby is kept until
+//!   its replacement is warm.
+//!
+//! In the target, active task counts differ by at most one between members, and between processes per thread.
 //!
 //! The unit is the task, not the partition, so the topics of a task stay together whatever their partition counts. Java
-//! counterpart: `StreamsPartitionAssignor` with `StickyTaskAssignor`.
+//! counterpart: `StreamsPartitionAssignor` with `HighAvailabilityTaskAssignor`.
 
-use std::cmp::{Ordering, Reverse};
-use std::collections::{BTreeMap, BTreeSet};
+mod balance;
+mod group;
+mod standbys;
 
+use std::collections::BTreeSet;
+
+use self::group::{Group, Member, Task};
 use super::layout::TaskLayout;
+use crate::membership::codec::warm_up::{Advice, Report};
 use crate::record::TaskId;
 
 /// A member as the assignor sees it.
@@ -41,275 +50,172 @@ pub struct Share {
     pub join_again: bool,
 }
 
-/// Assigns the tasks. `replicas` is `num.standby.replicas`. Returns one assignment per member, in the same order. The
-/// result depends only on the arguments.
+/// Assigns the tasks without warm-ups. `replicas` is `num.standby.replicas`. Returns one assignment per member, in the
+/// same order. The result depends only on the arguments.
 #[must_use]
 pub fn assign(layout: &TaskLayout, members: &[Candidate], replicas: usize) -> Vec<Share> {
-    let mut plan = Plan::new(members);
-    plan.keep_and_allot(layout);
-    plan.balance();
-    let mut shares = plan.hand_out();
-    plan.copy(layout, replicas, &mut shares);
-    shares
+    let members = Vec::from_iter(members.iter().map(|member| (member, None)));
+    let assigned = assign_with(layout, &members, replicas, None);
+    assigned.into_iter().map(|(share, _)| share).collect()
 }
 
-struct Plan<'a> {
-    members: &'a [Candidate],
-    /// The process of each member, and the members and active tasks of each process.
-    process_of: Vec<usize>,
-    processes: Vec<Load>,
-    /// The target assignment of active tasks, by member.
-    tasks: Vec<BTreeSet<TaskId>>,
-    /// The members that may still be processing each task.
-    holders: BTreeMap<TaskId, Vec<usize>>,
-}
-
-/// Tasks and threads of a process.
-#[derive(Clone, Copy, Debug, Default)]
-struct Load {
-    tasks: usize,
-    threads: usize,
-}
-
-impl Load {
-    /// Returns what the last task adds to `tasks * tasks / threads`, whose sum over all processes is minimized.
-    fn of_last_task(self) -> Load {
-        let tasks = (2 * self.tasks).saturating_sub(1);
-        Load { tasks, ..self }
-    }
-
-    /// Returns what one more task would add to it.
-    fn of_next_task(self) -> Load {
-        let tasks = 2 * self.tasks + 1;
-        Load { tasks, ..self }
-    }
-
-    /// Compares by tasks per thread.
-    fn compare(self, other: Load) -> Ordering {
-        (self.tasks * other.threads).cmp(&(other.tasks * self.threads))
-    }
-}
-
-impl<'a> Plan<'a> {
-    fn new(members: &'a [Candidate]) -> Self {
-        let names: BTreeSet<&str> = members.iter().map(|member| &*member.process_id).collect();
-        let names: Vec<&str> = names.into_iter().collect();
-        let place = |member: &Candidate| names.binary_search(&&*member.process_id).unwrap_or(0);
-        let process_of: Vec<usize> = members.iter().map(place).collect();
-        let mut processes = vec![Load::default(); names.len()];
-        for process in &process_of {
-            if let Some(load) = processes.get_mut(*process) {
-                load.threads += 1;
-            }
-        }
-        let mut holders: BTreeMap<TaskId, Vec<usize>> = BTreeMap::new();
-        for (index, member) in members.iter().enumerate() {
-            for task in &member.active {
-                holders.entry(*task).or_default().push(index);
-            }
-        }
-        Self {
-            members,
-            process_of,
-            processes,
-            tasks: vec![BTreeSet::new(); members.len()],
-            holders,
-        }
-    }
-
-    fn load(&self, member: usize) -> usize {
-        self.tasks.get(member).map_or(0, BTreeSet::len)
-    }
-
-    fn process(&self, member: usize) -> Load {
-        let process = self.process_of.get(member).copied().unwrap_or(0);
-        self.processes.get(process).copied().unwrap_or_default()
-    }
-
-    fn give(&mut self, task: TaskId, member: usize) {
-        if let Some(tasks) = self.tasks.get_mut(member) {
-            tasks.insert(task);
-        }
-        if let Some(load) = self.process_of.get(member).and_then(|of| self.processes.get_mut(*of)) {
-            load.tasks += 1;
-        }
-    }
-
-    fn take(&mut self, task: TaskId, member: usize) {
-        if let Some(tasks) = self.tasks.get_mut(member) {
-            tasks.remove(&task);
-        }
-        if let Some(load) = self.process_of.get(member).and_then(|of| self.processes.get_mut(*of)) {
-            load.tasks -= 1;
-        }
-    }
-
-    /// Keeps every task with its owner. An unowned task goes to a member with a standby replica if that member has
-    /// capacity, and otherwise to the least loaded member.
-    fn keep_and_allot(&mut self, layout: &TaskLayout) {
-        let all: Vec<TaskId> = layout.task_ids().collect();
-        let room = all.len().div_ceil(self.members.len().max(1));
-        let mut free = Vec::new();
-        for task in all {
-            match self.holders.get(&task).map(Vec::as_slice) {
-                Some(&[holder, ..]) => self.give(task, holder),
-                _ => free.push(task),
-            }
-        }
-        let mut cold = Vec::new();
-        for task in free {
-            let warm = |index: &usize| self.has_copy(*index, task) && self.load(*index) < room;
-            let warm = (0..self.members.len()).filter(warm);
-            match warm.min_by(|a, b| self.by_load(*a, *b, task)) {
-                Some(member) => self.give(task, member),
-                None => cold.push(task),
-            }
-        }
-        for task in cold {
-            let members = 0..self.members.len();
-            if let Some(member) = members.min_by(|a, b| self.by_load(*a, *b, task)) {
-                self.give(task, member);
-            }
-        }
-    }
-
-    fn has_copy(&self, member: usize, task: TaskId) -> bool {
-        self.members
-            .get(member)
-            .is_some_and(|member| member.standby.contains(&task))
-    }
-
-    /// Orders members by their own load, then their process's load per thread, then their tasks of this sub-topology.
-    fn by_load(&self, a: usize, b: usize, task: TaskId) -> Ordering {
-        let alike = |member: usize| self.of_subtopology(member, task.subtopology);
-        let by_member = self.load(a).cmp(&self.load(b));
-        by_member
-            .then_with(|| self.process(a).compare(self.process(b)))
-            .then_with(|| alike(a).cmp(&alike(b)))
-            .then_with(|| self.name(a).cmp(self.name(b)))
-    }
-
-    fn name(&self, member: usize) -> &str {
-        self.members.get(member).map_or("", |member| &member.member_id)
-    }
-
-    fn of_subtopology(&self, member: usize, subtopology: u32) -> usize {
-        let range = TaskId::new(subtopology, 0)..=TaskId::new(subtopology, i32::MAX);
-        self.tasks.get(member).map_or(0, |tasks| tasks.range(range).count())
-    }
-
-    /// Moves tasks one by one from the most to the least loaded member, as long as that balances the members, or
-    /// balances the processes without unbalancing the members. Each move lowers a sum of squares, so this terminates.
-    fn balance(&mut self) {
-        while let Some((task, from, to)) = self.best_move() {
-            self.take(task, from);
-            self.give(task, to);
-        }
-    }
-
-    fn gains_tasks(&self, member: usize) -> bool {
-        let both = self.tasks.get(member).zip(self.members.get(member));
-        both.is_some_and(|(tasks, member)| !tasks.is_subset(&member.active))
-    }
-
-    /// Returns a task, its member, and the member to which it should move.
-    fn best_move(&self) -> Option<(TaskId, usize, usize)> {
-        let order = |a: &usize, b: &usize, cost: fn(Load) -> Load| {
-            let by_process = cost(self.process(*a)).compare(cost(self.process(*b)));
-            (self.load(*a).cmp(&self.load(*b)).then(by_process)).then_with(|| self.name(*b).cmp(self.name(*a)))
+/// Like [`assign`], with each member's report. `max_warm_ups` is `max.warmup.replicas`; with `None`, tasks move at once.
+pub(super) fn assign_with(
+    layout: &TaskLayout,
+    members: &[(&Candidate, Option<&Report>)],
+    replicas: usize,
+    max_warm_ups: Option<usize>,
+) -> Vec<(Share, Advice)> {
+    let group = Group::new(layout, members);
+    let targets = balance::targets(&group, max_warm_ups.is_some());
+    let wanted = standbys::targets(&group, &targets, replicas);
+    let has_no_heir = (members.iter()).all(|(_, report)| report.is_none_or(|report| report.is_leaving));
+    let empty = |(_, report): &(&Candidate, Option<&Report>)| {
+        let advice = Advice {
+            has_no_heir,
+            ..Advice::confirming(*report)
         };
-        let members = || 0..self.members.len();
-        let to = members().min_by(|a, b| order(a, b, Load::of_next_task))?;
-        let givers = || members().filter(|from| self.improves(*from, to));
-        let by_load = |a: &usize, b: &usize| order(a, b, Load::of_last_task);
-        // Tasks that their member does not have yet move first, because that revokes nothing.
-        let gaining = givers().filter(|from| self.gains_tasks(*from));
-        let from = gaining.max_by(by_load).or_else(|| givers().max_by(by_load))?;
-        Some((self.cheapest(from, to)?, from, to))
+        (Share::default(), advice)
+    };
+    let mut outcome = Outcome {
+        members: members.iter().map(empty).collect(),
+        warms_up: max_warm_ups.is_some(),
+        under_way: 0,
+        waiting: Vec::new(),
+    };
+    for ((task, target), wanted) in group.tasks.iter().zip(targets).zip(&wanted) {
+        let holder = outcome.holder(&group, task, target);
+        outcome.hand_out(task, holder, target);
+        outcome.place_standbys(task, holder, target, wanted);
     }
+    outcome.start_warm_ups(max_warm_ups.unwrap_or(0));
+    outcome.members
+}
 
-    /// Returns whether moving a task improves the balance.
-    fn improves(&self, from: usize, to: usize) -> bool {
-        match self.load(from).saturating_sub(self.load(to)) {
-            0 => false,
-            1 => (self.process(from).of_last_task())
-                .compare(self.process(to).of_next_task())
-                .is_gt(),
-            _ => true,
+/// The assignment while it is built.
+struct Outcome {
+    members: Vec<(Share, Advice)>,
+    warms_up: bool,
+    /// The warm-ups that count towards `max.warmup.replicas`.
+    under_way: usize,
+    /// The warm-ups that have not started.
+    waiting: Vec<(Urgency, TaskId, Member)>,
+}
+
+/// What a warm-up is for, most urgent first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Urgency {
+    ScaleIn,
+    Active,
+    Standby,
+}
+
+impl Outcome {
+    fn change(&mut self, member: Member, change: impl FnOnce(&mut Share, &mut Advice)) {
+        if let Some((share, advice)) = self.members.get_mut(member.index) {
+            change(share, advice);
         }
     }
 
-    /// Returns the cheapest task to move. It prefers one that `to` already holds, then one that `from` does not hold,
-    /// then one of which `to` has a standby replica, then one from the sub-topology in which `from` has the largest surplus
-    /// over `to`.
-    fn cheapest(&self, from: usize, to: usize) -> Option<TaskId> {
-        let tasks = self.tasks.get(from)?.iter().copied();
-        let surplus = |task: TaskId| {
-            let (here, there) = (
-                self.of_subtopology(from, task.subtopology),
-                self.of_subtopology(to, task.subtopology),
-            );
-            here as i64 - there as i64
-        };
-        tasks.max_by_key(|task| {
-            let holds = |member| self.holders.get(task).is_some_and(|holders| holders.contains(&member));
-            (
-                holds(to),
-                !holds(from),
-                self.has_copy(to, *task),
-                surplus(*task),
-                Reverse(*task),
-            )
-        })
+    /// Returns the member that runs the task next: its target, its owner, or the least loaded one with its state.
+    fn holder(&self, group: &Group, task: &Task, target: Member) -> Member {
+        if !self.warms_up || task.can_run_at(target) {
+            return target;
+        }
+        let load = |member: Member| self.members.get(member.index).map(|(share, _)| share.active.len());
+        let others = task.copies.iter().flat_map(|copy| group.members_for(copy));
+        let others = others.filter(|member| task.can_run_at(*member));
+        let owner = task.owner().filter(|owner| task.can_run_at(*owner));
+        let best = owner.or_else(|| others.min_by_key(|member| (member.is_leaving, load(*member), *member)));
+        best.unwrap_or(target)
     }
 
-    /// Assigns the tasks that no other member may still be processing, and revokes the rest from their holders.
-    fn hand_out(&self) -> Vec<Share> {
-        let mut shares = vec![Share::default(); self.members.len()];
-        for (index, tasks) in self.tasks.iter().enumerate() {
-            for task in tasks {
-                let holders = self.holders.get(task).map_or(&[][..], Vec::as_slice);
-                let others: Vec<usize> = holders.iter().copied().filter(|holder| *holder != index).collect();
-                if others.is_empty() {
-                    if let Some(share) = shares.get_mut(index) {
-                        share.active.insert(*task);
-                    }
-                    continue;
+    /// Assigns the task if no other member may still be processing it, and otherwise revokes it.
+    fn hand_out(&mut self, task: &Task, holder: Member, target: Member) {
+        let is_free = task.is_free_for(holder);
+        if is_free {
+            self.change(holder, |share, advice| {
+                share.active.insert(task.id);
+                let best = task.best_position_outside(holder.process);
+                advice.best_elsewhere.extend(best.map(|position| (task.id, position)));
+            });
+        } else {
+            // Revoke it from all members that claim it, because it is unknown which claim is valid.
+            for owner in &task.owners {
+                self.change(*owner, |share, _| share.join_again = true);
+            }
+        }
+        if !is_free || holder != target {
+            self.change(target, |_, advice| advice.target.incoming.extend([task.id]));
+        }
+    }
+
+    /// Places the standbys of a task, and notes the warm-ups that lead to the `wanted` ones and to its target.
+    fn place_standbys(&mut self, task: &Task, holder: Member, target: Member, wanted: &[Member]) {
+        if !task.is_stateful {
+            return;
+        }
+        for member in wanted {
+            self.change(*member, |_, advice| advice.target.standby.extend([task.id]));
+        }
+        let is_warm = |member: &Member| task.copy_in(member.process).is_some_and(|copy| copy.is_warm);
+        let is_open = |member: &Member| task.copy_in(member.process).is_some_and(|copy| copy.is_open);
+        let following = task.copy_in(target.process).filter(|copy| copy.is_open);
+        let heir = following.map_or(target, |copy| copy.member);
+        let mut planned = Vec::from_iter([heir].iter().chain(wanted).copied());
+        let is_planned = |member: &Member| planned.iter().any(|other| other.process == member.process);
+        let warm = task.copies.iter().filter(|copy| copy.is_warm && self.warms_up);
+        let replaced = Vec::from_iter(warm.map(|copy| copy.member).filter(|member| !is_planned(member)));
+        planned.retain(|member| member.process != holder.process);
+        planned.sort_by_key(|member| (!is_warm(member), !is_open(member)));
+
+        let mut placed = Vec::from_iter(planned.iter().copied().filter(is_warm));
+        placed.extend(replaced.into_iter().filter(|member| member.process != holder.process));
+        placed.extend(planned.iter().filter(|member| !is_warm(member)));
+        placed.truncate(wanted.len());
+        // A member of an earlier release would not report that it has caught up.
+        for member in planned.into_iter().filter(|member| member.reports && !is_warm(member)) {
+            match (placed.contains(&member), member == heir) {
+                (true, true) => self.warm_up(task.id, member),
+                (true, false) => {}
+                (false, _) if is_open(&member) => {
+                    self.under_way += 1;
+                    self.warm_up(task.id, member);
                 }
-                // Revoke it from all members that claim it, because it is unknown which claim is valid.
-                for holder in holders {
-                    if let Some(share) = shares.get_mut(*holder) {
-                        share.join_again = true;
-                    }
+                (false, true) if holder.is_leaving => self.waiting.push((Urgency::ScaleIn, task.id, member)),
+                (false, true) => self.waiting.push((Urgency::Active, task.id, member)),
+                (false, false) => self.waiting.push((Urgency::Standby, task.id, member)),
+            }
+        }
+        if self.warms_up && !task.is_free_for(holder) {
+            // Both sides keep the state open until the next rebalance, in case either of them fails. The next warm-up
+            // waits for that too, so that it does not slow down the last records of this one.
+            self.under_way += 1;
+            let sides = [Some(holder), task.owner()].into_iter().flatten();
+            for copy in sides.filter_map(|side| task.copy_in(side.process)) {
+                if copy.is_open && placed.iter().all(|member| member.process != copy.member.process) {
+                    placed.push(copy.member);
                 }
             }
         }
-        shares
+        for member in placed {
+            self.change(member, |share, _| share.standby.extend([task.id]));
+        }
     }
 
-    /// Adds the standby replicas, preferring members that already have one, then those with the fewest.
-    fn copy(&self, layout: &TaskLayout, replicas: usize, shares: &mut [Share]) {
-        let replicas = replicas.min(self.processes.len().saturating_sub(1));
-        let stateful: Vec<TaskId> = layout.stateful_ids().collect();
-        let room = (stateful.len() * replicas).div_ceil(self.members.len().max(1));
-        let owner = |task: &TaskId| self.tasks.iter().position(|tasks| tasks.contains(task));
-        let place = |member: usize| self.process_of.get(member).copied();
-        for task in stateful {
-            let mut taken: BTreeSet<Option<usize>> = owner(&task).map(place).into_iter().collect();
-            for _ in 0..replicas {
-                let free = (0..self.members.len()).filter(|member| !taken.contains(&place(*member)));
-                let key = |member: &usize| {
-                    let copies = shares.get(*member).map_or(0, |share| share.standby.len());
-                    let was_active = self.holders.get(&task).is_some_and(|holders| holders.contains(member));
-                    let stays = (was_active || self.has_copy(*member, task)) && copies < room;
-                    (!stays, copies, self.load(*member), self.name(*member))
-                };
-                let Some(member) = free.min_by_key(key) else { break };
-                taken.insert(place(member));
-                if let Some(share) = shares.get_mut(member) {
-                    share.standby.insert(task);
-                }
-            }
+    fn warm_up(&mut self, task: TaskId, member: Member) {
+        self.change(member, |share, advice| {
+            share.standby.insert(task);
+            advice.warm_ups.insert(task);
+        });
+    }
+
+    fn start_warm_ups(&mut self, max_warm_ups: usize) {
+        let mut waiting = std::mem::take(&mut self.waiting);
+        waiting.sort_unstable();
+        waiting.truncate(max_warm_ups.saturating_sub(self.under_way));
+        for (_, task, member) in waiting {
+            self.warm_up(task, member);
         }
     }
 }
@@ -317,3 +223,5 @@ impl<'a> Plan<'a> {
 #[cfg(test)]
 #[path = "assignor_tests.rs"]
 mod tests;
+#[cfg(test)]
+mod warm_up_tests;

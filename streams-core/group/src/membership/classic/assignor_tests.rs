@@ -10,7 +10,7 @@ use super::super::layout::{SubtopologyLayout, TaskLayout};
 use super::*;
 
 /// Returns sub-topologies with these task counts. Those with an odd number are stateful.
-fn layout(tasks: &[i32]) -> TaskLayout {
+pub(super) fn layout(tasks: &[i32]) -> TaskLayout {
     let subtopologies = (0..).zip(tasks).map(|(id, tasks)| {
         let layout = SubtopologyLayout {
             tasks: *tasks,
@@ -66,7 +66,7 @@ fn active(members: &[Candidate]) -> Vec<usize> {
     members.iter().map(|member| member.active.len()).collect()
 }
 
-fn task(subtopology: u32, partition: i32) -> TaskId {
+pub(super) fn task(subtopology: u32, partition: i32) -> TaskId {
     TaskId::new(subtopology, partition)
 }
 

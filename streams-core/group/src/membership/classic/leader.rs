@@ -2,14 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use super::assignor::assign_with;
 use super::{
-    Candidate, ClassicMember, ClassicStep, MemberAssignment, Phase, Share, TaskLayout, TopicsReport, assign,
-    claims_count,
+    Candidate, ClassicMember, ClassicStep, MemberAssignment, Phase, Share, TaskLayout, TopicsReport, claims_count,
 };
 use crate::membership::Status;
 use crate::membership::codec::classic::JoinedMember;
-use crate::membership::codec::consumer_protocol::{AssignedData, Assignment, MemberData, Subscription};
+use crate::membership::codec::consumer_protocol::{
+    AssignedData, Assignment, MemberData, read_subscription, write_assignment,
+};
 use crate::membership::codec::structs::{Endpoint, EndpointPartitions, TopicPartitions, WireStatus};
+use crate::membership::codec::warm_up::{Advice, Report};
 use crate::membership::member::tasks::{grouped, ids};
 use crate::record::TaskId;
 
@@ -25,6 +28,7 @@ const MAX_CHECK_TIMEOUT_MS: i32 = 10_000;
 /// A member and the data that it reported.
 struct Known {
     candidate: Candidate,
+    report: Option<Report>,
     /// Whether it has the leader's topology.
     is_alike: bool,
     /// Its endpoint for queries.
@@ -128,12 +132,13 @@ impl ClassicMember {
             TopicsReport::Ready(layout) => layout,
             _ => &empty,
         };
-        let row = |(member, share): (&Known, &Share)| {
+        let row = |(member, (share, advice)): (&Known, &(Share, Advice))| {
             let endpoint = member.endpoint.clone()?;
             Some(EndpointPartitions {
                 endpoint,
                 active: layout.partitions_of(&share.active),
-                standby: layout.partitions_of(&share.standby),
+                // A warm-up cannot answer queries yet.
+                standby: layout.partitions_of(share.standby.difference(&advice.warm_ups)),
             })
         };
         let for_all = ForAll {
@@ -150,31 +155,35 @@ impl ClassicMember {
 
     /// Computes the shares. Another topology's tasks read the same partitions, so while any member holds one, members
     /// with this topology get no new tasks.
-    fn shares(&self, layout: &TaskLayout, known: &[Known]) -> Vec<Share> {
+    fn shares(&self, layout: &TaskLayout, known: &[Known]) -> Vec<(Share, Advice)> {
         let works_on_others = |member: &Known| !member.is_alike && !member.candidate.active.is_empty();
         if known.iter().any(works_on_others) {
             let share = |member: &Known| match member.is_alike {
                 true => keeps(member),
-                false => Share {
-                    join_again: true,
-                    ..Share::default()
-                },
+                false => as_reported(
+                    member,
+                    Share {
+                        join_again: true,
+                        ..Share::default()
+                    },
+                ),
             };
             return known.iter().map(share).collect();
         }
         let alike = known.iter().filter(|member| member.is_alike && !member.alarms);
-        let candidates: Vec<Candidate> = alike.map(|member| member.candidate.clone()).collect();
-        let mut shares = assign(layout, &candidates, self.config.standby_replicas).into_iter();
+        let candidates = Vec::from_iter(alike.map(|member| (&member.candidate, member.report.as_ref())));
+        let max_warm_ups = self.warm_ups.as_ref().map(|warm_ups| warm_ups.max_replicas.max(1));
+        let mut shares = assign_with(layout, &candidates, self.config.standby_replicas, max_warm_ups).into_iter();
         let share = |member: &Known| match member.is_alike && !member.alarms {
             true => shares.next().unwrap_or_default(),
-            false => Share::default(),
+            false => as_reported(member, Share::default()),
         };
         known.iter().map(share).collect()
     }
 
     fn know(&self, member: &JoinedMember) -> Known {
         // A member with an unreadable subscription holds none of these tasks and gets none.
-        let subscription = Subscription::read(&member.metadata).unwrap_or_default();
+        let (subscription, report) = read_subscription(&member.metadata).unwrap_or_default();
         let counts = claims_count(subscription.generation, self.generation);
         let data = subscription.data;
         let is_alike = data.as_ref().is_some_and(|data| data.topology == self.topology);
@@ -194,13 +203,19 @@ impl ClassicMember {
                 active: claims(&active),
                 standby: claims(&standby),
             },
+            report,
             is_alike,
             endpoint,
             alarms: shutdown_application,
         }
     }
 
-    fn assignment_of(&self, member: &Known, share: &Share, for_all: &ForAll<'_>) -> MemberAssignment {
+    fn assignment_of(
+        &self,
+        member: &Known,
+        (share, advice): &(Share, Advice),
+        for_all: &ForAll<'_>,
+    ) -> MemberAssignment {
         let mut status = for_all.status.clone();
         if !member.is_alike {
             status.push(WireStatus {
@@ -225,17 +240,23 @@ impl ClassicMember {
         };
         MemberAssignment {
             member_id: member.candidate.member_id.clone(),
-            assignment: assignment.to_bytes(),
+            assignment: write_assignment(&assignment, self.warm_ups.is_some().then_some(advice)),
         }
     }
 }
 
-fn keeps(member: &Known) -> Share {
-    Share {
+fn keeps(member: &Known) -> (Share, Advice) {
+    let share = Share {
         active: member.candidate.active.clone(),
         standby: member.candidate.standby.clone(),
         join_again: false,
-    }
+    };
+    as_reported(member, share)
+}
+
+/// Adds the advice that gives the member no reason to rejoin.
+fn as_reported(member: &Known, share: Share) -> (Share, Advice) {
+    (share, Advice::confirming(member.report.as_ref()))
 }
 
 fn statuses(report: &TopicsReport) -> Vec<WireStatus> {

@@ -18,10 +18,12 @@
 //! Source: `AbstractCoordinator`, `ConsumerCoordinator`, `GroupMetadataManager.classicGroupJoin`, KIP-429.
 
 mod assignor;
+pub(crate) mod inventory;
 mod layout;
 mod leader;
 pub(crate) mod matched;
 mod responses;
+pub(crate) mod warm_ups;
 
 #[cfg(test)]
 mod tests;
@@ -31,7 +33,7 @@ use std::collections::BTreeSet;
 use super::codec::classic::{
     ClassicHeartbeatRequest, JoinGroupRequest, JoinedMember, LeaveGroupRequest, MemberAssignment, SyncGroupRequest,
 };
-use super::codec::consumer_protocol::{MemberData, Subscription};
+use super::codec::consumer_protocol::{MemberData, Subscription, write_subscription};
 use super::codec::structs::{Endpoint, EndpointPartitions};
 use super::member::cadence::Cadence;
 use super::member::tasks::grouped;
@@ -207,6 +209,12 @@ pub struct ClassicMember {
     /// Whether the pending response belongs to an abandoned member.
     void: bool,
     notices: Notices,
+    /// `None` if this member reports no state. As the leader, it then moves tasks without a warm-up.
+    warm_ups: Option<warm_ups::WarmUps>,
+    /// When the latest assignment arrived.
+    assigned_at_ms: i64,
+    /// Why this member started the current rebalance, if it did. The coordinator logs it.
+    reason: Option<&'static str>,
 }
 
 /// Returns whether claims made in generation `claimed` count in the rebalance that started generation `generation`.
@@ -245,6 +253,9 @@ impl ClassicMember {
             barred: None,
             checks_group_type: false,
             void: false,
+            warm_ups: None,
+            assigned_at_ms: now_ms,
+            reason: None,
         }
     }
 
@@ -283,6 +294,7 @@ impl ClassicMember {
     pub fn next(&mut self, now_ms: i64) -> ClassicStep {
         self.check_poll_interval(now_ms);
         self.void = false;
+        self.check_advice(now_ms);
         let due_ms = self.cadence.next_at_ms();
         match &mut self.phase {
             Phase::Ended => ClassicStep::End,
@@ -463,6 +475,7 @@ impl ClassicMember {
         self.join_again = false;
         self.leads = false;
         self.statuses.clear();
+        self.set_advice(None);
         self.notices.lost(reason);
     }
 
@@ -499,11 +512,10 @@ impl ClassicMember {
             member_id: self.member_id.clone(),
             instance_id: Some(self.config.instance_id.clone()),
             protocol: self.protocol().to_owned(),
-            metadata: subscription.to_bytes(),
-            reason: if self.generation < 0 {
-                "a stream thread is joining"
-            } else {
-                "the group is rebalancing"
+            metadata: write_subscription(&subscription, self.report().as_ref()),
+            reason: match self.reason.take() {
+                _ if self.generation < 0 => "a stream thread is joining",
+                reason => reason.unwrap_or("the group is rebalancing"),
             }
             .to_owned(),
         }

@@ -2,7 +2,7 @@
 
 use super::{Barred, ClassicMember, Coordination, Phase, TopicsReport, claims_count};
 use crate::membership::codec::classic::{CodeResponse, JoinGroupResponse, SyncGroupResponse};
-use crate::membership::codec::consumer_protocol::{AssignedData, Assignment};
+use crate::membership::codec::consumer_protocol::{AssignedData, read_assignment};
 use crate::membership::member::tasks::ids;
 use crate::membership::{LostReason, MembershipError, MembershipEvent, Status, StatusCode};
 
@@ -106,8 +106,13 @@ impl ClassicMember {
         // The coordinator sends an assignment only after persisting it, together with the members.
         (self.is_stored, self.fences) = (true, 0);
         self.phase = Phase::Stable;
-        match Assignment::read(&response.assignment) {
-            Ok(assignment) => self.assign(assignment.data.unwrap_or_default(), now_ms),
+        self.assigned_at_ms = now_ms;
+        match read_assignment(&response.assignment) {
+            Ok((assignment, advice)) => {
+                // The stream thread reads the advice when it gets the assignment.
+                self.set_advice(advice);
+                self.assign(assignment.data.unwrap_or_default(), now_ms);
+            }
             Err(error) => {
                 let reason = format!("cannot decode the assignment: {error}");
                 self.end(self.notices.misunderstood(&reason));

@@ -7,12 +7,15 @@
 //! Source: `ConsumerProtocolSubscription.json`, `ConsumerProtocolAssignment.json`, KIP-429, KIP-792, KIP-881.
 
 use super::structs::{Endpoint, EndpointPartitions, TaskIds, TopicPartitions, WireStatus};
+use super::warm_up::{Advice, Report};
 use super::wire::{Reader, Wire, WireError, Writer};
 
 /// The version of Kafka's part. Older readers ignore the fields that they do not know.
 const VERSION: i16 = 3;
 /// The version of this library's part. Readers accept any version up to this one. New data goes into tagged fields.
 const DATA_VERSION: i16 = 1;
+/// The tag of a subscription's [`Report`] and of an assignment's [`Advice`].
+const WARM_UP_TAG: u32 = 0;
 
 /// The metadata that a member sends when it joins.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -73,16 +76,7 @@ impl Subscription {
     /// Encodes the subscription.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut out = Writer::new();
-        out.i16(VERSION);
-        old_list(&self.topics, &mut out, |topic, out| out.short_string(topic));
-        old_data(self.data.as_ref(), &mut out);
-        // No owned partitions. Members own tasks, which are in the user data.
-        out.i32(0);
-        out.i32(self.generation);
-        // No rack.
-        out.i16(-1);
-        out.into_bytes()
+        write_subscription(self, None)
     }
 
     /// Decodes a subscription of this or an older version.
@@ -90,22 +84,7 @@ impl Subscription {
     /// # Errors
     /// [`WireError`] if the bytes are not a subscription.
     pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
-        let mut bytes = Reader::new(bytes);
-        let version = bytes.i16()?;
-        let topics = read_list(&mut bytes, |bytes| Ok(bytes.short_string()?.unwrap_or_default()))?;
-        let data = read_data(&mut bytes)?;
-        let mut generation = -1;
-        if version >= 1 {
-            read_list(&mut bytes, read_partitions)?;
-        }
-        if version >= 2 {
-            generation = bytes.i32()?;
-        }
-        Ok(Self {
-            topics,
-            data,
-            generation,
-        })
+        Ok(read_subscription(bytes)?.0)
     }
 }
 
@@ -113,14 +92,7 @@ impl Assignment {
     /// Encodes the assignment.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut out = Writer::new();
-        out.i16(VERSION);
-        old_list(&self.partitions, &mut out, |of, out| {
-            out.short_string(&of.topic);
-            old_list(&of.partitions, out, |partition, out| out.i32(*partition));
-        });
-        old_data(self.data.as_ref(), &mut out);
-        out.into_bytes()
+        write_assignment(self, None)
     }
 
     /// Decodes an assignment. Empty input is an empty assignment, which means that the leader did not know the member.
@@ -128,16 +100,63 @@ impl Assignment {
     /// # Errors
     /// [`WireError`] if the bytes are not an assignment.
     pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
-        if bytes.is_empty() {
-            return Ok(Self::default());
-        }
-        let mut bytes = Reader::new(bytes);
-        let _version = bytes.i16()?;
-        Ok(Self {
-            partitions: read_list(&mut bytes, read_partitions)?,
-            data: read_data(&mut bytes)?,
-        })
+        Ok(read_assignment(bytes)?.0)
     }
+}
+
+pub(crate) fn write_subscription(subscription: &Subscription, report: Option<&Report>) -> Vec<u8> {
+    let mut out = Writer::new();
+    out.i16(VERSION);
+    old_list(&subscription.topics, &mut out, |topic, out| out.short_string(topic));
+    old_data(subscription.data.as_ref(), report, &mut out);
+    // No owned partitions. Members own tasks, which are in the user data.
+    out.i32(0);
+    out.i32(subscription.generation);
+    // No rack.
+    out.i16(-1);
+    out.into_bytes()
+}
+
+pub(crate) fn read_subscription(bytes: &[u8]) -> Result<(Subscription, Option<Report>), WireError> {
+    let mut bytes = Reader::new(bytes);
+    let version = bytes.i16()?;
+    let topics = read_list(&mut bytes, |bytes| Ok(bytes.short_string()?.unwrap_or_default()))?;
+    let (data, report) = read_data(&mut bytes)?;
+    let mut generation = -1;
+    if version >= 1 {
+        read_list(&mut bytes, read_partitions)?;
+    }
+    if version >= 2 {
+        generation = bytes.i32()?;
+    }
+    let subscription = Subscription {
+        topics,
+        data,
+        generation,
+    };
+    Ok((subscription, report))
+}
+
+pub(crate) fn write_assignment(assignment: &Assignment, advice: Option<&Advice>) -> Vec<u8> {
+    let mut out = Writer::new();
+    out.i16(VERSION);
+    old_list(&assignment.partitions, &mut out, |of, out| {
+        out.short_string(&of.topic);
+        old_list(&of.partitions, out, |partition, out| out.i32(*partition));
+    });
+    old_data(assignment.data.as_ref(), advice, &mut out);
+    out.into_bytes()
+}
+
+pub(crate) fn read_assignment(bytes: &[u8]) -> Result<(Assignment, Option<Advice>), WireError> {
+    if bytes.is_empty() {
+        return Ok(Default::default());
+    }
+    let mut bytes = Reader::new(bytes);
+    let _version = bytes.i16()?;
+    let partitions = read_list(&mut bytes, read_partitions)?;
+    let (data, advice) = read_data(&mut bytes)?;
+    Ok((Assignment { partitions, data }, advice))
 }
 
 /// Writes a non-compact array, which has an int32 count.
@@ -168,77 +187,107 @@ fn read_partitions(bytes: &mut Reader<'_>) -> Result<TopicPartitions, WireError>
 }
 
 /// Writes non-compact bytes, which have an int32 length; -1 is null.
-fn old_data<T: Wire>(data: Option<&T>, out: &mut Writer) {
+fn old_data<T: Fields, U: Wire>(data: Option<&T>, tagged: Option<&U>, out: &mut Writer) {
     let Some(data) = data else {
         return out.i32(-1);
     };
     let mut inner = Writer::new();
     inner.i16(DATA_VERSION);
-    data.write(&mut inner);
+    data.write_fields(&mut inner);
+    inner.uvarint(tagged.is_some().into());
+    if let Some(tagged) = tagged {
+        let mut field = Writer::new();
+        tagged.write(&mut field);
+        let field = field.into_bytes();
+        inner.uvarint(WARM_UP_TAG);
+        inner.uvarint(u32::try_from(field.len()).unwrap_or(u32::MAX));
+        inner.raw(&field);
+    }
     let inner = inner.into_bytes();
     out.i32(i32::try_from(inner.len()).unwrap_or(i32::MAX));
     out.raw(&inner);
 }
 
-fn read_data<T: Wire>(bytes: &mut Reader<'_>) -> Result<Option<T>, WireError> {
+fn read_data<T: Fields, U: Wire>(bytes: &mut Reader<'_>) -> Result<(Option<T>, Option<U>), WireError> {
     let Ok(len) = usize::try_from(bytes.i32()?) else {
-        return Ok(None);
+        return Ok((None, None));
     };
     let mut inner = Reader::new(bytes.take(len)?);
     if inner.i16()? != DATA_VERSION {
-        return Ok(None);
+        return Ok((None, None));
     }
-    let data = T::read(&mut inner)?;
+    let data = T::read_fields(&mut inner)?;
+    let field = inner.tags()?.into_iter().find(|(tag, _)| *tag == WARM_UP_TAG);
+    let tagged = field.map(|(_, field)| U::read(&mut Reader::new(field))).transpose()?;
     inner.end()?;
-    Ok(Some(data))
+    Ok((Some(data), tagged))
 }
 
-impl Wire for MemberData {
-    fn write(&self, out: &mut Writer) {
+/// The part of a struct before its tagged fields.
+trait Fields: Sized {
+    fn write_fields(&self, out: &mut Writer);
+    fn read_fields(bytes: &mut Reader<'_>) -> Result<Self, WireError>;
+}
+
+impl Fields for MemberData {
+    fn write_fields(&self, out: &mut Writer) {
         out.string(&self.process_id);
         out.i64(self.topology);
         out.list(&self.active);
         out.list(&self.standby);
         out.opt_struct(self.endpoint.as_ref());
         out.bool(self.shutdown_application);
-        out.no_tags();
     }
 
-    fn read(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
-        let data = Self {
+    fn read_fields(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
+        Ok(Self {
             process_id: bytes.string()?,
             topology: bytes.i64()?,
             active: bytes.list()?,
             standby: bytes.list()?,
             endpoint: bytes.opt_struct()?,
             shutdown_application: bytes.bool()?,
-        };
-        bytes.skip_tags()?;
-        Ok(data)
+        })
     }
 }
 
-impl Wire for AssignedData {
-    fn write(&self, out: &mut Writer) {
+impl Fields for AssignedData {
+    fn write_fields(&self, out: &mut Writer) {
         out.i64(self.topology);
         out.list(&self.active);
         out.list(&self.standby);
         out.bool(self.join_again);
         out.list(&self.status);
         out.list(&self.endpoints);
-        out.no_tags();
     }
 
-    fn read(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
-        let data = Self {
+    fn read_fields(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
+        Ok(Self {
             topology: bytes.i64()?,
             active: bytes.list()?,
             standby: bytes.list()?,
             join_again: bytes.bool()?,
             status: bytes.list()?,
             endpoints: bytes.list()?,
-        };
-        bytes.skip_tags()?;
-        Ok(data)
+        })
     }
 }
+
+/// Implements `Wire` without tagged fields.
+macro_rules! untagged {
+    ($($name:ident),+) => {$(
+        impl Wire for $name {
+            fn write(&self, out: &mut Writer) {
+                self.write_fields(out);
+                out.no_tags();
+            }
+
+            fn read(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
+                let data = Self::read_fields(bytes)?;
+                bytes.skip_tags()?;
+                Ok(data)
+            }
+        }
+    )+};
+}
+untagged!(MemberData, AssignedData);

@@ -53,6 +53,7 @@ pub mod sasl;
 pub mod scram;
 pub mod structs;
 pub mod transactions;
+pub(crate) mod warm_up;
 pub mod wire;
 mod writer;
 

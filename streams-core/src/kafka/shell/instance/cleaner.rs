@@ -1,5 +1,6 @@
 //! Removes dormant state.
 
+use super::closed_state::task_of;
 use super::inner::Inner;
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::state::State;
@@ -33,8 +34,15 @@ impl Cleaner {
         }
         self.next_ms = now_ms.saturating_add(self.delay_ms);
         let directory = lock(&inner.running).directory.clone();
-        if let Some(Err(error)) = directory.map(|directory| directory.clean_up(now_ms, self.delay_ms)) {
-            tracing::warn!(%error, "failed to delete the local state of tasks that are no longer assigned");
+        match directory.map_or(Ok(Vec::new()), |directory| directory.clean_up(now_ms, self.delay_ms)) {
+            Ok(removed) => {
+                for task in removed.iter().filter_map(|path| task_of(path)) {
+                    inner.moves.inventory.set_closed(task, 0);
+                }
+            }
+            Err(error) => {
+                tracing::warn!(%error, "failed to delete the local state of tasks that are no longer assigned")
+            }
         }
     }
 }

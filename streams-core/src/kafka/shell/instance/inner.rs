@@ -16,6 +16,7 @@ use crate::config::StreamsConfig;
 use crate::error::Error;
 use crate::kafka::shell::cluster::inputs::InputTopics;
 use crate::kafka::shell::controls::Controlled;
+use crate::kafka::shell::handover::Moves;
 use crate::kafka::shell::memory_quota::MemoryQuotas;
 use crate::kafka::shell::restore::global::GlobalThread;
 use crate::kafka::shell::restore::snapshots::{SnapshotTotals, Snapshots, SnapshotsEnd};
@@ -51,6 +52,7 @@ pub(super) struct Inner {
     pub(super) stores: std::sync::OnceLock<Arc<LocalStores>>,
     /// The settings that operators have changed at run time.
     pub(super) controlled: Arc<Controlled>,
+    pub(super) moves: Arc<Moves>,
     pub(super) calls: Arc<CallRuntime>,
     /// Whether a rolling deploy may change the topology.
     pub(super) rolling_deploys: std::sync::atomic::AtomicBool,

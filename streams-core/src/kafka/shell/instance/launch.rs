@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::sync::mpsc::Sender;
 
+use streams_core_client::__private::start_membership;
+use streams_core_group::__private::{Inventory, WarmUps};
 use streams_state::StateDirectory;
 
 use super::inner::{Inner, ThreadHandle};
@@ -10,16 +12,16 @@ use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::group::{
-    ClassicMembership, InternalTopicManager, MembershipConfig, StreamsMembership, TransactionWatch, leave_consumer,
-    leave_surplus,
+    ClassicMembership, InternalTopicManager, MembershipConfig, TransactionWatch, leave_consumer, leave_surplus,
 };
 use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::cluster::admin;
 use crate::kafka::shell::cluster::internal_topics::InternalTopics;
 use crate::kafka::shell::controls::Seen;
+use crate::kafka::shell::handover::MoveReporter;
 use crate::kafka::shell::hooks::wall_clock;
-use crate::kafka::shell::restore::restorer::Restorer;
+use crate::kafka::shell::restore::restorer::{Restorer, StandbyLimits};
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::{group_target, with_tokens};
@@ -35,6 +37,7 @@ use crate::kafka::shell::thread::size_limits::Sizes;
 use crate::kafka::shell::thread::{Shared, StreamThread, ThreadEvent};
 use crate::membership::MembershipError;
 use crate::metrics::activity::ActivitySampler;
+use crate::query::QueryRegistry;
 use crate::runtime::{RetainedStores, StreamThreadCore};
 use crate::stores::GlobalStores;
 use streams_core_engine::publish::{BufferMetrics, ThreadMetrics};
@@ -90,6 +93,31 @@ impl Launcher {
             }
         }
         Ok(member_id)
+    }
+
+    /// Creates the restorer of the thread with this number.
+    pub(super) fn restorer(&self, number: usize, queries: Arc<QueryRegistry>) -> Restorer {
+        let (config, ids) = (&self.inner.config, &self.ids);
+        let consumer = self
+            .queues
+            .restore_consumer(config.restore_consumer_properties(ids, number));
+        Restorer::new(
+            with_tokens(config, consumer),
+            ids.state_updater(number),
+            ids.stream_thread(number),
+            StandbyLimits {
+                bytes_per_second: u64::try_from(config.standby_update_max_bytes_per_second).unwrap_or(0),
+                acceptable_lag: config.acceptable_recovery_lag,
+            },
+            lock(&self.inner.restore_listeners).clone(),
+            queries,
+        )
+    }
+
+    pub(super) fn move_reporter(&self, number: usize) -> (MoveReporter, Arc<Inventory>) {
+        let (inner, thread) = (&self.inner, self.ids.stream_thread(number));
+        let level = inner.config.metrics_recording_level;
+        MoveReporter::new(&inner.moves, &thread, level, &inner.uncaught.recent.conditions)
     }
 
     /// Starts the thread with this number, counting from 1.
@@ -160,7 +188,13 @@ impl Launcher {
         if let Some(rollout) = rollout {
             rollout.configure(&mut membership);
         }
-        let (events, commands) = StreamsMembership::start(membership).map_err(|error| Error::Membership {
+        let (moves, inventory) = self.move_reporter(number);
+        let warm_ups = WarmUps {
+            inventory,
+            rack: membership.rack_id.clone(),
+            max_replicas: usize::try_from(config.max_warmup_replicas).unwrap_or(0),
+        };
+        let (events, commands) = start_membership(membership, warm_ups).map_err(|error| Error::Membership {
             message: error.to_string(),
         })?;
         let committer = Committer::start(
@@ -186,17 +220,7 @@ impl Launcher {
             ),
             producer_config,
             cluster: Cluster::new(admin(with_tokens(config, config.admin_properties(ids)))?),
-            restorer: Restorer::new(
-                with_tokens(
-                    config,
-                    queues.restore_consumer(config.restore_consumer_properties(ids, number)),
-                ),
-                ids.state_updater(number),
-                ids.stream_thread(number),
-                u64::try_from(config.standby_update_max_bytes_per_second).unwrap_or(0),
-                lock(&inner.restore_listeners).clone(),
-                Arc::clone(&inner.queries),
-            ),
+            restorer: self.restorer(number, Arc::clone(&inner.queries)),
             committed,
             auditor,
             membership: commands,
@@ -273,6 +297,8 @@ impl Launcher {
                 memory,
                 controlled,
                 controls_seen: Seen::default(),
+                moves,
+                has_run: false,
             };
             thread.run();
         };

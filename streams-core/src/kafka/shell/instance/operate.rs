@@ -10,7 +10,7 @@ use super::streams::KafkaStreams;
 use crate::config::{OnError, StreamsConfig};
 use crate::error::{BoxError, Error, ProcessResult};
 use crate::kafka::shell::sync::lock;
-use crate::operations::{Change, Changed, Operations, OperationsStatus};
+use crate::operations::{Change, Changed, HandOver, Operations, OperationsStatus};
 use crate::processor::ErrorHandlers;
 
 /// How long a surplus thread may take to stop, in milliseconds.
@@ -18,7 +18,7 @@ const REMOVE_LIMIT_MS: u64 = 60_000;
 /// The maximum number of stream threads that an operator may request. It guards against typos.
 const MAX_STREAM_THREADS: usize = 256;
 /// The name logged for changes that the application makes itself.
-const APPLICATION: &str = "the application";
+pub(super) const APPLICATION: &str = "the application";
 
 impl Inner {
     /// Returns whether any part of the instance is paused.
@@ -27,7 +27,7 @@ impl Inner {
     }
 
     fn change(&self, who: &str, change: &Change) -> ProcessResult<Changed> {
-        let (application_id, what) = (&*self.config.application_id, change.to_string());
+        let application_id = &*self.config.application_id;
         if let Change::LogLevel(new) = change {
             // Log first, because the new level may filter out the line below.
             tracing::warn!(
@@ -37,7 +37,18 @@ impl Inner {
                 "changing the log level at an operator's request"
             );
         }
-        let (old, new) = self.execute(change).inspect_err(|error| {
+        self.logged(who, change.to_string(), || self.execute(change))
+    }
+
+    /// Logs a change of `what`. `execute` applies it, and returns the old and the new value.
+    pub(super) fn logged(
+        &self,
+        who: &str,
+        what: String,
+        execute: impl FnOnce() -> ProcessResult<(String, String)>,
+    ) -> ProcessResult<Changed> {
+        let application_id = &*self.config.application_id;
+        let (old, new) = execute().inspect_err(|error| {
             tracing::warn!(application_id, who, what, %error, "rejected an operator's change");
         })?;
         // Log a warning, so that the usual log level still records who changed what.
@@ -228,10 +239,22 @@ impl Operations for ControlHandle {
     }
 
     fn change(&self, who: &str, change: &Change) -> ProcessResult<Changed> {
-        let gone = || Error::Config {
-            message: "the instance has been dropped".to_owned(),
-        };
-        self.0.upgrade().ok_or_else(gone)?.change(who, change)
+        self.instance()?.change(who, change)
+    }
+
+    fn set_hand_over(&self, who: &str, is_wanted: bool) -> ProcessResult<Changed> {
+        self.instance()?.set_hand_over(who, is_wanted)
+    }
+
+    fn hand_over(&self) -> Option<HandOver> {
+        self.0.upgrade()?.moves.hand_over()
+    }
+}
+
+impl ControlHandle {
+    fn instance(&self) -> ProcessResult<Arc<Inner>> {
+        let message = "the instance has been dropped".to_owned();
+        Ok(self.0.upgrade().ok_or(Error::Config { message })?)
     }
 }
 

@@ -17,7 +17,7 @@ use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
 use crate::metrics::activity::WINDOW_MS;
 use crate::metrics::{DroppedRecords, RecordFailure, TaskActivity};
-use crate::operations::OperationsStatus;
+use crate::operations::{HandOver, OperationsStatus, WarmUp};
 use crate::topology::Topology;
 
 /// The time without any response after which the brokers count as unreachable.
@@ -43,6 +43,12 @@ pub struct Overview {
     pub conditions: Vec<Condition>,
     /// The current values of the settings that operators can change.
     pub operations: OperationsStatus,
+    /// The standby tasks that have not caught up.
+    pub warm_ups: Vec<WarmUp>,
+    /// The active tasks that a classic group will move here.
+    pub incoming_tasks: Vec<TaskId>,
+    /// The progress of the [handover](crate::kafka::KafkaStreams::set_hand_over), if one is requested.
+    pub hand_over: Option<HandOver>,
     /// The live stream threads.
     pub threads: Vec<ThreadOverview>,
     /// The records dropped since the instance started, by reason. Includes global tables, and tasks and threads that it
@@ -114,6 +120,9 @@ impl Health {
             state,
             error,
             operations: inner.operations_status(),
+            warm_ups: inner.moves.warm_ups(),
+            incoming_tasks: inner.moves.incoming(),
+            hand_over: inner.moves.hand_over(),
             threads,
             record_failures,
             thread_failures,

@@ -1,7 +1,7 @@
 //! Applies a changed topology during a rolling deploy.
 //!
-//! The first new instance checks the change and appends its topology to a history topic. The other instances see that,
-//! commit and remove their stream threads. Three rules keep them from processing again:
+//! The first new instance checks the change, warms up, and appends its topology to a history topic. The other instances
+//! see that, commit and remove their stream threads. Three rules keep them from processing again:
 //!
 //! * A classic group gives tasks only to members with the leader's topology, and only after all others have released
 //!   theirs.
@@ -9,6 +9,7 @@
 //! * An instance that restarts with a superseded topology starts no stream threads.
 
 mod drain;
+mod warm_up;
 
 use std::io::Write;
 use std::path::PathBuf;
@@ -20,6 +21,7 @@ use std::time::Duration;
 use streams_state::StateDirectory;
 
 use super::inner::Inner;
+use super::launch::Launcher;
 use super::replicas::END_WAIT;
 use super::stale_members::remove_one_member;
 use super::streams::KafkaStreams;
@@ -47,8 +49,9 @@ impl KafkaStreams {
     /// application. The application then uses the classic group protocol, and records its topologies in the topic
     /// `<application.id>-topology-history`.
     ///
-    /// `start` compares the topology with the deployed one. If the change is safe, the old instances commit and stop
-    /// processing, and the new ones take all tasks. The old instances stay ready until they are replaced. If the change
+    /// `start` compares the topology with the deployed one. If the change is safe, it blocks until this instance has the
+    /// state of all tasks, while the old instances keep processing. They then commit and stop, and the new ones take all
+    /// tasks. The old instances stay ready until they are replaced. If the change
     /// is unsafe, `start` fails with the differences and the old instances keep running. A rollback that removes a
     /// repartition topic first waits until they have drained it; also see
     /// [`drain_for_rollback`](Self::drain_for_rollback). It has no effect on a
@@ -87,6 +90,8 @@ pub(super) struct Rollout {
     topics: Arc<InternalTopics>,
     file: PathBuf,
     last_run: Option<String>,
+    /// Whether another topology was the active one at the start, and this one may replace it.
+    replaces: bool,
 }
 
 impl Rollout {
@@ -110,14 +115,15 @@ impl Rollout {
         };
         let topology = TopologyLock::of(&inner.topology).map_err(Error::from)?;
         let deploy = RollingDeploy::new(&inner.config, topology).map_err(failed)?;
-        match deploy.admission(last_run.as_deref()).map_err(failed)? {
+        let replaces = match deploy.admission(last_run.as_deref()).map_err(failed)? {
             Admission::Refused(message) => return Err(refused(message)),
             Admission::Replaces(changes) => {
                 check_topics(inner, cluster, topics)?;
-                tracing::info!(changes, "the topology change is compatible; this version takes over");
+                tracing::info!(changes, "the topology change is compatible");
+                true
             }
-            Admission::Active | Admission::First | Admission::Superseded => {}
-        }
+            Admission::Active | Admission::First | Admission::Superseded => false,
+        };
         let mut config = inner.config.clone();
         config.group_protocol = GroupProtocol::Classic;
         Ok(Some(Arc::new(Rollout {
@@ -127,25 +133,34 @@ impl Rollout {
             topics: Arc::clone(topics),
             file,
             last_run,
+            replaces,
         })))
     }
 
-    /// Makes the topology the active one. Returns `false` if it is superseded.
-    pub(super) fn activate(&self, threads: usize) -> ProcessResult<bool> {
+    /// Makes the topology the active one, after a warm-up. Returns `false` if it is superseded or the instance was closed.
+    pub(super) fn activate(&self, launcher: &Launcher, cluster: &mut Cluster, threads: usize) -> ProcessResult<bool> {
         let has_changed = match &self.last_run {
             Some(last_run) => last_run != self.deploy.version(),
             None => self.config.group_instance_id().is_some(),
         };
-        // A rollback may wait for the group to be empty.
+        // The old version takes over their tasks meanwhile, and a rollback may wait for the group to be empty.
         if has_changed {
             self.release_members(threads);
         }
-        let is_active = match self.deploy.activate(self.last_run.as_deref()).map_err(failed)? {
-            Admission::Refused(message) => return Err(refused(message)),
-            admission => admission == Admission::Active,
+        let record = || match launcher.inner.is_open() {
+            true => self.deploy.activate(self.last_run.as_deref()).map(Some).map_err(failed),
+            false => Ok(None),
+        };
+        let is_active = match self.after_warm_up(launcher, cluster, threads, record)? {
+            Some(Admission::Refused(message)) => return Err(refused(message)),
+            Some(admission) => admission == Admission::Active,
+            None => return Ok(false),
         };
         if !has_changed && !is_active {
             self.release_members(threads);
+        }
+        if is_active && self.replaces {
+            tracing::info!("the new topology is recorded; this version takes over");
         }
         match is_active {
             true => self.remember()?,

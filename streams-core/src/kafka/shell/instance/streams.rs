@@ -69,8 +69,8 @@ impl Health {
         })
     }
 
-    /// Returns `true` once [`KafkaStreams::start`] has restored the global stores and started the stream threads. It
-    /// does not depend on tasks or their restores, and stays `true` during rebalances.
+    /// Returns `true` once [`KafkaStreams::start`] has restored the global stores and started the stream threads, or the
+    /// warm-up of a rolling deploy. It does not depend on tasks or their restores, and stays `true` during rebalances.
     #[must_use]
     pub fn has_started(&self) -> bool {
         self.0.upgrade().is_some_and(|inner| lock(&inner.running).started)
@@ -174,6 +174,7 @@ impl KafkaStreams {
             queries: Arc::default(),
             stores: std::sync::OnceLock::new(),
             controlled: Arc::default(),
+            moves: Arc::default(),
             calls: Arc::default(),
             rolling_deploys: false.into(),
             ends: std::sync::OnceLock::new(),
@@ -266,7 +267,7 @@ impl KafkaStreams {
     }
 
     /// Returns `true` if the instance is running and every thread is [ready](ThreadMetadata::is_ready). Use it for a
-    /// readiness probe.
+    /// readiness probe. A new instance of a classic group is not running until its share of the tasks has moved to it.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         self.inner.is_ready()

@@ -9,11 +9,13 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
+use streams_core_engine::__private::Replay;
 use tracing::Span;
 
 use crate::TaskId;
 use crate::kafka::consumer::WakeHandle;
 use crate::kafka::properties::ClientProperties;
+use crate::kafka::shell::sync::lock;
 use crate::query::QueryRegistry;
 use crate::restore::{RestoreListeners, StorePosition, tell_suspended};
 use crate::runtime::{CallFailure, FailureClass, RestoreJob, RestoreProgress, Restored, SuspendedStandby};
@@ -32,11 +34,19 @@ pub(crate) struct Restorer {
     board: Arc<Board>,
     wanted: Arc<Wanted>,
     waker: Arc<Wake>,
-    /// `standby.update.max.bytes.per.second`.
-    standby_bytes_per_second: u64,
+    limits: StandbyLimits,
     listeners: RestoreListeners,
     queries: Arc<QueryRegistry>,
     thread: Option<JoinHandle<()>>,
+}
+
+/// The settings of standby tasks.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct StandbyLimits {
+    /// `standby.update.max.bytes.per.second`.
+    pub(crate) bytes_per_second: u64,
+    /// `acceptable.recovery.lag`.
+    pub(crate) acceptable_lag: i64,
 }
 
 /// Wakes the worker while it waits for records. Empty until the worker has created its consumer.
@@ -79,6 +89,7 @@ struct Board {
     progress: ProgressBoard,
     /// The store positions of standby and restoring tasks, as of the last iteration.
     stores: Mutex<BTreeMap<TaskId, Vec<StorePosition>>>,
+    replays: Mutex<BTreeMap<TaskId, Replay>>,
 }
 
 impl Board {
@@ -121,7 +132,7 @@ impl Restorer {
         config: ClientProperties,
         name: String,
         thread_id: String,
-        standby_bytes_per_second: u64,
+        limits: StandbyLimits,
         listeners: RestoreListeners,
         queries: Arc<QueryRegistry>,
     ) -> Self {
@@ -137,7 +148,7 @@ impl Restorer {
             board: Arc::default(),
             wanted: Arc::default(),
             waker: Arc::default(),
-            standby_bytes_per_second,
+            limits,
             listeners,
             queries,
             thread: None,
@@ -171,7 +182,7 @@ impl Restorer {
                     Arc::clone(&self.wanted),
                     Arc::clone(&self.waker),
                 ),
-                (self.standby_bytes_per_second, self.listeners.clone()),
+                (self.limits, self.listeners.clone()),
                 Arc::clone(&self.queries),
             );
             let thread = std::thread::Builder::new().name(self.name.clone());
@@ -214,6 +225,7 @@ impl Restorer {
         let restored = self.results.try_recv().ok()?;
         self.wanted.set().remove(&(restored.task, restored.incarnation));
         self.board.progress.done(restored.task);
+        lock(&self.board.replays).remove(&restored.task);
         Some(restored)
     }
 
@@ -240,6 +252,16 @@ impl Restorer {
     /// Returns the store positions of standby and restoring tasks, by task.
     pub(crate) fn stores(&self) -> BTreeMap<TaskId, Vec<StorePosition>> {
         self.board.stores()
+    }
+
+    /// Returns how far standby and restoring tasks are from the ends of their changelogs.
+    pub(crate) fn replays(&self) -> BTreeMap<TaskId, Replay> {
+        lock(&self.board.replays).clone()
+    }
+
+    /// Returns whether the restore thread can still return a job.
+    pub(crate) fn is_running(&self) -> bool {
+        self.thread.as_ref().is_some_and(|thread| !thread.is_finished())
     }
 }
 

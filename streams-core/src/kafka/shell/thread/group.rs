@@ -44,6 +44,7 @@ impl StreamThread {
             MembershipEvent::Lost { reason, .. } => {
                 tracing::warn!(%reason, "lost all tasks; discarding uncommitted work");
                 self.clients.auditor.membership_lost();
+                self.moves.reassigned();
                 self.unresponsive_since_ms = None;
                 self.notify(State::Rebalancing);
             }

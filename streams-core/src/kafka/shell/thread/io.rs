@@ -83,6 +83,10 @@ impl ThreadIo for StreamThread {
             // Anyone who sees these offsets committed must find their records counted.
             self.shared.set_status(self.core.status());
         }
+        if matches!(effect, Effect::Acknowledge { .. }) {
+            // A join may follow at once.
+            self.report_moves(self.clock.now_ms());
+        }
         let (step, started_ns) = (effect.name(), Clock::now_ns());
         self.clients.assignment = assignment;
         self.clients.perform(effect, &mut self.core, self.clock)?;
@@ -172,6 +176,7 @@ impl ThreadIo for StreamThread {
         if tasks > 0 {
             self.metrics.start_up(Phase::Join, Clock::now_ns());
         }
+        self.moves.reassigned();
         self.notify(State::Rebalancing);
     }
 

@@ -22,7 +22,7 @@ const DEEP_MS: i64 = 10_000;
 impl StreamThread {
     pub(super) fn publish(&mut self, assignment_is_final: bool) {
         let now_ms = self.clock.now_ms();
-        let settled = self.core.status_settled();
+        let settled = self.core.status_settled() && (self.has_run || !self.moves.expects_tasks());
         if now_ms < self.next_publish_ms && (settled == (self.state == State::Running)) {
             return;
         }
@@ -30,6 +30,7 @@ impl StreamThread {
         self.update_share();
         let running = settled && assignment_is_final;
         if running {
+            self.has_run = true;
             self.metrics.start_up(Phase::Restore, Clock::now_ns());
         }
         self.notify(if running { State::Running } else { State::Rebalancing });
@@ -73,11 +74,16 @@ impl StreamThread {
         let stores = self.clients.restorer.stores();
         self.metrics.publish_standbys(&status, &stores);
         self.report_offsets(&status, &stores);
+        self.report_moves(now_ms);
         self.shared.set_stores(stores);
         let tasks = i64::try_from(status.tasks.len()).unwrap_or_default();
         self.next_publish_ms = now_ms + (tasks * PUBLISH_MS_PER_TASK).clamp(PUBLISH_MS.0, PUBLISH_MS.1);
         self.shared.set_status(status);
         self.shared.set_restores(restores);
+    }
+
+    pub(super) fn report_moves(&mut self, now_ms: i64) {
+        self.moves.report(&self.core, &self.clients.restorer.replays(), now_ms);
     }
 
     fn publish_activity(&mut self, now_ms: i64) {

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
 use std::time::Duration;
 
-use super::{Board, Ordered, Wake, Wanted, failed};
+use super::{Board, Ordered, StandbyLimits, Wake, Wanted, failed};
 use crate::fetch::PartitionId;
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
 use crate::kafka::errors::ClientError;
@@ -15,12 +15,14 @@ use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::cluster::failure_of;
 use crate::kafka::shell::hooks;
 use crate::kafka::shell::restore::logs;
+use crate::kafka::shell::sync::lock;
 use crate::query::QueryRegistry;
 use crate::restore::{
     ChangelogReader, EndedRestore, RestoreListeners, is_plain, tell_restore_event, tell_standby_event,
 };
 use crate::runtime::{Assignment, CallFailure, FailureClass, Restored};
 use crate::{TaskId, TopicPartition};
+use streams_core_engine::__private::{replays, set_acceptable_lag};
 use streams_core_engine::publish::store_restored;
 
 /// The maximum number of records fetched per iteration.
@@ -57,12 +59,13 @@ impl Worker {
         results: Sender<Restored>,
         stop: Arc<AtomicBool>,
         (board, wanted, waker): (Arc<Board>, Arc<Wanted>, Arc<Wake>),
-        (standby_bytes_per_second, listeners): (u64, RestoreListeners),
+        (limits, listeners): (StandbyLimits, RestoreListeners),
         queries: Arc<QueryRegistry>,
     ) -> Self {
         let mut restores = ChangelogReader::default();
         restores.show_standbys(queries);
-        restores.set_standby_rate(standby_bytes_per_second);
+        restores.set_standby_rate(limits.bytes_per_second);
+        set_acceptable_lag(&mut restores, limits.acceptable_lag);
         if listeners.restores.is_some() {
             restores.tell_restores();
         }
@@ -198,6 +201,7 @@ impl Worker {
             self.board.progress.set(task, progress);
         }
         self.board.set_stores(self.restores.stores().collect());
+        *lock(&self.board.replays) = replays(&self.restores);
         self.notify();
         for ended in ended {
             self.end(ended);

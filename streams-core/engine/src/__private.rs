@@ -1,0 +1,10 @@
+//! Items that are public only for the other crates of this workspace. They may change in any release.
+
+pub use crate::operations::hand_over::hand_over_of;
+pub use crate::publish::warm_ups::WarmUpMetrics;
+pub use crate::restore::catch_up::{Replay, positions_of, replays, set_acceptable_lag};
+pub use crate::runtime::copy_tracker::CopyTracker;
+pub use crate::runtime::outdated::set_plan;
+pub use crate::topology::matching::{
+    check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
+};

@@ -1,0 +1,139 @@
+//! Tracks the tasks that move to or from an instance: its threads report them here, and operators read them.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use streams_core_engine::__private::{CopyTracker, Replay, WarmUpMetrics, hand_over_of};
+use streams_core_group::__private::{Advice, Inventory, ProcessInventory};
+
+use super::conditions::{ConditionKind, Conditions};
+use super::sync::lock;
+use crate::TaskId;
+use crate::metrics::RecordingLevel;
+use crate::operations::{HandOver, WarmUp};
+use crate::runtime::StreamThreadCore;
+
+/// The moves of an instance.
+#[derive(Debug, Default)]
+pub(super) struct Moves {
+    pub(super) inventory: Arc<ProcessInventory>,
+    /// By thread name.
+    threads: Mutex<BTreeMap<String, ThreadMoves>>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct ThreadMoves {
+    warm_ups: Vec<WarmUp>,
+    /// The advice of the assignment that the thread has applied.
+    advice: Option<Advice>,
+    /// Its active and standby tasks.
+    tasks: usize,
+}
+
+impl Moves {
+    /// Returns the warm-ups of all threads, by task.
+    pub(super) fn warm_ups(&self) -> Vec<WarmUp> {
+        let mut all = Vec::from_iter(lock(&self.threads).values().flat_map(|thread| thread.warm_ups.clone()));
+        all.sort_by_key(|warm_up| warm_up.task);
+        all
+    }
+
+    /// Returns the active tasks that will move here.
+    pub(super) fn incoming(&self) -> Vec<TaskId> {
+        let threads = lock(&self.threads);
+        let advice = threads.values().flat_map(|thread| &thread.advice);
+        let mut all = Vec::from_iter(advice.flat_map(|advice| advice.target.incoming.iter().copied()));
+        all.sort_unstable();
+        all
+    }
+
+    /// Returns whether a leader that can hand over tasks has assigned any thread's tasks.
+    pub(super) fn is_advised(&self) -> bool {
+        lock(&self.threads).values().any(|thread| thread.advice.is_some())
+    }
+
+    /// Returns the status of the requested handover.
+    pub(super) fn hand_over(&self) -> Option<HandOver> {
+        let threads = lock(&self.threads);
+        let threads = threads.values().map(|thread| (thread.tasks, thread.advice.as_ref()));
+        self.inventory.is_leaving().then(|| hand_over_of(threads))
+    }
+}
+
+/// One thread's part.
+pub(super) struct MoveReporter {
+    moves: Arc<Moves>,
+    thread: String,
+    tracker: CopyTracker,
+    metrics: WarmUpMetrics,
+    conditions: Arc<Conditions>,
+    advice: Option<Advice>,
+}
+
+impl MoveReporter {
+    /// Returns a thread's reporter, and the inventory for its membership.
+    pub(super) fn new(
+        moves: &Arc<Moves>,
+        thread: &str,
+        level: RecordingLevel,
+        conditions: &Arc<Conditions>,
+    ) -> (Self, Arc<Inventory>) {
+        let inventory = Arc::new(Inventory::new(Arc::clone(&moves.inventory)));
+        lock(&moves.threads).insert(thread.to_owned(), ThreadMoves::default());
+        let reporter = MoveReporter {
+            moves: Arc::clone(moves),
+            thread: thread.to_owned(),
+            tracker: CopyTracker::new(Arc::clone(&inventory)),
+            metrics: WarmUpMetrics::new(level, thread),
+            conditions: Arc::clone(conditions),
+            advice: None,
+        };
+        (reporter, inventory)
+    }
+
+    /// Notes that the thread has got an assignment, or has lost its tasks.
+    pub(super) fn reassigned(&mut self) {
+        self.advice = self.tracker.inventory().advice();
+    }
+
+    /// Returns whether active tasks are yet to move to this thread.
+    pub(super) fn expects_tasks(&self) -> bool {
+        (self.advice.as_ref()).is_some_and(|advice| !advice.target.incoming.is_empty())
+    }
+
+    /// Reports the state of the thread's tasks to its membership and to operators. Returns whether all standbys are warm.
+    pub(super) fn report(&mut self, core: &StreamThreadCore, replays: &BTreeMap<TaskId, Replay>, now_ms: i64) -> bool {
+        let warm_ups = self.tracker.update(core, replays, now_ms);
+        self.metrics.publish(&warm_ups);
+        let stalled = warm_ups.iter().filter(|warm_up| warm_up.is_stalled);
+        let stalled = Vec::from_iter(stalled.map(|warm_up| warm_up.task.to_string()));
+        if stalled.is_empty() {
+            self.conditions.clear(ConditionKind::WarmUpStalled, &self.thread);
+        } else {
+            let message = format!(
+                "the warm-up of task {} has not gained on its changelogs for a minute, so the task cannot move here; check \
+                 the log for errors, and then standby.update.max.bytes.per.second, the fetch quota and the disk",
+                stalled.join(", ")
+            );
+            (self.conditions).raise(ConditionKind::WarmUpStalled, &self.thread, &message, now_ms);
+        }
+        let are_all_warm = warm_ups.is_empty();
+        let mut threads = lock(&self.moves.threads);
+        let own = threads.entry(self.thread.clone()).or_default();
+        own.warm_ups = warm_ups;
+        // The advice counts only together with the tasks that it came with.
+        if let Some(tasks) = self.tracker.settled_tasks(core) {
+            own.tasks = tasks;
+            own.advice.clone_from(&self.advice);
+        }
+        are_all_warm
+    }
+}
+
+impl Drop for MoveReporter {
+    fn drop(&mut self) {
+        self.metrics.publish(&[]);
+        self.conditions.clear(ConditionKind::WarmUpStalled, &self.thread);
+        lock(&self.moves.threads).remove(&self.thread);
+    }
+}

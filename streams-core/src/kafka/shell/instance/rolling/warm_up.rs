@@ -1,0 +1,194 @@
+//! Warms up the first instance of a new topology while the old version keeps processing.
+//!
+//! That instance gets every task as soon as it records its topology, so it first follows all changelogs as standbys. It
+//! does that outside the group: as its leader, it could not assign the old version's tasks.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use streams_core_client::deadline::Deadline;
+
+use super::Rollout;
+use crate::TopicPartition;
+use crate::error::{Error, ProcessResult};
+use crate::kafka::group::{GroupTarget, InternalTopicManager, describe_classic_group, offsets_so_far};
+use crate::kafka::shell::clock::Clock;
+use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
+use crate::kafka::shell::handover::MoveReporter;
+use crate::kafka::shell::instance::launch::Launcher;
+use crate::kafka::shell::restore::restorer::Restorer;
+use crate::kafka::shell::sync::lock;
+use crate::kafka::shell::target::group_target;
+use crate::kafka::upgrade::Admission;
+use crate::membership::classic::TopicsReport;
+use crate::runtime::{CallFailure, Effect, FailureClass, GroupIdentity, Outcome, StreamThreadCore};
+
+/// The pause between two rounds.
+const ROUND: Duration = Duration::from_millis(50);
+/// The interval between checks that the old version still runs, in milliseconds.
+const CHECK_MS: u64 = 1_000;
+/// How long the group must be empty to end a warm-up, in milliseconds. The last old instance may only be restarting.
+const EMPTY_MS: u64 = 10_000;
+
+impl Rollout {
+    /// Follows the changelogs until they are caught up, and then calls `then` while it still follows them. It does not wait
+    /// if no other version is running, or if the instance is closed.
+    pub(super) fn after_warm_up<T>(
+        &self,
+        launcher: &Launcher,
+        cluster: &mut Cluster,
+        threads: usize,
+        then: impl FnOnce() -> ProcessResult<T>,
+    ) -> ProcessResult<T> {
+        let target = group_target(&self.config, &self.ids, 1)?;
+        let is_empty = || describe_classic_group(&target).is_ok_and(|group| group.members.is_empty());
+        if !self.replaces || is_empty() {
+            return then();
+        }
+        let mut lanes = self.lanes(launcher, cluster, threads)?;
+        tracing::info!("warming up the state of all tasks; the deployed version processes until that is done");
+        // The start-up probe must not end a long warm-up.
+        lock(&launcher.inner.running).started = true;
+        let (mut next_check, mut occupied) = (Deadline::after_ms(CHECK_MS), Deadline::after_ms(EMPTY_MS));
+        let mut history_end = None;
+        while launcher.inner.is_open() && !occupied.has_passed() {
+            let mut is_warm = true;
+            for lane in &mut lanes {
+                is_warm &= lane.round(cluster, &target)?;
+            }
+            if is_warm {
+                tracing::info!("all tasks are warm");
+                break;
+            }
+            if next_check.has_passed() {
+                if !is_empty() {
+                    occupied = Deadline::after_ms(EMPTY_MS);
+                }
+                if !self.still_replaces(&mut history_end) {
+                    break;
+                }
+                next_check = Deadline::after_ms(CHECK_MS);
+            }
+            std::thread::park_timeout(ROUND);
+        }
+        let result = then();
+        lanes.into_iter().try_for_each(|lane| lane.close(cluster, &target))?;
+        result
+    }
+
+    /// Returns `false` once another instance has recorded a topology that leaves nothing to replace.
+    fn still_replaces(&self, seen_end: &mut Option<i64>) -> bool {
+        let end = self.deploy.history_end(REQUEST_TIMEOUT_MS);
+        if end == *seen_end {
+            return true;
+        }
+        let admission = self.deploy.admission(self.last_run.as_deref());
+        *seen_end = end.filter(|_| admission.is_ok());
+        matches!(admission, Ok(Admission::Replaces(_)) | Err(_))
+    }
+
+    /// Divides the stateful tasks among as many restore threads as the instance will have.
+    fn lanes(&self, launcher: &Launcher, cluster: &mut Cluster, threads: usize) -> ProcessResult<Vec<Lane>> {
+        let inner = &launcher.inner;
+        let unknown = |cause: String| {
+            let message =
+                format!("failed to describe the topics to warm up; the deployed version is unaffected: {cause}");
+            Box::new(Error::Topics { message })
+        };
+        let layout = match self.topics.look(REQUEST_TIMEOUT_MS) {
+            TopicsReport::Ready(layout) => layout,
+            TopicsReport::NotReady(all) => return Err(unknown(all.into_iter().map(|status| status.detail).collect())),
+            TopicsReport::Unknown(cause) => return Err(unknown(cause)),
+        };
+        let topics = cluster.checked_topics(&inner.inputs.current().plan, inner.topology.time.max_time_ahead_ms)?;
+        let topics = Arc::new(topics.map_err(|error| unknown(error.to_string()))?);
+        let lane = |number: usize| {
+            let mut parts = inner.parts(&launcher.directory, &launcher.globals);
+            // The stream threads get the in-memory stores. Nothing here answers queries.
+            (parts.kept, parts.queries) = (Arc::clone(&launcher.kept), Arc::default());
+            parts.topics = Arc::clone(&topics);
+            let mut core = StreamThreadCore::new(parts, Clock::new().now_ms());
+            let tasks = layout.stateful_ids().skip(number - 1).step_by(threads);
+            core.on_assigned_with(GroupIdentity::default(), [], tasks);
+            Lane {
+                core,
+                restorer: launcher.restorer(number, Arc::default()),
+                reporter: launcher.move_reporter(number).0,
+                jobs: 0,
+            }
+        };
+        Ok((1..=threads).map(lane).collect())
+    }
+}
+
+/// A core with only standby tasks, and its restore thread.
+struct Lane {
+    core: StreamThreadCore,
+    restorer: Restorer,
+    reporter: MoveReporter,
+    /// The jobs whose state the restorer has.
+    jobs: usize,
+}
+
+impl Lane {
+    /// Executes what is due, and returns whether all standbys have caught up.
+    fn round(&mut self, cluster: &mut Cluster, target: &GroupTarget) -> ProcessResult<bool> {
+        let now_ms = || Clock::new().now_ms();
+        while let Some(restored) = self.restorer.try_result() {
+            self.jobs -= 1;
+            self.core.on_restored(restored, now_ms())?;
+        }
+        for standby in self.core.take_suspended_standbys() {
+            self.restorer.notify(&standby);
+        }
+        while let Some(effect) = self.core.next_effect(now_ms())? {
+            let outcome = match effect {
+                Effect::Restore(job) => {
+                    self.jobs += 1;
+                    self.restorer.submit(job);
+                    continue;
+                }
+                Effect::ListChangelogs { partitions } => (cluster.changelogs(&partitions))
+                    .map_or_else(|error| Outcome::Failed(failure_of(&error)), Outcome::Changelogs),
+                Effect::FetchCommitted { partitions } => committed(target, partitions),
+                // It has neither a producer nor a membership, and needs none.
+                Effect::InitTransactions | Effect::OpenProducer | Effect::Acknowledge { .. } => Outcome::Done,
+                effect => return Err(Error::bug(format!("a warm-up cannot execute `{}`", effect.name()))),
+            };
+            self.core.on_outcome(outcome, now_ms())?;
+        }
+        let core = &self.core;
+        self.restorer.keep(|task, lease| core.waits_for_restore(task, lease));
+        Ok(self.reporter.report(core, &self.restorer.replays(), now_ms()))
+    }
+
+    /// Closes the state, so that the stream threads can open it.
+    fn close(mut self, cluster: &mut Cluster, target: &GroupTarget) -> ProcessResult {
+        self.core.on_assigned(GroupIdentity::default(), []);
+        self.round(cluster, target)?;
+        while self.jobs > 0 && self.restorer.is_running() {
+            std::thread::park_timeout(ROUND / 10);
+            self.round(cluster, target)?;
+        }
+        Ok(())
+    }
+}
+
+/// Returns how far the old version has processed source topics that serve as changelogs.
+fn committed(target: &GroupTarget, partitions: Vec<TopicPartition>) -> Outcome {
+    match offsets_so_far(target) {
+        Ok(offsets) => {
+            let of = |at: TopicPartition| {
+                let found =
+                    (offsets.iter()).find(|offset| offset.topic == *at.topic && offset.partition == at.partition);
+                (at, found.map(|offset| (offset.offset, offset.metadata.clone())))
+            };
+            Outcome::Committed(partitions.into_iter().map(of).collect())
+        }
+        Err(error) => Outcome::Failed(CallFailure {
+            class: FailureClass::Retriable,
+            code: "OFFSET_FETCH".to_owned(),
+            message: error.to_string(),
+        }),
+    }
+}
