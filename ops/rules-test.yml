@@ -117,6 +117,9 @@ tests:
       # This instance is restoring.
       - { series: 'kafka_streams_client_state{job="well", instance="b"}', values: '1x20' }
       - { series: 'kafka_streams_state_updater_active_restoring_tasks{job="well", instance="b", thread_id="b-1"}', values: '4x20' }
+      # This new instance waits for its turn while another warms up.
+      - { series: 'kafka_streams_client_state{job="growing", instance="c"}', values: '1x20' }
+      - { series: 'kafka_streams_state_updater_warm_up_tasks{job="growing", instance="d", thread_id="d-1"}', values: '2x20' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 13m
@@ -291,6 +294,16 @@ tests:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 18m
         exp_samples: [{ labels: '{alertname="KafkaStreamsRestoreSlow", job="ill"}', value: 1 }]
+
+  - name: a stalled warm-up
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_state_updater_stalled_warm_up_tasks{job="ill", instance="a", thread_id="a-1"}', values: '0 1x10' }
+      - { series: 'kafka_streams_state_updater_stalled_warm_up_tasks{job="well", instance="b", thread_id="b-1"}', values: '0 1x3 0x10' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsWarmUpStalled", job="ill"}', value: 1 }]
 
   - name: memory near its limit
     interval: 1m

@@ -91,11 +91,12 @@ groups:
         expr: |
           kafka_streams_client_state == 1
           unless on (job, instance) sum by (job, instance) (kafka_streams_state_updater_active_restoring_tasks) > 0
+          unless on (job) sum by (job) (kafka_streams_state_updater_warm_up_tasks) > 0
         for: 10m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.instance }} has been rebalancing for ten minutes"
-          description: "Its tasks are neither running nor restoring. The group is waiting for a member, or topics are missing."
+          description: "Its tasks are neither running nor restoring, and none is warming up. The group is waiting for a member, or topics are missing."
           runbook_url: docs/guide/src/runbooks.md#stuck-group
 
       # Transactions
@@ -279,6 +280,15 @@ groups:
           summary: "{{ $labels.job }} on {{ $labels.instance }} has been restoring state for 15 minutes"
           description: "{{ $value }} tasks produce no results until their stores are restored."
           runbook_url: docs/guide/src/runbooks.md#restore-slow
+
+      - alert: KafkaStreamsWarmUpStalled
+        expr: sum by (job, instance) (kafka_streams_state_updater_stalled_warm_up_tasks) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} on {{ $labels.instance }} has a warm-up that does not catch up"
+          description: "{{ $value }} tasks cannot move to this instance, and cannot fail over to it without a restore."
+          runbook_url: docs/guide/src/runbooks.md#stalled-warm-up
 
       - alert: KafkaStreamsMemoryNearLimit
         expr: |

@@ -145,21 +145,24 @@ pub(crate) fn lockfile(file: &Path) -> Result<TopologyLock, Failure> {
         .to_str()
         .filter(|text| text.starts_with("http://") || text.starts_with("https://"))
     {
-        return lock_of_instance(url);
+        let lock = ask_instance(async |security, timeout| streams_http::topology_lock(url, security, timeout).await);
+        return lock.map_err(Failure::of);
     }
     let text = std::fs::read_to_string(file);
     let text = text.map_err(|error| Failure::of(format!("cannot read the lockfile {}: {error}", file.display())))?;
     TopologyLock::parse(&text).map_err(|error| Failure::of(format!("{}: {error}", file.display())))
 }
 
-fn lock_of_instance(url: &str) -> Result<TopologyLock, Failure> {
-    const LIMIT: std::time::Duration = std::time::Duration::from_secs(15);
+/// Runs a request to a running instance, with the token in `INSTANCE_TOKEN`.
+pub(crate) fn ask_instance<T>(
+    request: impl AsyncFnOnce(&streams_http::Security, std::time::Duration) -> Result<T, streams_http::AskError>,
+) -> Result<T, streams_dsl::BoxError> {
+    const TIMEOUT: std::time::Duration = std::time::Duration::from_secs(15);
     let mut security = streams_http::Security::default();
     // An argument would be visible in the process list, and applications read `STREAMS_` variables as settings.
     if let Ok(token) = std::env::var("INSTANCE_TOKEN") {
         security = security.bearer_token(&token);
     }
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let asked = streams_http::topology_lock(url, &security, LIMIT);
-    runtime.map_err(Failure::of)?.block_on(asked).map_err(Failure::of)
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    Ok(runtime.block_on(request(&security, TIMEOUT))?)
 }

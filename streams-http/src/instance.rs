@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use axum::http::Request;
+use serde::de::DeserializeOwned;
 use streams_core::metrics::DroppedRecords;
 use streams_core::topology::TopologyLock;
 
@@ -68,10 +69,39 @@ pub async fn expired_outputs(
         subject: String,
         message: String,
     }
-    let status: Result<Status, _> = serde_json::from_slice(&get(url, "status.json", security, timeout).await?);
-    let status = status.map_err(|error| hopeless(format!("the status of {url} is invalid: {error}")))?;
+    let status: Status = status(url, security, timeout).await?;
     let expired = status.conditions.into_iter().filter(|it| it.kind == "expired-output");
     Ok(expired.map(|it| (it.subject, it.message)).collect())
+}
+
+/// A warm-up in an instance's status.
+#[derive(Debug, serde::Deserialize, serde::Serialize)]
+#[allow(missing_docs, reason = "the fields of `operations::WarmUp`")]
+pub struct WarmUpStatus {
+    pub id: String,
+    pub restored: u64,
+    pub remaining: Option<u64>,
+    pub left_ms: Option<i64>,
+    pub stalled: bool,
+}
+
+/// Returns the warm-ups of the instance at `url`.
+///
+/// # Errors
+/// See [`topology_lock`].
+pub async fn warm_ups(url: &str, security: &Security, timeout: Duration) -> Result<Vec<WarmUpStatus>, AskError> {
+    #[derive(serde::Deserialize)]
+    struct Status {
+        /// Earlier versions have none.
+        #[serde(default)]
+        warm_ups: Vec<WarmUpStatus>,
+    }
+    Ok(status::<Status>(url, security, timeout).await?.warm_ups)
+}
+
+async fn status<T: DeserializeOwned>(url: &str, security: &Security, timeout: Duration) -> Result<T, AskError> {
+    let status = serde_json::from_slice(&get(url, "status.json", security, timeout).await?);
+    status.map_err(|error| hopeless(format!("the status of {url} is invalid: {error}")))
 }
 
 fn hopeless(message: String) -> AskError {

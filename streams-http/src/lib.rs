@@ -38,14 +38,14 @@
 //! |---|---|
 //! | `GET /started`, `GET /live`, `GET /ready` | 200 or 503, for probes; no token required |
 //! | `GET /status` | the status page for browsers, which prompts for the token |
-//! | `GET /status.json` | the page's data: findings, topology, tasks with rates and lags, threads, stores, restores, failures |
+//! | `GET /status.json` | the page's data: findings, topology, tasks with rates and lags, threads, stores, restores, warm-ups, failures |
 //! | `GET /metrics` | Prometheus metrics, if the server has a [recorder](StateServer::metrics) |
 //! | `GET /stores` | the list of stores |
 //! | `GET /stores/NAME?key=K` | a key's rows as JSON; filter by time with `start_ms`, `from_ms` and `to_ms`, or `as_of_ms` |
 //! | `GET /stores/NAME` | all rows of all instances, paged with `limit` and `after` (the previous response's `next`) |
 //! | `POST /stores/NAME/ask` | the same as raw bytes, for the client and between instances |
 //! | `GET /operations` | the current values of the settings that can change at runtime |
-//! | `POST /operations` | changes them: `{"paused": true}`, `{"paused_subtopologies": {"1": true}}`, `{"stream_threads": 3}`, `{"records_per_second": 5000}` (0 = no limit), `{"handlers": {"deserialization.exception.handler": "LogAndContinueExceptionHandler"}}`, `{"log_level": "debug"}`. Requires a server with a token; the `x-operator` header identifies the caller in the log |
+//! | `POST /operations` | changes them: `{"paused": true}`, `{"paused_subtopologies": {"1": true}}`, `{"stream_threads": 3}`, `{"records_per_second": 5000}` (0 = no limit), `{"handlers": {"deserialization.exception.handler": "LogAndContinueExceptionHandler"}}`, `{"log_level": "debug"}`, `{"hand_over": true}`. Requires a server with a token; the `x-operator` header identifies the caller in the log |
 //!
 //! Several [applications](StateServer::application) in one process can share a port, each under its name:
 //! `GET /NAME/stores`.
@@ -92,3 +92,9 @@ pub use server::{RunningServer, StateServer};
 pub use streams_core::query::HostInfo;
 #[doc(hidden)]
 pub use views::ViewError;
+
+/// Public only for other crates of this workspace.
+#[doc(hidden)]
+pub mod __private {
+    pub use crate::instance::{WarmUpStatus, warm_ups};
+}

@@ -12,7 +12,7 @@ use axum::routing::get;
 use axum::{Json, Router};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use streams_core::operations::{Change, Changed, Operations};
+use streams_core::operations::{Change, Changed, HandOver, Operations};
 
 /// The header that identifies the caller in the log.
 const OPERATOR_HEADER: &str = "x-operator";
@@ -45,6 +45,7 @@ pub(crate) struct Wanted {
     stream_threads: Option<usize>,
     paused_subtopologies: BTreeMap<u32, bool>,
     paused: Option<bool>,
+    hand_over: Option<bool>,
 }
 
 fn null_as_zero<'de, D: serde::Deserializer<'de>>(given: D) -> Result<Option<u32>, D::Error> {
@@ -84,7 +85,12 @@ fn status(operations: &dyn Operations) -> Value {
         "records_per_second": status.records_per_second,
         "handlers": status.handlers,
         "log_level": status.log_level,
+        "hand_over": operations.hand_over().as_ref().map(hand_over_json),
     })
+}
+
+pub(crate) fn hand_over_json(status: &HandOver) -> Value {
+    json!({ "tasks_left": status.tasks_left, "can_stop": status.can_stop, "obstacle": status.obstacle })
 }
 
 async fn change(State(app): State<App>, headers: HeaderMap, body: Result<Json<Wanted>, JsonRejection>) -> Response {
@@ -105,8 +111,14 @@ async fn change(State(app): State<App>, headers: HeaderMap, body: Result<Json<Wa
     // Removing a thread blocks until it has stopped.
     let changed = tokio::task::spawn_blocking(move || {
         let mut changed = Vec::new();
-        for change in wanted.changes() {
-            match app.operations.change(&who, &change) {
+        let hand_over = wanted.hand_over.into_iter();
+        let hand_over = hand_over.map(|is_wanted| app.operations.set_hand_over(&who, is_wanted));
+        let changes = wanted.changes().into_iter();
+        for result in changes
+            .map(|change| app.operations.change(&who, &change))
+            .chain(hand_over)
+        {
+            match result {
                 Ok(one) => changed.push(one),
                 Err(error) => return (changed, Some(error.to_string())),
             }

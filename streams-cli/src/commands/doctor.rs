@@ -1,16 +1,12 @@
 //! `streams doctor`: finds current and potential problems.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use streams_core::text::Printable;
 use streams_dsl::inspect::{DroppedRecords, Examination, Finding, IdField, Inspector, Severity};
 
-use crate::application::{Application, Target};
+use crate::application::{Application, Target, ask_instance};
 use crate::report::{Failure, Report};
-
-/// The timeout for a request to an instance.
-const INSTANCE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Checks the application, its topics, brokers and settings for current and potential problems
 ///
@@ -117,13 +113,10 @@ fn of_instance(
     url: &str,
     expired: &mut BTreeMap<String, String>,
 ) -> Result<Vec<DroppedRecords>, streams_dsl::BoxError> {
-    let mut security = streams_http::Security::default();
-    if let Ok(token) = std::env::var("INSTANCE_TOKEN") {
-        security = security.bearer_token(&token);
-    }
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    expired.extend(runtime.block_on(streams_http::expired_outputs(url, &security, INSTANCE_TIMEOUT))?);
-    Ok(runtime.block_on(streams_http::dropped_records(url, &security, INSTANCE_TIMEOUT))?)
+    ask_instance(async |security, timeout| {
+        expired.extend(streams_http::expired_outputs(url, security, timeout).await?);
+        streams_http::dropped_records(url, security, timeout).await
+    })
 }
 
 fn describe(finding: &Finding) -> String {

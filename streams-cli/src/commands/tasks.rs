@@ -1,8 +1,11 @@
 //! `streams tasks`: shows the task assignment.
 
-use streams_dsl::inspect::{InputWatermark, MemberReport};
+use std::collections::BTreeMap;
 
-use crate::application::{Application, Target};
+use streams_dsl::inspect::{InputWatermark, MemberReport};
+use streams_http::__private::{WarmUpStatus, warm_ups};
+
+use crate::application::{Application, Target, ask_instance};
 use crate::report::{Failure, Report};
 use crate::table::{or_dash, table};
 use crate::time::{moment, span};
@@ -15,9 +18,14 @@ use crate::time::{moment, span};
 /// for.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:\n  streams tasks --bootstrap localhost:9092 --application-id billing")]
-pub(crate) struct Args {}
+pub(crate) struct Args {
+    /// The HTTP URL of an instance whose warm-ups are shown with their progress; may be repeated. Its token is read from
+    /// `INSTANCE_TOKEN`
+    #[arg(long, value_name = "URL")]
+    instance: Vec<String>,
+}
 
-pub(crate) fn run(_: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
+pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
     let inspector = target.inspector(application)?;
     let report = inspector.tasks().map_err(Failure::of)?;
     let watermarks = inspector.watermarks().map_err(Failure::of)?;
@@ -52,8 +60,12 @@ pub(crate) fn run(_: &Args, target: &Target, application: Option<&Application>) 
     if !report.without_member.is_empty() {
         text.push_str(&format!("\nUnassigned: {}", report.without_member.join(" ")));
     }
+    if args.instance.is_empty() && report.members.iter().any(|member| !member.warmup.is_empty()) {
+        text.push_str("\nTasks are warming up. Pass --instance URL to see their progress.");
+    }
     let is_fine = report.is_fine();
     let mut report = Report::of(&report, text, is_fine)?;
+    add_warm_ups(&mut report, &args.instance)?;
     if let Some(json) = report.json.as_object_mut().filter(|_| !watermarks.is_empty()) {
         json.insert("watermarks".to_owned(), serde_json::json!(watermarks));
         report
@@ -61,6 +73,42 @@ pub(crate) fn run(_: &Args, target: &Target, application: Option<&Application>) 
             .push_str(&describe(&watermarks, jiff::Timestamp::now().as_millisecond()));
     }
     Ok(report)
+}
+
+fn add_warm_ups(report: &mut Report, instances: &[String]) -> Result<(), Failure> {
+    if instances.is_empty() {
+        return Ok(());
+    }
+    let mut found = BTreeMap::new();
+    for url in instances {
+        let asked = ask_instance(async |security, timeout| warm_ups(url, security, timeout).await);
+        found.insert(url, asked.map_err(Failure::of)?);
+    }
+    let row = |url: &str, warm_up: &WarmUpStatus| {
+        [
+            url.to_owned(),
+            warm_up.id.clone(),
+            warm_up.restored.to_string(),
+            or_dash(warm_up.remaining),
+            match warm_up.stalled {
+                true => "stalled".to_owned(),
+                false => or_dash(warm_up.left_ms.map(span)),
+            },
+        ]
+    };
+    let rows = found
+        .iter()
+        .flat_map(|(url, all)| all.iter().map(move |one| row(url, one)));
+    let rows = Vec::from_iter(rows);
+    report.text.push_str("\n\n");
+    report.text.push_str(&match rows.is_empty() {
+        true => "These instances have no warm-ups.".to_owned(),
+        false => table(["INSTANCE", "WARM-UP", "RESTORED", "REMAINING", "TIME LEFT"], &rows),
+    });
+    if let Some(json) = report.json.as_object_mut() {
+        json.insert("warm_ups".to_owned(), serde_json::json!(found));
+    }
+    Ok(())
 }
 
 fn describe(watermarks: &[InputWatermark], now_ms: i64) -> String {

@@ -41,6 +41,12 @@ pub(super) fn of(overview: &Overview, failed_checks: &Value, pages: &Value) -> V
         "threads": list(&overview.threads, |of| thread(of, overview.at_ms)),
         "tasks": by_id(tasks),
         "standbys": by_id(standbys),
+        "warm_ups": list(&overview.warm_ups, |warm_up| json!({
+            "id": warm_up.task.to_string(), "restored": warm_up.restored, "remaining": warm_up.remaining,
+            "left_ms": warm_up.left_ms, "stalled": warm_up.is_stalled,
+        })),
+        "incoming_tasks": list(&overview.incoming_tasks, |task| task.to_string().into()),
+        "hand_over": overview.hand_over.as_ref().map(crate::operations::hand_over_json),
         "dropped": list(&overview.dropped, dropped),
         "record_failures": list(&overview.record_failures, record_failure),
         "thread_failures": list(&overview.thread_failures, thread_failure),

@@ -4,7 +4,7 @@ use serde::Serialize;
 use streams_core::inspect::doctor;
 use streams_core::kafka::{ConditionKind, Overview, State, ThreadOverview};
 use streams_core::metrics::{DroppedRecords, ProblemCount};
-use streams_core::operations::OperationsStatus;
+use streams_core::operations::{HandOver, OperationsStatus};
 use streams_core::runtime::TaskPhase;
 
 /// How long a failure counts as recent, in milliseconds.
@@ -40,6 +40,7 @@ pub(super) fn of(overview: &Overview) -> Vec<Finding> {
     found.of_problems(overview);
     overview.threads.iter().for_each(|thread| found.of_thread(thread));
     found.of_operations(&overview.operations);
+    overview.hand_over.iter().for_each(|status| found.of_hand_over(status));
     found.0.sort_by_key(|finding| finding.severity);
     found.0
 }
@@ -69,6 +70,10 @@ impl Findings {
             State::Rebalancing if tasks.any(|task| task.phase == TaskPhase::Restoring) => {
                 self.add(Severity::Info, Some("Restore slow"), "Tasks are restoring their state.");
             }
+            State::Rebalancing if !(overview.warm_ups.is_empty() && overview.incoming_tasks.is_empty()) => {
+                let text = "This instance is warming up. Until then, other instances run its tasks.";
+                self.add(Severity::Info, None, text);
+            }
             State::Rebalancing => self.add(Severity::Info, Some("Stuck group"), "Waiting for tasks to be assigned."),
             _ => {}
         }
@@ -86,13 +91,18 @@ impl Findings {
                 ConditionKind::BrokersUnreachable => Some("Brokers unreachable"),
                 ConditionKind::ProgressPollFailing => Some("Stalled watermark"),
                 ConditionKind::ExpiredOutput => Some("Expired output"),
+                ConditionKind::WarmUpStalled => Some("Stalled warm-up"),
                 _ => None,
+            };
+            let severity = match condition.kind {
+                ConditionKind::WarmUpStalled => Severity::Warning,
+                _ => Severity::Critical,
             };
             let (first, rest) = condition
                 .message
                 .split_at_checked(1)
                 .unwrap_or(("", &condition.message));
-            self.add(Severity::Critical, runbook, format!("{}{rest}.", first.to_uppercase()));
+            self.add(severity, runbook, format!("{}{rest}.", first.to_uppercase()));
         }
     }
 
@@ -155,6 +165,19 @@ impl Findings {
             let text = format!("After a timeout, thread {number} limits its transactions to {records} records.");
             self.add(Severity::Warning, Some("Transaction timeout"), text);
         }
+    }
+
+    fn of_hand_over(&mut self, status: &HandOver) {
+        let (severity, progress) = match status.obstacle {
+            _ if status.can_stop => (Severity::Info, "It has none left, and can be stopped".to_owned()),
+            Some(obstacle) => (Severity::Warning, format!("None can move: {obstacle}")),
+            None => (Severity::Info, format!("Tasks left: {}", status.tasks_left)),
+        };
+        self.add(
+            severity,
+            None,
+            format!("The instance is handing over its tasks. {progress}."),
+        );
     }
 
     fn of_operations(&mut self, operations: &OperationsStatus) {

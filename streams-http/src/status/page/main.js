@@ -1,7 +1,7 @@
 // Polls status.json and renders it.
 
 import { badge, byId, bytes, count, duration, h, patch, plural, rate, short, stateBadge, sum, utc } from "./show.js";
-import { drops, errors, restores, stores, tasks, threads } from "./tables.js";
+import { drops, errors, restores, stores, tasks, threads, warmUps } from "./tables.js";
 import { topology } from "./topology.js";
 
 const REFRESH_MS = 2000;
@@ -68,6 +68,7 @@ function render() {
     summary: summary(),
     drops: drops(status),
     restores: restores(status),
+    warmUps: warmUps(status),
     topology: topology(status, selected),
     errors: errors(status),
     tasks: tasks(status),
@@ -76,6 +77,7 @@ function render() {
   };
   for (const [id, children] of Object.entries(parts)) patch(byId(id), [children].flat());
   byId("restoring").hidden = !status.tasks.some((task) => task.restore);
+  byId("warming").hidden = status.warm_ups.length === 0;
   byId("dropping").hidden = status.dropped.length === 0;
   byId("main").hidden = false;
 }

@@ -2,12 +2,13 @@
 
 import { badge, bytes, count, duration, h, rate, stateBadge, sum, table, utc } from "./show.js";
 
+function progress({ restored, remaining }) {
+  const share = remaining === null ? 0 : restored / (restored + remaining || 1);
+  return [h("progress", { value: share }), ` ${Math.floor(share * 100)} %`];
+}
+
 export function restores(status) {
   const rows = status.tasks.filter((task) => task.restore).map((task) => ({ id: task.id, ...task.restore }));
-  const progress = ({ restored, remaining }) => {
-    const share = restored / (restored + remaining || 1);
-    return [h("progress", { value: share }), ` ${Math.floor(share * 100)} %`];
-  };
   return table(rows, "Nothing is being restored.", [
     ["Task", (row) => row.id, "name"],
     ["Stores", (row) => row.changelogs.map((log) => log.store).join(", ") || null],
@@ -16,6 +17,16 @@ export function restores(status) {
     ["Offsets left", (row) => count(row.remaining), "number"],
     ["Offsets/s", (row) => rate(row.per_second), "number"],
     ["Time left", (row) => (row.waits_for_transaction ? "waiting for an open transaction" : duration(row.left_ms)), "number"],
+  ]);
+}
+
+export function warmUps(status) {
+  return table(status.warm_ups, "Nothing is warming up.", [
+    ["Task", (row) => row.id, "name"],
+    ["Progress", progress],
+    ["Offsets read", (row) => count(row.restored), "number"],
+    ["Offsets left", (row) => count(row.remaining), "number"],
+    ["Time left", (row) => (row.stalled ? badge("stalled", "warning") : duration(row.left_ms)), "number"],
   ]);
 }
 
