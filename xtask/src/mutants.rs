@@ -6,6 +6,7 @@
 mod list;
 mod log_time;
 mod order;
+mod warm_ups;
 
 use std::path::PathBuf;
 use std::process::{Command, ExitCode, Output};
@@ -32,7 +33,10 @@ pub fn broken(name: &str) -> bool {
 "#;
 
 fn all() -> impl Iterator<Item = &'static Mutant> {
-    ALL.iter().chain(&order::ORDER).chain(&log_time::LOG_TIME)
+    ALL.iter()
+        .chain(&order::ORDER)
+        .chain(&log_time::LOG_TIME)
+        .chain(&warm_ups::WARM_UPS)
 }
 
 fn is_among(mutants: &[Mutant], mutant: &Mutant) -> bool {
@@ -147,6 +151,8 @@ impl Copy {
             arguments.extend(["--topology", "ordered-*"].map(str::to_owned));
         } else if is_among(&log_time::LOG_TIME, mutant) {
             arguments.extend(["--topology", "logged-*"].map(str::to_owned));
+        } else if is_among(&warm_ups::WARM_UPS, mutant) {
+            arguments.extend(["--topology", "count", "--classic"].map(str::to_owned));
         }
         let call = simulate::optimized_call(&arguments);
         let output = self.output(mutant.name, &call)?;

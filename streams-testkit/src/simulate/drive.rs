@@ -120,6 +120,7 @@ impl ThreadIo for SimulatedIo<'_, '_> {
     fn inspect_event(&mut self, event: &MembershipEvent) -> ProcessResult {
         self.world.given_up += u64::from(matches!(event, MembershipEvent::Lost { .. }));
         self.world.note(|| format!("{} receives {event:?}", self.thread.key));
+        self.world.inspect_handover(self.thread, event);
         Ok(())
     }
 
@@ -241,6 +242,12 @@ impl ThreadIo for SimulatedIo<'_, '_> {
             self.suspended = Some(Next::Wait(took_ms));
         }
         Ok(done)
+    }
+
+    fn end_round(&mut self, _: bool) {
+        if self.world.scenario.is_classic {
+            self.thread.report_copies(self.now_ms());
+        }
     }
 
     fn processed(&mut self, _: usize) {

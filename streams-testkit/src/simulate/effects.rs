@@ -176,6 +176,7 @@ impl World<'_> {
                 return Ok(None);
             }
             Effect::Acknowledge { tasks, standbys } => {
+                thread.report_copies(self.clock_ms(thread.key.instance));
                 let owned = MembershipCommand::Owned {
                     assignment: thread.assignment,
                     active: tasks,

@@ -190,6 +190,12 @@ impl FaultProfile {
         }
     }
 
+    pub(super) fn leave_out_random_faults(&mut self) {
+        self.disruptions.clear();
+        (self.request_faults, self.crashes, self.stalls, self.slow) = (0, 0, 0, 0);
+        (self.user_ms, self.user_faults) = (0, 0);
+    }
+
     pub(super) fn only(&mut self, disruption: Disruption) {
         self.disruptions = vec![disruption];
     }

@@ -19,6 +19,9 @@ pub(super) enum FaultSequence {
     LogsExpire,
     /// Tasks move to the other host and back before anything is committed there, with little input and late markers.
     BackAndForth,
+    /// In a classic group, instances come and go while state is slow to restore. It has no other faults, which could
+    /// excuse a pause.
+    Moves,
 }
 
 impl FaultSequence {
@@ -55,6 +58,11 @@ impl FaultSequence {
                 profile.only(Disruption::Reshuffle);
                 profile.disrupt_every(700);
             }
+            FaultSequence::Moves => {
+                profile.instances = profile.instances.min(2);
+                profile.until_ms = 90_000 + more_ms;
+                profile.leave_out_random_faults();
+            }
         }
     }
 }
@@ -64,6 +72,7 @@ impl World<'_> {
         let first_ms = match self.profile.plot {
             Some(FaultSequence::LongAbsence) => 3_000 + self.random_ms(20_000),
             Some(FaultSequence::LogsExpire) => 3_000 + self.random_ms(10_000),
+            Some(FaultSequence::Moves) => 15_000 + self.random_ms(15_000),
             Some(FaultSequence::BackAndForth) | None => return,
         };
         self.after(first_ms, Event::FaultSequence(0));
@@ -107,6 +116,7 @@ impl World<'_> {
                 let ms = 2_000 + self.random_ms(15_000);
                 self.after(ms, Event::FaultSequence(step + 1));
             }
+            (Some(FaultSequence::Moves), _) => self.move_instances(step),
             _ => {}
         }
     }

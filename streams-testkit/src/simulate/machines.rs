@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use streams_core::runtime::ThreadLoop;
 
+use streams_core::__private::{CopyTracker, Inventory, WarmUps};
 use streams_core::error::ProcessResult;
 use streams_core::membership::classic::{ClassicConfig, ClassicMember};
 use streams_core::membership::member::{Member, MemberConfig};
@@ -87,6 +88,8 @@ impl World<'_> {
         machine.threads_stalled_until_ms = 0;
         machine.globals = Arc::default();
         machine.kept = Arc::default();
+        machine.inventory = Arc::default();
+        self.find_closed_state(instance);
         self.note(|| format!("instance {instance} starts"));
         match self.start_global(instance) {
             Ok(true) => {}
@@ -175,7 +178,16 @@ impl World<'_> {
         let clock_ms = self.clock_ms(instance);
         let machine = self.instances.get(instance).ok_or("no such instance")?;
         let process_id = machine.process_id();
-        let member = self.new_member(machine, number, turn)?;
+        let mut member = self.new_member(machine, number, turn)?;
+        let inventory = Arc::new(Inventory::new(Arc::clone(&machine.inventory)));
+        if let Membership::Classic(member) = &mut member {
+            let warm_ups = WarmUps {
+                inventory: Arc::clone(&inventory),
+                rack: None,
+                max_replicas: 2,
+            };
+            warm_ups.enable(member);
+        }
         let mut core = StreamThreadCore::new(self.parts(machine), clock_ms);
         core.set_offset_copy(Some([1; 16]), &Default::default());
         core.set_end_time(self.log_time.end_ms);
@@ -212,6 +224,8 @@ impl World<'_> {
             blocked: false,
             answered: None,
             restorer: Default::default(),
+            copies: CopyTracker::new(inventory),
+            has_warm_up: false,
             busy_until_ms: 0,
             closing: false,
             dying: None,

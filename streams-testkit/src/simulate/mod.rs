@@ -65,6 +65,7 @@ mod laws;
 mod liveness;
 mod log_time;
 mod machines;
+mod moves;
 mod oracle;
 mod process;
 mod report;

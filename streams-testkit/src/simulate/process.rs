@@ -4,6 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use streams_core::runtime::ThreadLoop;
 
+use streams_core::__private::{CopyTracker, ProcessInventory};
 use streams_core::TopicPartition;
 use streams_core::codec::offset_copy;
 use streams_core::membership::{MembershipCommand, MembershipEvent};
@@ -69,6 +70,7 @@ pub(super) struct Instance {
     pub(super) global: Option<GlobalRun>,
     pub(super) globals: Arc<GlobalStores>,
     pub(super) kept: Arc<KeptStores>,
+    pub(super) inventory: Arc<ProcessInventory>,
     /// `None` while a thread is being driven, and after its end.
     pub(super) threads: Vec<Option<Box<Thread>>>,
     /// Threads that have ended and will be replaced.
@@ -99,6 +101,7 @@ impl Instance {
             global: None,
             globals: Arc::default(),
             kept: Arc::default(),
+            inventory: Arc::default(),
             threads: Vec::new(),
             replacing: BTreeSet::new(),
             failures: FailureLog::default(),
@@ -147,6 +150,9 @@ pub(super) struct Thread {
     /// A commit call that completed while the thread kept processing.
     pub(super) answered: Option<u64>,
     pub(super) restorer: Restorer,
+    pub(super) copies: CopyTracker,
+    /// Whether one of its standbys has not caught up.
+    pub(super) has_warm_up: bool,
     /// The thread is in user code until this time.
     pub(super) busy_until_ms: i64,
     pub(super) closing: bool,

@@ -2,13 +2,13 @@
 //! The restore thread passes fetched records to the core's [`SideBySide`], and its loop mirrors the production shell's
 //! (`streams-core/src/kafka/shell/restore/restorer/work.rs`).
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use streams_core::TaskId;
 use streams_core::fetch::PartitionId;
 use streams_core::restore::{EndedRestore, LogNow, LogQuestion, SideBySide};
 use streams_core::runtime::{CallFailure, FailureClass, Outcome, RestoreJob, Restored};
 use streams_core::test_driver::MemoryConsumer;
+use streams_core::{TaskId, TopicPartition};
 
 use super::calls::failure;
 use super::oracle::standby_differs;
@@ -22,6 +22,8 @@ pub(super) struct Restorer {
     restores: SideBySide,
     results: VecDeque<Restored>,
     consumer: MemoryConsumer,
+    /// The fetched partitions, and when each was last read while it was slow.
+    partitions: BTreeMap<PartitionId, (TopicPartition, i64)>,
     /// Whose results are waited for, by task and lease.
     wanted: BTreeSet<(TaskId, u64)>,
     /// A round is planned.
@@ -46,6 +48,10 @@ impl Restorer {
         self.wanted.retain(|(task, lease)| waited_for(*task, *lease));
     }
 
+    pub(super) fn reader(&self) -> &SideBySide {
+        &self.restores
+    }
+
     fn is_idle(&self) -> bool {
         self.waiting.is_empty() && self.restores.is_empty()
     }
@@ -56,6 +62,10 @@ impl Restorer {
             Ok(assignments) => assignments,
             Err(ended) => return self.end(*ended),
         };
+        let fetched = assignments
+            .iter()
+            .map(|one| (one.id, (one.topic_partition.clone(), now_ms)));
+        self.partitions.extend(fetched);
         if let Outcome::Failed(failure) = self.consumer.assign(assignments)
             && let Some(ended) = self.restores.fail(lease.0, lease.1, &failure)
         {
@@ -73,6 +83,7 @@ impl Restorer {
     /// Returns the state together with the result.
     fn end(&mut self, ended: EndedRestore) {
         self.consumer.unassign(&ended.partitions);
+        self.partitions.retain(|id, _| !ended.partitions.contains(id));
         self.results.push_back(ended.restored);
     }
 }
@@ -111,11 +122,26 @@ impl World<'_> {
         let mut slow: Vec<PartitionId> = ids.iter().filter(|_| self.rng.below(3) == 0).copied().collect();
         restorer.restores.pauses(clock_ms);
         slow.extend(restorer.restores.paused());
-        restorer.consumer.set_paused(&ids, false);
-        restorer.consumer.set_paused(&slow, true);
+        // Old records arrive one at a time.
+        let (mut fast, mut due) = (Vec::new(), Vec::new());
+        for (id, (at, read_ms)) in restorer.partitions.iter_mut().filter(|(id, _)| !slow.contains(id)) {
+            let position = restorer.consumer.positions().find(|(of, _)| **of == *at);
+            match position.and_then(|(_, position)| self.read_ms(at, position)) {
+                None => fast.push(*id),
+                Some(ms) if clock_ms - *read_ms >= ms => {
+                    *read_ms = clock_ms;
+                    due.push(*id);
+                }
+                Some(_) => {}
+            }
+        }
         let most = usize::try_from(1 + self.rng.below(30)).unwrap_or(1);
-        for item in restorer.consumer.fetch(&self.broker, most) {
-            restorer.restores.take(item);
+        for (fetched, most) in [(fast, most), (due, 1)] {
+            restorer.consumer.set_paused(&ids, true);
+            restorer.consumer.set_paused(&fetched, false);
+            for item in restorer.consumer.fetch(&self.broker, most) {
+                restorer.restores.take(item);
+            }
         }
         self.report_logs(restorer, clock_ms);
         let wanted = &restorer.wanted;

@@ -7,6 +7,7 @@ use super::Simulation;
 use super::failure::lateness;
 use super::fatal_faults::FatalFault;
 use super::fault_profile::{FaultCounts, FaultProfile};
+use super::fault_sequences::FaultSequence;
 use super::laws::Logs;
 use super::oracle::{self, Written};
 use super::scenario::{Compare, Phases, Scenario};
@@ -113,6 +114,12 @@ impl Simulation {
         if scenario.is_classic && profile.calamity == Some(FatalFault::IdentityCopied) {
             // The group itself removes one of the two, which then reports it.
             profile.calamity = None;
+        }
+        // Drawn separately, so that the other seeds are unaffected.
+        let mut rng = Seeded::new(seed ^ 0x30FE);
+        if scenario.is_classic && profile.plot.is_none() && profile.calamity.is_none() && rng.below(5) == 0 {
+            profile.plot = Some(FaultSequence::Moves);
+            FaultSequence::Moves.set(&mut profile, &mut rng);
         }
         if self.at_once {
             profile.preload_inputs();

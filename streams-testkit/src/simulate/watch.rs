@@ -7,6 +7,9 @@ use streams_core::test_driver::Log;
 use super::scenario::APPLICATION_ID;
 use super::world::{Event, QUIET_MS, SLOW_QUIET_MS, Undo, World};
 
+/// The interval between two checks, in ms.
+pub(super) const WATCH_MS: i64 = 250;
+
 impl World<'_> {
     /// Checks that committed offsets never go back, which would mean committing work that another member already did.
     pub(super) fn check_offsets(&mut self) {
@@ -45,7 +48,7 @@ impl World<'_> {
 
     /// Checks whether the phase or the entire run is done.
     pub(super) fn watch(&mut self) {
-        self.after(250, Event::Watch);
+        self.after(WATCH_MS, Event::Watch);
         let copy_topic = offset_copy::topic_name(APPLICATION_ID);
         let ends: i64 = self
             .broker
@@ -58,6 +61,7 @@ impl World<'_> {
             self.quiet_since_ms = self.now_ms;
         }
         self.watch_damage();
+        self.check_moves();
         if self.now_ms >= self.profile.until_ms && !self.healed && !self.is_struck() {
             self.heal();
         }
@@ -188,7 +192,7 @@ impl World<'_> {
             }
         }
         owned.sort_unstable();
-        owned.iter().eq(self.group.tasks()) && self.group.is_stable()
+        owned.iter().eq(self.group.tasks()) && self.group.is_stable() && self.are_moves_done()
     }
 
     /// Ends all faults.

@@ -51,6 +51,8 @@ pub(super) enum Event {
     Foreign(ForeignEnd),
     Replicate(TopicPartition, u64),
     Strike,
+    /// Kills the process of this thread, unless it has restarted.
+    Kill(Key),
     FaultSequence(u32),
     Watch,
     Stray(streams_core::test_driver::ProducerSession, TopicPartition, LogRecord),
@@ -96,6 +98,7 @@ pub(super) struct World<'s> {
     pub(super) seen_end: i64,
     pub(super) committed_seen: BTreeMap<TopicPartition, i64>,
     pub(super) liveness: super::liveness::Liveness,
+    pub(super) moves: super::moves::Moves,
     pub(super) log_time: super::log_time::LogTime,
     pub(super) foreign: Foreign,
     pub(super) ages: Ages,
@@ -170,6 +173,7 @@ impl<'s> World<'s> {
             seen_end: -1,
             committed_seen: BTreeMap::new(),
             liveness: Default::default(),
+            moves: Default::default(),
             log_time: Default::default(),
             foreign: Foreign::default(),
             ages: Ages::default(),
@@ -276,6 +280,7 @@ impl<'s> World<'s> {
             Event::Foreign(end) => self.foreign_ends(end),
             Event::Replicate(at, number) => self.replicate(&at, number),
             Event::Strike => self.strike(),
+            Event::Kill(key) => self.disrupt(super::disruption::Disruption::CrashOf(key)),
             Event::FaultSequence(step) => self.play(step),
             Event::Watch => self.watch(),
             Event::Stray(session, topic_partition, record) => {

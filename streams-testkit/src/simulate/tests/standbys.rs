@@ -29,3 +29,21 @@ fn a_copy_that_is_ahead_of_what_is_committed_is_found() {
         what.lines().next().unwrap_or_default()
     );
 }
+
+#[test]
+fn tasks_move_under_kills_without_waiting_for_a_restore() {
+    let mut report = SimulationReport::default();
+    for seed in 0..80 {
+        let one = entry("count", seed).classic_group().run(seed..seed + 1);
+        report.add(&one.unwrap_or_else(|failure| panic!("{failure}")));
+    }
+    for what in [
+        "crash during a warm-up",
+        "crash during a handover",
+        "restart with an empty disk",
+        "handover requested or cancelled",
+        "task waited for a returning instance",
+    ] {
+        assert!(report.faults.contains_key(what), "no run had a {what}");
+    }
+}
