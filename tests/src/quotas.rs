@@ -8,6 +8,16 @@ const ALTER_CLIENT_QUOTAS: i16 = 49;
 /// in are the user `ANONYMOUS`. Returns whether the broker accepted the change.
 #[must_use]
 pub fn limit_producers(server: &str, user: &str, bytes_per_second: Option<u32>) -> bool {
+    set_quota(server, ("user", user), "producer_byte_rate", bytes_per_second)
+}
+
+/// Like [`limit_producers`], for the fetches of the clients with this `client.id`.
+#[must_use]
+pub fn limit_fetches(server: &str, client_id: &str, bytes_per_second: Option<u32>) -> bool {
+    set_quota(server, ("client-id", client_id), "consumer_byte_rate", bytes_per_second)
+}
+
+fn set_quota(server: &str, (kind, name): (&str, &str), key: &str, bytes_per_second: Option<u32>) -> bool {
     let string = |text: &str| [&u16::try_from(text.len()).unwrap_or(0).to_be_bytes(), text.as_bytes()].concat();
     let one = 1_i32.to_be_bytes();
     let request = [
@@ -19,11 +29,11 @@ pub fn limit_producers(server: &str, user: &str, bytes_per_second: Option<u32>) 
         // One entry with one entity.
         &one,
         &one,
-        &string("user"),
-        &string(user),
+        &string(kind),
+        &string(name),
         // One operation: its key, its value and whether to remove it. Then `validate_only`.
         &one,
-        &string("producer_byte_rate"),
+        &string(key),
         &f64::from(bytes_per_second.unwrap_or(0)).to_be_bytes(),
         &[u8::from(bytes_per_second.is_none()), 0],
     ];

@@ -9,12 +9,15 @@ mod failover;
 mod order;
 #[path = "rolling/rollback.rs"]
 mod rollback;
+#[path = "rolling/warm_ups.rs"]
+mod warm_ups;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, Once};
 use std::time::{Duration, Instant};
 
+use clap::Parser as _;
 use streams_app::{App, AppArgs, Companion};
 use streams_core::kafka::group::{GroupTarget, describe_classic_group};
 use streams_core::kafka::upgrade::Upgrade;
@@ -30,7 +33,7 @@ const KEYS: usize = 30;
 const PARTITIONS: i32 = 3;
 
 /// Every version writes `VERSION COUNT` to `.out` for each record. Its name lists its other parts: `r` repartitions the
-/// input, `s` adds a store, `t` adds a store behind a new repartition topic, `x` renames the first store and `m` reads a
+/// input, `l` logs every value in a store, `s` adds a store, `t` adds a store behind a new repartition topic, `x` renames the first store and `m` reads a
 /// missing topic. `p` turns rolling deploys off. The version `b` is the example `saas-billing` instead.
 fn topology(id: &str, version: &str) -> Topology {
     if version == "b" {
@@ -49,6 +52,9 @@ fn topology(id: &str, version: &str) -> Topology {
     counts
         .map_values(move |_, count| format!("{name} {}", count.unwrap()))
         .to(&format!("{id}.out"));
+    if version.contains('l') {
+        let _ = input.group_by_key().reduce(|_, value, _| value.clone(), "large");
+    }
     if version.contains('t') {
         input = input.repartition_with(Repartitioned::named("again"));
     }
@@ -89,7 +95,9 @@ fn instance() {
         .map(|setting| setting.split_once('=').unwrap());
     let config = config(&id, &bootstrap).state_dir(state);
     let config = settings.fold(config, |config, (key, value)| config.property(key, value).unwrap());
-    let app = App::new(&id, topology(&id, &version)).args(AppArgs::default());
+    let http = std::env::var("HTTP").map(|address| format!("--http={address}"));
+    let args = AppArgs::parse_from(["instance".to_owned()].into_iter().chain(http));
+    let app = App::new(&id, topology(&id, &version)).args(args);
     let app = app.defaults(|_| config).companion(|streams| {
         let (streams, printed) = (Arc::clone(streams), Once::new());
         Ok(PrintsReady { streams, printed })
@@ -126,6 +134,7 @@ impl Companion for PrintsReady {
 struct Service<'k> {
     kafka: &'k Kafka,
     id: String,
+    /// In these, `@` stands for the instance's name, and `#` for a name that is unique on the broker.
     settings: &'static str,
     state: TempDir,
     /// The number of records written for each key.
@@ -172,10 +181,9 @@ impl<'k> Service<'k> {
         let child = child
             .env("KAFKA_BOOTSTRAP", self.kafka.bootstrap())
             .env("VERSION", version);
-        let child = child.env(
-            "SETTINGS",
-            format!("{} {settings}", self.settings.replace('@', instance)),
-        );
+        let shared = self.settings.replace('@', instance);
+        let shared = shared.replace('#', &format!("{}-{instance}", self.id));
+        let child = child.env("SETTINGS", format!("{shared} {settings}"));
         child.env("STATE", self.state.path().join(instance))
     }
 

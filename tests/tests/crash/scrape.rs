@@ -9,7 +9,7 @@ use streams_core::metrics::{
     ALL_LATENCY, ALL_TOTAL, FINAL_EMIT_LATENCY, FINAL_EMIT_TOTAL, ITERATOR_DURATION, METRICS, Metric, NUM_KEYS,
     PREFIX_SCAN_LATENCY, PREFIX_SCAN_TOTAL, PROBLEMS, PUNCTUATE_LATENCY, RANGE_LATENCY, RANGE_TOTAL, STANDBY_LAG,
     STORE_RESTORE_LATENCY, SUPPRESSION_BUFFER_COUNT, SUPPRESSION_BUFFER_SIZE, SUPPRESSION_EMIT_TOTAL,
-    TASK_PUNCTUATE_LATENCY, UPDATE_TOTAL,
+    TASK_PUNCTUATE_LATENCY, UPDATE_TOTAL, WARM_UP_LEFT, WARM_UP_REMAINING, WARM_UP_RESTORED,
 };
 use streams_testkit::{ChildApp, Exit, Kafka, RunningApp, wait_until};
 use streams_tests::prometheus::get;
@@ -27,7 +27,7 @@ const STOP_LIMIT: Duration = Duration::from_secs(60);
 
 /// Features that a billing run without initial state never uses: punctuations, restores, standbys, iterators, in-memory
 /// stores, suppression and problems of its own.
-const NOT_HERE: [Metric; 19] = [
+const NOT_HERE: [Metric; 22] = [
     PROBLEMS,
     PUNCTUATE_LATENCY,
     TASK_PUNCTUATE_LATENCY,
@@ -47,6 +47,9 @@ const NOT_HERE: [Metric; 19] = [
     FINAL_EMIT_LATENCY,
     STANDBY_LAG,
     UPDATE_TOTAL,
+    WARM_UP_RESTORED,
+    WARM_UP_REMAINING,
+    WARM_UP_LEFT,
 ];
 
 #[test]
