@@ -1,7 +1,9 @@
-//! A [`Proxy`] between clients and a broker that can cut, delay and half-close connections.
+//! A [`Proxy`] between clients and a broker that can cut, delay and half-close connections, and counts requests.
 
 mod pump;
+mod requests;
 
+use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -34,6 +36,24 @@ pub enum Link {
     HalfClosed,
     /// All traffic is delayed by this duration.
     Delayed(Duration),
+    /// A replicated cluster across a network with unlimited bandwidth. Create it with [`Link::remote`].
+    #[non_exhaustive]
+    Remote {
+        /// The delay of each response.
+        round_trip: Duration,
+        /// How long each write blocks its connection.
+        write_wait: Duration,
+    },
+}
+
+impl Link {
+    /// Returns a link that delays each response by `round_trip`. Each request that writes also blocks its connection for
+    /// `write_wait`, as on a broker that waits for its replicas. With 20 ms and 2 ms, five writes that are sent together take
+    /// 30 ms. Writes are recognized only without TLS.
+    #[must_use]
+    pub const fn remote(round_trip: Duration, write_wait: Duration) -> Self {
+        Link::Remote { round_trip, write_wait }
+    }
 }
 
 /// A TCP proxy on 127.0.0.1 that forwards traffic to a broker according to its [`Link`]. Clones share the proxy, and
@@ -84,6 +104,8 @@ struct State {
     target: Option<SocketAddr>,
     connections: Vec<Arc<Connection>>,
     closed: bool,
+    /// The number of requests by API key.
+    requests: BTreeMap<i16, u64>,
 }
 
 /// The two sockets of a proxied connection.
@@ -146,7 +168,7 @@ impl Proxy {
             Link::HalfClosed => state.connections.iter().for_each(|connection| connection.half_close()),
             Link::Unanswered => {}
             // Close torn connections, or their clients would wait for the lost responses.
-            Link::Open | Link::Silent | Link::Delayed(_) => {
+            Link::Open | Link::Silent | Link::Delayed(_) | Link::Remote { .. } => {
                 let torn = |connection: &&Arc<Connection>| connection.torn.load(Ordering::Relaxed);
                 state
                     .connections
@@ -162,6 +184,12 @@ impl Proxy {
     /// Returns the number of open connections.
     pub fn connections(&self) -> usize {
         self.handle.shared.lock().connections.len()
+    }
+
+    /// Returns the number of Kafka requests since the last call, by [API key](https://kafka.apache.org/protocol#protocol_api_keys).
+    /// Requests over TLS are not counted.
+    pub fn take_request_counts(&self) -> BTreeMap<i16, u64> {
+        std::mem::take(&mut self.handle.shared.lock().requests)
     }
 }
 

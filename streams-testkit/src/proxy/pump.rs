@@ -1,14 +1,19 @@
-//! The threads of a proxied connection, one per direction.
+//! The threads of a proxied connection, one per direction, and a third for the responses of a remote link.
+#![allow(clippy::disallowed_methods, reason = "the proxy simulates delays")]
 
 use std::io::{Read as _, Write as _};
 use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::time::{Duration, Instant};
 
+use super::requests::{Scanner, is_write};
 use super::{Connection, Link, Shared};
 
 /// The maximum bytes in flight per direction.
 const CHUNK: usize = 64 * 1024;
+/// The maximum number of chunks that wait for their round trip.
+const DELAYED_CHUNKS: usize = 1_024;
 /// A small stack suffices, because these threads only copy and wait.
 const STACK: usize = 256 * 1024;
 
@@ -19,28 +24,68 @@ pub(super) fn spawn(name: &str, work: impl FnOnce() + Send + 'static) -> std::io
 
 /// Forwards requests until either side closes.
 pub(super) fn requests(shared: &Shared, connection: &Connection) {
-    let mut buffer = vec![0; CHUNK];
-    while let Some(bytes) = read(&connection.client, &mut buffer) {
-        if shared.pass() == Passage::Closed || (&connection.broker).write_all(bytes).is_err() {
-            return;
+    let (mut buffer, mut scanner) = (vec![0; CHUNK], Scanner::default());
+    while let Some(mut bytes) = read(&connection.client, &mut buffer) {
+        let passage = shared.pass();
+        while !bytes.is_empty() {
+            let (length, api_key) = scanner.advance(bytes);
+            if let Some(api_key) = api_key {
+                *shared.lock().requests.entry(api_key).or_default() += 1;
+            }
+            if let (Passage::Remote { write_wait, .. }, true) = (passage, api_key.is_some_and(is_write)) {
+                std::thread::sleep(write_wait);
+            }
+            let (part, rest) = bytes.split_at(length);
+            if passage == Passage::Closed || (&connection.broker).write_all(part).is_err() {
+                return;
+            }
+            bytes = rest;
         }
     }
 }
 
+/// A chunk of a response, and when it is due.
+type Delayed = (Instant, Vec<u8>);
+
 /// Forwards responses.
 pub(super) fn responses(shared: &Shared, connection: &Connection) {
-    let mut buffer = vec![0; CHUNK];
-    while let Some(bytes) = read(&connection.broker, &mut buffer) {
-        match shared.pass() {
-            Passage::Closed => return,
-            Passage::AnswersLost => {
-                connection.torn.store(true, Ordering::Relaxed);
-                continue;
+    std::thread::scope(|scope| {
+        let mut buffer = vec![0; CHUNK];
+        // Once a chunk is delayed, all later ones take the same way, so that none overtakes it.
+        let mut queue: Option<SyncSender<Delayed>> = None;
+        while let Some(bytes) = read(&connection.broker, &mut buffer) {
+            let delay = match shared.pass() {
+                Passage::Closed => return,
+                Passage::AnswersLost => {
+                    connection.torn.store(true, Ordering::Relaxed);
+                    continue;
+                }
+                Passage::Free => Duration::ZERO,
+                Passage::Remote { round_trip, .. } => round_trip,
+            };
+            if queue.is_none() && !delay.is_zero() {
+                let (sender, delayed) = sync_channel(DELAYED_CHUNKS);
+                let thread = std::thread::Builder::new().name("proxy-delay".to_owned());
+                // If the thread does not start, the queue is closed, and so is the connection.
+                let _ = (thread.stack_size(STACK)).spawn_scoped(scope, move || deliver(&delayed, connection));
+                queue = Some(sender);
             }
-            Passage::Free => {}
+            let forward = || match &queue {
+                Some(queue) => queue.send((Instant::now() + delay, bytes.to_vec())).is_ok(),
+                None => (&connection.client).write_all(bytes).is_ok(),
+            };
+            // A client that received a partial response could mistake the next one for its remainder.
+            if connection.torn.load(Ordering::Relaxed) || !forward() {
+                return;
+            }
         }
-        // A client that received a partial response could mistake the next one for its remainder.
-        if connection.torn.load(Ordering::Relaxed) || (&connection.client).write_all(bytes).is_err() {
+    });
+}
+
+fn deliver(delayed: &Receiver<Delayed>, connection: &Connection) {
+    for (due, bytes) in delayed {
+        std::thread::sleep(due.saturating_duration_since(Instant::now()));
+        if (&connection.client).write_all(&bytes).is_err() {
             return;
         }
     }
@@ -55,6 +100,7 @@ fn read<'b>(mut from: &std::net::TcpStream, buffer: &'b mut [u8]) -> Option<&'b 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Passage {
     Free,
+    Remote { round_trip: Duration, write_wait: Duration },
     AnswersLost,
     Closed,
 }
@@ -70,6 +116,7 @@ impl Shared {
                 Link::Cut => return Passage::Closed,
                 Link::Unanswered | Link::HalfClosed => return Passage::AnswersLost,
                 Link::Open => return Passage::Free,
+                Link::Remote { round_trip, write_wait } => return Passage::Remote { round_trip, write_wait },
                 Link::Delayed(_) if delayed => return Passage::Free,
                 Link::Delayed(time) => time,
                 Link::Silent => Duration::from_secs(1),

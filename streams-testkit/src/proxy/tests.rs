@@ -138,3 +138,28 @@ fn a_proxy_that_is_dropped_closes_its_connections_and_its_port() {
     })
     .unwrap();
 }
+
+#[test]
+#[allow(clippy::disallowed_methods, reason = "the test measures delays")]
+fn a_remote_link_queues_writes_and_overlaps_round_trips() {
+    let (round_trip, write_wait) = (Duration::from_millis(400), Duration::from_millis(50));
+    let pair = Pair::new();
+    pair.proxy.set(Link::remote(round_trip, write_wait));
+    let (mut client, mut server) = pair.connect();
+    let started = std::time::Instant::now();
+    // Ten `Produce` requests and one `Metadata` request.
+    let requests = [[0, 0, 0, 2, 0, 0].repeat(10), vec![0, 0, 0, 2, 0, 3]].concat();
+    client.write_all(&requests).unwrap();
+    for _ in 0..11 {
+        server.read_exact(&mut [0; 6]).unwrap();
+        server.write_all(b"done").unwrap();
+    }
+    assert!((0..11).all(|_| hear(&mut client) == "done"));
+    let took = started.elapsed();
+    assert!(
+        (10 * write_wait + round_trip..8 * round_trip).contains(&took),
+        "{took:?}"
+    );
+    assert_eq!(pair.proxy.take_request_counts(), [(0, 10), (3, 1)].into());
+    assert!(pair.proxy.take_request_counts().is_empty());
+}
