@@ -83,12 +83,15 @@ impl CopyTracker {
                 is_warm: task.warm_until_ms.is_some_and(|until_ms| now_ms < until_ms)
                     || replay.is_some_and(|replay| replay.is_caught_up),
             };
-            // Standbys wait for the active tasks, and a download has its own timeout.
-            if task.is_active || task.copy.is_warm || !is_settled || core.standbys.is_downloading(id) {
+            if task.is_active || task.copy.is_warm {
                 task.trend = None;
-            }
-            if !task.is_active && !task.copy.is_warm {
-                warm_ups.push(task.trend.get_or_insert_default().measure(id, replay, now_ms));
+            } else {
+                let trend = task.trend.get_or_insert_default();
+                // Standbys wait for the active tasks, and a download has its own timeout.
+                if !is_settled || core.standbys.is_downloading(id) {
+                    trend.lags.clear();
+                }
+                warm_ups.push(trend.measure(id, replay, now_ms));
             }
             self.tasks.insert(id, task);
         }
@@ -107,7 +110,7 @@ impl Drop for CopyTracker {
 impl Trend {
     fn measure(&mut self, task: TaskId, replay: Option<&Replay>, now_ms: i64) -> WarmUp {
         let (position, lag) = replay.map(|replay| (replay.positions.all, replay.lag)).unzip();
-        self.first_position = self.first_position.or(position);
+        self.first_position = self.first_position.into_iter().chain(position).min();
         if self.lags.back().is_none_or(|(at_ms, _)| now_ms - at_ms >= SAMPLE_MS) {
             self.lags.push_back((now_ms, lag));
         }
