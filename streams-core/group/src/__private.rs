@@ -1,7 +1,7 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
 pub use crate::membership::classic::inventory::{Inventory, OpenCopy, Positions, ProcessInventory};
-pub use crate::membership::classic::matched::set_matched_topics;
+pub use crate::membership::classic::matched::{MatchedTopics, set_matched_topics};
 pub use crate::membership::classic::warm_ups::WarmUps;
 pub use crate::membership::codec::list_offsets::high_watermarks::HighWatermarksRequest;
 pub use crate::membership::codec::warm_up::{Advice, Report, StateCopy, Target};

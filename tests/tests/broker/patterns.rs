@@ -11,6 +11,7 @@ use streams_tests::acls::try_exchange;
 use streams_tests::broker;
 use streams_tests::classic_groups::members;
 use streams_tests::local::{LIMIT, Local, count_text, stop, wait_error, wait_running};
+use streams_tests::log_time::now_ms;
 use tempfile::TempDir;
 
 /// Counts all records. The pattern also matches the output and the internal topics.
@@ -163,23 +164,25 @@ fn an_application_waits_while_no_topic_matches() {
     stop(&streams);
 }
 
+/// The records are written before any instance can know the topic, and the old topic alone would let them all pass.
 #[test]
 fn a_new_topic_is_merged_in_event_time_order() {
-    let mut app = counting(&[("a", 1)]).with("max.input.delay.ms", &i64::MAX.to_string());
+    let mut app = counting(&[("a", 1)]);
     let streams = start(&app);
-    let rows = |times: &[i64]| Vec::from_iter(times.iter().map(|time| ("key", Some("x"), *time)));
-    app.produce("a", &rows(&[100]));
-    app.wait_committed(&streams, "a", 1);
+    let send =
+        |app: &Local, short, partition, time_ms| app.produce_to(short, partition, &[("key", Some("x"), time_ms)]);
+    let first_ms = now_ms();
+    send(&app, "a", 0, first_ms);
+    assert_counted(&app, &[&streams], 1);
     app.topic("b", 2, &[]);
-    app.wait_committed_of(&streams, "b", 1, 0);
-    app.produce("a", &rows(&[400, 900]));
-    app.produce_to("b", 0, &rows(&[300, 900]));
-    app.wait_committed(&streams, "b", 1);
-    app.produce_to("b", 1, &rows(&[200, 900]));
+    let time_ms = now_ms();
+    for (short, partition, later_ms) in [("a", 0, 2), ("b", 0, 1), ("b", 1, 0)] {
+        send(&app, short, partition, time_ms + later_ms);
+    }
+    assert_counted(&app, &[&streams], 4);
     // A count has the latest timestamp of its records.
-    let counts = broker().collector().wait_for_count(app.name("out"), 4, LIMIT).unwrap();
-    let times = Vec::from_iter(counts.iter().take(4).map(|record| record.timestamp));
-    assert_eq!(times, [100, 200, 300, 400]);
+    let times = Vec::from_iter(app.records("out").iter().map(|record| record.timestamp));
+    assert_eq!(times, [first_ms, time_ms, time_ms + 1, time_ms + 2]);
     stop(&streams);
 }
 
@@ -201,6 +204,33 @@ fn a_store_rejects_a_topic_with_another_partition_count() {
     let error = wait_error(&streams);
     assert!(error.contains(&format!("{}: 1", app.name("c"))), "{error}");
     assert_eq!(app.records("out").len(), 2);
+}
+
+#[test]
+fn a_rolling_deploy_adds_a_store_to_a_pattern_topology() {
+    let mut app = counting(&[("a", 1)]);
+    fill(&app, "a", 1);
+    let old = start(&app);
+    assert_counted(&app, &[&old], 1);
+    add(&mut app, "b", 1);
+    assert_counted(&app, &[&old], 2);
+
+    let (builder, state) = (StreamsBuilder::new(), TempDir::new().unwrap());
+    count_all(&builder, app.name("out"));
+    app.topic("c", 1, &[]);
+    let table = format!("table-{}", app.id);
+    broker().create_topic(&table, 1, &[]).unwrap();
+    builder.stream::<String, String>(&table).group_by_key().count("added");
+    let config = StreamsConfig::new(&app.id, broker().bootstrap()).state_dir(state.path());
+    let config = config.processing_order(ProcessingOrder::EventTime);
+    let new = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
+    new.enable_rolling_deploys().unwrap();
+    new.start().unwrap();
+    wait_until("the old version to stop", LIMIT, || Ok(old.threads().is_empty())).unwrap();
+    fill(&app, "c", 1);
+    assert_counted(&app, &[&old, &new], 3);
+    stop(&old);
+    stop(&new);
 }
 
 #[test]

@@ -7,6 +7,8 @@ use std::time::Duration;
 
 use streams_core_group::__private::WarmUps;
 
+use streams_core_group::__private::{MatchedTopics, set_matched_topics};
+
 use super::GroupTarget;
 use super::mailbox::Mailbox;
 use super::member_connection::MemberConnection;
@@ -40,10 +42,10 @@ pub trait InternalTopicManager: fmt::Debug + Send + Sync {
     #[doc(hidden)]
     fn on_processes(&self, _processes: BTreeSet<String>) {}
 
-    /// Returns the known topics of the pattern sources, or `None` if there is no such source. It must not block.
+    /// Returns the known topics of the pattern sources. It must not block.
     #[doc(hidden)]
-    fn matched_topics(&self) -> Option<Vec<String>> {
-        None
+    fn matched_topics(&self) -> MatchedTopics {
+        MatchedTopics::default()
     }
 }
 
@@ -110,7 +112,7 @@ impl Protocol for Classic {
     }
 
     fn next(&mut self, now_ms: i64) -> Turn<ClassicStep> {
-        streams_core_group::__private::set_matched_topics(&mut self.member, self.topics.matched_topics());
+        set_matched_topics(&mut self.member, self.topics.matched_topics(), now_ms);
         match self.member.next(now_ms) {
             ClassicStep::End => Turn::End,
             ClassicStep::Elsewhere => {

@@ -28,7 +28,7 @@ use streams_state::{MemoryBudget, StateDirectory, StateDirectoryConfig};
 use super::clock::Clock;
 use super::cluster::admin;
 use super::cluster::internal_topics::InternalTopics;
-use super::cluster::{Cluster, REQUEST_TIMEOUT_MS, topics_of};
+use super::cluster::{Cluster, topics_of};
 use super::restore::global::{self};
 use super::restore::snapshots::{Opener, Snapshots};
 use super::state::State;
@@ -85,9 +85,7 @@ impl Inner {
         let ids = ClientIds::new(&self.config, &directory.identity().process_id);
         let admin_client = admin(with_tokens(&self.config, self.config.admin_properties(&ids)))?;
         let mut cluster = Cluster::new(admin_client);
-        // If the request fails, the stream threads repeat it.
-        let listed = self.inputs.refresh(cluster.admin(), REQUEST_TIMEOUT_MS);
-        drop(listed.map_err(|message| Error::Topics { message })?);
+        (self.inputs).watch(format!("{}-patterns", ids.client_id()), cluster.admin())?;
         let inputs = self.inputs.current();
         let short_session_ms = lock(&self.running).short_session_ms;
         let topics = Arc::new(InternalTopics::new(

@@ -18,8 +18,6 @@ use crate::record::TaskId;
 
 /// How often the leader checks for new topics and partitions, in milliseconds.
 const CHECK_INTERVAL_MS: i64 = 10_000;
-/// The interval if the topology has patterns. Time passes the records of a new topic until it is found.
-const PATTERN_CHECK_MS: i64 = 1_000;
 /// The interval while topics are missing.
 const RECHECK_MS: i64 = 500;
 /// The maximum timeout of that check, in milliseconds.
@@ -94,7 +92,6 @@ impl ClassicMember {
 
     pub(super) fn recheck_topics(&mut self, report: &TopicsReport, now_ms: i64) {
         let pause_ms = match report {
-            TopicsReport::Ready(_) if self.matched.has_patterns() => PATTERN_CHECK_MS,
             TopicsReport::Ready(_) => CHECK_INTERVAL_MS,
             TopicsReport::NotReady(_) | TopicsReport::Unknown(_) => RECHECK_MS,
         };

@@ -1,36 +1,39 @@
 //! Adds the topics of pattern sources to a member's subscription. The coordinator expires the offsets of a topic to which no
 //! member subscribes. The fingerprint does not cover these topics, so members that know different ones still share tasks.
 
-use super::ClassicMember;
+use super::{ClassicMember, Phase};
 
-#[derive(Debug, Default)]
-pub(super) struct MatchedTopics {
-    /// `None` if the topology has no pattern.
-    current: Option<Vec<String>>,
-    /// Those in the last join.
-    subscribed: Option<Vec<String>>,
+/// The topics that match a topology's patterns.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MatchedTopics {
+    /// The number of changes. The stream thread may have seen topics that have changed back since.
+    pub version: u64,
+    /// Their names.
+    pub names: Vec<String>,
 }
 
-impl MatchedTopics {
+#[derive(Debug, Default)]
+pub(super) struct PatternSubscription {
+    current: MatchedTopics,
+    /// The version in the last join.
+    joined: u64,
+}
+
+impl PatternSubscription {
     /// Returns the topics for a join.
-    pub(super) fn subscribe(&mut self, named: Vec<String>) -> Vec<String> {
-        self.subscribed.clone_from(&self.current);
-        let mut topics = Vec::from_iter(self.current.iter().flatten().cloned().chain(named));
+    pub(super) fn join(&mut self, mut topics: Vec<String>) -> Vec<String> {
+        self.joined = self.current.version;
+        topics.extend_from_slice(&self.current.names);
         topics.sort_unstable();
         topics.dedup();
         topics
     }
-
-    pub(super) fn has_patterns(&self) -> bool {
-        self.current.is_some()
-    }
-
-    pub(super) fn have_changed(&self) -> bool {
-        self.subscribed != self.current
-    }
 }
 
-/// Sets the topics that match the patterns. A leader rejoins if it has subscribed to others.
-pub fn set_matched_topics(member: &mut ClassicMember, topics: Option<Vec<String>>) {
+/// Sets the matching topics, and starts a rebalance if they have changed since the last join.
+pub fn set_matched_topics(member: &mut ClassicMember, topics: MatchedTopics, now_ms: i64) {
+    if member.phase == Phase::Stable && topics.version != member.matched.joined {
+        member.rebalance(now_ms);
+    }
     member.matched.current = topics;
 }

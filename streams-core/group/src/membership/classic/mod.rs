@@ -194,7 +194,7 @@ pub struct ClassicMember {
     /// The topics on which the leader based the assignment, and the time of the next check.
     topics: Option<TopicsReport>,
     check_at_ms: i64,
-    matched: matched::MatchedTopics,
+    matched: matched::PatternSubscription,
     statuses: Vec<Status>,
     /// The query endpoints and their partitions, as last reported.
     endpoints: Vec<EndpointPartitions>,
@@ -246,7 +246,7 @@ impl ClassicMember {
             leads: false,
             topics: None,
             check_at_ms: now_ms,
-            matched: matched::MatchedTopics::default(),
+            matched: matched::PatternSubscription::default(),
             statuses: Vec::new(),
             endpoints: Vec::new(),
             alarm_until_ms: None,
@@ -494,7 +494,7 @@ impl ClassicMember {
     fn join(&mut self) -> JoinGroupRequest {
         self.claimed = self.generation;
         let subscription = Subscription {
-            topics: self.matched.subscribe(self.config.topology.source_topics()),
+            topics: self.matched.join(self.config.topology.source_topics()),
             data: Some(MemberData {
                 process_id: self.config.process_id.clone(),
                 topology: self.topology,

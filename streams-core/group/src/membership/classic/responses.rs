@@ -223,7 +223,7 @@ impl ClassicMember {
                 if known {
                     self.topics = Some(report);
                 }
-                if known && (changed || self.matched.have_changed()) {
+                if known && changed {
                     self.rebalance(now_ms);
                 }
             }

@@ -1,20 +1,33 @@
 //! Keeps an instance's plan in step with the topics that match its patterns.
 //!
-//! The group's leader lists the topics whenever it checks them, and starts a rebalance if they have changed. Each stream thread lists
-//! them again before it applies an assignment, so it knows at least the topics that the assignment is based on.
+//! Each instance lists the topics in the background, and its members start a rebalance when they have changed. The leader and each
+//! stream thread list them again in a rebalance, so a thread knows at least the topics that its assignment is based on.
+//!
+//! An unknown topic can have records from the last listing on. Ordered tasks therefore hold back the records after that time, as
+//! they do for a quiet partition.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use streams_core_engine::__private::{check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns};
+use streams_core_group::__private::MatchedTopics;
 
 use super::REQUEST_TIMEOUT_MS;
 use crate::config::StreamsConfig;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::admin::AdminClient;
 use crate::kafka::errors::ClientError;
+use crate::kafka::shell::clock::Clock;
 use crate::kafka::shell::sync::lock;
 use crate::topology::{InternalTopicDefaults, Topology, TopologyError, TopologyPlan};
+
+/// The pause between listings.
+const LIST_EVERY: Duration = Duration::from_millis(500);
+/// The most of `max.input.delay.ms` that is granted to a new topic's first record, in milliseconds. A very long delay keeps
+/// partitions from becoming idle, but must not stop all tasks.
+const MAX_DELAY_MS: i64 = 1_000;
 
 /// The start of the status that a leader reports while a pattern has no topic.
 pub(crate) const NO_MATCH: &str = "no topic matches the pattern";
@@ -25,7 +38,7 @@ pub(crate) const UNREADABLE: &str = "cannot read the topics that match";
 pub(crate) struct Inputs {
     pub(crate) topology: Arc<Topology>,
     pub(crate) plan: Arc<TopologyPlan>,
-    matched: Vec<String>,
+    matched: MatchedTopics,
     /// The matching topics that have appeared while the instance was running.
     pub(crate) new_topics: BTreeSet<String>,
 }
@@ -56,6 +69,10 @@ struct State {
     /// The numbers of the last listing that was started, and of the last that was applied.
     started: u64,
     applied: u64,
+    /// The wall clock when the applied listing was started.
+    listed_ms: i64,
+    /// Ends the background thread when it is dropped.
+    watch: Option<Sender<()>>,
 }
 
 impl InputTopics {
@@ -68,7 +85,7 @@ impl InputTopics {
         let current = Inputs {
             topology: Arc::clone(topology),
             plan: Arc::clone(plan),
-            matched: Vec::new(),
+            matched: MatchedTopics::default(),
             new_topics: BTreeSet::new(),
         };
         let has_patterns = current.unmatched().is_some();
@@ -83,6 +100,8 @@ impl InputTopics {
                 is_fixed: !has_patterns,
                 started: 0,
                 applied: 0,
+                listed_ms: i64::MIN,
+                watch: None,
             }),
         }
     }
@@ -91,9 +110,51 @@ impl InputTopics {
         Arc::clone(&lock(&self.state).current)
     }
 
-    /// Returns the matching topics, or `None` if there is no pattern.
-    pub(crate) fn matched(&self) -> Option<Vec<String>> {
-        self.has_patterns.then(|| self.current().matched.clone())
+    pub(crate) fn matched(&self) -> MatchedTopics {
+        self.current().matched.clone()
+    }
+
+    /// Returns the source time from which the ordered tasks of `plan` could miss the records of a new topic.
+    pub(crate) fn hold_ms(&self, plan: &Arc<TopologyPlan>) -> Option<i64> {
+        let state = self
+            .has_patterns
+            .then(|| lock(&self.state))
+            .filter(|state| !state.is_fixed)?;
+        let delay_ms = self.config.max_input_delay_ms.clamp(0, MAX_DELAY_MS);
+        Some(match Arc::ptr_eq(plan, &state.current.plan) {
+            true => state.listed_ms.saturating_sub(delay_ms),
+            false => i64::MIN,
+        })
+    }
+
+    /// Lists the topics now, and then on a thread with this name until [`stop_watching`](Self::stop_watching).
+    pub(crate) fn watch(self: &Arc<Self>, name: String, admin: &AdminClient) -> ProcessResult {
+        if lock(&self.state).is_fixed {
+            return Ok(());
+        }
+        let listed = self.refresh(admin, REQUEST_TIMEOUT_MS);
+        // The thread repeats a failed request.
+        drop(listed.map_err(|message| Error::Topics { message })?);
+        let ((alive, stopped), topics, admin) = (channel::<()>(), Arc::clone(self), admin.clone());
+        lock(&self.state).watch = Some(alive);
+        let watch = move || {
+            let mut was_failing = false;
+            while stopped.recv_timeout(LIST_EVERY) == Err(RecvTimeoutError::Timeout) {
+                // The leader's next check stops the application if it cannot read the topics.
+                let error = topics.refresh(&admin, REQUEST_TIMEOUT_MS).ok().and_then(Result::err);
+                let is_new = !std::mem::replace(&mut was_failing, error.is_some());
+                if let Some(error) = error.filter(|_| is_new && lock(&topics.state).watch.is_some()) {
+                    tracing::warn!(%error, "failed to list the topics that match a pattern; ordered tasks wait until that succeeds");
+                }
+            }
+        };
+        let started = std::thread::Builder::new().name(name).spawn(watch);
+        started.map_err(|error| Error::bug(format!("failed to start the thread that lists the topics: {error}")))?;
+        Ok(())
+    }
+
+    pub(crate) fn stop_watching(&self) {
+        lock(&self.state).watch = None;
     }
 
     pub(crate) fn set_dead_letter_topic(&self, topic: Option<Arc<str>>) {
@@ -136,21 +197,23 @@ impl InputTopics {
         admin: &AdminClient,
         timeout_ms: u64,
     ) -> Result<Result<Arc<Inputs>, ClientError>, String> {
-        let number = {
+        let (number, started_ms) = {
             let mut state = lock(&self.state);
             if state.is_fixed {
                 return Ok(Ok(Arc::clone(&state.current)));
             }
             state.started += 1;
-            state.started
+            (state.started, Clock::new().now_ms())
         };
         match admin.list_topics(timeout_ms) {
-            Ok(listed) => (self.apply(number, listed).map(Ok)).map_err(|error| format!("{UNREADABLE}: {error}")),
+            Ok(listed) => {
+                (self.apply(number, started_ms, listed).map(Ok)).map_err(|error| format!("{UNREADABLE}: {error}"))
+            }
             Err(error) => Ok(Err(error)),
         }
     }
 
-    fn apply(&self, number: u64, listed: Vec<(String, i32)>) -> Result<Arc<Inputs>, TopologyError> {
+    fn apply(&self, number: u64, started_ms: i64, listed: Vec<(String, i32)>) -> Result<Arc<Inputs>, TopologyError> {
         let mut state = lock(&self.state);
         let current = Arc::clone(&state.current);
         if number < state.applied {
@@ -163,34 +226,38 @@ impl InputTopics {
             is_reserved(&self.topology, &self.config, topic) || state.dead_letters.as_deref() == Some(topic)
         });
         let count = |topic: &str| counts.get(topic).copied();
-        if state.applied > 0 && counts.keys().eq(&current.matched) {
+        if state.applied > 0 && counts.keys().eq(&current.matched.names) {
             check_pattern_counts(&current.topology, &current.plan, count)?;
-            state.applied = number;
+            (state.applied, state.listed_ms) = (number, started_ms);
             return Ok(current);
         }
         let (topology, plan) = self.plan(counts.keys().map(String::as_str))?;
         check_pattern_counts(&topology, &plan, count)?;
         let matched = Vec::from_iter(counts.into_keys());
         tracing::info!(topics = ?matched, own_topics = ?skipped.keys(), "reading the topics that match, except the application's own");
-        for topic in (current.matched.iter()).filter(|topic| matched.binary_search(topic).is_err()) {
+        for topic in (current.matched.names.iter()).filter(|topic| matched.binary_search(topic).is_err()) {
             tracing::warn!(
                 topic,
                 "a matching topic was deleted or may no longer be described; it is not read any more"
             );
         }
-        let is_new =
-            |topic: &&String| current.new_topics.contains(*topic) || current.matched.binary_search(topic).is_err();
+        let is_new = |topic: &&String| {
+            current.new_topics.contains(*topic) || current.matched.names.binary_search(topic).is_err()
+        };
         let new_topics = matched
             .iter()
             .filter(|_| state.applied > 0)
             .filter(is_new)
             .cloned()
             .collect();
-        state.applied = number;
+        (state.applied, state.listed_ms) = (number, started_ms);
         state.current = Arc::new(Inputs {
             topology: Arc::new(topology),
             plan: Arc::new(plan),
-            matched,
+            matched: MatchedTopics {
+                version: current.matched.version + 1,
+                names: matched,
+            },
             new_topics,
         });
         Ok(Arc::clone(&state.current))

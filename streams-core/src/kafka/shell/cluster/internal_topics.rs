@@ -24,6 +24,7 @@ use crate::membership::{ORDER_MARK, Status, StatusCode};
 use crate::topics::requirements;
 use crate::topology::{ResolvedTopics, TopologyError, TopologyPlan};
 use streams_core_client::deadline::Deadline;
+use streams_core_group::__private::MatchedTopics;
 
 /// The pause between checks for newly created topics, in milliseconds.
 const PAUSE_MS: u64 = 50;
@@ -112,7 +113,7 @@ impl InternalTopicManager for InternalTopics {
         self.departed.abort_transactions(&self.config, &self.ids, processes);
     }
 
-    fn matched_topics(&self) -> Option<Vec<String>> {
+    fn matched_topics(&self) -> MatchedTopics {
         self.inputs.matched()
     }
 }

@@ -38,6 +38,7 @@ use crate::membership::classic::TopicsReport;
 use crate::membership::{Status, StatusCode, TopicInfo};
 use crate::topology::TopologyLock;
 use streams_core_client::deadline::Deadline;
+use streams_core_group::__private::MatchedTopics;
 
 /// The file in the state directory that holds the topology that last ran there.
 const LAST_RUN: &str = "deployed-topology";
@@ -278,7 +279,7 @@ impl InternalTopicManager for Rollout {
         self.topics.on_processes(processes);
     }
 
-    fn matched_topics(&self) -> Option<Vec<String>> {
+    fn matched_topics(&self) -> MatchedTopics {
         self.topics.matched_topics()
     }
 }

@@ -210,6 +210,7 @@ impl Inner {
         running.orders = None;
         drop(running);
         drop((global, directory));
+        self.inputs.stop_watching();
         self.clients().close();
         if let Some(replicas) = replicas {
             replicas.end();

@@ -33,6 +33,12 @@ impl StreamThread {
         set_plan(&mut self.core, &inputs.topology, &inputs.plan);
     }
 
+    /// Holds back the records that a rollback or a new topic must precede.
+    pub(super) fn hold_tasks(&mut self) {
+        let holds = [self.controlled.hold_ms(), self.inputs.hold_ms(&self.plan)];
+        self.core.hold_from(holds.into_iter().flatten().min());
+    }
+
     pub(super) fn hosts_of(&self, endpoints: &[EndpointPartitions]) -> HostMap {
         let topics = endpoints.iter().flat_map(|row| row.active.iter().chain(&row.standby));
         HostMap::of(&self.inputs.plan_for(topics.map(|of| &*of.topic)), endpoints)

@@ -145,6 +145,8 @@ impl ThreadIo for StreamThread {
         if let Some(producer) = &self.clients.producer {
             self.core.on_unacknowledged(producer.outstanding(), now_ms);
         }
+        // A task may have started in this round.
+        self.hold_tasks();
         let (clock, stop, started_ns) = (self.clock, &self.shared.stop, Clock::now_ns());
         let mut after_record = || {
             crate::external::forget_outage();
@@ -163,7 +165,7 @@ impl ThreadIo for StreamThread {
         self.counts
             .look(&self.clients.cluster, &self.plan, &mut self.core, now_ms);
         self.shared.query_queue.serve(&mut self.core);
-        self.core.hold_from(self.controlled.hold_ms());
+        self.hold_tasks();
         if let Some((controls, handlers)) = self.controlled.news(&self.shares, &mut self.controls_seen) {
             self.core.control(controls);
             if let Some(handlers) = handlers {
