@@ -4,10 +4,13 @@ mod allowances;
 mod parameters;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use serde_json::{Value, json};
+use streams_app::http::__private::view_with_standbys;
 use streams_app::http::{StateServer, ViewError};
 use streams_dsl::BoxError;
+use streams_dsl::queries::__private::read_task_or_standby;
 use streams_dsl::queries::LocalStores;
 use streams_metering::inspect::{AccountReader, Pipeline, SeriesQuery};
 use streams_metering::{ACCOUNTS_STORE, Schedule, Time, Unit};
@@ -59,6 +62,8 @@ struct Request<'a> {
     pipeline: &'a Pipeline,
     allowances: &'a Arc<Allowances>,
     customer: &'a str,
+    /// Whether the customer's owner has failed to answer, so that stale state may be read if the caller accepts it.
+    is_fallback: bool,
 }
 
 pub(crate) fn add(server: StateServer, pipeline: &Pipeline) -> StateServer {
@@ -67,14 +72,18 @@ pub(crate) fn add(server: StateServer, pipeline: &Pipeline) -> StateServer {
         .into_iter()
         .fold(server.page("Customers", FILES), |server, (name, route)| {
             let (pipeline, allowances) = (pipeline.clone(), Arc::clone(&allowances));
-            server.view(
-                &format!("/billing/customers/{{customer}}/{name}"),
-                move |stores, customer, query| {
+            let path = format!("/billing/customers/{{customer}}/{name}");
+            view_with_standbys(
+                server,
+                &path,
+                ACCOUNTS_STORE,
+                move |stores, customer, query, is_fallback| {
                     let request = Request {
                         stores,
                         pipeline: &pipeline,
                         allowances: &allowances,
                         customer,
+                        is_fallback,
                     };
                     route(&request, &mut Parameters(query))
                 },
@@ -84,26 +93,38 @@ pub(crate) fn add(server: StateServer, pipeline: &Pipeline) -> StateServer {
 
 impl Request<'_> {
     fn read<T>(&self, read: impl FnOnce(&mut AccountReader<'_>) -> Result<T, BoxError>) -> ViewResult<T> {
+        self.read_within(None, read).map(|(result, _)| result)
+    }
+
+    /// Like [`read`](Self::read), but accepts state up to `max_age`. Also returns the state's age, unless it is the owner's.
+    fn read_within<T>(
+        &self,
+        max_age: Option<Duration>,
+        read: impl FnOnce(&mut AccountReader<'_>) -> Result<T, BoxError>,
+    ) -> ViewResult<(T, Option<Duration>)> {
         let customer = self.customer;
-        let found = self.stores.read_task(ACCOUNTS_STORE, customer.as_bytes(), |task| {
+        let max_ms = max_age.map(|age| i64::try_from(age.as_millis()).unwrap_or(i64::MAX));
+        let found = read_task_or_standby(self.stores, ACCOUNTS_STORE, customer.as_bytes(), max_ms, |task| {
             let row = Pipeline::row(task, customer)?;
             row.map(|row| read(&mut self.pipeline.read(customer, &row, task)?))
                 .transpose()
         });
         let unknown =
             || format!("the customer {customer:.256?} has no usage and no subscription; names are case-sensitive");
-        match found.map_err(ViewError::Query)? {
-            Ok(found) => found.ok_or_else(|| ViewError::Status(404, unknown())),
-            Err(error) => Err(ViewError::Status(500, error.to_string())),
-        }
+        let (found, age_ms) = found.map_err(ViewError::Query)?;
+        let found = found.map_err(|error| ViewError::Status(500, error.to_string()))?;
+        let age = age_ms.map(|ms| Duration::from_millis(ms.unsigned_abs()));
+        Ok((found.ok_or_else(|| ViewError::Status(404, unknown()))?, age))
     }
 }
 
 fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
     let name: Option<String> = parameters.take("limit")?;
     let is_prepaid = parameters.take("prepaid")?.unwrap_or(false);
+    let max_age = parameters.take("max_staleness_ms")?.map(Duration::from_millis);
     parameters.finish()?;
-    let mut allowance = Allowances::get(request)?;
+    let rated = Allowances::get(request, max_age)?;
+    let (age, mut allowance) = (rated.age(), rated.allowance);
     allowance
         .limits
         .retain(|limit| name.as_ref().is_none_or(|name| *name == limit.name));
@@ -111,9 +132,11 @@ fn allowance(request: &Request<'_>, parameters: &mut Parameters) -> ViewResult {
         && allowance.limits.iter().all(|limit| limit.remaining.is_positive())
         && (allowance.balance.is_positive() || !is_prepaid);
     let mut answer = json!(allowance);
-    answer
-        .as_object_mut()
-        .map(|fields| fields.insert("allowed".to_owned(), json!(is_allowed)));
+    if let Some(fields) = answer.as_object_mut() {
+        fields.insert("allowed".to_owned(), json!(is_allowed));
+        fields.insert("stale".to_owned(), json!(rated.is_stale));
+        fields.insert("staleness_ms".to_owned(), json!(age.as_millis()));
+    }
     Ok(answer)
 }
 

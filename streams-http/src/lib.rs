@@ -97,4 +97,5 @@ pub use views::ViewError;
 #[doc(hidden)]
 pub mod __private {
     pub use crate::instance::{WarmUpStatus, warm_ups};
+    pub use crate::views::view_with_standbys;
 }

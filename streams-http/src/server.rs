@@ -54,7 +54,7 @@ pub struct StateServer {
     page: Option<streams_core::kafka::Health>,
     operations: Option<Arc<dyn Operations>>,
     others: Router,
-    views: Vec<(String, View)>,
+    pub(crate) views: Vec<View>,
     #[cfg(feature = "kafka")]
     pages: status::Pages,
     applications: Vec<(String, StateServer)>,
@@ -176,7 +176,11 @@ impl StateServer {
         + Sync
         + 'static,
     ) -> Self {
-        self.views.push((path.to_owned(), Arc::new(view)));
+        self.views.push(View {
+            path: path.to_owned(),
+            store: None,
+            read: Arc::new(move |stores, key, query, _| view(stores, key, query)),
+        });
         self
     }
 

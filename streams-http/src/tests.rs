@@ -6,6 +6,7 @@ mod operations;
 mod placement;
 mod prometheus;
 mod tls;
+mod views;
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};

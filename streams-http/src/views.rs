@@ -1,7 +1,9 @@
-//! Routes that compute JSON from the state of the task that has a key. Other instances forward them to its owner.
+//! Routes that compute JSON from the state of the task that has a key. Other instances forward them to its owner, or to a
+//! standby replica if the owner does not respond and the request allows that.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::extract::{Path, Query};
@@ -10,12 +12,18 @@ use axum::response::IntoResponse;
 use axum::routing::get;
 use axum::{Json, Router};
 use serde_json::Value;
-use streams_core::query::{LocalStores, QueryDecision, QueryError};
+use streams_core::query::{HostInfo, LocalStores, QueryDecision, QueryError};
 use tokio::time::Instant;
 
+use crate::StateServer;
 use crate::caller::{HOPS, TIMEOUT};
 use crate::routes::{App, MAX_HOPS, blocking, bounds};
 use crate::wire::Problem;
+
+/// The header that asks an instance for its own state, even if that is stale, instead of forwarding the request.
+const STALE: &str = "x-streams-stale";
+/// How long a request waits for the owner if a standby replica could answer it.
+const OWNER_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Why a view has no result.
 #[doc(hidden)]
@@ -27,45 +35,144 @@ pub enum ViewError {
     Status(u16, String),
 }
 
-/// Gets the local stores, the key in the path, and the query's parameters. It may block.
-pub(crate) type View =
-    Arc<dyn Fn(&Arc<LocalStores>, &str, BTreeMap<String, String>) -> Result<Value, ViewError> + Send + Sync>;
+type Parameters = BTreeMap<String, String>;
+/// Gets the local stores, the key in the path, the query's parameters, and whether it may read stale state. It may block.
+type Read = dyn Fn(&Arc<LocalStores>, &str, Parameters, bool) -> Result<Value, ViewError> + Send + Sync;
 
-type Parameters = Result<Query<BTreeMap<String, String>>, QueryRejection>;
+#[derive(Clone)]
+pub(crate) struct View {
+    pub(crate) path: String,
+    /// The store whose standby replicas can answer.
+    pub(crate) store: Option<String>,
+    pub(crate) read: Arc<Read>,
+}
 
-pub(crate) fn router(app: &Arc<App>, views: &[(String, View)]) -> Router {
-    views.iter().fold(Router::new(), |router, (path, view)| {
-        let (app, view) = (Arc::clone(app), Arc::clone(view));
-        let handler =
-            async move |key: Result<Path<String>, PathRejection>, query: Parameters, uri: Uri, headers: HeaderMap| {
-                let Path(key) = key.map_err(|error| Problem::new(400, error.body_text()))?;
-                let Query(query) = query.map_err(|error| Problem::new(400, error.body_text()))?;
-                let stores = Arc::clone(&app.stores);
-                let answered = blocking(&app, move |_| match view(&stores, &key, query) {
-                    Ok(json) => Ok(Ok(json)),
-                    Err(ViewError::Status(status, message)) => Ok(Err(Problem::new(status, message))),
-                    Err(ViewError::Query(error)) => Err(error),
-                });
-                let json = match answered.await {
-                    Ok(answer) => answer?,
-                    Err(problem) => forward(&app, problem, &uri, &headers).await?,
-                };
-                Ok::<_, Problem>(([(header::CACHE_CONTROL, "no-store")], Json(json)).into_response())
+/// Like [`StateServer::view`]. If a request has the parameter `max_staleness_ms` and the owner of its key in `store` does not
+/// respond, `read` is called with `true` on this instance and then on those with standby replicas. It must enforce the limit.
+///
+/// The owner comes first, because a standby's stores can be at different commits while the owner writes.
+#[must_use]
+pub fn view_with_standbys(
+    mut server: StateServer,
+    path: &str,
+    store: &str,
+    read: impl Fn(&Arc<LocalStores>, &str, Parameters, bool) -> Result<Value, ViewError> + Send + Sync + 'static,
+) -> StateServer {
+    server.views.push(View {
+        path: path.to_owned(),
+        store: Some(store.to_owned()),
+        read: Arc::new(read),
+    });
+    server
+}
+
+pub(crate) fn router(app: &Arc<App>, views: &[View]) -> Router {
+    views.iter().fold(Router::new(), |router, view| {
+        let (app, path, view) = (Arc::clone(app), &view.path, view.clone());
+        let handler = async move |key: Result<Path<String>, PathRejection>,
+                                  query: Result<Query<Parameters>, QueryRejection>,
+                                  uri: Uri,
+                                  headers: HeaderMap| {
+            let Path(key) = key.map_err(|error| Problem::new(400, error.body_text()))?;
+            let Query(query) = query.map_err(|error| Problem::new(400, error.body_text()))?;
+            let call = Call {
+                app,
+                view,
+                key,
+                query,
+                uri,
             };
+            let json = call.serve(&headers).await?;
+            Ok::<_, Problem>(([(header::CACHE_CONTROL, "no-store")], Json(json)).into_response())
+        };
         router.route(path, get(handler))
     })
 }
 
-async fn forward(app: &App, problem: Problem, uri: &Uri, headers: &HeaderMap) -> Result<Value, Problem> {
-    let (hops, end) = bounds(headers);
-    let (QueryDecision::Ask(owner), true) = (problem.decision(), hops < MAX_HOPS) else {
-        return Err(problem);
-    };
-    let left = end.saturating_duration_since(Instant::now());
-    let target = uri.path_and_query().map_or("", |target| target.as_str());
-    let request = Request::get(app.caller.url(&owner, target))
-        .header(HOPS, hops + 1)
-        .header(TIMEOUT, u64::try_from(left.as_millis()).unwrap_or(u64::MAX));
-    let body = app.caller.send(&owner.to_string(), request, Vec::new(), left).await?;
-    serde_json::from_slice(&body).map_err(|error| Problem::new(503, format!("{owner} did not answer: {error}")))
+/// One request for a view.
+struct Call {
+    app: Arc<App>,
+    view: View,
+    key: String,
+    query: Parameters,
+    uri: Uri,
+}
+
+/// Returns whether another instance would give the same result.
+fn is_final(result: &Result<Value, Problem>) -> bool {
+    !matches!(result, Err(problem) if problem.decision() != QueryDecision::GiveUp)
+}
+
+impl Call {
+    async fn serve(&self, headers: &HeaderMap) -> Result<Value, Problem> {
+        let (hops, end) = bounds(headers);
+        let left = || end.saturating_duration_since(Instant::now());
+        let is_stale = headers.contains_key(STALE);
+        let mut result = self.read(is_stale).await;
+        if is_stale || is_final(&result) {
+            return result;
+        }
+        let standbys = self.standbys().await;
+        if let Err(problem) = &result
+            && let (QueryDecision::Ask(owner), true) = (problem.decision(), hops < MAX_HOPS)
+        {
+            let timeout = match &standbys {
+                Some(hosts) if !hosts.is_empty() => OWNER_TIMEOUT.min(left() / 2),
+                _ => left(),
+            };
+            result = self.forward(&owner, (hops + 1, timeout), false).await;
+        }
+        let Some(mut standbys) = standbys.filter(|_| !is_final(&result)) else {
+            return result;
+        };
+        let own = self.read(true).await;
+        if is_final(&own) {
+            return own;
+        }
+        standbys.retain(|host| Some(host) != self.app.stores.own_host().as_ref());
+        let count = u32::try_from(standbys.len()).unwrap_or(u32::MAX);
+        for (host, to_ask) in standbys.iter().zip((1..=count).rev()) {
+            let stale = self.forward(host, (MAX_HOPS, left() / to_ask), true).await;
+            if is_final(&stale) {
+                return stale;
+            }
+        }
+        result
+    }
+
+    async fn read(&self, may_be_stale: bool) -> Result<Value, Problem> {
+        let (stores, read) = (Arc::clone(&self.app.stores), Arc::clone(&self.view.read));
+        let (key, query) = (self.key.clone(), self.query.clone());
+        let result = blocking(&self.app, move |_| match read(&stores, &key, query, may_be_stale) {
+            Ok(json) => Ok(Ok(json)),
+            Err(ViewError::Status(status, message)) => Ok(Err(Problem::new(status, message))),
+            Err(ViewError::Query(error)) => Err(error),
+        });
+        result.await?
+    }
+
+    /// Returns the hosts of the key's standby replicas, or `None` if the request does not accept stale state.
+    async fn standbys(&self) -> Option<Vec<HostInfo>> {
+        let is_accepted = self.query.contains_key("max_staleness_ms");
+        let (store, key) = (self.view.store.clone().filter(|_| is_accepted)?, self.key.clone());
+        let known = blocking(&self.app, move |stores| stores.metadata_of_key(&store, key.as_bytes()));
+        Some(known.await.map(|known| known.standby_hosts).unwrap_or_default())
+    }
+
+    async fn forward(
+        &self,
+        host: &HostInfo,
+        (hops, timeout): (u32, Duration),
+        is_stale: bool,
+    ) -> Result<Value, Problem> {
+        let (caller, target) = (&self.app.caller, self.uri.path_and_query());
+        let mut request = Request::get(caller.url(host, target.map_or("", |target| target.as_str())))
+            .header(HOPS, hops)
+            .header(TIMEOUT, u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX));
+        if is_stale {
+            request = request.header(STALE, "true");
+        }
+        let body = caller.send(&host.to_string(), request, Vec::new(), timeout).await?;
+        serde_json::from_slice(&body).map_err(|error| Problem::new(503, format!("{host} did not answer: {error}")))
+    }
 }

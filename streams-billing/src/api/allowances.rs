@@ -1,12 +1,13 @@
 //! Keeps the answer to "may this customer continue" quick for accounts of any size.
 //!
 //! Rating takes time in proportion to an account's lines. If it is slow, requests get the last result while a thread computes
-//! the next.
+//! the next. The last result also covers the moment in which a standby becomes the owner, and cannot be read.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use streams_app::http::ViewError;
 use streams_metering::inspect::{Allowance, Memo};
 
 use super::{Request, ViewResult};
@@ -26,9 +27,33 @@ struct State {
     threads: usize,
 }
 
-struct Known {
-    allowance: Allowance,
+/// An allowance, with how current it is.
+#[derive(Clone)]
+pub(super) struct Rated {
+    pub(super) allowance: Allowance,
+    /// Whether it comes from an instance that is not known to own the customer.
+    pub(super) is_stale: bool,
+    /// The age of the state when the rating started.
+    state_age: Duration,
     started: Instant,
+}
+
+impl Rated {
+    pub(super) fn age(&self) -> Duration {
+        self.state_age + self.started.elapsed()
+    }
+
+    /// Returns whether it may be the answer to a request.
+    fn suits(&self, is_fallback: bool, max_age: Option<Duration>) -> bool {
+        match max_age {
+            Some(max_age) => self.age() <= max_age && (is_fallback || !self.is_stale),
+            None => !self.is_stale,
+        }
+    }
+}
+
+struct Known {
+    rated: Rated,
     took: Duration,
     /// `None` while the next result is being computed.
     memo: Option<Memo>,
@@ -39,67 +64,123 @@ impl Allowances {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn get(request: &Request<'_>) -> ViewResult<Allowance> {
+    /// Returns the customer's allowance. Stale state is read only in a fallback, and only up to `max_age`.
+    pub(super) fn get(request: &Request<'_>, max_age: Option<Duration>) -> ViewResult<Rated> {
+        let suits = |known: &Known| known.rated.suits(request.is_fallback, max_age);
+        let max_state_age = max_age.filter(|_| request.is_fallback);
         let mut guard = request.allowances.state();
         let State { customers, threads } = &mut *guard;
         let known = customers.get_mut(request.customer);
-        let is_usable = |it: &Known| it.took > SLOW && it.started.elapsed() < Duration::from_secs(1) + 10 * it.took;
+        let is_recent = |it: &Known| it.rated.started.elapsed() < Duration::from_secs(1) + 10 * it.took;
         let memo = match known {
-            Some(known) if is_usable(known) => {
-                let is_due = known.started.elapsed() > Duration::from_millis(100) + 4 * known.took;
+            Some(known) if known.took > SLOW && is_recent(known) && suits(known) => {
+                let is_due = known.rated.started.elapsed() > Duration::from_millis(100) + 4 * known.took;
                 if let Some(memo) = known.memo.take_if(|_| is_due && *threads < MAX_THREADS) {
-                    *threads += usize::from(refresh(request, memo));
+                    *threads += usize::from(refresh(request, max_state_age, memo));
                 }
-                return Ok(known.allowance.clone());
+                return Ok(known.rated.clone());
             }
-            known => known.and_then(|known| known.memo.take()),
+            known => known.and_then(|known| known.memo.take_if(|_| !known.rated.is_stale)),
         };
         drop(guard);
-        compute(request, memo.unwrap_or_default())
+        match compute(request, max_state_age, memo.unwrap_or_default()) {
+            Err(error @ ViewError::Query(_)) if request.is_fallback => {
+                let state = request.allowances.state();
+                let last = state.customers.get(request.customer).filter(|known| suits(known));
+                last.map(|known| known.rated.clone()).ok_or(error)
+            }
+            result => result,
+        }
     }
 }
 
 /// Returns whether it has started a thread.
-fn refresh(request: &Request<'_>, memo: Memo) -> bool {
+fn refresh(request: &Request<'_>, max_state_age: Option<Duration>, memo: Memo) -> bool {
     let (stores, allowances) = (Arc::clone(request.stores), Arc::clone(request.allowances));
-    let (pipeline, customer) = (request.pipeline.clone(), request.customer.to_owned());
+    let (pipeline, customer, is_fallback) = (
+        request.pipeline.clone(),
+        request.customer.to_owned(),
+        request.is_fallback,
+    );
     let thread = std::thread::Builder::new().name("allowance".to_owned()).spawn(move || {
         let request = Request {
             stores: &stores,
             pipeline: &pipeline,
             allowances: &allowances,
             customer: &customer,
+            is_fallback,
         };
         // The next request meets the error itself.
-        drop(compute(&request, memo));
+        drop(compute(&request, max_state_age, memo));
         allowances.state().threads -= 1;
     });
     thread.is_ok()
 }
 
 #[allow(clippy::disallowed_methods, reason = "it measures how long a rating takes")]
-fn compute(request: &Request<'_>, mut memo: Memo) -> ViewResult<Allowance> {
+fn compute(request: &Request<'_>, max_state_age: Option<Duration>, mut memo: Memo) -> ViewResult<Rated> {
     let started = Instant::now();
-    let result = request.read(|account| account.allowance(now(), &mut memo));
+    let result = request.read_within(max_state_age, |account| account.allowance(now(), &mut memo));
     let (took, mut state) = (started.elapsed(), request.allowances.state());
-    let allowance = result.inspect_err(|_| drop(state.customers.remove(request.customer)))?;
-    if state.customers.len() >= MAX_CUSTOMERS && !state.customers.contains_key(request.customer) {
-        let mut times = Vec::from_iter(state.customers.values().map(|known| known.started));
+    let customers = &mut state.customers;
+    let (allowance, state_age) = result.inspect_err(|error| match (error, customers.get_mut(request.customer)) {
+        (ViewError::Query(_), Some(known)) if known.rated.is_stale => {}
+        (ViewError::Query(_), Some(known)) => (known.rated.is_stale, known.memo) = (true, Some(Memo::default())),
+        _ => drop(customers.remove(request.customer)),
+    })?;
+    let rated = Rated {
+        allowance,
+        is_stale: state_age.is_some(),
+        state_age: state_age.unwrap_or_default(),
+        started,
+    };
+    if customers.len() >= MAX_CUSTOMERS && !customers.contains_key(request.customer) {
+        let mut times = Vec::from_iter(customers.values().map(|known| known.rated.started));
         let median = *times.select_nth_unstable(MAX_CUSTOMERS / 2).1;
-        state.customers.retain(|_, known| known.started > median);
+        customers.retain(|_, known| known.rated.started > median);
     }
-    if state
-        .customers
+    if customers
         .get(request.customer)
-        .is_none_or(|other| other.started < started)
+        .is_none_or(|other| other.rated.started < started)
     {
         let known = Known {
-            allowance: allowance.clone(),
-            started,
+            rated: rated.clone(),
             took,
-            memo: Some(memo),
+            // A standby's stores can be at different commits, which must not affect later ratings.
+            memo: Some(if rated.is_stale { Memo::default() } else { memo }),
         };
-        state.customers.insert(request.customer.to_owned(), known);
+        customers.insert(request.customer.to_owned(), known);
     }
-    Ok(allowance)
+    Ok(rated)
+}
+
+#[cfg(test)]
+mod tests {
+    use streams_metering::{Decimal, Time};
+
+    use super::*;
+
+    #[test]
+    #[allow(clippy::disallowed_methods, reason = "the limits are a minute from the age")]
+    fn a_stale_result_needs_a_fallback_and_a_limit_above_its_age() {
+        let minutes = |count: u64| Duration::from_secs(60 * count);
+        let allowance = Allowance {
+            as_of: Time(0),
+            at: Time(0),
+            subscribed: true,
+            limits: Vec::new(),
+            balance: Decimal::default(),
+            currency: None,
+        };
+        let rated = Rated {
+            allowance,
+            is_stale: true,
+            state_age: minutes(2),
+            started: Instant::now(),
+        };
+        assert!(rated.suits(true, Some(minutes(3))));
+        assert!(!rated.suits(true, Some(minutes(1))));
+        assert!(!rated.suits(false, Some(minutes(3))));
+        assert!(!rated.suits(true, None));
+    }
 }

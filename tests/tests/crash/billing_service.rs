@@ -2,6 +2,8 @@
 
 #[path = "billing_service/browser.rs"]
 mod browser;
+#[path = "billing_service/failover.rs"]
+mod failover;
 
 use std::net::TcpListener;
 

@@ -64,6 +64,41 @@ pub(super) struct HeldPartition {
     pub(super) source: AnswerSource,
 }
 
+/// Passes the committed state of the task that has a key of `store` to `read`. With `max_staleness_ms`, that can be a standby
+/// replica, or an active task that has lost contact with its group. Their age in milliseconds is returned with the result.
+///
+/// A standby follows each changelog separately, so its stores can be at different commits while the active task writes.
+///
+/// # Errors
+/// As [`LocalStores::ask`].
+pub fn read_task_or_standby<R>(
+    stores: &LocalStores,
+    store: &str,
+    key: &[u8],
+    max_staleness_ms: Option<i64>,
+    read: impl FnOnce(&mut super::TaskRows<'_>) -> R,
+) -> Result<(R, Option<i64>), QueryError> {
+    stores.around.check()?;
+    let (place, partition) = (stores.place(store)?, stores.route(store, key)?.expected);
+    let freshness = Freshness {
+        max_staleness_ms,
+        ..Freshness::default()
+    };
+    let (snapshot, source) = stores.with_task(store, place, partition, &freshness, Served::snapshot)?;
+    let age_ms = match (source.role, place.sub.filter(|_| freshness.allows_copies())) {
+        (StoreRole::Standby { age_ms, .. }, _) => Some(age_ms),
+        (_, sub) => sub.and_then(|sub| stores.board.unconfirmed_ms(TaskId::new(sub.id, partition))),
+    };
+    let mut failure = None;
+    let result = read(&mut super::TaskRows(&mut |store, query, page| {
+        snapshot.query(store, query, page).map_err(|error| {
+            let error = failure.insert(stores.unreadable(store, Some(partition), error));
+            error.to_string().into()
+        })
+    }));
+    failure.map_or(Ok((result, age_ms)), Err)
+}
+
 impl LocalStores {
     /// Creates a view of the topology's stores, served by the tasks in the registry `board`.
     #[must_use]
@@ -199,17 +234,7 @@ impl LocalStores {
         key: &[u8],
         read: impl FnOnce(&mut super::TaskRows<'_>) -> R,
     ) -> Result<R, QueryError> {
-        self.around.check()?;
-        let (place, partition) = (self.place(store)?, self.route(store, key)?.expected);
-        let (snapshot, _) = self.with_task(store, place, partition, &Freshness::default(), Served::snapshot)?;
-        let mut failure = None;
-        let result = read(&mut super::TaskRows(&mut |store, query, page| {
-            snapshot.query(store, query, page).map_err(|error| {
-                let error = failure.insert(self.unreadable(store, Some(partition), error));
-                error.to_string().into()
-            })
-        }));
-        failure.map_or(Ok(result), Err)
+        read_task_or_standby(self, store, key, None, read).map(|(result, _)| result)
     }
 
     /// Snapshots of one partition, or of all that are here.

@@ -44,6 +44,12 @@ pub use timed::{
 };
 pub use times::first_and_last_ms;
 
+/// Public only for other crates of this workspace.
+#[doc(hidden)]
+pub mod __private {
+    pub use super::local::read_task_or_standby;
+}
+
 // Earlier names.
 #[doc(hidden)]
 pub use self::{QueryEnvironment as Surroundings, QueryRegistry as QueryBoard, StandbyFreshness as CopyAge};

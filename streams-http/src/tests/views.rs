@@ -1,0 +1,39 @@
+//! Which instance answers a view.
+
+use std::net::TcpListener;
+
+use super::*;
+use crate::__private::view_with_standbys;
+use crate::ViewError;
+
+const STALE: &str = "/sum/7?max_staleness_ms=60000";
+
+/// Serves a view that reports whether it was allowed to read stale state.
+fn serve_view(stores: Arc<LocalStores>) -> RunningServer {
+    let server = StateServer::new().stores(stores);
+    let server = view_with_standbys(server, "/sum/{key}", "sums", |stores, key, _, may_be_stale| {
+        let read = stores.read_task("sums", key.as_bytes(), |_| json!({ "stale": may_be_stale }));
+        read.map_err(ViewError::Query)
+    });
+    server.listen("127.0.0.1:0".parse().unwrap()).unwrap()
+}
+
+#[test]
+fn a_live_owner_answers_before_its_standby() {
+    let driver = filled();
+    let [owner, standby] = [(); 2].map(|()| serve_view(driver.queries()));
+    let asked = serve_view(with_copy(&host(&owner), Some(&host(&standby))));
+    assert_eq!(get(&asked, STALE), (200, json!({"stale": false})));
+}
+
+#[test]
+fn a_standby_replaces_a_silent_owner_only_on_request() {
+    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
+    let owner = HostInfo::new("127.0.0.1", silent.local_addr().unwrap().port());
+    let driver = filled();
+    let standby = serve_view(driver.queries());
+    let asked = serve_view(with_copy(&owner, Some(&host(&standby))));
+    assert_eq!(get(&asked, STALE), (200, json!({"stale": true})));
+    let (status, body) = request(asked.address(), "/sum/7", "x-streams-timeout-ms: 200\r\n");
+    assert_eq!(status, 503, "{body}");
+}
