@@ -134,17 +134,37 @@ fn topics_may_come_and_go_across_restarts() {
     stop(&streams);
 }
 
+/// A record is in process during the deletion, so its task's next commit includes an offset of the deleted topic.
 #[test]
 fn deleting_a_topic_leaves_the_others_running() {
-    let app = counting(&[("a", 1), ("b", 3)]);
-    fill(&app, "b", 3);
-    let streams = start(&app);
-    assert_counted(&app, &[&streams], 3);
-    broker().topics().delete(app.name("b")).unwrap();
-    // Its task commits an offset of the deleted topic too.
-    fill(&app, "a", 1);
-    assert_counted(&app, &[&streams], 4);
-    stop(&streams);
+    for guarantee in ["exactly_once_v2", "at_least_once"] {
+        let mut app = Local::without_topics("pattern", |builder, names| {
+            let (deleted, pattern) = (names.of("b").to_owned(), names.of("out").replace(".out", "[.-].*"));
+            let input = builder.stream_pattern::<String, String>(&pattern, Consumed::default());
+            let input = input.peek(move |key, _| {
+                if key == "delete" {
+                    broker().topics().delete(&deleted).unwrap();
+                }
+            });
+            let counts = input.group_by(|_, _| "all".to_owned()).count("counts");
+            counts.to_stream().to(names.of("out"));
+        })
+        .with("processing.guarantee", guarantee);
+        for (short, partitions) in [("a", 1), ("b", 3), ("out", 1)] {
+            app.topic(short, partitions, &[]);
+        }
+        fill(&app, "b", 3);
+        let streams = start(&app);
+        assert_counted(&app, &[&streams], 3);
+        app.produce("b", &[("delete", Some("x"), now_ms())]);
+        let is_deleted = || Ok(!broker().topics().list()?.iter().any(|topic| topic == app.name("b")));
+        wait_until("the deletion", LIMIT, is_deleted).unwrap();
+        fill(&app, "a", 1);
+        app.wait_committed(&streams, "a", 1);
+        // An abort loses the record of the deleted topic.
+        assert_counted(&app, &[&streams], app.records("out").len().max(4));
+        stop(&streams);
+    }
 }
 
 #[test]

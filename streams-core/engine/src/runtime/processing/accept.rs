@@ -10,6 +10,7 @@ use crate::runtime::slot::Slot;
 use crate::runtime::status::meter::AbortReason;
 use crate::runtime::step::Step;
 use crate::task::Task;
+use crate::topology::matching::matches_pattern;
 
 impl StreamThreadCore {
     /// Accepts fetched records. Those of an older incarnation were fetched before a rewind and are discarded.
@@ -132,6 +133,13 @@ impl StreamThreadCore {
             // `on_logins` bounds logins that keep failing.
             FetchErrorKind::Transport | FetchErrorKind::Authentication | FetchErrorKind::Other(_) => {
                 tracing::debug!(%topic_partition, error = %error, "fetch failed; the client will retry automatically");
+                Ok(())
+            }
+            FetchErrorKind::UnknownTopic
+                if matches_pattern(&self.topology, &topic_partition.topic)
+                    && !self.plan.reads_repartition(&topic_partition.topic) =>
+            {
+                tracing::debug!(%topic_partition, "a matching topic was deleted; the next assignment removes it");
                 Ok(())
             }
             FetchErrorKind::Unreadable { offset } => Err(Box::new(Error::Topics {

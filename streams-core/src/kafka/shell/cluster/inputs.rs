@@ -38,7 +38,7 @@ pub(crate) const UNREADABLE: &str = "cannot read the topics that match";
 pub(crate) struct Inputs {
     pub(crate) topology: Arc<Topology>,
     pub(crate) plan: Arc<TopologyPlan>,
-    matched: MatchedTopics,
+    pub(crate) matched: MatchedTopics,
     /// The matching topics that have appeared while the instance was running.
     pub(crate) new_topics: BTreeSet<String>,
 }

@@ -79,6 +79,7 @@ impl ThreadIo for StreamThread {
 
     fn execute(&mut self, mut effect: Effect, assignment: u64) -> ProcessResult {
         if let Effect::SendOffsets { offsets, .. } | Effect::CommitOffsets { offsets, .. } = &mut effect {
+            self.omit_deleted_topics(offsets);
             crate::external::add_sink_marks(offsets);
             // Anyone who sees these offsets committed must find their records counted.
             self.shared.set_status(self.core.status());
