@@ -28,10 +28,10 @@ const TICKS_PER_SECOND: u32 = 1_000 / TICK_MS;
 const BATCH_TICKS: u32 = 600;
 const WARM_UP_TICKS: u32 = 500;
 /// The customers of the prompt sender, each of whose events raises an alert.
-const CUSTOMERS: u32 = 20;
+pub(crate) const CUSTOMERS: u32 = 20;
 
 #[derive(Clone, Copy)]
-struct Load {
+pub(crate) struct Load {
     /// The ticks from one event of the prompt sender to the next.
     alert_ticks: u32,
     /// The rate and the customers of each of the three other senders.
@@ -46,7 +46,7 @@ const ALERTS: Load = Load {
     customers: CUSTOMERS,
 };
 /// About 1,000 events per second for as many customers, with four alerts per second.
-const LIVE: Load = Load {
+pub(crate) const LIVE: Load = Load {
     alert_ticks: 23,
     per_second: 333,
     customers: 333,
@@ -59,14 +59,14 @@ impl Load {
     }
 }
 
-fn entry(bench: &Bench) -> Entry {
+pub(crate) fn entry(bench: &Bench) -> Entry {
     let entry = rust(bench, "metering", shape(Source::Live, 0));
     entry.setting("processing.order", "log_time").variable("ADAPTIVE", true)
 }
 
 /// Until the broker's JVM has compiled its transaction code, the benchmark would measure that compiler.
-fn warm_up(bench: &Bench) -> Result<()> {
-    one(bench, &entry(bench), "warm-up", ALERTS, 60)
+pub(crate) fn warm_up(bench: &Bench) -> Result<()> {
+    one(bench, &entry(bench), ALERTS, 60, || {}).map(|figures| println!("warm-up: {figures}"))
 }
 
 pub(crate) fn measure(bench: &Bench) -> Result<()> {
@@ -74,7 +74,7 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
     let is_chosen = |delay_ms: &u32| bench.options.includes(&delay_ms.to_string());
     DELAYS_MS.into_iter().filter(is_chosen).try_for_each(|delay_ms| {
         let entry = entry(bench).setting("max.input.delay.ms", delay_ms);
-        one(bench, &entry, &format!("delay={delay_ms}ms"), ALERTS, 30)
+        one(bench, &entry, ALERTS, 30, || {}).map(|figures| println!("delay={delay_ms}ms: {figures}"))
     })
 }
 
@@ -83,13 +83,22 @@ pub(crate) fn live(bench: &Bench) -> Result<()> {
     let ours = entry(bench);
     let mut entries = Vec::from_iter(baseline(bench, &ours).into_iter().chain([ours]));
     for _ in 0..bench.options.rounds {
-        entries.iter().try_for_each(|it| one(bench, it, it.name, LIVE, 30))?;
+        for entry in &entries {
+            println!("{}: {}", entry.name, one(bench, entry, LIVE, 30, || {})?);
+        }
         entries.reverse();
     }
     Ok(())
 }
 
-fn one(bench: &Bench, entry: &Entry, name: &str, load: Load, seconds: u64) -> Result<()> {
+/// Returns the figures of one run. Calls `at_limit` when the load starts and when its last alert has arrived.
+pub(crate) fn one(
+    bench: &Bench,
+    entry: &Entry,
+    load: Load,
+    seconds: u64,
+    mut at_limit: impl FnMut(),
+) -> Result<String> {
     let mut run = Run::new(bench, entry)?;
     subscribe(&mut run, load)?;
     run.start()?.wait_until_running()?;
@@ -97,28 +106,36 @@ fn one(bench: &Bench, entry: &Entry, name: &str, load: Load, seconds: u64) -> Re
     let alerts = ticks.div_ceil(load.alert_ticks);
     let cpu_before_s = run.process()?.usage()?.total_s;
     let (mut reader, input) = (Input::open(&run.output, "alerts")?, &run.generator.input);
+    at_limit();
     let ((sent, events), received) = thread::scope(|scope| {
         let sender = scope.spawn(|| send(input, load, ticks));
         let received = receive(&mut reader, alerts);
         anyhow::Ok((sender.join().ok().context("the sender panicked")??, received?))
     })?;
+    at_limit();
     let cpu_us = (run.process()?.usage()?.total_s - cpu_before_s) * 1e6 / events as f64;
     let mut times_ms = Vec::new();
     for (number, sent) in (0..).zip(sent).skip((WARM_UP_TICKS / load.alert_ticks) as usize) {
-        let level = (number / CUSTOMERS + 1).to_string();
-        let alert = (format!("prompt-{}", number % CUSTOMERS), level);
+        let alert = alert_of(number);
         let received = received.get(&alert).with_context(|| format!("no alert {alert:?}"))?;
         times_ms.push(received.duration_since(sent).as_secs_f64() * 1e3);
     }
     times_ms.sort_by(f64::total_cmp);
     let at = |percent: usize| times_ms.get((times_ms.len() - 1) * percent / 100).copied();
     let [p50, p99, max] = [50, 99, 100].map(|percent| at(percent).unwrap_or(f64::NAN));
-    println!(
-        "{name}: alerts={} p50={p50:.0}ms p99={p99:.0}ms max={max:.0}ms out_of_order={} cpu_us={cpu_us:.0}",
+    Ok(format!(
+        "alerts={} p50={p50:.0}ms p99={p99:.0}ms max={max:.0}ms out_of_order={} cpu_us={cpu_us:.0}",
         times_ms.len(),
         run.out_of_order_records()?
-    );
-    Ok(())
+    ))
+}
+
+/// Returns the customer and the level of the alert that an event of the prompt sender raises.
+pub(crate) fn alert_of(number: u32) -> (String, String) {
+    (
+        format!("prompt-{}", number % CUSTOMERS),
+        (number / CUSTOMERS + 1).to_string(),
+    )
 }
 
 fn customers(sender: &str, load: Load) -> u32 {
@@ -126,7 +143,7 @@ fn customers(sender: &str, load: Load) -> u32 {
 }
 
 /// Subscribes all customers. Each event of the prompt sender reaches a new level of a quota.
-fn subscribe(run: &mut Run<'_>, load: Load) -> Result<()> {
+pub(crate) fn subscribe(run: &mut Run<'_>, load: Load) -> Result<()> {
     let now_ms = Timestamp::now().as_millisecond();
     let since = Timestamp::from_millisecond(now_ms - 4 * HOUR_MS)?;
     let quota = json!([{"name": "quota", "meter": "requests", "at": {"levels": [1], "then_every": 1}}]);
@@ -181,26 +198,8 @@ fn send(topic: &str, load: Load, ticks: u32) -> Result<(Vec<Instant>, usize)> {
             load.events_in(tick).map(move |number| (sender, number, tick, ahead_ms))
         });
         for (sender, number, tick, ahead_ms) in prompt.into_iter().chain(others) {
-            let (time_ms, customer) = (
-                began_ms + i64::from(tick * TICK_MS) + ahead_ms,
-                number % customers(sender, load),
-            );
-            let event = json!({
-                "specversion": "1.0", "type": "completion", "source": sender, "id": number.to_string(),
-                "subject": format!("{sender}-{customer}"), "time": Timestamp::from_millisecond(time_ms)?.to_string(),
-                "data": {"input_tokens": 100, "output_tokens": 10},
-            });
-            // A customer's events share a partition, so the levels are reached in the order of the ticks.
-            let (topic, partition) = (buffer.topic(topic), i32::try_from(customer)? % PARTITIONS);
-            buffer.push(
-                topic,
-                partition,
-                time_ms,
-                None,
-                Some(event.to_string().as_bytes()),
-                [],
-                0,
-            )?;
+            let time_ms = began_ms + i64::from(tick * TICK_MS) + ahead_ms;
+            push_event(&mut buffer, topic, load, (sender, number), time_ms)?;
         }
         producer.send_all(&buffer)?;
         events += buffer.len();
@@ -210,22 +209,64 @@ fn send(topic: &str, load: Load, ticks: u32) -> Result<(Vec<Instant>, usize)> {
     Ok(((0..ticks).step_by(load.alert_ticks as usize).map(due).collect(), events))
 }
 
-/// Returns when a read-committed consumer received the alert of each customer and level.
-fn receive(reader: &mut Input, count: u32) -> Result<HashMap<(String, String), Instant>> {
-    let (mut received, mut fetched, mut last) = (HashMap::new(), Vec::new(), Instant::now());
+/// Adds a sender's event with this number. Its customers take turns.
+pub(crate) fn push_event(
+    buffer: &mut OutputBuffer,
+    topic: &str,
+    load: Load,
+    (sender, number): (&str, u32),
+    time_ms: i64,
+) -> Result<()> {
+    let customer = number % customers(sender, load);
+    let event = json!({
+        "specversion": "1.0", "type": "completion", "source": sender, "id": number.to_string(),
+        "subject": format!("{sender}-{customer}"), "time": Timestamp::from_millisecond(time_ms)?.to_string(),
+        "data": {"input_tokens": 100, "output_tokens": 10},
+    });
+    // A customer's events share a partition, so the levels are reached in the order of their numbers.
+    let (topic, partition) = (buffer.topic(topic), i32::try_from(customer)? % PARTITIONS);
+    buffer.push(
+        topic,
+        partition,
+        time_ms,
+        None,
+        Some(event.to_string().as_bytes()),
+        [],
+        0,
+    )?;
+    Ok(())
+}
+
+/// When a read-committed consumer received the alert of each customer and level.
+pub(crate) type Received = HashMap<(String, String), Instant>;
+
+fn receive(reader: &mut Input, count: u32) -> Result<Received> {
+    let (mut received, mut last) = (Received::new(), Instant::now());
     while received.len() < count as usize {
         let (seen, is_patient) = (received.len(), last.elapsed() < Duration::from_secs(30));
         ensure!(is_patient, "only {seen} of {count} alerts have arrived");
-        reader.consumer.fetch(4_096, 100, &mut fetched)?;
-        for element in fetched.drain(..) {
-            let Fetched::Records(batch) = element else { continue };
+        fetch_alerts(reader, 100, &mut received)?;
+        if received.len() > seen {
             last = Instant::now();
-            for value in batch.iter().filter_map(|record| record.value) {
-                let alert: Alert = serde_json::from_slice(value)
-                    .with_context(|| format!("not an alert: {}", String::from_utf8_lossy(value)))?;
-                received.insert((alert.customer, alert.level.to_string()), last);
-            }
         }
     }
     Ok(received)
+}
+
+/// Adds the alerts of one fetch, which waits up to `wait_ms`.
+pub(crate) fn fetch_alerts(reader: &mut Input, wait_ms: u64, received: &mut Received) -> Result<()> {
+    let mut fetched = Vec::new();
+    reader.consumer.fetch(4_096, wait_ms, &mut fetched)?;
+    let now = Instant::now();
+    for element in fetched {
+        let Fetched::Records(batch) = element else { continue };
+        for value in batch.iter().filter_map(|record| record.value) {
+            let alert: Alert = serde_json::from_slice(value)
+                .with_context(|| format!("not an alert: {}", String::from_utf8_lossy(value)))?;
+            let key = (alert.customer, alert.level.to_string());
+            ensure!(!received.contains_key(&key), "the alert {key:?} has arrived twice");
+            received.insert(key, now);
+        }
+    }
+    Ok(())
 }

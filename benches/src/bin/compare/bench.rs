@@ -1,14 +1,16 @@
 //! What all suites share: the options, a work directory, the broker and the programs.
 
 use std::cell::{Cell, OnceCell};
+use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::{SystemTime, UNIX_EPOCH};
 use std::{env, fs};
 
 use anyhow::{Context, Result, ensure};
 use benches::raw::{LIMIT_MS, settings};
 use streams_core::kafka::admin::{AdminClient, TopicSpec};
+use streams_testkit::Proxy;
 
 use crate::Options;
 use crate::process::{Process, finish};
@@ -40,8 +42,11 @@ pub(crate) struct Bench {
     pub(crate) work: PathBuf,
     pub(crate) admin: AdminClient,
     pub(crate) broker: Process,
+    /// Another way to the broker, which can add delays.
+    pub(crate) proxy: Proxy,
     /// The first event time, which is the same for all inputs.
     pub(crate) start_ms: i64,
+    pub(crate) bootstrap: String,
     programs: PathBuf,
     java: String,
     flink: OnceCell<String>,
@@ -59,9 +64,12 @@ impl Bench {
         remove_directory(&work.join("state"))?;
         fs::create_dir_all(work.join("state"))?;
         let java = compile(PEERS, &["StreamsPeer.java", "MeteringPeer.java"], &work)?;
+        let proxy = Proxy::start()?;
+        proxy.lead_to((Ipv4Addr::LOCALHOST, port.parse::<u16>()? + 2).into());
         let script = || {
             let mut bash = Command::new("bash");
             bash.arg(format!("{PEERS}/broker.sh"));
+            bash.env("BROKER_PROXY", proxy.address().to_string());
             bash
         };
         let (data, jars) = (work.join("broker"), work.join("libs"));
@@ -73,6 +81,8 @@ impl Bench {
             work,
             admin: AdminClient::new(settings("ADMIN", &[]))?,
             broker,
+            proxy,
+            bootstrap,
             start_ms: now_ms - HEADROOM_MS,
             programs,
             java,
@@ -130,6 +140,23 @@ impl Bench {
             created?;
         }
         Ok(())
+    }
+
+    /// Limits the bytes per second that each client fetches. `None` removes the limit.
+    pub(crate) fn limit_fetches(&self, bytes_per_s: Option<u32>) -> Result<()> {
+        let mut tool = Command::new("java");
+        tool.args(["-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", &self.java]);
+        tool.args([
+            "org.apache.kafka.tools.ConfigCommand",
+            "--bootstrap-server",
+            &self.bootstrap,
+        ]);
+        tool.args(["--alter", "--entity-type", "clients", "--entity-default"]);
+        match bytes_per_s {
+            Some(rate) => tool.args(["--add-config", &format!("consumer_byte_rate={rate}")]),
+            None => tool.args(["--delete-config", "consumer_byte_rate"]),
+        };
+        finish(tool.stdout(Stdio::null()))
     }
 
     /// Returns the topics whose names start with `prefix`, with their partition counts.

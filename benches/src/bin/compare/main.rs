@@ -7,9 +7,11 @@ mod alerts;
 mod allowance;
 mod bench;
 mod digest;
+mod handover;
 mod input;
 mod latency;
 mod ledger;
+mod network;
 mod process;
 mod report;
 mod restore;
@@ -62,6 +64,10 @@ enum Suite {
     Latency,
     /// Bounded runs, with and without ordering
     Backfill,
+    /// Backlog rate, latency and requests with a round trip of 2 and 20 ms, against Kafka Streams
+    Network,
+    /// The longest wait for an alert while instances join or restart
+    Handover,
 }
 
 /// Runs benchmarks on a dedicated broker. Nothing else should run on the machine.
@@ -79,7 +85,7 @@ struct Options {
     /// Only these rows, separated by commas
     #[arg(long, value_delimiter = ',')]
     only: Vec<String>,
-    /// Adds another build of the `peer` program to the java, partitions, growth and live suites
+    /// Adds another build of the `peer` program to the java, partitions, growth, live, network and handover suites
     #[arg(long, value_name = "PROGRAM")]
     baseline: Option<PathBuf>,
     /// Keeps the CPUs from sleeping during the latency suite
@@ -120,6 +126,8 @@ fn main() -> Result<()> {
             Suite::Restore => restore::sums(&bench).map(|()| Vec::new())?,
             Suite::Latency => latency::measure(&bench).map(|()| Vec::new())?,
             Suite::Backfill => run::backfill(&bench).map(|()| Vec::new())?,
+            Suite::Network => network::measure(&bench).map(|()| Vec::new())?,
+            Suite::Handover => handover::measure(&bench).map(|()| Vec::new())?,
         };
         let mut results = Vec::new();
         for row in rows.iter().filter(|row| bench.options.includes(&row.name)) {

@@ -114,16 +114,19 @@ impl<'a> Run<'a> {
     /// Starts the application. A process that still runs is killed with SIGKILL first.
     pub(crate) fn start(&mut self) -> Result<&mut Process> {
         self.process = None;
+        let process = self.start_in(&self.state)?;
+        Ok(self.process.insert(process))
+    }
+
+    /// Starts an instance with this state directory. Its log is next to the directory.
+    pub(crate) fn start_in(&self, state: &Path) -> Result<Process> {
         let (entry, input) = (self.entry, &self.generator);
         let mut command = self.bench.command(&entry.program, entry.mode)?;
         command.args(["run", entry.mode, &self.id, &input.input, &self.output]);
         command.arg(entry.threads.to_string()).arg(&input.second);
-        command
-            .env("STATE_DIR", &self.state)
-            .env("EXTRA", entry.settings.join(","));
+        command.env("STATE_DIR", state).env("EXTRA", entry.settings.join(","));
         command.envs(entry.variables.clone());
-        let process = Process::start(&mut command, &self.state.with_extension("log"))?;
-        Ok(self.process.insert(process))
+        Process::start(&mut command, &state.with_extension("log"))
     }
 
     pub(crate) fn process(&mut self) -> Result<&mut Process> {
