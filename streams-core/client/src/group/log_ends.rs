@@ -2,24 +2,29 @@
 //!
 //! Each request also asks for the partition after a topic's last one. A broker returns `UNKNOWN_TOPIC_OR_PARTITION` only if that
 //! partition is not in its metadata (`ReplicaManager.getPartitionOrError`), so the response also confirms the partition counts.
+//!
+//! A leader that has lost the controller keeps answering with its old ends after it was replaced. Its partitions would look
+//! idle, so the reader also asks the brokers in turn for the leaders.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use streams_core_group::__private::HighWatermarksRequest;
 
 use super::GroupTarget;
 use super::broker::{Session, metadata_of};
-use super::coordinator::address;
+use super::leaders::Leaders;
 use super::oneshot::Failed;
 use crate::TopicPartition;
+use crate::deadline::Deadline;
 use crate::ffi::error::name;
 use crate::membership::MembershipError;
 use crate::membership::codec::Request;
 use crate::membership::codec::list_offsets::{LogEnd, LogEndsRequest, VERSIONS};
-use crate::membership::codec::metadata::{self, Metadata, MetadataRequest};
+use crate::membership::codec::metadata::{self, MetadataRequest};
 use crate::membership::codec::structs::TopicOf;
 
+/// The interval between two requests for the leaders, in milliseconds.
+const LEADER_CHECK_MS: u64 = 1_000;
 const UNKNOWN_TOPIC_OR_PARTITION: i16 = 3;
 /// The error codes of a partition whose leader is moving or recovering.
 const LEADER_CHANGES: [i16; 9] = [3, 5, 6, 7, 9, 56, 74, 75, 78];
@@ -61,9 +66,8 @@ impl LogEnds {
 /// A reader of end offsets and partition counts. A listing fails if a second attempt, with the current leaders, fails too.
 pub struct EndsReader {
     target: GroupTarget,
-    /// The address of each partition's leader.
-    leaders: BTreeMap<TopicPartition, String>,
-    counts: BTreeMap<Arc<str>, i32>,
+    leaders: Leaders,
+    leader_check: Deadline,
     sessions: BTreeMap<String, Session>,
 }
 
@@ -72,8 +76,8 @@ impl EndsReader {
     pub fn new(target: GroupTarget) -> Self {
         EndsReader {
             target,
-            leaders: BTreeMap::new(),
-            counts: BTreeMap::new(),
+            leaders: Leaders::default(),
+            leader_check: Deadline::after_ms(LEADER_CHECK_MS),
             sessions: BTreeMap::new(),
         }
     }
@@ -90,7 +94,7 @@ impl EndsReader {
 
     /// Returns the partition count of a topic of the last listing, as the leaders knew it then.
     pub fn partitions(&self, topic: &str) -> Option<i32> {
-        self.counts.get(topic).copied()
+        self.leaders.partitions(topic)
     }
 
     fn list<R: Request<Response = Vec<TopicOf<LogEnd>>>>(
@@ -118,24 +122,26 @@ impl EndsReader {
         request: fn(LogEndsRequest) -> R,
     ) -> Result<Ends, Failed> {
         let topics = BTreeSet::from_iter(partitions.iter().map(|at| &*at.topic));
-        if !partitions.iter().all(|at| self.leaders.contains_key(at)) {
-            self.learn(&metadata_of(&self.target, &Vec::from_iter(topics.clone()), false)?);
+        if partitions.iter().any(|at| self.leaders.of(at).is_none()) {
+            (self.leaders).learn(&metadata_of(&self.target, &Vec::from_iter(topics.clone()), false)?);
+        } else if self.leader_check.has_passed()
+            && let Some(broker) = self.leaders.next_to_ask(|broker| self.sessions.contains_key(broker))
+        {
+            self.ask_for_leaders(broker, &topics)?;
+            self.leader_check = Deadline::after_ms(LEADER_CHECK_MS);
         }
         // The first partition that does not exist, by topic.
         let next = BTreeMap::from_iter(topics.iter().map(|topic| (*topic, self.partitions(topic).unwrap_or(0))));
         let mut by_leader = BTreeMap::<String, Vec<&TopicPartition>>::new();
         for at in partitions {
-            let leader = self.leaders.get(at);
+            let leader = self.leaders.of(at);
             let leader = leader.ok_or_else(|| Failed::Retry(format!("{at} currently has no leader")))?;
             by_leader.entry(leader.clone()).or_default().push(at);
         }
         // All requests are sent first, so that they take one round trip together.
         let mut pending = Vec::new();
         for (leader, led) in by_leader {
-            // Drop the connection if its SASL session is about to expire.
-            let usable =
-                (self.sessions.remove(&leader)).filter(|session| session.connection.renewal_due_ms() != Some(0));
-            let mut session = usable.map_or_else(|| Session::to(&leader, &self.target), Ok)?;
+            let mut session = self.session(&leader)?;
             let version = session.send(&request(request_for(&led, &next)), VERSIONS)?;
             pending.push((leader, led, session, version));
         }
@@ -155,14 +161,10 @@ impl EndsReader {
                 let end = listed.get(&(*topic, *partition));
                 end.is_some_and(|end| end.error_code == UNKNOWN_TOPIC_OR_PARTITION)
             };
+            self.sessions.insert(leader.clone(), session);
             if !next.iter().all(is_absent) {
-                let request = MetadataRequest {
-                    topics: topics.iter().map(|topic| (*topic).to_owned()).collect(),
-                    operations: false,
-                };
-                self.learn(&session.request_in(&request, metadata::VERSIONS)?);
+                self.ask_for_leaders(leader, &topics)?;
             }
-            self.sessions.insert(leader, session);
         }
         Ok(ends)
     }
@@ -182,18 +184,21 @@ impl EndsReader {
         }
     }
 
-    fn learn(&mut self, metadata: &Metadata) {
-        for topic in &metadata.topics {
-            let name = Arc::<str>::from(&*topic.name);
-            // Another broker may already know more partitions.
-            let count = self.counts.entry(Arc::clone(&name)).or_default();
-            for partition in &topic.partitions {
-                *count = partition.partition.saturating_add(1).max(*count);
-                let leader = metadata.brokers.iter().find(|broker| broker.id == partition.leader);
-                let at = TopicPartition::new(Arc::clone(&name), partition.partition);
-                (self.leaders).extend(leader.map(|broker| (at, address(&broker.host, broker.port))));
-            }
-        }
+    /// Takes the connection to a broker, or opens one if there is none or its SASL session is about to expire.
+    fn session(&mut self, broker: &str) -> Result<Session, Failed> {
+        let usable = (self.sessions.remove(broker)).filter(|session| session.connection.renewal_due_ms() != Some(0));
+        Ok(usable.map_or_else(|| Session::to(broker, &self.target), Ok)?)
+    }
+
+    fn ask_for_leaders(&mut self, broker: String, topics: &BTreeSet<&str>) -> Result<(), Failed> {
+        let request = MetadataRequest {
+            topics: topics.iter().map(|topic| (*topic).to_owned()).collect(),
+            operations: false,
+        };
+        let mut session = self.session(&broker)?;
+        self.leaders.learn(&session.request_in(&request, metadata::VERSIONS)?);
+        self.sessions.insert(broker, session);
+        Ok(())
     }
 }
 

@@ -15,6 +15,7 @@ mod connection;
 mod coordinator;
 mod group_admin;
 mod known_brokers;
+mod leaders;
 pub(crate) mod log_ends;
 mod mailbox;
 mod member_connection;
