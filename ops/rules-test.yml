@@ -120,10 +120,16 @@ tests:
       # This new instance waits for its turn while another warms up.
       - { series: 'kafka_streams_client_state{job="growing", instance="c"}', values: '1x20' }
       - { series: 'kafka_streams_state_updater_warm_up_tasks{job="growing", instance="d", thread_id="d-1"}', values: '2x20' }
+      - { series: 'kafka_streams_state_updater_stalled_warm_up_tasks{job="growing", instance="d", thread_id="d-1"}', values: '0x20' }
+      # A stalled warm-up explains nothing.
+      - { series: 'kafka_streams_state_updater_warm_up_tasks{job="ill", instance="e", thread_id="e-1"}', values: '1x20' }
+      - { series: 'kafka_streams_state_updater_stalled_warm_up_tasks{job="ill", instance="e", thread_id="e-1"}', values: '1x20' }
     promql_expr_test:
       - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
         eval_time: 13m
-        exp_samples: [{ labels: '{alertname="KafkaStreamsRebalancing", job="ill"}', value: 1 }]
+        exp_samples:
+          - { labels: '{alertname="KafkaStreamsRebalancing", job="ill"}', value: 1 }
+          - { labels: '{alertname="KafkaStreamsWarmUpStalled", job="ill"}', value: 1 }
 
   - name: transactions that are aborted
     interval: 1m

@@ -91,7 +91,7 @@ groups:
         expr: |
           kafka_streams_client_state == 1
           unless on (job, instance) sum by (job, instance) (kafka_streams_state_updater_active_restoring_tasks) > 0
-          unless on (job) sum by (job) (kafka_streams_state_updater_warm_up_tasks) > 0
+          unless on (job) sum by (job) (kafka_streams_state_updater_warm_up_tasks - kafka_streams_state_updater_stalled_warm_up_tasks) > 0
         for: 10m
         labels: { severity: critical }
         annotations:

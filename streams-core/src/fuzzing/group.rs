@@ -261,7 +261,15 @@ fn subscription() -> Subscription {
 fn report() -> Report {
     let (position, is_warm) = (900, true);
     Report {
-        copies: [(TaskId::new(0, 1), StateCopy { position, is_warm })].into(),
+        copies: [(
+            TaskId::new(0, 1),
+            StateCopy {
+                position,
+                is_warm,
+                is_stalled: false,
+            },
+        )]
+        .into(),
         rack: Some("a".to_owned()),
         ..Report::default()
     }

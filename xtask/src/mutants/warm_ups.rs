@@ -7,7 +7,7 @@ const GROUP: &str = "streams-core/group/src/membership/classic/assignor/group.rs
 const INVENTORY: &str = "streams-core/group/src/membership/classic/inventory.rs";
 const CATCH_UP: &str = "streams-core/engine/src/restore/changelog_reader/catch_up.rs";
 
-pub(super) const WARM_UPS: [Mutant; 13] = [
+pub(super) const WARM_UPS: [Mutant; 15] = [
     Mutant {
         name: "no-warm-up",
         rule: "6.6",
@@ -87,6 +87,22 @@ pub(super) const WARM_UPS: [Mutant; 13] = [
         file: INVENTORY,
         old: "} else if compares_active &&",
         new: "} else if !BROKEN && compares_active &&",
+    },
+    Mutant {
+        name: "inherited-positions",
+        rule: "6.7",
+        what: "a restarted static member compares its state with the positions of an old rebalance",
+        file: "streams-core/group/src/membership/classic/warm_ups.rs",
+        old: "|advice| advice.member_id != ",
+        new: "|advice| !BROKEN && advice.member_id != ",
+    },
+    Mutant {
+        name: "stalled-warm-ups-block",
+        rule: "6.6",
+        what: "stalled warm-ups use up max.warmup.replicas",
+        file: ASSIGNOR,
+        old: "|copy| !copy.is_stalled",
+        new: "|copy| BROKEN || !copy.is_stalled",
     },
     Mutant {
         name: "cold-standby-replaces-warm",

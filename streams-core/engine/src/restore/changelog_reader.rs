@@ -391,7 +391,7 @@ impl Running {
             if !part.following.at_end {
                 tracing::warn!(
                     task_id = %task, store = changelog_name, topic = &*at.topic, partition = at.partition, offset, target, waited_ms,
-                    "no response from the changelog's leader; the restore will resume when that broker is reachable"
+                    "no response from the changelog's leader; the broker is unreachable, or a quota throttles the restore"
                 );
             } else if news == StallEvent::Hangs {
                 tracing::error!(

@@ -191,6 +191,36 @@ fn restoring_tasks_go_back_to_an_instance_that_returns_with_its_disk() {
     service.finish(&["rl"], running);
 }
 
+/// The instance returns within its session, so it inherits its assignment without a rebalance.
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_a_standby_takes_over_from_an_instance_that_restarts_without_its_stores() {
+    let (service, mut running) = (Service::new(SETTINGS), Vec::new());
+    let settings = "num.standby.replicas=1 session.timeout.ms=45000";
+    let [a, mut b] = service.with_large_state(["a", "b"], settings);
+    service.under_load(|| {
+        service.wait_for_output("rl", &[&a.app, &b.app]);
+        service.throttle(&["b"], true);
+        b.app.kill().unwrap();
+        let folders = std::fs::read_dir(service.state.path().join("b").join(&service.id)).unwrap();
+        let stores = folders
+            .map(Result::unwrap)
+            .filter(|folder| folder.file_name().to_string_lossy().starts_with("1_"));
+        assert_eq!(
+            stores
+                .map(|folder| std::fs::remove_dir_all(folder.path()).unwrap())
+                .count(),
+            3
+        );
+        let b = service.instance("b", "rl", settings);
+        service.assert_progress_during_warm_up("rl", &b);
+        service.throttle(&["b"], false);
+        b.wait("readiness", |status| status["failed_checks"]["ready"] == json!([]));
+        running = vec![a, b];
+    });
+    service.finish(&["rl"], running);
+}
+
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
 fn slow_an_instance_hands_its_tasks_over_before_it_stops() {

@@ -121,10 +121,12 @@ impl Running {
             let (part, _) = parts().find(|(_, changelog)| changelog.store == store)?;
             Some(part.position)
         };
+        // An input can have more partitions than the changelogs.
+        let has_nothing_to_read = self.job.standby && self.parts.is_empty();
         Replay {
             positions: sum_positions(&self.job.state, replayed),
             lag: lag.sum(),
-            is_caught_up: self.catch_up.has_reached_within(CAUGHT_UP_MS, now_ms),
+            is_caught_up: self.catch_up.has_reached_within(CAUGHT_UP_MS, now_ms) || has_nothing_to_read,
         }
     }
 }
@@ -208,6 +210,18 @@ mod tests {
         assert!(!standby.round(100, 10, 500));
         assert_eq!(replay(&standby.0).lag, 490);
         assert!(standby.round(900, 500, 520));
+    }
+
+    #[test]
+    fn a_standby_without_changelog_partitions_has_caught_up() {
+        let mut reader = ChangelogReader::default();
+        let job = RestoreJob {
+            standby: true,
+            changelogs: Vec::new(),
+            ..job(0, 10)
+        };
+        assert!(reader.start(job, 0).is_ok());
+        assert!(replay(&reader).is_caught_up);
     }
 
     #[test]

@@ -82,6 +82,7 @@ impl CopyTracker {
                 positions: positions.or(task.copy.positions),
                 is_warm: task.warm_until_ms.is_some_and(|until_ms| now_ms < until_ms)
                     || replay.is_some_and(|replay| replay.is_caught_up),
+                is_stalled: false,
             };
             if task.is_active || task.copy.is_warm {
                 task.trend = None;
@@ -91,7 +92,9 @@ impl CopyTracker {
                 if !is_settled || core.standbys.is_downloading(id) {
                     trend.lags.clear();
                 }
-                warm_ups.push(trend.measure(id, replay, now_ms));
+                let warm_up = trend.measure(id, replay, now_ms);
+                task.copy.is_stalled = warm_up.is_stalled;
+                warm_ups.push(warm_up);
             }
             self.tasks.insert(id, task);
         }

@@ -19,7 +19,7 @@ mod balance;
 mod group;
 mod standbys;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use self::group::{Group, Member, Task};
 use super::layout::TaskLayout;
@@ -81,6 +81,7 @@ pub(super) fn assign_with(
         members: members.iter().map(empty).collect(),
         warms_up: max_warm_ups.is_some(),
         under_way: 0,
+        by_process: BTreeMap::new(),
         waiting: Vec::new(),
     };
     for ((task, target), wanted) in group.tasks.iter().zip(targets).zip(&wanted) {
@@ -96,8 +97,10 @@ pub(super) fn assign_with(
 struct Outcome {
     members: Vec<(Share, Advice)>,
     warms_up: bool,
-    /// The warm-ups that count towards `max.warmup.replicas`.
+    /// The warm-ups that count towards `max.warmup.replicas`. Stalled ones do not, or they would block the whole group.
     under_way: usize,
+    /// The warm-ups of each process, including the stalled ones. The same limit applies.
+    by_process: BTreeMap<usize, usize>,
     /// The warm-ups that have not started.
     waiting: Vec<(Urgency, TaskId, Member)>,
 }
@@ -164,7 +167,10 @@ impl Outcome {
         let heir = following.map_or(target, |copy| copy.member);
         let mut planned = Vec::from_iter([heir].iter().chain(wanted).copied());
         let is_planned = |member: &Member| planned.iter().any(|other| other.process == member.process);
+        // A leaving member cannot wait for one of an earlier release, which never reports that it has caught up.
+        let can_wait = |member: Member| !member.is_leaving || wanted.iter().all(|other| other.reports);
         let warm = task.copies.iter().filter(|copy| copy.is_warm && self.warms_up);
+        let warm = warm.filter(|copy| can_wait(copy.member));
         let replaced = Vec::from_iter(warm.map(|copy| copy.member).filter(|member| !is_planned(member)));
         planned.retain(|member| member.process != holder.process);
         planned.sort_by_key(|member| (!is_warm(member), !is_open(member)));
@@ -173,13 +179,13 @@ impl Outcome {
         placed.extend(replaced.into_iter().filter(|member| member.process != holder.process));
         placed.extend(planned.iter().filter(|member| !is_warm(member)));
         placed.truncate(wanted.len());
-        // A member of an earlier release would not report that it has caught up.
         for member in planned.into_iter().filter(|member| member.reports && !is_warm(member)) {
             match (placed.contains(&member), member == heir) {
                 (true, true) => self.warm_up(task.id, member),
                 (true, false) => {}
                 (false, _) if is_open(&member) => {
-                    self.under_way += 1;
+                    self.under_way += usize::from(task.copy_in(member.process).is_none_or(|copy| !copy.is_stalled));
+                    *self.by_process.entry(member.process).or_default() += 1;
                     self.warm_up(task.id, member);
                 }
                 (false, true) if holder.is_leaving => self.waiting.push((Urgency::ScaleIn, task.id, member)),
@@ -198,6 +204,11 @@ impl Outcome {
                 }
             }
         }
+        if task.is_free_for(holder) && placed.iter().any(|member| member.reports) {
+            self.change(holder, |_, advice| {
+                advice.best_elsewhere.entry(task.id).or_default();
+            });
+        }
         for member in placed {
             self.change(member, |share, _| share.standby.extend([task.id]));
         }
@@ -213,9 +224,13 @@ impl Outcome {
     fn start_warm_ups(&mut self, max_warm_ups: usize) {
         let mut waiting = std::mem::take(&mut self.waiting);
         waiting.sort_unstable();
-        waiting.truncate(max_warm_ups.saturating_sub(self.under_way));
+        let mut free = max_warm_ups.saturating_sub(self.under_way);
         for (_, task, member) in waiting {
-            self.warm_up(task, member);
+            let of_process = self.by_process.entry(member.process).or_default();
+            if free > 0 && *of_process < max_warm_ups {
+                (free, *of_process) = (free - 1, *of_process + 1);
+                self.warm_up(task, member);
+            }
         }
     }
 }

@@ -7,6 +7,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use crate::membership::codec::warm_up::{Advice, Report, StateCopy};
 use crate::record::TaskId;
 
+/// Stands for the position of a copy that has followed a running task since the leader saw it.
+pub(super) const ADVANCED: i64 = i64::MAX;
+
 /// The part that the stream threads of a process share.
 #[derive(Debug, Default)]
 pub struct ProcessInventory {
@@ -42,6 +45,8 @@ pub struct OpenCopy {
     pub positions: Option<Positions>,
     /// See [`StateCopy::is_warm`].
     pub is_warm: bool,
+    /// See [`StateCopy::is_stalled`].
+    pub is_stalled: bool,
 }
 
 /// Sums of a task's changelog positions.
@@ -74,6 +79,14 @@ impl Inventory {
 
     /// Replaces the thread's tasks. The state of those that it no longer has counts as closed.
     pub fn update(&self, tasks: BTreeMap<TaskId, OpenCopy>) {
+        for (task, best) in lock(&self.advice)
+            .iter_mut()
+            .flat_map(|advice| &mut advice.best_elsewhere)
+        {
+            if tasks.get(task).is_some_and(|copy| copy.is_warm) {
+                *best = ADVANCED;
+            }
+        }
         let mut open = lock(&self.open);
         for (task, copy) in &*open {
             if let Some(positions) = copy.positions.filter(|_| !tasks.contains_key(task)) {
@@ -117,10 +130,13 @@ impl Inventory {
             let copy = copy_of(*task, &open, &closed);
             open.contains_key(task) && !copy.is_warm && copy.position < *best
         };
+        let is_stalled = |task| open.get(task).is_some_and(|copy| copy.is_stalled);
         if advice.is_leaving != self.process.is_leaving() {
             Some("a handover was requested or cancelled")
         } else if (advice.warm_ups.iter()).any(|task| copy_of(*task, &open, &closed).is_warm) {
             Some("a warm-up has caught up")
+        } else if (advice.warm_ups.difference(&advice.stalled)).any(is_stalled) {
+            Some("a warm-up has stalled")
         } else if compares_active && advice.best_elsewhere.iter().any(is_behind) {
             Some("another instance has more of a restoring task's state")
         } else {
@@ -135,6 +151,7 @@ fn copy_of(task: TaskId, open: &BTreeMap<TaskId, OpenCopy>, closed: &BTreeMap<Ta
     StateCopy {
         position: position.or(closed.get(&task).copied()).unwrap_or(0),
         is_warm: open.is_warm,
+        is_stalled: open.is_stalled,
     }
 }
 

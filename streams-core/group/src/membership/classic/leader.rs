@@ -235,9 +235,14 @@ impl ClassicMember {
                 endpoints: for_all.endpoints.clone(),
             }),
         };
+        let member_id = member.candidate.member_id.clone();
+        let advice = self.warm_ups.is_some().then(|| Advice {
+            member_id: member_id.clone(),
+            ..advice.clone()
+        });
         MemberAssignment {
-            member_id: member.candidate.member_id.clone(),
-            assignment: write_assignment(&assignment, self.warm_ups.is_some().then_some(advice)),
+            member_id,
+            assignment: write_assignment(&assignment, advice.as_ref()),
         }
     }
 }

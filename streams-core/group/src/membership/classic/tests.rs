@@ -92,7 +92,7 @@ fn code(error_code: i16) -> CodeResponse {
     }
 }
 
-fn task(partition: i32) -> TaskId {
+pub(super) fn task(partition: i32) -> TaskId {
     TaskId::new(0, partition)
 }
 
@@ -112,7 +112,7 @@ fn join(member: &mut ClassicMember, now_ms: i64) -> (JoinGroupRequest, Subscript
 }
 
 /// Returns a follower that owns these tasks in generation 4.
-fn follower(partitions: &[i32]) -> ClassicMember {
+pub(super) fn follower(partitions: &[i32]) -> ClassicMember {
     let mut member = ClassicMember::new(config("p"), 0);
     join(&mut member, 0);
     member.on_joined(joined("m1", 4, "other"), 0);

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::inventory::Inventory;
+use super::inventory::{ADVANCED, Inventory};
 use super::{ClassicMember, Phase};
 use crate::membership::codec::warm_up::{Advice, Report};
 
@@ -35,7 +35,10 @@ impl ClassicMember {
         Some(warm_ups.inventory.report(warm_ups.rack.clone()))
     }
 
-    pub(super) fn set_advice(&self, advice: Option<Advice>) {
+    pub(super) fn set_advice(&self, mut advice: Option<Advice>) {
+        if let Some(inherited) = advice.as_mut().filter(|advice| advice.member_id != self.member_id) {
+            inherited.best_elsewhere.values_mut().for_each(|best| *best = ADVANCED);
+        }
         if let Some(warm_ups) = &self.warm_ups {
             warm_ups.inventory.set_advice(advice);
         }
@@ -51,5 +54,75 @@ impl ClassicMember {
         if self.reason.is_some() {
             self.rebalance(now_ms);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::inventory::{OpenCopy, Positions};
+    use super::*;
+    use crate::membership::classic::tests::{follower, task};
+
+    /// Returns a member `m1` with the active task 0 and the warm-up 1. When the leader gave this advice to `advised`, the
+    /// standby of task 0 was still empty.
+    fn member(advised: &str) -> (ClassicMember, Arc<Inventory>) {
+        let (mut member, inventory) = (follower(&[0]), Arc::<Inventory>::default());
+        let warm_ups = WarmUps {
+            inventory: Arc::clone(&inventory),
+            rack: None,
+            max_replicas: 2,
+        };
+        warm_ups.enable(&mut member);
+        member.set_advice(Some(Advice {
+            member_id: advised.to_owned(),
+            warm_ups: [task(1)].into(),
+            best_elsewhere: [(task(0), 0)].into(),
+            ..Advice::default()
+        }));
+        (member, inventory)
+    }
+
+    fn copy(is_warm: bool, is_stalled: bool) -> OpenCopy {
+        OpenCopy {
+            positions: Some(Positions { all: 50, on_disk: 50 }),
+            is_warm,
+            is_stalled,
+        }
+    }
+
+    fn rejoins(member: &mut ClassicMember) -> bool {
+        member.check_advice(OPENING_MS);
+        member.reason.is_some()
+    }
+
+    #[test]
+    fn a_restore_under_an_inherited_assignment_asks_for_the_standby() {
+        for (advised, is_warm, expected) in [("m1", false, false), ("m0", true, false), ("m0", false, true)] {
+            let (mut member, inventory) = member(advised);
+            inventory.update([(task(0), copy(is_warm, false))].into());
+            assert_eq!(rejoins(&mut member), expected, "{advised} {is_warm}");
+        }
+    }
+
+    #[test]
+    fn a_task_that_loses_its_state_asks_for_the_standby() {
+        let (mut member, inventory) = member("m1");
+        inventory.update([(task(0), copy(true, false))].into());
+        assert!(!rejoins(&mut member));
+        inventory.update([(task(0), copy(false, false))].into());
+        assert!(rejoins(&mut member));
+    }
+
+    #[test]
+    fn a_stalled_warm_up_is_reported_once() {
+        let (mut member, inventory) = member("m1");
+        inventory.update([(task(1), copy(false, true))].into());
+        let confirmed = Advice {
+            warm_ups: [task(1)].into(),
+            ..Advice::confirming(member.report().as_ref())
+        };
+        assert!(rejoins(&mut member));
+        inventory.set_advice(Some(confirmed));
+        assert_eq!(inventory.outdated_advice(true), None);
     }
 }

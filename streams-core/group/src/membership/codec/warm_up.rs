@@ -25,16 +25,22 @@ pub struct StateCopy {
     pub position: i64,
     /// Whether the task is running on it, or could within about a second.
     pub is_warm: bool,
+    /// Whether it is a warm-up that does not gain on its changelogs.
+    pub is_stalled: bool,
 }
 
 /// What an assignment assumes about a member. The member starts a rebalance when that no longer holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Advice {
+    /// The member whose report the leader has read. A static member that restarts inherits the advice under a new id.
+    pub member_id: String,
     /// The standby tasks that the leader waits for.
     pub warm_ups: BTreeSet<TaskId>,
+    /// The standby tasks that the leader knows to be stalled.
+    pub stalled: BTreeSet<TaskId>,
     /// What the member will have when the group is balanced.
     pub target: Target,
-    /// For its active tasks: the position of the most complete copy in another process.
+    /// For its active tasks that have a copy in another process: the position of the most complete one.
     pub best_elsewhere: BTreeMap<TaskId, i64>,
     /// Whether the leader knows that the member is leaving.
     pub is_leaving: bool,
@@ -54,7 +60,9 @@ pub struct Target {
 impl Advice {
     /// Returns the advice that only confirms a report.
     pub(crate) fn confirming(report: Option<&Report>) -> Self {
+        let copies = report.into_iter().flat_map(|report| &report.copies);
         Advice {
+            stalled: (copies.filter_map(|(task, copy)| copy.is_stalled.then_some(*task))).collect(),
             is_leaving: report.is_some_and(|report| report.is_leaving),
             ..Advice::default()
         }
@@ -66,6 +74,7 @@ impl Wire for Report {
         write_tasks(self.copies.iter(), out, |copy, out| {
             out.i64(copy.position);
             out.bool(copy.is_warm);
+            out.bool(copy.is_stalled);
         });
         out.nested(&self.target);
         out.opt_string(self.rack.as_deref());
@@ -75,8 +84,11 @@ impl Wire for Report {
 
     fn read(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
         let copy = |bytes: &mut Reader<'_>| {
-            let (position, is_warm) = (bytes.i64()?, bytes.bool()?);
-            Ok(StateCopy { position, is_warm })
+            Ok(StateCopy {
+                position: bytes.i64()?,
+                is_warm: bytes.bool()?,
+                is_stalled: bytes.bool()?,
+            })
         };
         let report = Self {
             copies: read_tasks(bytes, copy)?,
@@ -91,7 +103,9 @@ impl Wire for Report {
 
 impl Wire for Advice {
     fn write(&self, out: &mut Writer) {
+        out.string(&self.member_id);
         write_set(&self.warm_ups, out);
+        write_set(&self.stalled, out);
         out.nested(&self.target);
         write_tasks(self.best_elsewhere.iter(), out, |position, out| out.i64(*position));
         out.bool(self.is_leaving);
@@ -101,7 +115,9 @@ impl Wire for Advice {
 
     fn read(bytes: &mut Reader<'_>) -> Result<Self, WireError> {
         let advice = Self {
+            member_id: bytes.string()?,
             warm_ups: read_set(bytes)?,
+            stalled: read_set(bytes)?,
             target: bytes.nested()?,
             best_elsewhere: read_tasks(bytes, Reader::i64)?,
             is_leaving: bytes.bool()?,

@@ -29,6 +29,7 @@ pub(super) struct ProcessCopy {
     /// Whether that member has it as an active or standby task.
     pub(super) is_open: bool,
     pub(super) is_warm: bool,
+    pub(super) is_stalled: bool,
     pub(super) position: i64,
 }
 
@@ -140,11 +141,9 @@ impl Task {
     fn add_copy(&mut self, member: Member, candidate: &Candidate, report: Option<&Report>) {
         let is_owner = candidate.active.contains(&self.id);
         let is_open = is_owner || candidate.standby.contains(&self.id);
-        let (position, is_warm) = match report {
-            Some(report) => {
-                let copy = report.copies.get(&self.id).copied().unwrap_or_default();
-                (copy.position, copy.is_warm && is_open)
-            }
+        let reported = report.map(|report| report.copies.get(&self.id).copied().unwrap_or_default());
+        let (position, is_warm) = match reported {
+            Some(copy) => (copy.position, copy.is_warm && is_open),
             // An earlier release's progress is unknown. Its active task is assumed to run. Its standby is assumed to be
             // complete only if no owner is left, so that no task is revoked for it.
             None if is_owner || self.owners.is_empty() => (i64::MAX, true),
@@ -154,6 +153,7 @@ impl Task {
             member,
             is_open,
             is_warm,
+            is_stalled: reported.is_some_and(|copy| copy.is_stalled),
             position,
         };
         let owner = self.owner();
@@ -178,11 +178,11 @@ impl Task {
         self.copies.iter().find(|copy| copy.member.process == process)
     }
 
-    /// Returns the highest position that another process has reported, unless that is 0.
+    /// Returns the highest position that another process has reported.
     pub(super) fn best_position_outside(&self, process: usize) -> Option<i64> {
         let reported = self.copies.iter().filter(|copy| copy.member.reports);
         let others = reported.filter(|copy| copy.member.process != process);
-        others.map(|copy| copy.position).max().filter(|position| *position > 0)
+        others.map(|copy| copy.position).max()
     }
 
     /// Returns whether the task would wait for its state no longer at `member` than anywhere else.

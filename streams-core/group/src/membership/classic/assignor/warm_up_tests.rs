@@ -17,6 +17,8 @@ struct Thread {
     rack: Option<String>,
     is_leaving: bool,
     is_old_release: bool,
+    /// Whether its restores make no progress.
+    is_stalled: bool,
     advice: Advice,
 }
 
@@ -115,7 +117,7 @@ impl Model {
     /// Completes the restores that `chosen` accepts by their number. Returns whether there were any restores.
     fn restore(&mut self, chosen: impl Fn(usize) -> bool) -> bool {
         let mut cold = self.open();
-        cold.retain(|(member, task)| !self.is_warm(*member, *task));
+        cold.retain(|(member, task)| !self.is_warm(*member, *task) && !self.threads[*member].is_stalled);
         for (_, (member, task)) in cold.iter().enumerate().filter(|(number, _)| chosen(*number)) {
             self.set_position(*member, *task, self.end);
         }
@@ -125,8 +127,12 @@ impl Model {
     fn report(&self, thread: &Thread) -> Option<Report> {
         let disk = self.disks.get(&thread.candidate.process_id).into_iter().flatten();
         let copy = |(task, position): (&TaskId, &i64)| {
-            let (position, is_warm) = (*position, *position == self.end);
-            (*task, StateCopy { position, is_warm })
+            let copy = StateCopy {
+                position: *position,
+                is_warm: *position == self.end,
+                is_stalled: thread.is_stalled,
+            };
+            (*task, copy)
         };
         (!thread.is_old_release).then(|| Report {
             copies: disk.map(copy).collect(),
@@ -272,6 +278,35 @@ fn max_warmup_replicas_limits_the_extra_copies() {
         model.rebalance_fully();
         assert_eq!(model.standbys(), [0, expected]);
     }
+}
+
+#[test]
+fn stalled_warm_ups_do_not_block_other_members() {
+    let mut model = Model::running(&[0, 12], &[0], 0);
+    model.join(1);
+    model.rebalance_fully();
+    (0..12).for_each(|partition| model.set_position(1, task(1, partition), 0));
+    model.threads[1].is_stalled = true;
+    model.join(2);
+    model.settle();
+    assert_eq!((model.active(), model.standbys()), (vec![8, 0, 4], vec![0, 2, 0]));
+}
+
+#[test]
+fn an_owner_is_told_of_a_standby_that_is_still_empty() {
+    let mut model = Model::running(&[0, 2], &[0], 1);
+    model.join(1);
+    model.rebalance();
+    assert_eq!(model.threads[0].advice.best_elsewhere.len(), 2);
+}
+
+#[test]
+fn a_handover_does_not_wait_for_an_earlier_release() {
+    let mut model = Model::running(&[0, 4], &[0, 1], 1);
+    model.join(2);
+    (model.threads[1].is_leaving, model.threads[2].is_old_release) = (true, true);
+    model.settle();
+    assert_eq!((model.active(), model.standbys()), (vec![4, 0, 0], vec![0, 0, 4]));
 }
 
 #[test]
