@@ -1,6 +1,7 @@
 //! Tracks the tasks that move to or from an instance: its threads report them here, and operators read them.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use streams_core_engine::__private::{CopyTracker, Replay, WarmUpMetrics, hand_over_of};
@@ -19,11 +20,17 @@ pub(super) struct Moves {
     pub(super) inventory: Arc<ProcessInventory>,
     /// By thread name.
     threads: Mutex<BTreeMap<String, ThreadMoves>>,
+    /// Whether all threads have been running. Until then, they also wait for the tasks that are to move to them.
+    pub(super) has_run: AtomicBool,
+    /// Whether the standbys have been warm since then.
+    was_warm: AtomicBool,
 }
 
 #[derive(Clone, Debug, Default)]
 struct ThreadMoves {
     warm_ups: Vec<WarmUp>,
+    /// Whether any of them is not stalled.
+    is_cold: bool,
     /// The advice of the assignment that the thread has applied.
     advice: Option<Advice>,
     /// Its active and standby tasks.
@@ -52,10 +59,18 @@ impl Moves {
         lock(&self.threads).values().any(|thread| thread.advice.is_some())
     }
 
-    /// Returns the status of the requested handover.
-    pub(super) fn hand_over(&self) -> Option<HandOver> {
+    /// Returns `false` while the first standbys of a classic group's member are catching up, unless they are stalled.
+    pub(super) fn has_warmed_up(&self) -> bool {
+        let is_cold = |thread: &ThreadMoves| thread.advice.is_some() && thread.is_cold;
+        self.was_warm.load(Ordering::Relaxed) || !lock(&self.threads).values().any(is_cold)
+    }
+
+    /// Returns the status of the requested handover. Of the `expected` threads, those that have not started may own tasks.
+    pub(super) fn hand_over(&self, expected: usize) -> Option<HandOver> {
         let threads = lock(&self.threads);
+        let absent = std::iter::repeat_n((0, None), expected.saturating_sub(threads.len()));
         let threads = threads.values().map(|thread| (thread.tasks, thread.advice.as_ref()));
+        let threads = threads.chain(absent);
         self.inventory.is_leaving().then(|| hand_over_of(threads))
     }
 }
@@ -96,9 +111,10 @@ impl MoveReporter {
         self.advice = self.tracker.inventory().advice();
     }
 
-    /// Returns whether active tasks are yet to move to this thread.
+    /// Returns whether the instance is new, and active tasks are yet to move to this thread.
     pub(super) fn expects_tasks(&self) -> bool {
-        (self.advice.as_ref()).is_some_and(|advice| !advice.target.incoming.is_empty())
+        !self.moves.has_run.load(Ordering::Relaxed)
+            && (self.advice.as_ref()).is_some_and(|advice| !advice.target.incoming.is_empty())
     }
 
     /// Reports the state of the thread's tasks to its membership and to operators. Returns whether all standbys are warm.
@@ -120,11 +136,16 @@ impl MoveReporter {
         let are_all_warm = warm_ups.is_empty();
         let mut threads = lock(&self.moves.threads);
         let own = threads.entry(self.thread.clone()).or_default();
+        own.is_cold = warm_ups.iter().any(|warm_up| !warm_up.is_stalled);
         own.warm_ups = warm_ups;
         // The advice counts only together with the tasks that it came with.
         if let Some(tasks) = self.tracker.settled_tasks(core) {
             own.tasks = tasks;
             own.advice.clone_from(&self.advice);
+        }
+        drop(threads);
+        if self.moves.has_run.load(Ordering::Relaxed) && self.moves.has_warmed_up() {
+            self.moves.was_warm.store(true, Ordering::Relaxed);
         }
         are_all_warm
     }
@@ -135,5 +156,37 @@ impl Drop for MoveReporter {
         self.metrics.publish(&[]);
         self.conditions.clear(ConditionKind::WarmUpStalled, &self.thread);
         lock(&self.moves.threads).remove(&self.thread);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_member_is_not_ready_while_a_standby_is_cold() {
+        let moves = Moves::default();
+        let has_warmed_up = |(advice, is_cold)| {
+            let thread = ThreadMoves {
+                is_cold,
+                advice,
+                ..ThreadMoves::default()
+            };
+            lock(&moves.threads).insert(String::new(), thread);
+            moves.has_warmed_up()
+        };
+        let classic = || Some(Advice::default());
+        assert_eq!(
+            [(classic(), true), (classic(), false), (None, true)].map(has_warmed_up),
+            [false, true, true]
+        );
+    }
+
+    #[test]
+    fn a_thread_that_has_not_started_prevents_a_stop() {
+        let moves = Moves::default();
+        moves.inventory.set_leaving(true);
+        let can_stop = [0, 1].map(|threads| moves.hand_over(threads).map(|status| status.can_stop));
+        assert_eq!(can_stop, [Some(true), Some(false)]);
     }
 }

@@ -47,7 +47,7 @@ use crate::stores::GlobalStores;
 use crate::topics::Topics;
 use launch::Launcher;
 use replicas::ReplicaWatch;
-use rolling::{HistoryWatch, Rollout};
+use rolling::Rollout;
 use streams_core_engine::partitioning::JoinChecks;
 use streams_core_engine::publish::{ClientMetrics, ReplicaMetrics};
 use supervise::Supervisor;
@@ -138,30 +138,16 @@ impl Inner {
         };
         lock(&self.running).orders = Some(launcher.report.clone());
         // The old version processes until here, so restoring the global stores adds nothing to the pause.
-        let is_active = match &rollout {
-            Some(rollout) => rollout.activate(&launcher, &mut cluster, threads)?,
-            None => true,
-        };
-        if !is_active {
-            self.check_threads();
+        let warms_up = rollout.map_or(Ok(false), |rollout| rollout.needs_warm_up())?;
+        if !warms_up {
+            launcher.start_all(None)?;
         }
-        if let Some(rollout) = rollout {
-            let watch = HistoryWatch::start(Arc::downgrade(self), rollout, (!is_active).then_some(threads))?;
-            lock(&self.running).deploys = Some(watch);
-        }
-        for number in (1..=threads).filter(|_| is_active) {
-            let handle = launcher.start(number)?;
-            lock(&self.running).threads.insert(number, handle);
-        }
-        let supervisor = supervisor.spawn(move || Supervisor::new(launcher, metrics).run(&reports));
+        let warm_up = warms_up.then_some(cluster);
+        let supervisor = supervisor.spawn(move || Supervisor::new(launcher, metrics).run(warm_up, &reports));
         let supervisor =
             supervisor.map_err(|error| Error::bug(format!("failed to start the supervisor thread: {error}")))?;
         lock(&self.running).supervisor = Some(supervisor);
         lock(&self.running).started = true;
-        if *self.state.borrow() == State::PendingShutdown {
-            // The instance was closed during startup, before these threads existed to receive the stop signal.
-            self.stop_threads();
-        }
         Ok(())
     }
 

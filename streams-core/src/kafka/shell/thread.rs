@@ -88,8 +88,6 @@ pub(super) struct StreamThread {
     /// The version of the controls that this thread has applied.
     pub(super) controls_seen: Seen,
     pub(super) moves: MoveReporter,
-    /// Whether the thread has been running. Until then it also waits for the tasks that are to move to it.
-    pub(super) has_run: bool,
 }
 
 impl StreamThread {

@@ -8,6 +8,7 @@ use streams_core_group::__private::{Inventory, WarmUps};
 use streams_state::StateDirectory;
 
 use super::inner::{Inner, ThreadHandle};
+use super::rolling::{HistoryWatch, WarmUp};
 use crate::config::{ClientIds, GroupProtocol, ProcessingGuarantee};
 use crate::error::{Error, ProcessResult};
 use crate::kafka::consumer::BatchConsumer;
@@ -58,6 +59,32 @@ pub(super) struct Launcher {
 }
 
 impl Launcher {
+    /// Activates the topology, after the `warm_up` if there is one, and starts the configured stream threads.
+    pub(super) fn start_all(&self, warm_up: Option<WarmUp<'_>>) -> ProcessResult {
+        let inner = &self.inner;
+        let threads = usize::try_from(inner.config.num_stream_threads).unwrap_or(1);
+        let is_active = match &self.rollout {
+            Some(rollout) => rollout.activate(self, warm_up, threads)?,
+            None => true,
+        };
+        if !is_active {
+            inner.check_threads();
+        }
+        if let Some(rollout) = self.rollout.clone() {
+            let watch = HistoryWatch::start(Arc::downgrade(inner), rollout, (!is_active).then_some(threads))?;
+            lock(&inner.running).deploys = Some(watch);
+        }
+        for number in (1..=threads).filter(|_| is_active) {
+            let handle = self.start(number)?;
+            lock(&inner.running).threads.insert(number, handle);
+        }
+        if !inner.is_open() {
+            // The instance was closed before these threads existed to receive the stop signal.
+            inner.stop_threads();
+        }
+        Ok(())
+    }
+
     /// Returns the member id for a thread. Exactly-once reuses the stored id, so that a restart resumes immediately;
     /// the transactional id fences a second process with the same identity. The other guarantees have no such fence and
     /// use a new id. The previous member, whose process has exited, then leaves the group, so that its tasks need not
@@ -95,8 +122,8 @@ impl Launcher {
         Ok(member_id)
     }
 
-    /// Creates the restorer of the thread with this number.
-    pub(super) fn restorer(&self, number: usize, queries: Arc<QueryRegistry>) -> Restorer {
+    /// Creates the restorer of the thread with this number. `standby_rate` is in bytes per second; 0 is unlimited.
+    pub(super) fn restorer(&self, number: usize, queries: Arc<QueryRegistry>, standby_rate: i64) -> Restorer {
         let (config, ids) = (&self.inner.config, &self.ids);
         let consumer = self
             .queues
@@ -106,7 +133,7 @@ impl Launcher {
             ids.state_updater(number),
             ids.stream_thread(number),
             StandbyLimits {
-                bytes_per_second: u64::try_from(config.standby_update_max_bytes_per_second).unwrap_or(0),
+                bytes_per_second: u64::try_from(standby_rate).unwrap_or(0),
                 acceptable_lag: config.acceptable_recovery_lag,
             },
             lock(&self.inner.restore_listeners).clone(),
@@ -220,7 +247,11 @@ impl Launcher {
             ),
             producer_config,
             cluster: Cluster::new(admin(with_tokens(config, config.admin_properties(ids)))?),
-            restorer: self.restorer(number, Arc::clone(&inner.queries)),
+            restorer: self.restorer(
+                number,
+                Arc::clone(&inner.queries),
+                config.standby_update_max_bytes_per_second,
+            ),
             committed,
             auditor,
             membership: commands,
@@ -298,7 +329,6 @@ impl Launcher {
                 controlled,
                 controls_seen: Seen::default(),
                 moves,
-                has_run: false,
             };
             thread.run();
         };

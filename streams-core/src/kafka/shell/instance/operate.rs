@@ -247,7 +247,7 @@ impl Operations for ControlHandle {
     }
 
     fn hand_over(&self) -> Option<HandOver> {
-        self.0.upgrade()?.moves.hand_over()
+        self.0.upgrade()?.hand_over()
     }
 }
 

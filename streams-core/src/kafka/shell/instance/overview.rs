@@ -122,7 +122,7 @@ impl Health {
             operations: inner.operations_status(),
             warm_ups: inner.moves.warm_ups(),
             incoming_tasks: inner.moves.incoming(),
-            hand_over: inner.moves.hand_over(),
+            hand_over: inner.hand_over(),
             threads,
             record_failures,
             thread_failures,

@@ -39,6 +39,7 @@ use crate::membership::{Status, StatusCode, TopicInfo};
 use crate::topology::TopologyLock;
 use streams_core_client::deadline::Deadline;
 use streams_core_group::__private::MatchedTopics;
+pub(super) use warm_up::WarmUp;
 
 /// The file in the state directory that holds the topology that last ran there.
 const LAST_RUN: &str = "deployed-topology";
@@ -50,9 +51,9 @@ impl KafkaStreams {
     /// application. The application then uses the classic group protocol, and records its topologies in the topic
     /// `<application.id>-topology-history`.
     ///
-    /// `start` compares the topology with the deployed one. If the change is safe, it blocks until this instance has the
-    /// state of all tasks, while the old instances keep processing. They then commit and stop, and the new ones take all
-    /// tasks. The old instances stay ready until they are replaced. If the change
+    /// `start` compares the topology with the deployed one. If the change is safe, this instance restores the state of
+    /// all tasks in the background, while the old instances keep processing. They then commit and stop, and the new ones
+    /// take all tasks. The old instances stay ready until they are replaced. If the change
     /// is unsafe, `start` fails with the differences and the old instances keep running. A rollback that removes a
     /// repartition topic first waits until they have drained it; also see
     /// [`drain_for_rollback`](Self::drain_for_rollback). It has no effect on a
@@ -107,6 +108,7 @@ impl Rollout {
         // A superseded bounded run would never end.
         let is_enabled = inner.rolling_deploys.load(Ordering::Relaxed) && inner.ends.get().is_none();
         if !is_enabled || is_live_streams_group(&inner.config, ids)? {
+            inner.rolling_deploys.store(false, Ordering::Relaxed);
             return Ok(None);
         }
         let file = directory.folder().join(LAST_RUN);
@@ -139,7 +141,12 @@ impl Rollout {
     }
 
     /// Makes the topology the active one, after a warm-up. Returns `false` if it is superseded or the instance was closed.
-    pub(super) fn activate(&self, launcher: &Launcher, cluster: &mut Cluster, threads: usize) -> ProcessResult<bool> {
+    pub(super) fn activate(
+        &self,
+        launcher: &Launcher,
+        warm_up: Option<WarmUp<'_>>,
+        threads: usize,
+    ) -> ProcessResult<bool> {
         let has_changed = match &self.last_run {
             Some(last_run) => last_run != self.deploy.version(),
             None => self.config.group_instance_id().is_some(),
@@ -152,7 +159,11 @@ impl Rollout {
             true => self.deploy.activate(self.last_run.as_deref()).map(Some).map_err(failed),
             false => Ok(None),
         };
-        let is_active = match self.after_warm_up(launcher, cluster, threads, record)? {
+        let admission = match warm_up {
+            Some(warm_up) => self.after_warm_up(launcher, warm_up, threads, record)?,
+            None => record()?,
+        };
+        let is_active = match admission {
             Some(Admission::Refused(message)) => return Err(refused(message)),
             Some(admission) => admission == Admission::Active,
             None => return Ok(false),

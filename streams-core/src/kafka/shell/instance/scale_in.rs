@@ -7,9 +7,17 @@ use super::operate::APPLICATION;
 use super::streams::KafkaStreams;
 use crate::config::GroupProtocol;
 use crate::error::{Error, ProcessResult};
+use crate::kafka::shell::sync::lock;
 use crate::operations::{Changed, HandOver};
 
 impl Inner {
+    pub(super) fn hand_over(&self) -> Option<HandOver> {
+        let running = lock(&self.running);
+        let threads = running.threads.len().max(usize::from(!running.started));
+        drop(running);
+        self.moves.hand_over(threads)
+    }
+
     pub(super) fn set_hand_over(&self, who: &str, is_wanted: bool) -> ProcessResult<Changed> {
         self.logged(who, "handover".to_owned(), || {
             let is_classic = match self.config.group_protocol {
@@ -55,6 +63,6 @@ impl KafkaStreams {
     /// Returns the progress of the [handover](Self::set_hand_over), or `None` if none is requested.
     #[must_use]
     pub fn hand_over(&self) -> Option<HandOver> {
-        self.inner.moves.hand_over()
+        self.inner.hand_over()
     }
 }

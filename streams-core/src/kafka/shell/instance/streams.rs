@@ -95,7 +95,9 @@ impl Inner {
     }
 
     fn is_ready(&self) -> bool {
-        *self.state.borrow() == State::Running && self.metadata().iter().all(ThreadMetadata::is_ready)
+        *self.state.borrow() == State::Running
+            && self.moves.has_warmed_up()
+            && self.metadata().iter().all(ThreadMetadata::is_ready)
     }
 }
 
@@ -267,7 +269,8 @@ impl KafkaStreams {
     }
 
     /// Returns `true` if the instance is running and every thread is [ready](ThreadMetadata::is_ready). Use it for a
-    /// readiness probe. A new instance of a classic group is not running until its share of the tasks has moved to it.
+    /// readiness probe. A new instance of a classic group is not running until its share of the tasks has moved to it, and
+    /// not ready until its standbys have caught up or stalled.
     #[must_use]
     pub fn is_ready(&self) -> bool {
         self.inner.is_ready()

@@ -11,8 +11,10 @@ use super::cleaner::Cleaner;
 use super::inner::{Inner, ThreadHandle};
 use super::launch::Launcher;
 use super::replicas::END_WAIT;
+use super::rolling::WarmUp;
 use crate::error::Error;
 use crate::kafka::shell::clock::Clock;
+use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::state::State;
 use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::thread::{Removal, ThreadEvent};
@@ -30,7 +32,7 @@ const CLIENTS_WAIT: Duration = Duration::from_secs(30);
 /// The supervisor of an instance.
 pub(super) struct Supervisor {
     pub(super) inner: Arc<Inner>,
-    pub(super) launcher: Launcher,
+    pub(super) launcher: Arc<Launcher>,
     metrics: ClientMetrics,
     clock: Clock,
     failed: u64,
@@ -46,7 +48,7 @@ impl Supervisor {
     pub(crate) fn new(launcher: Launcher, metrics: ClientMetrics) -> Self {
         Supervisor {
             inner: Arc::clone(&launcher.inner),
-            launcher,
+            launcher: Arc::new(launcher),
             metrics,
             clock: Clock::new(),
             failed: 0,
@@ -57,8 +59,15 @@ impl Supervisor {
     }
 
     /// Runs until the last thread has exited and no replacement is pending. An instance whose threads were all removed
-    /// keeps running until it is closed.
-    pub(crate) fn run(mut self, reports: &Receiver<ThreadEvent>) {
+    /// keeps running until it is closed. With a cluster to warm up from, it does that first, and then starts the threads.
+    pub(crate) fn run(mut self, warm_up: Option<Cluster>, reports: &Receiver<ThreadEvent>) {
+        if let Some(cluster) = warm_up {
+            let launcher = Arc::clone(&self.launcher);
+            let supervise = &mut || self.supervise_warm_up(reports);
+            if let Err(error) = launcher.start_all(Some(WarmUp { cluster, supervise })) {
+                self.inner.fail(*error);
+            }
+        }
         let mut cleaner = Cleaner::new(self.inner.config.state_cleanup_delay_ms);
         loop {
             self.inner.publish(&mut self.metrics, self.failed);
@@ -78,6 +87,19 @@ impl Supervisor {
             }
         }
         self.end();
+    }
+
+    fn supervise_warm_up(&mut self, reports: &Receiver<ThreadEvent>) {
+        self.inner.publish(&mut self.metrics, self.failed);
+        for event in reports.try_iter() {
+            match event {
+                ThreadEvent::Add { answer } => {
+                    tracing::warn!("cannot add a stream thread while the instance warms up for a deploy");
+                    let _ = answer.send(Ok(None));
+                }
+                event => self.take(event),
+            }
+        }
     }
 
     /// Handles an event from a thread or the application.
@@ -297,10 +319,10 @@ impl Inner {
     /// Updates the instance's state. It is running when every remaining thread is.
     pub(super) fn check_threads(&self) {
         let runs = |thread: &ThreadHandle| thread.leaving || thread.ended || thread.state == State::Running;
-        let all_run = lock(&self.running)
-            .threads
-            .values()
-            .all(|thread| runs(thread) && !thread.replacing);
+        let running = lock(&self.running);
+        let all_run = running.threads.values().all(|thread| runs(thread) && !thread.replacing);
+        (self.moves.has_run).fetch_or(all_run && !running.threads.is_empty(), Ordering::Relaxed);
+        drop(running);
         self.become_state(if all_run { State::Running } else { State::Rebalancing });
     }
 

@@ -22,7 +22,7 @@ const DEEP_MS: i64 = 10_000;
 impl StreamThread {
     pub(super) fn publish(&mut self, assignment_is_final: bool) {
         let now_ms = self.clock.now_ms();
-        let settled = self.core.status_settled() && (self.has_run || !self.moves.expects_tasks());
+        let settled = self.core.status_settled() && !self.moves.expects_tasks();
         if now_ms < self.next_publish_ms && (settled == (self.state == State::Running)) {
             return;
         }
@@ -30,7 +30,6 @@ impl StreamThread {
         self.update_share();
         let running = settled && assignment_is_final;
         if running {
-            self.has_run = true;
             self.metrics.start_up(Phase::Restore, Clock::now_ns());
         }
         self.notify(if running { State::Running } else { State::Rebalancing });

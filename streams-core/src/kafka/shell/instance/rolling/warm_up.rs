@@ -17,7 +17,6 @@ use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
 use crate::kafka::shell::handover::MoveReporter;
 use crate::kafka::shell::instance::launch::Launcher;
 use crate::kafka::shell::restore::restorer::Restorer;
-use crate::kafka::shell::sync::lock;
 use crate::kafka::shell::target::group_target;
 use crate::kafka::upgrade::Admission;
 use crate::membership::classic::TopicsReport;
@@ -30,25 +29,31 @@ const CHECK_MS: u64 = 1_000;
 /// How long the group must be empty to end a warm-up, in milliseconds. The last old instance may only be restarting.
 const EMPTY_MS: u64 = 10_000;
 
+/// What the supervisor provides for a warm-up on its thread.
+pub(in super::super) struct WarmUp<'a> {
+    pub(in super::super) cluster: Cluster,
+    /// Does the supervisor's other work. It is called after every round.
+    pub(in super::super) supervise: &'a mut dyn FnMut(),
+}
+
 impl Rollout {
-    /// Follows the changelogs until they are caught up, and then calls `then` while it still follows them. It does not wait
-    /// if no other version is running, or if the instance is closed.
+    /// Returns whether another version is running, which this one replaces.
+    pub(in super::super) fn needs_warm_up(&self) -> ProcessResult<bool> {
+        Ok(self.replaces && !is_empty(&group_target(&self.config, &self.ids, 1)?))
+    }
+
+    /// Follows the changelogs until they are caught up, and then calls `then` while it still follows them. It stops waiting
+    /// if the other version has stopped, or if the instance is closed or fails.
     pub(super) fn after_warm_up<T>(
         &self,
         launcher: &Launcher,
-        cluster: &mut Cluster,
+        WarmUp { mut cluster, supervise }: WarmUp<'_>,
         threads: usize,
         then: impl FnOnce() -> ProcessResult<T>,
     ) -> ProcessResult<T> {
-        let target = group_target(&self.config, &self.ids, 1)?;
-        let is_empty = || describe_classic_group(&target).is_ok_and(|group| group.members.is_empty());
-        if !self.replaces || is_empty() {
-            return then();
-        }
+        let (cluster, target) = (&mut cluster, group_target(&self.config, &self.ids, 1)?);
         let mut lanes = self.lanes(launcher, cluster, threads)?;
         tracing::info!("warming up the state of all tasks; the deployed version processes until that is done");
-        // The start-up probe must not end a long warm-up.
-        lock(&launcher.inner.running).started = true;
         let (mut next_check, mut occupied) = (Deadline::after_ms(CHECK_MS), Deadline::after_ms(EMPTY_MS));
         let mut history_end = None;
         while launcher.inner.is_open() && !occupied.has_passed() {
@@ -56,12 +61,13 @@ impl Rollout {
             for lane in &mut lanes {
                 is_warm &= lane.round(cluster, &target)?;
             }
+            supervise();
             if is_warm {
                 tracing::info!("all tasks are warm");
                 break;
             }
             if next_check.has_passed() {
-                if !is_empty() {
+                if !is_empty(&target) {
                     occupied = Deadline::after_ms(EMPTY_MS);
                 }
                 if !self.still_replaces(&mut history_end) {
@@ -112,13 +118,18 @@ impl Rollout {
             core.on_assigned_with(GroupIdentity::default(), [], tasks);
             Lane {
                 core,
-                restorer: launcher.restorer(number, Arc::default()),
+                // No active task could starve, and the changelogs of all instances may grow faster than the limit.
+                restorer: launcher.restorer(number, Arc::default(), 0),
                 reporter: launcher.move_reporter(number).0,
                 jobs: 0,
             }
         };
         Ok((1..=threads).map(lane).collect())
     }
+}
+
+fn is_empty(target: &GroupTarget) -> bool {
+    describe_classic_group(target).is_ok_and(|group| group.members.is_empty())
 }
 
 /// A core with only standby tasks, and its restore thread.
