@@ -1,4 +1,4 @@
-//! Kafka Streams for Rust: the one crate that an application depends on.
+//! The DSL of Kafka Streams for Rust. A service usually depends on `streams-app`, which re-exports this crate.
 //!
 //! An application builds a [`Topology`] with a [`StreamsBuilder`], tests it on a [`TopologyTestDriver`], and runs it
 //! with `KafkaStreams` (feature `kafka`):
