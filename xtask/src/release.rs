@@ -14,7 +14,7 @@ struct Release {
     commit: &'static str,
     /// The patch version of its export; see [`with_patch_version`].
     patch: u32,
-    /// The directories of `tests/examples` that are built against it.
+    /// The directories of `tests/examples` that are built against it. The second, if any, is a service that runs an `App`.
     examples: &'static [&'static str],
 }
 
@@ -33,7 +33,7 @@ const SECOND: Release = Release {
 const THIRD: Release = Release {
     commit: "c7a3ad34",
     patch: 997,
-    examples: &["release"],
+    examples: &["release", "release-billing"],
 };
 
 const RELEASES: [Release; 3] = [FIRST, SECOND, THIRD];
@@ -71,14 +71,22 @@ pub(crate) fn write_fixtures(args: &[String]) -> Result<ExitCode> {
     setup::ensure(setup::Needs::Everything)?;
     let (programs, fixtures) = (build(&release)?, cargo::root().join("tests/compatibility/fixtures"));
     let program = |example: &str| programs.join(format!("{example}-{}", release.commit));
-    if release.commit == FIRST.commit {
+    let Some(service) = release.examples.get(1).map(|example| program(example)) else {
         run(Command::new(program("release")).arg("write-fixtures").arg(fixtures))?;
-    } else {
-        let (directory, metering) = (fixtures.join(release.commit), program("release-metering"));
-        run(Command::new(program("release"))
-            .arg("write-interface")
-            .args([&directory, &metering]))?;
-        run(Command::new(metering).arg("write-fixtures").arg(directory))?;
+        return Ok(ExitCode::SUCCESS);
+    };
+    let directory = fixtures.join(release.commit);
+    let earlier = RELEASES.iter().take_while(|other| other.commit != release.commit);
+    // The first release's fixtures are at the top level.
+    let earlier = earlier.skip(1).map(|other| fixtures.join(other.commit));
+    run(Command::new(program("release"))
+        .arg("write-interface")
+        .args([&directory, &service, &fixtures])
+        .args(earlier))?;
+    run(Command::new(service).arg("write-fixtures").arg(&directory))?;
+    let openapi = source(&release)?.join("streams-billing/src/api/openapi.json");
+    if openapi.exists() {
+        fs::copy(openapi, directory.join("openapi.json"))?;
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -86,17 +94,24 @@ pub(crate) fn write_fixtures(args: &[String]) -> Result<ExitCode> {
 /// The nightly stage: kills each release under load and continues with the current code.
 pub(crate) fn upgrade() -> Result<()> {
     build(&FIRST)?;
+    build(&SECOND)?;
     let call = test::test_binary_call("crash")
         .args(["compatibility::upgrade::", "--", "--ignored", "--nocapture"])
-        .env("RELEASE_PROGRAMS", &build(&SECOND)?.display().to_string());
+        .env("RELEASE_PROGRAMS", &build(&THIRD)?.display().to_string());
     call.run()
+}
+
+/// Returns the directory of a release's export.
+fn source(release: &Release) -> Result<PathBuf> {
+    Ok(Metadata::read()?
+        .target_dir()
+        .join(format!("release-{}", release.commit)))
 }
 
 /// Builds this checkout's examples against a release's libraries. Returns the directory with the programs, which are named
 /// `EXAMPLE-COMMIT`.
 fn build(release: &Release) -> Result<PathBuf> {
-    let target = Metadata::read()?.target_dir();
-    let source = target.join(format!("release-{}", release.commit));
+    let (target, source) = (Metadata::read()?.target_dir(), source(release)?);
     if !source.exists() {
         export(release, &source)?;
     }
@@ -111,6 +126,9 @@ fn build(release: &Release) -> Result<PathBuf> {
         .args(["--manifest-path", &manifest.display().to_string()])
         .args(["--target-dir", &target.display().to_string()])
         .env("CARGO_INCREMENTAL", "0");
+    // `release-billing` includes modules from this directory.
+    let shared = "tests/examples/release-metering";
+    copy_files(&cargo::root().join(shared), &source.join(shared))?;
     for example in release.examples {
         let name = format!("{example}-{}", release.commit);
         copy_files(

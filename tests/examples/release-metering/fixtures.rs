@@ -3,64 +3,69 @@
 use std::path::Path;
 use std::process::Command;
 
-use rdkafka::consumer::{BaseConsumer, Consumer as _};
-use rdkafka::{ClientConfig, TopicPartitionList};
-use streams_core::codec::CommitMetadata;
-use streams_testkit::{ChildApp, Exit, Kafka, Transaction, wait_until};
+use rdkafka::consumer::Consumer as _;
+use streams_testkit::{ChildApp, Exit, Kafka, RunningApp, Transaction, wait_until};
 
-use crate::service::{FIXTURE_ID, Input, LIMIT, MARCH, PARTITIONS, REPARTITION_TOPICS, Service};
-use crate::service::{broker_options, input, time_ms};
+use crate::service::{FIXTURE_ID, Input, LIMIT, MARCH, Outputs, REPARTITION_TOPICS, Service, broker_options, time_ms};
 
-const CUSTOMERS: i64 = 6;
+pub(crate) const CUSTOMERS: i64 = 6;
 
-pub(crate) fn write(directory: &Path) {
-    let work = tempfile::tempdir().unwrap();
-    let (state_dir, program) = (
-        work.path().join("state"),
-        ChildApp::new(std::env::current_exe().unwrap()),
-    );
-    let mut kafka = Kafka::start(broker_options().data_dir(work.path().join("broker"))).unwrap();
-    kill_in_march(
-        &Service {
+/// A service that is killed in March.
+pub(crate) struct Fixture {
+    /// The start of the files' names.
+    pub(crate) name: &'static str,
+    pub(crate) program: ChildApp,
+    pub(crate) input: Vec<Input>,
+    /// An additional condition for the kill.
+    pub(crate) is_ready: fn(&Service<'_>) -> streams_testkit::Result<bool>,
+    /// Runs the restarted program to the end of its output.
+    pub(crate) finish: fn(&Service<'_>, &mut RunningApp) -> Outputs,
+}
+
+impl Fixture {
+    /// Writes the broker's data and the state after the kill, and the output of the release when it continues from them.
+    pub(crate) fn write(self, directory: &Path) {
+        let (work, name) = (tempfile::tempdir().unwrap(), self.name);
+        let state_dir = work.path().join("state");
+        let mut kafka = Kafka::start(broker_options().data_dir(work.path().join("broker"))).unwrap();
+        kill_in_march(&kafka, &self, &state_dir);
+
+        kafka.stop().unwrap();
+        std::fs::create_dir_all(directory).unwrap();
+        let mut tar = Command::new("tar");
+        tar.args(["--owner=0", "--group=0", "--sparse", "--exclude=LOG*", "-czf"]);
+        tar.arg(directory.join(format!("{name}.tar.gz")))
+            .arg("-C")
+            .arg(work.path());
+        assert!(tar.args(["state", "broker/data"]).status().unwrap().success());
+        kafka.restart().unwrap();
+
+        let service = Service {
             kafka: &kafka,
             id: FIXTURE_ID,
-        },
-        program.clone(),
-        &state_dir,
-    );
-
-    kafka.stop().unwrap();
-    std::fs::create_dir_all(directory).unwrap();
-    let mut tar = Command::new("tar");
-    tar.args(["--owner=0", "--group=0", "--sparse", "--exclude=LOG*", "-czf"]);
-    tar.arg(directory.join("metering.tar.gz")).arg("-C").arg(work.path());
-    assert!(tar.args(["state", "broker/data"]).status().unwrap().success());
-    kafka.restart().unwrap();
-
-    let service = Service {
-        kafka: &kafka,
-        id: FIXTURE_ID,
-    };
-    let outputs = service.finish(&mut service.start(program, &state_dir));
-    let lines = outputs
-        .iter()
-        .flat_map(|(key, values)| values.iter().map(move |value| format!("{key} = {value}\n")));
-    std::fs::write(directory.join("metering-outputs.txt"), lines.collect::<String>()).unwrap();
+        };
+        let outputs = (self.finish)(&service, &mut service.start(self.program, &state_dir));
+        let lines = outputs
+            .iter()
+            .flat_map(|(key, values)| values.iter().map(move |value| format!("{key} = {value}\n")));
+        std::fs::write(directory.join(format!("{name}-outputs.txt")), lines.collect::<String>()).unwrap();
+    }
 }
 
 /// Returns whether the service can read a record before it is killed. Each input stops at another time, so records wait in
 /// both repartition topics. The earliest is in February's grace period.
 fn is_before_kill(input: &Input) -> bool {
     let end_ms = match (input.topic, input.partition) {
-        ("accounts", _) => time_ms(MARCH, 31),
+        ("accounts", 0) => time_ms(MARCH, 31),
+        ("accounts", _) => time_ms(MARCH + 1, 0),
         (_, 0) => time_ms(MARCH + 6, 0),
         _ => time_ms(MARCH + 3, 0),
     };
     input.time_ms < end_ms
 }
 
-fn kill_in_march(service: &Service<'_>, program: ChildApp, state_dir: &Path) {
-    let (kafka, input) = (service.kafka, input(CUSTOMERS));
+fn kill_in_march(kafka: &Kafka, fixture: &Fixture, state_dir: &Path) {
+    let (service, input) = (Service { kafka, id: FIXTURE_ID }, &fixture.input);
     service.create_topics();
     // A partition with an open transaction is not idle, so it holds the watermark back.
     let rest = Transaction::begin(kafka.bootstrap(), "later-input").unwrap();
@@ -76,7 +81,7 @@ fn kill_in_march(service: &Service<'_>, program: ChildApp, state_dir: &Path) {
         rest.send(&topic, after.into_iter().map(Input::record)).unwrap();
     }
 
-    let mut app = service.start(program, state_dir);
+    let mut app = service.start(fixture.program.clone(), state_dir);
     service.wait(&mut app, || {
         for (ends, topic) in &readable {
             if kafka.topics().committed_offsets(service.id, topic)? != *ends {
@@ -86,26 +91,21 @@ fn kill_in_march(service: &Service<'_>, program: ChildApp, state_dir: &Path) {
         let statements = kafka.collect(&service.topic("statements"))?;
         let is_of_february = |id: &&str| id.contains("/2025-02-01") && id.contains("draft");
         let ids: Vec<String> = statements.iter().map(|record| record.value_text()).collect();
-        Ok(ids.iter().map(String::as_str).filter(is_of_february).count() == 4)
+        Ok(ids.iter().map(String::as_str).filter(is_of_february).count() == 4 && (fixture.is_ready)(&service)?)
     });
     assert_eq!(app.kill().unwrap(), Exit::Signal(9));
     rest.commit().unwrap();
 
-    let mut config = ClientConfig::new();
-    config
-        .set("bootstrap.servers", kafka.bootstrap())
-        .set("group.id", service.id);
-    let consumer: BaseConsumer = config.create().unwrap();
     for name in REPARTITION_TOPICS {
         assert!(service.backlog(&[name]).unwrap() > 0, "{name} is drained");
-        let mut partitions = TopicPartitionList::new();
-        partitions.add_partition_range(&service.topic(name), 0, PARTITIONS - 1);
-        let offsets = consumer.committed_offsets(partitions, LIMIT).unwrap();
-        let is_ahead = |text: &str| CommitMetadata::decode(text).is_ok_and(|metadata| metadata.is_processed_ahead());
-        let has_cursor = offsets.elements().iter().any(|offset| is_ahead(offset.metadata()));
+        let has_cursor = service
+            .committed(name)
+            .iter()
+            .any(|(_, metadata)| metadata.is_processed_ahead());
         assert!(has_cursor, "{name} has no processed record above its offsets");
     }
     // Otherwise every test would wait for the killed member's session to expire.
+    let consumer = service.consumer();
     let is_empty = || {
         let groups = consumer.fetch_group_list(Some(service.id), LIMIT).unwrap();
         Ok(groups.groups().iter().all(|group| group.members().is_empty()))

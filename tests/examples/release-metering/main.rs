@@ -12,10 +12,21 @@ mod service;
 use std::path::Path;
 use std::process::ExitCode;
 
+use streams_testkit::ChildApp;
+
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     match &args[..] {
-        [command, directory] if command == "write-fixtures" => fixtures::write(Path::new(directory)),
+        [command, directory] if command == "write-fixtures" => {
+            let fixture = fixtures::Fixture {
+                name: "metering",
+                program: ChildApp::new(std::env::current_exe().unwrap()),
+                input: service::input(fixtures::CUSTOMERS),
+                is_ready: |_| Ok(true),
+                finish: |service, app| service.finish(app),
+            };
+            fixture.write(Path::new(directory));
+        }
         _ => return service::app().run(),
     }
     ExitCode::SUCCESS

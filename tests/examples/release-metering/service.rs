@@ -5,8 +5,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
+use rdkafka::consumer::{BaseConsumer, Consumer as _};
+use rdkafka::{ClientConfig, TopicPartitionList};
 use serde_json::{Value, json};
 use streams_app::App;
+use streams_core::codec::CommitMetadata;
 use streams_core::murmur2::partition_for_key;
 use streams_dsl::StreamsBuilder;
 use streams_metering::{CloudEvent, Meter, Metering, Time};
@@ -22,9 +25,9 @@ pub(crate) const REPARTITION_TOPICS: [&str; 2] = ["metering-by-id-repartition", 
 const MINUTE_MS: i64 = 60_000;
 const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
 /// The days since the start of 2025 on which these months start.
-const FEBRUARY: i64 = 31;
+pub(crate) const FEBRUARY: i64 = 31;
 pub(crate) const MARCH: i64 = 59;
-const APRIL: i64 = 90;
+pub(crate) const APRIL: i64 = 90;
 
 /// The values of each output topic and key, in order.
 pub(crate) type Outputs = BTreeMap<String, Vec<Value>>;
@@ -111,6 +114,27 @@ impl Service<'_> {
         Backlog::open(self.kafka.bootstrap(), self.id, topics)?.remaining()
     }
 
+    /// Returns a client of the service's group that does not join it.
+    pub(crate) fn consumer(&self) -> BaseConsumer {
+        let mut config = ClientConfig::new();
+        config.set("bootstrap.servers", self.kafka.bootstrap());
+        config.set("group.id", self.id).create().unwrap()
+    }
+
+    /// Returns the committed offset and its metadata for each partition of a topic. Every partition must have one.
+    pub(crate) fn committed(&self, name: &str) -> Vec<(i64, CommitMetadata)> {
+        let mut partitions = TopicPartitionList::new();
+        partitions.add_partition_range(&self.topic(name), 0, PARTITIONS - 1);
+        let offsets = self.consumer().committed_offsets(partitions, LIMIT).unwrap();
+        let offsets = offsets.elements().into_iter();
+        Vec::from_iter(offsets.map(|it| {
+            (
+                it.offset().to_raw().unwrap(),
+                CommitMetadata::decode(it.metadata()).unwrap(),
+            )
+        }))
+    }
+
     /// Waits until all input is processed, stops the program and returns all output.
     pub(crate) fn finish(&self, app: &mut RunningApp) -> Outputs {
         let [by_id, by_customer] = REPARTITION_TOPICS;
@@ -145,8 +169,8 @@ pub(crate) struct Input {
     pub(crate) partition: i32,
     /// When it was written.
     pub(crate) time_ms: i64,
-    key: String,
-    value: Value,
+    pub(crate) key: String,
+    pub(crate) value: Value,
 }
 
 impl Input {

@@ -27,15 +27,19 @@ pub(crate) fn write(directory: &Path) {
     write_application(directory);
 }
 
-/// Writes the lines that the lists in the parent directory lack, and the flags of the `App` at the path `app`.
-pub(crate) fn write_additions(directory: &Path, app: &Path) {
+/// Writes the lines that the lists of the `earlier` releases lack. They include the flags of the `App` at the path `app`.
+pub(crate) fn write_additions(directory: &Path, app: &Path, earlier: &[&str]) {
     fs::create_dir_all(directory).unwrap();
-    for (file, mut lines) in interface_lists() {
-        let earlier = fs::read_to_string(directory.with_file_name(file)).unwrap();
-        lines.retain(|line| !earlier.lines().any(|earlier| earlier == line));
+    let app_flags = ("app-flags.txt", interface::app_flags(app));
+    for (file, mut lines) in interface_lists().into_iter().chain([app_flags]) {
+        // The first release has no `App`.
+        let lists = earlier
+            .iter()
+            .flat_map(|other| fs::read_to_string(Path::new(other).join(file)));
+        let known: String = lists.collect();
+        lines.retain(|line| !known.lines().any(|known| known == line));
         write_lines(&directory.join(file), lines);
     }
-    write_lines(&directory.join("app-flags.txt"), interface::app_flags(app));
 }
 
 fn interface_lists() -> [(&'static str, BTreeSet<String>); 4] {

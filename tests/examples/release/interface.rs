@@ -14,12 +14,22 @@ pub(crate) fn commands() -> BTreeSet<String> {
     lines
 }
 
-/// Returns the same for a program that runs an `App`.
+/// Returns the same for a program that runs an `App`, and for its commands other than `streams`.
 pub(crate) fn app_flags(program: &Path) -> BTreeSet<String> {
-    let (help, mut lines) = (Command::new(program).arg("-h").output().unwrap(), BTreeSet::new());
-    assert!(help.status.success(), "{help:?}");
-    let subcommands = add_help("app", std::str::from_utf8(&help.stdout).unwrap(), &mut lines);
-    lines.extend(subcommands.iter().map(|name| format!("app {name}")));
+    let help = |words: &[&str]| {
+        let output = Command::new(program).args(words).arg("-h").output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let (own_help, mut lines) = (help(&[]), BTreeSet::new());
+    for name in add_help("app", &own_help, &mut lines) {
+        let text = if name == "streams" {
+            String::new()
+        } else {
+            help(&[name])
+        };
+        add_help(&format!("app {name}"), &text, &mut lines);
+    }
     lines
 }
 

@@ -2,7 +2,7 @@
 //!
 //! - `release run ID BOOTSTRAP STATE_DIR GROUP_PROTOCOL [PROCESSING_ORDER]` runs the application until it is killed.
 //! - `release write-fixtures DIRECTORY` writes the fixtures of the first release.
-//! - `release write-interface DIRECTORY APP` writes what a later release adds to the lists in the parent directory.
+//! - `release write-interface DIRECTORY APP EARLIER...` writes what a release adds to the lists in the directories `EARLIER`.
 //!
 //! It must use only the API of the first release.
 #![allow(clippy::unwrap_used, clippy::panic)]
@@ -28,7 +28,9 @@ fn main() {
             panic!("the application stopped: {:?}", streams.error());
         }
         ["write-fixtures", directory] => fixtures::write(Path::new(directory)),
-        ["write-interface", directory, app] => fixtures::write_additions(Path::new(directory), Path::new(app)),
+        ["write-interface", directory, app, ref earlier @ ..] => {
+            fixtures::write_additions(Path::new(directory), Path::new(app), earlier);
+        }
         _ => panic!("unknown arguments; see the top of tests/examples/release/main.rs"),
     }
 }

@@ -2,10 +2,14 @@
 
 #[path = "../../examples/release/application.rs"]
 mod application;
+#[path = "compatibility/billing.rs"]
+mod billing;
 #[path = "compatibility/database.rs"]
 mod database;
 #[path = "compatibility/files.rs"]
 mod files;
+#[path = "../../examples/release-billing/log_time.rs"]
+mod log_time;
 #[path = "compatibility/metering.rs"]
 mod metering;
 #[path = "compatibility/resume.rs"]

@@ -8,6 +8,7 @@ use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 
+use serde_json::Value;
 use streams_dsl::{KafkaStreams, ProcessingGuarantee, ProcessingOrder, StreamsBuilder, StreamsConfig};
 use streams_http::{PrometheusRecorder, StateServer};
 use streams_tests::project_file;
@@ -16,9 +17,10 @@ fn fixture(file: &str) -> String {
     std::fs::read_to_string(project_file(&format!("tests/compatibility/fixtures/{file}"))).unwrap()
 }
 
-/// Asserts that `exists` holds for every line of the first release's list and of the second's additions.
+/// Asserts that `exists` holds for every line of the first release's list and of the later ones' additions.
 fn assert_kept(file: &str, exists: impl Fn(&str) -> bool) {
-    assert_all_exist(&(fixture(file) + &fixture(&format!("cc7ad39a/{file}"))), exists);
+    let lists = ["", "cc7ad39a/", "c7a3ad34/"].map(|release| fixture(&format!("{release}{file}")));
+    assert_all_exist(&lists.concat(), exists);
 }
 
 fn assert_all_exist(released: &str, exists: impl Fn(&str) -> bool) {
@@ -39,9 +41,10 @@ fn released_commands_and_flags_exist() {
 }
 
 #[test]
-fn released_flags_and_defaults_of_app_exist() {
+fn released_flags_and_defaults_of_app_and_billing_exist() {
     let current = interface::app_flags(Path::new(env!("CARGO_BIN_EXE_tutorial")));
-    assert_all_exist(&fixture("cc7ad39a/app-flags.txt"), |line| current.contains(line));
+    let released = fixture("cc7ad39a/app-flags.txt") + &fixture("c7a3ad34/app-flags.txt");
+    assert_all_exist(&released, |line| current.contains(line));
 
     let app = streams_app::App::new("billing", StreamsBuilder::new().build());
     let config = app.args(streams_app::AppArgs::default()).config().unwrap();
@@ -165,6 +168,33 @@ fn released_http_routes_exist() {
         assert!(is_routed(route), "{route}");
     }
     assert!(!is_routed("GET /no-such-route") && !is_routed("DELETE /stores"));
+}
+
+/// The crash tests compare the service's responses with the current description.
+#[test]
+fn released_billing_routes_keep_their_parameters_and_fields() {
+    let current = std::fs::read_to_string(project_file("streams-billing/src/api/openapi.json")).unwrap();
+    let current = openapi_facts(&current.parse().unwrap());
+    let released = openapi_facts(&fixture("c7a3ad34/openapi.json").parse().unwrap());
+    assert_all_exist(&released.join("\n"), |fact| current.iter().any(|it| it == fact));
+}
+
+/// Returns the path to each value, without the texts. Elements of a list are identified by their name, if they have one.
+fn openapi_facts(value: &Value) -> Vec<String> {
+    let children: Vec<(&str, &Value)> = match value {
+        Value::Object(fields) => fields.iter().map(|(name, field)| (name.as_str(), field)).collect(),
+        Value::Array(items) => Vec::from_iter(items.iter().map(|item| (item["name"].as_str().unwrap_or("-"), item))),
+        _ => return vec![value.to_string()],
+    };
+    let pinned = children
+        .into_iter()
+        .filter(|(name, _)| !["description", "summary"].contains(name));
+    let facts = |(name, child)| {
+        openapi_facts(child)
+            .into_iter()
+            .map(move |fact| format!("{name} {fact}"))
+    };
+    pinned.flat_map(facts).collect()
 }
 
 fn status(address: SocketAddr, route: &str) -> u16 {

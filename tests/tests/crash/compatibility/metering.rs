@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use serde_json::{Value, json};
+use streams_app::{App, AppArgs};
 use streams_core::TopicPartition;
 use streams_dsl::StateRestoreListener;
 use streams_metering::Decimal;
@@ -15,6 +16,7 @@ use super::service::{self, FIXTURE_ID, Input, Outputs, Service, broker_options, 
 use super::{fixture_text, unpack_file};
 
 const CHILD: &str = "compatibility::metering::current_service";
+const OUTPUTS: &str = "cc7ad39a/metering-outputs.txt";
 const RESTORED_LINE: &str = "restored records: ";
 
 static RESTORED: AtomicU64 = AtomicU64::new(0);
@@ -35,19 +37,27 @@ impl StateRestoreListener for CountRestored {
 #[ignore = "run by continues_with_the_disk"]
 fn current_service() {
     if is_child_of_test(CHILD) {
-        let app = service::app().args(streams_app::AppArgs::default());
-        let app = app.before_start(|streams| Ok(streams.set_global_state_restore_listener(CountRestored)?));
-        app.try_run().unwrap();
-        println!("{RESTORED_LINE}{}", RESTORED.load(Ordering::Relaxed));
+        run_and_count_restored(service::app());
     }
+}
+
+pub(super) fn run_and_count_restored(app: App) {
+    let app = app.args(AppArgs::default());
+    let app = app.before_start(|streams| Ok(streams.set_global_state_restore_listener(CountRestored)?));
+    app.try_run().unwrap();
+    println!("{RESTORED_LINE}{}", RESTORED.load(Ordering::Relaxed));
+}
+
+/// Returns the count that [`run_and_count_restored`] prints when it has stopped.
+pub(super) fn restored_records(app: &mut RunningApp) -> u64 {
+    let line = app.wait_for_line(service::LIMIT, |line| line.contains(RESTORED_LINE));
+    line.unwrap().rsplit(' ').next().unwrap().parse().unwrap()
 }
 
 /// Runs the current code to the end of the input. Returns all output and the number of restored changelog records.
 fn finish(service: &Service<'_>, state_dir: &Path) -> (Outputs, u64) {
     let mut app = service.start(ChildApp::this_test(CHILD).unwrap(), state_dir);
-    let outputs = service.finish(&mut app);
-    let line = app.wait_for_line(service::LIMIT, |line| line.contains(RESTORED_LINE));
-    (outputs, line.unwrap().rsplit(' ').next().unwrap().parse().unwrap())
+    (service.finish(&mut app), restored_records(&mut app))
 }
 
 /// Returns whether `actual` is `expected`, apart from additional fields.
@@ -119,6 +129,11 @@ fn assert_same(actual: &Outputs, expected: &Outputs, redrawn: Redrawn) {
         let waiting = rejects.extract_if(.., |reject| reject["reason"] == "no_subscription" && !is_issued(reject));
         assert!(waiting.count() <= 4, "{key}");
     }
+    assert_extends(actual, &expected);
+}
+
+/// Asserts that each key has the expected values in order, apart from additional fields.
+pub(super) fn assert_extends(actual: &Outputs, expected: &Outputs) {
     assert_eq!(Vec::from_iter(actual.keys()), Vec::from_iter(expected.keys()));
     for ((key, expected), actual) in expected.iter().zip(actual.values()) {
         for (actual, expected) in actual.iter().zip(expected) {
@@ -131,9 +146,9 @@ fn assert_same(actual: &Outputs, expected: &Outputs, redrawn: Redrawn) {
     }
 }
 
-fn released_outputs() -> Outputs {
+pub(super) fn released_outputs(file: &str) -> Outputs {
     let mut expected = Outputs::new();
-    for line in fixture_text("cc7ad39a/metering-outputs.txt").lines() {
+    for line in fixture_text(file).lines() {
         let (key, value) = line.split_once(" = ").unwrap();
         expected.entry(key.to_owned()).or_default().push(value.parse().unwrap());
     }
@@ -149,7 +164,7 @@ fn continue_from_fixture(state_dir: &str) -> u64 {
         id: FIXTURE_ID,
     };
     let (outputs, restored) = finish(&service, &stored.path().join(state_dir));
-    assert_same(&outputs, &released_outputs(), Redrawn::LateSubscribers);
+    assert_same(&outputs, &released_outputs(OUTPUTS), Redrawn::LateSubscribers);
     restored
 }
 
@@ -184,7 +199,7 @@ fn slow_the_switch_to_log_time_loses_and_doubles_nothing() {
             .iter()
             .any(|it| it.value_text().contains("c0/2025-04-01T00:00:00.000Z/final")))
     });
-    let (mut outputs, mut expected) = (service.finish(&mut app), released_outputs());
+    let (mut outputs, mut expected) = (service.finish(&mut app), released_outputs(OUTPUTS));
     let statements = outputs.iter().filter(|(key, _)| key.starts_with("statements"));
     let mut ids = std::collections::BTreeSet::new();
     for statement in statements.flat_map(|(_, values)| values) {
@@ -205,16 +220,30 @@ fn slow_the_switch_to_log_time_loses_and_doubles_nothing() {
     assert_same(&outputs, &expected, Redrawn::LateSubscribers);
 }
 
+pub(super) fn produce(service: &Service<'_>, input: &[Input]) {
+    for name in ["usage", "accounts"] {
+        let records = input.iter().filter(|input| input.topic == name).map(Input::record);
+        service.kafka.produce(&service.topic(name), records).unwrap();
+    }
+}
+
+/// Returns the number of offsets that are left in the repartition topics.
+pub(super) fn kill_after_first_statement(service: &Service<'_>, release: &mut RunningApp) -> i64 {
+    let statements = service.topic("statements");
+    service.wait(release, || Ok(!service.kafka.collect(&statements)?.is_empty()));
+    assert_eq!(release.kill().unwrap(), Exit::Signal(9));
+    let backlog = service.backlog(&service::REPARTITION_TOPICS).unwrap();
+    assert!(backlog > 0, "the release finished before it was killed");
+    backlog
+}
+
 /// Kills the release while it works through a backlog, and compares the current code's output with an uninterrupted run.
 pub(super) fn upgrade_under_load(program: &Path) {
     let (kafka, input) = (&Kafka::start(broker_options()).unwrap(), input(60));
     let start = |id, state: &TempDir| -> (Service<'_>, RunningApp) {
         let service = Service { kafka, id };
         service.create_topics();
-        for name in ["usage", "accounts"] {
-            let records = input.iter().filter(|input| input.topic == name).map(Input::record);
-            kafka.produce(&service.topic(name), records).unwrap();
-        }
+        produce(&service, &input);
         let release = service.start(ChildApp::new(program), state.path());
         (service, release)
     };
@@ -225,12 +254,7 @@ pub(super) fn upgrade_under_load(program: &Path) {
     for (id, keeps_state) in [("kept", true), ("lost", false)] {
         let (old_state, empty_state) = (TempDir::new().unwrap(), TempDir::new().unwrap());
         let (service, mut release) = start(id, &old_state);
-        let statements = service.topic("statements");
-        service.wait(&mut release, || Ok(!kafka.collect(&statements)?.is_empty()));
-        assert_eq!(release.kill().unwrap(), Exit::Signal(9));
-        let backlog = service.backlog(&service::REPARTITION_TOPICS).unwrap();
-        assert!(backlog > 0, "the release finished before it was killed");
-
+        let backlog = kill_after_first_statement(&service, &mut release);
         let (outputs, restored) = finish(&service, if keeps_state { &old_state } else { &empty_state }.path());
         println!("metering-{id}: killed with {backlog} offsets to process, restored {restored} changelog records");
         assert_same(&outputs, &expected, Redrawn::All);

@@ -42,6 +42,24 @@ fn from_cc7ad39a_with_metering() {
     super::metering::upgrade_under_load(&program("release-metering-cc7ad39a"));
 }
 
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_c7a3ad34_in_arrival_order() {
+    upgrade(Release("c7a3ad34", None), &["streams"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_c7a3ad34_in_event_time_order() {
+    upgrade(Release("c7a3ad34", Some("event_time")), &["classic"]);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn from_c7a3ad34_with_billing() {
+    super::billing::upgrade_under_load(&program("release-billing-c7a3ad34"));
+}
+
 fn program(name: &str) -> PathBuf {
     let directory = std::env::var_os("RELEASE_PROGRAMS").expect("run `cargo xtask nightly release-upgrade`");
     Path::new(&directory).join(name)

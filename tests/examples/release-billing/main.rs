@@ -1,0 +1,39 @@
+//! The billing service that `cargo xtask` builds against commit c7a3ad34 (docs/compatibility.md).
+//!
+//! - `release-billing write-fixtures DIRECTORY` writes the files that the compatibility tests read. It times out if the
+//!   tasks happen to leave no pack unprocessed; run it again then.
+//! - With any other arguments, it runs as an `App`.
+//!
+//! It must use only the API of that commit.
+#![allow(clippy::unwrap_used, clippy::panic)]
+
+#[path = "../release-metering/fixtures.rs"]
+mod fixtures;
+mod log_time;
+#[path = "../release-metering/service.rs"]
+mod service;
+
+use std::path::Path;
+use std::process::ExitCode;
+
+use streams_testkit::ChildApp;
+
+fn main() -> ExitCode {
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    match &args[..] {
+        [command, directory] if command == "write-fixtures" => {
+            let fixture = fixtures::Fixture {
+                name: "billing",
+                program: log_time::with_cutover(ChildApp::new(std::env::current_exe().unwrap())),
+                input: log_time::input(fixtures::CUSTOMERS),
+                is_ready: |service| {
+                    Ok(log_time::has_waiting_correction(service)? && log_time::has_waiting_packs(service)?)
+                },
+                finish: log_time::finish,
+            };
+            fixture.write(Path::new(directory));
+        }
+        _ => return log_time::app().run(),
+    }
+    ExitCode::SUCCESS
+}
