@@ -184,24 +184,24 @@ fn an_application_waits_while_no_topic_matches() {
     stop(&streams);
 }
 
-/// The records are written before any instance can know the topic, and the old topic alone would let them all pass.
+/// The old topic's record is written first, usually before the instance knows the new topic. No partition becomes idle.
 #[test]
 fn a_new_topic_is_merged_in_event_time_order() {
-    let mut app = counting(&[("a", 1)]);
+    let mut app = counting(&[("a", 1)]).with("max.input.delay.ms", &i64::MAX.to_string());
     let streams = start(&app);
-    let send =
-        |app: &Local, short, partition, time_ms| app.produce_to(short, partition, &[("key", Some("x"), time_ms)]);
     let first_ms = now_ms();
-    send(&app, "a", 0, first_ms);
-    assert_counted(&app, &[&streams], 1);
+    app.produce("a", &[("key", Some("x"), first_ms)]);
+    app.wait_committed(&streams, "a", 1);
     app.topic("b", 2, &[]);
     let time_ms = now_ms();
     for (short, partition, later_ms) in [("a", 0, 2), ("b", 0, 1), ("b", 1, 0)] {
-        send(&app, short, partition, time_ms + later_ms);
+        // The second record releases the others.
+        let rows = [later_ms, 10].map(|later_ms| ("key", Some("x"), time_ms + later_ms));
+        app.produce_to(short, partition, &rows);
     }
-    assert_counted(&app, &[&streams], 4);
+    let counts = broker().collector().wait_for_count(app.name("out"), 4, LIMIT).unwrap();
     // A count has the latest timestamp of its records.
-    let times = Vec::from_iter(app.records("out").iter().map(|record| record.timestamp));
+    let times = Vec::from_iter(counts.iter().take(4).map(|record| record.timestamp));
     assert_eq!(times, [first_ms, time_ms, time_ms + 1, time_ms + 2]);
     stop(&streams);
 }
