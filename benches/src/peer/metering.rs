@@ -20,7 +20,7 @@ pub(super) fn service(topology: Topology, config: StreamsConfig, flags: &[String
 }
 
 /// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default, `GRACE_S` the grace period, and
-/// `GROUP_BY` a dimension of the input tokens.
+/// `GROUP_BY` a dimension of the input tokens. `COUNT_ALERTS` adds a store.
 pub(super) fn topology(usage: &str, statements: &str, accounts: &str) -> anyhow::Result<Topology> {
     let builder = StreamsBuilder::new();
     let dimension = env("GROUP_BY", "");
@@ -32,6 +32,9 @@ pub(super) fn topology(usage: &str, statements: &str, accounts: &str) -> anyhow:
         .grace(Duration::from_secs(env("GRACE_S", "3600").parse()?))
         .attach::<CloudEvent>(&builder, usage, accounts)?;
     metered.statements.to(statements);
+    if env("COUNT_ALERTS", "0") != "0" {
+        let _ = metered.alerts.group_by_key().count("alert-counts");
+    }
     // The benchmark's input has none of these, so any that appear make its outputs differ.
     metered.alerts.to(statements);
     metered.rejects.to(statements);

@@ -1,7 +1,9 @@
-//! The longest wait for an alert of a billing service while its instances join or restart. A fetch quota makes a small state
-//! restore as slowly as a large one.
+//! The longest wait for an alert of a billing service while its instances join, restart or leave. A fetch quota makes a small
+//! state restore as slowly as a large one.
 
 use std::fs;
+use std::io::{Read, Write};
+use std::net::{TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -30,19 +32,26 @@ const DOWNTIME: Duration = Duration::from_secs(5);
 const SETTLED: Duration = Duration::from_secs(10);
 /// The longest wait for a balanced group, and for the last alert.
 const LIMIT: Duration = Duration::from_secs(600);
+const TOKEN: &str = "benchmark";
 
 #[derive(Clone, Copy)]
 enum Change {
     Join,
     /// The last instance stops, and returns with its disk after the downtime.
     Restart,
+    /// The last instance hands its tasks over and stops.
+    Leave,
+    /// Each instance in turn restarts with a topology that has one more store, when the one before it is ready.
+    Deploy,
 }
 
 /// Each row's name, instances at the start, change, standby replicas and group protocol.
-const ROWS: [(&str, usize, Change, u32, &str); 4] = [
+const ROWS: [(&str, usize, Change, u32, &str); 6] = [
     ("scale-out", 1, Change::Join, 0, "classic"),
     ("scale-out-standby", 2, Change::Join, 1, "classic"),
     ("restart", 2, Change::Restart, 0, "classic"),
+    ("scale-in", 2, Change::Leave, 0, "classic"),
+    ("deploy", 3, Change::Deploy, 1, "classic"),
     ("scale-out-streams", 1, Change::Join, 0, "streams"),
 ];
 
@@ -104,7 +113,38 @@ fn one(bench: &Bench, entry: &Entry, instances: usize, change: Change) -> Result
 struct Service<'a> {
     run: &'a Run<'a>,
     inspector: Inspector,
-    instances: Vec<Process>,
+    instances: Vec<Instance>,
+}
+
+struct Instance {
+    process: Process,
+    /// Of its HTTP port.
+    address: String,
+}
+
+impl Instance {
+    /// Repeats a request until its response contains `wanted`.
+    fn request_until(&mut self, route: &str, body: &str, wanted: &str) -> Result<()> {
+        let (started, length) = (Instant::now(), body.len());
+        let request = format!(
+            "{route} HTTP/1.0\r\nHost: localhost\r\nAuthorization: Bearer {TOKEN}\r\nContent-Type: application/json\r\n\
+             Content-Length: {length}\r\n\r\n{body}"
+        );
+        loop {
+            let mut response = String::new();
+            // The port is closed at first.
+            if let Ok(mut stream) = TcpStream::connect(&self.address) {
+                stream.write_all(request.as_bytes())?;
+                stream.read_to_string(&mut response)?;
+            }
+            if response.contains(wanted) {
+                return Ok(());
+            }
+            self.process.check_alive()?;
+            ensure!(started.elapsed() < LIMIT, "{route} still returns {response}");
+            thread::sleep(Duration::from_millis(500));
+        }
+    }
 }
 
 impl<'a> Service<'a> {
@@ -117,10 +157,23 @@ impl<'a> Service<'a> {
         })
     }
 
+    /// Starts an instance with the disk of this number.
+    fn start(&self, number: usize, is_new_version: bool) -> Result<Instance> {
+        let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+        let variables = [
+            ("APP_HTTP", &*address),
+            ("INSTANCE_TOKEN", TOKEN),
+            ("COUNT_ALERTS", if is_new_version { "1" } else { "0" }),
+        ];
+        let process = self
+            .run
+            .start_in(&self.run.state.join(number.to_string()), &variables)?;
+        Ok(Instance { process, address })
+    }
+
     /// Starts an instance. It gets the disk of the last one that was stopped, if any.
     fn add_instance(&mut self) -> Result<()> {
-        let state = self.run.state.join(self.instances.len().to_string());
-        self.instances.push(self.run.start_in(&state)?);
+        self.instances.push(self.start(self.instances.len(), false)?);
         Ok(())
     }
 
@@ -128,11 +181,28 @@ impl<'a> Service<'a> {
     fn change(&mut self, change: Change) -> Result<(Instant, Instant)> {
         self.wait_until_balanced()?;
         let began = Instant::now();
-        if let Change::Restart = change {
-            self.instances.pop().map_or(Ok(()), Process::stop)?;
-            thread::sleep(DOWNTIME);
+        match change {
+            Change::Join => self.add_instance()?,
+            Change::Restart => {
+                self.instances.pop().context("no instance")?.process.stop()?;
+                thread::sleep(DOWNTIME);
+                self.add_instance()?;
+            }
+            Change::Leave => {
+                let mut last = self.instances.pop().context("no instance")?;
+                last.request_until("POST /operations", r#"{"hand_over": true}"#, " 200 ")?;
+                last.request_until("GET /operations", "", r#""can_stop":true"#)?;
+                last.process.stop()?;
+            }
+            Change::Deploy => {
+                for number in 0..self.instances.len() {
+                    self.instances.remove(number).process.stop()?;
+                    let mut new = self.start(number, true)?;
+                    new.request_until("GET /ready", "", " 200 ")?;
+                    self.instances.insert(number, new);
+                }
+            }
         }
-        self.add_instance()?;
         Ok((began, self.wait_until_balanced()?))
     }
 
@@ -140,7 +210,7 @@ impl<'a> Service<'a> {
     fn wait_until_balanced(&mut self) -> Result<Instant> {
         let (started, mut since) = (Instant::now(), None);
         loop {
-            self.instances.iter_mut().try_for_each(Process::check_alive)?;
+            (self.instances.iter_mut()).try_for_each(|instance| instance.process.check_alive())?;
             // The group does not exist at first.
             let members = self.inspector.tasks().map(|group| group.members).unwrap_or_default();
             let tasks = Vec::from_iter(members.iter().map(|member| member.active.len()));

@@ -114,18 +114,18 @@ impl<'a> Run<'a> {
     /// Starts the application. A process that still runs is killed with SIGKILL first.
     pub(crate) fn start(&mut self) -> Result<&mut Process> {
         self.process = None;
-        let process = self.start_in(&self.state)?;
+        let process = self.start_in(&self.state, &[])?;
         Ok(self.process.insert(process))
     }
 
-    /// Starts an instance with this state directory. Its log is next to the directory.
-    pub(crate) fn start_in(&self, state: &Path) -> Result<Process> {
+    /// Starts an instance with this state directory and these additional variables. Its log is next to the directory.
+    pub(crate) fn start_in(&self, state: &Path, variables: &[(&str, &str)]) -> Result<Process> {
         let (entry, input) = (self.entry, &self.generator);
         let mut command = self.bench.command(&entry.program, entry.mode)?;
         command.args(["run", entry.mode, &self.id, &input.input, &self.output]);
         command.arg(entry.threads.to_string()).arg(&input.second);
         command.env("STATE_DIR", state).env("EXTRA", entry.settings.join(","));
-        command.envs(entry.variables.clone());
+        command.envs(entry.variables.clone()).envs(variables.iter().copied());
         Process::start(&mut command, &state.with_extension("log"))
     }
 
