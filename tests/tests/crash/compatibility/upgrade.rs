@@ -1,11 +1,14 @@
-//! Each release is killed under load, and the current code takes over its group, topics and state.
+//! Each release is killed under load, and the current code takes over its group, topics and state. The last release
+//! also shares a group with it.
 
 use std::path::{Path, PathBuf};
 
+use streams_dsl::KafkaStreams;
 use streams_testkit::{ChildApp, Exit, Kafka, RunningApp, wait_until};
+use streams_tests::{classic_groups, local};
 use tempfile::TempDir;
 
-use super::application::{Application, LIMIT, Results, config, in_order, start_broker};
+use super::application::{Application, LIMIT, Results, config, in_order, start_broker, topology};
 
 const PARTITIONS: i32 = 3;
 const EVENTS: i64 = 9_000;
@@ -58,6 +61,66 @@ fn from_c7a3ad34_in_event_time_order() {
 #[ignore = "run by cargo xtask nightly release-upgrade"]
 fn from_c7a3ad34_with_billing() {
     super::billing::upgrade_under_load(&program("release-billing-c7a3ad34"));
+}
+
+/// The oldest member leads the group: first the current code, then the release.
+#[test]
+#[ignore = "run by cargo xtask nightly release-upgrade"]
+fn c7a3ad34_shares_a_group_under_either_leader() {
+    let (kafka, release) = (start_broker(), Release("c7a3ad34", None));
+    let expected = uninterrupted(&kafka, release);
+    let app = Application {
+        kafka: &kafka,
+        id: "mixed",
+    };
+    app.create_topics(PARTITIONS);
+    let [first_state, old_state, last_state] = [(); 3].map(|()| TempDir::new().unwrap());
+    let start_current = |state: &TempDir| {
+        let config = config(app.id, kafka.bootstrap(), state.path(), "classic");
+        let streams = KafkaStreams::new(topology(app.id), config).unwrap();
+        streams.start().unwrap();
+        streams
+    };
+    let mut steps = (0..EVENTS).step_by(1_800).map(|first| first..first + 1_800);
+    // Each change of the members happens during a backlog.
+    let mut process = |members: usize, with_tasks: usize| {
+        app.produce(steps.next().unwrap());
+        let mut seen = None;
+        let waited = wait_until("the assignment", LIMIT, || {
+            seen = classic_groups::members(&kafka, app.id);
+            let all = Vec::from_iter(seen.iter().flat_map(|members| members.values()));
+            Ok(all.len() == members && all.iter().filter(|member| !member.active.is_empty()).count() == with_tasks)
+        });
+        waited.unwrap_or_else(|error| panic!("{error}: {seen:?}"));
+        app.wait_until_idle(|| {});
+    };
+
+    let first = start_current(&first_state);
+    process(1, 1);
+    let mut old = start_release(release, &app, old_state.path(), "classic");
+    // The release cannot warm up, so no task moves to it until the other member leaves.
+    process(2, 1);
+    local::stop(&first);
+    process(1, 1);
+    let last = start_current(&last_state);
+    process(2, 2);
+    assert_running(&mut old);
+    old.kill().unwrap();
+    process(1, 1);
+    local::stop(&last);
+    // The TTL store expires rows by a stream time that the foreign-key join's responses advance on arrival.
+    let [results, expected] = [app.results(0), expected].map(|mut results| {
+        results.retain(|key, _| !key.starts_with("previous "));
+        results
+    });
+    assert_same(&results, &expected);
+}
+
+fn assert_same(results: &Results, expected: &Results) {
+    for (key, values) in expected {
+        assert_eq!(results.get(key), Some(values), "{key}");
+    }
+    assert_eq!(results.len(), expected.len(), "there are extra keys");
 }
 
 fn program(name: &str) -> PathBuf {

@@ -202,7 +202,7 @@ fn slow_a_standby_takes_over_from_an_instance_that_restarts_without_its_stores()
         service.wait_for_output("rl", &[&a.app, &b.app]);
         service.throttle(&["b"], true);
         b.app.kill().unwrap();
-        let folders = std::fs::read_dir(service.state.path().join("b").join(&service.id)).unwrap();
+        let folders = std::fs::read_dir(service.state.path().join(format!("b/{}/rust-v1", service.id))).unwrap();
         let stores = folders
             .map(Result::unwrap)
             .filter(|folder| folder.file_name().to_string_lossy().starts_with("1_"));
