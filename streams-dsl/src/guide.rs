@@ -25,6 +25,7 @@ chapters! {
     Groups: "groups.md";
     Services: "services.md";
     Scaling: "scaling.md";
+    Sizing: "sizing.md";
     ErrorHandling: "errors.md";
     Guarantees: "guarantees.md";
     Transactions: "transactions.md";
@@ -44,6 +45,7 @@ chapters! {
     Metrics: "metrics.md";
     ErrorReference: "error-reference.md";
     Limits: "limits.md";
+    Glossary: "glossary.md";
     BeyondJava: "beyond-java.md";
     JavaDifferences: "java-differences.md";
     JavaOperators: "java-operators.md";
