@@ -281,6 +281,17 @@ fn max_warmup_replicas_limits_the_extra_copies() {
 }
 
 #[test]
+fn warm_ups_under_way_count_for_the_whole_group() {
+    let mut model = Model::running(&[0, 12], &[0], 0);
+    model.join(1);
+    model.rebalance_fully();
+    model.join(2);
+    model.rebalance_fully();
+    model.rebalance_fully();
+    assert_eq!(model.standbys().iter().sum::<usize>(), 2);
+}
+
+#[test]
 fn stalled_warm_ups_do_not_block_other_members() {
     let mut model = Model::running(&[0, 12], &[0], 0);
     model.join(1);
