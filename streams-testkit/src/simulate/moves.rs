@@ -145,13 +145,15 @@ impl World<'_> {
             for thread in machine.threads.iter().flatten() {
                 let status = thread.core.status();
                 let running = status.tasks.iter().filter(|task| task.phase == TaskPhase::Running);
+                // A revocation waits for the thread's commit, which a slow broker can delay.
+                let is_settled = thread.copies.settled_tasks(&thread.core).is_some();
                 let mut complete = Vec::from_iter(running.map(|task| task.id));
                 for (task, stores) in thread.restorer.reader().stores() {
                     let is_old = |at: &streams_core::restore::StorePosition| {
                         self.read_ms(&at.topic_partition, at.position).is_some()
                     };
                     match (stores.iter().any(is_old), status.standbys.contains(&task)) {
-                        (true, false) if status.tasks.iter().any(|active| active.id == task) => {
+                        (true, false) if is_settled && status.tasks.iter().any(|active| active.id == task) => {
                             waiting.push((thread.key, task));
                         }
                         (false, true) => complete.push(task),
