@@ -36,8 +36,7 @@ impl Inner {
 
 /// Returns the task whose state is in this directory.
 pub(super) fn task_of(path: &Path) -> Option<TaskId> {
-    let (subtopology, partition) = path.file_name()?.to_str()?.split_once('_')?;
-    Some(TaskId::new(subtopology.parse().ok()?, partition.parse().ok()?))
+    TaskId::parse(path.file_name()?.to_str()?)
 }
 
 #[cfg(feature = "rocksdb")]

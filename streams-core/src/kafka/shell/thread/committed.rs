@@ -14,6 +14,7 @@ use crate::TopicPartition;
 use crate::kafka::consumer::BatchConsumer;
 use crate::kafka::errors::ClientError;
 use crate::kafka::group::{GroupTarget, committed_offsets};
+use crate::record::GroupOffset;
 
 /// A partition with its committed offset and metadata.
 type Committed = (TopicPartition, Option<(i64, String)>);
@@ -25,6 +26,16 @@ const SLICE_MS: u64 = 500;
 const MAX_UNANSWERED: u32 = 10;
 /// The timeout on that connection, in milliseconds.
 const OWN_MS: u64 = 3_000;
+
+/// Returns each of these partitions with its entry in a group's offsets.
+pub(crate) fn offsets_of(partitions: &[TopicPartition], offsets: &[GroupOffset]) -> Vec<Committed> {
+    let of = |at: &TopicPartition| {
+        let mut offsets = offsets.iter();
+        let offset = offsets.find(|offset| offset.topic == *at.topic && offset.partition == at.partition)?;
+        Some((offset.offset, offset.metadata.clone()))
+    };
+    partitions.iter().map(|at| (at.clone(), of(at))).collect()
+}
 
 /// Reads the offsets that a group has committed.
 pub(crate) struct CommittedReader {
@@ -79,13 +90,7 @@ impl CommittedReader {
                 tracing::info!(
                     "the consumer failed to fetch the committed offsets; fetched them over a separate connection"
                 );
-                let of = |at: &TopicPartition| {
-                    let mut offsets = found.offsets.iter();
-                    let offset =
-                        offsets.find(|offset| offset.topic == *at.topic && offset.partition == at.partition)?;
-                    Some((offset.offset, offset.metadata.clone()))
-                };
-                Some(partitions.iter().map(|at| (at.clone(), of(at))).collect())
+                Some(offsets_of(partitions, &found.offsets))
             }
             Ok(found) => {
                 tracing::debug!(

@@ -18,6 +18,7 @@ use crate::kafka::shell::handover::MoveReporter;
 use crate::kafka::shell::instance::launch::Launcher;
 use crate::kafka::shell::restore::restorer::Restorer;
 use crate::kafka::shell::target::group_target;
+use crate::kafka::shell::thread::committed::offsets_of;
 use crate::kafka::upgrade::Admission;
 use crate::membership::classic::TopicsReport;
 use crate::runtime::{CallFailure, Effect, FailureClass, GroupIdentity, Outcome, StreamThreadCore};
@@ -161,7 +162,7 @@ impl Lane {
                 }
                 Effect::ListChangelogs { partitions } => (cluster.changelogs(&partitions))
                     .map_or_else(|error| Outcome::Failed(failure_of(&error)), Outcome::Changelogs),
-                Effect::FetchCommitted { partitions } => committed(target, partitions),
+                Effect::FetchCommitted { partitions } => committed(target, &partitions),
                 // It has neither a producer nor a membership, and needs none.
                 Effect::InitTransactions | Effect::OpenProducer | Effect::Acknowledge { .. } => Outcome::Done,
                 effect => return Err(Error::bug(format!("a warm-up cannot execute `{}`", effect.name()))),
@@ -186,16 +187,9 @@ impl Lane {
 }
 
 /// Returns how far the old version has processed source topics that serve as changelogs.
-fn committed(target: &GroupTarget, partitions: Vec<TopicPartition>) -> Outcome {
+fn committed(target: &GroupTarget, partitions: &[TopicPartition]) -> Outcome {
     match offsets_so_far(target) {
-        Ok(offsets) => {
-            let of = |at: TopicPartition| {
-                let found =
-                    (offsets.iter()).find(|offset| offset.topic == *at.topic && offset.partition == at.partition);
-                (at, found.map(|offset| (offset.offset, offset.metadata.clone())))
-            };
-            Outcome::Committed(partitions.into_iter().map(of).collect())
-        }
+        Ok(offsets) => Outcome::Committed(offsets_of(partitions, &offsets)),
         Err(error) => Outcome::Failed(CallFailure {
             class: FailureClass::Retriable,
             code: "OFFSET_FETCH".to_owned(),
