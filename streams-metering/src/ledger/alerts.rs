@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Output;
-use super::rows::Book;
+use super::book::Book;
 use super::window::PeriodRow;
 use crate::Alert;
 use crate::rating::{Balance, Contract, Rated};

@@ -2,7 +2,7 @@
 
 use super::Fallible;
 use super::assignment::Charges;
-use super::rows::Book;
+use super::book::Book;
 use super::slices::Slice;
 use crate::Time;
 use crate::pipeline::counter;
@@ -39,7 +39,8 @@ impl Book<'_> {
     }
 
     /// Fits the ranges of the [prepared](Self::prepare) slices that end after `from` to the contract, which is now stored.
-    pub(super) fn align(&mut self, contract: &Contract, from: Time) -> Fallible {
+    pub(super) fn align(&mut self, from: Time) -> Fallible {
+        let contract = &*self.contract()?;
         for old in self.slices_from(from)? {
             let (segment, is_covered) = contract.segment(old.start());
             let range = segment.start.max(old.range.start)..segment.end.min(old.range.end);
@@ -71,6 +72,6 @@ impl Book<'_> {
             }
             self.put_slice_row(&slice)?;
         }
-        self.recount_from(contract, from)
+        self.recount_from(from)
     }
 }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::Fallible;
-use super::rows::Book;
+use super::book::Book;
 use super::window::period_id;
 use crate::rating::Balance;
 use crate::{Account, Decimal, Plan, Time};

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::rows::Book;
+use super::book::Book;
 use super::slices::Slice;
 use super::window::period_id;
 use super::{Fallible, Output};
@@ -88,7 +88,7 @@ impl Book<'_> {
             if known.len() >= MAX_KNOWN_CHARGES {
                 known.clear();
             }
-            let (charges, mut meters) = (Charges::at(&self.contract()?, time), self.settings.meters.iter());
+            let (charges, mut meters) = (Charges::at(&*self.contract()?, time), self.settings.meters.iter());
             let is_partial = meters.any(|meter| !charges.price(meter.name(), &Group::new()));
             known.insert(checksum, is_partial.then_some(charges));
         }

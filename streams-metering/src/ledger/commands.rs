@@ -2,7 +2,8 @@
 
 use streams_dsl::Direction;
 
-use super::rows::{Book, Table, time_key};
+use super::book::Book;
+use super::rows::{Table, time_key};
 use super::settle::Emit;
 use super::window::PeriodRow;
 use super::{Fallible, STEP_INTERVAL_MS};
@@ -48,32 +49,38 @@ impl Book<'_> {
             now.plus(STEP_INTERVAL_MS)
         };
         let position = [&origin.partition.to_be_bytes()[..], &origin.offset.to_be_bytes()].concat();
-        let key = self.key(Table::Deferred, &[&time_key(written), &position]);
-        self.put(&key, &(json, origin, written))?;
-        let mut progress = self.progress()?;
-        progress.deferred_at = Some(progress.deferred_at.map_or(due, |known| known.min(due)));
-        self.put_progress(progress)
+        let key = self.tables.key(Table::Deferred, &[&time_key(written), &position]);
+        self.tables.put(&key, &(json, origin, written))?;
+        let deferred_at = &mut self.progress()?.deferred_at;
+        *deferred_at = Some(deferred_at.map_or(due, |known| known.min(due)));
+        Ok(())
     }
 
     /// Returns `false` if the command needs another step before it can take effect.
     fn apply(&mut self, command: AccountCommand, origin: &Origin, written: Time) -> Fallible<bool> {
-        let (mut progress, now) = (self.progress()?, self.now());
+        let (progress, now) = (self.progress()?.clone(), self.now());
         let is_rerate = matches!(command.action, AccountAction::Rerate { .. });
         let id = command.id.unwrap_or_default();
         let is_of_grant = matches!(command.action, AccountAction::Grant(_) | AccountAction::Revoke { .. });
-        let id_key = (!is_of_grant && !id.is_empty()).then(|| self.key(Table::CommandIds, &[&digest::<12>([&*id])]));
-        if id_key.as_ref().map_or(Ok(None), |key| self.rows.get(key))?.is_some() {
+        let id_key =
+            (!is_of_grant && !id.is_empty()).then(|| self.tables.key(Table::CommandIds, &[&digest::<12>([&*id])]));
+        if id_key
+            .as_ref()
+            .map_or(Ok(None), |key| self.tables.get_bytes(key))?
+            .is_some()
+        {
             return Ok(true);
         }
         let past_grant = if is_of_grant {
-            self.rows.get(&self.key(Table::PastGrants, &[id.as_bytes()]))?
+            self.tables
+                .get_bytes(&self.tables.key(Table::PastGrants, &[id.as_bytes()]))?
         } else {
             None
         };
         let past_grant: Option<GrantTerms> = past_grant.map(|json| serde_json::from_slice(&json)).transpose()?;
 
         let stored = self.contract()?;
-        let (mut contract, asked) = (stored.clone(), command.action.time().unwrap_or(written));
+        let (mut contract, asked) = (Contract::clone(&stored), command.action.time().unwrap_or(written));
         // A period that straddles the start of what is kept must still end after it.
         let is_straddled = stored.first_start(progress.kept_from) < progress.kept_from;
         let at = asked
@@ -127,7 +134,7 @@ impl Book<'_> {
         if !from.map_or(Ok(true), |from| self.prepare(&contract, from))? {
             return Ok(false);
         }
-        id_key.map_or(Ok(()), |key| self.put(&key, &true))?;
+        id_key.map_or(Ok(()), |key| self.tables.put(&key, &true))?;
         let Some(from) = from else { return Ok(true) };
         if is_preview {
             self.preview([&stored, &contract], (from, &subscription), origin)?;
@@ -141,23 +148,23 @@ impl Book<'_> {
         }
         if from.plus(self.settings.horizon_ms) < now {
             // More of an imported history is likely to follow.
-            progress.expires_at = progress.expires_at.max(Some(now.plus(self.settings.horizon_ms)));
-            self.put_progress(progress)?;
+            self.progress()?.expires_at = progress.expires_at.max(Some(now.plus(self.settings.horizon_ms)));
         }
-        self.put_contract(&stored, &contract)?;
-        self.align(&contract, from)?;
+        self.set_contract(contract)?;
+        self.align(from)?;
         // The period that ends there can grow, and periods of the old contract may be gone.
         self.note_change(stored.uncut_before(from.plus(-1), Time(0)));
-        self.settle_under(&contract, Emit::Everything)?;
+        self.settle(Emit::Everything)?;
         Ok(true)
     }
 
     fn first_deferred(&mut self) -> Fallible<Option<(Vec<u8>, Deferred)>> {
         let mut first = None;
-        self.scan(Table::Deferred, (&[], &[]), Direction::Forward, |key, row| {
-            first = Some((key.to_vec(), postcard::from_bytes(row)?));
-            Ok(false)
-        })?;
+        self.tables
+            .scan(Table::Deferred, (&[], &[]), Direction::Forward, |key, row| {
+                first = Some((key.to_vec(), postcard::from_bytes(row)?));
+                Ok(false)
+            })?;
         Ok(first)
     }
 
@@ -173,11 +180,11 @@ impl Book<'_> {
             if !self.apply(AccountCommand::parse(&json)?, &origin, written)? {
                 break Some(self.now().plus(STEP_INTERVAL_MS));
             }
-            self.rows.put(&self.key(Table::Deferred, &[&key]), None)?;
+            self.tables
+                .put_bytes(&self.tables.key(Table::Deferred, &[&key]), None)?;
         };
-        let mut progress = self.progress()?;
-        progress.deferred_at = next;
-        self.put_progress(progress)
+        self.progress()?.deferred_at = next;
+        Ok(())
     }
 
     /// Emits the difference between two contracts in one period.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::Fallible;
-use super::rows::{Book, Table, time_key};
+use super::rows::{Table, Tables, time_key};
 use crate::rating::{Contract, Credit, Terms};
 use crate::{PricePlan, Time};
 
@@ -51,37 +51,35 @@ fn clauses(contract: &Contract) -> BTreeMap<Vec<u8>, Clause> {
     clauses
 }
 
-impl Book<'_> {
-    pub(super) fn contract(&mut self) -> Fallible<Contract> {
-        let mut contract = Contract::default();
-        for (_, json) in self.all(Table::Contract, &[])? {
-            let timelines = &mut contract.subscriptions;
-            match serde_json::from_slice(&json)? {
-                Clause::Terms(name, from, terms) => drop(timelines.entry(name).or_default().terms.insert(from, terms)),
-                Clause::Rerated(name, start, plan) => {
-                    drop(timelines.entry(name).or_default().rerated.insert(start, plan))
-                }
-                Clause::Moved(name, moved) => timelines.entry(name).or_default().moved = Some(moved),
-                Clause::Grant(id, credit) => drop(contract.grants.insert(id, credit)),
-                Clause::MigratedUntil(time) => contract.migrated_until = time,
-            }
+pub(super) fn read(tables: &mut Tables<'_>) -> Fallible<Contract> {
+    let mut contract = Contract::default();
+    for (_, json) in tables.all(Table::Contract, &[])? {
+        let timelines = &mut contract.subscriptions;
+        match serde_json::from_slice(&json)? {
+            Clause::Terms(name, from, terms) => drop(timelines.entry(name).or_default().terms.insert(from, terms)),
+            Clause::Rerated(name, start, plan) => drop(timelines.entry(name).or_default().rerated.insert(start, plan)),
+            Clause::Moved(name, moved) => timelines.entry(name).or_default().moved = Some(moved),
+            Clause::Grant(id, credit) => drop(contract.grants.insert(id, credit)),
+            Clause::MigratedUntil(time) => contract.migrated_until = time,
         }
-        Ok(contract)
     }
+    Ok(contract)
+}
 
-    pub(super) fn put_contract(&mut self, stored: &Contract, contract: &Contract) -> Fallible {
-        if stored == contract {
-            return Ok(());
-        }
-        let mut stored = clauses(stored);
-        for (key, clause) in clauses(contract) {
-            if stored.remove(&key).as_ref() != Some(&clause) {
-                self.rows
-                    .put(&self.key(Table::Contract, &[&key]), Some(serde_json::to_vec(&clause)?))?;
-            }
-        }
-        stored
-            .keys()
-            .try_for_each(|key| self.rows.put(&self.key(Table::Contract, &[key]), None))
+/// Writes the clauses in which `contract` differs from the `stored` one.
+pub(super) fn write(tables: &mut Tables<'_>, stored: &Contract, contract: &Contract) -> Fallible {
+    if stored == contract {
+        return Ok(());
     }
+    let mut stored = clauses(stored);
+    for (key, clause) in clauses(contract) {
+        if stored.remove(&key).as_ref() != Some(&clause) {
+            tables.put_bytes(
+                &tables.key(Table::Contract, &[&key]),
+                Some(serde_json::to_vec(&clause)?),
+            )?;
+        }
+    }
+    let mut removed = stored.keys();
+    removed.try_for_each(|key| tables.put_bytes(&tables.key(Table::Contract, &[key]), None))
 }

@@ -3,7 +3,8 @@
 use streams_dsl::Timer;
 
 use super::assignment::Assignment;
-use super::rows::{Book, Table};
+use super::book::Book;
+use super::rows::Table;
 use super::slices::Slice;
 use super::{Fallible, Output, RECOUNT_TIMER, STEP_INTERVAL_MS};
 use crate::meter::Aggregation;
@@ -54,20 +55,20 @@ impl Move {
 
 impl Book<'_> {
     fn assignment_key(&self, slice: &Slice) -> Vec<u8> {
-        self.key(Table::Counted, &[&slice.id.to_be_bytes()])
+        self.tables.key(Table::Counted, &[&slice.id.to_be_bytes()])
     }
 
     /// Returns the assignment of a slice, unless nothing reads the stream.
     pub(super) fn assignment(&mut self, slice: &Slice) -> Fallible<Option<Assignment>> {
         match self.settings.emits_usage() {
-            true => self.get(&self.assignment_key(slice)),
+            true => self.tables.get(&self.assignment_key(slice)),
             false => Ok(None),
         }
     }
 
     pub(super) fn put_assignment(&mut self, slice: &Slice, assignment: Option<&Assignment>) -> Fallible {
         let bytes = assignment.map(postcard::to_stdvec).transpose()?;
-        self.rows.put(&self.assignment_key(slice), bytes)
+        self.tables.put_bytes(&self.assignment_key(slice), bytes)
     }
 
     /// Emits a fact that is about to be added to a slice.
@@ -102,21 +103,21 @@ impl Book<'_> {
     }
 
     /// Moves the facts from `time` on, and those that an earlier step has left. A timer continues after a slice's worth.
-    pub(super) fn recount_from(&mut self, contract: &Contract, time: Time) -> Fallible {
+    pub(super) fn recount_from(&mut self, time: Time) -> Fallible {
         if !self.settings.emits_usage() {
             return Ok(());
         }
-        let (mut progress, mut read) = (self.progress()?, 0);
-        let from = progress.recount_from.take().map_or(time, |left| left.min(time));
+        let (contract, mut read) = (self.contract()?, 0);
+        let from = self.progress()?.recount_from.take().map_or(time, |left| left.min(time));
         for slice in self.slices_from(from)? {
             if self.can_wait && read >= self.settings.slice_facts as usize {
-                progress.recount_from = Some(slice.range.start);
+                self.progress()?.recount_from = Some(slice.range.start);
                 let timer = Timer::event_time(self.now().plus(STEP_INTERVAL_MS).0);
                 self.output.push(Output::Timer(timer.with_id(RECOUNT_TIMER)));
                 break;
             }
-            read += self.recount(&slice, contract)?.1;
+            read += self.recount(&slice, &contract)?.1;
         }
-        self.put_progress(progress)
+        Ok(())
     }
 }

@@ -1,7 +1,8 @@
 //! Rejects usage that has waited for the whole horizon, and removes what is no longer kept.
 
 use super::Fallible;
-use super::rows::{Book, Table};
+use super::book::Book;
+use super::rows::Table;
 use super::slices::Slice;
 use super::window::period_key;
 use crate::meter::Aggregation;
@@ -21,9 +22,8 @@ impl Book<'_> {
                 due => next = next.into_iter().chain(due).min(),
             }
         }
-        let mut progress = self.progress()?;
-        progress.pending_at = next;
-        self.put_progress(progress)
+        self.progress()?.pending_at = next;
+        Ok(())
     }
 
     /// Rejects the events of a slice, and returns their number. Their changes of levels stay.
@@ -52,28 +52,28 @@ impl Book<'_> {
 
     /// Removes what precedes the first period or pending event that is still kept. The account must be settled.
     pub(super) fn expire(&mut self) -> Fallible {
-        let (stored, mut progress, settings) = (self.contract()?, self.progress()?, self.settings);
+        let (stored, was_kept_from, settings) = (self.contract()?, self.progress()?.kept_from, self.settings);
         let (slices, limit) = (self.slices_from(Time(0))?, settings.expired_until(self.now()));
-        let mut kept = stored.spans(progress.kept_from, limit);
+        let mut kept = stored.spans(was_kept_from, limit);
         kept.retain(|span| span.whole.end > limit);
         let pending = slices.iter().filter(|slice| slice.pending_until(0).is_some());
         let starts = kept
             .iter()
             .map(|span| span.range.start)
             .chain(pending.map(|slice| slice.range.start));
-        let kept_from = starts.fold(limit, Time::min).max(progress.kept_from);
-        if kept_from > progress.kept_from {
+        let kept_from = starts.fold(limit, Time::min).max(was_kept_from);
+        if kept_from > was_kept_from {
             self.freeze(&stored, kept_from)?;
-            progress.kept_from = kept_from;
+            self.progress()?.kept_from = kept_from;
         }
 
         // A period that is still kept needs its usage, and the plans of the other subscriptions, from its start.
-        let (first, mut contract) = (stored.first_start(kept_from), stored.clone());
+        let (first, mut contract) = (stored.first_start(kept_from), Contract::clone(&stored));
         for (id, credit) in contract.forget_before(first, kept_from) {
-            let key = self.key(Table::PastGrants, &[id.as_bytes()]);
-            self.rows.put(&key, Some(serde_json::to_vec(&credit.terms)?))?;
+            let key = self.tables.key(Table::PastGrants, &[id.as_bytes()]);
+            self.tables.put_bytes(&key, Some(serde_json::to_vec(&credit.terms)?))?;
         }
-        self.put_contract(&stored, &contract)?;
+        self.set_contract(contract)?;
 
         let (mut ends, mut deleted) = (Vec::new(), 0);
         let straddling = Vec::from_iter(
@@ -88,7 +88,7 @@ impl Book<'_> {
                 ends.push(row.end);
             } else {
                 for table in [Table::Periods, Table::Issued, Table::Extents] {
-                    self.delete_all(table, &key)?;
+                    self.tables.delete_all(table, &key)?;
                 }
             }
         }
@@ -98,8 +98,8 @@ impl Book<'_> {
             } else if deleted < STEP {
                 deleted += self.delete_slice(&slice)?;
                 match slice.is_covered {
-                    true => progress.expired.add(&slice.outcomes()),
-                    false => progress.outside.add(&slice.outcomes()),
+                    true => self.progress()?.expired.add(&slice.outcomes()),
+                    false => self.progress()?.outside.add(&slice.outcomes()),
                 }
             }
         }
@@ -112,12 +112,12 @@ impl Book<'_> {
                 self.now().plus(settings.horizon_ms)
             }
         };
-        progress.expires_at = if deleted >= STEP {
+        self.progress()?.expires_at = if deleted >= STEP {
             Some(self.now())
         } else {
             next.map(later)
         };
-        self.put_progress(progress)
+        Ok(())
     }
 
     /// Records the draws before `time` of the periods that straddle it, because the others that share their grants are removed.

@@ -6,7 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Fallible;
-use super::rows::{Book, Table};
+use super::book::Book;
+use super::rows::Table;
 use super::slices::Slice;
 use super::window::{PeriodRow, period_key};
 use crate::inspect::split_id;
@@ -78,19 +79,19 @@ fn by_key(lines: &[Line]) -> BTreeMap<Key, Vec<&Line>> {
 
 impl Book<'_> {
     fn statement_key(&self, period: &[u8], name: &str) -> Vec<u8> {
-        self.key(Table::Extents, &[period, name.as_bytes(), &[0]])
+        self.tables.key(Table::Extents, &[period, name.as_bytes(), &[0]])
     }
 
     /// Numbers the statement `name` of a period, and records what its lines measure.
     pub(super) fn keep_extents(&mut self, row: &PeriodRow, name: &str, lines: &[Line], extents: &Extents) -> Fallible {
         self.head.statements += 1;
         let (key, number) = (self.statement_key(&row.key(), name), self.head.statements);
-        self.put(&key, &number)?;
+        self.tables.put(&key, &number)?;
         let (whole, nothing) = (Extent::whole(row.start..row.end), Extent::default());
         for line in by_key(lines).keys() {
             let extent = extents.get(line).unwrap_or(&nothing);
             if *extent != whole {
-                self.put(&[&key, &line_digest(line)[..]].concat(), extent)?;
+                self.tables.put(&[&key, &line_digest(line)[..]].concat(), extent)?;
             }
         }
         Ok(())
@@ -186,7 +187,7 @@ impl Book<'_> {
     ) -> Fallible<Billed<'f>> {
         let period = period_key(statement.start, statement.subscription.as_deref().unwrap_or_default());
         let key = self.statement_key(&period, split_id(&statement.id).1);
-        let Some(number) = self.get::<u32>(&key)? else {
+        let Some(number) = self.tables.get::<u32>(&key)? else {
             return Err(match statement.start < self.progress()?.kept_from {
                 true => EXPIRED.into(),
                 false => format!(
@@ -196,7 +197,7 @@ impl Book<'_> {
                 .into(),
             });
         };
-        let extent = self.get(&[&key, &line_digest(line)[..]].concat())?;
+        let extent = self.tables.get(&[&key, &line_digest(line)[..]].concat())?;
         let extent = extent.unwrap_or_else(|| Extent::whole(statement.start..statement.end));
         // The events of a cancelled period wait for a subscription, and are removed if none comes.
         let is_emptied = |slice: &Slice| slice.range.start < statement.end && slice.rejected_at >= Some(number);

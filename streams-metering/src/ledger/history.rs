@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use streams_dsl::Direction;
 
-use super::rows::{Book, Table, time_key};
+use super::book::Book;
+use super::rows::{Table, time_key};
 use super::window::PeriodRow;
 use super::{Fallible, Output};
 use crate::schedule::DAY_MS;
@@ -44,22 +45,23 @@ impl Book<'_> {
     /// Keeps a final statement or a correction, by the end and key of its period and its number.
     pub(super) fn keep_statement(&mut self, row: &PeriodRow, statement: &Statement) -> Fallible {
         let parts = [&time_key(row.end), &*row.key(), &row.corrections.to_be_bytes()];
-        let key = self.key(Table::Statements, &parts);
-        self.rows.put_page(&key, serde_json::to_vec(statement)?)
+        let key = self.tables.key(Table::Statements, &parts);
+        self.tables.put_page(&key, serde_json::to_vec(statement)?)
     }
 
     /// Returns the statements before the position `before`, newest first, and the position of the next page.
     pub(super) fn statements(&mut self, before: &[u8], limit: usize) -> Fallible<(Vec<Statement>, Option<Vec<u8>>)> {
         let (mut statements, mut bytes, mut last, mut next) = (Vec::new(), 0, Vec::new(), None);
-        self.scan(Table::Statements, (&[], before), Direction::Reverse, |key, json| {
-            if statements.len() >= limit || bytes >= MAX_PAGE_BYTES {
-                next = Some(std::mem::take(&mut last));
-            } else if before.is_empty() || key < before {
-                statements.push(serde_json::from_slice(json)?);
-                (bytes, last) = (bytes + json.len(), key.to_vec());
-            }
-            Ok(next.is_none())
-        })?;
+        self.tables
+            .scan(Table::Statements, (&[], before), Direction::Reverse, |key, json| {
+                if statements.len() >= limit || bytes >= MAX_PAGE_BYTES {
+                    next = Some(std::mem::take(&mut last));
+                } else if before.is_empty() || key < before {
+                    statements.push(serde_json::from_slice(json)?);
+                    (bytes, last) = (bytes + json.len(), key.to_vec());
+                }
+                Ok(next.is_none())
+            })?;
         Ok((statements, next))
     }
 
@@ -82,33 +84,37 @@ impl Book<'_> {
         }
         newest.extend(self.rejects()?);
         newest.truncate(MAX_REJECTS);
-        self.put(&self.key(Table::Rejects, &[]), &newest)
+        self.tables.put(&self.tables.key(Table::Rejects, &[]), &newest)
     }
 
     /// Returns the last rejects, newest first.
     pub(super) fn rejects(&mut self) -> Fallible<Vec<RecentReject>> {
-        Ok(self.get(&self.key(Table::Rejects, &[]))?.unwrap_or_default())
+        Ok(self
+            .tables
+            .get(&self.tables.key(Table::Rejects, &[]))?
+            .unwrap_or_default())
     }
 
     /// Removes old statements and rejects, and notes when the next of them expires.
     pub(super) fn expire_history(&mut self) -> Fallible {
         let (now, settings) = (self.now(), self.settings);
         let (mut expired, mut next) = (Vec::new(), None);
-        self.scan(Table::Statements, (&[], &[]), Direction::Forward, |key, _| {
-            let end = Time(i64::from_be_bytes(*key.first_chunk().ok_or("a key is too short")?));
-            next = Some(end.plus(STATEMENTS_MS).max(settings.expiry(end))).filter(|expiry| *expiry > now);
-            expired.extend(next.is_none().then(|| key.to_vec()));
-            Ok(next.is_none())
-        })?;
+        self.tables
+            .scan(Table::Statements, (&[], &[]), Direction::Forward, |key, _| {
+                let end = Time(i64::from_be_bytes(*key.first_chunk().ok_or("a key is too short")?));
+                next = Some(end.plus(STATEMENTS_MS).max(settings.expiry(end))).filter(|expiry| *expiry > now);
+                expired.extend(next.is_none().then(|| key.to_vec()));
+                Ok(next.is_none())
+            })?;
         for key in expired {
-            self.rows.put(&self.key(Table::Statements, &[&key]), None)?;
+            self.tables
+                .put_bytes(&self.tables.key(Table::Statements, &[&key]), None)?;
         }
         let rejects = self.rejects()?.first().map(|last| settings.expiry(last.time));
         if rejects.is_some_and(|expiry| expiry <= now) {
-            self.rows.put(&self.key(Table::Rejects, &[]), None)?;
+            self.tables.put_bytes(&self.tables.key(Table::Rejects, &[]), None)?;
         }
-        let mut progress = self.progress()?;
-        progress.history_at = next.into_iter().chain(rejects.filter(|expiry| *expiry > now)).min();
-        self.put_progress(progress)
+        self.progress()?.history_at = next.into_iter().chain(rejects.filter(|expiry| *expiry > now)).min();
+        Ok(())
     }
 }

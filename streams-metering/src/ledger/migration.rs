@@ -8,7 +8,7 @@ use streams_dsl::TaskContext;
 use streams_dsl::prelude::*;
 
 use super::Fallible;
-use super::rows::{Book, Progress};
+use super::book::{Book, Progress};
 use super::settle::Emit;
 use super::window::PeriodRow;
 use crate::account::{Detail, LineTotal, RunningState};
@@ -201,7 +201,7 @@ impl Book<'_> {
     pub(super) fn migrate(&mut self, OldAccount { row, members, pending }: OldAccount) -> Fallible {
         let (contract, now) = (row.contract(), self.now().max(row.as_of));
         self.head.as_of = now;
-        self.put_contract(&Contract::default(), &contract)?;
+        self.set_contract(contract)?;
         self.output.push(super::Output::Pending(-i64::try_from(pending.len())?));
         let (mut levels, mut outside, mut pending) =
             (Levels::new(), row.outside_periods, pending.into_iter().peekable());
@@ -243,15 +243,14 @@ impl Book<'_> {
         }
 
         let open = row.periods.iter().find(|period| period.state != PeriodState::Final);
-        let progress = Progress {
+        *self.progress()? = Progress {
             open_from: open.map_or(row.opened_until, |period| period.start),
             kept_from,
             outside,
             pending_at: Some(now).filter(|_| row.outside_periods.pending > 0),
             expires_at: Some(self.settings.expiry(now)),
-            ..self.progress()?
+            ..self.progress()?.clone()
         };
-        self.put_progress(progress)?;
         self.settle(Emit::Everything)
     }
 

@@ -6,11 +6,13 @@ mod alerts;
 mod align;
 mod allowance;
 mod assignment;
+mod book;
 mod commands;
 mod contract;
 mod counted;
 mod expiry;
 mod explain;
+mod head;
 mod history;
 mod migration;
 mod query;
@@ -34,13 +36,14 @@ use streams_dsl::serdes::Utf8;
 
 pub use self::allowance::{Allowance, Limit};
 use self::assignment::KnownCharges;
+use self::book::Book;
 pub use self::explain::{ExplainedEvent, ExplainedUsage};
+pub(crate) use self::head::{AccountRow, AccountRowSerde};
 pub use self::history::RecentReject;
 use self::migration::{MEMBERS_STORE, Member, OldStores, PENDING_STORE};
 pub use self::query::{AccountReader, CopiedRows, Outcomes, migration};
 pub use self::rows::LEDGER_STORE;
-pub(crate) use self::rows::{AccountRow, AccountRowSerde};
-use self::rows::{Book, StoreRows};
+use self::rows::StoreRows;
 pub use self::series::{Series, SeriesPosition, SeriesQuery, SeriesRow};
 use self::settle::Emit;
 pub use self::tallies::Memo;
@@ -220,11 +223,10 @@ impl Processor<String, Entry, String, Statement> for Ledger {
         self.update(cx, timer.key, Time(timer.value.at_ms), |book| {
             // The statements must not depend on whether the stream of counted usage is used.
             if timer.value.id == RECOUNT_TIMER {
-                let contract = book.contract()?;
-                return book.recount_from(&contract, Time::MAX);
+                return book.recount_from(Time::MAX);
             }
             book.settle(Emit::Everything)?;
-            let (progress, now) = (book.progress()?, book.now());
+            let (progress, now) = (book.progress()?.clone(), book.now());
             let is_due = |due: Option<Time>| due.is_some_and(|due| due <= now);
             is_due(progress.deferred_at)
                 .then(|| book.execute_deferred())
@@ -286,7 +288,7 @@ impl Ledger {
         now: Time,
         change: impl FnOnce(&mut Book<'_>) -> Fallible,
     ) -> Fallible {
-        let (stores, mut output, mut result) = (self.stores()?, Vec::new(), Ok(()));
+        let (stores, mut result) = (self.stores()?, Ok(Vec::new()));
         let (record, can_wait) = (Record::new(customer, &(), now.0), cx.log_time_ms().is_some());
         stores.accounts.update(cx, customer, record, |cx, row| {
             let (mut head, json) = match row.map(|row| row.value) {
@@ -298,31 +300,20 @@ impl Ledger {
             let old = json
                 .as_ref()
                 .map(|json| stores.old.take(cx, &stores.periods, (customer, json)));
-            let mut book = Book {
-                rows: &mut StoreRows {
-                    cx,
-                    store: &stores.ledger,
-                    now,
-                },
-                settings: &self.settings,
-                customer,
-                head: &mut head,
-                output: &mut output,
-                can_wait,
-                memo: None,
-            };
+            let store = &stores.ledger;
+            let mut rows = StoreRows { cx, store, now };
+            let mut book = Book::open(&mut rows, &self.settings, customer, &mut head);
+            book.can_wait = can_wait;
             let migrated = old.map_or(Ok(()), |old| book.migrate(old?));
             let json = json.filter(|_| migrated.is_err());
             result = migrated
                 .and_then(|()| change(&mut book))
-                .and_then(|()| book.keep_rejects());
+                .and_then(|()| book.keep_rejects())
+                .and_then(|()| book.save());
             let (timestamp_ms, value) = (head.as_of.0, json.map_or(AccountRow::Head(head), AccountRow::Json));
             Ok(Some(Some(ValueAndTimestamp { value, timestamp_ms })))
         })?;
-        result?;
-        let is_own_timer = |output: &Output| matches!(output, Output::Timer(timer) if timer.id == 0);
-        let last_timer = output.iter().rposition(is_own_timer);
-        for (index, output) in output.iter().enumerate() {
+        for output in &result? {
             match output {
                 Output::Statement(statement) => cx.forward(record.with_value(statement))?,
                 Output::Alert(alert) => cx.forward_side(&ALERTS, record.with_value(alert))?,
@@ -333,7 +324,6 @@ impl Ledger {
                 }
                 Output::Unpriced(events) => cx.count_problem(&problems::UNPRICED, *events),
                 Output::Pending(events) => stores.pending.add(*events),
-                Output::Timer(_) if is_own_timer(output) && Some(index) != last_timer => {}
                 Output::Timer(timer) => cx.timers(TIMERS_STORE)?.set(cx, customer, *timer)?,
                 Output::Period(id, period, until) => {
                     stores.periods.put_until(cx, id, period.as_deref(), until.0, record)?;

@@ -7,10 +7,12 @@ use streams_dsl::{Direction, Serde};
 
 use super::Fallible;
 use super::allowance::Allowance;
+use super::book::Book;
 use super::commands::Deferred;
 use super::explain::ExplainedUsage;
+use super::head::{AccountRow, AccountRowSerde};
 use super::history::RecentReject;
-use super::rows::{AccountRow, AccountRowSerde, Book, Keys, Rows, Table, Visit};
+use super::rows::{Keys, Rows, Table, Visit};
 use super::series::{Series, SeriesQuery};
 use super::tallies::Memo;
 use super::window::{PeriodRow, Window, period_key};
@@ -107,12 +109,13 @@ impl<'a> AccountReader<'a> {
         read: impl FnOnce(&mut Book<'_>) -> Fallible<T>,
         old: impl FnOnce(Account) -> Fallible<T>,
     ) -> Fallible<T> {
-        let (mut head, mut output) = match &self.row {
-            AccountRow::Head(head) => (head.clone(), Vec::new()),
+        let mut head = match &self.row {
+            AccountRow::Head(head) => head.clone(),
             AccountRow::Json(json) => return old(serde_json::from_slice(json)?),
         };
-        let book = Book::reading(self.rows, self.settings, self.customer, &mut head, &mut output);
-        read(&mut Book { memo, ..book })
+        let mut book = Book::open(self.rows, self.settings, self.customer, &mut head);
+        book.memo = memo;
+        read(&mut book)
     }
 
     /// Returns the periods that are not final, and the credits.
@@ -197,7 +200,7 @@ impl Book<'_> {
     }
 
     fn outcomes(&mut self, most_pending: usize) -> Fallible<Outcomes> {
-        let (contract, progress, slices) = (self.contract()?, self.progress()?, self.slices_from(Time(0))?);
+        let (contract, progress, slices) = (self.contract()?, self.progress()?.clone(), self.slices_from(Time(0))?);
         let (mut counts, mut pending) = (progress.outside, Vec::new());
         counts.add(&progress.expired);
         for slice in &slices {
@@ -211,7 +214,7 @@ impl Book<'_> {
                 .filter(|it| it.kind == FactKind::Added);
             pending.extend(BTreeSet::from_iter(waiting.map(|it| (it.partition, it.offset))));
         }
-        let deferred = self.all(Table::Deferred, &[])?.into_iter();
+        let deferred = self.tables.all(Table::Deferred, &[])?.into_iter();
         let deferred = deferred.map(|(_, row)| postcard::from_bytes::<Deferred>(&row).map(|(_, origin, _)| origin));
         let origin = |(partition, offset)| Origin {
             topic: self.settings.usage_topic.clone(),

@@ -2,18 +2,14 @@
 
 use std::ops::RangeInclusive;
 
+use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use streams_dsl::TaskContext;
 use streams_dsl::prelude::*;
 use streams_dsl::queries::TaskRows;
 
 use super::Fallible;
-use super::slices::Slice;
-use crate::pipeline::Metering;
-use crate::pipeline::wire::Binary;
-use crate::rating::Headroom;
-use crate::{Counts, Time};
+use crate::Time;
 
 /// All rows of an account besides its head. A key is the customer, a zero byte, the byte of a table and the rest.
 pub const LEDGER_STORE: &str = "metering-ledger";
@@ -22,7 +18,7 @@ pub const LEDGER_STORE: &str = "metering-ledger";
 #[derive(Clone, Copy)]
 #[repr(u8)]
 pub(super) enum Table {
-    /// The one [`Progress`].
+    /// The one [`Progress`](super::book::Progress).
     Progress = b'a',
     /// The clauses of the contract, as JSON.
     Contract = b'c',
@@ -53,47 +49,6 @@ pub(super) enum Table {
     Tallies = b't',
     /// The stated terms of grants that are spent or have expired, by id, as JSON.
     PastGrants = b'x',
-}
-
-/// The part of an account that each event changes: the row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
-#[derive(Clone, Default, Serialize, Deserialize)]
-pub(crate) struct Head {
-    pub(super) as_of: Time,
-    /// The slice of the last event. It is newer than that slice's row.
-    pub(super) slice: Option<Slice>,
-    /// The number of slices that were ever created.
-    pub(super) slices: u32,
-    /// The number of its drafts, final statements and corrections.
-    pub(super) statements: u32,
-    /// The end of the last period with a final statement.
-    pub(super) final_until: Time,
-    /// The earliest change that waits for its correction.
-    pub(super) changed_from: Option<Time>,
-    pub(super) headroom: Headroom,
-}
-
-/// How far time has moved an account.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(super) struct Progress {
-    /// All periods that start earlier are final.
-    pub(super) open_from: Time,
-    /// What happened earlier can no longer be changed.
-    pub(super) kept_from: Time,
-    /// The counts of the events outside periods whose slices are gone.
-    pub(super) outside: Counts,
-    /// The counts of the events in periods whose slices are gone.
-    pub(super) expired: Counts,
-    /// From when on the stream of counted usage has yet to follow a change of the contract.
-    pub(super) recount_from: Option<Time>,
-    /// When to look for pending usage that has reached the horizon.
-    pub(super) pending_at: Option<Time>,
-    /// When to look for expired periods.
-    pub(super) expires_at: Option<Time>,
-    /// When to look for old statements and rejects.
-    pub(super) history_at: Option<Time>,
-    /// When the first deferred command is due.
-    pub(super) deferred_at: Option<Time>,
-    pub(super) timer: Option<Time>,
 }
 
 pub(crate) type Keys = (RangeInclusive<Vec<u8>>, Direction);
@@ -164,46 +119,19 @@ impl Rows for StoreRows<'_> {
     }
 }
 
-/// One customer's rows during one record, timer or query.
-pub(super) struct Book<'a> {
-    pub(super) rows: &'a mut dyn Rows,
-    pub(super) settings: &'a Metering,
-    pub(super) customer: &'a str,
-    pub(super) head: &'a mut Head,
-    pub(super) output: &'a mut Vec<super::Output>,
-    /// Whether time passes without input, so that work can wait for a timer.
-    pub(super) can_wait: bool,
-    pub(super) memo: Option<&'a mut super::tallies::Memo>,
-}
-
-impl<'a> Book<'a> {
-    /// Opens an account that will not be changed.
-    pub(super) fn reading(
-        rows: &'a mut dyn Rows,
-        settings: &'a Metering,
-        customer: &'a str,
-        head: &'a mut Head,
-        output: &'a mut Vec<super::Output>,
-    ) -> Self {
-        Book {
-            rows,
-            settings,
-            customer,
-            head,
-            output,
-            can_wait: false,
-            memo: None,
-        }
-    }
-}
-
 pub(super) fn time_key(time: Time) -> [u8; 8] {
     time.0.max(0).to_be_bytes()
 }
 
-impl Book<'_> {
-    pub(super) fn now(&self) -> Time {
-        self.head.as_of
+/// One customer's rows.
+pub(super) struct Tables<'a> {
+    rows: &'a mut dyn Rows,
+    customer: &'a str,
+}
+
+impl<'a> Tables<'a> {
+    pub(super) fn new(rows: &'a mut dyn Rows, customer: &'a str) -> Self {
+        Tables { rows, customer }
     }
 
     /// Returns a key. A customer's name has no zero byte.
@@ -213,6 +141,20 @@ impl Book<'_> {
         key.extend([0, table as u8]);
         parts.iter().for_each(|part| key.extend_from_slice(part));
         key
+    }
+
+    pub(super) fn get_bytes(&mut self, key: &Vec<u8>) -> Fallible<Option<Vec<u8>>> {
+        self.rows.get(key)
+    }
+
+    /// `None` deletes the row.
+    pub(super) fn put_bytes(&mut self, key: &Vec<u8>, value: Option<Vec<u8>>) -> Fallible {
+        self.rows.put(key, value)
+    }
+
+    /// Writes a row that is not worth caching.
+    pub(super) fn put_page(&mut self, key: &Vec<u8>, page: Vec<u8>) -> Fallible {
+        self.rows.put_page(key, page)
     }
 
     pub(super) fn get<T: DeserializeOwned>(&mut self, key: &Vec<u8>) -> Fallible<Option<T>> {
@@ -260,77 +202,5 @@ impl Book<'_> {
             self.rows.put(&self.key(table, &[key]), None)?;
         }
         Ok(rows.len())
-    }
-
-    pub(super) fn progress(&mut self) -> Fallible<Progress> {
-        Ok(self.get(&self.key(Table::Progress, &[]))?.unwrap_or_default())
-    }
-
-    /// Stores the progress, and sets the account's timer to the first time that it names.
-    pub(super) fn put_progress(&mut self, mut progress: Progress) -> Fallible {
-        let (stored, due) = (
-            self.progress()?,
-            [
-                progress.timer,
-                progress.pending_at,
-                progress.expires_at,
-                progress.history_at,
-                progress.deferred_at,
-            ],
-        );
-        // A timer that is no longer needed fires without effect.
-        progress.timer = due.into_iter().flatten().min().map(|due| due.max(self.now().plus(1)));
-        if let Some(due) = progress.timer.filter(|due| stored.timer != Some(*due)) {
-            self.output.push(super::Output::Timer(Timer::event_time(due.0)));
-        }
-        match progress == stored {
-            true => Ok(()),
-            false => self.put(&self.key(Table::Progress, &[]), &progress),
-        }
-    }
-}
-
-/// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
-#[derive(Clone)]
-pub(crate) enum AccountRow {
-    Head(Box<Head>),
-    /// A whole account in format 1, which its next change migrates.
-    Json(Vec<u8>),
-}
-
-pub(crate) struct AccountRowSerde;
-
-const HEAD_VERSION: u8 = 2;
-
-impl Serde<AccountRow> for AccountRowSerde {
-    fn serialize(&self, topic: &str, row: &AccountRow, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
-        match row {
-            AccountRow::Head(head) => return Binary::<_, HEAD_VERSION>::default().serialize(topic, head, out),
-            AccountRow::Json(json) => out.extend_from_slice(json),
-        }
-        Ok(true)
-    }
-
-    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<AccountRow, SerdeError> {
-        match bytes {
-            Some(json @ [b'{', ..]) => Ok(AccountRow::Json(json.to_vec())),
-            _ => Binary::<_, HEAD_VERSION>::default()
-                .deserialize(topic, bytes)
-                .map(AccountRow::Head),
-        }
-    }
-
-    fn heap_bytes(&self, row: &AccountRow) -> Option<usize> {
-        let AccountRow::Head(head) = row else { return None };
-        let tail = head.slice.as_ref().map_or(0, |slice| slice.tail.capacity());
-        Some(size_of::<Head>() + tail + head.headroom.heap_bytes())
-    }
-
-    fn format(&self) -> String {
-        format!("metering {HEAD_VERSION}")
-    }
-
-    fn older_formats(&self) -> Vec<String> {
-        vec![crate::Account::shared().format()]
     }
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 
 use super::Fallible;
-use super::rows::Book;
+use super::book::Book;
 use crate::rating::{LineKey, Tally};
 use crate::{Decimal, Group, Schedule, Time};
 

@@ -1,7 +1,7 @@
 //! Brings an account up to date: emits what is due, and sets its timer.
 
 use super::Fallible;
-use super::rows::Book;
+use super::book::Book;
 use super::window::{PeriodRow, Window, period_key};
 use crate::Time;
 use crate::rating::{Contract, Headroom};
@@ -26,15 +26,10 @@ impl Book<'_> {
     }
 
     pub(super) fn settle(&mut self, emit: Emit) -> Fallible {
-        let stored = self.contract()?;
-        self.settle_under(&stored, emit)
-    }
-
-    pub(super) fn settle_under(&mut self, stored: &Contract, emit: Emit) -> Fallible {
+        let stored = &*self.contract()?;
         let (now, grace_ms) = (self.now(), self.settings.grace_ms);
-        let mut progress = self.progress()?;
         let changed_from = self.head.changed_from.take_if(|_| emit == Emit::Everything);
-        let from = progress.open_from.min(changed_from.unwrap_or(now));
+        let from = self.progress()?.open_from.min(changed_from.unwrap_or(now));
         let mut window = self.window(stored, from)?;
         let spans = stored.spans(window.range.start, now);
 
@@ -48,14 +43,14 @@ impl Book<'_> {
                 .iter_mut()
                 .filter(|slice| emit == Emit::Alerts && slice.unfolded() > MAX_UNFOLDED)
             {
-                self.fold_under(stored, slice)?;
+                self.fold(slice)?;
                 self.put_slice(slice.clone())?;
             }
             let mut contract = stored.clone();
             let levels = self.emit_due(&mut contract, &window, emit)?;
             self.head.headroom.note_prices(&spans);
             self.head.headroom.accrues = levels.iter().any(|meter| self.head.headroom.watches(meter));
-            self.put_contract(stored, &contract)?;
+            self.set_contract(contract)?;
         }
 
         let (closed, open): (Vec<_>, Vec<_>) = spans.iter().partition(|span| span.range.end.plus(grace_ms) <= now);
@@ -65,18 +60,19 @@ impl Book<'_> {
                 .accrues
                 .then(|| Time(now.0 - now.0 % ACCRUAL_MS + ACCRUAL_MS)),
         );
+        let expiry = closed.first().map(|span| self.settings.expiry(span.whole.end));
+        let progress = self.progress()?;
         match emit {
             Emit::Alerts => next.extend(progress.timer),
             Emit::Everything => {
                 next.extend(open.iter().map(|span| span.range.end.plus(grace_ms)));
                 next.extend(Some(stored.segment(now).0.end).filter(|cut| *cut < Time::MAX));
                 progress.open_from = open.first().map_or(now, |span| span.range.start);
-                let expiry = closed.first().map(|span| self.settings.expiry(span.whole.end));
                 progress.expires_at = progress.expires_at.or(expiry);
             }
         }
         progress.timer = next.into_iter().min();
-        self.put_progress(progress)
+        Ok(())
     }
 
     /// Rates a window and emits what results. Returns the levels that are accruing.

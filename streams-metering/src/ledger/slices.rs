@@ -10,7 +10,8 @@ use streams_dsl::Direction;
 
 use super::Fallible;
 use super::assignment::Charges;
-use super::rows::{Book, Table, time_key};
+use super::book::Book;
+use super::rows::{Table, time_key};
 use crate::pipeline::wire::{EncodedFact, encode};
 use crate::rating::{Fact, FactKind};
 use crate::schedule::DAY_MS;
@@ -128,9 +129,8 @@ impl Book<'_> {
             // Usage without a subscription has a slice per day, which waits as a whole.
             let day = Time(time.0 - time.0.rem_euclid(DAY_MS));
             range = range.start.max(day)..range.end.min(day.plus(DAY_MS));
-            let mut progress = self.progress()?;
-            progress.expires_at.get_or_insert(self.settings.expiry(range.end));
-            self.put_progress(progress)?;
+            let expiry = self.settings.expiry(range.end);
+            self.progress()?.expires_at.get_or_insert(expiry);
         }
         let mut slice = self.new_slice(range, is_covered);
         slice.charges = Charges::at(&contract, time).checksum()?;
@@ -157,7 +157,7 @@ impl Book<'_> {
         } else {
             (&[], &time)
         };
-        self.scan(Table::Slices, keys, direction, |_, row| {
+        self.tables.scan(Table::Slices, keys, direction, |_, row| {
             found = Some(postcard::from_bytes(row)?);
             Ok(false)
         })?;
@@ -167,17 +167,18 @@ impl Book<'_> {
     /// Returns the slices that end after `time`, in order.
     pub(super) fn slices_from(&mut self, time: Time) -> Fallible<Vec<Slice>> {
         let (mut slices, newest) = (Vec::new(), self.head.slice.clone());
-        self.scan(Table::Slices, (&[], &[]), Direction::Reverse, |_, row| {
-            let stored: Slice = postcard::from_bytes(row)?;
-            let slice = newest
-                .as_ref()
-                .filter(|newest| newest.id == stored.id)
-                .cloned()
-                .unwrap_or(stored);
-            let is_wanted = slice.range.end > time;
-            slices.extend(is_wanted.then_some(slice));
-            Ok(is_wanted)
-        })?;
+        self.tables
+            .scan(Table::Slices, (&[], &[]), Direction::Reverse, |_, row| {
+                let stored: Slice = postcard::from_bytes(row)?;
+                let slice = newest
+                    .as_ref()
+                    .filter(|newest| newest.id == stored.id)
+                    .cloned()
+                    .unwrap_or(stored);
+                let is_wanted = slice.range.end > time;
+                slices.extend(is_wanted.then_some(slice));
+                Ok(is_wanted)
+            })?;
         slices.reverse();
         Ok(slices)
     }
@@ -200,13 +201,14 @@ impl Book<'_> {
     }
 
     pub(super) fn put_slice_row(&mut self, slice: &Slice) -> Fallible {
-        self.put(&self.key(Table::Slices, &[&time_key(slice.range.start)]), slice)
+        self.tables
+            .put(&self.tables.key(Table::Slices, &[&time_key(slice.range.start)]), slice)
     }
 
     pub(super) fn delete_slice_row(&mut self, slice: &Slice) -> Fallible {
         self.head.slice.take_if(|newest| newest.id == slice.id);
-        self.rows
-            .put(&self.key(Table::Slices, &[&time_key(slice.range.start)]), None)
+        self.tables
+            .put_bytes(&self.tables.key(Table::Slices, &[&time_key(slice.range.start)]), None)
     }
 
     /// Deletes a slice with its facts and tallies, and returns the number of rows.
@@ -216,7 +218,7 @@ impl Book<'_> {
             self.put_assignment(slice, None)?;
         }
         let id = slice.id.to_be_bytes();
-        Ok(1 + self.delete_all(Table::Facts, &id)? + self.delete_all(Table::Tallies, &id)?)
+        Ok(1 + self.tables.delete_all(Table::Facts, &id)? + self.tables.delete_all(Table::Tallies, &id)?)
     }
 
     /// Adds new usage to the head's slice, if that is an ordinary one with room for it. Returns whether it did.
@@ -321,9 +323,11 @@ impl Book<'_> {
     }
 
     fn add_page(&mut self, slice: &mut Slice, page: Vec<u8>) -> Fallible {
-        let key = self.key(Table::Facts, &[&slice.id.to_be_bytes(), &slice.pages.to_be_bytes()]);
+        let key = self
+            .tables
+            .key(Table::Facts, &[&slice.id.to_be_bytes(), &slice.pages.to_be_bytes()]);
         slice.pages += 1;
-        self.rows.put_page(&key, page)
+        self.tables.put_page(&key, page)
     }
 
     /// Returns the facts of a slice from a page on, in the order of their arrival.
@@ -339,7 +343,8 @@ impl Book<'_> {
         };
         if page < slice.pages {
             let from = [id, page.to_be_bytes()].concat();
-            self.scan(Table::Facts, (&from, &id), Direction::Forward, &mut decode)?;
+            self.tables
+                .scan(Table::Facts, (&from, &id), Direction::Forward, &mut decode)?;
         }
         decode(&[], &slice.tail)?;
         Ok(facts)
@@ -375,8 +380,7 @@ impl Book<'_> {
             let (own, later) = rest.split_at(rest.partition_point(|fact| fact.time < range.end));
             self.append_all(&mut slice, own)?;
             if self.is_batch_complete(&slice) || slice.counts.voided > 0 {
-                let stored = self.contract()?;
-                self.fold_facts(&stored, &mut slice, own)?;
+                self.fold_facts(&mut slice, own)?;
             }
             uncounted.combine(&slice.counts, u64::saturating_sub);
             slices.push(slice);
@@ -389,9 +393,9 @@ impl Book<'_> {
     }
 
     pub(super) fn watch_pending(&mut self, slice: &Slice) -> Fallible {
-        let mut progress = self.progress()?;
         let due = slice.pending_until(self.settings.horizon_ms);
+        let progress = self.progress()?;
         progress.pending_at = progress.pending_at.into_iter().chain(due).min();
-        self.put_progress(progress)
+        Ok(())
     }
 }

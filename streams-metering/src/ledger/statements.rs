@@ -1,6 +1,7 @@
 //! Issues statements. A correction is the rating of today's facts minus what was issued.
 
-use super::rows::{Book, Table};
+use super::book::Book;
+use super::rows::Table;
 use super::window::{PeriodRow, Window};
 use super::{Fallible, Output};
 use crate::account::{Detail, LineTotal};
@@ -88,7 +89,7 @@ impl Book<'_> {
         (lines, drawn): (&[Line], &Drawn),
         extents: &Extents,
     ) -> Fallible {
-        let pages = self.all(Table::Issued, &row.key())?;
+        let pages = self.tables.all(Table::Issued, &row.key())?;
         let mut issued = Vec::new();
         for (_, json) in &pages {
             issued.extend(serde_json::from_slice::<Vec<Line>>(json)?);
@@ -114,8 +115,10 @@ impl Book<'_> {
         for number in 0..pages.len().max(stored.len()) {
             let json = pages.get(number).map(serde_json::to_vec).transpose()?;
             if json.as_ref() != stored.get(number).map(|(_, json)| json) {
-                let key = self.key(Table::Issued, &[&row.key(), &u32::try_from(number)?.to_be_bytes()]);
-                self.rows.put(&key, json)?;
+                let key = self
+                    .tables
+                    .key(Table::Issued, &[&row.key(), &u32::try_from(number)?.to_be_bytes()]);
+                self.tables.put_bytes(&key, json)?;
             }
         }
         Ok(())

@@ -3,7 +3,8 @@
 use streams_dsl::Direction;
 
 use super::Fallible;
-use super::rows::{Book, Table};
+use super::book::Book;
+use super::rows::Table;
 use super::slices::Slice;
 use crate::pipeline::wire::digest;
 use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, Usage};
@@ -39,8 +40,9 @@ impl Book<'_> {
     pub(super) fn change_levels(&mut self, fact: &Fact) -> Fallible {
         for reading in fact.levels() {
             let line = LineKey::of(reading);
-            let key = self.key(Table::Levels, &[&line_digest(&line)]);
+            let key = self.tables.key(Table::Levels, &[&line_digest(&line)]);
             let mut level = self
+                .tables
                 .get(&key)?
                 .map_or_else(Decimal::default, |(_, level): (LineKey, _)| level);
             match fact.kind {
@@ -48,8 +50,8 @@ impl Book<'_> {
                 _ => level += &reading.value,
             }
             match level.is_zero() {
-                true => self.rows.put(&key, None)?,
-                false => self.put(&key, &(line, level))?,
+                true => self.tables.put_bytes(&key, None)?,
+                false => self.tables.put(&key, &(line, level))?,
             }
         }
         Ok(())
@@ -57,28 +59,24 @@ impl Book<'_> {
 
     /// Adds the slice's new facts to its stored tallies.
     pub(super) fn fold(&mut self, slice: &mut Slice) -> Fallible {
-        let contract = self.contract()?;
-        self.fold_under(&contract, slice)
-    }
-
-    pub(super) fn fold_under(&mut self, stored: &Contract, slice: &mut Slice) -> Fallible {
         let unfolded = self.facts(slice, slice.folded.1)?;
         self.store_tail(slice)?;
-        self.fold_facts(stored, slice, &unfolded)
+        self.fold_facts(slice, &unfolded)
     }
 
-    pub(super) fn fold_facts(&mut self, stored: &Contract, slice: &mut Slice, unfolded: &[Fact]) -> Fallible {
+    pub(super) fn fold_facts(&mut self, slice: &mut Slice, unfolded: &[Fact]) -> Fallible {
+        let stored = self.contract()?;
         let (id, bounds) = (slice.id.to_be_bytes(), stored.event_bounds(slice.range.start));
         let mut incomplete = Vec::new();
         for (line, mut tally) in Tally::all(unfolded, &bounds) {
-            let key = self.key(Table::Tallies, &[&id, &line_digest(&line)]);
+            let key = self.tables.key(Table::Tallies, &[&id, &line_digest(&line)]);
             for (member, count) in std::mem::take(&mut tally.members) {
                 let key = [&key, &[0][..], member.as_bytes()].concat();
-                let count = count + self.get::<i64>(&key)?.unwrap_or(0);
-                self.put(&key, &count)?;
+                let count = count + self.tables.get::<i64>(&key)?.unwrap_or(0);
+                self.tables.put(&key, &count)?;
             }
             let known = if slice.folded.0 > 0 {
-                self.get::<(LineKey, Tally)>(&key)?
+                self.tables.get::<(LineKey, Tally)>(&key)?
             } else {
                 None
             };
@@ -89,12 +87,13 @@ impl Book<'_> {
                 }
                 tally = known;
             }
-            self.put(&key, &(line, tally))?;
+            self.tables.put(&key, &(line, tally))?;
         }
         if !incomplete.is_empty() {
             let all = Tally::all(&self.facts(slice, 0)?, &bounds);
             for (key, line) in incomplete {
-                self.put(&key, &all.get_key_value(&line).ok_or("a tally has no facts")?)?;
+                self.tables
+                    .put(&key, &all.get_key_value(&line).ok_or("a tally has no facts")?)?;
             }
         }
         slice.mark_folded();
@@ -116,15 +115,17 @@ impl Book<'_> {
     /// Adds those fees to the stored tallies, beside the ones of the stored contract.
     pub(super) fn add_fees(&mut self, slice: &mut Slice, contract: &Contract) -> Fallible {
         let old = self.contract()?;
-        self.fold_under(&old, slice)?;
+        self.fold(slice)?;
         let old_bounds = old.event_bounds(slice.range.start);
         for (line, tally) in Tally::all(&self.facts(slice, 0)?, contract.event_bounds(slice.start())) {
-            let key = self.key(Table::Tallies, &[&slice.id.to_be_bytes(), &line_digest(&line)]);
-            let (_, mut stored): (LineKey, Tally) = self.get(&key)?.ok_or("a fact has no tally")?;
+            let key = self
+                .tables
+                .key(Table::Tallies, &[&slice.id.to_be_bytes(), &line_digest(&line)]);
+            let (_, mut stored): (LineKey, Tally) = self.tables.get(&key)?.ok_or("a fact has no tally")?;
             if !stored.has_fees(tally.fees.first().map(|(bounds, _)| bounds)) {
                 stored.fees.retain(|(bounds, _)| Some(bounds) == old_bounds(&line));
                 stored.fees.extend(tally.fees);
-                self.put(&key, &(line, stored))?;
+                self.tables.put(&key, &(line, stored))?;
             }
         }
         Ok(())
@@ -133,17 +134,18 @@ impl Book<'_> {
     fn stored_tallies(&mut self, slice: &Slice) -> Fallible<Vec<(LineKey, Tally)>> {
         let (id, mut stored) = (slice.id.to_be_bytes(), Vec::<(LineKey, Tally)>::new());
         if slice.folded.0 > 0 {
-            self.scan(Table::Tallies, (&id, &id), Direction::Forward, |key, row| {
-                match (key.get(id.len() + size_of::<LineDigest>() + 1..), stored.last_mut()) {
-                    (Some(member), Some((_, tally))) => {
-                        tally
-                            .members
-                            .insert(String::from_utf8(member.to_vec())?, postcard::from_bytes(row)?);
+            self.tables
+                .scan(Table::Tallies, (&id, &id), Direction::Forward, |key, row| {
+                    match (key.get(id.len() + size_of::<LineDigest>() + 1..), stored.last_mut()) {
+                        (Some(member), Some((_, tally))) => {
+                            tally
+                                .members
+                                .insert(String::from_utf8(member.to_vec())?, postcard::from_bytes(row)?);
+                        }
+                        _ => stored.push(postcard::from_bytes(row)?),
                     }
-                    _ => stored.push(postcard::from_bytes(row)?),
-                }
-                Ok(true)
-            })?;
+                    Ok(true)
+                })?;
         }
         Ok(stored)
     }
@@ -200,7 +202,7 @@ impl Book<'_> {
                 usage.entry(line).or_default().tallies.push((slice.range.start, tally));
             }
         }
-        for (_, row) in self.all(Table::Levels, &[])? {
+        for (_, row) in self.tables.all(Table::Levels, &[])? {
             let (line, level) = postcard::from_bytes(&row)?;
             usage.entry(line).or_default().level = level;
         }

@@ -5,7 +5,9 @@ use std::cell::Cell;
 use streams_dsl::prelude::*;
 use streams_dsl::{TaskContext, TimerStore};
 
-use super::rows::{AccountRow, Book, StoreRows};
+use super::book::Book;
+use super::head::AccountRow;
+use super::rows::StoreRows;
 use super::{CORRECTIONS_TIMER, Fallible, Handles, Output};
 use crate::Time;
 use crate::pipeline::Metering;
@@ -33,12 +35,12 @@ impl Book<'_> {
             return Ok(());
         }
         let key = [PENDING_PREFIX, self.customer.as_bytes()].concat();
-        let before = self.get::<i64>(&key)?.unwrap_or(0);
+        let before = self.tables.get::<i64>(&key)?.unwrap_or(0);
         let after = (before + events).max(0);
         self.output.push(Output::Pending(after - before));
         match after {
-            0 => self.rows.put(&key, None),
-            _ => self.put(&key, &after),
+            0 => self.tables.put_bytes(&key, None),
+            _ => self.tables.put(&key, &after),
         }
     }
 }
@@ -70,8 +72,8 @@ impl Handles {
             let is_overdue = match self.accounts.get(cx, &customer)?.map(|row| row.value) {
                 Some(AccountRow::Head(mut head)) if timer.id != CORRECTIONS_TIMER => {
                     let (store, now) = (&*self.ledger, head.as_of);
-                    let (rows, output) = (&mut StoreRows { cx, store, now }, &mut Vec::new());
-                    let mut book = Book::reading(rows, settings, &customer, &mut head, output);
+                    let mut rows = StoreRows { cx, store, now };
+                    let mut book = Book::open(&mut rows, settings, &customer, &mut head);
                     let (contract, closed_until) = (book.contract()?, now.plus(-settings.grace_ms));
                     let spans = contract.spans(closed_until, Time(timer.at_ms));
                     spans.iter().any(|span| span.range.end.plus(settings.grace_ms) < limit)

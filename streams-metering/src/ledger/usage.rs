@@ -2,7 +2,7 @@
 
 use streams_dsl::Timer;
 
-use super::rows::Book;
+use super::book::Book;
 use super::settle::Emit;
 use super::{CORRECTIONS_TIMER, Fallible, Output};
 use crate::pipeline::counter;
@@ -68,9 +68,8 @@ impl Book<'_> {
                 Ok(())
             };
         }
-        let mut progress = self.progress()?;
-        progress.outside.add(&one);
-        self.put_progress(progress)
+        self.progress()?.outside.add(&one);
+        Ok(())
     }
 
     /// Corrects the final statements from `time` on.

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use streams_dsl::Direction;
 
 use super::Fallible;
-use super::rows::{Book, Table, time_key};
+use super::book::Book;
+use super::rows::{Table, time_key};
 use super::slices::Slice;
 use crate::rating::{self, Balance, Contract, Facts, Opening, Rated, Span};
 use crate::{Counts, Decimal, Drawn, PeriodState, Rounding, Time};
@@ -144,7 +145,7 @@ impl Book<'_> {
     /// Returns the rows of the periods that start at `from` or later.
     pub(super) fn period_rows(&mut self, from: Time) -> Fallible<Vec<PeriodRow>> {
         let mut rows = Vec::<(Vec<u8>, Vec<u8>)>::new();
-        self.scan(
+        self.tables.scan(
             Table::Periods,
             (&time_key(from), &[]),
             Direction::Forward,
@@ -165,8 +166,8 @@ impl Book<'_> {
         let (bytes, key) = (postcard::to_stdvec(row)?, row.key());
         for (number, part) in (0_u32..).zip(bytes.chunks(64 + 8 * self.settings.slice_facts as usize)) {
             let suffix = if number > 0 { &number.to_be_bytes()[..] } else { &[] };
-            self.rows
-                .put(&self.key(Table::Periods, &[&key, suffix]), Some(part.to_vec()))?;
+            self.tables
+                .put_bytes(&self.tables.key(Table::Periods, &[&key, suffix]), Some(part.to_vec()))?;
         }
         Ok(())
     }

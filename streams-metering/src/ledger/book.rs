@@ -1,0 +1,141 @@
+//! One account during one record, timer or query. Its progress and its contract are read at most once, and written once.
+
+use std::rc::Rc;
+
+use serde::{Deserialize, Serialize};
+use streams_dsl::Timer;
+
+use super::head::Head;
+use super::rows::{Rows, Table, Tables};
+use super::tallies::Memo;
+use super::{Fallible, Output, contract};
+use crate::pipeline::Metering;
+use crate::rating::Contract;
+use crate::{Counts, Time};
+
+/// How far time has moved an account.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Progress {
+    /// All periods that start earlier are final.
+    pub(super) open_from: Time,
+    /// What happened earlier can no longer be changed.
+    pub(super) kept_from: Time,
+    /// The counts of the events outside periods whose slices are gone.
+    pub(super) outside: Counts,
+    /// The counts of the events in periods whose slices are gone.
+    pub(super) expired: Counts,
+    /// From when on the stream of counted usage has yet to follow a change of the contract.
+    pub(super) recount_from: Option<Time>,
+    /// When to look for pending usage that has reached the horizon.
+    pub(super) pending_at: Option<Time>,
+    /// When to look for expired periods.
+    pub(super) expires_at: Option<Time>,
+    /// When to look for old statements and rejects.
+    pub(super) history_at: Option<Time>,
+    /// When the first deferred command is due.
+    pub(super) deferred_at: Option<Time>,
+    pub(super) timer: Option<Time>,
+}
+
+/// A value as it was read, and as it is now.
+struct Loaded<T> {
+    stored: T,
+    current: T,
+}
+
+pub(super) struct Book<'a> {
+    pub(super) tables: Tables<'a>,
+    pub(super) settings: &'a Metering,
+    pub(super) customer: &'a str,
+    pub(super) head: &'a mut Head,
+    pub(super) output: Vec<Output>,
+    /// Whether time passes without input, so that work can wait for a timer.
+    pub(super) can_wait: bool,
+    pub(super) memo: Option<&'a mut Memo>,
+    // Most events need neither of these.
+    progress: Option<Loaded<Progress>>,
+    contract: Option<Loaded<Rc<Contract>>>,
+}
+
+impl<T: Clone> Loaded<T> {
+    /// Returns the current value, which `read` gives at the first call.
+    fn get(slot: &mut Option<Self>, read: impl FnOnce() -> Fallible<T>) -> Fallible<&mut T> {
+        let loaded = match slot {
+            Some(loaded) => loaded,
+            None => {
+                let stored = read()?;
+                let current = stored.clone();
+                slot.insert(Loaded { stored, current })
+            }
+        };
+        Ok(&mut loaded.current)
+    }
+}
+
+impl<'a> Book<'a> {
+    pub(super) fn open(rows: &'a mut dyn Rows, settings: &'a Metering, customer: &'a str, head: &'a mut Head) -> Self {
+        Book {
+            tables: Tables::new(rows, customer),
+            settings,
+            customer,
+            head,
+            output: Vec::new(),
+            can_wait: false,
+            memo: None,
+            progress: None,
+            contract: None,
+        }
+    }
+
+    pub(super) fn now(&self) -> Time {
+        self.head.as_of
+    }
+
+    pub(super) fn progress(&mut self) -> Fallible<&mut Progress> {
+        let tables = &mut self.tables;
+        let read = || Ok(tables.get(&tables.key(Table::Progress, &[]))?.unwrap_or_default());
+        Loaded::get(&mut self.progress, read)
+    }
+
+    pub(super) fn contract(&mut self) -> Fallible<Rc<Contract>> {
+        self.current_contract().cloned()
+    }
+
+    pub(super) fn set_contract(&mut self, contract: Contract) -> Fallible {
+        *self.current_contract()? = Rc::new(contract);
+        Ok(())
+    }
+
+    fn current_contract(&mut self) -> Fallible<&mut Rc<Contract>> {
+        Loaded::get(&mut self.contract, || contract::read(&mut self.tables).map(Rc::new))
+    }
+
+    /// Writes what has changed, and sets the account's timer to the first time that the progress names. Returns the output.
+    pub(super) fn save(&mut self) -> Fallible<Vec<Output>> {
+        if let Some(Loaded { stored, current }) = self.contract.take()
+            && !Rc::ptr_eq(&stored, &current)
+        {
+            contract::write(&mut self.tables, &stored, &current)?;
+        }
+        if let Some(Loaded { stored, mut current }) = self.progress.take()
+            && current != stored
+        {
+            let due = [
+                current.timer,
+                current.pending_at,
+                current.expires_at,
+                current.history_at,
+                current.deferred_at,
+            ];
+            // A timer that is no longer needed fires without effect.
+            current.timer = due.into_iter().flatten().min().map(|due| due.max(self.now().plus(1)));
+            if let Some(due) = current.timer.filter(|due| stored.timer != Some(*due)) {
+                self.output.push(Output::Timer(Timer::event_time(due.0)));
+            }
+            if current != stored {
+                self.tables.put(&self.tables.key(Table::Progress, &[]), &current)?;
+            }
+        }
+        Ok(std::mem::take(&mut self.output))
+    }
+}

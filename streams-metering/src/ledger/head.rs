@@ -1,0 +1,71 @@
+//! The row that each event changes.
+
+use serde::{Deserialize, Serialize};
+use streams_dsl::prelude::*;
+
+use super::slices::Slice;
+use crate::Time;
+use crate::pipeline::wire::Binary;
+use crate::rating::Headroom;
+
+/// The part of an account that each event changes: the row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct Head {
+    pub(super) as_of: Time,
+    /// The slice of the last event. It is newer than that slice's row.
+    pub(super) slice: Option<Slice>,
+    /// The number of slices that were ever created.
+    pub(super) slices: u32,
+    /// The number of its drafts, final statements and corrections.
+    pub(super) statements: u32,
+    /// The end of the last period with a final statement.
+    pub(super) final_until: Time,
+    /// The earliest change that waits for its correction.
+    pub(super) changed_from: Option<Time>,
+    pub(super) headroom: Headroom,
+}
+
+/// A row of [`ACCOUNTS_STORE`](crate::ACCOUNTS_STORE).
+#[derive(Clone)]
+pub(crate) enum AccountRow {
+    Head(Box<Head>),
+    /// A whole account in format 1, which its next change migrates.
+    Json(Vec<u8>),
+}
+
+pub(crate) struct AccountRowSerde;
+
+const HEAD_VERSION: u8 = 2;
+
+impl Serde<AccountRow> for AccountRowSerde {
+    fn serialize(&self, topic: &str, row: &AccountRow, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
+        match row {
+            AccountRow::Head(head) => return Binary::<_, HEAD_VERSION>::default().serialize(topic, head, out),
+            AccountRow::Json(json) => out.extend_from_slice(json),
+        }
+        Ok(true)
+    }
+
+    fn deserialize(&self, topic: &str, bytes: Option<&[u8]>) -> Result<AccountRow, SerdeError> {
+        match bytes {
+            Some(json @ [b'{', ..]) => Ok(AccountRow::Json(json.to_vec())),
+            _ => Binary::<_, HEAD_VERSION>::default()
+                .deserialize(topic, bytes)
+                .map(AccountRow::Head),
+        }
+    }
+
+    fn heap_bytes(&self, row: &AccountRow) -> Option<usize> {
+        let AccountRow::Head(head) = row else { return None };
+        let tail = head.slice.as_ref().map_or(0, |slice| slice.tail.capacity());
+        Some(size_of::<Head>() + tail + head.headroom.heap_bytes())
+    }
+
+    fn format(&self) -> String {
+        format!("metering {HEAD_VERSION}")
+    }
+
+    fn older_formats(&self) -> Vec<String> {
+        vec![crate::Account::shared().format()]
+    }
+}
