@@ -3,11 +3,12 @@
 use std::borrow::Borrow;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
 use super::book::Book;
-use super::slices::Slice;
+use super::slices::{Coverage, Slice};
 use super::window::period_id;
 use super::{Fallible, Output};
 use crate::meter::Reading;
@@ -21,7 +22,7 @@ const MAX_KNOWN_CHARGES: usize = 1_000;
 
 /// The meter and the `when` of each charge.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(super) struct Charges(Vec<(String, Group)>);
+struct Charges(Vec<(String, Group)>);
 
 /// The ids of the periods that cover a time, each with its charges, in the order of precedence.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -39,14 +40,17 @@ impl Charges {
     }
 
     /// Returns the charges that are in force at `time`.
-    pub(super) fn at(contract: &Contract, time: Time) -> Self {
+    fn at(contract: &Contract, time: Time) -> Self {
         let periods = Assignment::at(contract, "", time).0.into_iter();
         Charges(periods.flat_map(|(_, charges)| charges.0).collect())
     }
+}
 
-    pub(super) fn checksum(&self) -> Fallible<[u8; 4]> {
-        Ok(crc32fast::hash(&encode(self)?).to_be_bytes())
-    }
+/// Returns the range around `time` in which no period, plan or grant changes, and what covers it.
+pub(super) fn coverage(contract: &Contract, time: Time) -> Fallible<(Range<Time>, Coverage)> {
+    let (segment, is_covered) = contract.segment(time);
+    let charges = crc32fast::hash(&encode(&Charges::at(contract, time))?).to_be_bytes();
+    Ok((segment, Coverage { is_covered, charges }))
 }
 
 impl Assignment {
@@ -74,16 +78,16 @@ impl Assignment {
 }
 
 impl Book<'_> {
-    /// Reports a new event of the head's slice if no charge prices one of its readings. Most plans need not read them.
+    /// Reports a new event of the current slice if no charge prices one of its readings. Most plans need not read them.
     pub(super) fn check_prices<T: Ord + Borrow<str>, N, R: AsRef<[Reading<T, N>]>>(
         &mut self,
         known: &KnownCharges,
         readings: impl FnOnce() -> Fallible<R>,
     ) -> Fallible {
-        let Some(slice) = self.head.slice.as_ref().filter(|slice| slice.is_covered) else {
+        let Some(slice) = self.head.slices.slice().filter(|slice| slice.is_covered()) else {
             return Ok(());
         };
-        let (checksum, time, mut known) = (slice.charges, slice.start(), known.0.borrow_mut());
+        let (checksum, time, mut known) = (slice.coverage().charges, slice.start(), known.0.borrow_mut());
         if !known.contains_key(&checksum) {
             if known.len() >= MAX_KNOWN_CHARGES {
                 known.clear();
@@ -101,10 +105,11 @@ impl Book<'_> {
         Ok(())
     }
 
-    /// Reports the events of a slice whose plans have changed to these `charges`, if some of them are unpriced.
-    pub(super) fn check_slice_prices(&mut self, slice: &Slice, contract: &Contract, charges: &Charges) -> Fallible {
+    /// Reports the events of a slice whose plans have changed, if some of them are unpriced.
+    pub(super) fn check_slice_prices(&mut self, slice: &Slice, contract: &Contract) -> Fallible {
+        let charges = Charges::at(contract, slice.start());
         let mut events = BTreeMap::<String, i64>::new();
-        for (line, tally) in self.tallies(slice, contract)? {
+        for (line, tally) in self.slices().tallies(slice, contract)? {
             if !charges.price(&line.meter, &line.group) {
                 *events.entry(line.meter).or_default() += tally.events();
             }

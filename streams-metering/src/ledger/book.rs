@@ -7,7 +7,7 @@ use streams_dsl::Timer;
 
 use super::head::Head;
 use super::rows::{Rows, Table, Tables};
-use super::tallies::Memo;
+use super::slices::{Memo, Slices};
 use super::{Fallible, Output, contract};
 use crate::pipeline::Metering;
 use crate::rating::Contract;
@@ -89,6 +89,11 @@ impl<'a> Book<'a> {
 
     pub(super) fn now(&self) -> Time {
         self.head.as_of
+    }
+
+    pub(super) fn slices(&mut self) -> Slices<'_, 'a> {
+        let Head { slices, statements, .. } = self.head;
+        Slices::new(&mut self.tables, slices, self.settings, *statements)
     }
 
     pub(super) fn progress(&mut self) -> Fallible<&mut Progress> {

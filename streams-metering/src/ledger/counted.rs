@@ -4,7 +4,6 @@ use streams_dsl::Timer;
 
 use super::assignment::Assignment;
 use super::book::Book;
-use super::rows::Table;
 use super::slices::Slice;
 use super::{Fallible, Output, RECOUNT_TIMER, STEP_INTERVAL_MS};
 use crate::meter::Aggregation;
@@ -54,29 +53,18 @@ impl Move {
 }
 
 impl Book<'_> {
-    fn assignment_key(&self, slice: &Slice) -> Vec<u8> {
-        self.tables.key(Table::Counted, &[&slice.id.to_be_bytes()])
-    }
-
-    /// Returns the assignment of a slice, unless nothing reads the stream.
-    pub(super) fn assignment(&mut self, slice: &Slice) -> Fallible<Option<Assignment>> {
-        match self.settings.emits_usage() {
-            true => self.tables.get(&self.assignment_key(slice)),
-            false => Ok(None),
-        }
-    }
-
-    pub(super) fn put_assignment(&mut self, slice: &Slice, assignment: Option<&Assignment>) -> Fallible {
-        let bytes = assignment.map(postcard::to_stdvec).transpose()?;
-        self.tables.put_bytes(&self.assignment_key(slice), bytes)
-    }
-
-    /// Emits a fact that is about to be added to a slice.
-    pub(super) fn emit_usage(&mut self, slice: &Slice, fact: &Fact) -> Fallible {
-        if !self.settings.emits_usage() {
+    /// Emits a fact that is about to be added to the current slice.
+    pub(super) fn emit_usage(&mut self, fact: &Fact) -> Fallible {
+        let Some(slice) = &self
+            .head
+            .slices
+            .slice()
+            .filter(|_| self.settings.emits_usage())
+            .cloned()
+        else {
             return Ok(());
-        }
-        let to = match self.assignment(slice)? {
+        };
+        let to = match self.slices().assignment(slice)? {
             Some(assignment) => assignment,
             None => {
                 let contract = self.contract()?;
@@ -91,12 +79,12 @@ impl Book<'_> {
     /// Moves the facts of a slice to the periods of `contract`. Returns those, and the number of facts that it has read.
     fn recount(&mut self, slice: &Slice, contract: &Contract) -> Fallible<(Assignment, usize)> {
         let to = Assignment::at(contract, self.customer, slice.start()).abridged();
-        let from = self.assignment(slice)?;
+        let from = self.slices().assignment(slice)?;
         if from.as_ref() == Some(&to) {
             return Ok((to, 0));
         }
-        self.put_assignment(slice, Some(&to))?;
-        let (facts, from) = (self.facts(slice, 0)?, from.unwrap_or_default());
+        self.slices().put_assignment(slice, &to)?;
+        let (facts, from) = (self.slices().facts(slice)?, from.unwrap_or_default());
         let result = (to.clone(), facts.len());
         self.output.push(Output::Usage(Move { facts, from, to }));
         Ok(result)
@@ -109,9 +97,9 @@ impl Book<'_> {
         }
         let (contract, mut read) = (self.contract()?, 0);
         let from = self.progress()?.recount_from.take().map_or(time, |left| left.min(time));
-        for slice in self.slices_from(from)? {
+        for slice in self.slices().after(from)? {
             if self.can_wait && read >= self.settings.slice_facts as usize {
-                self.progress()?.recount_from = Some(slice.range.start);
+                self.progress()?.recount_from = Some(slice.range().start);
                 let timer = Timer::event_time(self.now().plus(STEP_INTERVAL_MS).0);
                 self.output.push(Output::Timer(timer.with_id(RECOUNT_TIMER)));
                 break;

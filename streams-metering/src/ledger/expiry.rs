@@ -16,7 +16,7 @@ const STEP: usize = 10_000;
 impl Book<'_> {
     pub(super) fn reject_pending(&mut self) -> Fallible {
         let (mut next, mut rejected) = (None, 0);
-        for slice in self.slices_from(Time(0))? {
+        for slice in self.slices().after(Time(0))? {
             match slice.pending_until(self.settings.horizon_ms) {
                 Some(due) if due <= self.now() && rejected < STEP => rejected += self.reject_slice(slice)?,
                 due => next = next.into_iter().chain(due).min(),
@@ -27,9 +27,9 @@ impl Book<'_> {
     }
 
     /// Rejects the events of a slice, and returns their number. Their changes of levels stay.
-    fn reject_slice(&mut self, mut slice: Slice) -> Fallible<usize> {
-        let (facts, mut kept) = (self.facts(&slice, 0)?, Vec::new());
-        let events = std::mem::take(&mut slice.counts.billed);
+    fn reject_slice(&mut self, slice: Slice) -> Fallible<usize> {
+        let (facts, mut kept) = (self.slices().facts(&slice)?, Vec::new());
+        let events = slice.events();
         for mut fact in without_voided(&facts).into_iter().cloned() {
             if fact.kind != FactKind::Added {
                 kept.push(fact);
@@ -45,22 +45,22 @@ impl Book<'_> {
         }
         counter("released").increment(events);
         self.change_pending(-events.cast_signed())?;
-        (slice.counts.rejected, slice.rejected_at) = (slice.counts.rejected + events, Some(self.head.statements));
-        self.repack(&slice, &kept, |_| (slice.range.clone(), false))?;
+        let contract = self.contract()?;
+        self.slices().reject(slice, &kept, &contract)?;
         Ok(usize::try_from(events)?)
     }
 
     /// Removes what precedes the first period or pending event that is still kept. The account must be settled.
     pub(super) fn expire(&mut self) -> Fallible {
         let (stored, was_kept_from, settings) = (self.contract()?, self.progress()?.kept_from, self.settings);
-        let (slices, limit) = (self.slices_from(Time(0))?, settings.expired_until(self.now()));
+        let (slices, limit) = (self.slices().after(Time(0))?, settings.expired_until(self.now()));
         let mut kept = stored.spans(was_kept_from, limit);
         kept.retain(|span| span.whole.end > limit);
         let pending = slices.iter().filter(|slice| slice.pending_until(0).is_some());
         let starts = kept
             .iter()
             .map(|span| span.range.start)
-            .chain(pending.map(|slice| slice.range.start));
+            .chain(pending.map(|slice| slice.range().start));
         let kept_from = starts.fold(limit, Time::min).max(was_kept_from);
         if kept_from > was_kept_from {
             self.freeze(&stored, kept_from)?;
@@ -93,11 +93,11 @@ impl Book<'_> {
             }
         }
         for slice in slices {
-            if slice.range.end > first {
-                ends.push(slice.range.end);
+            if slice.range().end > first {
+                ends.push(slice.range().end);
             } else if deleted < STEP {
-                deleted += self.delete_slice(&slice)?;
-                match slice.is_covered {
+                deleted += self.slices().delete(&slice)?;
+                match slice.is_covered() {
                     true => self.progress()?.expired.add(&slice.outcomes()),
                     false => self.progress()?.outside.add(&slice.outcomes()),
                 }

@@ -110,8 +110,8 @@ impl Book<'_> {
         let mut wanted = by_key(&statement.lines);
         wanted.retain(|_, lines| lines.iter().any(|line| is_wanted(line)));
         let end = earlier.iter().map(|it| it.end).fold(statement.end, Time::max);
-        let mut slices = self.slices_from(statement.start)?;
-        slices.retain(|slice| slice.range.start < end);
+        let mut slices = self.slices().after(statement.start)?;
+        slices.retain(|slice| slice.range().start < end);
         let readings = self.readings(&slices, wanted.keys())?;
         let earlier = Vec::from_iter(earlier.iter().map(|it| (it, by_key(&it.lines))));
 
@@ -163,7 +163,7 @@ impl Book<'_> {
             // In a copy, the account's row can be older than the pages, and still have some of their facts.
             let mut seen = BTreeSet::new();
             let is_new = |it: &Fact| seen.insert((it.partition, it.offset, it.kind == FactKind::Voided));
-            for mut fact in self.facts(slice, 0)?.into_iter().filter(is_new) {
+            for mut fact in self.slices().facts(slice)?.into_iter().filter(is_new) {
                 for reading in std::mem::take(&mut fact.readings) {
                     if let Some(facts) = found.get_mut(&(reading.meter.clone(), reading.group.clone())) {
                         let readings = vec![reading];
@@ -200,7 +200,7 @@ impl Book<'_> {
         let extent = self.tables.get(&[&key, &line_digest(line)[..]].concat())?;
         let extent = extent.unwrap_or_else(|| Extent::whole(statement.start..statement.end));
         // The events of a cancelled period wait for a subscription, and are removed if none comes.
-        let is_emptied = |slice: &Slice| slice.range.start < statement.end && slice.rejected_at >= Some(number);
+        let is_emptied = |slice: &Slice| slice.range().start < statement.end && slice.rejected_at() >= Some(number);
         if !extent.is_empty() && slices.iter().any(is_emptied) {
             return Err(EXPIRED.into());
         }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use streams_dsl::prelude::*;
 
-use super::slices::Slice;
+use super::slices::Current;
 use crate::Time;
 use crate::pipeline::wire::Binary;
 use crate::rating::Headroom;
@@ -12,10 +12,7 @@ use crate::rating::Headroom;
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Head {
     pub(super) as_of: Time,
-    /// The slice of the last event. It is newer than that slice's row.
-    pub(super) slice: Option<Slice>,
-    /// The number of slices that were ever created.
-    pub(super) slices: u32,
+    pub(super) slices: Current,
     /// The number of its drafts, final statements and corrections.
     pub(super) statements: u32,
     /// The end of the last period with a final statement.
@@ -57,8 +54,7 @@ impl Serde<AccountRow> for AccountRowSerde {
 
     fn heap_bytes(&self, row: &AccountRow) -> Option<usize> {
         let AccountRow::Head(head) = row else { return None };
-        let tail = head.slice.as_ref().map_or(0, |slice| slice.tail.capacity());
-        Some(size_of::<Head>() + tail + head.headroom.heap_bytes())
+        Some(size_of::<Head>() + head.slices.heap_bytes() + head.headroom.heap_bytes())
     }
 
     fn format(&self) -> String {

@@ -221,9 +221,9 @@ impl Book<'_> {
             for (line, level) in unlisted.into_iter().filter(|(_, level)| !level.is_zero()) {
                 self.add_old_fact(&opening(period.start, &line, -&level, "", 0), &mut levels)?;
             }
-            self.slice_at(period.start)?
-                .into_iter()
-                .for_each(|slice| slice.counts.add(&period.counts));
+            if self.slice_at(period.start)?.is_some() {
+                self.head.slices.count(&period.counts);
+            }
             self.migrate_period(period, row.locked_until)?;
         }
         pending.try_for_each(|fact| self.add_old_fact(&fact, &mut levels))?;
@@ -282,7 +282,7 @@ impl Book<'_> {
         self.slice_at(fact.time)?;
         self.add_fact(fact)?;
         // Pending usage has waited since its own time.
-        self.head.slice.iter_mut().for_each(|slice| slice.waits_since = Time(0));
+        self.head.slices.wait_from(Time(0));
         Ok(())
     }
 

@@ -14,7 +14,7 @@ use super::head::{AccountRow, AccountRowSerde};
 use super::history::RecentReject;
 use super::rows::{Keys, Rows, Table, Visit};
 use super::series::{Series, SeriesQuery};
-use super::tallies::Memo;
+use super::slices::Memo;
 use super::window::{PeriodRow, Window, period_key};
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
 use crate::rating::{Balance, Contract, FactKind, without_voided};
@@ -187,7 +187,7 @@ impl Book<'_> {
         });
         let periods = periods.collect();
         let mut outside_periods = self.progress()?.outside;
-        for slice in self.slices_from(Time(0))?.iter().filter(|slice| !slice.is_covered) {
+        for slice in self.slices().after(Time(0))?.iter().filter(|slice| !slice.is_covered()) {
             outside_periods.add(&slice.outcomes());
         }
         Ok(Account {
@@ -200,7 +200,11 @@ impl Book<'_> {
     }
 
     fn outcomes(&mut self, most_pending: usize) -> Fallible<Outcomes> {
-        let (contract, progress, slices) = (self.contract()?, self.progress()?.clone(), self.slices_from(Time(0))?);
+        let (contract, progress, slices) = (
+            self.contract()?,
+            self.progress()?.clone(),
+            self.slices().after(Time(0))?,
+        );
         let (mut counts, mut pending) = (progress.outside, Vec::new());
         counts.add(&progress.expired);
         for slice in &slices {
@@ -208,7 +212,7 @@ impl Book<'_> {
             if slice.outcomes().pending == 0 || pending.len() >= most_pending {
                 continue;
             }
-            let facts = self.facts(slice, 0)?;
+            let facts = self.slices().facts(slice)?;
             let waiting = without_voided(&facts)
                 .into_iter()
                 .filter(|it| it.kind == FactKind::Added);
@@ -226,7 +230,7 @@ impl Book<'_> {
         let open = contract.spans(now.plus(-grace_ms), last);
         let has_usage = |span: &&crate::rating::Span<'_>| {
             let mut within = slices.iter().filter(|slice| span.range.contains(&slice.start()));
-            within.any(|slice| slice.counts.billed > 0)
+            within.any(|slice| slice.events() > 0)
         };
         let open = Vec::from_iter(open.iter().filter(has_usage));
         Ok(Outcomes {

@@ -65,8 +65,8 @@ impl Book<'_> {
         let range = interval(from).start..interval(query.range.end.plus(-1)).end;
         let last = query.after.as_ref().and_then(|after| Some((after.0, after.1.clone()?)));
         let (mut sums, mut read, mut next) = (BTreeMap::<(Time, LineKey), Tally>::new(), 0, None);
-        for slice in self.slices_from(range.start)? {
-            let times = slice.times.clone();
+        for slice in self.slices().after(range.start)? {
+            let times = slice.times();
             if times.start >= range.end || times.end <= range.start {
                 continue;
             }
@@ -78,10 +78,10 @@ impl Book<'_> {
             }
             let mut parts = Vec::new();
             if first.start <= times.start && times.end <= first.end {
-                parts.push((first.start, self.tallies(&slice, &contract)?));
+                parts.push((first.start, self.slices().tallies(&slice, &contract)?));
                 read += slice.unfolded() as usize;
             } else {
-                let mut facts = self.facts_by_time(&slice)?;
+                let mut facts = self.slices().facts_by_time(&slice)?;
                 read += facts.len();
                 facts.retain(|fact| range.contains(&fact.time));
                 let mut rest = &*facts;

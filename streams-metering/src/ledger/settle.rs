@@ -43,8 +43,7 @@ impl Book<'_> {
                 .iter_mut()
                 .filter(|slice| emit == Emit::Alerts && slice.unfolded() > MAX_UNFOLDED)
             {
-                self.fold(slice)?;
-                self.put_slice(slice.clone())?;
+                self.slices().fold(slice, stored)?;
             }
             let mut contract = stored.clone();
             let levels = self.emit_due(&mut contract, &window, emit)?;

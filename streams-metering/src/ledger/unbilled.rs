@@ -8,6 +8,7 @@ use streams_dsl::{TaskContext, TimerStore};
 use super::book::Book;
 use super::head::AccountRow;
 use super::rows::StoreRows;
+use super::slices::Slice;
 use super::{CORRECTIONS_TIMER, Fallible, Handles, Output};
 use crate::Time;
 use crate::pipeline::Metering;
@@ -30,6 +31,14 @@ impl Pending {
 }
 
 impl Book<'_> {
+    /// Notes when the pending events of a slice are to be rejected.
+    pub(super) fn watch_pending(&mut self, slice: &Slice) -> Fallible {
+        let due = slice.pending_until(self.settings.horizon_ms);
+        let progress = self.progress()?;
+        progress.pending_at = progress.pending_at.into_iter().chain(due).min();
+        Ok(())
+    }
+
     pub(super) fn change_pending(&mut self, events: i64) -> Fallible {
         if events == 0 {
             return Ok(());

@@ -1,23 +1,32 @@
 //! Books usage. An event only appends a fact, unless it may raise an alert or is late for a final statement.
 
+use std::ops::Range;
+
 use streams_dsl::Timer;
 
+use super::assignment::coverage;
 use super::book::Book;
 use super::settle::Emit;
+use super::slices::Slice;
 use super::{CORRECTIONS_TIMER, Fallible, Output};
 use crate::pipeline::counter;
 use crate::pipeline::wire::EncodedFact;
 use crate::rating::{Fact, FactKind};
+use crate::schedule::DAY_MS;
 use crate::{Counts, Origin, Reject, RejectReason, Time};
 
 /// In log-time order, the late changes of this long share one correction.
 const CORRECTION_DELAY_MS: i64 = 5_000;
 
 impl Book<'_> {
-    /// Books an event without decoding it, if it belongs to the head's slice and affects nothing else. Returns whether it did.
+    /// Books an event without decoding it, if it belongs to the current slice and affects nothing else. Returns whether it did.
     pub(super) fn add_plain(&mut self, fact: &EncodedFact) -> Fallible<bool> {
         let is_plain = !fact.has_levels && fact.time >= self.head.final_until && self.head.headroom.is_unlimited();
-        Ok(is_plain && !self.settings.emits_usage() && self.add_encoded_fact(fact)?)
+        let is_added = is_plain && !self.settings.emits_usage() && self.slices().add_encoded(fact)?;
+        if is_added {
+            self.compact(false)?;
+        }
+        Ok(is_added)
     }
 
     /// Books an event, a void, or the two halves of an amendment. Returns the number of events that it has billed.
@@ -27,10 +36,10 @@ impl Book<'_> {
             let is_beyond_horizon = fact.time.plus(self.settings.horizon_ms) <= self.now();
             let is_added = fact.kind == FactKind::Added;
             match self.slice_at(fact.time)? {
-                Some(slice) if is_added && slice.is_covered => billed += 1,
+                Some(slice) if is_added && slice.is_covered() => billed += 1,
                 Some(_) if is_added => counter("held").increment(1),
-                Some(slice) if !(slice.rejected_at.is_some() && is_beyond_horizon) => {
-                    counter("released").increment(u64::from(!slice.is_covered));
+                Some(slice) if !(slice.rejected_at().is_some() && is_beyond_horizon) => {
+                    counter("released").increment(u64::from(!slice.is_covered()));
                 }
                 _ => {
                     self.reject_old(fact)?;
@@ -38,7 +47,7 @@ impl Book<'_> {
                 }
             }
             self.add_fact(fact)?;
-            if self.head.slice.as_ref().is_some_and(|slice| slice.is_migrated) {
+            if self.head.slices.slice().is_some_and(Slice::is_indivisible) {
                 self.draw_as_before(fact.time)?;
             }
             if fact.time < self.head.final_until {
@@ -54,14 +63,71 @@ impl Book<'_> {
         Ok(billed)
     }
 
+    /// Makes the slice of `time` the current one, and returns it. Returns `None` if that time is no longer kept.
+    pub(super) fn slice_at(&mut self, time: Time) -> Fallible<Option<&Slice>> {
+        let current = self.head.slices.slice();
+        if !current.is_some_and(|slice| slice.range().contains(&time)) {
+            if time < self.progress()?.kept_from {
+                return Ok(None);
+            }
+            if let Some(gap) = self.slices().select(time)? {
+                self.create_slice(time, gap)?;
+            }
+        }
+        Ok(self.head.slices.slice())
+    }
+
+    fn create_slice(&mut self, time: Time, gap: Range<Time>) -> Fallible {
+        let contract = self.contract()?;
+        let (segment, coverage) = coverage(&contract, time)?;
+        let mut range = segment.start.max(gap.start)..segment.end.min(gap.end);
+        if !coverage.is_covered {
+            // Usage without a subscription has a slice per day, which waits as a whole.
+            let day = Time(time.0 - time.0.rem_euclid(DAY_MS));
+            range = range.start.max(day)..range.end.min(day.plus(DAY_MS));
+            let expiry = self.settings.expiry(range.end);
+            self.progress()?.expires_at.get_or_insert(expiry);
+        }
+        let is_indivisible = coverage.is_covered && time < contract.migrated_until;
+        self.slices().create(range, coverage, is_indivisible)
+    }
+
+    /// Adds a fact to the current slice, which must contain its time.
+    pub(super) fn add_fact(&mut self, fact: &Fact) -> Fallible {
+        if self.slices().is_full_before(fact.time) {
+            let contract = self.contract()?;
+            self.slices().start_next(fact.time, &contract)?;
+        }
+        self.emit_usage(fact)?;
+        let pending = |book: &Self| book.head.slices.slice().map_or(0, |slice| slice.outcomes().pending);
+        let before = pending(self);
+        self.slices().add(fact)?;
+        let after = pending(self);
+        self.change_pending(after.cast_signed() - before.cast_signed())?;
+        if after > before {
+            self.head.slices.wait_from(self.head.as_of);
+            let first = self.head.slices.slice().filter(|_| before == 0).cloned();
+            first.map_or(Ok(()), |slice| self.watch_pending(&slice))?;
+        }
+        // A tally cannot take back its extreme by itself.
+        let has_extreme = || fact.readings.iter().any(|reading| reading.aggregation.is_extreme());
+        self.compact(fact.kind == FactKind::Voided && has_extreme())
+    }
+
+    fn compact(&mut self, is_forced: bool) -> Fallible {
+        if is_forced || self.slices().needs_compaction() {
+            let contract = self.contract()?;
+            self.slices().compact(&contract)?;
+        }
+        Ok(())
+    }
+
     /// Counts a received event that has no other effect.
     pub(super) fn count(&mut self, time: Time, outcome: fn(&mut Counts) -> &mut u64) -> Fallible {
         let mut one = Counts::default();
         (one.received, *outcome(&mut one)) = (1, 1);
-        if self.settings.expiry(time) > self.now()
-            && let Some(slice) = self.slice_at(time)?
-        {
-            slice.counts.add(&one);
+        if self.settings.expiry(time) > self.now() && self.slice_at(time)?.is_some() {
+            self.head.slices.count(&one);
             return if time < self.head.final_until {
                 self.correct_from(time)
             } else {

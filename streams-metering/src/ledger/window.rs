@@ -86,12 +86,12 @@ impl PeriodRow {
 impl Window {
     /// Returns the counts of the events in a period.
     pub(super) fn counts(&self, period: &Range<Time>) -> Counts {
-        let first = self.slices.partition_point(|slice| slice.range.start < period.start);
+        let first = self.slices.partition_point(|slice| slice.range().start < period.start);
         let slices = self
             .slices
             .iter()
             .skip(first)
-            .take_while(|slice| slice.range.start < period.end);
+            .take_while(|slice| slice.range().start < period.end);
         let mut counts = Counts::default();
         slices.for_each(|slice| counts.add(&slice.outcomes()));
         counts
@@ -112,7 +112,7 @@ impl Book<'_> {
         Ok(Window {
             range: from..Time::MAX,
             rows,
-            slices: self.slices_from(first)?,
+            slices: self.slices().after(first)?,
             first,
         })
     }
@@ -132,12 +132,13 @@ impl Book<'_> {
         let rows = spans
             .iter()
             .map(|span| window.rows.get(&period_key(span.range.start, span.subscription)));
+        let memo = self.memo.take();
         let facts = Facts {
             contract: &contract,
             range: window.range.clone(),
             spans: &spans,
             openings: rows.map(|row| row?.opening.as_ref()).collect(),
-            usage: &self.usage(&window.slices, &contract)?,
+            usage: &self.slices().usage(&window.slices, &contract, memo)?,
         };
         Ok(rating::rate(&facts, self.now(), is_detailed))
     }

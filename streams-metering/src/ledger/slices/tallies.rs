@@ -2,10 +2,9 @@
 
 use streams_dsl::Direction;
 
-use super::Fallible;
-use super::book::Book;
-use super::rows::Table;
-use super::slices::Slice;
+use super::{Slice, Slices};
+use crate::ledger::Fallible;
+use crate::ledger::rows::Table;
 use crate::pipeline::wire::digest;
 use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, Usage};
 use crate::{Decimal, Percentage};
@@ -35,7 +34,7 @@ fn line_digest(line: &LineKey) -> LineDigest {
     digest([aggregation, &line.meter].into_iter().chain(group))
 }
 
-impl Book<'_> {
+impl Slices<'_, '_> {
     /// Adds a fact's changes to the levels.
     pub(super) fn change_levels(&mut self, fact: &Fact) -> Fallible {
         for reading in fact.levels() {
@@ -57,16 +56,20 @@ impl Book<'_> {
         Ok(())
     }
 
-    /// Adds the slice's new facts to its stored tallies.
-    pub(super) fn fold(&mut self, slice: &mut Slice) -> Fallible {
-        let unfolded = self.facts(slice, slice.folded.1)?;
-        self.store_tail(slice)?;
-        self.fold_facts(slice, &unfolded)
+    /// Adds a slice's new facts to its stored tallies.
+    pub(crate) fn fold(&mut self, slice: &mut Slice, contract: &Contract) -> Fallible {
+        self.fold_new_facts(slice, contract)?;
+        self.put(slice)
     }
 
-    pub(super) fn fold_facts(&mut self, slice: &mut Slice, unfolded: &[Fact]) -> Fallible {
-        let stored = self.contract()?;
-        let (id, bounds) = (slice.id.to_be_bytes(), stored.event_bounds(slice.range.start));
+    pub(super) fn fold_new_facts(&mut self, slice: &mut Slice, contract: &Contract) -> Fallible {
+        let unfolded = self.facts_from(slice, slice.folded.1)?;
+        self.store_tail(slice)?;
+        self.fold_facts(slice, &unfolded, contract)
+    }
+
+    pub(super) fn fold_facts(&mut self, slice: &mut Slice, unfolded: &[Fact], contract: &Contract) -> Fallible {
+        let (id, bounds) = (slice.id.to_be_bytes(), contract.event_bounds(slice.range.start));
         let mut incomplete = Vec::new();
         for (line, mut tally) in Tally::all(unfolded, &bounds) {
             let key = self.tables.key(Table::Tallies, &[&id, &line_digest(&line)]);
@@ -90,18 +93,18 @@ impl Book<'_> {
             self.tables.put(&key, &(line, tally))?;
         }
         if !incomplete.is_empty() {
-            let all = Tally::all(&self.facts(slice, 0)?, &bounds);
+            let all = Tally::all(&self.facts(slice)?, &bounds);
             for (key, line) in incomplete {
                 self.tables
                     .put(&key, &all.get_key_value(&line).ok_or("a tally has no facts")?)?;
             }
         }
-        slice.mark_folded();
+        slice.folded = (slice.facts, slice.pages);
         Ok(())
     }
 
     /// Returns whether the stored tallies of a slice have the fees that `contract` charges per event.
-    pub(super) fn has_fees(&mut self, slice: &Slice, contract: &Contract) -> Fallible<bool> {
+    pub(crate) fn has_fees(&mut self, slice: &Slice, contract: &Contract) -> Fallible<bool> {
         let time = slice.start();
         let spans = contract.spans(time, time);
         let mut charges = spans.iter().flat_map(|span| &span.plan_at(time).plan.charges);
@@ -112,12 +115,11 @@ impl Book<'_> {
         Ok(stored.iter().all(|(line, tally)| tally.has_fees(bounds(line))))
     }
 
-    /// Adds those fees to the stored tallies, beside the ones of the stored contract.
-    pub(super) fn add_fees(&mut self, slice: &mut Slice, contract: &Contract) -> Fallible {
-        let old = self.contract()?;
-        self.fold(slice)?;
+    /// Adds those fees to the stored tallies, beside the ones of the `old` contract.
+    pub(crate) fn add_fees(&mut self, slice: &mut Slice, old: &Contract, contract: &Contract) -> Fallible {
+        self.fold(slice, old)?;
         let old_bounds = old.event_bounds(slice.range.start);
-        for (line, tally) in Tally::all(&self.facts(slice, 0)?, contract.event_bounds(slice.start())) {
+        for (line, tally) in Tally::all(&self.facts(slice)?, contract.event_bounds(slice.start())) {
             let key = self
                 .tables
                 .key(Table::Tallies, &[&slice.id.to_be_bytes(), &line_digest(&line)]);
@@ -151,16 +153,20 @@ impl Book<'_> {
     }
 
     /// Returns the tallies of all the facts of a slice, as `contract` prices them.
-    pub(super) fn tallies(&mut self, slice: &Slice, contract: &Contract) -> Fallible<Tallies> {
+    pub(crate) fn tallies(&mut self, slice: &Slice, contract: &Contract) -> Fallible<Tallies> {
+        self.tallies_with(slice, contract, None)
+    }
+
+    fn tallies_with(&mut self, slice: &Slice, contract: &Contract, memo: Option<&mut Memo>) -> Fallible<Tallies> {
         let bounds = contract.event_bounds(slice.start());
-        let mut tallies = self.unfolded_tallies(slice, &bounds)?;
+        let mut tallies = self.unfolded_tallies(slice, &bounds, memo)?;
         for (line, mut tally) in self.stored_tallies(slice)? {
             let is_complete = tallies
                 .remove(&line)
                 .is_none_or(|later| tally.merge(later, line.aggregation));
             let wanted = bounds(&line);
             if !is_complete || !tally.has_fees(wanted) {
-                return Ok(Tally::all(&self.facts(slice, 0)?, &bounds));
+                return Ok(Tally::all(&self.facts(slice)?, &bounds));
             }
             tally.fees.retain(|(bounds, _)| Some(bounds) == wanted);
             tallies.insert(line, tally);
@@ -172,10 +178,10 @@ impl Book<'_> {
         &mut self,
         slice: &Slice,
         bounds: &impl Fn(&LineKey) -> Option<&'p Percentage>,
+        memo: Option<&mut Memo>,
     ) -> Fallible<Tallies> {
-        let is_newest = self.head.slice.as_ref().is_some_and(|newest| newest.id == slice.id);
-        let Some(memo) = self.memo.take_if(|_| is_newest) else {
-            return Ok(Tally::all(&self.facts(slice, slice.folded.1)?, bounds));
+        let Some(memo) = memo else {
+            return Ok(Tally::all(&self.facts_from(slice, slice.folded.1)?, bounds));
         };
         let start = (slice.id, slice.folded.1);
         let has_fees = |(line, tally): (&LineKey, &Tally)| tally.fees.first().map(|(own, _)| own) == bounds(line);
@@ -186,19 +192,25 @@ impl Book<'_> {
         without_tail.tail.clear();
         merge(
             &mut memo.tallies,
-            Tally::all(&self.facts(&without_tail, memo.end)?, bounds),
+            Tally::all(&self.facts_from(&without_tail, memo.end)?, bounds),
         );
         memo.end = slice.pages;
         let mut tallies = memo.tallies.clone();
-        merge(&mut tallies, Tally::all(&self.facts(slice, slice.pages)?, bounds));
+        merge(&mut tallies, Tally::all(&self.facts_from(slice, slice.pages)?, bounds));
         Ok(tallies)
     }
 
     /// Returns the usage in `slices`, which must be all from some time on.
-    pub(super) fn usage(&mut self, slices: &[Slice], contract: &Contract) -> Fallible<Usage> {
+    pub(crate) fn usage(
+        &mut self,
+        slices: &[Slice],
+        contract: &Contract,
+        mut memo: Option<&mut Memo>,
+    ) -> Fallible<Usage> {
         let mut usage = Usage::new();
         for slice in slices {
-            for (line, tally) in self.tallies(slice, contract)? {
+            let is_current = self.current.slice().is_some_and(|current| current.id == slice.id);
+            for (line, tally) in self.tallies_with(slice, contract, memo.take_if(|_| is_current))? {
                 usage.entry(line).or_default().tallies.push((slice.range.start, tally));
             }
         }
