@@ -262,10 +262,9 @@ impl AccountCommand {
                 "`subscription` is {name:?}; use a name without `/`"
             );
         }
-        let is_of_grant = matches!(self.action, AccountAction::Grant(_) | AccountAction::Revoke { .. });
         match (&self.id, self.action.time()) {
             (Some(id), _) => check_name("`id`", id)?,
-            (None, _) if is_of_grant => check_name("the `id` of the grant", "")?,
+            (None, _) if self.action.is_of_grant() => check_name("the `id` of the grant", "")?,
             (None, time) => ensure!(
                 time.is_some(),
                 "a command without `at` needs an `id`, so that a retry has no effect; set one of them"
@@ -296,6 +295,11 @@ impl AccountCommand {
 }
 
 impl AccountAction {
+    /// Returns whether the command's id is that of a grant.
+    pub(crate) fn is_of_grant(&self) -> bool {
+        matches!(self, Self::Grant(_) | Self::Revoke { .. })
+    }
+
     /// Returns the time that the command states.
     pub(crate) fn time(&self) -> Option<Time> {
         match self {

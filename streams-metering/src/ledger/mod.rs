@@ -10,6 +10,7 @@ mod book;
 mod commands;
 mod contract;
 mod counted;
+mod decision;
 mod expiry;
 mod explain;
 mod head;

@@ -1,0 +1,213 @@
+//! Decides what a command does to a contract. This is a pure function.
+
+use crate::error::ensure;
+use crate::rating::{Contract, Credit, Cycle, Terms};
+use crate::{AccountAction, AccountCommand, Error, GrantTerms, PricePlan, Time};
+
+/// Each past period gets its statements in the command's transaction.
+const MAX_PAST_PERIODS: i64 = 10_000;
+
+/// What a decision depends on, besides the command.
+pub(super) struct Situation<'a> {
+    pub(super) contract: &'a Contract,
+    /// The terms of the grant with the command's id, if that is no longer in the contract.
+    pub(super) past_grant: Option<GrantTerms>,
+    /// What happened earlier can no longer be changed.
+    pub(super) kept_from: Time,
+    pub(super) now: Time,
+    /// The timestamp of the command's record.
+    pub(super) written: Time,
+}
+
+pub(super) enum Decision {
+    NoEffect,
+    /// Show what `contract` would change in one period.
+    Preview {
+        contract: Contract,
+        start: Time,
+        subscription: String,
+    },
+    Change {
+        contract: Contract,
+        /// The first time at which the contract differs.
+        from: Time,
+        /// What the sender may not expect.
+        notice: Option<String>,
+    },
+}
+
+/// A command that is being applied to a contract.
+struct Change<'a> {
+    contract: &'a mut Contract,
+    subscription: String,
+    id: String,
+    /// The time that the command asks for.
+    asked: Time,
+    /// That time, or the earliest one at which the account can still change.
+    at: Time,
+}
+
+/// The time from which a command has changed the contract, if it has.
+type Changed = Result<Option<Time>, Error>;
+
+/// Returns the effect of a command, or why it is refused.
+pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Result<Decision, Error> {
+    let Situation {
+        contract: old,
+        past_grant,
+        kept_from,
+        now,
+        written,
+    } = situation;
+    let (mut contract, asked) = (old.clone(), command.action.time().unwrap_or(written));
+    // A period that straddles the start of what is kept must still end after it.
+    let is_straddled = old.first_start(kept_from) < kept_from;
+    let at = asked.max(kept_from.plus(is_straddled.into())).max(old.migrated_until);
+    let mut notice = (at > asked).then(|| {
+        format!("the account cannot change before {at}, so the command takes effect then instead of at {asked}")
+    });
+    let mut change = Change {
+        contract: &mut contract,
+        subscription: command.subscription.unwrap_or_default(),
+        id: command.id.unwrap_or_default(),
+        asked,
+        at,
+    };
+    let mut is_preview = false;
+    let from = match command.action {
+        AccountAction::Subscribe {
+            schedule,
+            plan,
+            keep_period,
+            ..
+        } => {
+            ensure!(
+                (now.max(written).0 - at.0) / schedule.typical_ms() <= MAX_PAST_PERIODS,
+                "{at} is more than {MAX_PAST_PERIODS} periods ago; start the subscription later"
+            );
+            change.set_terms(Some(Terms {
+                cycle: Cycle::Schedule(schedule),
+                plan,
+                keeps_period: keep_period,
+            }))?
+        }
+        AccountAction::Cancel { .. } => change.set_terms(None)?,
+        AccountAction::Grant(terms) => change.grant(terms, past_grant)?,
+        AccountAction::Revoke { .. } if past_grant.is_some() => None,
+        AccountAction::Revoke { .. } => change.revoke()?,
+        AccountAction::Rerate { plan, apply, .. } => {
+            (is_preview, notice) = (!apply, None);
+            change.rerate(plan, kept_from, now)?
+        }
+    };
+    let subscription = change.subscription;
+    Ok(match from {
+        None => Decision::NoEffect,
+        Some(start) if is_preview => Decision::Preview {
+            contract,
+            start,
+            subscription,
+        },
+        Some(from) => Decision::Change { contract, from, notice },
+    })
+}
+
+impl Change<'_> {
+    fn set_terms(&mut self, terms: Option<Terms>) -> Changed {
+        let (name, at) = (&self.subscription, self.at);
+        let timeline = self.contract.subscriptions.entry(name.clone()).or_default();
+        ensure!(
+            terms.is_some() || !timeline.terms.is_empty(),
+            "the customer has no subscription{} to cancel",
+            if name.is_empty() {
+                String::new()
+            } else {
+                format!(" {name:?}")
+            }
+        );
+        let is_shifted = self.asked < at;
+        let is_retry = match is_shifted {
+            true => Terms::is_same(timeline.at(at), terms.as_ref()),
+            false => timeline.terms.get(&at) == Some(&terms),
+        };
+        let withdraws = terms.is_none() && timeline.terms.range(at.plus(1)..).next().is_some();
+        if is_retry && !withdraws {
+            return Ok(None);
+        }
+        ensure!(
+            !is_shifted || timeline.last_change(at) <= Some(self.asked),
+            "the subscription has changed again since {}, and cannot change before {at}; use that time or a later one",
+            self.asked
+        );
+        timeline.change(at, terms);
+        Ok(Some(at))
+    }
+
+    fn grant(&mut self, terms: GrantTerms, past: Option<GrantTerms>) -> Changed {
+        let (id, at) = (&self.id, self.at);
+        if let Some(known) = past
+            .as_ref()
+            .or(self.contract.grants.get(id).map(|credit| &credit.terms))
+        {
+            ensure!(*known == terms, "another grant has the id {id:?}; use a new id");
+            return Ok(None);
+        }
+        let expires = terms.expires.unwrap_or(Time::MAX);
+        ensure!(
+            self.asked < expires,
+            "the grant {id:?} expires before it starts; correct its times"
+        );
+        ensure!(
+            at < expires,
+            "the account cannot change before {at}, when the grant {id:?} has expired; let it expire later"
+        );
+        let credit = Credit::new(terms, self.subscription.clone(), at);
+        self.contract.grants.insert(id.clone(), credit);
+        Ok(Some(at))
+    }
+
+    fn revoke(&mut self) -> Changed {
+        let credit = self.contract.grants.get_mut(&self.id);
+        let credit = credit.ok_or_else(|| Error(format!("the customer has no grant {:?} to revoke", self.id)))?;
+        let at = self.at.max(credit.starts);
+        Ok((at < credit.valid().end).then(|| *credit.revoked.insert(at)))
+    }
+
+    /// Returns the start of the period.
+    fn rerate(&mut self, plan: PricePlan, kept_from: Time, now: Time) -> Changed {
+        let spans = self.contract.spans(self.asked.max(kept_from), self.asked.min(now));
+        let span = spans.iter().find(|span| span.subscription == self.subscription);
+        let span = span.ok_or_else(|| Error("no period that is still kept contains this time".to_owned()))?;
+        let (old, range) = (&span.plan_at(span.range.start).plan, span.range.clone());
+        ensure!(
+            plan.plan.currency == old.currency,
+            "the period is billed in {:?}; re-rate it in the same currency",
+            old.currency
+        );
+        let with_bounds = |plan: &crate::Plan, meter: &str| {
+            let charges = plan.charges.iter().filter(|charge| charge.meter == meter);
+            Vec::from_iter(charges.map(|charge| (charge.when.clone(), charge.price.per_event().cloned())))
+        };
+        for charge in plan
+            .plan
+            .charges
+            .iter()
+            .filter(|charge| charge.price.per_event().is_some())
+        {
+            ensure!(
+                range.start >= self.contract.migrated_until
+                    || with_bounds(old, &charge.meter) == with_bounds(&plan.plan, &charge.meter),
+                "the price of {:?} has new bounds per event, and this period has totals of an earlier release; reprocess the input",
+                charge.meter
+            );
+        }
+        let timeline = self
+            .contract
+            .subscriptions
+            .entry(self.subscription.clone())
+            .or_default();
+        timeline.rerated.retain(|start, _| !range.contains(start));
+        timeline.rerated.insert(range.start, (range.end, plan));
+        Ok(Some(range.start))
+    }
+}
