@@ -1,6 +1,5 @@
 //! Rates the periods of an account from some time on.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -124,21 +123,18 @@ impl Book<'_> {
         window: &Window,
         is_detailed: bool,
     ) -> Fallible<(Vec<Rated>, Vec<Balance>)> {
-        let mut contract = Cow::Borrowed(contract);
-        for row in window.rows.values().filter(|row| !row.drawn.grants.is_empty()) {
-            contract.to_mut().note_draws(&row.drawn, row.end, -1);
-        }
         let spans = contract.spans(window.first, self.now().min(window.range.end.plus(-1)));
         let rows = spans
             .iter()
             .map(|span| window.rows.get(&period_key(span.range.start, span.subscription)));
         let memo = self.memo.take();
         let facts = Facts {
-            contract: &contract,
+            contract,
             range: window.range.clone(),
             spans: &spans,
             openings: rows.map(|row| row?.opening.as_ref()).collect(),
-            usage: &self.slices().usage(&window.slices, &contract, memo)?,
+            used: contract.used_before(window.rows.values().map(|row| &row.drawn)),
+            usage: &self.slices().usage(&window.slices, contract, memo)?,
         };
         Ok(rating::rate(&facts, self.now(), is_detailed))
     }

@@ -5,8 +5,11 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Contract, Opening, Span};
+use super::{Contract, Facts, Opening, Span};
 use crate::{Decimal, Drawn, Grant, GrantScope, GrantTerms, Time};
+
+/// Drawn amounts, by the id of their [`Balance`].
+pub(crate) type Used = BTreeMap<String, Decimal>;
 
 /// A grant in an account.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -18,8 +21,8 @@ pub(crate) struct Credit {
     pub(crate) revoked: Option<Time>,
     /// The currency that it took from terms which have since expired.
     pub(crate) currency: Option<String>,
-    /// What issued statements have drawn, by the id of the [`Balance`].
-    pub(crate) used: BTreeMap<String, Decimal>,
+    /// What issued statements have drawn. Rating does not read it.
+    pub(crate) used: Used,
     /// The end of the last period that has drawn on it.
     pub(crate) drawn_until: Time,
     /// The start of the last balance for which it has raised its alert.
@@ -120,7 +123,7 @@ impl Credit {
                 .fold(Time::MAX, Time::min)
     }
 
-    fn balance(&self, id: &str, period: Option<&Span<'_>>, contract: &Contract) -> Balance {
+    fn balance(&self, id: &str, period: Option<&Span<'_>>, Facts { contract, used, .. }: &Facts<'_>) -> Balance {
         let (mut valid, mut amount) = (self.valid(), self.terms.amount.clone());
         let currency = self.terms.currency.as_deref().or(self.currency.as_deref());
         if let Some(span @ Span { range, whole, .. }) = period {
@@ -142,8 +145,7 @@ impl Credit {
         };
         let currency = currency.or_else(|| contract.currency_from(self.starts, &self.subscription));
         Balance {
-            left: self
-                .used
+            left: used
                 .get(&grant.id)
                 .map_or_else(|| grant.amount.clone(), |used| &grant.amount - used),
             grant,
@@ -155,6 +157,16 @@ impl Credit {
 }
 
 impl Contract {
+    /// Returns what the issued statements have drawn, apart from the `later` ones.
+    pub(crate) fn used_before<'d>(&self, later: impl Iterator<Item = &'d Drawn>) -> Used {
+        let mut used = Used::from_iter(self.grants.values().flat_map(|credit| credit.used.clone()));
+        for (id, amount) in later.flat_map(|drawn| &drawn.grants) {
+            *used.entry(id.clone()).or_default() -= amount;
+        }
+        used.retain(|_, amount| !amount.is_zero());
+        used
+    }
+
     /// Adds the draws of an issued statement to the grants' `used` amounts, or with `sign` -1 takes them out.
     pub(crate) fn note_draws(&mut self, drawn: &Drawn, until: Time, sign: i32) {
         for (id, amount) in &drawn.grants {
@@ -169,17 +181,17 @@ impl Contract {
 }
 
 impl Wallet {
-    pub(super) fn new(contract: &Contract, spans: &[Span<'_>]) -> Self {
-        let mut balances = Vec::new();
+    pub(super) fn new(facts: &Facts<'_>) -> Self {
+        let (contract, spans, mut balances) = (facts.contract, facts.spans, Vec::new());
         for (id, credit) in &contract.grants {
             // A revocation does not change the order in which earlier costs were paid.
             let expires = credit.terms.expires.unwrap_or(Time::MAX);
             if credit.terms.recurring {
                 let own = spans.iter().filter(|span| span.subscription == credit.subscription);
-                let each = own.map(|span| (expires.min(span.range.end), credit.balance(id, Some(span), contract)));
+                let each = own.map(|span| (expires.min(span.range.end), credit.balance(id, Some(span), facts)));
                 balances.extend(each.filter(|(_, balance)| balance.grant.is_valid(balance.grant.starts)));
             } else {
-                balances.push((expires, credit.balance(id, None, contract)));
+                balances.push((expires, credit.balance(id, None, facts)));
             }
         }
         balances.sort_by_key(|(expires, balance)| {

@@ -16,7 +16,7 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::contract::{Contract, Cycle, Span, Terms, Timeline};
-pub(crate) use self::credits::{Balance, Charges, Credit};
+pub(crate) use self::credits::{Balance, Charges, Credit, Used};
 use self::credits::{Cost, Wallet};
 pub(crate) use self::extent::{Extent, Extents};
 pub(crate) use self::headroom::Headroom;
@@ -65,19 +65,20 @@ pub(crate) struct Rated {
 /// The facts of a customer from some time on.
 pub(crate) struct Facts<'a> {
     pub(crate) contract: &'a Contract,
-    /// The periods that end after its start are rated, as far as its end. One that straddles its start needs an opening. The
-    /// grants' `used` amounts must not include their draws.
+    /// The periods that end after its start are rated, as far as its end. One that straddles its start needs an opening.
     pub(crate) range: Range<Time>,
     /// Those periods and all that overlap them, in the order of their starts.
     pub(crate) spans: &'a [Span<'a>],
     /// One for each of them.
     pub(crate) openings: Vec<Option<&'a Opening>>,
+    /// What the periods before them have drawn from the grants.
+    pub(crate) used: Used,
     pub(crate) usage: &'a Usage,
 }
 
 /// Rates each period as of `now`, and returns what is then left of each grant.
 pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rated>, Vec<Balance>) {
-    let mut wallet = Wallet::new(facts.contract, facts.spans);
+    let mut wallet = Wallet::new(facts);
     let owners = measure::Owners::new(facts.spans);
     // Without grants, it does not matter when a cost arises.
     let mut cuts = vec![facts.range.end];
