@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Fallible;
 use super::rows::{Table, Tables, time_key};
-use crate::rating::{Contract, Credit, Terms};
+use crate::rating::{Contract, Credit, Legacy, Terms};
 use crate::{PricePlan, Time};
 
 /// Each starts with the name of its subscription or grant.
@@ -17,7 +17,7 @@ enum Clause {
     Rerated(String, Time, (Time, PricePlan)),
     Moved(String, (Time, Time)),
     Grant(String, Credit),
-    MigratedUntil(Time),
+    MigratedUntil(Legacy),
 }
 
 fn clauses(contract: &Contract) -> BTreeMap<Vec<u8>, Clause> {
@@ -45,8 +45,8 @@ fn clauses(contract: &Contract) -> BTreeMap<Vec<u8>, Clause> {
     for (id, credit) in &contract.grants {
         clauses.insert(key(b'g', id, Time(0)), Clause::Grant(id.clone(), credit.clone()));
     }
-    if contract.migrated_until > Time(0) {
-        clauses.insert(vec![b'u'], Clause::MigratedUntil(contract.migrated_until));
+    if contract.legacy != Legacy::default() {
+        clauses.insert(vec![b'u'], Clause::MigratedUntil(contract.legacy));
     }
     clauses
 }
@@ -60,7 +60,7 @@ pub(super) fn read(tables: &mut Tables<'_>) -> Fallible<Contract> {
             Clause::Rerated(name, start, plan) => drop(timelines.entry(name).or_default().rerated.insert(start, plan)),
             Clause::Moved(name, moved) => timelines.entry(name).or_default().moved = Some(moved),
             Clause::Grant(id, credit) => drop(contract.grants.insert(id, credit)),
-            Clause::MigratedUntil(time) => contract.migrated_until = time,
+            Clause::MigratedUntil(legacy) => contract.legacy = legacy,
         }
     }
     Ok(contract)

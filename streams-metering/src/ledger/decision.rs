@@ -62,7 +62,9 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
     let (mut contract, asked) = (old.clone(), command.action.time().unwrap_or(written));
     // A period that straddles the start of what is kept must still end after it.
     let is_straddled = old.first_start(kept_from) < kept_from;
-    let at = asked.max(kept_from.plus(is_straddled.into())).max(old.migrated_until);
+    let at = asked
+        .max(kept_from.plus(is_straddled.into()))
+        .max(old.legacy.first_cut());
     let mut notice = (at > asked).then(|| {
         format!("the account cannot change before {at}, so the command takes effect then instead of at {asked}")
     });
@@ -184,23 +186,7 @@ impl Change<'_> {
             "the period is billed in {:?}; re-rate it in the same currency",
             old.currency
         );
-        let with_bounds = |plan: &crate::Plan, meter: &str| {
-            let charges = plan.charges.iter().filter(|charge| charge.meter == meter);
-            Vec::from_iter(charges.map(|charge| (charge.when.clone(), charge.price.per_event().cloned())))
-        };
-        for charge in plan
-            .plan
-            .charges
-            .iter()
-            .filter(|charge| charge.price.per_event().is_some())
-        {
-            ensure!(
-                range.start >= self.contract.migrated_until
-                    || with_bounds(old, &charge.meter) == with_bounds(&plan.plan, &charge.meter),
-                "the price of {:?} has new bounds per event, and this period has totals of an earlier release; reprocess the input",
-                charge.meter
-            );
-        }
+        self.contract.legacy.check_rerating(&range, old, &plan.plan)?;
         let timeline = self
             .contract
             .subscriptions

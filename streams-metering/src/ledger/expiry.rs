@@ -145,7 +145,11 @@ impl Book<'_> {
                     changed: None,
                     total: period.spend,
                     charges: period.charges,
-                    is_issued: row.opening.as_ref().is_some_and(|opening| opening.is_issued),
+                    level_tiers: row
+                        .opening
+                        .as_ref()
+                        .map(|opening| opening.level_tiers)
+                        .unwrap_or_default(),
                 });
                 self.put_period_row(row)?;
             }

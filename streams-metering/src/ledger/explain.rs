@@ -104,7 +104,7 @@ impl Book<'_> {
         earlier: &[Statement],
         is_wanted: &dyn Fn(&Line) -> bool,
     ) -> Fallible<Vec<ExplainedUsage>> {
-        if statement.start < self.contract()?.migrated_until {
+        if self.contract()?.legacy.has_only_totals(statement.start) {
             return Err(super::query::ONLY_TOTALS.into());
         }
         let mut wanted = by_key(&statement.lines);

@@ -14,7 +14,7 @@ use super::window::PeriodRow;
 use crate::account::{Detail, LineTotal, RunningState};
 use crate::meter::{Aggregation, Reading};
 use crate::pipeline::wire::{Usage, binary_by_default, digest};
-use crate::rating::{Contract, Credit, Cycle, Fact, FactKind, LineKey, Opening, Terms, Timeline};
+use crate::rating::{Contract, Credit, Cycle, Fact, FactKind, Legacy, LevelTiers, LineKey, Opening, Terms, Timeline};
 use crate::{Counts, Credits, Decimal, GrantTerms, Group, Period, PeriodState, Subscription, Time};
 
 /// Usage that waits for a subscription, by customer, time and event key.
@@ -147,7 +147,7 @@ impl Row {
         let mut contract = Contract {
             subscriptions: BTreeMap::from_iter((!self.terms.is_empty()).then(|| (String::new(), timeline))),
             grants: BTreeMap::new(),
-            migrated_until: self.locked_until,
+            legacy: Legacy::until(self.locked_until),
         };
         for (grant, left) in self.credits.iter() {
             let mut credit = Credit::new(GrantTerms::of(grant), String::new(), grant.starts);
@@ -368,7 +368,11 @@ impl Book<'_> {
             changed: None,
             total: period.total.clone(),
             charges: grants.chain([(None, period.drawn.overage.clone())]).collect(),
-            is_issued: period.state != PeriodState::Open,
+            // A period with a statement keeps the rule of the release that issued it.
+            level_tiers: match period.state {
+                PeriodState::Open => LevelTiers::Mean,
+                _ => LevelTiers::ProratedMean,
+            },
         };
         let row = PeriodRow {
             start: period.start,

@@ -120,7 +120,7 @@ impl Book<'_> {
             });
         Ok(Series {
             rows: rows.collect(),
-            complete_from: self.progress()?.kept_from.max(contract.migrated_until),
+            complete_from: self.progress()?.kept_from.max(contract.legacy.first_cut()),
             next,
         })
     }

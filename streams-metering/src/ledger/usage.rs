@@ -88,7 +88,7 @@ impl Book<'_> {
             let expiry = self.settings.expiry(range.end);
             self.progress()?.expires_at.get_or_insert(expiry);
         }
-        let is_indivisible = coverage.is_covered && time < contract.migrated_until;
+        let is_indivisible = coverage.is_covered && contract.legacy.has_only_totals(time);
         self.slices().create(range, coverage, is_indivisible)
     }
 

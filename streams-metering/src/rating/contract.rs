@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Credit, LineKey};
+use super::{Credit, Legacy, LineKey};
 use crate::{Percentage, PricePlan, Schedule, Time};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,8 +38,7 @@ pub(crate) struct Contract {
     /// By name, which is empty for the unnamed one.
     pub(crate) subscriptions: BTreeMap<String, Timeline>,
     pub(crate) grants: BTreeMap<String, Credit>,
-    /// Before this time, the usage is known only as an earlier release's totals, which cannot be cut.
-    pub(crate) migrated_until: Time,
+    pub(crate) legacy: Legacy,
 }
 
 /// A billing period, in parts with one plan each.
@@ -263,7 +262,7 @@ impl Contract {
             .map(Credit::valid)
             .filter(|valid| !valid.is_empty());
         let cuts = ranges.flat_map(|valid| [valid.start, valid.end]);
-        cuts.filter(|cut| *cut >= self.migrated_until)
+        cuts.filter(|cut| *cut >= self.legacy.first_cut())
     }
 
     /// Returns the range around `time` in which no period, plan or grant changes, and whether a subscription covers it.
@@ -275,7 +274,7 @@ impl Contract {
             .flat_map(|(part, _)| [part.start, part.end])
             .chain(changes.map(|(from, _)| from))
             .chain(self.grant_cuts())
-            .chain([self.migrated_until]);
+            .chain([self.legacy.first_cut()]);
         let segment = cuts.fold(Time(0)..Time::MAX, |segment, cut| match cut <= time {
             true => segment.start.max(cut)..segment.end,
             false => segment.start..segment.end.min(cut),

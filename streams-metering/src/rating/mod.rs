@@ -6,6 +6,7 @@ mod contract;
 mod credits;
 mod extent;
 mod headroom;
+mod legacy;
 mod measure;
 mod pricing;
 mod tally;
@@ -20,6 +21,7 @@ pub(crate) use self::credits::{Balance, Charges, Credit, Used};
 use self::credits::{Cost, Wallet};
 pub(crate) use self::extent::{Extent, Extents};
 pub(crate) use self::headroom::Headroom;
+pub(crate) use self::legacy::Legacy;
 use self::pricing::{Cutoff, Pricing};
 pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, Usage, without_voided};
 use crate::account::LineTotal;
@@ -34,8 +36,17 @@ pub(crate) struct Opening {
     pub(crate) changed: Option<Time>,
     pub(crate) total: Decimal,
     pub(crate) charges: Charges,
-    /// The earlier release has issued a statement, so the period keeps that release's rule for levels.
-    pub(crate) is_issued: bool,
+    pub(crate) level_tiers: LevelTiers,
+}
+
+/// The quantity of a level to which the tiers apply in a shortened period.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) enum LevelTiers {
+    /// The mean, whose price is then prorated.
+    #[default]
+    Mean,
+    /// The mean times the share of the whole period.
+    ProratedMean,
 }
 
 /// A period as of a moment.
@@ -95,7 +106,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
         let pricing = Pricing {
             span,
             lines: owners.measure(index, span, facts.usage),
-            scales_levels_first: opening.is_some_and(|opening| opening.is_issued),
+            level_tiers: opening.map(|opening| opening.level_tiers).unwrap_or_default(),
         };
         let (mut from, mut cost) = (span.range.start, Cost::default());
         if let Some(opening) = opening {

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use super::LevelTiers;
 use super::contract::Span;
 use super::credits::Cost;
 use super::extent::{Extent, Extents};
@@ -26,8 +27,7 @@ pub(super) struct Cutoff {
 pub(super) struct Pricing<'a> {
     pub(super) span: &'a Span<'a>,
     pub(super) lines: Vec<Measured<'a>>,
-    /// A level of a shortened period meets the tiers as its share of the whole period, as in the release that issued it.
-    pub(super) scales_levels_first: bool,
+    pub(super) level_tiers: LevelTiers,
 }
 
 /// Consecutive parts, with the plan of the last one.
@@ -357,7 +357,7 @@ impl<'a> Pricing<'a> {
         let mut fraction = unit.iter().map(|share| share.fraction).max().unwrap_or((1, 1));
         if unit.iter().any(|share| share.aggregation == Aggregation::Level) {
             // The tiers apply to the mean level, and the price is prorated.
-            let over_ms = if self.scales_levels_first {
+            let over_ms = if self.level_tiers == LevelTiers::ProratedMean {
                 fraction.1
             } else {
                 fraction.0
