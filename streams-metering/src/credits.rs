@@ -26,10 +26,10 @@ pub struct Grant {
 /// A customer's grants, with what is left of each.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Credits(Vec<Balance>);
+pub struct Credits(Vec<Remainder>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Balance {
+struct Remainder {
     grant: Grant,
     left: Decimal,
 }
@@ -80,8 +80,8 @@ impl Credits {
             return Ok(());
         }
         let left = grant.amount.clone();
-        self.0.push(Balance { grant, left });
-        let order = |Balance { grant, .. }: &Balance| (grant.priority, grant.expires.unwrap_or(Time::MAX));
+        self.0.push(Remainder { grant, left });
+        let order = |Remainder { grant, .. }: &Remainder| (grant.priority, grant.expires.unwrap_or(Time::MAX));
         self.0.sort_by_key(order);
         Ok(())
     }
@@ -104,7 +104,7 @@ impl Credits {
         let overage = total.max(&Decimal::default()) - &drawn.credits();
         let mut increase = &overage - &drawn.overage;
         drawn.overage = overage;
-        for Balance { grant, left } in self.0.iter_mut().filter(|balance| balance.grant.is_valid(time)) {
+        for Remainder { grant, left } in self.0.iter_mut().filter(|balance| balance.grant.is_valid(time)) {
             let amount = (&increase).min(left).clone();
             if amount.is_positive() {
                 [left, &mut increase, &mut drawn.overage]
@@ -130,6 +130,6 @@ impl Credits {
     }
 
     pub(crate) fn of(balances: impl Iterator<Item = (Grant, Decimal)>) -> Self {
-        Credits(balances.map(|(grant, left)| Balance { grant, left }).collect())
+        Credits(balances.map(|(grant, left)| Remainder { grant, left }).collect())
     }
 }

@@ -217,7 +217,7 @@ impl Price {
     /// Fails if the price is invalid, or if the quantity is above the last tier.
     pub fn amount(&self, quantity: &Quantity) -> Result<Decimal, Error> {
         self.check(Some(&quantity.units))?;
-        Ok(self.checked_amount(quantity))
+        Ok(self.unchecked_amount(quantity))
     }
 
     /// Returns the items that turn the bill for `billed` into the bill for `now`, with those that are taken back
@@ -248,7 +248,7 @@ impl Price {
     }
 
     /// Returns the amount of a price that has passed [`check`](Self::check).
-    pub(crate) fn checked_amount(&self, quantity: &Quantity) -> Decimal {
+    pub(crate) fn unchecked_amount(&self, quantity: &Quantity) -> Decimal {
         let mut amount = Decimal::default();
         self.each_item(quantity, &mut |count, unit_price| amount += &(count * unit_price));
         amount

@@ -18,21 +18,21 @@ use crate::rating::Contract;
 use crate::{Group, Time};
 
 /// The most sets of charges that a task remembers. Customers with the same plan share one.
-const MAX_KNOWN_CHARGES: usize = 1_000;
+const MAX_KNOWN_SELECTORS: usize = 1_000;
 
 /// The meter and the `when` of each charge.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-struct Charges(Vec<(String, Group)>);
+struct Selectors(Vec<(String, Group)>);
 
 /// The ids of the periods that cover a time, each with its charges, in the order of precedence.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-pub(super) struct Assignment(Vec<(String, Charges)>);
+pub(super) struct Assignment(Vec<(String, Selectors)>);
 
-/// Charges by their checksum; `None` if they price all usage.
+/// Selectors by their checksum; `None` if they price all usage.
 #[derive(Default)]
-pub(super) struct KnownCharges(RefCell<BTreeMap<[u8; 4], Option<Charges>>>);
+pub(super) struct KnownSelectors(RefCell<BTreeMap<[u8; 4], Option<Selectors>>>);
 
-impl Charges {
+impl Selectors {
     fn price<T: Ord + Borrow<str>>(&self, meter: &str, group: &BTreeMap<T, T>) -> bool {
         self.0
             .iter()
@@ -42,14 +42,14 @@ impl Charges {
     /// Returns the charges that are in force at `time`.
     fn at(contract: &Contract, time: Time) -> Self {
         let periods = Assignment::at(contract, "", time).0.into_iter();
-        Charges(periods.flat_map(|(_, charges)| charges.0).collect())
+        Selectors(periods.flat_map(|(_, charges)| charges.0).collect())
     }
 }
 
 /// Returns the range around `time` in which no period, plan or grant changes, and what covers it.
 pub(super) fn coverage(contract: &Contract, time: Time) -> Fallible<(Range<Time>, Coverage)> {
     let (segment, is_covered) = contract.segment(time);
-    let charges = crc32fast::hash(&encode(&Charges::at(contract, time))?).to_be_bytes();
+    let charges = crc32fast::hash(&encode(&Selectors::at(contract, time))?).to_be_bytes();
     Ok((segment, Coverage { is_covered, charges }))
 }
 
@@ -59,7 +59,7 @@ impl Assignment {
             let charges = span.plan_at(time).plan.charges.iter();
             let charges = charges.map(|charge| (charge.meter.clone(), charge.when.clone()));
             let id = period_id(customer, span.range.start, span.subscription);
-            (id, Charges(charges.collect()))
+            (id, Selectors(charges.collect()))
         });
         Assignment(periods.collect())
     }
@@ -81,7 +81,7 @@ impl Book<'_> {
     /// Reports a new event of the current slice if no charge prices one of its readings. Most plans need not read them.
     pub(super) fn check_prices<T: Ord + Borrow<str>, N, R: AsRef<[Reading<T, N>]>>(
         &mut self,
-        known: &KnownCharges,
+        known: &KnownSelectors,
         readings: impl FnOnce() -> Fallible<R>,
     ) -> Fallible {
         let Some(slice) = self.head.slices.slice().filter(|slice| slice.is_covered()) else {
@@ -89,10 +89,10 @@ impl Book<'_> {
         };
         let (checksum, time, mut known) = (slice.coverage().charges, slice.start(), known.0.borrow_mut());
         if !known.contains_key(&checksum) {
-            if known.len() >= MAX_KNOWN_CHARGES {
+            if known.len() >= MAX_KNOWN_SELECTORS {
                 known.clear();
             }
-            let (charges, mut meters) = (Charges::at(&*self.contract()?, time), self.settings.meters.iter());
+            let (charges, mut meters) = (Selectors::at(&*self.contract()?, time), self.settings.meters.iter());
             let is_partial = meters.any(|meter| !charges.price(meter.name(), &Group::new()));
             known.insert(checksum, is_partial.then_some(charges));
         }
@@ -107,7 +107,7 @@ impl Book<'_> {
 
     /// Reports the events of a slice whose plans have changed, if some of them are unpriced.
     pub(super) fn check_slice_prices(&mut self, slice: &Slice, contract: &Contract) -> Fallible {
-        let charges = Charges::at(contract, slice.start());
+        let charges = Selectors::at(contract, slice.start());
         let mut events = BTreeMap::<String, i64>::new();
         for (line, tally) in self.slices().tallies(slice, contract)? {
             if !charges.price(&line.meter, &line.group) {

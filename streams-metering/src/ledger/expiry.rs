@@ -144,7 +144,7 @@ impl Book<'_> {
                     until: time,
                     changed: None,
                     total: period.spend,
-                    charges: period.charges,
+                    payments: period.payments,
                     level_tiers: row
                         .opening
                         .as_ref()

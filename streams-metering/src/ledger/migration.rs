@@ -195,7 +195,7 @@ fn level_line(meter: &str, group: &Group) -> LineKey {
     }
 }
 
-type Levels = BTreeMap<LineKey, Decimal>;
+type LevelValues = BTreeMap<LineKey, Decimal>;
 
 impl Book<'_> {
     pub(super) fn migrate(&mut self, OldAccount { row, members, pending }: OldAccount) -> Fallible {
@@ -204,7 +204,7 @@ impl Book<'_> {
         self.set_contract(contract)?;
         self.output.push(super::Output::Pending(-i64::try_from(pending.len())?));
         let (mut levels, mut outside, mut pending) =
-            (Levels::new(), row.outside_periods, pending.into_iter().peekable());
+            (LevelValues::new(), row.outside_periods, pending.into_iter().peekable());
         outside.received = outside.received.saturating_sub(std::mem::take(&mut outside.pending));
 
         for period in &row.periods {
@@ -228,7 +228,7 @@ impl Book<'_> {
         }
         pending.try_for_each(|fact| self.add_old_fact(&fact, &mut levels))?;
         // The rest are the changes of rejected events and of periods that are gone.
-        let mut rest: Levels = levels.iter().map(|(line, level)| (line.clone(), -level)).collect();
+        let mut rest: LevelValues = levels.iter().map(|(line, level)| (line.clone(), -level)).collect();
         for (meter, group, level) in &row.levels {
             *rest.entry(level_line(meter, group)).or_default() += level;
         }
@@ -268,14 +268,14 @@ impl Book<'_> {
         let (periods, _) = self.rate(&contract, &window, false)?;
         let period = periods.into_iter().find(|period| period.range == (row.start..row.end));
         if let Some((opening, period)) = row.opening.as_mut().zip(period) {
-            (opening.total, opening.charges, opening.changed) = (period.spend, period.charges, None);
-            opening.charges.retain(|(_, amount)| !amount.is_zero());
+            (opening.total, opening.payments, opening.changed) = (period.spend, period.payments, None);
+            opening.payments.retain(|(_, amount)| !amount.is_zero());
             self.put_period_row(&row)?;
         }
         Ok(())
     }
 
-    fn add_old_fact(&mut self, fact: &Fact, levels: &mut Levels) -> Fallible {
+    fn add_old_fact(&mut self, fact: &Fact, levels: &mut LevelValues) -> Fallible {
         for reading in fact.levels() {
             *levels.entry(LineKey::of(reading)).or_default() += &reading.value;
         }
@@ -292,7 +292,7 @@ impl Book<'_> {
         period: &Period,
         total: &LineTotal,
         members: &BTreeMap<[u8; 16], Vec<(String, Member)>>,
-        levels: &Levels,
+        levels: &LevelValues,
     ) -> Fallible<Vec<Fact>> {
         let group = total.group.iter().flat_map(|(name, value)| [name.as_str(), value]);
         let members = members.get(&digest([&*period.id, &total.meter].into_iter().chain(group)));
@@ -367,7 +367,7 @@ impl Book<'_> {
             until: migrated_until.min(period.end),
             changed: None,
             total: period.total.clone(),
-            charges: grants.chain([(None, period.drawn.overage.clone())]).collect(),
+            payments: grants.chain([(None, period.drawn.overage.clone())]).collect(),
             // A period with a statement keeps the rule of the release that issued it.
             level_tiers: match period.state {
                 PeriodState::Open => LevelTiers::Mean,

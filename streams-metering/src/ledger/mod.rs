@@ -35,7 +35,7 @@ use streams_dsl::queries::ComputedValues;
 use streams_dsl::serdes::Utf8;
 
 pub use self::allowance::{Allowance, Limit};
-use self::assignment::KnownCharges;
+use self::assignment::KnownSelectors;
 use self::book::Book;
 pub use self::explain::{ExplainedEvent, ExplainedUsage};
 pub(crate) use self::head::{AccountRow, AccountRowSerde};
@@ -136,7 +136,7 @@ struct Handles {
     old: OldStores,
     billed: metrics::Counter,
     pending: Pending,
-    charges: KnownCharges,
+    charges: KnownSelectors,
 }
 
 pub(crate) struct Ledger {
@@ -159,7 +159,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             },
             billed: counter("billed"),
             pending: Pending::default(),
-            charges: KnownCharges::default(),
+            charges: KnownSelectors::default(),
         });
         self.stores = Some(Rc::clone(&stores));
         let (shared, settings, timers) = (Rc::clone(&stores), Arc::clone(&self.settings), cx.timers(TIMERS_STORE)?);

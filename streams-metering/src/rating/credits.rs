@@ -58,12 +58,12 @@ enum Part {
 }
 
 /// The amounts that a period has charged, oldest first, each with the id of the balance that paid it.
-pub(crate) type Charges = Vec<(Option<String>, Decimal)>;
+pub(crate) type Payments = Vec<(Option<String>, Decimal)>;
 
 #[derive(Default)]
-struct Payments {
+struct Payer {
     currency: String,
-    charges: Charges,
+    charges: Payments,
     /// A negative cost for which there was nothing to reverse. It offsets the next charges.
     surplus: Decimal,
 }
@@ -71,7 +71,7 @@ struct Payments {
 pub(super) struct Wallet {
     /// In the order of use.
     balances: Vec<Balance>,
-    periods: Vec<Payments>,
+    periods: Vec<Payer>,
     /// The costs of the segments: a time in the segment, the part, the period and the amount.
     costs: Vec<(Time, Part, usize, Decimal)>,
 }
@@ -198,9 +198,9 @@ impl Wallet {
             let Balance { grant, scope, .. } = balance;
             (grant.priority, *expires, *scope == GrantScope::All, grant.starts)
         });
-        let payments = |span: &Span<'_>| Payments {
+        let payments = |span: &Span<'_>| Payer {
             currency: span.plan_at(span.range.start).plan.currency.clone(),
-            ..Payments::default()
+            ..Payer::default()
         };
         Wallet {
             balances: balances.into_iter().map(|(_, balance)| balance).collect(),
@@ -218,10 +218,10 @@ impl Wallet {
         let Some(payments) = self.periods.get_mut(period) else {
             return;
         };
-        for (id, amount) in &opening.charges {
+        for (id, amount) in &opening.payments {
             id.iter().for_each(|id| refund(&mut self.balances, id, &-amount));
         }
-        payments.charges.clone_from(&opening.charges);
+        payments.charges.clone_from(&opening.payments);
         payments.surplus = (-&opening.total).max(Decimal::default());
         self.costs
             .push((time, Part::Usage, period, &cost.total() - &opening.total));
@@ -237,7 +237,7 @@ impl Wallet {
     }
 
     /// Returns how each period is paid, and what is left.
-    pub(super) fn pay(mut self) -> (Vec<Charges>, Vec<Balance>) {
+    pub(super) fn pay(mut self) -> (Vec<Payments>, Vec<Balance>) {
         self.costs.sort_by_key(|(time, part, ..)| (*time, *part));
         for (time, part, period, amount) in self.costs {
             match self.periods.get_mut(period) {
@@ -267,7 +267,7 @@ fn take(a: &mut Decimal, b: &mut Decimal) -> Decimal {
     taken
 }
 
-impl Payments {
+impl Payer {
     fn draw(&mut self, mut amount: Decimal, (time, part): (Time, Part), balances: &mut [Balance]) {
         take(&mut amount, &mut self.surplus);
         for balance in balances.iter_mut().filter(|balance| balance.left.is_positive()) {
@@ -294,7 +294,7 @@ impl Payments {
 }
 
 /// Adds up charges by grant.
-pub(super) fn drawn(charges: &Charges) -> Drawn {
+pub(super) fn drawn(charges: &Payments) -> Drawn {
     let (mut drawn, mut positions) = (Drawn::default(), BTreeMap::new());
     for (id, amount) in charges.iter().filter(|(_, amount)| amount.is_positive()) {
         let Some(id) = id else {

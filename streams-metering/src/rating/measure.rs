@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::contract::{Span, precedence};
 use super::extent::Measurement;
-use super::tally::{LineKey, LineUsage, Tally, Usage, best};
+use super::tally::{LineKey, LineUsage, Tally, UsageByLine, best};
 use crate::meter::Aggregation;
 use crate::{Decimal, OffsetRange, PricePlan, Quantity, Rounding, RoundingMode, Time};
 
@@ -19,7 +19,7 @@ pub(super) struct Owners<'a> {
 }
 
 /// A line of one period.
-pub(super) struct Measured<'a> {
+pub(super) struct MeasuredLine<'a> {
     pub(super) key: &'a LineKey,
     usage: &'a LineUsage,
     /// The times at which its readings belong to this period.
@@ -71,11 +71,11 @@ impl<'a> Owners<'a> {
     }
 
     /// Returns the lines that have usage in a period, sorted by meter and group.
-    pub(super) fn measure<'u>(&self, index: usize, span: &Span<'_>, usage: &'u Usage) -> Vec<Measured<'u>> {
+    pub(super) fn measure<'u>(&self, index: usize, span: &Span<'_>, usage: &'u UsageByLine) -> Vec<MeasuredLine<'u>> {
         let measure = |(key, usage): (&'u LineKey, &'u LineUsage)| {
             let is_level = key.aggregation == Aggregation::Level;
             (is_level || usage.within(&span.range).next().is_some()).then_some(())?;
-            let line = Measured::new(key, usage, self.owned(index, span, key));
+            let line = MeasuredLine::new(key, usage, self.owned(index, span, key));
             (!line.steps.is_empty() || (is_level && !line.area(&span.range).0.is_zero())).then_some(line)
         };
         usage.iter().filter_map(measure).collect()
@@ -89,7 +89,7 @@ impl LineUsage {
     }
 }
 
-impl<'a> Measured<'a> {
+impl<'a> MeasuredLine<'a> {
     fn new(key: &'a LineKey, usage: &'a LineUsage, owned: Vec<Range<Time>>) -> Self {
         let (mut steps, mut offsets, mut members) = (Vec::new(), Vec::new(), BTreeSet::new());
         let (mut quantity, mut sum, mut extreme) = (Quantity::default(), Decimal::default(), None);
@@ -117,7 +117,7 @@ impl<'a> Measured<'a> {
             };
             steps.push((*from, quantity.clone()));
         }
-        Measured {
+        MeasuredLine {
             key,
             usage,
             owned,

@@ -17,13 +17,13 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::contract::{Contract, Cycle, Span, Terms, Timeline};
-pub(crate) use self::credits::{Balance, Charges, Credit, Used};
+pub(crate) use self::credits::{Balance, Credit, Payments, Used};
 use self::credits::{Cost, Wallet};
 pub(crate) use self::extent::{Extent, Extents};
 pub(crate) use self::headroom::Headroom;
 pub(crate) use self::legacy::Legacy;
 use self::pricing::{Cutoff, Pricing};
-pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, Usage, without_voided};
+pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, UsageByLine, without_voided};
 use crate::account::LineTotal;
 use crate::{Decimal, Drawn, Line, Plan, Time};
 
@@ -35,7 +35,7 @@ pub(crate) struct Opening {
     #[serde(skip)]
     pub(crate) changed: Option<Time>,
     pub(crate) total: Decimal,
-    pub(crate) charges: Charges,
+    pub(crate) payments: Payments,
     pub(crate) level_tiers: LevelTiers,
 }
 
@@ -65,7 +65,7 @@ pub(crate) struct Rated {
     pub(crate) levels: Vec<String>,
     /// How the accrued amount is paid.
     pub(crate) drawn: Drawn,
-    pub(crate) charges: Charges,
+    pub(crate) payments: Payments,
     /// The lines that the period has at its end if nothing changes. Only ended periods and detailed ratings have them.
     pub(crate) lines: Vec<Line>,
     pub(crate) totals: Vec<LineTotal>,
@@ -84,7 +84,7 @@ pub(crate) struct Facts<'a> {
     pub(crate) openings: Vec<Option<&'a Opening>>,
     /// What the periods before them have drawn from the grants.
     pub(crate) used: Used,
-    pub(crate) usage: &'a Usage,
+    pub(crate) usage: &'a UsageByLine,
 }
 
 /// Rates each period as of `now`, and returns what is then left of each grant.
@@ -139,20 +139,20 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
             quantities: pricing.quantities(Cutoff { until: from, now }),
             levels: pricing.levels(),
             drawn: Drawn::default(),
-            charges: Charges::new(),
+            payments: Payments::new(),
             totals: if has_lines { pricing.totals(&lines) } else { Vec::new() },
             extents: if has_ended { pricing.extents() } else { Extents::new() },
             lines,
         };
         periods.push((index, period));
     }
-    let (mut charges, balances) = wallet.pay();
+    let (mut payments, balances) = wallet.pay();
     let paid = |(index, period): (usize, Rated)| {
-        let charges = charges.get_mut(index).map(std::mem::take).unwrap_or_default();
-        let drawn = credits::drawn(&charges);
+        let payments = payments.get_mut(index).map(std::mem::take).unwrap_or_default();
+        let drawn = credits::drawn(&payments);
         Rated {
             drawn,
-            charges,
+            payments,
             ..period
         }
     };

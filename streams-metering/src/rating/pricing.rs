@@ -10,7 +10,7 @@ use super::LevelTiers;
 use super::contract::Span;
 use super::credits::Cost;
 use super::extent::{Extent, Extents};
-use super::measure::{MEAN, Measured};
+use super::measure::{MEAN, MeasuredLine};
 use crate::account::LineTotal;
 use crate::meter::Aggregation;
 use crate::{Charge, Decimal, Group, Item, Line, LineKind, OffsetRange, PricePlan, Quantity, Rounding, Time};
@@ -26,7 +26,7 @@ pub(super) struct Cutoff {
 
 pub(super) struct Pricing<'a> {
     pub(super) span: &'a Span<'a>,
-    pub(super) lines: Vec<Measured<'a>>,
+    pub(super) lines: Vec<MeasuredLine<'a>>,
     pub(super) level_tiers: LevelTiers,
 }
 
@@ -114,7 +114,7 @@ impl<'a> Pricing<'a> {
     /// Returns each meter's quantity, summed over its groups.
     pub(super) fn quantities(&self, at: Cutoff) -> BTreeMap<String, Decimal> {
         let meters = self.lines.chunk_by(|a, b| a.key.meter == b.key.meter);
-        let total = |lines: &[Measured<'_>]| {
+        let total = |lines: &[MeasuredLine<'_>]| {
             let units = lines
                 .iter()
                 .fold(Decimal::default(), |sum, line| &sum + &self.quantity(line, at).units);
@@ -143,7 +143,7 @@ impl<'a> Pricing<'a> {
 
     /// Returns what the lines at the period's end measure.
     pub(super) fn extents(&self) -> Extents {
-        let extent = |line: &Measured<'_>| {
+        let extent = |line: &MeasuredLine<'_>| {
             let (key, period) = (line.key, &self.span.range);
             let runs = self.runs_of(&key.meter, &key.group, self.end());
             let (ranges, period_ms) = match key.aggregation {
@@ -162,7 +162,7 @@ impl<'a> Pricing<'a> {
         Cutoff { until, now: until }
     }
 
-    fn quantity(&self, line: &Measured<'_>, at: Cutoff) -> Quantity {
+    fn quantity(&self, line: &MeasuredLine<'_>, at: Cutoff) -> Quantity {
         let mut quantity = line.before(at.until);
         if line.key.aggregation == Aggregation::Level {
             let (area, _) = line.area(&(self.span.range.start..at.until.min(at.now)));
@@ -204,7 +204,7 @@ impl<'a> Pricing<'a> {
             }
         }
         let charges = self.span.parts.iter().flat_map(|(_, plan)| &plan.plan.charges);
-        let mut meters: BTreeMap<&str, &[Measured<'_>]> = charges.map(|charge| (&*charge.meter, &[][..])).collect();
+        let mut meters: BTreeMap<&str, &[MeasuredLine<'_>]> = charges.map(|charge| (&*charge.meter, &[][..])).collect();
         for lines in self.lines.chunk_by(|a, b| a.key.meter == b.key.meter) {
             meters.extend(lines.first().map(|line| (&*line.key.meter, lines)));
         }
@@ -238,7 +238,7 @@ impl<'a> Pricing<'a> {
             .map(move |(run, plan)| ((run, plan), plan.plan.charge(meter, group).map(|(index, _)| index)))
     }
 
-    fn bill_meter(&self, meter: &str, lines: &'a [Measured<'a>], at: Cutoff, bill: &mut Bill) {
+    fn bill_meter(&self, meter: &str, lines: &'a [MeasuredLine<'a>], at: Cutoff, bill: &mut Bill) {
         // In the order of the runs' ends. The last part is true for a charge without usage.
         let mut charges: BTreeMap<_, (Run<'a>, Vec<Share<'a>>, bool)> = BTreeMap::new();
         for line in lines {
@@ -303,7 +303,7 @@ impl<'a> Pricing<'a> {
     }
 
     /// Returns a line's quantity in a run, or `None` if it has had no usage so far.
-    fn share(&self, line: &'a Measured<'a>, run: &Range<Time>, at: Cutoff) -> Option<Share<'a>> {
+    fn share(&self, line: &'a MeasuredLine<'a>, run: &Range<Time>, at: Cutoff) -> Option<Share<'a>> {
         let (period, until) = (&self.span.range, at.until.min(run.end));
         let (mut through, mut before, mut fraction) = (line.before(until), None, (1, 1));
         let shown = match line.key.aggregation {
@@ -365,7 +365,7 @@ impl<'a> Pricing<'a> {
             (through.units, fraction.0) = (scaled(&through.units, (1, over_ms), MEAN), over_ms);
         }
         let cost = |quantity| {
-            let amount = charge.adjust.discounted(&charge.price.checked_amount(quantity));
+            let amount = charge.adjust.discounted(&charge.price.unchecked_amount(quantity));
             scaled(&amount, fraction, plan.rounding)
         };
         let mut amount = cost(&through);

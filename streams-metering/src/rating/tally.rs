@@ -82,7 +82,7 @@ pub(crate) struct LineUsage {
     pub(crate) level: Decimal,
 }
 
-pub(crate) type Usage = BTreeMap<LineKey, LineUsage>;
+pub(crate) type UsageByLine = BTreeMap<LineKey, LineUsage>;
 
 impl Fact {
     /// Returns its changes of levels.

@@ -6,7 +6,7 @@ use super::{Slice, Slices};
 use crate::ledger::Fallible;
 use crate::ledger::rows::Table;
 use crate::pipeline::wire::digest;
-use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, Usage};
+use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, UsageByLine};
 use crate::{Decimal, Percentage};
 
 type LineDigest = [u8; 12];
@@ -206,8 +206,8 @@ impl Slices<'_, '_> {
         slices: &[Slice],
         contract: &Contract,
         mut memo: Option<&mut Memo>,
-    ) -> Fallible<Usage> {
-        let mut usage = Usage::new();
+    ) -> Fallible<UsageByLine> {
+        let mut usage = UsageByLine::new();
         for slice in slices {
             let is_current = self.current.slice().is_some_and(|current| current.id == slice.id);
             for (line, tally) in self.tallies_with(slice, contract, memo.take_if(|_| is_current))? {
