@@ -100,6 +100,17 @@ pub struct Quantity {
     pub event_fees: Decimal,
 }
 
+/// A point on the way of a period's usage to its total.
+#[derive(Clone, Copy)]
+pub(crate) struct Position<'a> {
+    /// The usage so far.
+    pub(crate) quantity: &'a Quantity,
+    /// It selects the tier of a volume price.
+    pub(crate) total: &'a Decimal,
+    /// The flat fees of this many tiers, from the first one, are due or were paid.
+    pub(crate) flat_fees: usize,
+}
+
 /// A part of an amount: a number of units, packages or fees at one price.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
@@ -169,8 +180,12 @@ impl Tier {
     /// Returns the tier that contains the total `units`.
     #[must_use]
     pub fn containing<'t>(tiers: &'t [Tier], units: &Decimal) -> Option<&'t Tier> {
-        let contains = |tier: &&Tier| tier.up_to.as_ref().is_none_or(|up_to| units <= up_to);
-        tiers.iter().find(contains)
+        tiers.get(Tier::index(tiers, units))
+    }
+
+    fn index(tiers: &[Tier], units: &Decimal) -> usize {
+        let is_below = |tier: &&Tier| tier.up_to.as_ref().is_some_and(|up_to| up_to < units);
+        tiers.iter().take_while(is_below).count()
     }
 
     /// Returns the flat fee plus the price of `units`.
@@ -229,16 +244,16 @@ impl Price {
         [billed, now]
             .into_iter()
             .try_for_each(|quantity| self.check(Some(&quantity.units)))?;
-        let mut items = self.items(Some(billed), now);
+        let mut items = self.items(Some(self.position(billed)), self.position(now));
         items.retain(|item| !item.unit_price.is_zero());
         Ok(items)
     }
 
     /// Returns the items of `through` minus those of `before`, with the units that are free.
-    pub(crate) fn items(&self, before: Option<&Quantity>, through: &Quantity) -> Vec<Item> {
+    pub(crate) fn items(&self, before: Option<Position<'_>>, through: Position<'_>) -> Vec<Item> {
         let mut items = Vec::new();
-        for (quantity, sign) in before.map(|before| (before, -1)).into_iter().chain([(through, 1)]) {
-            self.each_item(quantity, &mut |count, unit_price| {
+        for (position, sign) in before.map(|before| (before, -1)).into_iter().chain([(through, 1)]) {
+            self.each_item(position, &mut |count, unit_price| {
                 let (quantity, unit_price) = (count * &sign.into(), unit_price.clone());
                 Item::add_to(&mut items, Item { quantity, unit_price });
             });
@@ -249,9 +264,43 @@ impl Price {
 
     /// Returns the amount of a price that has passed [`check`](Self::check).
     pub(crate) fn unchecked_amount(&self, quantity: &Quantity) -> Decimal {
+        self.amount_at(self.position(quantity))
+    }
+
+    /// Returns the part of the total's price that is due at a position.
+    pub(crate) fn amount_at(&self, position: Position<'_>) -> Decimal {
         let mut amount = Decimal::default();
-        self.each_item(quantity, &mut |count, unit_price| amount += &(count * unit_price));
+        self.each_item(position, &mut |count, unit_price| amount += &(count * unit_price));
         amount
+    }
+
+    /// Returns the position at which all of `quantity` is priced.
+    pub(crate) fn position<'q>(&self, quantity: &'q Quantity) -> Position<'q> {
+        let total = &quantity.units;
+        let flat_fees = self.flat_fees_at(total, total);
+        Position {
+            quantity,
+            total,
+            flat_fees,
+        }
+    }
+
+    pub(crate) fn has_flat_fees(&self) -> bool {
+        matches!(self, Price::Graduated(_) | Price::Volume(_))
+    }
+
+    /// Returns the [`flat_fees`](Position::flat_fees) once a running total has reached `units` on its way to `total`.
+    pub(crate) fn flat_fees_at(&self, units: &Decimal, total: &Decimal) -> usize {
+        let (Price::Graduated(tiers) | Price::Volume(tiers)) = self else {
+            return 0;
+        };
+        let [reached, last] = [units, total].map(|units| Tier::index(tiers, units));
+        match self {
+            Price::Volume(_) if reached < last => 0,
+            // A volume price has only one flat fee, even if another plan moves its tiers.
+            Price::Volume(_) if tiers.get(last).is_some_and(|tier| !tier.flat.is_zero()) => usize::MAX,
+            _ => reached.min(last) + 1,
+        }
     }
 
     /// Returns the percentage if it has bounds per event, so that it cannot be computed from a sum.
@@ -262,34 +311,44 @@ impl Price {
         }
     }
 
-    fn each_item(&self, quantity: &Quantity, item: &mut dyn FnMut(&Decimal, &Decimal)) {
-        let (units, one) = (&quantity.units, Decimal::from(1));
+    fn each_item(
+        &self,
+        Position {
+            quantity,
+            total,
+            flat_fees,
+        }: Position<'_>,
+        item: &mut dyn FnMut(&Decimal, &Decimal),
+    ) {
+        let (units, zero, one) = (&quantity.units, Decimal::default(), Decimal::from(1));
         let fees = |count: i64, fee: &Decimal| Decimal::from(if fee.is_zero() { 0 } else { count });
         match self {
             Price::PerUnit(price) => item(units, price),
             Price::Graduated(tiers) => {
-                let mut below = &Decimal::default();
-                for tier in tiers {
-                    let top = tier.up_to.as_ref().map_or(units, |up_to| up_to.min(units));
-                    item(&(top - below), &tier.unit);
-                    item(&fees(1, &tier.flat), &tier.flat);
-                    if top == units {
-                        break;
+                let mut below = Some(&zero);
+                for (index, tier) in tiers.iter().enumerate() {
+                    if let Some(bottom) = below {
+                        let top = tier.up_to.as_ref().map_or(units, |up_to| up_to.min(units));
+                        item(&(top - bottom), &tier.unit);
+                        below = Some(top).filter(|top| *top != units);
                     }
-                    below = top;
+                    if index < flat_fees {
+                        item(&fees(1, &tier.flat), &tier.flat);
+                    }
                 }
             }
             Price::Volume(tiers) => {
-                if let Some(tier) = Tier::containing(tiers, units) {
+                let index = Tier::index(tiers, total);
+                if let Some(tier) = tiers.get(index) {
                     item(units, &tier.unit);
-                    item(&fees(1, &tier.flat), &tier.flat);
+                    item(&fees((index < flat_fees).into(), &tier.flat), &tier.flat);
                 }
             }
             Price::Package { size, price, free } => item(&whole_blocks(&(units - free), size), price),
             Price::GraduatedBlocks(tiers) => fill(tiers, units, |tier, blocks| item(blocks, &tier.price)),
             Price::VolumeBlocks(tiers) => {
                 let mut reached = None;
-                fill(tiers, units, |tier, _| reached = Some(tier));
+                fill(tiers, total, |tier, _| reached = Some(tier));
                 if let Some(tier) = reached {
                     item(&whole_blocks(units, &tier.size), &tier.price);
                 }

@@ -269,7 +269,6 @@ impl Book<'_> {
         let period = periods.into_iter().find(|period| period.range == (row.start..row.end));
         if let Some((opening, period)) = row.opening.as_mut().zip(period) {
             (opening.total, opening.payments, opening.changed) = (period.spend, period.payments, None);
-            opening.payments.retain(|(_, amount)| !amount.is_zero());
             self.put_period_row(&row)?;
         }
         Ok(())

@@ -3,8 +3,8 @@
 use super::Fallible;
 use super::book::Book;
 use super::window::{PeriodRow, Window, period_key};
-use crate::Time;
 use crate::rating::{Contract, Headroom};
+use crate::{PeriodState, Time};
 
 /// While a threshold or a balance is watched, levels accrue at this interval.
 const ACCRUAL_MS: i64 = 3_600_000;
@@ -46,7 +46,7 @@ impl Book<'_> {
                 self.slices().fold(slice, stored)?;
             }
             let mut contract = stored.clone();
-            let levels = self.emit_due(&mut contract, &window, emit)?;
+            let levels = self.emit_due(&mut contract, &window, emit, changed_from)?;
             self.head.headroom.note_prices(&spans);
             self.head.headroom.accrues = levels.iter().any(|meter| self.head.headroom.watches(meter));
             self.set_contract(contract)?;
@@ -75,7 +75,13 @@ impl Book<'_> {
     }
 
     /// Rates a window and emits what results. Returns the levels that are accruing.
-    fn emit_due(&mut self, contract: &mut Contract, window: &Window, emit: Emit) -> Fallible<Vec<String>> {
+    fn emit_due(
+        &mut self,
+        contract: &mut Contract,
+        window: &Window,
+        emit: Emit,
+        changed_from: Option<Time>,
+    ) -> Fallible<Vec<String>> {
         let (periods, balances) = self.rate(contract, window, false)?;
         let mut removed = window.rows.clone();
         let rows = Vec::from_iter(periods.iter().map(|period| {
@@ -92,7 +98,9 @@ impl Book<'_> {
         for (period, before) in periods.iter().zip(rows) {
             let mut row = before.clone();
             self.watch_thresholds(&mut row, period);
-            if emit == Emit::Everything {
+            // Only a change of the account corrects a final statement. A release that prices differently does not.
+            let is_changed = changed_from.is_some_and(|time| time < period.range.end.max(row.end));
+            if emit == Emit::Everything && (is_changed || row.state != PeriodState::Final) {
                 self.issue(contract, &mut row, period, window)?;
             }
             if row != before {

@@ -130,6 +130,7 @@ impl Book<'_> {
         let memo = self.memo.take();
         let facts = Facts {
             contract,
+            meters: &self.settings.meters,
             range: window.range.clone(),
             spans: &spans,
             openings: rows.map(|row| row?.opening.as_ref()).collect(),

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Credit, Legacy, LineKey};
+use super::{Credit, Legacy, LineKey, Span};
 use crate::{Percentage, PricePlan, Schedule, Time};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -39,24 +39,6 @@ pub(crate) struct Contract {
     pub(crate) subscriptions: BTreeMap<String, Timeline>,
     pub(crate) grants: BTreeMap<String, Credit>,
     pub(crate) legacy: Legacy,
-}
-
-/// A billing period, in parts with one plan each.
-pub(crate) struct Span<'c> {
-    pub(crate) subscription: &'c str,
-    pub(crate) range: Range<Time>,
-    /// The period as the schedule has it, over which fees and minimums are prorated.
-    pub(crate) whole: Range<Time>,
-    pub(crate) parts: Vec<(Range<Time>, &'c PricePlan)>,
-    first_plan: &'c PricePlan,
-}
-
-impl<'c> Span<'c> {
-    /// Returns the plan of the last part that has started by `time`.
-    pub(crate) fn plan_at(&self, time: Time) -> &'c PricePlan {
-        let part = self.parts.iter().rfind(|(part, _)| part.start <= time);
-        part.map_or(self.first_plan, |(_, plan)| plan)
-    }
 }
 
 impl Cycle {
@@ -134,10 +116,10 @@ impl Timeline {
             };
             let whole = terms.cycle.period_of(start.max(from.min(end_of(at).plus(-1))));
             start = start.max(whole.start);
-            let (first, mut parts) = ((start, &terms.plan), Vec::new());
+            let (first, mut span) = (start, Span::new(subscription, whole.clone(), start, &terms.plan));
             loop {
                 let end = whole.end.min(end_of(at));
-                parts.push((start..end, &terms.plan));
+                span.extend(end, terms);
                 start = end;
                 let continues =
                     |next: &&Terms| next.keeps_period && next.plan.plan.currency == terms.plan.plan.currency;
@@ -146,46 +128,18 @@ impl Timeline {
                     _ => break,
                 }
             }
-            if start <= first.0 {
+            if start <= first {
                 // The schedule has no further period.
-                (at, start) = (at + 1, first.0);
-            } else if start > from && first.0 <= until {
-                spans.push(self.span(subscription, whole, parts, first.1));
+                (at, start) = (at + 1, first);
+            } else if start > from && first <= until {
+                // A backdated command may have moved the start.
+                if let Some((_, (until, plan))) = self.rerated.range(span.range.clone()).next() {
+                    span.rerate(*until, plan);
+                }
+                spans.push(span);
             }
         }
         spans
-    }
-
-    fn span<'c>(
-        &'c self,
-        subscription: &'c str,
-        whole: Range<Time>,
-        mut parts: Vec<(Range<Time>, &'c PricePlan)>,
-        mut first_plan: &'c PricePlan,
-    ) -> Span<'c> {
-        let (starts, ends) = (
-            parts.first().map(|(part, _)| part.start),
-            parts.last().map(|(part, _)| part.end),
-        );
-        let range = starts.unwrap_or(whole.start)..ends.unwrap_or(whole.end);
-        // A backdated command may have moved the start.
-        let rerated = self.rerated.range(range.clone()).next().map(|(_, rerated)| rerated);
-        if let Some((until, plan)) = rerated.filter(|(_, plan)| plan.plan.currency == first_plan.plan.currency) {
-            let until = range.end.min(*until);
-            parts.retain_mut(|(part, _)| {
-                part.start = part.start.max(until);
-                !part.is_empty()
-            });
-            parts.insert(0, (range.start..until, plan));
-            first_plan = plan;
-        }
-        Span {
-            subscription,
-            range,
-            whole,
-            parts,
-            first_plan,
-        }
     }
 
     /// Forgets what precedes the period that contains `time`, or else `time` itself.

@@ -57,13 +57,24 @@ enum Part {
     Shortfall,
 }
 
-/// The amounts that a period has charged, oldest first, each with the id of the balance that paid it.
+/// The amounts that a period has charged, each with the id of the balance that paid it. The fees come first, and then the oldest.
 pub(crate) type Payments = Vec<(Option<String>, Decimal)>;
 
+struct Payment {
+    part: Part,
+    /// The id of the balance that paid it, or `None` for the customer.
+    balance: Option<String>,
+    amount: Decimal,
+}
+
+/// How one period is paid.
 #[derive(Default)]
 struct Payer {
     currency: String,
-    charges: Payments,
+    /// Oldest first.
+    charges: Vec<Payment>,
+    /// The cost of the usage so far.
+    usage: Decimal,
     /// A negative cost for which there was nothing to reverse. It offsets the next charges.
     surplus: Decimal,
 }
@@ -126,13 +137,11 @@ impl Credit {
     fn balance(&self, id: &str, period: Option<&Span<'_>>, Facts { contract, used, .. }: &Facts<'_>) -> Balance {
         let (mut valid, mut amount) = (self.valid(), self.terms.amount.clone());
         let currency = self.terms.currency.as_deref().or(self.currency.as_deref());
-        if let Some(span @ Span { range, whole, .. }) = period {
+        if let Some(span @ Span { range, .. }) = period {
             let plan = &span.plan_at(range.start).plan;
-            if range != whole {
-                let share = &amount * &(range.end.0 - range.start.0).into();
-                amount = share
-                    .divide(&(whole.end.0 - whole.start.0).into(), plan.rounding)
-                    .unwrap_or_default();
+            let share = span.share(range);
+            if !share.is_one() {
+                amount = share.times(&amount).round(plan.rounding);
             }
             valid = valid.start.max(range.start)..valid.end.min(range.end);
         }
@@ -215,16 +224,34 @@ impl Wallet {
 
     /// Starts a period with the draws of its opening. The difference to today's `cost` of that part arises at `time`.
     pub(super) fn open(&mut self, period: usize, opening: &Opening, time: Time, cost: &Cost) {
-        let Some(payments) = self.periods.get_mut(period) else {
+        let Some(payer) = self.periods.get_mut(period) else {
             return;
         };
+        // The first payments were for the fee, unless a grant for usage made them.
+        let mut unpaid_fee = cost.fee.clone();
         for (id, amount) in &opening.payments {
-            id.iter().for_each(|id| refund(&mut self.balances, id, &-amount));
+            let balance = self.balances.iter_mut().find(|it| Some(&it.grant.id) == id.as_ref());
+            let (mut usage, mut fee) = (amount.clone(), Decimal::default());
+            if balance.as_ref().is_none_or(|balance| balance.scope == GrantScope::All) {
+                fee = take(&mut usage, &mut unpaid_fee);
+            }
+            balance.into_iter().for_each(|balance| balance.left -= amount);
+            payer.usage += &usage;
+            for (part, amount) in [(Part::Fee, fee), (Part::Usage, usage)] {
+                payer.charges.push(Payment {
+                    part,
+                    balance: id.clone(),
+                    amount,
+                });
+            }
         }
-        payments.charges.clone_from(&opening.payments);
-        payments.surplus = (-&opening.total).max(Decimal::default());
+        payer.surplus = (-&opening.total).max(Decimal::default());
+        payer.usage -= &payer.surplus;
+        let usage = &(&cost.usage + &cost.shortfall) - &payer.usage;
+        // Negative usage may have offset the fee, and then does so again.
+        let parts = [(Part::Fee, unpaid_fee), (Part::Usage, usage)];
         self.costs
-            .push((time, Part::Usage, period, &cost.total() - &opening.total));
+            .extend(parts.map(|(part, amount)| (time, part, period, amount)));
     }
 
     /// Adds the cost of the segment that starts at `from`: the price `through` its end minus the price `before` it.
@@ -237,19 +264,20 @@ impl Wallet {
     }
 
     /// Returns how each period is paid, and what is left.
-    pub(super) fn pay(mut self) -> (Vec<Payments>, Vec<Balance>) {
+    pub(super) fn pay(mut self) -> (Vec<(Drawn, Payments)>, Vec<Balance>) {
         self.costs.sort_by_key(|(time, part, ..)| (*time, *part));
         for (time, part, period, amount) in self.costs {
-            match self.periods.get_mut(period) {
-                Some(payments) if amount.is_negative() => payments.reverse(-&amount, &mut self.balances),
-                Some(payments) if amount.is_positive() => payments.draw(amount, (time, part), &mut self.balances),
-                _ => {}
+            if let Some(payer) = self.periods.get_mut(period) {
+                payer.pay(amount, (time, part), &mut self.balances);
             }
         }
-        (
-            self.periods.into_iter().map(|period| period.charges).collect(),
-            self.balances,
-        )
+        let payments = |Payer { mut charges, .. }| {
+            charges.retain(|payment| payment.amount.is_positive());
+            let drawn = drawn(&charges);
+            charges.sort_by_key(|payment| payment.part);
+            (drawn, charges.into_iter().map(|it| (it.balance, it.amount)).collect())
+        };
+        (self.periods.into_iter().map(payments).collect(), self.balances)
     }
 }
 
@@ -268,7 +296,25 @@ fn take(a: &mut Decimal, b: &mut Decimal) -> Decimal {
 }
 
 impl Payer {
+    fn pay(&mut self, mut amount: Decimal, (time, part): (Time, Part), balances: &mut [Balance]) {
+        let mut offset = (-&self.usage).max(Decimal::default());
+        if part == Part::Usage {
+            self.usage += &amount;
+        }
+        if amount.is_negative() {
+            return self.reverse(-&amount, part, balances);
+        }
+        if part == Part::Usage && offset.is_positive() {
+            // Usage that makes up for negative usage brings back the fee that this has offset.
+            self.draw(take(&mut amount, &mut offset), (time, Part::Fee), balances);
+        }
+        self.draw(amount, (time, part), balances);
+    }
+
     fn draw(&mut self, mut amount: Decimal, (time, part): (Time, Part), balances: &mut [Balance]) {
+        if !amount.is_positive() {
+            return;
+        }
         take(&mut amount, &mut self.surplus);
         for balance in balances.iter_mut().filter(|balance| balance.left.is_positive()) {
             if !amount.is_positive() {
@@ -276,28 +322,38 @@ impl Payer {
             }
             let is_in_scope = part == Part::Usage || balance.scope == GrantScope::All;
             if is_in_scope && balance.grant.is_valid(time) && balance.is_in(&self.currency) {
-                self.charges
-                    .push((Some(balance.grant.id.clone()), take(&mut amount, &mut balance.left)));
+                let (id, amount) = (balance.grant.id.clone(), take(&mut amount, &mut balance.left));
+                self.charges.push(Payment {
+                    part,
+                    balance: Some(id),
+                    amount,
+                });
             }
         }
-        self.charges.push((None, amount));
+        self.charges.push(Payment {
+            part,
+            balance: None,
+            amount,
+        });
     }
 
-    /// Takes back earlier charges, the latest first.
-    fn reverse(&mut self, mut amount: Decimal, balances: &mut [Balance]) {
-        for (id, charged) in self.charges.iter_mut().rev() {
-            let taken = take(&mut amount, charged);
-            id.iter().for_each(|id| refund(balances, id, &taken));
+    /// Takes back earlier charges, the latest first: those of the same part, and then the others.
+    fn reverse(&mut self, mut amount: Decimal, part: Part, balances: &mut [Balance]) {
+        for is_same in [true, false] {
+            for payment in self.charges.iter_mut().rev().filter(|it| (it.part == part) == is_same) {
+                let taken = take(&mut amount, &mut payment.amount);
+                payment.balance.iter().for_each(|id| refund(balances, id, &taken));
+            }
         }
         self.surplus += &amount;
     }
 }
 
 /// Adds up charges by grant.
-pub(super) fn drawn(charges: &Payments) -> Drawn {
+fn drawn(charges: &[Payment]) -> Drawn {
     let (mut drawn, mut positions) = (Drawn::default(), BTreeMap::new());
-    for (id, amount) in charges.iter().filter(|(_, amount)| amount.is_positive()) {
-        let Some(id) = id else {
+    for Payment { balance, amount, .. } in charges {
+        let Some(id) = balance else {
             drawn.overage += amount;
             continue;
         };

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::contract::{Span, precedence};
+use super::contract::precedence;
 use super::extent::Measurement;
+use super::span::Span;
 use super::tally::{LineKey, LineUsage, Tally, UsageByLine, best};
 use crate::meter::Aggregation;
-use crate::{Decimal, OffsetRange, PricePlan, Quantity, Rounding, RoundingMode, Time};
+use crate::{Charge, Decimal, Meter, OffsetRange, PricePlan, Quantity, Rounding, RoundingMode, Time};
 
 /// The rounding of means.
 pub(super) const MEAN: Rounding = Rounding::new(RoundingMode::HalfEven, 12);
@@ -76,10 +77,35 @@ impl<'a> Owners<'a> {
             let is_level = key.aggregation == Aggregation::Level;
             (is_level || usage.within(&span.range).next().is_some()).then_some(())?;
             let line = MeasuredLine::new(key, usage, self.owned(index, span, key));
-            (!line.steps.is_empty() || (is_level && !line.area(&span.range).0.is_zero())).then_some(line)
+            (!line.steps.is_empty() || (is_level && !line.area(&span.range).is_zero())).then_some(line)
         };
         usage.iter().filter_map(measure).collect()
     }
+
+    /// Like [`measure`](Self::measure), for the [`idle_usage`] of the period.
+    pub(super) fn measure_idle<'u>(
+        &self,
+        index: usize,
+        span: &Span<'_>,
+        idle: &'u UsageByLine,
+    ) -> Vec<MeasuredLine<'u>> {
+        let measure = |(key, usage)| MeasuredLine::new(key, usage, self.owned(index, span, key));
+        idle.iter().map(measure).collect()
+    }
+}
+
+/// Returns a line without usage for the `when` of each charge in a period.
+pub(super) fn idle_usage(span: &Span<'_>, meters: &[Meter]) -> UsageByLine {
+    let line = |charge: &Charge| {
+        let meter = meters.iter().find(|meter| meter.name() == charge.meter);
+        LineKey {
+            meter: charge.meter.clone(),
+            group: charge.when.clone(),
+            aggregation: meter.map_or(Aggregation::Sum, Meter::aggregation),
+        }
+    };
+    let charges = span.parts.iter().flat_map(|(_, plan)| &plan.plan.charges);
+    charges.map(|charge| (line(charge), LineUsage::default())).collect()
 }
 
 impl LineUsage {
@@ -133,8 +159,18 @@ impl<'a> MeasuredLine<'a> {
         last.map(|(_, quantity)| quantity.clone()).unwrap_or_default()
     }
 
+    /// Returns what the events in `range` that precede `until` add to a count or a sum.
+    pub(super) fn within(&self, range: &Range<Time>, until: Time) -> Quantity {
+        let (before, through) = (self.before(range.start.min(until)), self.before(range.end.min(until)));
+        Quantity {
+            units: &through.units - &before.units,
+            events: through.events - before.events,
+            event_fees: &through.event_fees - &before.event_fees,
+        }
+    }
+
     /// Returns the parts of `range` in which the line's readings belong to the period.
-    fn owned_within(&self, range: &Range<Time>) -> impl Iterator<Item = Range<Time>> {
+    pub(super) fn owned_within(&self, range: &Range<Time>) -> impl Iterator<Item = Range<Time>> {
         let parts = self.owned.iter();
         let parts = parts.map(|owned| owned.start.max(range.start)..owned.end.min(range.end));
         parts.filter(|part| !part.is_empty())
@@ -160,16 +196,15 @@ impl<'a> MeasuredLine<'a> {
         all
     }
 
-    /// Returns the integral of a level over the part of `range` that belongs to the period, and that part's length.
-    pub(super) fn area(&self, range: &Range<Time>) -> (Decimal, i64) {
-        let (mut area, mut length_ms) = (Decimal::default(), 0);
+    /// Returns the integral of a level over the part of `range` that belongs to the period.
+    pub(super) fn area(&self, range: &Range<Time>) -> Decimal {
+        let mut area = Decimal::default();
         for Range { start, end } in self.owned_within(range) {
             area += &(&self.level_before(start) * &(end.0 - start.0).into());
             for (_, tally) in self.usage.within(&(start..end)) {
                 area += &(&(&tally.sum * &end.0.into()) - &tally.moment);
             }
-            length_ms += end.0 - start.0;
         }
-        (area, length_ms)
+        area
     }
 }

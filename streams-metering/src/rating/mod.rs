@@ -9,6 +9,8 @@ mod headroom;
 mod legacy;
 mod measure;
 mod pricing;
+mod ratio;
+mod span;
 mod tally;
 
 use std::collections::BTreeMap;
@@ -16,16 +18,17 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::contract::{Contract, Cycle, Span, Terms, Timeline};
+pub(crate) use self::contract::{Contract, Cycle, Terms, Timeline};
 pub(crate) use self::credits::{Balance, Credit, Payments, Used};
 use self::credits::{Cost, Wallet};
 pub(crate) use self::extent::{Extent, Extents};
 pub(crate) use self::headroom::Headroom;
 pub(crate) use self::legacy::Legacy;
 use self::pricing::{Cutoff, Pricing};
+pub(crate) use self::span::Span;
 pub(crate) use self::tally::{Fact, FactKind, LineKey, Tallies, Tally, UsageByLine, without_voided};
 use crate::account::LineTotal;
-use crate::{Decimal, Drawn, Line, Plan, Time};
+use crate::{Decimal, Drawn, Line, Meter, Plan, Time};
 
 /// What was charged for the first part of a period, by an earlier release or together with periods that have expired.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -76,6 +79,7 @@ pub(crate) struct Rated {
 /// The facts of a customer from some time on.
 pub(crate) struct Facts<'a> {
     pub(crate) contract: &'a Contract,
+    pub(crate) meters: &'a [Meter],
     /// The periods that end after its start are rated, as far as its end. One that straddles its start needs an opening.
     pub(crate) range: Range<Time>,
     /// Those periods and all that overlap them, in the order of their starts.
@@ -103,9 +107,11 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
         if span.range.end <= facts.range.start {
             continue;
         }
+        let idle = measure::idle_usage(span, facts.meters);
         let pricing = Pricing {
             span,
             lines: owners.measure(index, span, facts.usage),
+            idle: owners.measure_idle(index, span, &idle),
             level_tiers: opening.map(|opening| opening.level_tiers).unwrap_or_default(),
         };
         let (mut from, mut cost) = (span.range.start, Cost::default());
@@ -148,8 +154,7 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
     }
     let (mut payments, balances) = wallet.pay();
     let paid = |(index, period): (usize, Rated)| {
-        let payments = payments.get_mut(index).map(std::mem::take).unwrap_or_default();
-        let drawn = credits::drawn(&payments);
+        let (drawn, payments) = payments.get_mut(index).map(std::mem::take).unwrap_or_default();
         Rated {
             drawn,
             payments,

@@ -1,0 +1,99 @@
+//! Applies the caps and minimums of charges to the amounts of a meter's tracks.
+//!
+//! Rounding is monotonic, so bounding by rounded values still rounds each result once.
+
+use std::collections::BTreeMap;
+
+use super::Pass;
+use super::tracks::{Run, Track};
+use crate::rating::ratio::Ratio;
+use crate::rating::tally::LineKey;
+use crate::{Decimal, Time};
+
+/// What the runs so far have made of a line or a pool.
+#[derive(Default)]
+struct Charged {
+    amount: Decimal,
+    /// What caps have cut off.
+    above_cap: Decimal,
+}
+
+impl Charged {
+    /// Limits a run to its cap minus the earlier charges, and a refund to what was charged.
+    fn limit(&mut self, run: &mut Run<'_>) {
+        let Some((_, charge)) = run.charge else { return };
+        let rounding = run.plan.plan.rounding;
+        let (uncapped, zero) = (run.amount.clone(), || Decimal::default().round(rounding));
+        if uncapped.is_negative() {
+            run.amount = (&uncapped + &self.above_cap).min(zero());
+        } else if let Some(cap) = &charge.adjust.cap {
+            run.amount = uncapped.clone().min((&cap.round(rounding) - &self.amount).max(zero()));
+        }
+        self.above_cap += &(&uncapped - &run.amount);
+        if run.is_only_refund && run.amount.is_negative() && (&self.amount + &run.amount).is_negative() {
+            run.amount = (-&self.amount).min(zero());
+        }
+        self.amount += &run.amount;
+    }
+}
+
+/// A track starts with what its lines have been charged until then.
+pub(super) fn apply_caps(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
+    let mut history = BTreeMap::<&LineKey, Vec<(Time, Charged)>>::new();
+    let last_start = tracks
+        .iter()
+        .filter_map(|track| Some(track.runs.first()?.range.start))
+        .max();
+    for Track { runs, .. } in tracks {
+        let (Some(first), mut charged) = (runs.first(), Charged::default()) else {
+            continue;
+        };
+        for line in &first.lines {
+            let earlier = history.get_mut(line.key).into_iter().flatten();
+            for (_, earlier) in earlier.filter(|(end, _)| *end <= first.range.start) {
+                charged.amount += &earlier.amount;
+                charged.above_cap += &std::mem::take(&mut earlier.above_cap);
+            }
+        }
+        let end = runs.last().map(|run| run.range.end);
+        for run in runs {
+            charged.limit(run);
+            if Some(run.range.end) > last_start {
+                continue;
+            }
+            for (line, amount) in run.lines.iter().zip(pass.allocate(run)) {
+                let is_last = Some(run.range.end) == end;
+                let above_cap = is_last
+                    .then(|| std::mem::take(&mut charged.above_cap))
+                    .unwrap_or_default();
+                history
+                    .entry(line.key)
+                    .or_default()
+                    .push((run.range.end, Charged { amount, above_cap }));
+            }
+        }
+    }
+}
+
+/// Raises the last run of each family of tracks, until the family costs its prorated minimums.
+pub(super) fn apply_minimums(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
+    let mut families = BTreeMap::<_, Vec<&mut Run<'_>>>::new();
+    for Track { runs, family, .. } in tracks {
+        let priced = runs.iter_mut().filter(|run| run.charge.is_some());
+        families.entry(*family).or_default().extend(priced);
+    }
+    let minimum = |run: &Run<'_>| -> Option<Ratio> {
+        let minimum = run.charge?.1.adjust.minimum.as_ref()?;
+        Some(pass.span.share(&run.range).times(minimum))
+    };
+    for runs in families.into_values() {
+        let Some(least) = runs.iter().filter_map(|run| minimum(run)).reduce(|sum, it| &sum + &it) else {
+            continue;
+        };
+        let charged: Decimal = runs.iter().map(|run| &run.amount).sum();
+        if let Some(last) = runs.into_iter().max_by_key(|run| run.range.end) {
+            let others = &charged - &last.amount;
+            last.amount = last.amount.clone().max(&least.round(last.plan.plan.rounding) - &others);
+        }
+    }
+}

@@ -1,0 +1,299 @@
+//! Prices a period up to any point in it.
+//!
+//! The rule is that each plan prices the usage of the whole period, and charges the share that belongs to its own time. [`tracks`]
+//! follows each line or pool through the period's plans, [`shares`] applies the rule, and [`bounds`] the caps and minimums.
+
+mod bounds;
+mod shares;
+mod tracks;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use self::tracks::{Run, charges_of};
+use super::LevelTiers;
+use super::credits::Cost;
+use super::extent::{Extent, Extents};
+use super::measure::{MEAN, MeasuredLine};
+use super::ratio::Ratio;
+use super::span::Span;
+use crate::account::LineTotal;
+use crate::meter::Aggregation;
+use crate::{Decimal, Line, LineKind, PricePlan, Quantity, Time};
+
+/// A point in a period.
+#[derive(Clone, Copy)]
+pub(super) struct Cutoff {
+    /// Usage before this time counts. No tally straddles it.
+    pub(super) until: Time,
+    /// Levels, fees and minimums count only as far as this time has come.
+    pub(super) now: Time,
+}
+
+pub(super) struct Pricing<'a> {
+    pub(super) span: &'a Span<'a>,
+    /// The lines with usage, sorted by meter and group.
+    pub(super) lines: Vec<MeasuredLine<'a>>,
+    /// A line without usage for the `when` of each charge, sorted likewise.
+    pub(super) idle: Vec<MeasuredLine<'a>>,
+    pub(super) level_tiers: LevelTiers,
+}
+
+/// One computation of a period's price.
+#[derive(Clone, Copy)]
+struct Pass<'a> {
+    span: &'a Span<'a>,
+    at: Cutoff,
+    level_tiers: LevelTiers,
+    /// Whether it gives lines, or only their sum.
+    is_detailed: bool,
+}
+
+#[derive(Default)]
+struct Bill {
+    lines: Vec<Line>,
+    /// The lines without usage, which follow the others.
+    idle: Vec<Line>,
+    cost: Cost,
+}
+
+/// What a line has used in a run.
+struct RunUsage {
+    /// What the statement shows.
+    quantity: Decimal,
+    is_used: bool,
+    /// The period has had no usage that the run's price depends on.
+    is_idle: bool,
+}
+
+fn length_ms(range: &Range<Time>) -> i64 {
+    range.end.0 - range.start.0
+}
+
+fn by_meter<'l, 'a>(lines: &'l [MeasuredLine<'a>]) -> impl Iterator<Item = (&'a String, &'l [MeasuredLine<'a>])> {
+    let meters = lines.chunk_by(|a, b| a.key.meter == b.key.meter);
+    meters.filter_map(|lines| Some((&lines.first()?.key.meter, lines)))
+}
+
+impl Cutoff {
+    fn has_reached(self, time: Time) -> bool {
+        time < self.until && time <= self.now
+    }
+
+    /// Returns the part of `range` in which levels have accrued.
+    fn elapsed(self, range: &Range<Time>) -> Range<Time> {
+        range.start..range.end.min(self.until).min(self.now)
+    }
+}
+
+impl Pass<'_> {
+    fn is_end(self) -> bool {
+        self.at.until.min(self.at.now) >= self.span.range.end
+    }
+
+    /// Returns a level's mean over the whole period, counting only its time within `range`.
+    fn level(self, line: &MeasuredLine<'_>, range: &Range<Time>) -> Decimal {
+        let area = line.area(&self.at.elapsed(range));
+        Ratio::new(1, length_ms(&self.span.whole)).times(&area).round(MEAN)
+    }
+
+    fn usage(self, line: &MeasuredLine<'_>, run: &Range<Time>) -> RunUsage {
+        let aggregation = line.key.aggregation;
+        let own = match aggregation {
+            Aggregation::Count | Aggregation::Sum => line.within(run, self.at.until),
+            Aggregation::Level => Quantity {
+                units: self.level(line, run),
+                ..line.within(run, self.at.until)
+            },
+            _ => line.before(self.at.until),
+        };
+        let is_used = !own.is_empty();
+        RunUsage {
+            quantity: own.units,
+            is_used,
+            is_idle: !is_used && (aggregation == Aggregation::Level || line.before(run.start).is_empty()),
+        }
+    }
+
+    /// Splits a run's amount among its lines, in proportion to their quantities.
+    fn allocate(self, run: &Run<'_>) -> Vec<Decimal> {
+        let (amount, rounding) = (run.amount.clone(), run.plan.plan.rounding);
+        if run.lines.len() == 1 {
+            return vec![amount];
+        }
+        let quantities = run.lines.iter().map(|line| self.usage(line, &run.range).quantity);
+        let weights = Vec::from_iter(quantities.map(|quantity| quantity.max(Decimal::default())));
+        amount.allocate(&weights, rounding.places).unwrap_or_else(|_| {
+            let zeros = std::iter::repeat(Decimal::default().round(rounding));
+            std::iter::once(amount).chain(zeros).take(weights.len()).collect()
+        })
+    }
+
+    fn bill_fees(self, bill: &mut Bill) {
+        let is_same = |a: &PricePlan, b: &PricePlan| (&a.plan.fee, a.plan.rounding) == (&b.plan.fee, b.plan.rounding);
+        for (range, PricePlan { plan, .. }) in self.span.stretches(|(_, a), (_, b)| is_same(a, b)) {
+            if self.at.has_reached(range.start) && !plan.fee.is_zero() {
+                let fee = self.span.share(&range).times(&plan.fee).round(plan.rounding);
+                bill.cost.fee += &fee;
+                bill.lines
+                    .extend(self.is_detailed.then(|| Line::fixed(LineKind::Fee, fee, plan)));
+            }
+        }
+    }
+
+    fn bill_shortfall(self, bill: &mut Bill) {
+        let (plan, parts) = (&self.span.plan_at(self.span.range.end).plan, self.span.parts.iter());
+        let minimums = parts.filter_map(|(part, plan)| Some((part, plan.plan.minimum.as_ref()?)));
+        let minimums = minimums.map(|(part, minimum)| self.span.share(part).times(minimum));
+        let minimum = minimums.reduce(|sum, minimum| &sum + &minimum);
+        let shortfall = minimum.map(|minimum| &minimum.round(plan.rounding) - &bill.cost.total());
+        if let Some(shortfall) = shortfall.filter(Decimal::is_positive) {
+            bill.cost.shortfall = shortfall.clone();
+            bill.lines.extend(
+                self.is_detailed
+                    .then(|| Line::fixed(LineKind::Minimum, shortfall, plan)),
+            );
+        }
+    }
+
+    fn bill_meter(self, lines: &[MeasuredLine<'_>], idle: &[MeasuredLine<'_>], bill: &mut Bill) {
+        let mut tracks = tracks::of(self, lines, idle);
+        tracks.iter_mut().for_each(|track| shares::charge(self, track));
+        bounds::apply_caps(self, &mut tracks);
+        if self.is_end() {
+            bounds::apply_minimums(self, &mut tracks);
+        }
+        let mut runs = Vec::from_iter(tracks.into_iter().flat_map(|track| track.runs));
+        runs.iter().for_each(|run| bill.cost.usage += &run.amount);
+        if self.is_detailed {
+            let first = bill.lines.len();
+            runs.sort_by_key(|run| run.range.end);
+            runs.into_iter().for_each(|run| self.add_lines(run, bill));
+            let added = bill.lines.get_mut(first..).unwrap_or_default();
+            added.sort_by(|a, b| a.group.cmp(&b.group));
+        }
+    }
+
+    fn add_lines(self, mut run: Run<'_>, bill: &mut Bill) {
+        let (amounts, index) = (self.allocate(&run), run.charge.map(|(index, _)| index));
+        for (measured, amount) in run.lines.iter().zip(amounts) {
+            let (usage, key) = (self.usage(measured, &run.range), measured.key);
+            if !usage.is_used && amount.is_zero() {
+                continue;
+            }
+            let line = Line {
+                quantity: usage.quantity.normalized(),
+                items: std::mem::take(&mut run.items),
+                ..Line::of_meter(&key.meter, &key.group, index, amount, &run.plan.plan)
+            };
+            match usage.is_idle {
+                true => bill.idle.push(line),
+                false => bill.lines.push(Line {
+                    offsets: measured.offsets.clone(),
+                    ..line
+                }),
+            }
+        }
+    }
+}
+
+impl Pricing<'_> {
+    pub(super) fn cost(&self, at: Cutoff) -> Cost {
+        self.bill(self.pass(at, false)).cost
+    }
+
+    /// Returns the lines that the period has at its end.
+    pub(super) fn lines(&self) -> Vec<Line> {
+        self.bill(self.pass(self.end(), true)).lines
+    }
+
+    fn pass(&self, at: Cutoff, is_detailed: bool) -> Pass<'_> {
+        let (span, level_tiers) = (self.span, self.level_tiers);
+        Pass {
+            span,
+            at,
+            level_tiers,
+            is_detailed,
+        }
+    }
+
+    fn bill(&self, pass: Pass<'_>) -> Bill {
+        let (mut bill, mut meters) = (Bill::default(), BTreeMap::<_, (&[_], &[_])>::new());
+        pass.bill_fees(&mut bill);
+        by_meter(&self.lines).for_each(|(meter, lines)| meters.entry(meter).or_default().0 = lines);
+        by_meter(&self.idle).for_each(|(meter, idle)| meters.entry(meter).or_default().1 = idle);
+        for (lines, idle) in meters.into_values() {
+            pass.bill_meter(lines, idle, &mut bill);
+        }
+        bill.idle.sort_by_key(|line| line.charge);
+        bill.lines.append(&mut bill.idle);
+        if pass.is_end() {
+            pass.bill_shortfall(&mut bill);
+        }
+        bill
+    }
+
+    pub(super) fn levels(&self) -> Vec<String> {
+        let firsts = by_meter(&self.lines).filter_map(|(_, lines)| lines.first());
+        let levels = firsts.filter(|line| line.key.aggregation == Aggregation::Level);
+        levels.map(|line| line.key.meter.clone()).collect()
+    }
+
+    /// Returns each meter's quantity, summed over its groups.
+    pub(super) fn quantities(&self, at: Cutoff) -> BTreeMap<String, Decimal> {
+        let total = |lines: &[MeasuredLine<'_>]| {
+            let add = |sum, line| &sum + &self.quantity(line, at).units;
+            lines.iter().fold(Decimal::default(), add)
+        };
+        by_meter(&self.lines)
+            .map(|(meter, lines)| (meter.clone(), total(lines)))
+            .collect()
+    }
+
+    /// Returns the quantity and amount of each meter and group at the period's end, given its `lines`.
+    pub(super) fn totals(&self, lines: &[Line]) -> Vec<LineTotal> {
+        let mut amounts: BTreeMap<_, (usize, Decimal)> = BTreeMap::new();
+        for (line, charge) in lines.iter().filter_map(|line| Some((line, line.charge?))) {
+            let (index, amount) = amounts.entry((&line.meter, &line.group)).or_default();
+            (*index, *amount) = (charge, &*amount + &line.amount);
+        }
+        let totals = self.lines.iter().map(|line| LineTotal {
+            meter: line.key.meter.clone(),
+            group: line.key.group.clone(),
+            quantity: self.quantity(line, self.end()),
+            priced: amounts.get(&(&line.key.meter, &line.key.group)).cloned(),
+            offsets: line.offsets.clone(),
+            state: None,
+        });
+        totals.filter(|total| !total.quantity.is_empty()).collect()
+    }
+
+    /// Returns what the lines at the period's end measure.
+    pub(super) fn extents(&self) -> Extents {
+        let extent = |line: &MeasuredLine<'_>| {
+            let (key, period) = (line.key, &self.span.range);
+            let runs = charges_of(self.span, key).into_iter();
+            let (ranges, period_ms) = match key.aggregation {
+                Aggregation::Count | Aggregation::Sum => (vec![period.clone()], 0),
+                Aggregation::Level => (runs.map(|run| run.range).collect(), length_ms(&self.span.whole)),
+                _ => (runs.map(|_| period.clone()).collect(), 0),
+            };
+            let lines = ranges.iter().map(|range| line.measurements(range)).collect();
+            ((key.meter.clone(), key.group.clone()), Extent { lines, period_ms })
+        };
+        self.lines.iter().map(extent).collect()
+    }
+
+    fn end(&self) -> Cutoff {
+        let until = self.span.range.end;
+        Cutoff { until, now: until }
+    }
+
+    fn quantity(&self, line: &MeasuredLine<'_>, at: Cutoff) -> Quantity {
+        let mut quantity = line.before(at.until);
+        if line.key.aggregation == Aggregation::Level {
+            quantity.units = self.pass(at, false).level(line, &self.span.range);
+        }
+        quantity
+    }
+}

@@ -1,0 +1,101 @@
+//! A billing period with its plans, and the share of an amount that a part of it pays.
+
+use std::ops::Range;
+
+use super::ratio::Ratio;
+use super::{Cycle, Terms};
+use crate::{PricePlan, Schedule, Time};
+
+pub(crate) type Part<'c> = (Range<Time>, &'c PricePlan);
+
+/// A billing period, in parts with one plan each.
+pub(crate) struct Span<'c> {
+    pub(crate) subscription: &'c str,
+    pub(crate) range: Range<Time>,
+    /// The period as its first schedule has it.
+    pub(crate) whole: Range<Time>,
+    pub(crate) parts: Vec<Part<'c>>,
+    first_plan: &'c PricePlan,
+    /// The parts whose own schedule has other periods.
+    schedules: Vec<(Range<Time>, &'c Schedule)>,
+}
+
+impl<'c> Span<'c> {
+    /// Creates a period that is still empty.
+    pub(super) fn new(subscription: &'c str, whole: Range<Time>, start: Time, first_plan: &'c PricePlan) -> Self {
+        Span {
+            subscription,
+            range: start..start,
+            whole,
+            parts: Vec::new(),
+            first_plan,
+            schedules: Vec::new(),
+        }
+    }
+
+    /// Continues it until `end`.
+    pub(super) fn extend(&mut self, end: Time, terms: &'c Terms) {
+        let part = std::mem::replace(&mut self.range.end, end)..end;
+        if let Cycle::Schedule(schedule) = &terms.cycle
+            && !self.parts.is_empty()
+            && schedule.period_of(part.start) != self.whole
+        {
+            self.schedules.push((part.clone(), schedule));
+        }
+        self.parts.push((part, &terms.plan));
+    }
+
+    /// Replaces its plans before `until` by one for its first schedule, if that has the same currency.
+    pub(super) fn rerate(&mut self, until: Time, plan: &'c PricePlan) {
+        if plan.plan.currency != self.first_plan.plan.currency {
+            return;
+        }
+        let until = self.range.end.min(until);
+        let cut = |part: &mut Range<Time>| {
+            part.start = part.start.max(until);
+            !part.is_empty()
+        };
+        self.parts.retain_mut(|(part, _)| cut(part));
+        self.schedules.retain_mut(|(part, _)| cut(part));
+        self.parts.insert(0, (self.range.start..until, plan));
+        self.first_plan = plan;
+    }
+
+    /// Returns the plan of the last part that has started by `time`.
+    pub(crate) fn plan_at(&self, time: Time) -> &'c PricePlan {
+        let part = self.parts.iter().rfind(|(part, _)| part.start <= time);
+        part.map_or(self.first_plan, |(_, plan)| plan)
+    }
+
+    /// Returns the schedule of the plan at `time`, unless it agrees with the first one.
+    pub(super) fn schedule_at(&self, time: Time) -> Option<&'c Schedule> {
+        let found = self.schedules.iter().find(|(part, _)| part.contains(&time));
+        found.map(|(_, schedule)| *schedule)
+    }
+
+    /// Joins the consecutive parts that are `alike`. Each result has the plan of its last part.
+    pub(super) fn stretches(&self, alike: impl FnMut(&Part<'c>, &Part<'c>) -> bool) -> impl Iterator<Item = Part<'c>> {
+        let stretches = self.parts.chunk_by(alike);
+        stretches.filter_map(|parts| Some((parts.first()?.0.start..parts.last()?.0.end, parts.last()?.1)))
+    }
+
+    /// Returns how many periods lie in `range`, each part counting in those of its own schedule. An amount for a period is
+    /// multiplied by this.
+    pub(super) fn share(&self, range: &Range<Time>) -> Ratio {
+        let (mut rest_ms, mut share) = (range.end.0 - range.start.0, Ratio::default());
+        for (part, schedule) in &self.schedules {
+            let (start, end) = (part.start.max(range.start), part.end.min(range.end));
+            if start < end {
+                rest_ms -= end.0 - start.0;
+                share = &share + &(&periods_until(schedule, end) - &periods_until(schedule, start));
+            }
+        }
+        &share + &Ratio::new(rest_ms, self.whole.end.0 - self.whole.start.0)
+    }
+}
+
+/// Returns the number of periods from a schedule's anchor to `time`.
+fn periods_until(schedule: &Schedule, time: Time) -> Ratio {
+    let (index, period) = (schedule.index_of(time), schedule.period_of(time));
+    &Ratio::new(index, 1) + &Ratio::new(time.0 - period.start.0, period.end.0 - period.start.0)
+}
