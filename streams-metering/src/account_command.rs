@@ -28,8 +28,8 @@ const MAX_BYTES: usize = 64 * 1024;
 pub struct AccountCommand {
     /// The customer.
     pub customer: String,
-    /// The id of the grant, or else an id that is unique among the customer's commands. A repeated id has no effect. A command
-    /// without a time needs one.
+    /// The id of the grant, or else an id that is unique among the customer's commands. A retry has no effect, and another
+    /// command with the same id is rejected. A command without a time needs one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     /// Which of the customer's subscriptions is meant. `None` is the unnamed one.

@@ -34,6 +34,7 @@ pub struct Meter {
     starts: Option<Time>,
     retires: Option<Time>,
     is_optional: bool,
+    rejects_negative_from: Option<Time>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -145,10 +146,11 @@ impl Meter {
             starts: None,
             retires: None,
             is_optional: false,
+            rejects_negative_from: None,
         }
     }
 
-    /// Reads only events of this type.
+    /// Reads only events of this type. For several types, use one [`filter`](Self::filter) instead.
     #[must_use]
     pub fn of_type(mut self, kind: &str) -> Self {
         self.types.push(kind.to_owned());
@@ -190,6 +192,14 @@ impl Meter {
         self
     }
 
+    /// Rejects an event with a negative value, for all meters. It applies to events from this time on, so that a replay of earlier
+    /// ones does not change. For a new meter, pass `Time(0)`.
+    #[must_use]
+    pub fn rejecting_negative_from(mut self, time: Time) -> Self {
+        self.rejects_negative_from = Some(time);
+        self
+    }
+
     /// Returns the name.
     #[must_use]
     pub fn name(&self) -> &str {
@@ -212,6 +222,10 @@ impl Meter {
         let facts = [
             ("meter", Some(text)),
             ("retired", self.retires.map(|time| time.to_string())),
+            (
+                "rejects-negative",
+                self.rejects_negative_from.map(|time| time.to_string()),
+            ),
             ("optional", self.is_optional.then(|| true.to_string())),
         ];
         let named = |(kind, text): (&str, Option<String>)| Some((format!("{kind}.{}", self.name), text?));
@@ -226,6 +240,26 @@ impl Meter {
             ensure!(namesakes.count() == 1, "two meters are named {name:?}; rename one");
         }
         Ok(())
+    }
+
+    /// Describes the definitions that are valid, but probably bill less than they should.
+    pub(crate) fn warnings(meters: &[Meter]) -> impl Iterator<Item = String> {
+        let is_level = |meter: &Meter| meter.aggregation == Aggregation::Level;
+        meters.iter().flat_map(move |meter @ Meter { name, types, .. }| {
+            let has_two_types = types.iter().any(|kind| Some(kind) != types.first());
+            let matches_nothing = has_two_types.then(|| {
+                format!("the meter {name:?} matches no event, because none has all of the types {types:?}; use one `filter` instead")
+            });
+            let replaced = meters.iter().find(|old| old.name != *name && is_level(old) && old.retires.is_some());
+            let starts_empty = replaced.zip(meter.starts).filter(|_| is_level(meter)).map(|(old, start)| {
+                format!(
+                    "the level {name:?} starts at 0 and does not continue {:?}; for each customer, send an event with the current \
+                     level at {start} (docs/guide, \"Changing a meter\")",
+                    old.name
+                )
+            });
+            matches_nothing.into_iter().chain(starts_empty)
+        })
     }
 
     pub(crate) fn check_charge(&self, charge: &Charge) -> Result<(), Error> {
@@ -249,7 +283,18 @@ impl Meter {
         let time = Some(event.time);
         let is_active = |meter: &&Meter| meter.starts <= time && (meter.retires.is_none() || time < meter.retires);
         let selected = meters.iter().filter(is_active).filter(|meter| meter.selects(event));
-        selected.map(|meter| meter.read(event)).collect()
+        let read = |meter: &'a Meter| {
+            let reading = meter.read(event)?;
+            ensure!(
+                !reading.value.starts_with('-') || meter.rejects_negative_from.is_none_or(|from| event.time < from),
+                "{:?} is {}, and the meter {:?} takes no negative values; void or amend the event that this should correct",
+                meter.property,
+                reading.value,
+                meter.name
+            );
+            Ok(reading)
+        };
+        selected.map(read).collect()
     }
 
     /// Returns the readings that the meters may have taken from `event` in an earlier release of the application.
@@ -304,4 +349,28 @@ fn short<'a>(property: &str, value: &'a str) -> Result<&'a str, Error> {
         value.len()
     );
     Ok(value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn warnings(meters: &[Meter]) -> String {
+        Meter::warnings(meters).collect()
+    }
+
+    #[test]
+    fn two_types_cause_a_warning() {
+        let calls = Meter::count("calls").of_type("completion");
+        assert_eq!(warnings(&[calls.clone().of_type("completion")]), "");
+        assert!(warnings(&[calls.of_type("embedding")]).contains("matches no event"));
+    }
+
+    #[test]
+    fn a_replaced_level_causes_a_warning() {
+        let [old, new] = ["seats", "users"].map(|name| Meter::level(name, "n"));
+        let new = new.starting_at(Time(5));
+        assert_eq!(warnings(&[old.clone(), new.clone()]), "");
+        assert!(warnings(&[old.retired_at(Time(5)), new]).contains("\"users\" starts at 0"));
+    }
 }

@@ -3,12 +3,12 @@
 use streams_dsl::Direction;
 
 use super::book::Book;
+use super::command_ids::{CommandId, Use};
 use super::decision::{Decision, Situation, decide};
 use super::rows::{Table, time_key};
 use super::settle::Emit;
 use super::window::PeriodRow;
 use super::{Fallible, STEP_INTERVAL_MS};
-use crate::pipeline::wire::digest;
 use crate::rating::Contract;
 use crate::{AccountAction, AccountCommand, Error, GrantTerms, Origin, RejectReason, StatementKind, Time, lines};
 
@@ -17,14 +17,20 @@ pub(super) type Deferred = (Vec<u8>, Origin, Time);
 
 impl Book<'_> {
     /// Applies a command, or defers it. A customer's commands keep their order.
-    pub(super) fn execute(&mut self, json: &[u8], origin: &Origin, written: Time) -> Fallible {
+    pub(super) fn execute(&mut self, json: &[u8], origin: &Origin, written: Time, is_history: bool) -> Fallible {
         let (command, now) = (AccountCommand::parse(json)?, self.now());
+        let earliest = self.settings.earliest_change(if self.can_wait { now } else { written });
+        let is_limited = !is_history && !matches!(command.action, AccountAction::Rerate { .. });
+        if is_limited && earliest > Some(command.action.time().unwrap_or(written)) {
+            // It is a retry, or will be refused.
+            return self.apply(command, origin, written, earliest).map(drop);
+        }
         let is_behind = self.progress()?.deferred_at.is_some()
             && (written > now || self.first_deferred()?.is_some_and(|(_, (.., first))| first <= written));
         // A replay loads the commands first, when the period to re-rate does not exist yet.
         let due = if is_behind || (written > now && matches!(command.action, AccountAction::Rerate { .. })) {
             written.max(now)
-        } else if self.apply(command, origin, written)? {
+        } else if self.apply(command, origin, written, None)? {
             return Ok(());
         } else {
             now.plus(STEP_INTERVAL_MS)
@@ -38,17 +44,23 @@ impl Book<'_> {
     }
 
     /// Returns `false` if the command needs another step before it can take effect.
-    fn apply(&mut self, command: AccountCommand, origin: &Origin, written: Time) -> Fallible<bool> {
-        let id = command.id.as_deref().filter(|_| !command.action.is_of_grant());
-        let id_key = id.map(|id| self.tables.key(Table::CommandIds, &[&digest::<12>([id])]));
-        if id_key
-            .as_ref()
-            .map_or(Ok(None), |key| self.tables.get_bytes(key))?
-            .is_some()
-        {
-            return Ok(true);
-        }
-        match self.decide(command, written)? {
+    fn apply(
+        &mut self,
+        command: AccountCommand,
+        origin: &Origin,
+        written: Time,
+        earliest: Option<Time>,
+    ) -> Fallible<bool> {
+        let id = CommandId::of(&command)?;
+        let decision = match id.as_ref().map_or(Ok(Use::First), |id| id.look_up(&mut self.tables))? {
+            Use::First => self.decide(command, written, earliest)?,
+            Use::Retry => return Ok(true),
+            Use::Conflict => Err(Error(format!(
+                "another command has the id {:?}; send this one with a new id",
+                command.id.unwrap_or_default()
+            ))),
+        };
+        match decision {
             Err(error) => {
                 self.reject(RejectReason::Refused, error, origin);
                 return Ok(true);
@@ -64,27 +76,37 @@ impl Book<'_> {
                 }
                 self.preview(&contract, (start, &subscription), origin)?;
             }
-            Ok(Decision::Change { contract, from, notice }) => {
+            Ok(Decision::Change {
+                contract,
+                from,
+                notices,
+            }) => {
                 if !self.prepare(&contract, from)? {
                     return Ok(false);
                 }
-                notice
+                notices
                     .into_iter()
                     .for_each(|text| self.reject(RejectReason::Adjusted, text, origin));
                 self.change_contract(contract, from)?;
             }
         }
-        id_key.map_or(Ok(()), |key| self.tables.put(&key, &true))?;
+        id.map_or(Ok(()), |id| id.store(&mut self.tables))?;
         Ok(true)
     }
 
-    fn decide(&mut self, command: AccountCommand, written: Time) -> Fallible<Result<Decision, Error>> {
+    fn decide(
+        &mut self,
+        command: AccountCommand,
+        written: Time,
+        earliest: Option<Time>,
+    ) -> Fallible<Result<Decision, Error>> {
         let situation = Situation {
             contract: &*self.contract()?,
             past_grant: self.past_grant(&command)?,
             kept_from: self.progress()?.kept_from,
             now: self.now(),
             written,
+            earliest,
         };
         Ok(decide(command, situation))
     }
@@ -135,7 +157,7 @@ impl Book<'_> {
             if written > self.now() {
                 break Some(written);
             }
-            if !self.apply(AccountCommand::parse(&json)?, &origin, written)? {
+            if !self.apply(AccountCommand::parse(&json)?, &origin, written, None)? {
                 break Some(self.now().plus(STEP_INTERVAL_MS));
             }
             self.tables

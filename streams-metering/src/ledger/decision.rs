@@ -4,7 +4,7 @@ use crate::error::ensure;
 use crate::rating::{Contract, Credit, Cycle, Terms};
 use crate::{AccountAction, AccountCommand, Error, GrantTerms, PricePlan, Time};
 
-/// Each past period gets its statements in the command's transaction.
+/// Each past period gets its statements in the command's transaction. In history, the past ends at the history's own time.
 const MAX_PAST_PERIODS: i64 = 10_000;
 
 /// What a decision depends on, besides the command.
@@ -17,6 +17,8 @@ pub(super) struct Situation<'a> {
     pub(super) now: Time,
     /// The timestamp of the command's record.
     pub(super) written: Time,
+    /// A command for an earlier time is backdated too far.
+    pub(super) earliest: Option<Time>,
 }
 
 pub(super) enum Decision {
@@ -32,7 +34,7 @@ pub(super) enum Decision {
         /// The first time at which the contract differs.
         from: Time,
         /// What the sender may not expect.
-        notice: Option<String>,
+        notices: Vec<String>,
     },
 }
 
@@ -58,6 +60,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
         kept_from,
         now,
         written,
+        earliest,
     } = situation;
     let (mut contract, asked) = (old.clone(), command.action.time().unwrap_or(written));
     // A period that straddles the start of what is kept must still end after it.
@@ -75,7 +78,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
         asked,
         at,
     };
-    let mut is_preview = false;
+    let (mut is_preview, mut withdrawn) = (false, None);
     let from = match command.action {
         AccountAction::Subscribe {
             schedule,
@@ -84,7 +87,7 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
             ..
         } => {
             ensure!(
-                (now.max(written).0 - at.0) / schedule.typical_ms() <= MAX_PAST_PERIODS,
+                (now.0 - at.0) / schedule.typical_ms() <= MAX_PAST_PERIODS,
                 "{at} is more than {MAX_PAST_PERIODS} periods ago; start the subscription later"
             );
             change.set_terms(Some(Terms {
@@ -93,7 +96,10 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
                 keeps_period: keep_period,
             }))?
         }
-        AccountAction::Cancel { .. } => change.set_terms(None)?,
+        AccountAction::Cancel { .. } => {
+            withdrawn = change.first_withdrawn().filter(|start| *start < now.max(written));
+            change.set_terms(None)?
+        }
         AccountAction::Grant(terms) => change.grant(terms, past_grant)?,
         AccountAction::Revoke { .. } if past_grant.is_some() => None,
         AccountAction::Revoke { .. } => change.revoke()?,
@@ -102,7 +108,15 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
             change.rerate(plan, kept_from, now)?
         }
     };
-    let subscription = change.subscription;
+    if let Some(earliest) = earliest.filter(|earliest| from.is_some() && asked < *earliest) {
+        return Err(Error(format!(
+            "the command is backdated to {asked}, and the limit is {earliest}; correct its time, or raise `max_backdating`"
+        )));
+    }
+    let withdrawn = withdrawn.map(|start| {
+        format!("the cancellation has also withdrawn the subscription that started at {start}; subscribe again if that was not meant")
+    });
+    let (subscription, notices) = (change.subscription, notice.into_iter().chain(withdrawn).collect());
     Ok(match from {
         None => Decision::NoEffect,
         Some(start) if is_preview => Decision::Preview {
@@ -110,11 +124,26 @@ pub(super) fn decide(command: AccountCommand, situation: Situation<'_>) -> Resul
             start,
             subscription,
         },
-        Some(from) => Decision::Change { contract, from, notice },
+        Some(from) => Decision::Change {
+            contract,
+            from,
+            notices,
+        },
     })
 }
 
 impl Change<'_> {
+    /// Returns the start of the first terms that a cancellation withdraws, unless it only takes back a subscription at its start.
+    fn first_withdrawn(&self) -> Option<Time> {
+        let timeline = self.contract.subscriptions.get(&self.subscription)?;
+        let from = self.at.plus(timeline.at(self.at.plus(-1)).is_none().into());
+        timeline
+            .terms
+            .range(from..)
+            .find(|(_, terms)| terms.is_some())
+            .map(|(start, _)| *start)
+    }
+
     fn set_terms(&mut self, terms: Option<Terms>) -> Changed {
         let (name, at) = (&self.subscription, self.at);
         let timeline = self.contract.subscriptions.entry(name.clone()).or_default();
@@ -192,8 +221,7 @@ impl Change<'_> {
             .subscriptions
             .entry(self.subscription.clone())
             .or_default();
-        timeline.rerated.retain(|start, _| !range.contains(start));
-        timeline.rerated.insert(range.start, (range.end, plan));
+        timeline.rerate(&range, plan);
         Ok(Some(range.start))
     }
 }

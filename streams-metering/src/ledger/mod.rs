@@ -7,6 +7,7 @@ mod align;
 mod allowance;
 mod assignment;
 mod book;
+mod command_ids;
 mod commands;
 mod contract;
 mod counted;
@@ -147,7 +148,7 @@ pub(crate) struct Ledger {
 impl Processor<String, Entry, String, Statement> for Ledger {
     fn init(&mut self, cx: &mut Context<'_>) -> Fallible {
         cx.restamp_rejected_outputs();
-        self.settings.warn_of_order(cx.processing_order());
+        self.settings.warn(cx.processing_order());
         let stores = Rc::new(Handles {
             accounts: cx.key_value_store(ACCOUNTS_STORE)?,
             ledger: cx.key_value_store(LEDGER_STORE)?,
@@ -212,9 +213,14 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             Entry::Duplicate(time) => self.update(cx, customer, now, |book| {
                 book.count(*time, |counts| &mut counts.duplicate)
             }),
-            Entry::Command(json, origin) => self.update(cx, customer, now, |book| book.execute(json, origin, now)),
+            Entry::Command(json, origin) => {
+                self.update(cx, customer, now, |book| book.execute(json, origin, now, true))
+            }
             Entry::WrittenCommand(json, origin, written) => {
-                self.update(cx, customer, now, |book| book.execute(json, origin, *written))
+                let is_history = self.settings.is_history(cx);
+                self.update(cx, customer, now, |book| {
+                    book.execute(json, origin, *written, is_history)
+                })
             }
         }
     }

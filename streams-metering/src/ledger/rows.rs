@@ -15,14 +15,16 @@ use crate::Time;
 pub const LEDGER_STORE: &str = "metering-ledger";
 
 /// The kinds of rows. Times and numbers in keys are big-endian. A period's key is its start, its subscription and a zero byte.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub(super) enum Table {
     /// The one [`Progress`](super::book::Progress).
     Progress = b'a',
-    /// The clauses of the contract, as JSON.
+    /// The clauses for re-ratings that were overridden, as JSON. Earlier releases do not read them.
+    Overridden = b'b',
+    /// The other clauses of the contract, as JSON.
     Contract = b'c',
-    /// The digests of the ids of commands.
+    /// The digest of each command, by the digest of its id. A preview's own digest follows that.
     CommandIds = b'd',
     /// Pages of facts, by slice and number.
     Facts = b'f',
@@ -183,6 +185,17 @@ impl<'a> Tables<'a> {
         let skipped = self.customer.len() + 2;
         let mut visit = |key: &[u8], value: &[u8]| visit(key.get(skipped..).unwrap_or_default(), value);
         self.rows.scan((keys, direction), &mut visit)
+    }
+
+    /// Visits the values in consecutive tables.
+    pub(super) fn scan_tables(
+        &mut self,
+        tables: RangeInclusive<Table>,
+        mut visit: impl FnMut(&[u8]) -> Fallible,
+    ) -> Fallible {
+        let keys = self.key(*tables.start(), &[])..=self.key(*tables.end(), &[&[u8::MAX]]);
+        self.rows
+            .scan((keys, Direction::Forward), &mut |_, value| visit(value).map(|()| true))
     }
 
     /// Returns the rows whose keys start with `prefix`.

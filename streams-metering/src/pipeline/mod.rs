@@ -5,6 +5,7 @@ mod horizon;
 mod input;
 pub(crate) mod wire;
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Once, OnceLock};
 use std::time::Duration;
@@ -35,6 +36,8 @@ pub struct Metering {
     pub(crate) meters: Vec<Meter>,
     pub(crate) horizon_ms: i64,
     pub(crate) grace_ms: i64,
+    /// The limits on backdating, by the times from which they apply.
+    backdating_ms: BTreeMap<Time, i64>,
     pub(crate) slice_facts: u32,
     pub(crate) usage_topic: String,
     pub(crate) readers: Arc<Readers>,
@@ -46,6 +49,10 @@ pub struct Metering {
 pub(crate) struct Readers {
     usage: AtomicBool,
     pub(crate) rejects: OnceLock<RejectObserver>,
+    /// Set if the input is read from files.
+    pub(crate) files: OnceLock<()>,
+    /// The time at which those files end. Periods that start later are not billed.
+    pub(crate) end: OnceLock<Time>,
 }
 
 /// The outputs of a metering pipeline, keyed by customer. Write each of them to a topic.
@@ -79,6 +86,7 @@ impl Default for Metering {
             meters: Vec::new(),
             horizon_ms: millis(35 * DAY),
             grace_ms: millis(HOUR),
+            backdating_ms: BTreeMap::new(),
             slice_facts: 32_768,
             usage_topic: String::new(),
             readers: Arc::default(),
@@ -112,6 +120,17 @@ impl Metering {
     #[must_use]
     pub fn grace(mut self, grace: Duration) -> Self {
         self.grace_ms = millis(grace);
+        self
+    }
+
+    /// Rejects a command whose time is more than `limit` before it was written, such as one with a mistyped year. History and
+    /// `rerate` are exempt.
+    ///
+    /// It applies to the commands that are written from `from` on, so that a replay of earlier ones does not change. For a new
+    /// application, pass `Time(0)`. To change the limit, keep this call and add another with a time after the rollout.
+    #[must_use]
+    pub fn max_backdating(mut self, limit: Duration, from: Time) -> Self {
+        self.backdating_ms.insert(from, millis(limit));
         self
     }
 
@@ -181,6 +200,18 @@ impl Metering {
         self.readers.usage.load(Ordering::Relaxed)
     }
 
+    /// Returns the earliest time that a command which is written at `written` can name.
+    pub(crate) fn earliest_change(&self, written: Time) -> Option<Time> {
+        let (_, limit_ms) = self.backdating_ms.range(..=written).next_back()?;
+        Some(written.plus(-limit_ms))
+    }
+
+    /// Returns whether the current record is history: from before the cut-over, or from a file that is not read in log time.
+    pub(crate) fn is_history(&self, cx: &TaskContext) -> bool {
+        let has_history = cx.processing_order() == ProcessingOrder::LogTime || self.readers.files.get().is_some();
+        has_history && cx.log_time_ms().is_none()
+    }
+
     /// Reports a record that has no effect.
     pub(crate) fn report(&self, cx: &mut TaskContext, problem: &Problem, origin: &Origin, message: &str) {
         cx.count_problem(problem, 1);
@@ -200,15 +231,17 @@ impl Metering {
         now.plus(-2 * self.horizon_ms)
     }
 
-    pub(crate) fn warn_of_order(&self, order: ProcessingOrder) {
-        if order == ProcessingOrder::EventTime {
-            self.warning.call_once(|| {
+    /// Logs the likely mistakes in the definition, once.
+    pub(crate) fn warn(&self, order: ProcessingOrder) {
+        self.warning.call_once(|| {
+            if order == ProcessingOrder::EventTime {
                 tracing::warn!(
                     "metering runs with processing.order=event_time, in which late senders make a replay differ and no period \
                      closes without input; set processing.order=log_time (docs/guide, \"Time and order\")"
                 );
-            });
-        }
+            }
+            Meter::warnings(&self.meters).for_each(|warning| tracing::warn!("{warning}"));
+        });
     }
 }
 

@@ -23,12 +23,23 @@ pub(crate) struct Terms {
     pub(crate) keeps_period: bool,
 }
 
+/// A re-rating as it was made.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Rerating {
+    until: Time,
+    plan: PricePlan,
+    /// The terms that were in force then.
+    replaced: BTreeMap<Time, Option<Terms>>,
+}
+
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Timeline {
     /// The terms from each time on. `None` is a cancellation.
     pub(crate) terms: BTreeMap<Time, Option<Terms>>,
     /// By the start of a period: a plan that replaces its own up to some time.
     pub(crate) rerated: BTreeMap<Time, (Time, PricePlan)>,
+    /// The re-ratings that later changes have ended early, by their starts. Undoing those changes brings them back.
+    pub(crate) overridden: BTreeMap<Time, Rerating>,
     /// A key of `terms` that was moved up to the first period that is kept, and the time at which those terms began.
     pub(crate) moved: Option<(Time, Time)>,
 }
@@ -74,23 +85,44 @@ impl Timeline {
     /// Sets the terms from `at` to the next change. Terms that change nothing are kept, because others may be put before them.
     /// A cancellation also withdraws all later changes.
     pub(crate) fn change(&mut self, at: Time, terms: Option<Terms>) {
+        for (start, (until, plan)) in std::mem::take(&mut self.rerated) {
+            let later = self
+                .terms
+                .range(start..until)
+                .map(|(from, terms)| (*from, terms.clone()));
+            let replaced = [(start, self.at(start).cloned())].into_iter().chain(later).collect();
+            self.overridden
+                .entry(start)
+                .or_insert(Rerating { until, plan, replaced });
+        }
         if terms.is_none() {
             self.terms.split_off(&at);
         }
-        if !Terms::is_same(self.at(at), terms.as_ref()) || terms.is_none() {
-            let next = self
-                .terms
-                .range(at.plus(1)..)
-                .next()
-                .map_or(Time::MAX, |(from, _)| *from);
-            self.rerated.retain(|start, (until, _)| {
-                if *start < at {
-                    *until = at.min(*until);
-                }
-                !(at..next).contains(start)
-            });
-        }
         self.terms.insert(at, terms);
+        // A re-rating holds for as long as the terms are those that it has replaced.
+        for (start, rerating) in std::mem::take(&mut self.overridden) {
+            let times = self
+                .terms
+                .range(start..rerating.until)
+                .chain(&rerating.replaced)
+                .map(|(time, _)| *time);
+            let replaced = |time| rerating.replaced.range(..=time).next_back()?.1.as_ref();
+            let end = times
+                .filter(|time| !Terms::is_same(self.at(*time), replaced(*time)))
+                .min();
+            if end != Some(start) {
+                self.rerated
+                    .insert(start, (end.unwrap_or(rerating.until), rerating.plan.clone()));
+            }
+            self.overridden.extend(end.map(|_| (start, rerating)));
+        }
+    }
+
+    /// Replaces the plans of a period.
+    pub(crate) fn rerate(&mut self, period: &Range<Time>, plan: PricePlan) {
+        self.rerated.retain(|start, _| !period.contains(start));
+        self.overridden.retain(|start, _| !period.contains(start));
+        self.rerated.insert(period.start, (period.end, plan));
     }
 
     /// Returns the terms that differ from their predecessor.
@@ -145,6 +177,7 @@ impl Timeline {
     /// Forgets what precedes the period that contains `time`, or else `time` itself.
     fn forget_before(&mut self, time: Time) {
         let start = self.spans("", time, time).first().map_or(time, |span| span.range.start);
+        self.overridden = self.overridden.split_off(&start);
         if self.terms.range(..=start).count() < 2
             && self.rerated.range(..start).next().is_none()
             && self.moved.is_none()

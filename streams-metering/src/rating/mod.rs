@@ -18,7 +18,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::contract::{Contract, Cycle, Terms, Timeline};
+pub(crate) use self::contract::{Contract, Cycle, Rerating, Terms, Timeline};
 pub(crate) use self::credits::{Balance, Credit, Payments, Used};
 use self::credits::{Cost, Wallet};
 pub(crate) use self::extent::{Extent, Extents};

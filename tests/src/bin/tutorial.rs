@@ -2,7 +2,7 @@
 
 use streams_app::prelude::*;
 use streams_billing::Billing;
-use streams_metering::{CloudEvent, Meter, Metering};
+use streams_metering::{CloudEvent, Meter, Metering, Time};
 
 fn topology() -> Result<Topology, BoxError> {
     let builder = StreamsBuilder::new();
@@ -10,6 +10,7 @@ fn topology() -> Result<Topology, BoxError> {
         .meter(Meter::sum("tokens", "tokens"))
         .grace(6 * HOUR)
         .horizon(70 * DAY)
+        .max_backdating(70 * DAY, Time(0))
         .attach::<CloudEvent>(&builder, "usage", "accounts")?;
     metered.statements.to("statements");
     metered.rejects.to("rejects");

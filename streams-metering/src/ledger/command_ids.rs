@@ -1,0 +1,79 @@
+//! Recognizes the retry of a command by its id and content.
+
+use serde_json::Value;
+
+use super::Fallible;
+use super::rows::{Table, Tables};
+use crate::pipeline::wire::digest;
+use crate::{AccountAction, AccountCommand, Decimal};
+
+type Content = [u8; 8];
+
+/// The id of a command that is not for a grant.
+pub(super) struct CommandId {
+    id: [u8; 12],
+    content: Content,
+    /// A preview leaves its id free for the command that applies it.
+    is_preview: bool,
+}
+
+pub(super) enum Use {
+    First,
+    Retry,
+    /// Another command has the id.
+    Conflict,
+}
+
+/// Writes numbers in one way, and leaves out the fields that have no value.
+fn canonical(value: &mut Value) {
+    match value {
+        Value::String(text) => text
+            .parse()
+            .into_iter()
+            .for_each(|it: Decimal| *text = it.normalized().to_string()),
+        Value::Array(items) => items.iter_mut().for_each(canonical),
+        Value::Object(fields) => {
+            fields.retain(|_, field| !field.is_null());
+            fields.sort_keys();
+            fields.values_mut().for_each(canonical);
+        }
+        _ => {}
+    }
+}
+
+impl CommandId {
+    pub(super) fn of(command: &AccountCommand) -> Fallible<Option<Self>> {
+        let Some(id) = command.id.as_deref().filter(|_| !command.action.is_of_grant()) else {
+            return Ok(None);
+        };
+        let mut json = serde_json::to_value(command)?;
+        canonical(&mut json);
+        Ok(Some(CommandId {
+            id: digest([id]),
+            content: digest([&*json.to_string()]),
+            is_preview: matches!(command.action, AccountAction::Rerate { apply: false, .. }),
+        }))
+    }
+
+    fn key(&self, tables: &Tables<'_>) -> Vec<u8> {
+        let suffix = if self.is_preview { &self.content[..] } else { &[] };
+        tables.key(Table::CommandIds, &[&self.id, suffix])
+    }
+
+    pub(super) fn look_up(&self, tables: &mut Tables<'_>) -> Fallible<Use> {
+        if self.is_preview && tables.get_bytes(&self.key(tables))?.is_some() {
+            return Ok(Use::Retry);
+        }
+        let stored = tables.get_bytes(&tables.key(Table::CommandIds, &[&self.id]))?;
+        Ok(match stored.map(Content::try_from) {
+            None => Use::First,
+            Some(Ok(content)) if content != self.content => Use::Conflict,
+            // Earlier releases have stored ids without their content.
+            Some(_) => Use::Retry,
+        })
+    }
+
+    pub(super) fn store(&self, tables: &mut Tables<'_>) -> Fallible {
+        tables.put_bytes(&self.key(tables), Some(self.content.to_vec()))
+    }
+}
