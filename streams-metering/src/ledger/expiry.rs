@@ -50,10 +50,14 @@ impl Book<'_> {
         Ok(usize::try_from(events)?)
     }
 
-    /// Removes what precedes the first period or pending event that is still kept. The account must be settled.
-    pub(super) fn expire(&mut self) -> Fallible {
+    /// Removes what precedes the first period or pending event that is still kept. The account must be settled. The usage has
+    /// reached `usage_until`.
+    pub(super) fn expire(&mut self, usage_until: Time) -> Fallible {
         let (stored, was_kept_from, settings) = (self.contract()?, self.progress()?.kept_from, self.settings);
-        let (slices, limit) = (self.slices().after(Time(0))?, settings.expired_until(self.now()));
+        let (slices, limit) = (
+            self.slices().after(Time(0))?,
+            settings.expired_until(self.now().min(usage_until)),
+        );
         let mut kept = stored.spans(was_kept_from, limit);
         kept.retain(|span| span.whole.end > limit);
         let pending = slices.iter().filter(|slice| slice.pending_until(0).is_some());
@@ -104,9 +108,9 @@ impl Book<'_> {
             }
         }
         let next = kept.iter().map(|span| span.whole.end).min().or(ends.into_iter().min());
-        // What pending usage holds back is tried again after a while.
+        // What is held back is tried again after a while.
         let later = |end: Time| {
-            if end > limit {
+            if settings.expiry(end) > self.now() {
                 settings.expiry(end)
             } else {
                 self.now().plus(settings.horizon_ms)

@@ -129,6 +129,16 @@ pub(crate) fn add_stores(builder: &StreamsBuilder, settings: &Arc<Metering>) -> 
     ]
 }
 
+/// Advances the time that a task's usage has reached, and returns it. Only in arrival order can commands be far ahead of it, and
+/// the periods of the usage that has yet to arrive must not expire.
+fn usage_clock(cx: &mut Context<'_>, time_ms: i64) -> Time {
+    if cx.processing_order() != ProcessingOrder::Arrival {
+        return Time::MAX;
+    }
+    let clock = cx.operator_time("~usage");
+    Time(cx.advance_clock(clock, time_ms))
+}
+
 struct Handles {
     accounts: Rc<KeyValueStore<String, AccountRow>>,
     ledger: Rc<KeyValueStore<Vec<u8>, Vec<u8>>>,
@@ -148,6 +158,7 @@ pub(crate) struct Ledger {
 impl Processor<String, Entry, String, Statement> for Ledger {
     fn init(&mut self, cx: &mut Context<'_>) -> Fallible {
         cx.restamp_rejected_outputs();
+        usage_clock(cx, -1);
         self.settings.warn(cx.processing_order());
         let stores = Rc::new(Handles {
             accounts: cx.key_value_store(ACCOUNTS_STORE)?,
@@ -173,6 +184,9 @@ impl Processor<String, Entry, String, Statement> for Ledger {
 
     fn process(&mut self, cx: &mut Context<'_>, record: Record<'_, String, Entry>) -> Fallible {
         let (customer, now) = (record.key, now(cx));
+        if matches!(record.value, Entry::Added(_) | Entry::Facts(_) | Entry::Change { .. }) {
+            usage_clock(cx, record.timestamp_ms);
+        }
         match record.value {
             Entry::Added(fact) => self.update(cx, customer, now, |book| {
                 let billed = match book.add_plain(fact)? {
@@ -226,6 +240,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
     }
 
     fn on_timer(&mut self, cx: &mut Context<'_>, timer: Record<'_, String, Timer>) -> Fallible {
+        let usage_until = usage_clock(cx, -1);
         self.update(cx, timer.key, Time(timer.value.at_ms), |book| {
             // The statements must not depend on whether the stream of counted usage is used.
             if timer.value.id == RECOUNT_TIMER {
@@ -238,7 +253,9 @@ impl Processor<String, Entry, String, Statement> for Ledger {
                 .then(|| book.execute_deferred())
                 .transpose()?;
             is_due(progress.pending_at).then(|| book.reject_pending()).transpose()?;
-            is_due(progress.expires_at).then(|| book.expire()).transpose()?;
+            is_due(progress.expires_at)
+                .then(|| book.expire(usage_until))
+                .transpose()?;
             (is_due(progress.expires_at) || is_due(progress.history_at))
                 .then(|| book.expire_history())
                 .transpose()?;

@@ -153,6 +153,9 @@ impl Task {
             let is_input = id != TaskId::GLOBAL && !plan.reads_repartition(topic);
             queue.checks_future = is_input && topology.time.max_time_ahead_ms < i64::MAX;
             queue.is_changelog = source_changelogs.iter().any(|(_, changelog)| changelog == topic);
+            if order.is_none() && topology.history.loaded_first.contains(topic) {
+                queue.max_event_time_ms = -1;
+            }
             // In event-time order, a table is waited for like any other input.
             let mut loaded_first = topology.joins.loaded_first.iter().filter(|_| order.is_none());
             queue.is_loaded_first = loaded_first.any(|first| cx.topics().internal(first) == **topic);

@@ -28,7 +28,8 @@ impl Topology {
     }
 
     /// Under `processing.order=log_time`, makes a new application process the records that were written to `topic` before the
-    /// cut-over ahead of all other input, whatever their times.
+    /// cut-over ahead of all other input, whatever their times. In arrival order, its records do not advance the stream time of the
+    /// tasks that read it.
     #[doc(hidden)]
     pub fn load_history_first(&mut self, topic: &str) -> &mut Self {
         self.history.loaded_first.insert(topic.into());
