@@ -74,6 +74,9 @@ pub struct AppArgs {
     /// With --events TOPIC=FILE: the JSON field that holds the timestamp
     #[arg(long, value_name = "FIELD", requires = "events")]
     pub(crate) time_field: Option<String>,
+    /// With --events: take the timestamps as log time, so that a dump of the topics replays as it ran
+    #[arg(long, requires = "events")]
+    pub(crate) log_time: bool,
     /// In memory: set a topic's partition count, or create one that the topology chooses per record; can be repeated
     #[arg(long, value_name = "TOPIC[:PARTITIONS]", conflicts_with = "bootstrap", value_parser = topic)]
     pub(crate) topic: Vec<(String, i32)>,

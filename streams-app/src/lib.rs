@@ -28,6 +28,8 @@
 //! | `rocksdb` (default; implies `kafka`) | state on disk, the `streams` commands | RocksDB |
 #![forbid(unsafe_code)]
 
+#[doc(hidden)]
+pub mod __private;
 mod app;
 mod args;
 mod error;

@@ -1,22 +1,25 @@
 //! Runs an application on a file of events, with the production engine and an in-memory log.
 
 mod file;
+mod files;
 mod formats;
 mod lines;
 mod output;
 mod run;
+mod sort;
 mod spool;
 
 use std::io::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use streams_dsl::{
     BoxError, DriverOptions, FailedRecord, Headers, OnError, ProcessingOrder, StreamsConfig, TopicPartition, Topology,
     TopologyTestDriver,
 };
 
+pub use self::files::Files;
 pub use self::run::EventsRun;
-use self::run::Input;
 use crate::App;
 use crate::args::AppArgs;
 use crate::error::{AppError, one_line};
@@ -64,15 +67,47 @@ const REPORT_CACHE_BYTES: i64 = 16 << 20;
 
 type Events = Result<Vec<Event>, BoxError>;
 type After = Box<dyn FnOnce(&mut EventsRun) -> Result<(), BoxError>>;
+type Arrange = Box<dyn FnOnce(&mut Files, &StreamsConfig) -> Result<(), BoxError>>;
 type Report = Box<dyn FnOnce(&mut TopologyTestDriver) -> Result<(), BoxError>>;
 
 #[derive(Default)]
 pub(crate) struct InMemory {
     sample: Option<Box<dyn FnOnce() -> Events>>,
-    read: Option<Box<dyn Fn(&Path) -> Events>>,
+    pub(crate) read: FileReader,
     report: Option<Report>,
     before: Vec<Box<dyn FnOnce()>>,
+    pub(crate) arrange: Vec<Arrange>,
     after: Vec<After>,
+}
+
+/// Reads files of events in the application's format.
+#[derive(Clone, Default)]
+pub struct FileReader(Option<Rc<dyn Fn(&Path) -> Events>>);
+
+impl FileReader {
+    /// Adds the events of files to `input`. `fields` are those of `--key-field` and `--time-field`.
+    ///
+    /// # Errors
+    /// Fails if a file or a line cannot be read.
+    pub fn read(
+        &self,
+        (topology, config): (&Topology, &StreamsConfig),
+        paths: &[PathBuf],
+        [key_field, time_field]: [Option<&str>; 2],
+        input: &mut Files,
+    ) -> Result<(), BoxError> {
+        let latest_ms = input.now_ms.saturating_add(config.effective_max_time_ahead_ms());
+        let reader = file::Reader {
+            topology,
+            key_field,
+            time_field,
+            latest_ms,
+        };
+        paths.iter().try_for_each(|path| match &self.0 {
+            Some(read) => read(path)?.into_iter().try_for_each(|event| input.push(event)),
+            None => reader.read(path, input),
+        })
+    }
 }
 
 /// These hooks apply to runs in memory.
@@ -86,7 +121,7 @@ impl App {
 
     /// Replaces the reader of `--events` files, to support another format. Its error gives exit code 2.
     pub fn read_events(mut self, read: impl Fn(&Path) -> Result<Vec<Event>, BoxError> + 'static) -> Self {
-        self.memory.read = Some(Box::new(read));
+        self.memory.read = FileReader(Some(Rc::new(read)));
         self
     }
 
@@ -134,29 +169,29 @@ impl InMemory {
     }
 
     pub(crate) fn run(self, topology: &Topology, config: &StreamsConfig, args: &AppArgs) -> Result<(), AppError> {
-        let now_ms = jiff::Timestamp::now().as_millisecond();
-        let reader = file::Reader {
-            topology,
-            args,
-            latest_ms: now_ms.saturating_add(config.effective_max_time_ahead_ms()),
-        };
         self.before.into_iter().for_each(|hook| hook());
-        let mut input = Input::new(args, now_ms);
-        for path in &args.events {
-            let read = match &self.read {
-                Some(read) => read(path).and_then(|events| events.into_iter().try_for_each(|it| input.push(it))),
-                None => reader.read(path, &mut input),
-            };
-            read.map_err(AppError::invalid)?;
-        }
+        let (mut input, mut config) = (Files::now(), config.clone());
+        (input.partitions, input.is_log_time) = (args.topic.iter().cloned().collect(), args.log_time);
+        let fields = [&args.key_field, &args.time_field].map(Option::as_deref);
+        let read = self.read.read((topology, &config), &args.events, fields, &mut input);
+        read.map_err(AppError::invalid)?;
         if let Some(sample) = self.sample.filter(|_| args.events.is_empty()) {
             let read = sample().and_then(|events| events.into_iter().try_for_each(|event| input.push(event)));
             read.map_err(AppError::invalid)?;
         }
-        let mut config = config.clone();
-        if config.processing_order == ProcessingOrder::LogTime {
+        if args.log_time {
+            config.processing_order = ProcessingOrder::LogTime;
+            // A dump has one partition after another.
+            for topic in Vec::from_iter(input.partitions.keys().cloned()) {
+                let sorted = input.sort(&topic, |event| Ok(event.timestamp_ms.unwrap_or(0)));
+                sorted.map_err(AppError::failed)?;
+            }
+        } else if config.processing_order == ProcessingOrder::LogTime {
             // A file is history: it does not say when its events became known.
             config.log_time_cutover = Some(jiff::Timestamp::MAX.into());
+        }
+        for hook in self.arrange {
+            hook(&mut input, &config).map_err(AppError::failed)?;
         }
         if self.report.is_some() {
             config.statestore_cache_max_bytes.get_or_insert(REPORT_CACHE_BYTES);

@@ -19,7 +19,7 @@
 //!
 //! | It adds | Feature |
 //! |---|---|
-//! | a summary of `--events`, with `--close` and `--strict` | none |
+//! | the sorting of `--events`, and their summary, with `--close` and `--strict` | none |
 //! | the HTTP API under `/billing/customers`, and the customer page at `/billing` | `kafka` |
 //! | the commands `explain` and `verify` | `kafka` |
 //! | `--database`, which copies statements to PostgreSQL | `kafka` |
@@ -33,6 +33,7 @@ mod api;
 mod explain;
 #[cfg(feature = "kafka")]
 mod export;
+mod order;
 #[cfg(feature = "kafka")]
 mod service;
 mod summary;

@@ -1,12 +1,16 @@
 //! Ends a run of `--events` with what has become of its events.
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use streams_app::__private::arrange_events;
 use streams_app::{App, EventsRun};
 use streams_dsl::{BoxError, Direction, TopicPartition};
-use streams_metering::inspect::{Outcomes, Pipeline, UNPRICED};
-use streams_metering::{ACCOUNTS_STORE, Origin};
+use streams_metering::__private::{CORRECTION_DELAY_MS, end_input, last_time, read_files};
+use streams_metering::inspect::{AccountReader, Outcomes, Pipeline, UNPRICED};
+use streams_metering::{ACCOUNTS_STORE, Origin, Time};
 
 /// The most rejected and the most pending records that are named.
 const MAX_NAMED: usize = 20;
@@ -25,7 +29,11 @@ fn place(origin: &Origin) -> (TopicPartition, i64) {
 pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -> App {
     let rejects = Arc::new(Mutex::new(Rejects::default()));
     let (observed, observer) = (Arc::clone(&rejects), pipeline.clone());
-    let app = app.before_events(move || {
+    let is_log_time = Rc::new(Cell::new(false));
+    let is_dump = Rc::clone(&is_log_time);
+    let app = arrange_events(app, move |files, config| {
+        is_dump.set(files.is_log_time);
+        read_files(&observer);
         observer.observe_rejects(Box::new(move |origin, message| {
             let (mut rejects, (at, offset)) = (observed.lock().unwrap_or_else(PoisonError::into_inner), place(origin));
             rejects.records.entry(at.clone()).or_default().insert(offset);
@@ -34,8 +42,17 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 rejects.first.pop_last();
             }
         }));
+        match files.is_log_time {
+            true => Ok(()),
+            false => crate::order::repair(files, &observer, config),
+        }
     });
     app.after_events(move |run| {
+        if is_log_time.get() {
+            // The last late events are waiting for their correction.
+            let end_ms = run.driver().now_ms();
+            run.driver().pass_time_to(end_ms + CORRECTION_DELAY_MS)?;
+        }
         let unpriced = run
             .driver()
             .problems()
@@ -43,6 +60,12 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
             .find(|problem| problem.name == UNPRICED);
         let mut all = outcomes(run, &pipeline)?;
         if let Some(time) = all.closed_at.filter(|_| closes) {
+            let mut end = Time(0);
+            each_account(run, &pipeline, |account| {
+                end = end.max(last_time(account)?);
+                Ok(())
+            })?;
+            end_input(&pipeline, end);
             run.driver().pass_time_to(time.0)?;
             all = outcomes(run, &pipeline)?;
         }
@@ -109,8 +132,20 @@ fn name<'a>(
 
 /// Adds up all accounts.
 fn outcomes(run: &mut EventsRun, pipeline: &Pipeline) -> Result<Outcomes, BoxError> {
-    const PAGE: usize = 1_000;
     let mut all = Outcomes::default();
+    each_account(run, pipeline, |account| {
+        all.add(account.outcomes(MAX_NAMED - all.pending.len())?);
+        Ok(())
+    })?;
+    Ok(all)
+}
+
+fn each_account(
+    run: &mut EventsRun,
+    pipeline: &Pipeline,
+    mut visit: impl FnMut(&mut AccountReader<'_>) -> Result<(), BoxError>,
+) -> Result<(), BoxError> {
+    const PAGE: usize = 1_000;
     run.driver().read_tasks(ACCOUNTS_STORE, |task| {
         let mut from = Some(Vec::new());
         while let Some(first) = from.take() {
@@ -128,11 +163,10 @@ fn outcomes(run: &mut EventsRun, pipeline: &Pipeline) -> Result<Outcomes, BoxErr
                 },
             )?;
             for (customer, row) in &rows {
-                let room = MAX_NAMED - all.pending.len();
-                all.add(pipeline.read(customer, row, task)?.outcomes(room)?);
+                visit(&mut pipeline.read(customer, row, task)?)?;
             }
         }
         Ok(())
     })?;
-    Ok(all)
+    Ok(())
 }

@@ -6,6 +6,7 @@ mod replay;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io::Write;
+use std::sync::PoisonError;
 use std::time::UNIX_EPOCH;
 
 use streams_core::text::Printable;
@@ -226,10 +227,19 @@ fn report(
              that the service has yet to issue."
         ))?;
     }
+    let too_old = replay.too_old.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(first) = &too_old.first {
+        let count = too_old.records.len();
+        write(format!(
+            "NOT BILLED: {count} record(s) came after much later ones, such as {first}"
+        ))?;
+    }
+    // Without log-time order, they can also be from a late sender, whose rejects are ordinary.
+    let is_unsorted = too_old.first.is_some() && cutover.is_some();
     let (periods, watermark) = (found.periods.len(), watermarks.highest());
     let equal = periods - found.suspects.len() + by_sum;
     write(format!(
         "Compared {periods} period(s) up to {watermark}: {equal} equal, {different} different, {unknown} not verified."
     ))?;
-    Ok(different == 0 && (equal > 0 || unknown == 0))
+    Ok(different == 0 && !is_unsorted && (equal > 0 || unknown == 0))
 }

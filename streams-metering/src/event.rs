@@ -170,7 +170,7 @@ impl Message {
         }
     }
 
-    fn check(&self) -> Result<(), Error> {
+    pub(crate) fn check(&self) -> Result<(), Error> {
         self.event().check()?;
         let Message::Correction {
             id,

@@ -63,6 +63,21 @@ impl Pipeline {
         }
     }
 
+    pub(crate) fn settings(&self) -> &Metering {
+        &self.settings
+    }
+
+    /// Reads a record of the usage topic.
+    pub(crate) fn message(
+        &self,
+        value: Option<&[u8]>,
+        headers: &Headers,
+        timestamp: Time,
+    ) -> Result<Message, BoxError> {
+        let message = (self.decode)(&self.settings.usage_topic, value, headers, timestamp)?;
+        Ok(message.check().map(|()| message)?)
+    }
+
     /// Finds the pipeline of a topology.
     pub fn of(topology: &Topology) -> Option<Self> {
         topology.attachments::<Self>().next().cloned()
@@ -134,7 +149,7 @@ impl Pipeline {
 
     /// Sets the source and id of `event` from a record of the usage topic, if that is the event's.
     pub fn identify(&self, event: &mut ExplainedEvent, value: Option<&[u8]>, headers: &Headers, time: Time) {
-        let message = (self.decode)(&self.settings.usage_topic, value, headers, time).ok();
+        let message = self.message(value, headers, time).ok();
         if let Some(own) = message
             .as_ref()
             .map(Message::event)

@@ -15,6 +15,8 @@
 //! ```
 #![forbid(unsafe_code)]
 
+#[doc(hidden)]
+pub mod __private;
 mod account;
 mod account_command;
 mod cloud_events;
@@ -26,6 +28,7 @@ mod event;
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]
 pub mod fuzzing;
+mod history;
 #[doc(hidden)]
 pub mod inspect;
 mod ledger;

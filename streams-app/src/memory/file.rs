@@ -7,10 +7,10 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use streams_dsl::{BoxError, Headers, Topology};
 
+use super::files::Files;
 use super::lines::Lines;
-use super::run::{Input, LARGE_BYTES};
+use super::run::LARGE_BYTES;
 use super::{Event, formats};
-use crate::args::AppArgs;
 use crate::progress::ProgressBar;
 
 /// A line of a file that is given without a topic.
@@ -28,14 +28,15 @@ struct Line<'a> {
 
 pub(super) struct Reader<'a> {
     pub(super) topology: &'a Topology,
-    pub(super) args: &'a AppArgs,
+    pub(super) key_field: Option<&'a str>,
+    pub(super) time_field: Option<&'a str>,
     /// The latest timestamp that `max.time.ahead.ms` allows.
     pub(super) latest_ms: i64,
 }
 
 impl Reader<'_> {
     /// Reads `FILE`, whose lines are whole records, or `TOPIC=FILE`, whose lines are values.
-    pub(super) fn read(&self, argument: &Path, input: &mut Input) -> Result<(), BoxError> {
+    pub(super) fn read(&self, argument: &Path, input: &mut Files) -> Result<(), BoxError> {
         let split = argument.to_str().and_then(|text| text.split_once('='));
         let (topic, path) = match split.filter(|(topic, _)| !topic.contains('/') && !argument.exists()) {
             Some((topic, path)) => (Some(topic), Path::new(path)),
@@ -45,7 +46,7 @@ impl Reader<'_> {
             Some("-") => "standard input".to_owned(),
             _ => path.display().to_string(),
         };
-        if topic.is_none() && (self.args.key_field.is_some() || self.args.time_field.is_some()) {
+        if topic.is_none() && (self.key_field.is_some() || self.time_field.is_some()) {
             return Err(format!("--key-field and --time-field need a topic: --events TOPIC={name}").into());
         }
         let unreadable = |error| format!("cannot read {name}: {error}");
@@ -100,8 +101,8 @@ impl Reader<'_> {
     }
 
     fn value(&self, topic: &str, line: &str) -> Result<Event, String> {
-        let field = |name: &Option<String>| name.as_ref().map(|name| field(line, name)).transpose();
-        let (key, time) = (field(&self.args.key_field)?, field(&self.args.time_field)?);
+        let field = |name: Option<&str>| name.map(|name| field(line, name)).transpose();
+        let (key, time) = (field(self.key_field)?, field(self.time_field)?);
         let value = |format: &str| formats::encode_text(format, line).map(Some);
         self.event(topic.to_owned(), key, time, value)
     }

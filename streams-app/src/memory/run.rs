@@ -3,11 +3,12 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use streams_core::test_driver::{Backlog, LogRecord, MemoryBroker, any_partition};
+use streams_core::test_driver::{Backlog, LogRecord, MemoryBroker};
 use streams_dsl::{BoxError, DriverOptions, Error, StreamsConfig, TopicPartition, Topology, TopologyTestDriver};
 
+use super::files::{Files, NO_TIMESTAMP};
 use super::spool::Spool;
-use super::{Event, driver, formats, note};
+use super::{driver, formats, note};
 use crate::args::AppArgs;
 use crate::error::AppError;
 use crate::progress::ProgressBar;
@@ -16,40 +17,6 @@ use crate::progress::ProgressBar;
 pub(super) const LARGE_BYTES: u64 = 32 << 20;
 /// `--crash` comes after half of the events, but no later than this, because the changelogs are kept until then.
 const MAX_RECORDS_BEFORE_CRASH: usize = 100_000;
-
-/// The events of a run.
-pub(super) struct Input {
-    spool: Spool,
-    /// A topic has one partition unless `--topic` says otherwise.
-    partitions: BTreeMap<String, i32>,
-    now_ms: i64,
-    latest_ms: i64,
-}
-
-impl Input {
-    pub(super) fn new(args: &AppArgs, now_ms: i64) -> Self {
-        Input {
-            spool: Spool::default(),
-            partitions: args.topic.iter().cloned().collect(),
-            now_ms,
-            latest_ms: now_ms,
-        }
-    }
-
-    pub(super) fn push(&mut self, event: Event) -> Result<(), BoxError> {
-        let count = *self.partitions.entry(event.topic.clone()).or_insert(1);
-        let at = TopicPartition::new(event.topic, any_partition(event.key.as_deref(), Some(count)));
-        let record = LogRecord {
-            offset: 0,
-            timestamp_ms: event.timestamp_ms.unwrap_or(self.now_ms),
-            key: event.key,
-            value: event.value,
-            headers: event.headers,
-        };
-        self.latest_ms = self.latest_ms.max(record.timestamp_ms);
-        self.spool.push(at, &record, event.origin.as_deref())
-    }
-}
 
 /// A run in memory that has processed its events. See [`App::after_events`](crate::App::after_events).
 pub struct EventsRun {
@@ -65,6 +32,8 @@ pub struct EventsRun {
 
 struct Feed<'a> {
     input: &'a Spool,
+    /// The timestamp of the records without one.
+    now_ms: i64,
     output: &'a mut Spool,
     /// The topics to move to `output`, or `None` if a report reads them from the driver.
     printed: Option<Vec<String>>,
@@ -87,7 +56,10 @@ impl Backlog for Feed<'_> {
         self.bar
             .iter_mut()
             .for_each(|bar| bar.set(self.progress.0, self.progress.1));
-        Ok(records.into_iter().map(|(record, _)| record).collect())
+        let mut records = Vec::from_iter(records.into_iter().map(|(record, _)| record));
+        let unstated = records.iter_mut().filter(|record| record.timestamp_ms == NO_TIMESTAMP);
+        unstated.for_each(|record| record.timestamp_ms = self.now_ms);
+        Ok(records)
     }
 
     fn on_commit(&mut self, broker: &mut MemoryBroker) -> Result<bool, BoxError> {
@@ -109,7 +81,7 @@ impl EventsRun {
     /// Processes `input` as a backlog that is already in its topics when the application starts.
     pub(super) fn process(
         (topology, config, args): (&Topology, &StreamsConfig, &AppArgs),
-        input: Input,
+        input: Files,
         printed: Option<Vec<String>>,
     ) -> Result<Self, AppError> {
         let is_unread = |(at, _): &(&TopicPartition, i64)| formats::of_input(topology, &at.topic).is_none();
@@ -118,8 +90,11 @@ impl EventsRun {
         }
         let options = DriverOptions {
             partitions: input.partitions,
-            // A record cannot be read before it is written.
-            now_ms: input.latest_ms,
+            // A record cannot be read before it is written. Log time passes up to this clock.
+            now_ms: match input.is_log_time {
+                true => input.latest_ms.unwrap_or(0),
+                false => input.now_ms.max(input.latest_ms.unwrap_or(0)),
+            },
             commit_each: false,
             ..DriverOptions::of(config)
         };
@@ -139,6 +114,7 @@ impl EventsRun {
         let is_large = run.input.bytes() > LARGE_BYTES;
         let processed = run.driver.process_backlog(&mut Feed {
             input: &run.input,
+            now_ms: input.now_ms,
             output: &mut run.output,
             printed: printed.filter(|_| is_large),
             bar: is_large.then(|| ProgressBar::new("processing")),
@@ -161,7 +137,7 @@ impl EventsRun {
         &mut self.driver
     }
 
-    /// Returns the [origin](Event::origin) of the event at an offset, such as its file and line.
+    /// Returns the [origin](super::Event::origin) of the event at an offset, such as its file and line.
     #[must_use]
     pub fn origin(&self, at: &TopicPartition, offset: i64) -> Option<String> {
         let (mut known, key) = (self.origins.borrow_mut(), (at.clone(), offset));

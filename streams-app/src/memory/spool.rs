@@ -11,6 +11,9 @@ const CHUNK_BYTES: usize = 128 << 10;
 /// Full chunks beyond this size go to the file.
 const MEMORY_BYTES: u64 = 16 << 20;
 
+/// A record and its origin.
+pub(super) type Stored = (LogRecord, Option<String>);
+
 #[derive(Default)]
 pub(super) struct Spool {
     partitions: BTreeMap<TopicPartition, Partition>,
@@ -46,7 +49,7 @@ fn take<'a>(rest: &mut &'a [u8]) -> Option<Option<&'a [u8]>> {
     }
 }
 
-fn take_record(rest: &mut &[u8], offset: i64) -> Option<(LogRecord, Option<String>)> {
+fn take_record(rest: &mut &[u8], offset: i64) -> Option<Stored> {
     let (timestamp_ms, mut headers) = (take_number(rest)?, Headers::default());
     let [key, value, origin] = [take(rest)?, take(rest)?, take(rest)?].map(|field| field.map(<[u8]>::to_vec));
     while let Some(name) = take(rest)? {
@@ -128,8 +131,33 @@ impl Spool {
         self.partitions.iter().map(|(at, partition)| (at, partition.records))
     }
 
+    /// Empties a partition. What it had in the file stays unused.
+    pub(super) fn clear(&mut self, at: &TopicPartition) {
+        for (_, chunk) in self.partitions.remove(at).unwrap_or_default().chunks {
+            self.bytes -= match chunk {
+                Chunk::InMemory(bytes) => bytes.len(),
+                Chunk::InFile { length, .. } => length,
+            } as u64;
+        }
+    }
+
+    /// Returns all records of a partition, and reads one chunk at a time.
+    pub(super) fn records(&self, at: TopicPartition) -> impl Iterator<Item = Result<Stored, BoxError>> {
+        let (mut offset, mut chunk) = (0, Vec::new().into_iter());
+        std::iter::from_fn(move || {
+            if chunk.len() == 0 {
+                chunk = match self.read(&at, offset) {
+                    Ok(records) => records.into_iter(),
+                    Err(error) => return Some(Err(error)),
+                };
+            }
+            offset += 1;
+            chunk.next().map(Ok)
+        })
+    }
+
     /// Returns the records from `offset` to the end of its chunk, with their origins.
-    pub(super) fn read(&self, at: &TopicPartition, offset: i64) -> Result<Vec<(LogRecord, Option<String>)>, BoxError> {
+    pub(super) fn read(&self, at: &TopicPartition, offset: i64) -> Result<Vec<Stored>, BoxError> {
         let chunks = self.partitions.get(at).map_or(&[][..], |partition| &partition.chunks);
         let earlier = chunks.get(..chunks.partition_point(|(first, _)| *first <= offset));
         let (mut buffer, mut records) = (Vec::new(), Vec::new());

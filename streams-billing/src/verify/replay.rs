@@ -1,7 +1,9 @@
 //! Reprocesses the input of a service's pipeline as a temporary application.
 
+use std::collections::BTreeSet;
 use std::io::Write as _;
 use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use streams_app::ProgressBar;
@@ -11,11 +13,22 @@ use streams_dsl::reset::Reset;
 use streams_dsl::{
     BoxError, Reprocess, ReprocessPreview, ReprocessWarning, RunUntil, StreamsConfig, TopicPartition, Topology,
 };
+use streams_metering::__private::UNSORTED;
 use streams_metering::Time;
+use streams_metering::inspect::Pipeline;
 use tempfile::TempDir;
 
 use super::compare::ALL_TIME;
 use crate::service::{Service, now};
+
+/// The records that a replay has rejected because history is not sorted, or may not be.
+#[derive(Default)]
+pub(super) struct TooOld {
+    /// Their partitions and offsets. An abort repeats rejects.
+    pub(super) records: BTreeSet<(i32, i64)>,
+    /// The position and the message of one of them.
+    pub(super) first: Option<String>,
+}
 
 pub(super) struct Replay {
     /// The temporary application's settings.
@@ -24,6 +37,7 @@ pub(super) struct Replay {
     pub(super) topic: String,
     /// The inputs that have lost records, each with the latest event time that those can have.
     pub(super) lost: Vec<(String, Time)>,
+    pub(super) too_old: Arc<Mutex<TooOld>>,
     topology: Topology,
     reprocess: Reprocess,
     preview: ReprocessPreview,
@@ -51,6 +65,18 @@ impl Replay {
         let mut config = service.config.clone().state_dir(state.path()).num_standby_replicas(0);
         (config.application_server, config.errors_dead_letter_queue_topic_name) = (None, None);
         let topology = service.pipeline.alone(&service.statements)?;
+        let too_old = Arc::new(Mutex::new(TooOld::default()));
+        let observed = Arc::clone(&too_old);
+        let pipeline = Pipeline::of(&topology).ok_or("the replay has no pipeline")?;
+        pipeline.observe_rejects(Box::new(move |origin, message| {
+            if message.contains(UNSORTED) {
+                let mut found = observed.lock().unwrap_or_else(PoisonError::into_inner);
+                found.records.insert((origin.partition, origin.offset));
+                found.first.get_or_insert_with(|| {
+                    format!("{}-{}@{}: {message}", origin.topic, origin.partition, origin.offset)
+                });
+            }
+        }));
         let reprocess = Reprocess::new(&topology, &config, &id, until).output(&service.statements, &topic);
         let (preview, mut lost) = (reprocess.preview()?, Vec::new());
         for warning in &preview.warnings {
@@ -69,6 +95,7 @@ impl Replay {
             config,
             topic,
             lost,
+            too_old,
             topology,
             reprocess,
             preview,

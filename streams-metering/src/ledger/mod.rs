@@ -49,6 +49,7 @@ pub use self::series::{Series, SeriesPosition, SeriesQuery, SeriesRow};
 use self::settle::Emit;
 pub use self::slices::Memo;
 use self::unbilled::{PENDING_PREFIX, Pending};
+pub use self::usage::CORRECTION_DELAY_MS;
 use crate::meter::Reading;
 use crate::pipeline::wire::{Entry, Usage};
 use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};

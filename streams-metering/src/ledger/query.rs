@@ -7,6 +7,7 @@ use streams_dsl::{Direction, Serde};
 
 use super::Fallible;
 use super::allowance::Allowance;
+use super::assignment::Assignment;
 use super::book::Book;
 use super::commands::Deferred;
 use super::explain::ExplainedUsage;
@@ -14,8 +15,8 @@ use super::head::{AccountRow, AccountRowSerde};
 use super::history::RecentReject;
 use super::rows::{Keys, Rows, Table, Visit};
 use super::series::{Series, SeriesQuery};
-use super::slices::Memo;
-use super::window::{PeriodRow, Window, period_key};
+use super::slices::{Memo, Slice};
+use super::window::{PeriodRow, Window, period_id, period_key};
 use crate::pipeline::{ACCOUNTS_STORE, Metering};
 use crate::rating::{Balance, Contract, FactKind, without_voided};
 use crate::{Account, Counts, Credits, Line, Origin, PeriodState, Statement, Time};
@@ -118,6 +119,14 @@ impl<'a> AccountReader<'a> {
         read(&mut book)
     }
 
+    pub(crate) fn last_time(&mut self) -> Fallible<Time> {
+        let read = |book: &mut Book<'_>| {
+            let now = book.now();
+            Ok(book.slices().after(now)?.iter().map(Slice::start).fold(now, Time::max))
+        };
+        self.read(None, read, |account| Ok(account.as_of))
+    }
+
     /// Returns the periods that are not final, and the credits.
     pub fn account(&mut self) -> Fallible<Account> {
         self.read(None, |book| book.account(), Ok)
@@ -199,6 +208,33 @@ impl Book<'_> {
         })
     }
 
+    /// Returns the periods that bill some usage and are not final, by their ids, each with the time at which it will be.
+    fn open_periods(&mut self, contract: &Contract, slices: &[Slice]) -> Fallible<BTreeMap<String, Time>> {
+        let (grace_ms, now, mut open) = (self.settings.grace_ms, self.now(), BTreeMap::new());
+        for slice in slices.iter().filter(|slice| slice.events() > 0) {
+            let spans = contract.spans(slice.start(), slice.start());
+            let finals = spans.iter().map(|it| {
+                (
+                    period_id("", it.range.start, it.subscription),
+                    it.range.end.plus(grace_ms),
+                )
+            });
+            let mut finals = Vec::from_iter(finals.filter(|(_, time)| *time > now));
+            if spans.len() > 1 && !finals.is_empty() {
+                let (periods, mut lines) = (
+                    Assignment::at(contract, "", slice.start()),
+                    self.slices().tallies(slice, contract)?,
+                );
+                lines.retain(|_, tally| tally.events() > 0);
+                let billing =
+                    BTreeSet::from_iter(lines.keys().filter_map(|it| periods.period_of(&it.meter, &it.group)));
+                finals.retain(|(id, _)| billing.contains(&**id));
+            }
+            open.extend(finals);
+        }
+        Ok(open)
+    }
+
     fn outcomes(&mut self, most_pending: usize) -> Fallible<Outcomes> {
         let (contract, progress, slices) = (
             self.contract()?,
@@ -218,6 +254,7 @@ impl Book<'_> {
                 .filter(|it| it.kind == FactKind::Added);
             pending.extend(BTreeSet::from_iter(waiting.map(|it| (it.partition, it.offset))));
         }
+        let open = self.open_periods(&contract, &slices)?;
         let deferred = self.tables.all(Table::Deferred, &[])?.into_iter();
         let deferred = deferred.map(|(_, row)| postcard::from_bytes::<Deferred>(&row).map(|(_, origin, _)| origin));
         let origin = |(partition, offset)| Origin {
@@ -225,19 +262,11 @@ impl Book<'_> {
             partition,
             offset,
         };
-        let (grace_ms, now) = (self.settings.grace_ms, self.now());
-        let last = slices.iter().map(|slice| slice.start()).fold(now, Time::max);
-        let open = contract.spans(now.plus(-grace_ms), last);
-        let has_usage = |span: &&crate::rating::Span<'_>| {
-            let mut within = slices.iter().filter(|slice| span.range.contains(&slice.start()));
-            within.any(|slice| slice.events() > 0)
-        };
-        let open = Vec::from_iter(open.iter().filter(has_usage));
         Ok(Outcomes {
             counts,
             deferred: deferred.collect::<Result<_, _>>()?,
             open_periods: open.len(),
-            closed_at: open.iter().map(|span| span.range.end.plus(grace_ms)).max(),
+            closed_at: open.into_values().max(),
             pending: pending.into_iter().take(most_pending).map(origin).collect(),
         })
     }

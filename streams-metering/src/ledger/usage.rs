@@ -16,7 +16,7 @@ use crate::schedule::DAY_MS;
 use crate::{Counts, Origin, Reject, RejectReason, Time};
 
 /// In log-time order, the late changes of this long share one correction.
-const CORRECTION_DELAY_MS: i64 = 5_000;
+pub const CORRECTION_DELAY_MS: i64 = 5_000;
 
 impl Book<'_> {
     /// Books an event without decoding it, if it belongs to the current slice and affects nothing else. Returns whether it did.

@@ -123,7 +123,13 @@ impl Book<'_> {
         window: &Window,
         is_detailed: bool,
     ) -> Fallible<(Vec<Rated>, Vec<Balance>)> {
-        let spans = contract.spans(window.first, self.now().min(window.range.end.plus(-1)));
+        let last_start = self
+            .settings
+            .readers
+            .end
+            .get()
+            .map_or(self.now(), |end| self.now().min(*end));
+        let spans = contract.spans(window.first, last_start.min(window.range.end.plus(-1)));
         let rows = spans
             .iter()
             .map(|span| window.rows.get(&period_key(span.range.start, span.subscription)));

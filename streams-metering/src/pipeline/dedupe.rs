@@ -10,6 +10,7 @@ use super::horizon::Horizon;
 use super::wire::{EncodedFact, Entry, EventKey, Measured, Received, binary_by_default, digest, encode, transcode};
 use super::{Metering, counter, now};
 use crate::event::Details;
+use crate::history::UNSORTED;
 use crate::meter::{Aggregation, ReadingRef};
 use crate::rating::{Fact, FactKind};
 use crate::{Conflict, Event, Message, Meter, Origin, Reject, RejectReason, Time, problems};
@@ -361,10 +362,14 @@ impl<'a> Call<'a, '_> {
         if time < self.oldest {
             let message = format!(
                 "the original's time {time} is beyond the horizon, which starts at {}, so it can no longer be voided or \
-                 amended; settle it with a grant, and consider a longer horizon",
+                 amended",
                 self.oldest
             );
-            return Ok(Err((RejectReason::TooOld, message)));
+            return Ok(Err(self.too_old(
+                time,
+                message,
+                "settle it with a grant, and consider a longer horizon",
+            )));
         }
         let unknown = |message: &str| Err((RejectReason::UnknownOriginal, message.to_owned()));
         let Some(seen) = known.filter(|seen| seen.current() == Some(content_of(original))) else {
@@ -386,7 +391,7 @@ impl<'a> Call<'a, '_> {
         let (time, oldest) = (event.time, self.oldest);
         if time < oldest {
             let message = format!("the event's time {time} is beyond the horizon, which starts at {oldest}");
-            return Err((RejectReason::TooOld, message + "; bill it as a new event"));
+            return Err(self.too_old(time, message, "bill it as a new event"));
         }
         let readings =
             Meter::read_all(&self.settings.meters, event).map_err(|error| (RejectReason::Invalid, error.0))?;
@@ -398,6 +403,19 @@ impl<'a> Call<'a, '_> {
             return Err((RejectReason::NoMeter, message));
         }
         Ok(self.fact(FactKind::Added, time, readings))
+    }
+
+    /// Explains why an event at `time` cannot be booked.
+    fn too_old(&self, time: Time, message: String, remedy: &str) -> Refusal {
+        let was_in_time = self.message.time() < time.plus(self.settings.horizon_ms);
+        let sort = "load the history again with the command `import`, into new topics and a new application";
+        let message = match self.cx.processing_order() {
+            _ if !was_in_time || self.cx.log_time_ms().is_some() => format!("{message}; {remedy}"),
+            ProcessingOrder::LogTime => format!("{message}, because {UNSORTED}; {sort}"),
+            // These orders cannot tell history from a late sender.
+            _ => format!("{message}; {remedy}, or, if {UNSORTED}, {sort}"),
+        };
+        (RejectReason::TooOld, message)
     }
 
     fn fact<'e>(&self, kind: FactKind, time: Time, readings: Vec<ReadingRef<'e>>) -> FactRef<'e> {

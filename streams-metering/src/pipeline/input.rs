@@ -10,6 +10,7 @@ use streams_dsl::{SharedSerde, TaskContext};
 use super::wire::{Entry, Received};
 use super::{Metering, counter, dedupe, now, step};
 use crate::event::Details;
+use crate::history::written;
 use crate::{AccountCommand, Message, Origin, Reject, RejectReason, Time, UsageEvent};
 
 const EXCERPT_BYTES: usize = 4 * 1024;
@@ -47,7 +48,9 @@ pub(super) fn usage<E: UsageEvent>(
 ) -> KStream<Vec<u8>, Received> {
     let (settings, shared) = (Arc::clone(settings), Arc::clone(settings));
     let decode = move |record: &Record<'_, Raw, E>| {
-        let decoded = record.value.decode(record.headers, Time(record.timestamp_ms))?;
+        let decoded = record
+            .value
+            .decode(record.headers, written(record.headers, Time(record.timestamp_ms)))?;
         decoded.check(&settings.meters)?;
         Ok((decoded.message.time(), (decoded.message, decoded.details)))
     };
@@ -71,7 +74,8 @@ pub(super) fn usage<E: UsageEvent>(
 pub(super) fn commands(builder: &StreamsBuilder, topic: &str, settings: &Arc<Metering>) -> KStream<String, Entry> {
     let settings = Arc::clone(settings);
     let decode = move |record: &Record<'_, Raw, Vec<u8>>| {
-        let (command, written) = (AccountCommand::parse(record.value)?, Time(record.timestamp_ms));
+        let command = AccountCommand::parse(record.value)?;
+        let written = written(record.headers, Time(record.timestamp_ms));
         command.check(&settings.meters)?;
         Ok((
             command.processing_time(written),

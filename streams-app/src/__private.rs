@@ -1,0 +1,21 @@
+//! Items that are public only for the other crates of this workspace. They may change in any release.
+
+use streams_dsl::{BoxError, StreamsConfig};
+
+use crate::App;
+pub use crate::memory::{FileReader, Files};
+
+/// Calls `hook` when the events of a run in memory are read, and before any is processed.
+pub fn arrange_events(
+    mut app: App,
+    hook: impl FnOnce(&mut Files, &StreamsConfig) -> Result<(), BoxError> + 'static,
+) -> App {
+    app.memory.arrange.push(Box::new(hook));
+    app
+}
+
+/// Returns the reader that `--events` uses.
+#[must_use]
+pub fn file_reader(app: &App) -> FileReader {
+    app.memory.read.clone()
+}

@@ -1,0 +1,64 @@
+//! Sorts the records of files, so that all of them are billed.
+
+use streams_app::__private::Files;
+use streams_app::Event;
+use streams_dsl::{BoxError, ProcessingOrder, StreamsConfig};
+use streams_metering::__private::{CommandOrder, FileRecord, Placement, UsageOrder, UsagePlace};
+use streams_metering::Time;
+use streams_metering::inspect::Pipeline;
+
+pub(crate) fn record(event: &Event) -> FileRecord<'_> {
+    FileRecord {
+        value: event.value.as_deref(),
+        headers: &event.headers,
+        timestamp: event.timestamp_ms.map(Time),
+    }
+}
+
+/// Moves a record of usage to its place, and returns its key for sorting.
+pub(crate) fn usage_key(event: &mut Event, place: &UsagePlace) -> i64 {
+    event.timestamp_ms = place.timestamp.map(|time| time.0).or(event.timestamp_ms);
+    place
+        .time
+        .map_or(i64::MAX, |time| 2 * time.0 + i64::from(place.is_correction))
+}
+
+pub(crate) fn sort_commands(files: &mut Files, topic: &str, placements: Vec<Placement>) -> Result<(), BoxError> {
+    let mut placements = placements.into_iter();
+    files.sort(topic, |event| {
+        let placement = placements.next().unwrap_or_default();
+        event.timestamp_ms = placement.timestamp.map(|time| time.0).or(event.timestamp_ms);
+        Ok(i64::try_from(placement.rank)?)
+    })
+}
+
+/// Sorts each topic whose order would cause rejects. Any other order stays, because it decides which statements are corrections.
+pub(crate) fn repair(files: &mut Files, pipeline: &Pipeline, config: &StreamsConfig) -> Result<(), BoxError> {
+    let ([usage, accounts], now) = (pipeline.topics(), Time(files.now_ms));
+    let mut commands = CommandOrder::new(pipeline, Some(now));
+    // The pipeline reports the records that cannot be read.
+    files.visit(accounts, |_, event| commands.note(record(&event)).or(Ok(())))?;
+    if let Some(placements) = commands.repair(config.processing_order == ProcessingOrder::EventTime) {
+        sort_commands(files, accounts, placements)?;
+    }
+
+    let latest = Time(now.0.saturating_add(config.effective_max_time_ahead_ms()));
+    let (mut order, mut positions) = (UsageOrder::new(pipeline, latest), 0..);
+    files.visit(usage, |partition, event| {
+        order.note((partition, positions.next().unwrap_or(0)), record(&event), now);
+        Ok(())
+    })?;
+    let (mut is_unsorted, mut positions) = (order.has_old_record(), 0..);
+    if !is_unsorted && order.has_corrections() {
+        files.visit(usage, |_, event| {
+            is_unsorted |= order.is_corrected_early(positions.next().unwrap_or(0), record(&event));
+            Ok(())
+        })?;
+    }
+    if is_unsorted {
+        files.sort(usage, |event| {
+            Ok(order.place(record(event)).map_or(-1, |place| usage_key(event, &place)))
+        })?;
+    }
+    Ok(())
+}

@@ -1,0 +1,124 @@
+//! Finds out whether usage must be sorted, and where each record then belongs.
+
+use std::collections::BTreeMap;
+
+use streams_dsl::BoxError;
+
+use super::{FileRecord, written};
+use crate::inspect::Pipeline;
+use crate::pipeline::key_of;
+use crate::pipeline::wire::EventKey;
+use crate::{Message, Time};
+
+/// Stands for the timestamp of a record that has none.
+const UNSTATED: Time = Time(Time::MAX.0 - 1);
+
+/// The place of a record in sorted usage.
+#[non_exhaustive]
+pub struct UsagePlace {
+    /// The customer of the event that it adds or corrects.
+    pub customer: String,
+    /// `None` if neither the record nor its value has a time.
+    pub time: Option<Time>,
+    /// A correction follows the events of its own time.
+    pub is_correction: bool,
+    /// The timestamp that the record must have, if its time depends on that.
+    pub timestamp: Option<Time>,
+}
+
+/// Examines the records of the usage topic. It keeps a few bytes for each void and amendment.
+pub struct UsageOrder<'a> {
+    pipeline: &'a Pipeline,
+    /// Later events are rejected.
+    latest: Time,
+    /// The highest time in each partition so far.
+    reached: BTreeMap<i32, Time>,
+    has_old_record: bool,
+    /// The position of the first correction of each event, until the event is found.
+    corrected: BTreeMap<EventKey, u64>,
+    /// The time of each event's last correction that was placed.
+    placed: BTreeMap<EventKey, Time>,
+}
+
+impl<'a> UsageOrder<'a> {
+    /// `latest` is the latest time that an event can have.
+    #[must_use]
+    pub fn new(pipeline: &'a Pipeline, latest: Time) -> Self {
+        UsageOrder {
+            pipeline,
+            latest,
+            reached: BTreeMap::new(),
+            has_old_record: false,
+            corrected: BTreeMap::new(),
+            placed: BTreeMap::new(),
+        }
+    }
+
+    fn decode(&self, record: FileRecord<'_>, timestamp: Time) -> Result<Message, BoxError> {
+        self.pipeline.message(record.value, record.headers, timestamp)
+    }
+
+    /// Notes the record at a position of the file. `now` is the timestamp of one that has none.
+    pub fn note(&mut self, (partition, position): (i32, u64), record: FileRecord<'_>, now: Time) {
+        let message = self.decode(record, written(record.headers, record.timestamp.unwrap_or(now)));
+        let Some(message) = message.ok().filter(|message| message.time() <= self.latest) else {
+            return;
+        };
+        let (reached, mut oldest) = (self.reached.entry(partition).or_default(), message.event().time);
+        *reached = message.time().max(*reached);
+        if let Message::Correction {
+            original, replacement, ..
+        } = &message
+        {
+            self.corrected.entry(key_of(original)).or_insert(position);
+            oldest = replacement.as_ref().map_or(oldest, |event| event.time.min(oldest));
+        }
+        self.has_old_record |= oldest.plus(self.pipeline.settings().horizon_ms) <= *reached;
+    }
+
+    /// Returns whether a record that was noted comes a horizon too late.
+    #[must_use]
+    pub fn has_old_record(&self) -> bool {
+        self.has_old_record
+    }
+
+    /// Returns whether a correction was noted whose event [`is_corrected_early`](Self::is_corrected_early) has yet to see.
+    #[must_use]
+    pub fn has_corrections(&self) -> bool {
+        !self.corrected.is_empty()
+    }
+
+    /// Returns whether this is the first record of an event, and follows a correction of it. All records must have been noted.
+    pub fn is_corrected_early(&mut self, position: u64, record: FileRecord<'_>) -> bool {
+        let Ok(Message::Usage(event)) = self.decode(record, UNSTATED) else {
+            return false;
+        };
+        self.corrected
+            .remove(&key_of(&event))
+            .is_some_and(|first| first < position)
+    }
+
+    /// Returns where a record belongs. A correction without a time follows its event, and the corrections before it.
+    pub fn place(&mut self, record: FileRecord<'_>) -> Result<UsagePlace, BoxError> {
+        let message = self.decode(record, UNSTATED)?;
+        let needs_timestamp = message.time() == UNSTATED || message.event().time == UNSTATED;
+        let stated = record.timestamp.map(|timestamp| written(record.headers, timestamp));
+        let mut time = Some(message.time()).filter(|time| *time != UNSTATED).or(stated);
+        if let Message::Correction {
+            original, replacement, ..
+        } = &message
+        {
+            let last = self.placed.entry(key_of(original)).or_default();
+            let events = [original].into_iter().chain(replacement).map(|event| event.time);
+            let event = events.filter(|time| *time != UNSTATED).max();
+            time = time.or(event.map(|time| time.max(*last))).max(event);
+            *last = time.unwrap_or_default();
+        }
+        Ok(UsagePlace {
+            customer: message.event().customer.clone(),
+            time,
+            is_correction: matches!(message, Message::Correction { .. }),
+            timestamp: stated.or(time).filter(|_| needs_timestamp),
+        })
+    }
+}
