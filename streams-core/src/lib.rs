@@ -26,6 +26,8 @@
 pub mod __private {
     pub use streams_core_engine::__private::*;
     pub use streams_core_group::__private::*;
+    #[cfg(feature = "kafka")]
+    pub use streams_core_tools::kafka::__private::*;
 }
 #[cfg(feature = "fuzzing")]
 #[doc(hidden)]

@@ -7,32 +7,21 @@
 use super::{MigrateError, end_of};
 use crate::TopicPartition;
 use crate::fetch::FetchedRecord;
-use crate::kafka::producer::TransactionalProducer;
+use crate::kafka::appender::Appender;
 use crate::kafka::upgrade::Clients;
-use crate::output::OutputBuffer;
-
-/// The timeout of a transactional call, in milliseconds.
-const CALL_MS: u64 = 60_000;
 
 pub(super) struct Writer<'a> {
     clients: &'a Clients,
-    producer: TransactionalProducer,
-    outbox: OutputBuffer,
+    appender: Appender,
     records: i64,
     transaction_bytes: usize,
 }
 
 impl<'a> Writer<'a> {
-    /// Creates a writer. This resolves any transaction that an earlier run left open, and fences a run that is still
-    /// active.
     pub(super) fn new(clients: &'a Clients, transaction_bytes: usize) -> Result<Self, MigrateError> {
-        let id = format!("{}-migrate", clients.config.application_id);
-        let producer = TransactionalProducer::new(clients.transactional_properties(&id)).map_err(sending)?;
-        producer.init_transactions(CALL_MS).map_err(sending)?;
         Ok(Writer {
             clients,
-            producer,
-            outbox: OutputBuffer::default(),
+            appender: Appender::new(clients, "migrate").map_err(sending)?,
             records: 0,
             transaction_bytes,
         })
@@ -47,13 +36,12 @@ impl<'a> Writer<'a> {
         value: Option<&[u8]>,
         end: &mut i64,
     ) -> Result<(), MigrateError> {
-        let (topic, headers) = (self.outbox.topic(&to.topic), old.headers.clone());
         let pushed = self
-            .outbox
-            .push(topic, to.partition, old.timestamp_ms, old.key, value, headers, 0);
+            .appender
+            .push((to, old.timestamp_ms), [old.key, value], old.headers.clone());
         pushed.map_err(sending)?;
         self.records += 1;
-        match self.outbox.bytes() >= self.transaction_bytes {
+        match self.appender.bytes() >= self.transaction_bytes {
             true => self.commit(to, end),
             false => Ok(()),
         }
@@ -65,24 +53,17 @@ impl<'a> Writer<'a> {
         }
         *end += std::mem::take(&mut self.records);
         if let Err(error) = self.send(to, *end) {
-            // If this fails too, the brokers abort the transaction when it times out.
-            let _ = self.producer.abort(CALL_MS);
+            self.appender.abort();
             return Err(error);
         }
-        self.producer.commit(CALL_MS).map_err(sending)?;
+        self.appender.commit().map_err(sending)?;
         // Count the marker, which the brokers write before they accept a record of the next transaction.
         *end += 1;
-        self.outbox.clear();
         Ok(())
     }
 
     fn send(&mut self, to: &TopicPartition, end: i64) -> Result<(), MigrateError> {
-        let epoch = self.producer.begin().map_err(sending)?;
-        self.producer.send_all(&self.outbox).map_err(sending)?;
-        self.producer.flush(CALL_MS).map_err(sending)?;
-        if let Some(failed) = self.producer.reports(epoch).cause() {
-            return Err(sending(failed));
-        }
+        self.appender.send().map_err(sending)?;
         // An instance that restored during the migration would keep the old rows on its disk. One that starts later
         // waits for this transaction.
         self.clients.group_now()?;

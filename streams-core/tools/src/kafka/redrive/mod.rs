@@ -6,19 +6,17 @@ mod report;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::admin::OffsetSpec;
+use super::appender::Appender;
 use super::clock::Clock;
 use super::group::offsets_so_far;
-use super::producer::TransactionalProducer;
 use super::upgrade::{Clients, UpgradeError};
 use crate::codec::CommitMetadata;
 use crate::config::StreamsConfig;
 use crate::dead_letters::{FailedRecord, LetterFilter, REDRIVEN_HEADER, RedriveDecision, RedrivePlanner, Redriven};
 use crate::fetch::FetchedRecord;
 use crate::inspect::RedriveCheck;
-use crate::kafka::errors::TxnError;
-use crate::output::OutputBuffer;
 use crate::topology::{Topology, check_name};
-use crate::{Headers, TopicPartition};
+use crate::{BoxError, Headers, TopicPartition};
 
 pub use crate::inspect::RedriveRisk;
 pub use outcome::RedriveOutcome;
@@ -26,8 +24,6 @@ pub use report::{RedriveError, RedriveReport};
 
 /// The maximum size of one transaction, in bytes.
 const TRANSACTION_BYTES: usize = 8 << 20;
-/// The timeout of a transactional call, in milliseconds.
-const CALL_MS: u64 = 60_000;
 
 /// A tool that sends failed records back to the topics in which they failed. Each is sent once, even if it has several
 /// dead-letter records: a note of what was sent is written to the dead-letter topic in the same transaction. The tool
@@ -302,8 +298,7 @@ fn letter(record: &FetchedRecord<'_>, headers: &Headers) -> Option<FailedRecord>
 
 /// A sender that uses transactions of bounded size, each including the notes about the records that it sends.
 struct Sender {
-    producer: TransactionalProducer,
-    outbox: OutputBuffer,
+    appender: Appender,
     sent: Redriven,
     topic: String,
 }
@@ -311,59 +306,46 @@ struct Sender {
 impl Sender {
     fn new(redrive: &Redrive, topic: &str) -> Result<Self, RedriveError> {
         let clients = Clients::new(&redrive.config, "redrive")?;
-        // Of two concurrent runs, the second fences the first.
-        let id = format!("{}-redrive-{topic}", redrive.config.application_id);
-        let producer = TransactionalProducer::new(clients.transactional_properties(&id)).map_err(sending)?;
-        producer.init_transactions(CALL_MS).map_err(sending)?;
         Ok(Sender {
-            producer,
-            outbox: OutputBuffer::default(),
+            appender: Appender::new(&clients, &format!("redrive-{topic}")).map_err(sending)?,
             sent: Redriven::default(),
             topic: topic.to_owned(),
         })
     }
 
     fn add(&mut self, letter: &FailedRecord, headers: &Headers, partition: i32) -> Result<(), RedriveError> {
-        let topic = self.outbox.topic(&letter.place.topic);
+        let to = TopicPartition::new(&*letter.place.topic, partition);
         let headers = headers.iter().map(|header| (&*header.key, header.value.as_deref()));
-        let (key, value) = (letter.key.as_deref(), letter.value.as_deref());
-        let pushed = self
-            .outbox
-            .push(topic, partition, letter.timestamp_ms, key, value, headers, 0);
-        pushed.map_err(|error| RedriveError::Sending(error.to_string()))?;
+        let content = [&letter.key, &letter.value].map(Option::as_deref);
+        self.appender
+            .push((&to, letter.timestamp_ms), content, headers)
+            .map_err(sending)?;
         self.sent.insert(&letter.place, letter.offset);
-        match self.outbox.bytes() > TRANSACTION_BYTES {
+        match self.appender.bytes() > TRANSACTION_BYTES {
             true => self.commit(),
             false => Ok(()),
         }
     }
 
     fn commit(&mut self) -> Result<(), RedriveError> {
-        if self.outbox.is_empty() {
+        if self.appender.is_empty() {
             return Ok(());
         }
-        let sent = std::mem::take(&mut self.sent);
-        let notes = self.outbox.topic(&self.topic);
         // A note must outlive the dead-letter records that it covers, whose timestamps are event time.
-        let now_ms = Clock::new().now_ms();
-        for note in sent.notes() {
+        let (notes, now_ms) = (TopicPartition::new(&*self.topic, 0), Clock::new().now_ms());
+        for note in std::mem::take(&mut self.sent).notes() {
             let header = [(REDRIVEN_HEADER, Some(note.as_bytes()))];
-            let pushed = self.outbox.push(notes, 0, now_ms, None, None, header, 0);
-            pushed.map_err(|error| RedriveError::Sending(error.to_string()))?;
+            self.appender
+                .push((&notes, now_ms), [None; 2], header)
+                .map_err(sending)?;
         }
-        let epoch = self.producer.begin().map_err(sending)?;
-        let taken = self.producer.send_all(&self.outbox);
-        taken.map_err(|error| RedriveError::Sending(error.to_string()))?;
-        self.producer.flush(CALL_MS).map_err(sending)?;
-        if let Some(failed) = self.producer.reports(epoch).cause() {
-            return Err(RedriveError::Sending(failed.to_string()));
-        }
-        self.producer.commit(CALL_MS).map_err(sending)?;
-        self.outbox.clear();
-        Ok(())
+        self.appender
+            .send()
+            .and_then(|()| self.appender.commit())
+            .map_err(sending)
     }
 }
 
-fn sending(error: TxnError) -> RedriveError {
+fn sending(error: BoxError) -> RedriveError {
     RedriveError::Sending(error.to_string())
 }

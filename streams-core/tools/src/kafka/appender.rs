@@ -1,0 +1,78 @@
+//! Writes records in transactions, for tools that must not write one twice.
+
+use super::producer::TransactionalProducer;
+use super::upgrade::Clients;
+use crate::output::OutputBuffer;
+use crate::{BoxError, TopicPartition};
+
+/// The timeout of a transactional call, in milliseconds.
+const CALL_MS: u64 = 60_000;
+
+/// A transactional producer with the records of its next transaction.
+pub struct Appender {
+    producer: TransactionalProducer,
+    buffer: OutputBuffer,
+}
+
+#[allow(clippy::missing_errors_doc, reason = "every error is one of the Kafka client")]
+impl Appender {
+    /// Creates the producer `APP-NAME`. This resolves any transaction that an earlier run left open, and fences a run that is still
+    /// active.
+    pub fn new(clients: &Clients, name: &str) -> Result<Self, BoxError> {
+        let id = format!("{}-{name}", clients.config.application_id);
+        let producer = TransactionalProducer::new(clients.transactional_properties(&id))?;
+        producer.init_transactions(CALL_MS)?;
+        let buffer = OutputBuffer::default();
+        Ok(Appender { producer, buffer })
+    }
+
+    /// Adds a record to the next transaction.
+    pub fn push<'h>(
+        &mut self,
+        (to, timestamp_ms): (&TopicPartition, i64),
+        [key, value]: [Option<&[u8]>; 2],
+        headers: impl IntoIterator<Item = (&'h str, Option<&'h [u8]>)>,
+    ) -> Result<(), BoxError> {
+        let topic = self.buffer.topic(&to.topic);
+        self.buffer
+            .push(topic, to.partition, timestamp_ms, key, value, headers, 0)?;
+        Ok(())
+    }
+
+    /// Returns the size of the next transaction.
+    #[must_use]
+    pub fn bytes(&self) -> usize {
+        self.buffer.bytes()
+    }
+
+    /// Returns whether the next transaction has no record.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.buffer.is_empty()
+    }
+
+    /// Begins a transaction, and waits until the brokers have its records.
+    pub fn send(&mut self) -> Result<(), BoxError> {
+        let epoch = self.producer.begin()?;
+        self.producer
+            .send_all(&self.buffer)
+            .map_err(|error| error.to_string())?;
+        self.producer.flush(CALL_MS)?;
+        self.producer
+            .reports(epoch)
+            .cause()
+            .map_or(Ok(()), |failed| Err(failed.to_string().into()))
+    }
+
+    /// Commits what was sent.
+    pub fn commit(&mut self) -> Result<(), BoxError> {
+        self.producer.commit(CALL_MS)?;
+        self.buffer.clear();
+        Ok(())
+    }
+
+    /// Aborts what was sent. If that fails, the brokers abort the transaction when it times out.
+    pub fn abort(&mut self) {
+        let _ = self.producer.abort(CALL_MS);
+    }
+}
