@@ -21,7 +21,7 @@
 //! |---|---|
 //! | the sorting of `--events`, and their summary, with `--close` and `--strict` | none |
 //! | the HTTP API under `/billing/customers`, and the customer page at `/billing` | `kafka` |
-//! | the commands `explain` and `verify` | `kafka` |
+//! | the commands `explain`, `import` and `verify` | `kafka` |
 //! | `--database`, which copies statements to PostgreSQL | `kafka` |
 //!
 //! The guide's chapter "Metering" describes them.
@@ -33,6 +33,8 @@ mod api;
 mod explain;
 #[cfg(feature = "kafka")]
 mod export;
+#[cfg(feature = "kafka")]
+mod import;
 mod order;
 #[cfg(feature = "kafka")]
 mod service;

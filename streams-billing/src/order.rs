@@ -23,7 +23,7 @@ pub(crate) fn usage_key(event: &mut Event, place: &UsagePlace) -> i64 {
         .map_or(i64::MAX, |time| 2 * time.0 + i64::from(place.is_correction))
 }
 
-pub(crate) fn sort_commands(files: &mut Files, topic: &str, placements: Vec<Placement>) -> Result<(), BoxError> {
+fn sort_commands(files: &mut Files, topic: &str, placements: Vec<Placement>) -> Result<(), BoxError> {
     let mut placements = placements.into_iter();
     files.sort(topic, |event| {
         let placement = placements.next().unwrap_or_default();

@@ -3,6 +3,7 @@
 use std::io::{BufWriter, ErrorKind, Write};
 use std::process::ExitCode;
 
+use streams_app::__private::file_reader;
 use streams_app::{App, AppError, Exit};
 use streams_core::topology::{NodeKind, SinkTopic};
 use streams_dsl::inspect::Inspector;
@@ -10,10 +11,10 @@ use streams_dsl::{BoxError, StreamsConfig, Topology};
 use streams_metering::Time;
 use streams_metering::inspect::{LEDGER_NODE, Pipeline};
 
-use crate::{api, explain, export, verify};
+use crate::{api, explain, export, import, verify};
 
 /// The timeout of a command's requests to the brokers, in milliseconds.
-const TIMEOUT_MS: u64 = 15_000;
+pub(crate) const TIMEOUT_MS: u64 = 15_000;
 
 #[derive(Clone, Default, clap::Args)]
 #[group(id = "billing-service")]
@@ -31,6 +32,7 @@ pub(crate) struct Args {
 #[derive(Clone, clap::Subcommand)]
 enum Command {
     Explain(explain::Args),
+    Import(import::Args),
     /// Recompute the statements from the input topics, and compare them with those that were issued
     ///
     /// It runs as a temporary application beside the service, and changes nothing of the service. With changed code, it shows what a
@@ -71,18 +73,24 @@ impl Args {
                 None => app,
             };
         };
-        app.run_instead(move |config, _| {
+        let reader = file_reader(&app);
+        app.run_instead(move |config, topology| {
             let run = || -> Result<bool, BoxError> {
-                let service = Service {
-                    config,
-                    pipeline: &pipeline,
-                    inspector: Inspector::new(config)?.within_ms(TIMEOUT_MS),
-                    statements: statements?,
+                let service = || -> Result<_, BoxError> {
+                    Ok(Service {
+                        config,
+                        pipeline: &pipeline,
+                        inspector: Inspector::new(config)?.within_ms(TIMEOUT_MS),
+                        statements: statements?,
+                    })
                 };
                 let mut out = BufWriter::new(std::io::stdout().lock());
                 let is_fine = match &command {
-                    Command::Explain(args) => explain::run(args, &service, &mut out)?,
-                    Command::Verify => verify::run(&service, &mut out)?,
+                    Command::Explain(args) => explain::run(args, &service()?, &mut out)?,
+                    Command::Import(args) => args
+                        .run((topology, config), (&pipeline, &reader), &mut out)
+                        .map(|()| true)?,
+                    Command::Verify => verify::run(&service()?, &mut out)?,
                 };
                 out.flush()?;
                 Ok(is_fine)

@@ -1,0 +1,219 @@
+//! `import`: writes files of history to the input topics, in the order in which the pipeline needs them.
+
+mod prepare;
+
+use std::io::Write;
+use std::path::PathBuf;
+use std::time::UNIX_EPOCH;
+
+use streams_app::__private::{FileReader, Files};
+use streams_app::ProgressBar;
+use streams_core::__private::Appender;
+use streams_core::kafka::upgrade::Clients;
+use streams_dsl::inspect::{Inspector, ReadFrom, ReadPart, ReadRecord};
+use streams_dsl::{BoxError, Headers, ProcessingOrder, StreamsConfig, TopicPartition, Topology, partition_for_key};
+use streams_metering::__private::{FileRecord, UsageOrder, horizon_ms};
+use streams_metering::Time;
+use streams_metering::inspect::Pipeline;
+
+use self::prepare::Prepared;
+use crate::service::{TIMEOUT_MS, now};
+
+/// Each record has the digest of its topic's import in this header, followed by a slash and its position.
+const HEADER: &str = "metering-import";
+const TRANSACTION_BYTES: usize = 4 << 20;
+
+/// Write files of past usage and commands to the input topics, sorted by time, and print the cut-over to use
+///
+/// Run it before the service goes live, with all files at once. If it is interrupted, repeat it: no record is written twice.
+#[derive(Clone, clap::Args)]
+#[group(id = "billing-import")]
+pub(crate) struct Args {
+    /// Files in the format of --events, such as accounts=accounts.jsonl usage=usage.jsonl
+    #[arg(value_name = "[TOPIC=]FILE", required = true)]
+    files: Vec<PathBuf>,
+    /// With TOPIC=FILE: the JSON field that holds the timestamp
+    #[arg(long, value_name = "FIELD")]
+    time_field: Option<String>,
+}
+
+struct Import<'a> {
+    config: &'a StreamsConfig,
+    pipeline: &'a Pipeline,
+    inspector: Inspector,
+    /// The cut-over that is stored or configured, whichever is earlier.
+    cutover: Option<Time>,
+}
+
+impl Args {
+    pub(crate) fn run(
+        &self,
+        (topology, config): (&Topology, &StreamsConfig),
+        (pipeline, reader): (&Pipeline, &FileReader),
+        out: &mut dyn Write,
+    ) -> Result<(), BoxError> {
+        let import = Import::new(config, pipeline)?;
+        let mut files = Files::now();
+        reader.read(
+            (topology, config),
+            &self.files,
+            [None, self.time_field.as_deref()],
+            &mut files,
+        )?;
+        let topics = prepare::sort(&mut files, pipeline, config)?;
+        // This ends the open transaction of an interrupted run, so the topics then show what that has written.
+        let mut appender = Appender::new(&Clients::new(config, "import")?, "import")?;
+        let written = topics.iter().map(|topic| import.written_before(topic));
+        let written = written.collect::<Result<Vec<_>, _>>()?;
+        for (topic, written) in topics.iter().zip(written) {
+            import
+                .write(&files, (topic, written), &mut appender)
+                .inspect_err(|_| appender.abort())?;
+            let (name, new) = (topic.name, topic.records - written);
+            writeln!(out, "{name}: wrote {new} record(s); {written} were already there")?;
+        }
+        match config.processing_order {
+            ProcessingOrder::LogTime => {
+                writeln!(out, "Start the service with --set log.time.cutover={}", import.end()?)?
+            }
+            _ => writeln!(out, "Start the service. Without log-time order, it needs no cut-over.")?,
+        }
+        Ok(())
+    }
+}
+
+impl<'a> Import<'a> {
+    fn new(config: &'a StreamsConfig, pipeline: &'a Pipeline) -> Result<Self, BoxError> {
+        let inspector = Inspector::new(config)?.within_ms(TIMEOUT_MS);
+        for topic in pipeline.topics() {
+            inspector.partitions(topic)?;
+        }
+        let stored = inspector.stored_cutover()?.map(|time| time.duration_since(UNIX_EPOCH));
+        let stored_ms = stored.transpose()?.map(|since| since.as_millis() as i64);
+        let cutover = stored_ms
+            .into_iter()
+            .chain(config.log_time_cutover_ms())
+            .min()
+            .map(Time);
+        let import = Import {
+            config,
+            pipeline,
+            inspector,
+            cutover,
+        };
+        import.check_cutover().map(|()| import)
+    }
+
+    fn check_cutover(&self) -> Result<(), BoxError> {
+        match self.cutover.filter(|cutover| *cutover <= now()) {
+            None => Ok(()),
+            Some(cutover) => Err(format!(
+                "the cut-over of {} has passed at {cutover}, so these records would not be history; if the service has not run \
+                 yet, leave out log.time.cutover, and otherwise import into new topics and a new application",
+                self.config.application_id
+            )
+            .into()),
+        }
+    }
+
+    /// Returns how many of a topic's records an earlier run has written. Fails if other usage would make the rest too old.
+    fn written_before(&self, topic: &Prepared<'_>) -> Result<u64, BoxError> {
+        let (name, prefix) = (topic.name, format!("{}/", topic.digest));
+        let (mut found, mut next, mut latest) = (0, 0, None);
+        let read = |_,
+                    ReadRecord {
+                        value,
+                        headers,
+                        timestamp_ms,
+                        ..
+                    }| {
+            let headers: Headers = headers
+                .iter()
+                .map(|(name, value)| (&**name, value.as_deref()))
+                .collect();
+            let own = headers
+                .last(HEADER)
+                .and_then(|it| str::from_utf8(it.value.as_deref()?).ok());
+            if let Some(position) = own.and_then(|text| text.strip_prefix(&prefix)?.parse::<u64>().ok()) {
+                (found, next) = (found + 1, next.max(position + 1));
+            } else if topic.first_time.is_some() {
+                let (value, headers, timestamp) = (value.as_deref(), &headers, Some(Time(timestamp_ms)));
+                let place = UsageOrder::new(self.pipeline, now()).place(FileRecord {
+                    value,
+                    headers,
+                    timestamp,
+                });
+                latest = latest.max(place.ok().and_then(|place| place.time).filter(|time| *time <= now()));
+            }
+        };
+        self.inspector.scan(name, |_, all| all, read)?;
+        if found != next {
+            let problem = format!("{name} has only {found} of the {next} records that an earlier import has written");
+            return Err(
+                format!("{problem}; create the topic again with retention.ms=-1, and repeat the import").into(),
+            );
+        }
+        match latest.zip(topic.first_time) {
+            Some((latest, first)) if next < topic.records && latest.0 - first.0 >= horizon_ms(self.pipeline) => Err(format!(
+                "{name} already has usage of {latest}, so that of {first} would be too old; create the topic again, and import all \
+                 files in one call"
+            )
+            .into()),
+            _ => Ok(next),
+        }
+    }
+
+    /// Writes a topic's records, except the first `written` ones.
+    fn write(
+        &self,
+        files: &Files,
+        (topic, written): (&Prepared<'_>, u64),
+        appender: &mut Appender,
+    ) -> Result<(), BoxError> {
+        let (name, mut bar) = (topic.name, ProgressBar::new(&format!("writing {}", topic.name)));
+        let (partitions, mut next) = (self.inspector.partitions(name)?, 0);
+        files.visit(name, |_, event| {
+            let position = next;
+            next += 1;
+            if position < written {
+                return Ok(());
+            }
+            let partition = partition_for_key(event.key.as_deref().unwrap_or_default(), partitions);
+            let id = format!("{}/{position}", topic.digest);
+            let headers = event
+                .headers
+                .iter()
+                .map(|header| (&*header.key, header.value.as_deref()));
+            let (to, content) = (
+                TopicPartition::new(name, partition),
+                [&event.key, &event.value].map(Option::as_deref),
+            );
+            appender.push((&to, now().0), content, headers.chain([(HEADER, Some(id.as_bytes()))]))?;
+            if appender.bytes() >= TRANSACTION_BYTES || next == topic.records {
+                appender.send()?;
+                self.check_cutover()?;
+                appender.commit()?;
+                bar.set(next, topic.records);
+            }
+            Ok(())
+        })
+    }
+
+    /// Returns the first whole second after the last record of the input topics, by the brokers' clock if they set timestamps.
+    fn end(&self) -> Result<Time, BoxError> {
+        let mut end_ms = 0;
+        for topic in self.pipeline.topics() {
+            let parts = self.inspector.read(&ReadPart {
+                topic: topic.to_owned(),
+                partitions: Vec::new(),
+                from: ReadFrom::Last(10),
+                limit: 10,
+                // The marker of the last commit may still be on its way.
+                uncommitted: true,
+            })?;
+            let records = parts.iter().flat_map(|part| &part.records);
+            end_ms = records.map(|record| record.timestamp_ms).fold(end_ms, i64::max);
+        }
+        Ok(Time((end_ms / 1_000 + 1) * 1_000))
+    }
+}
