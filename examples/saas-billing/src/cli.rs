@@ -16,7 +16,7 @@ use crate::{Input, file, sample};
 /// Bills LLM usage: two months of sample data, a file (--events), or the topics `usage` and `accounts` (--bootstrap).
 ///
 /// --events FILE reads CloudEvents in JSON Lines, or CSV with a header, and bills each customer on a pay-as-you-go plan. For your
-/// own plans, pass --events accounts=FILE --events usage=FILE. The exit code is 1 if a record is rejected.
+/// own plans, add --events accounts=FILE, with one command on each line. The exit code is 1 if a record is rejected.
 #[derive(clap::Parser)]
 #[command(version)]
 #[cfg_attr(feature = "kafka", command(mut_arg("database", |flag| flag.env("DATABASE_URL"))))]
@@ -46,11 +46,18 @@ pub fn main() -> ExitCode {
     #[cfg(feature = "kafka")]
     let app = app.listen(([127, 0, 0, 1], 8080));
     let is_sample = !args.app.selects_input();
-    let names_topic = |argument: &str| argument.trim_start_matches("--events=").starts_with("usage=");
-    let names_topics = std::env::args_os().any(|argument| names_topic(&argument.to_string_lossy()));
-    let (app, billing) = match is_sample || names_topics {
+    let files =
+        Vec::from_iter(std::env::args_os().map(|it| it.to_string_lossy().trim_start_matches("--events=").to_owned()));
+    let is_csv = |name: &str| [".csv", ".tsv"].iter().any(|end| name.to_lowercase().ends_with(end));
+    // The reader of `App` needs little memory, but does not know CSV.
+    let has_json_usage = files.iter().any(|file| file.starts_with("usage=") && !is_csv(file));
+    let has_plans = files.iter().any(|file| file.starts_with("accounts="));
+    let (app, billing) = match is_sample || has_json_usage {
         true => (app, args.billing),
-        false => (app.read_events(read), args.billing.closing()),
+        false => (
+            app.read_events(move |path| read(path, has_plans)),
+            args.billing.closing(),
+        ),
     };
     billing.apply(in_memory(app, is_sample)).args(args.app).run()
 }
@@ -71,13 +78,24 @@ pub(crate) fn now() -> anyhow::Result<Time> {
     Ok(Time(UNIX_EPOCH.elapsed()?.as_millis().try_into()?))
 }
 
-fn read(path: &Path) -> Result<Vec<Event>, BoxError> {
-    let now = now()?;
-    let name = path.display().to_string();
-    let read = || file::parse(&name, &examples_input::read(path)?, now);
+/// Reads `accounts=FILE`, `usage=FILE` or a `FILE` of usage. Without the user's plans, each customer pays as they go.
+fn read(argument: &Path, has_plans: bool) -> Result<Vec<Event>, BoxError> {
+    let named = |prefix: &str| argument.to_str()?.strip_prefix(prefix).filter(|_| !argument.exists());
+    let path = named("accounts=").or(named("usage=")).map_or(argument, Path::new);
+    let (now, name) = (now()?, path.display().to_string());
+    let read = || match named("accounts=") {
+        Some(_) => file::parse_commands(&examples_input::read(path)?, now),
+        None => {
+            let mut inputs = file::parse(&name, &examples_input::read(path)?, now)?;
+            inputs.retain(|(input, _)| !has_plans || input.topic == "usage");
+            Ok(inputs)
+        }
+    };
     let events = read().with_context(|| format!("cannot read {name}"))?.into_iter();
     let with_origin = |(input, line): (Input, Option<usize>)| {
         let mut event = event(input);
+        // The records of a file have no timestamps.
+        event.timestamp_ms = event.timestamp_ms.filter(|_| line.is_none());
         event.origin = line.map(|line| format!("{name}, line {line}"));
         event
     };

@@ -1,4 +1,4 @@
-//! Reads usage from JSON Lines or CSV, and subscribes its customers.
+//! Reads usage from JSON Lines or CSV, and commands from JSON Lines.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,11 +37,7 @@ pub fn parse(name: &str, bytes: &[u8], now: Time) -> Result<Vec<(Input, Option<u
         "the file is a JSON array; write one event per line"
     );
     let events: Vec<(usize, String)> = match text.trim_start().starts_with('{') {
-        true => (1..)
-            .zip(text.lines())
-            .filter(|(_, line)| !line.trim().is_empty())
-            .map(|(number, line)| (number, line.to_owned()))
-            .collect(),
+        true => lines(&text).collect(),
         false => from_csv(name, &text)?,
     };
     ensure!(!events.is_empty(), "the file has no events");
@@ -91,6 +87,22 @@ pub fn parse(name: &str, bytes: &[u8], now: Time) -> Result<Vec<(Input, Option<u
         .iter()
         .map(|customer| (input("accounts", subscribe(customer), start), None));
     Ok(subscriptions.chain(usage).collect())
+}
+
+/// Parses a file with one command on each line, and returns them with their lines.
+///
+/// # Errors
+/// Fails if the file is not text, or is empty.
+pub fn parse_commands(bytes: &[u8], now: Time) -> Result<Vec<(Input, Option<usize>)>> {
+    let text = decode(bytes)?;
+    let commands = Vec::from_iter(lines(&text).map(|(line, json)| (input("accounts", json, now), Some(line))));
+    ensure!(!commands.is_empty(), "the file has no commands");
+    Ok(commands)
+}
+
+fn lines(text: &str) -> impl Iterator<Item = (usize, String)> {
+    let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty());
+    lines.map(|(number, line)| (number, line.to_owned()))
 }
 
 fn input(topic: &'static str, json: String, written: Time) -> Input {

@@ -97,6 +97,28 @@ fn a_file_gives_the_same_bill_however_it_was_saved() {
 }
 
 #[test]
+fn a_csv_file_is_billed_on_the_users_plans() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut plan = sample::pay_as_you_go();
+    plan["fee"] = 7.into();
+    let subscribe = sample::subscribe("acme", "2025-01-01T00:00:00Z".parse().unwrap(), "UTC", &plan);
+    // The rows are newest first, and more than a horizon apart.
+    let csv =
+        "time,customer,input_tokens,output_tokens\n2025-05-05 09:00,acme,1000000,0\n2025-01-05 09:00,acme,1000000,0\n";
+    std::fs::write(folder.path().join("plans.jsonl"), format!("\u{feff}{subscribe}\r\n")).unwrap();
+    std::fs::write(folder.path().join("usage.csv"), csv).unwrap();
+    for usage in ["usage.csv", "usage=usage.csv"] {
+        let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_saas-billing"));
+        let program = program.args(["--events", usage, "--events", "accounts=plans.jsonl"]);
+        let output = program.current_dir(&folder).output().unwrap();
+        assert!(
+            output.stdout.ends_with(b"total: 41.00 USD in 5 statements\n"),
+            "{output:?}"
+        );
+    }
+}
+
+#[test]
 fn a_bad_file_or_row_is_named_and_the_other_rows_are_billed() {
     let header = "time,input_tokens,output_tokens\n";
     assert!(bill(b"").contains("header line must name"));
