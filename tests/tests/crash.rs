@@ -13,6 +13,8 @@ mod application;
 mod beyond_the_log;
 #[path = "crash/billing.rs"]
 mod billing;
+#[path = "crash/billing_files.rs"]
+mod billing_files;
 #[path = "crash/billing_instances.rs"]
 mod billing_instances;
 #[path = "crash/billing_service.rs"]

@@ -7,45 +7,45 @@ use streams_metering::*;
 use crate::harness::*;
 
 /// A record with the time at which it is written.
-type Step<'a> = (&'a str, Value);
+pub(crate) type Step<'a> = (&'a str, Value);
 
-fn sum() -> Meter {
+pub(crate) fn sum() -> Meter {
     Meter::sum("units", "units").group_by(["model"])
 }
 
 /// Returns a subscription from 1 April at 1 per unit, with further fields of the plan.
-fn april(more: Value) -> Step<'static> {
+pub(crate) fn april(more: Value) -> Step<'static> {
     ("03-31", subscribe("04-01", plan(json!({"per_unit": 1}), more)))
 }
 
-fn priced(price: Value, more: Value) -> Value {
+pub(crate) fn priced(price: Value, more: Value) -> Value {
     json!({"charges": [with(json!({"meter": "units", "price": price}), more)]})
 }
 
-fn included(units: i64, price: i64) -> Value {
+pub(crate) fn included(units: i64, price: i64) -> Value {
     json!({"graduated": [{"up_to": units, "unit": 0}, {"unit": price}]})
 }
 
-fn used(at: &str, amount: i64) -> Step<'_> {
+pub(crate) fn used(at: &str, amount: i64) -> Step<'_> {
     (at, units(at, at, amount))
 }
 
-fn command(action: &str, fields: Value) -> Value {
+pub(crate) fn command(action: &str, fields: Value) -> Value {
     with(json!({"customer": "acme", "action": action}), fields)
 }
 
-fn cancel(at: &str) -> Value {
+pub(crate) fn cancel(at: &str) -> Value {
     command("cancel", json!({"at": time(at)}))
 }
 
-fn grant(starts: &str, amount: i64, more: Value) -> Value {
+pub(crate) fn grant(starts: &str, amount: i64, more: Value) -> Value {
     command(
         "grant",
         with(json!({"id": starts, "amount": amount, "starts": time(starts)}), more),
     )
 }
 
-fn change(at: &str, more: Value) -> Value {
+pub(crate) fn change(at: &str, more: Value) -> Value {
     with(
         subscribe(at, plan(json!({"per_unit": 1}), more)),
         json!({"keep_period": true}),
@@ -53,7 +53,7 @@ fn change(at: &str, more: Value) -> Value {
 }
 
 /// Runs the steps, and then lets time pass.
-fn run(order: ProcessingOrder, metering: Metering, steps: &[Step<'_>], until: &str) -> Service {
+pub(crate) fn run(order: ProcessingOrder, metering: Metering, steps: &[Step<'_>], until: &str) -> Service {
     let mut service = Service::in_order(metering, order);
     for (written, record) in steps {
         let topic = if record.get("action").is_some() {
@@ -73,7 +73,7 @@ fn run(order: ProcessingOrder, metering: Metering, steps: &[Step<'_>], until: &s
 
 /// Checks what is due for all final statements and corrections, and that nothing is rejected.
 #[track_caller]
-fn check(meter: Meter, steps: &[Step<'_>], until: &str, due: &str) -> Service {
+pub(crate) fn check(meter: Meter, steps: &[Step<'_>], until: &str, due: &str) -> Service {
     let checked = [ProcessingOrder::EventTime, ProcessingOrder::LogTime].map(|order| {
         let mut service = run(order, Metering::new().meter(meter.clone()), steps, until);
         assert_eq!(service.read::<Reject>("rejects"), [], "{order:?}");

@@ -135,6 +135,15 @@ impl Service {
         tune: impl FnOnce(&mut DriverOptions),
     ) -> Service {
         let config = StreamsConfig::new("billing", "localhost:9092").processing_order(order);
+        Service::configured(topology, &config, partitions, tune)
+    }
+
+    pub(crate) fn configured(
+        topology: Topology,
+        config: &StreamsConfig,
+        partitions: i32,
+        tune: impl FnOnce(&mut DriverOptions),
+    ) -> Service {
         let mut options = DriverOptions {
             partitions: [
                 ("usage".to_owned(), partitions),
@@ -142,15 +151,15 @@ impl Service {
             ]
             .into(),
             // Log time passes up to the wall clock.
-            now_ms: if order == ProcessingOrder::LogTime {
+            now_ms: if config.processing_order == ProcessingOrder::LogTime {
                 0
             } else {
                 time("2030-01-01T00:00:00Z").0
             },
-            ..DriverOptions::of(&config)
+            ..DriverOptions::of(config)
         };
         tune(&mut options);
-        let topology = topology.with_time_settings(&config);
+        let topology = topology.with_time_settings(config);
         let driver = TopologyTestDriver::new(&topology, options).unwrap();
         Service {
             driver,

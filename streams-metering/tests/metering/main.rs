@@ -4,6 +4,8 @@
 mod accounts;
 mod batch;
 mod cases;
+mod changes;
+mod commands;
 mod events;
 mod functions;
 mod harness;

@@ -4,6 +4,8 @@
 mod browser;
 #[path = "billing_service/failover.rs"]
 mod failover;
+#[path = "billing_service/import.rs"]
+mod import;
 
 use std::net::TcpListener;
 

@@ -1,8 +1,10 @@
-//! Compares random histories, each in several orders of arrival, with a batch computation. `METERING_HISTORIES=FROM..TO` chooses
-//! other seeds.
+//! Compares random histories, each in several orders of arrival, with a batch computation and the rules for changes.
+//! `METERING_HISTORIES=FROM..TO` chooses other seeds.
 
 mod history;
 mod oracle;
+mod prices;
+mod rules;
 mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -75,30 +77,59 @@ fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng, explained: &m
     service
 }
 
-fn cents(amount: &Decimal) -> i128 {
-    (amount * &100.into()).normalized().to_string().parse().unwrap()
+fn period_id(customer: usize, start: i64, subscription: usize) -> String {
+    format!("c{customer}/{}{}", Time(start), ["", "@add-on"][subscription])
+}
+
+/// The total and the credits of each period.
+type Bills<T> = BTreeMap<String, [T; 2]>;
+
+fn bills(statements: &[Statement]) -> Bills<Decimal> {
+    let mut bills = Bills::<Decimal>::new();
+    for statement in statements {
+        let [total, credits] = bills.entry(inspect::split_id(&statement.id).0.to_owned()).or_default();
+        *total += &statement.total;
+        *credits += &statement.credits;
+    }
+    bills.retain(|_, bill| !bill.iter().all(Decimal::is_zero));
+    bills
+}
+
+/// Compares bills with the batch computation. Each line can differ by its rounding.
+fn compare(history: &History, statements: &[Statement]) {
+    let mut expected = Bills::<f64>::new();
+    for (number, customer) in history.customers.iter().enumerate() {
+        let bills = customer.bills().into_iter();
+        expected.extend(bills.map(|((start, subscription), bill)| (period_id(number, start, subscription), bill)));
+    }
+    let (billed, lines) = (bills(statements), rules::lines(statements));
+    for id in expected.keys().chain(billed.keys()) {
+        // Credits carry the rounding of other periods.
+        let roundings = [lines.keys().filter(|(period, ..)| period == id).count(), lines.len()];
+        let billed = billed
+            .get(id)
+            .cloned()
+            .unwrap_or_default()
+            .map(|it| it.to_string().parse::<f64>().unwrap());
+        let expected = expected.get(id).copied().unwrap_or_default();
+        let is_close =
+            |at: usize| (billed[at] - expected[at]).abs() <= (roundings[at] + 9) as f64 * 0.1_f64.powi(history.places);
+        assert!(
+            is_close(0) && is_close(1),
+            "{id}: billed {billed:?}, expected {expected:?}"
+        );
+    }
 }
 
 #[test]
 fn bills_equal_a_batch_computation() {
-    let seeds = std::env::var("METERING_HISTORIES").unwrap_or("0..4".into());
+    let seeds = std::env::var("METERING_HISTORIES").unwrap_or("0..8".into());
     let (from, to) = seeds.split_once("..").unwrap();
     let (mut corrections, mut credited, mut explained) = (0, 0, 0);
-    // These have rare cases of `explain`.
-    let rare = [38, 50, 228, 303].into_iter().filter(|_| from == "0");
-    for seed in rare.chain(from.parse().unwrap()..to.parse().unwrap()) {
+    for seed in from.parse().unwrap()..to.parse().unwrap() {
         println!("seed {seed}");
         let random = &mut Rng::with_seed(seed);
-        let (history, mut expected) = (History::random(random), BTreeMap::new());
-        for (number, customer) in history.customers.iter().enumerate() {
-            let id = |(start, subscription): (i64, usize)| {
-                format!("c{number}/{}{}", Time(start), ["", "@add-on"][subscription])
-            };
-            expected.extend(customer.bills().into_iter().map(|(period, bill)| (id(period), bill)));
-        }
-        expected.retain(|_, bill| *bill != [0; 2]);
-        credited += expected.values().filter(|[_, credits]| *credits > 0).count();
-
+        let (history, mut first) = (History::random(random), None);
         for order in [
             ProcessingOrder::LogTime,
             ProcessingOrder::LogTime,
@@ -113,17 +144,18 @@ fn bills_equal_a_batch_computation() {
                 "seed {seed}"
             );
 
-            let (mut billed, mut ids) = (BTreeMap::<String, [i128; 2]>::new(), BTreeSet::new());
+            let (statements, mut ids) = (service.statements(), BTreeSet::new());
             for statement in service.read::<Statement>("statements") {
                 assert!(ids.insert(statement.id.clone()), "seed {seed}: {} twice", statement.id);
-                if statement.kind != StatementKind::Draft {
-                    let bill = billed.entry(inspect::split_id(&statement.id).0.to_owned()).or_default();
-                    *bill = [bill[0] + cents(&statement.total), bill[1] + cents(&statement.credits)];
-                    corrections += usize::from(statement.kind == StatementKind::Correction);
-                }
+                corrections += usize::from(statement.kind == StatementKind::Correction);
+                credited += usize::from(statement.kind == StatementKind::Final && statement.credits.is_positive());
             }
-            billed.retain(|_, bill| *bill != [0; 2]);
-            assert_eq!(billed, expected, "seed {seed}, {order:?}");
+            let first = first.get_or_insert_with(|| {
+                compare(&history, &statements);
+                rules::check(&history, &statements);
+                statements.clone()
+            });
+            assert_eq!(bills(&statements), bills(first), "seed {seed}, {order:?}");
             for alert in service.read::<Alert>("alerts") {
                 assert!(ids.insert(alert.id.clone()), "seed {seed}: {} twice", alert.id);
             }
@@ -145,12 +177,25 @@ fn bills_equal_a_batch_computation() {
             let left = rows
                 .iter()
                 .map(|(key, _)| key)
-                .find(|key| key.starts_with(b"c") && b"finoprst".contains(&key[3]));
+                .find(|key| key.starts_with(b"c") && b"bfinoprst".contains(&key[3]));
             assert_eq!(left, None, "seed {seed}");
+        }
+        if let Some(plain) = first.filter(|_| !history.has_negative_usage) {
+            let changed = run(
+                &history.disguised(random).inputs(random),
+                ProcessingOrder::LogTime,
+                random,
+                &mut explained,
+            );
+            rules::check_unchanged(
+                &history.customers,
+                &rules::lines(&plain),
+                &rules::lines(&changed.statements()),
+            );
         }
     }
     assert!(
-        corrections > 20 && credited > 2 && explained > 20,
+        corrections > 20 && credited > 6 && explained > 20,
         "{corrections} corrections, {credited} periods with credits, {explained} events explained"
     );
 }

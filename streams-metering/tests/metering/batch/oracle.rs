@@ -1,13 +1,15 @@
-//! The rules of the guide as a batch computation in integers. It shares no code with the crate.
+//! The rules of the guide as a batch computation without rounding. It shares no code with the crate.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::civil::DateTime;
 use jiff::{Span, tz::TimeZone};
 
+use super::prices::{Charge, Held, Model, Run, capped, level_shares, money, sum_shares};
+
 pub(super) const METERS: [&str; 8] = ["count", "sum", "min", "max", "mean", "latest", "distinct", "level"];
-/// Quantities are integers of this many per unit.
-const UNIT: i128 = 1_000_000_000_000;
+/// The meters whose charges can be pooled.
+pub(super) const POOLED: [&str; 4] = ["count", "sum", "max", "level"];
 
 #[derive(Clone)]
 pub(super) struct Used {
@@ -18,16 +20,16 @@ pub(super) struct Used {
     pub(super) value: i64,
 }
 
-/// In thousandths of the currency.
+/// Amounts are in thousandths of the currency.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) struct Prices {
-    /// Per unit, graduated, volume or package.
-    pub(super) model: u8,
-    pub(super) limit: i128,
-    pub(super) low: i128,
-    pub(super) high: i128,
-    /// Whether the groups of the meter `sum` are pooled.
+pub(super) struct Plan {
+    /// The charge of each meter.
+    pub(super) charge: Charge,
     pub(super) is_pooled: bool,
+    /// A price per unit, without a cap, that takes the group 0 out of each charge.
+    pub(super) special: Option<Charge>,
+    pub(super) fee: i64,
+    pub(super) minimum: i64,
 }
 
 #[derive(Clone)]
@@ -37,13 +39,14 @@ pub(super) struct Terms {
     /// The length in days, or a month if 0.
     pub(super) days: i64,
     pub(super) keeps_period: bool,
-    pub(super) prices: Prices,
-    pub(super) fee: i128,
-    pub(super) minimum: i128,
+    pub(super) plan: Plan,
+    /// Unless it is 0, the plan also has a tier, a cap or a charge that no usage reaches.
+    pub(super) disguise: u8,
 }
 
+#[derive(Clone)]
 pub(super) struct Credit {
-    pub(super) cents: i128,
+    pub(super) cents: i64,
     pub(super) starts_ms: i64,
     pub(super) expires_ms: Option<i64>,
     pub(super) revoked_ms: Option<i64>,
@@ -52,27 +55,29 @@ pub(super) struct Credit {
     pub(super) is_recurring: bool,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Customer {
     /// The unnamed subscription, and an add-on that prices only the meter `sum`. Each ends with a cancellation.
     pub(super) subscriptions: [BTreeMap<i64, Option<Terms>>; 2],
+    /// The plans of re-rated periods, by their starts and subscriptions.
+    pub(super) rerated: BTreeMap<(i64, usize), Plan>,
     /// In the order of priority.
     pub(super) grants: Vec<Credit>,
     pub(super) events: Vec<Used>,
 }
 
-struct Period<'a> {
-    subscription: usize,
+pub(super) struct Part<'a> {
     start: i64,
     end: i64,
-    whole_ms: i64,
-    parts: Vec<(i64, i64, &'a Terms)>,
+    pub(super) plan: Plan,
+    schedule: &'a Terms,
 }
 
-fn rounded(dividend: i128, divisor: i128, ties_to_even: bool) -> i128 {
-    let (quotient, twice) = (dividend.abs() / divisor, 2 * (dividend.abs() % divisor));
-    let is_up = twice > divisor || (twice == divisor && (!ties_to_even || quotient % 2 == 1));
-    dividend.signum() * (quotient + i128::from(is_up))
+pub(super) struct Period<'a> {
+    pub(super) subscription: usize,
+    pub(super) start: i64,
+    pub(super) end: i64,
+    pub(super) parts: Vec<Part<'a>>,
 }
 
 impl Terms {
@@ -95,58 +100,100 @@ impl Terms {
     }
 }
 
-impl Prices {
-    /// Returns a share of the price of a quantity.
-    fn cents(&self, quantity: i128, part: i64, whole: i64) -> i128 {
-        let limit = self.limit * UNIT;
-        let amount = match self.model {
-            1 if quantity > limit => limit * self.low + (quantity - limit) * self.high,
-            2 if quantity > limit => quantity * self.high,
-            3 => (quantity.max(0) + limit - 1) / limit * self.low * UNIT,
-            _ => quantity * self.low,
-        };
-        rounded(amount * i128::from(part), 10 * UNIT * i128::from(whole), false)
+impl Plan {
+    pub(super) fn charge_of(&self, meter: &str) -> Charge {
+        let mut charge = self.charge;
+        if charge.price.model == Model::BoundedPercentage && meter != "sum" {
+            charge.price.model = Model::Percentage;
+        }
+        charge
     }
 }
 
 impl Period<'_> {
-    /// Returns the stretches that start before `until` in which something stays the same.
-    fn runs<T: PartialEq>(&self, until: i64, of: impl Fn(&Terms) -> T) -> Vec<(i64, i64, T)> {
-        let runs = self.parts.chunk_by(|a, b| of(a.2) == of(b.2));
-        let runs = runs.map(|parts| (parts[0].0, parts[parts.len() - 1].1, of(parts[0].2)));
-        runs.filter(|(start, ..)| *start < until).collect()
+    /// Returns how many periods of the parts' own schedules lie between two times.
+    fn periods(&self, from: i64, until: i64) -> f64 {
+        let mut periods = 0.0;
+        for part in &self.parts {
+            let (mut time, until) = (from.max(part.start), until.min(part.end));
+            while time < until {
+                let (start, end) = part.schedule.period_of(time);
+                periods += (end.min(until) - time) as f64 / (end - start) as f64;
+                time = end;
+            }
+        }
+        periods
+    }
+
+    /// Returns the runs in which `select` gives one charge and one set of groups. It also tells special charges from others.
+    fn runs(&self, meter: &str, select: impl Fn(&Plan) -> Option<(Charge, Vec<u8>)>) -> Vec<(Run, bool)> {
+        let (mut runs, whole) = (Vec::<(Run, bool)>::new(), self.parts[0].schedule.period_of(self.start));
+        for part @ &Part { start, end, .. } in &self.parts {
+            let Some((charge, groups)) = select(&part.plan) else {
+                continue;
+            };
+            let is_special = part.plan.special.is_some() && groups == [0];
+            let own = Some(part.schedule).filter(|own| meter == "level" && own.period_of(start) != whole);
+            let schedule = own.map(|own| (own.anchor, own.zone, own.days));
+            match runs.last_mut() {
+                Some((last, was_special))
+                    if (last.end, last.charge, &last.groups, last.schedule, *was_special)
+                        == (start, charge, &groups, schedule, is_special) =>
+                {
+                    last.end = end
+                }
+                _ => runs.push((
+                    Run {
+                        start,
+                        end,
+                        charge,
+                        groups,
+                        schedule,
+                    },
+                    is_special,
+                )),
+            }
+        }
+        runs
     }
 }
 
 impl Customer {
-    fn periods(&self) -> Vec<Period<'_>> {
+    pub(super) fn periods(&self) -> Vec<Period<'_>> {
         let mut periods: Vec<Period<'_>> = Vec::new();
         for (subscription, timeline) in self.subscriptions.iter().enumerate() {
             // The end that the schedule gives the last period.
             let mut scheduled_end = 0;
             for ((from, terms), until) in timeline.iter().zip(timeline.keys().skip(1)) {
-                let (mut start, Some(terms)) = (*from, terms) else {
+                let (mut start, Some(schedule)) = (*from, terms) else {
                     scheduled_end = 0;
                     continue;
                 };
                 while start < *until {
-                    if !(terms.keeps_period && start < scheduled_end) {
-                        let whole = terms.period_of(start);
-                        scheduled_end = whole.1;
-                        let (end, whole_ms, parts) = (start, whole.1 - whole.0, Vec::new());
+                    if !(schedule.keeps_period && start < scheduled_end) {
+                        scheduled_end = schedule.period_of(start).1;
                         periods.push(Period {
                             subscription,
                             start,
-                            end,
-                            whole_ms,
-                            parts,
+                            end: start,
+                            parts: Vec::new(),
                         });
                     }
-                    let period = periods.last_mut().unwrap();
-                    period.end = scheduled_end.min(*until);
-                    period.parts.push((start, period.end, terms));
-                    start = period.end;
+                    let (period, end, plan) = (periods.last_mut().unwrap(), scheduled_end.min(*until), schedule.plan);
+                    period.parts.push(Part {
+                        start,
+                        end,
+                        plan,
+                        schedule,
+                    });
+                    (period.end, start) = (end, end);
                 }
+            }
+        }
+        for period in &mut periods {
+            if let Some(plan) = self.rerated.get(&(period.start, period.subscription)) {
+                period.parts.truncate(1);
+                (period.parts[0].end, period.parts[0].plan) = (period.end, *plan);
             }
         }
         periods.sort_by_key(|period| period.start);
@@ -154,100 +201,52 @@ impl Customer {
     }
 
     fn has_add_on(&self, time_ms: i64) -> bool {
-        self.subscriptions[1]
-            .range(..=time_ms)
-            .next_back()
-            .is_some_and(|(_, terms)| terms.is_some())
+        let last = self.subscriptions[1].range(..=time_ms).next_back();
+        last.is_some_and(|(_, terms)| terms.is_some())
     }
 
-    /// Returns the fee, the usage and the shortfall of a period before `until`, in cents.
-    fn cost(&self, period: &Period<'_>, until: i64) -> [i128; 3] {
-        let whole = i128::from(period.whole_ms);
-        let fees = period.runs(until, |terms| terms.fee).into_iter();
-        let fee: i128 = fees
-            .map(|(start, end, fee)| rounded(fee * i128::from(end - start), 10 * whole, false))
-            .sum();
-        let (mut usage, is_add_on) = (0, period.subscription == 1);
-        let select = |groups: &[u8], until: i64| {
-            let selected = self
-                .events
-                .iter()
-                .filter(|event| groups.contains(&event.group) && event.time_ms < until);
-            Vec::from_iter(selected.map(|event| (event.time_ms, i128::from(event.value))))
-        };
-        let inside = |groups: &[u8], until: i64| {
-            Vec::from_iter(
-                select(groups, until)
-                    .into_iter()
-                    .filter(|(time, _)| *time >= period.start),
-            )
-        };
-
-        for (start, end, prices) in period.runs(until, |terms| terms.prices) {
-            for groups in [0, 1].chunks(if prices.is_pooled { 2 } else { 1 }) {
-                let price = |until| {
-                    let own = inside(groups, until)
-                        .into_iter()
-                        .filter(|(time, _)| self.has_add_on(*time) == is_add_on);
-                    prices.cents(own.map(|(_, value)| value * UNIT).sum(), 1, 1)
-                };
-                usage += price(end.min(until)) - price(start);
-            }
-        }
-        let runs = period.runs(until, |terms| Prices {
-            is_pooled: false,
-            ..terms.prices
-        });
-        for (&(start, end, prices), group) in runs.iter().filter(|_| !is_add_on).flat_map(|run| [(run, 0), (run, 1)]) {
-            let reached = end.min(until);
-            let count = |until| prices.cents(inside(&[group], until).len() as i128 * UNIT, 1, 1);
-            usage += count(reached) - count(start);
-
-            let changes = select(&[group], reached).into_iter();
-            let area: i128 = changes
-                .map(|(time, by)| by * i128::from(reached - time.max(start)))
-                .sum();
-            usage += prices.cents(
-                rounded(area * UNIT, (reached - start).into(), true),
-                reached - start,
-                period.whole_ms,
-            );
-
-            let events = inside(&[group], until);
-            let Some((_, latest)) = events.iter().max() else {
-                continue;
-            };
-            let values = || events.iter().map(|(_, value)| *value);
-            let quantities = [
-                values().min().unwrap() * UNIT,
-                values().max().unwrap() * UNIT,
-                latest * UNIT,
-                BTreeSet::from_iter(values()).len() as i128 * UNIT,
-                rounded(values().sum::<i128>() * UNIT, events.len() as i128, true),
-            ];
-            usage += quantities
-                .map(|quantity| prices.cents(quantity, end - start, period.end - period.start))
-                .iter()
-                .sum::<i128>();
-        }
-        let minimum = period
+    /// Returns the fee, the usage and the shortfall of a period before `until`.
+    fn cost(&self, period: &Period<'_>, until: i64) -> [f64; 3] {
+        let fees = period
             .parts
-            .iter()
-            .map(|(start, end, terms)| terms.minimum * i128::from(end - start));
-        let shortfall = rounded(minimum.sum(), 10 * whole, false) - fee - usage;
-        [fee, usage, if until == period.end { shortfall.max(0) } else { 0 }]
+            .chunk_by(|a, b| a.plan.fee == b.plan.fee)
+            .filter(|parts| parts[0].start < until);
+        let prorated = |part: &Part<'_>, amount| money(amount) * period.periods(part.start, part.end);
+        let fee: f64 = fees.flatten().map(|part| prorated(part, part.plan.fee)).sum();
+        let meters = METERS
+            .into_iter()
+            .filter(|meter| period.subscription == 0 || *meter == "sum");
+        let usage: f64 = meters
+            .map(|meter| {
+                Metered {
+                    customer: self,
+                    period,
+                    meter,
+                    until,
+                }
+                .cost()
+            })
+            .sum();
+        let minimum: f64 = period.parts.iter().map(|part| prorated(part, part.plan.minimum)).sum();
+        [
+            fee,
+            usage,
+            if until == period.end {
+                (minimum - fee - usage).max(0.0)
+            } else {
+                0.0
+            },
+        ]
     }
 
-    /// Returns the total and the credits of each period in cents, by its start and subscription.
-    pub(super) fn bills(&self) -> BTreeMap<(i64, usize), [i128; 2]> {
+    /// Returns the total and the credits of each period, by its start and subscription.
+    pub(super) fn bills(&self) -> BTreeMap<(i64, usize), [f64; 2]> {
         let periods = self.periods();
-        let mut cuts = BTreeSet::from_iter(
-            periods
-                .iter()
-                .flat_map(|period| &period.parts)
-                .flat_map(|part| [part.0, part.1]),
+        let parts = periods.iter().flat_map(|period| &period.parts);
+        let (mut cuts, mut balances) = (
+            BTreeSet::from_iter(parts.flat_map(|part| [part.start, part.end])),
+            Vec::new(),
         );
-        let mut balances = Vec::new();
         for grant in &self.grants {
             let valid = grant.starts_ms
                 ..grant
@@ -255,62 +254,202 @@ impl Customer {
                     .into_iter()
                     .chain(grant.revoked_ms)
                     .fold(i64::MAX, i64::min);
+            let amount = money(10 * grant.cents);
             cuts.extend([valid.start, valid.end].into_iter().filter(|_| !valid.is_empty()));
             for period in periods
                 .iter()
                 .filter(|period| grant.is_recurring && period.subscription == 0)
             {
-                let cents = rounded(
-                    grant.cents * i128::from(period.end - period.start),
-                    period.whole_ms.into(),
-                    false,
-                );
-                balances.push((grant, valid.start.max(period.start)..valid.end.min(period.end), cents));
+                let own = valid.start.max(period.start)..valid.end.min(period.end);
+                balances.push((grant, own, amount * period.periods(period.start, period.end)));
             }
-            balances.extend((!grant.is_recurring).then_some((grant, valid, grant.cents)));
+            balances.extend((!grant.is_recurring).then_some((grant, valid, amount)));
         }
 
         let mut costs = Vec::new();
         for (index, period) in periods.iter().enumerate() {
-            let mut before = [0; 3];
+            let mut before = [0.0_f64; 3];
             for (from, until) in cuts
                 .range(period.start..)
                 .zip(cuts.range(period.start + 1..=period.end))
             {
                 let through = self.cost(period, *until);
-                costs.extend((0..3).map(|part| (*from, part, index, through[part] - before[part])));
+                // Below zero, usage is a discount on the fee.
+                let below = through[1].min(0.0) - before[1].min(0.0);
+                let above = through[1].max(0.0) - before[1].max(0.0);
+                let usage = if below > 0.0 {
+                    [(0, below), (1, above)]
+                } else {
+                    [(1, above), (0, below)]
+                };
+                costs.push((*from, 0, index, 0, through[0] - before[0]));
+                costs.extend(usage.map(|(kind, amount)| (*from, 1, index, kind, amount)));
+                costs.push((*from, 2, index, 2, through[2] - before[2]));
                 before = through;
             }
         }
-        costs.sort_unstable();
-        // For each period: its total, and what each balance or else the customer has paid.
-        let mut paid = vec![(0, Vec::<(Option<usize>, i128)>::new()); periods.len()];
-        for (time, part, index, cents) in costs {
+        costs.sort_by_key(|(time, step, index, ..)| (*time, *step, *index));
+        // For each period: its total, and what each balance or else the customer has paid for each kind of cost.
+        let mut paid = vec![(0.0_f64, Vec::<(Option<usize>, u8, f64)>::new()); periods.len()];
+        for (time, _, index, kind, cost) in costs {
             let (total, payments) = &mut paid[index];
-            let mut change = (*total + cents).max(0) - (*total).max(0);
-            *total += cents;
-            for (payer, amount) in payments.iter_mut().rev() {
-                let refund = (-change).clamp(0, *amount);
+            let mut change = (*total + cost).max(0.0) - total.max(0.0);
+            *total += cost;
+            for (payer, _, amount) in payments.iter_mut().rev().filter(|(_, own, _)| *own == kind) {
+                let refund = (-change).clamp(0.0, *amount);
                 (*amount, change) = (*amount - refund, change + refund);
                 payer.iter().for_each(|payer| balances[*payer].2 += refund);
             }
+            change = change.max(0.0);
             for (payer, (grant, valid, left)) in balances.iter_mut().enumerate() {
-                if valid.contains(&time) && !grant.is_foreign && (part == 1 || !grant.is_for_usage) {
+                if valid.contains(&time) && !grant.is_foreign && (kind == 1 || !grant.is_for_usage) {
                     let amount = change.min(*left);
                     (*left, change) = (*left - amount, change - amount);
-                    payments.push((Some(payer), amount));
+                    payments.push((Some(payer), kind, amount));
                 }
             }
-            payments.push((None, change));
+            payments.push((None, kind, change));
         }
-        let bill = |(period, (total, payments)): (&Period<'_>, (i128, Vec<(Option<usize>, i128)>))| {
+        let bills = periods.iter().zip(paid).map(|(period, (total, payments))| {
             let credits = payments
                 .iter()
-                .filter(|(payer, _)| payer.is_some())
-                .map(|(_, amount)| amount)
-                .sum();
-            ((period.start, period.subscription), [total, credits])
+                .filter(|(payer, ..)| payer.is_some())
+                .map(|(.., amount)| amount);
+            ((period.start, period.subscription), [total, credits.sum()])
+        });
+        bills.collect()
+    }
+}
+
+/// One meter in a period, before a time.
+struct Metered<'a> {
+    customer: &'a Customer,
+    period: &'a Period<'a>,
+    meter: &'a str,
+    until: i64,
+}
+
+impl Metered<'_> {
+    /// Returns the times and values of the events that some groups have in this subscription.
+    fn events(&self, groups: &[u8], from: i64, until: i64) -> Vec<(i64, i64)> {
+        let is_own = |time| self.meter != "sum" || self.customer.has_add_on(time) == (self.period.subscription == 1);
+        let events = self
+            .customer
+            .events
+            .iter()
+            .filter(|it| groups.contains(&it.group) && is_own(it.time_ms));
+        let events = events.filter(|it| (from..until.min(self.until)).contains(&it.time_ms));
+        Vec::from_iter(events.map(|it| (it.time_ms, if self.meter == "count" { 1 } else { it.value })))
+    }
+
+    fn area(&self, groups: &[u8], from: i64, until: i64) -> i64 {
+        let changes = self.events(groups, 0, until).into_iter();
+        changes
+            .map(|(time, by)| by * (until.min(self.until) - time.max(from)))
+            .sum()
+    }
+
+    fn has_usage(&self, group: u8, until: i64) -> bool {
+        let has_events = |until| !self.events(&[group], self.period.start, until).is_empty();
+        match self.meter {
+            "count" | "sum" => has_events(until),
+            "level" => has_events(until) || self.area(&[group], self.period.start, until) != 0,
+            _ => has_events(self.period.end),
+        }
+    }
+
+    fn cost(&self) -> f64 {
+        let (period, meter) = (self.period, self.meter);
+        let is_pooled = period.parts[0].plan.is_pooled && POOLED.contains(&meter);
+        let general = |plan: &Plan, groups| Some((plan.charge_of(meter), groups)).filter(|_| !is_pooled);
+        let first = period.runs(meter, |plan| {
+            plan.special.map(|it| (it, vec![0])).or(general(plan, vec![0]))
+        });
+        // A line exists under a charge if it has usage by the time that it leaves that charge.
+        let stretches = first.chunk_by(|a, b| a.1 == b.1 && a.0.end == b.0.start);
+        let exists = stretches.flat_map(|runs| vec![self.has_usage(0, runs[runs.len() - 1].0.end); runs.len()]);
+        let exists = Vec::from_iter(exists);
+        let is_used = |special| {
+            first
+                .iter()
+                .zip(&exists)
+                .any(|((_, own), exists)| *own == special && *exists)
         };
-        periods.iter().zip(paid).map(bill).collect()
+        let (has_special, has_general) = (is_used(true), is_used(false));
+        let first = first
+            .into_iter()
+            .zip(exists)
+            .filter(|((_, special), exists)| *exists || (*special && !has_special));
+
+        // Without lines, a charge has one that is idle. That costs the same as the group 1 without usage.
+        let second = match is_pooled {
+            true => period.runs(meter, |plan| {
+                Some((
+                    plan.charge_of(meter),
+                    Vec::from_iter(u8::from(plan.special.is_some())..2),
+                ))
+            }),
+            false if has_general && !self.has_usage(1, period.end) => Vec::new(),
+            false => period.runs(meter, |plan| general(plan, vec![1])),
+        };
+        self.track(first.map(|((run, _), _)| run).collect())
+            + self.track(second.into_iter().map(|(run, _)| run).collect())
+    }
+
+    fn track(&self, mut runs: Vec<Run>) -> f64 {
+        let (period, is_gauge) = (self.period, !["count", "sum", "level"].contains(&self.meter));
+        let minimums = runs
+            .iter()
+            .filter_map(|run| Some(money(run.charge.minimum?) * period.periods(run.start, run.end)));
+        let minimum = minimums.reduce(|a, b| a + b).filter(|_| self.until == period.end);
+        let continues = |a: &Run, b: &Run| {
+            is_gauge
+                && (a.end, a.charge.price, a.charge.discount_percent)
+                    == (b.start, b.charge.price, b.charge.discount_percent)
+        };
+        runs.truncate(
+            runs.chunk_by(continues)
+                .filter(|runs| runs[0].start < self.until)
+                .flatten()
+                .count(),
+        );
+        let values =
+            |run: &Run| Vec::from_iter(self.events(&run.groups, run.start, run.end).into_iter().map(|it| it.1));
+        let held = |run: &Run| Held {
+            area: self.area(&run.groups, run.start, run.end),
+            length_ms: run.end.min(self.until) - run.start,
+            events: values(run).len(),
+            periods: period.periods(run.start, run.end.min(self.until)),
+        };
+        let by_time = |run: &Run| {
+            let quantity = run.groups.iter().map(|group| self.gauge(*group)).sum();
+            let price = run
+                .charge
+                .price
+                .of(quantity, self.events(&run.groups, period.start, period.end).len());
+            (
+                run.charge.rate() * price * (run.end - run.start) as f64 / (period.end - period.start) as f64,
+                true,
+            )
+        };
+        let shares = match self.meter {
+            "count" | "sum" => sum_shares(&runs, &Vec::from_iter(runs.iter().map(values))),
+            "level" => level_shares(&runs, &Vec::from_iter(runs.iter().map(held))),
+            _ => runs.iter().map(by_time).collect(),
+        };
+        capped(&runs, shares).max(minimum.unwrap_or(f64::MIN))
+    }
+
+    fn gauge(&self, group: u8) -> f64 {
+        let events = self.events(&[group], self.period.start, self.period.end);
+        let values = events.iter().map(|(_, value)| *value);
+        let quantity = match self.meter {
+            "min" => values.min(),
+            "max" => values.max(),
+            "latest" => events.iter().max().map(|(_, value)| *value),
+            "distinct" => Some(BTreeSet::from_iter(values).len() as i64),
+            _ => return values.sum::<i64>() as f64 / events.len().max(1) as f64,
+        };
+        quantity.unwrap_or(0) as f64
     }
 }

@@ -1,0 +1,228 @@
+//! What one line or pool costs in a period, by the guide's rule. It goes unit by unit, and does not round.
+
+use std::collections::BTreeMap;
+
+/// A charge. Amounts are in thousandths of the currency.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) struct Charge {
+    pub(super) price: Price,
+    pub(super) discount_percent: i64,
+    pub(super) minimum: Option<i64>,
+    pub(super) cap: Option<i64>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) struct Price {
+    pub(super) model: Model,
+    /// The end of the first tier, or the size of a package.
+    pub(super) limit: i64,
+    /// The price of a unit, package or block in each tier.
+    pub(super) units: [i64; 2],
+    /// The flat fee of each tier. A percentage has the first for each event.
+    pub(super) flat: [i64; 2],
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) enum Model {
+    #[default]
+    PerUnit,
+    Graduated,
+    Volume,
+    /// One unit is free.
+    Package,
+    /// At most `limit` blocks of 2, and then blocks of 3.
+    GraduatedBlocks,
+    VolumeBlocks,
+    Percentage,
+    /// Each event costs from 1 to 9.
+    BoundedPercentage,
+}
+
+/// A time in which a line or pool has one charge.
+pub(super) struct Run {
+    pub(super) start: i64,
+    pub(super) end: i64,
+    pub(super) charge: Charge,
+    /// The groups in it.
+    pub(super) groups: Vec<u8>,
+    /// For a level, its schedule if that has other periods than the first one.
+    pub(super) schedule: Option<(jiff::civil::DateTime, &'static str, i64)>,
+}
+
+pub(super) fn money(thousandths: i64) -> f64 {
+    thousandths as f64 / 1_000.0
+}
+
+impl Price {
+    fn tier(&self, quantity: f64) -> usize {
+        usize::from(quantity > self.limit as f64)
+    }
+
+    /// Returns the price of the first units of a total, without fees.
+    fn of_units(&self, units: f64, total: f64) -> f64 {
+        let ([low, high], limit) = (self.units.map(money), self.limit as f64);
+        let blocks = |units: f64, size: f64| (units / size).ceil().max(0.0);
+        match self.model {
+            Model::PerUnit | Model::Percentage => units * low,
+            Model::Graduated => units.min(limit) * low + (units - limit).max(0.0) * high,
+            Model::Volume => units * [low, high][self.tier(total)],
+            Model::Package => blocks(units - 1.0, limit) * low,
+            Model::GraduatedBlocks => blocks(units, 2.0).min(limit) * low + blocks(units - 2.0 * limit, 3.0) * high,
+            Model::VolumeBlocks if total > 2.0 * limit => blocks(units, 3.0) * high,
+            Model::VolumeBlocks => blocks(units, 2.0) * low,
+            Model::BoundedPercentage => 0.0,
+        }
+    }
+
+    fn of_event(&self, value: i64) -> f64 {
+        match self.model {
+            Model::Percentage => money(self.flat[0]),
+            Model::BoundedPercentage => money(value * self.units[0] + self.flat[0]).clamp(1.0, 9.0),
+            _ => 0.0,
+        }
+    }
+
+    fn flat_fees(&self, quantity: f64) -> f64 {
+        match self.model {
+            Model::Graduated => money(self.flat[..=self.tier(quantity)].iter().sum()),
+            Model::Volume => money(self.flat[self.tier(quantity)]),
+            _ => 0.0,
+        }
+    }
+
+    /// Returns the price of a quantity without its flat fees.
+    fn variable(&self, quantity: f64, events: usize) -> f64 {
+        self.of_units(quantity, quantity) + events as f64 * self.of_event(0)
+    }
+
+    pub(super) fn of(&self, quantity: f64, events: usize) -> f64 {
+        self.variable(quantity, events) + self.flat_fees(quantity)
+    }
+}
+
+impl Charge {
+    pub(super) fn rate(&self) -> f64 {
+        1.0 - self.discount_percent as f64 / 100.0
+    }
+}
+
+/// What a run charges before its cap, and whether the usage so far is negative.
+pub(super) type Share = (f64, bool);
+
+/// Prices a count or a sum, given the values of each run's events.
+pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>]) -> Vec<Share> {
+    let total_through = |run: usize| values[..=run].iter().flatten().sum::<i64>();
+    let (mut paid, mut is_entered, mut shares) = (BTreeMap::new(), [false; 2], Vec::new());
+    for (number, Run { charge, .. }) in runs.iter().enumerate() {
+        let (price, through) = (charge.price, total_through(number));
+        let before = through - values[number].iter().sum::<i64>();
+        let alike = runs[number..]
+            .iter()
+            .take_while(|run| run.charge.price.model == price.model);
+        let total = total_through(number + alike.count() - 1) as f64;
+        let unit =
+            |nth: i64| charge.rate() * (price.of_units(nth as f64, total) - price.of_units((nth - 1) as f64, total));
+
+        let mut amount: f64 = (before + 1..=through).map(unit).sum();
+        paid.extend((before + 1..=through).map(|nth| (nth, unit(nth))));
+        let taken_back = through + 1..=before;
+        let was_paid: f64 = taken_back
+            .clone()
+            .map(|nth| paid.remove(&nth).unwrap_or(unit(nth)))
+            .sum();
+        amount -= was_paid.min(taken_back.map(unit).sum());
+
+        let (reached, last) = (price.tier(through as f64), price.tier(total));
+        let mut fees: f64 = values[number].iter().map(|value| price.of_event(*value)).sum();
+        for (tier, is_entered) in is_entered.iter_mut().enumerate() {
+            let (is_due, is_passed) = match price.model {
+                Model::Graduated => (tier <= reached.min(last), false),
+                Model::Volume if reached >= last => (tier == last, tier < last || price.flat[last] > 0),
+                _ => (false, false),
+            };
+            fees += if is_due && !*is_entered {
+                money(price.flat[tier])
+            } else {
+                0.0
+            };
+            *is_entered |= is_due || is_passed;
+        }
+        shares.push((
+            amount + charge.rate() * fees,
+            through < 0 || price.model == Model::BoundedPercentage,
+        ));
+    }
+    shares
+}
+
+/// A level in a run.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Held {
+    pub(super) area: i64,
+    pub(super) length_ms: i64,
+    pub(super) events: usize,
+    /// In periods of the run's schedule.
+    pub(super) periods: f64,
+}
+
+impl Held {
+    fn total(all: &[Held]) -> Held {
+        all.iter().fold(Held::default(), |sum, it| Held {
+            area: sum.area + it.area,
+            length_ms: sum.length_ms + it.length_ms,
+            events: sum.events + it.events,
+            periods: sum.periods + it.periods,
+        })
+    }
+
+    fn mean(&self) -> f64 {
+        self.area as f64 / self.length_ms as f64
+    }
+}
+
+pub(super) fn level_shares(runs: &[Run], held: &[Held]) -> Vec<Share> {
+    let all = [held, &[Held::total(held)]].concat();
+    let agree = |a: &Run, b: &Run| {
+        let is_equal = |it: &Held| {
+            (a.charge.price.of(it.mean(), it.events) - b.charge.price.of(it.mean(), it.events)).abs() < 1e-13
+        };
+        a.schedule == b.schedule && all.iter().all(is_equal)
+    };
+    let mut shares = Vec::new();
+    for runs in runs.chunk_by(agree) {
+        let (price, held) = (runs[0].charge.price, &held[shares.len()..][..runs.len()]);
+        let cost = |it: &Held| price.variable(it.mean(), it.events) * it.periods;
+        let (whole, sum) = (Held::total(held), held.iter().map(cost).sum::<f64>());
+        for (run, own) in runs.iter().zip(held) {
+            let variable = match sum > 0.0 && held.iter().all(|it| cost(it) >= 0.0) {
+                true => cost(own) * cost(&whole) / sum,
+                false => cost(own) + (cost(&whole) - sum) * own.periods / whole.periods,
+            };
+            shares.push((
+                run.charge.rate() * (variable + price.flat_fees(whole.mean()) * own.periods),
+                true,
+            ));
+        }
+    }
+    shares
+}
+
+/// Adds up the shares of runs within their caps.
+pub(super) fn capped(runs: &[Run], shares: Vec<Share>) -> f64 {
+    let (mut charged, mut cut_off) = (0.0_f64, 0.0);
+    for (run, (share, may_pay_out)) in runs.iter().zip(shares) {
+        let room = run.charge.cap.map_or(f64::MAX, |cap| (money(cap) - charged).max(0.0));
+        let amount = if share < 0.0 {
+            (share + cut_off).min(0.0)
+        } else {
+            share.min(room)
+        };
+        cut_off += share - amount;
+        charged += if may_pay_out {
+            amount
+        } else {
+            amount.max(-charged.max(0.0))
+        };
+    }
+    charged
+}

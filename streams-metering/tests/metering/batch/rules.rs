@@ -1,0 +1,88 @@
+//! The rules for changes within a period, as properties of the statements. They need no second computation.
+
+use std::collections::BTreeMap;
+
+use streams_metering::*;
+
+use super::history::History;
+use super::oracle::Customer;
+use super::period_id;
+
+/// The sum of the issued amounts, by period, kind, meter, group and plan version.
+pub(super) type Lines = BTreeMap<(String, LineKind, String, Group, u32), Decimal>;
+
+pub(super) fn lines(statements: &[Statement]) -> Lines {
+    let mut sums = Lines::new();
+    for statement in statements {
+        for it in &statement.lines {
+            let period = inspect::split_id(&statement.id).0.to_owned();
+            *sums
+                .entry((period, it.kind, it.meter.clone(), it.group.clone(), it.plan_version))
+                .or_default() += &it.amount;
+        }
+    }
+    sums
+}
+
+fn sum(lines: &Lines, period: &str, is_wanted: impl Fn(LineKind, &str, &Group) -> bool) -> Decimal {
+    let own = lines
+        .iter()
+        .filter(|((id, kind, meter, group, _), _)| id == period && is_wanted(*kind, meter, group));
+    own.map(|(_, amount)| amount).sum()
+}
+
+pub(super) fn check(history: &History, statements: &[Statement]) {
+    let lines = lines(statements);
+    let negative = lines.iter().find(|(_, amount)| amount.is_negative());
+    assert!(
+        history.has_negative_usage || negative.is_none(),
+        "a plan has refunded usage: {negative:?}"
+    );
+    for (number, customer) in history.customers.iter().enumerate() {
+        for period in customer.periods() {
+            let id = period_id(number, period.start, period.subscription);
+            let own = statements.iter().filter(|it| inspect::split_id(&it.id).0 == id);
+            let credits: Decimal = own.map(|statement| &statement.credits).sum();
+            let usage = sum(&lines, &id, |kind, _, _| kind == LineKind::Usage).max(Decimal::default());
+            let pays_only_usage = customer.grants.iter().all(|grant| grant.is_for_usage);
+            assert!(
+                !pays_only_usage || credits <= usage,
+                "{id}: grants for usage pay {credits} of {usage}"
+            );
+
+            let caps: Option<Vec<_>> = period.parts.iter().map(|part| part.plan.charge.cap).collect();
+            let Some(cap) = caps.into_iter().flatten().max() else {
+                continue;
+            };
+            for meter in super::oracle::METERS {
+                // The other group can have a charge of its own.
+                let charged = sum(&lines, &id, |_, own, group| own == meter && group.values().eq(["1"]));
+                assert!(
+                    history.has_negative_usage || &charged * &1_000.into() <= cap.into(),
+                    "{id}: {meter} costs {charged}"
+                );
+            }
+        }
+    }
+}
+
+/// Checks that further changes, which alter no price that applies, have altered no amount.
+pub(super) fn check_unchanged(customers: &[Customer], plain: &Lines, changed: &Lines) {
+    for (number, customer) in customers.iter().enumerate() {
+        for period in customer.periods() {
+            let id = period_id(number, period.start, period.subscription);
+            // Plans that share one mean level, but not their discounts or caps, divide it by their own means.
+            let meters = super::oracle::METERS
+                .into_iter()
+                .filter(|it| *it != "level" || period.parts.len() == 1);
+            for meter in meters.chain([""]) {
+                let is_wanted = |kind, own: &str, _: &Group| own == meter && kind != LineKind::Minimum;
+                assert_eq!(
+                    sum(plain, &id, is_wanted),
+                    sum(changed, &id, is_wanted),
+                    "{id}: {meter}"
+                );
+            }
+        }
+    }
+}

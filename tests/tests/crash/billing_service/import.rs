@@ -1,0 +1,106 @@
+//! History on the topics: sorted by `import`, or unsorted.
+
+use streams_metering::Decimal;
+
+use super::*;
+
+const CUSTOMERS: [&str; 2] = ["acme", "globex"];
+
+/// Returns the starts of the six months before the last one.
+fn months(service: &Service) -> Vec<Time> {
+    let months = Schedule::new("2025-01-01", "UTC", 1, Unit::Month).unwrap();
+    let last = months.index_of(service.last_month);
+    Vec::from_iter((last - 6..last).map(|index| months.boundary(index)))
+}
+
+/// Returns events of 3.00 in each month, customer by customer.
+fn usage(months: &[Time]) -> Vec<Value> {
+    let of = |name| {
+        months
+            .iter()
+            .map(move |start| event(name, &start.to_string(), start.0 + DAY_MS, 1_000_000))
+    };
+    CUSTOMERS.into_iter().flat_map(of).collect()
+}
+
+#[test]
+fn an_import_is_billed_completely_and_can_be_repeated() {
+    let service = Service::new();
+    let (months, plan) = (months(&service), sample::pay_as_you_go());
+    let mut dearer = plan.clone();
+    dearer["fee"] = 100.into();
+    let mut commands = Vec::new();
+    for customer in CUSTOMERS {
+        let mut subscribe = sample::subscribe(customer, months[0], "UTC", &plan);
+        (subscribe["id"], subscribe["at"], subscribe["written"]) = (json!("start"), Value::Null, json!(months[0]));
+        let rerate = json!({"customer": customer, "action": "rerate", "period": months[0], "plan": dearer, "apply": true,
+            "written": months[1]});
+        commands.extend([subscribe, rerate].map(|mut value| {
+            let written = value.as_object_mut().unwrap().remove("written");
+            json!({"topic": service.topic("accounts"), "value": value, "timestamp": written})
+        }));
+    }
+    let files = [("commands", commands), ("usage", usage(&months))].map(|(name, values)| {
+        let path = service.state.path().join(name);
+        std::fs::write(
+            &path,
+            String::from_iter(values.iter().map(|value| format!("{value}\n"))),
+        )
+        .unwrap();
+        path.display().to_string()
+    });
+    let usage_file = format!("{}={}", service.topic("usage"), files[1]);
+    let import = || service.command(&["import", &files[0], &usage_file]);
+
+    let (exit, first) = import();
+    assert!(
+        exit.is_success() && first.contains("wrote 12 record(s); 0 were"),
+        "{first}"
+    );
+    let (exit, second) = import();
+    let cutover = first.rsplit(' ').next().unwrap();
+    assert!(
+        exit.is_success() && second.contains("wrote 0 record(s); 12 were") && second.ends_with(cutover),
+        "{second}"
+    );
+    std::fs::write(&files[1], usage(&months)[0].to_string()).unwrap();
+    let (exit, error) = import();
+    assert!(exit == Exit::Code(2) && error.contains("would be too old"), "{error}");
+
+    let _running = service.start("a", |app| app.args(["--set", cutover]));
+    for customer in CUSTOMERS {
+        service.statement(&format!("{customer}/{}/final", service.last_month));
+        let all = broker()
+            .wait_until(&service.topic("statements"), LIMIT, |_| true)
+            .unwrap();
+        let all = Vec::from_iter(all.iter().map(|record| record.value_json::<Statement>().unwrap()));
+        let own = all
+            .iter()
+            .filter(|it| it.customer == customer && it.kind != StatementKind::Draft);
+        assert_eq!(own.map(|it| &it.due).sum::<Decimal>(), 118.into(), "{customer}");
+    }
+    let (exit, report) = service.command(&["verify"]);
+    assert!(exit.is_success(), "{report}");
+    let (exit, error) = import();
+    assert!(exit == Exit::Code(2) && error.contains("has passed"), "{error}");
+}
+
+#[test]
+fn unsorted_history_fails_verify() {
+    let service = Service::new();
+    let (months, plan) = (months(&service), sample::pay_as_you_go());
+    service.send(
+        "accounts",
+        CUSTOMERS.map(|name| sample::subscribe(name, months[0], "UTC", &plan)),
+    );
+    let records = usage(&months)
+        .into_iter()
+        .map(|value| NewRecord::new("one partition", value.to_string()));
+    broker().produce(&service.topic("usage"), records).unwrap();
+    let _running = service.start("a", |app| app.arg(format!("--set=log.time.cutover={}", now_ms() + 1)));
+    service.statement(&format!("globex/{}/final", service.last_month));
+    let (exit, report) = service.command(&["verify"]);
+    let names_cause =
+        report.contains("NOT BILLED: 3 record(s)") && report.contains("because the history is not sorted");
+    assert!(exit == Exit::Code(1) && names_cause, "{report}");
+}
