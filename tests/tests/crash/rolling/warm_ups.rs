@@ -117,6 +117,30 @@ impl Service<'_> {
     }
 }
 
+mod browser {
+    use super::*;
+
+    #[test]
+    #[ignore = "run by cargo xtask nightly browser"]
+    fn the_status_page_shows_a_warm_up() -> anyhow::Result<()> {
+        let service = Service::new(SETTINGS);
+        let [a] = service.with_large_state(["a"], "");
+        service.under_load(|| service.wait_for_output("rl", &[&a.app]));
+        service.throttle(&["b"], true);
+        let (b, browser) = (service.instance("b", "rl", ""), streams_tests::browser::Browser::start()?);
+        b.wait("a warm-up", is_warming_up);
+        browser.open(&format!("http://{}/status", b.address))?;
+        browser.wait_for("#warmUps", r"1_\d")?;
+        browser.wait_for("#findings", "warming up")?;
+        assert!(!browser.shows("body", "undefined|NaN|object Object")?);
+        let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("page");
+        std::fs::create_dir_all(&folder)?;
+        browser.screenshot(1400, "light", &folder.join("warm-up.png"))?;
+        assert_eq!(browser.complaints()?, [Value::Null; 0]);
+        Ok(())
+    }
+}
+
 #[test]
 fn output_continues_while_a_second_instance_warms_up() {
     let (service, mut running) = (Service::new(SETTINGS), Vec::new());
