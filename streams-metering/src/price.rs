@@ -297,8 +297,6 @@ impl Price {
         let [reached, last] = [units, total].map(|units| Tier::index(tiers, units));
         match self {
             Price::Volume(_) if reached < last => 0,
-            // A volume price has only one flat fee, even if another plan moves its tiers.
-            Price::Volume(_) if tiers.get(last).is_some_and(|tier| !tier.flat.is_zero()) => usize::MAX,
             _ => reached.min(last) + 1,
         }
     }

@@ -84,8 +84,8 @@ fn sort_usage(files: &mut Files, topic: &str, pipeline: &Pipeline, latest: Time)
 fn digest(files: &Files, topic: &str) -> Result<String, BoxError> {
     let mut hasher = Sha256::new();
     files.visit(topic, |_, event| {
-        let headers = event.headers.iter().map(|header| &header.value);
-        for field in headers.chain([&event.value]).flatten() {
+        let headers = event.headers.iter().map(|header| header.value.as_deref());
+        for field in headers.chain([event.value.as_deref()]).flatten() {
             hasher.update((field.len() as u64).to_be_bytes());
             hasher.update(field);
         }

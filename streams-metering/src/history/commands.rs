@@ -31,6 +31,16 @@ struct Entry {
     due: Time,
 }
 
+/// What the commands so far have said about a subscription or a grant.
+#[derive(Default)]
+struct Target {
+    start: Option<Time>,
+    /// The latest time for which a command has needed it before its start.
+    needed: Option<Time>,
+    /// The latest timestamp.
+    written: Option<Time>,
+}
+
 /// The place of a command in the sorted input.
 #[derive(Clone, Copy, Default)]
 #[non_exhaustive]
@@ -123,26 +133,23 @@ impl<'a> CommandOrder<'a> {
         Ok(())
     }
 
-    /// Returns the customers with a command whose target is created only later in the file.
+    /// Returns the customers with a command whose target is created only later in the file, or whose timestamps go back.
     fn reversed(&self) -> BTreeSet<Name> {
-        let (mut starts, mut waiting, mut reversed) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
+        let (mut targets, mut reversed) = (BTreeMap::<Name, Target>::new(), BTreeSet::new());
         for entry in &self.entries {
+            let target = targets.entry(entry.target).or_default();
             // A grant can be revoked before its start.
             let time = if entry.is_of_grant { Time(0) } else { entry.time };
+            let mut is_reversed = entry.timestamp.is_some() && entry.timestamp < target.written;
             if entry.creates {
-                starts
-                    .entry(entry.target)
-                    .and_modify(|start| *start = time.min(*start))
-                    .or_insert(time);
-                if waiting.get(&entry.target).is_some_and(|latest| time <= *latest) {
-                    reversed.insert(entry.customer);
-                }
-            } else if starts.get(&entry.target).is_none_or(|start| time < *start) {
-                waiting
-                    .entry(entry.target)
-                    .and_modify(|latest| *latest = time.max(*latest))
-                    .or_insert(time);
+                // To move a start to an earlier time, one cancels at that time and subscribes again.
+                is_reversed |= target.needed > Some(time) || (target.needed == Some(time) && target.start.is_none());
+                target.start = Some(target.start.map_or(time, |start| start.min(time)));
+            } else if target.start.is_none_or(|start| time < start) {
+                target.needed = target.needed.max(Some(time));
             }
+            target.written = target.written.max(entry.timestamp);
+            reversed.extend(is_reversed.then_some(entry.customer));
         }
         reversed
     }

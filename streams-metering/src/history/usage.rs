@@ -73,7 +73,9 @@ impl<'a> UsageOrder<'a> {
             self.corrected.entry(key_of(original)).or_insert(position);
             oldest = replacement.as_ref().map_or(oldest, |event| event.time.min(oldest));
         }
-        self.has_old_record |= oldest.plus(self.pipeline.settings().horizon_ms) <= *reached;
+        // A correction that was made too late is rejected in any order. One without a time is placed after its event.
+        let end = oldest.plus(self.pipeline.settings().horizon_ms);
+        self.has_old_record |= end <= *reached && (message.time() < end || message.time() == now);
     }
 
     /// Returns whether a record that was noted comes a horizon too late.

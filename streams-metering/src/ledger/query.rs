@@ -182,7 +182,9 @@ impl Book<'_> {
     pub(super) fn open_window(&mut self, contract: &Contract) -> Fallible<Window> {
         let from = self.head.changed_from.unwrap_or(self.now());
         let from = self.progress()?.open_from.min(from);
-        self.window(contract, from)
+        let mut window = self.window(contract, from)?;
+        window.unchanged_until = self.head.changed_from.unwrap_or(Time::MAX);
+        Ok(window)
     }
 
     fn account(&mut self) -> Fallible<Account> {

@@ -3,8 +3,8 @@
 use super::Fallible;
 use super::book::Book;
 use super::window::{PeriodRow, Window, period_key};
+use crate::Time;
 use crate::rating::{Contract, Headroom};
-use crate::{PeriodState, Time};
 
 /// While a threshold or a balance is watched, levels accrue at this interval.
 const ACCRUAL_MS: i64 = 3_600_000;
@@ -31,6 +31,7 @@ impl Book<'_> {
         let changed_from = self.head.changed_from.take_if(|_| emit == Emit::Everything);
         let from = self.progress()?.open_from.min(changed_from.unwrap_or(now));
         let mut window = self.window(stored, from)?;
+        window.unchanged_until = changed_from.or(self.head.changed_from).unwrap_or(Time::MAX);
         let spans = stored.spans(window.range.start, now);
 
         let is_watched = stored.grants.values().any(|credit| credit.terms.low_balance.is_some())
@@ -46,7 +47,7 @@ impl Book<'_> {
                 self.slices().fold(slice, stored)?;
             }
             let mut contract = stored.clone();
-            let levels = self.emit_due(&mut contract, &window, emit, changed_from)?;
+            let levels = self.emit_due(&mut contract, &window, emit)?;
             self.head.headroom.note_prices(&spans);
             self.head.headroom.accrues = levels.iter().any(|meter| self.head.headroom.watches(meter));
             self.set_contract(contract)?;
@@ -75,13 +76,7 @@ impl Book<'_> {
     }
 
     /// Rates a window and emits what results. Returns the levels that are accruing.
-    fn emit_due(
-        &mut self,
-        contract: &mut Contract,
-        window: &Window,
-        emit: Emit,
-        changed_from: Option<Time>,
-    ) -> Fallible<Vec<String>> {
+    fn emit_due(&mut self, contract: &mut Contract, window: &Window, emit: Emit) -> Fallible<Vec<String>> {
         let (periods, balances) = self.rate(contract, window, false)?;
         let mut removed = window.rows.clone();
         let rows = Vec::from_iter(periods.iter().map(|period| {
@@ -98,9 +93,7 @@ impl Book<'_> {
         for (period, before) in periods.iter().zip(rows) {
             let mut row = before.clone();
             self.watch_thresholds(&mut row, period);
-            // Only a change of the account corrects a final statement. A release that prices differently does not.
-            let is_changed = changed_from.is_some_and(|time| time < period.range.end.max(row.end));
-            if emit == Emit::Everything && (is_changed || row.state != PeriodState::Final) {
+            if emit == Emit::Everything && !window.keeps(&row, period) {
                 self.issue(contract, &mut row, period, window)?;
             }
             if row != before {

@@ -41,7 +41,9 @@ pub(super) struct Window {
     pub(super) rows: BTreeMap<Vec<u8>, PeriodRow>,
     /// All slices from the start of the first period on.
     pub(super) slices: Vec<Slice>,
-    /// That start.
+    /// The final periods that end by this time keep what was issued for them.
+    pub(super) unchanged_until: Time,
+    /// The start of the first period.
     first: Time,
 }
 
@@ -83,6 +85,11 @@ impl PeriodRow {
 }
 
 impl Window {
+    /// Returns whether a period's statements stand. Only a change of the account corrects them, and a new release does not.
+    pub(super) fn keeps(&self, row: &PeriodRow, period: &Rated) -> bool {
+        row.state == PeriodState::Final && period.range.end.max(row.end) <= self.unchanged_until
+    }
+
     /// Returns the counts of the events in a period.
     pub(super) fn counts(&self, period: &Range<Time>) -> Counts {
         let first = self.slices.partition_point(|slice| slice.range().start < period.start);
@@ -112,6 +119,7 @@ impl Book<'_> {
             range: from..Time::MAX,
             rows,
             slices: self.slices().after(first)?,
+            unchanged_until: Time(0),
             first,
         })
     }
@@ -134,15 +142,31 @@ impl Book<'_> {
             .iter()
             .map(|span| window.rows.get(&period_key(span.range.start, span.subscription)));
         let memo = self.memo.take();
-        let facts = Facts {
+        let mut facts = Facts {
             contract,
             meters: &self.settings.meters,
             range: window.range.clone(),
             spans: &spans,
             openings: rows.map(|row| row?.opening.as_ref()).collect(),
             used: contract.used_before(window.rows.values().map(|row| &row.drawn)),
+            paid: Vec::new(),
             usage: &self.slices().usage(&window.slices, contract, memo)?,
         };
+        let rated = rating::rate(&facts, self.now(), is_detailed);
+        // A statement of a release that priced differently can have drawn another amount, and that is what the grants have lost.
+        let issued = rated.0.iter().filter_map(|period| {
+            let row = window.rows.get(&period_key(period.range.start, &period.subscription))?;
+            (window.keeps(row, period) && row.drawn.credits() != period.drawn.credits()).then_some(row)
+        });
+        facts.paid.extend(issued.map(|row| (row.start, &*row.subscription)));
+        if facts.paid.is_empty() {
+            return Ok(rated);
+        }
+        let others = window
+            .rows
+            .values()
+            .filter(|row| !facts.paid.contains(&(row.start, &row.subscription)));
+        facts.used = contract.used_before(others.map(|row| &row.drawn));
         Ok(rating::rate(&facts, self.now(), is_detailed))
     }
 

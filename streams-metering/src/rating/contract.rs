@@ -91,9 +91,10 @@ impl Timeline {
                 .range(start..until)
                 .map(|(from, terms)| (*from, terms.clone()));
             let replaced = [(start, self.at(start).cloned())].into_iter().chain(later).collect();
-            self.overridden
-                .entry(start)
-                .or_insert(Rerating { until, plan, replaced });
+            // An earlier release can have replaced the re-rating without knowing of its entry.
+            if self.overridden.get(&start).is_none_or(|known| known.plan != plan) {
+                self.overridden.insert(start, Rerating { until, plan, replaced });
+            }
         }
         if terms.is_none() {
             self.terms.split_off(&at);

@@ -81,17 +81,12 @@ impl<'a> Owners<'a> {
         };
         usage.iter().filter_map(measure).collect()
     }
+}
 
-    /// Like [`measure`](Self::measure), for the [`idle_usage`] of the period.
-    pub(super) fn measure_idle<'u>(
-        &self,
-        index: usize,
-        span: &Span<'_>,
-        idle: &'u UsageByLine,
-    ) -> Vec<MeasuredLine<'u>> {
-        let measure = |(key, usage)| MeasuredLine::new(key, usage, self.owned(index, span, key));
-        idle.iter().map(measure).collect()
-    }
+/// Returns the lines of a period's [`idle_usage`].
+pub(super) fn measure_idle<'u>(span: &Span<'_>, idle: &'u UsageByLine) -> Vec<MeasuredLine<'u>> {
+    let measure = |(key, usage)| MeasuredLine::new(key, usage, vec![span.range.clone()]);
+    idle.iter().map(measure).collect()
 }
 
 /// Returns a line without usage for the `when` of each charge in a period.

@@ -88,6 +88,8 @@ pub(crate) struct Facts<'a> {
     pub(crate) openings: Vec<Option<&'a Opening>>,
     /// What the periods before them have drawn from the grants.
     pub(crate) used: Used,
+    /// The starts and subscriptions of further periods whose draws are in `used`, so that they draw nothing.
+    pub(crate) paid: Vec<(Time, &'a str)>,
     pub(crate) usage: &'a UsageByLine,
 }
 
@@ -111,9 +113,10 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
         let pricing = Pricing {
             span,
             lines: owners.measure(index, span, facts.usage),
-            idle: owners.measure_idle(index, span, &idle),
+            idle: measure::measure_idle(span, &idle),
             level_tiers: opening.map(|opening| opening.level_tiers).unwrap_or_default(),
         };
+        let draws = !facts.paid.contains(&(span.range.start, span.subscription));
         let (mut from, mut cost) = (span.range.start, Cost::default());
         if let Some(opening) = opening {
             let until = opening.until.min(span.range.end);
@@ -124,13 +127,17 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
                     now: now.max(until),
                 }),
             );
-            wallet.open(index, opening, opening.changed.unwrap_or(until.plus(-1)), &cost);
+            if draws {
+                wallet.open(index, opening, opening.changed.unwrap_or(until.plus(-1)), &cost);
+            }
         }
         while from < span.range.end.min(facts.range.end) && from <= now {
             let next = cuts.get(cuts.partition_point(|cut| *cut <= from));
             let until = next.map_or(span.range.end, |cut| span.range.end.min(*cut));
             let through = pricing.cost(Cutoff { until, now });
-            wallet.charge(index, from, &cost, &through);
+            if draws {
+                wallet.charge(index, from, &cost, &through);
+            }
             (from, cost) = (until, through);
         }
         let has_ended = now >= span.range.end;

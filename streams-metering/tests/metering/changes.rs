@@ -208,7 +208,12 @@ fn a_flat_fee_counts_towards_the_minimum() {
 fn each_line_pays_its_flat_fee_once() {
     let usage = [by_model("04-05", "a", 6), by_model("04-20", "b", 6)];
     check_change(sum(), [only(entry(20, 1)), only(entry(20, 2))], &usage, "40");
-    check_change(sum(), [only(entry(20, 1)), only(entry(30, 1))], &usage, "40");
+    check_change(sum(), [only(entry(20, 1)), only(entry(30, 1))], &usage, "50");
+    // The first line pays what the idle line would.
+    let later = ["a", "b", "c"].map(|model| by_model("04-20", model, 6));
+    check_change(sum(), [only(entry(20, 1)), only(entry(0, 1))], &later, "20");
+    let pooled = |it| priced(entry(20, 1), json!({"pooled": it, "adjust": {"minimum": 50}}));
+    check_change(sum(), [pooled(false), pooled(true)], &later, "50");
     check_change(sum(), [json!({"charges": []}), only(entry(30, 1))], &usage, "60");
 }
 
@@ -297,4 +302,72 @@ fn a_release_that_prices_differently_corrects_nothing_by_itself() {
         .unwrap();
     service.pass("2027-01-02T00:00:00Z");
     assert_eq!(service.totals(), ["04-01/final 30.00", "01-01/final 0.00"]);
+}
+
+#[test]
+fn a_flat_fee_is_due_only_for_a_plans_own_units() {
+    let tiers =
+        |first: i64, second: i64| json!([{"up_to": 100, "unit": 1, "flat": first}, {"unit": "0.5", "flat": second}]);
+    let plans = [json!({"volume": tiers(10, 0)}), json!({"graduated": tiers(10, 50)})].map(only);
+    check_change(sum(), plans, &[used("04-05", 50), used("04-20", 100)], "185");
+    let plans = [json!({"per_unit": 1}), json!({"graduated": tiers(0, 50)})].map(only);
+    check_change(sum(), plans, &[used("04-05", 500)], "500");
+}
+
+#[test]
+fn a_refund_knows_the_cost_of_a_bounded_percentage() {
+    let [plain, least, most] = [
+        json!({"percent": 2}),
+        json!({"percent": 2, "min": "0.5"}),
+        json!({"percent": 6, "max": 100}),
+    ]
+    .map(|percentage| only(json!({"percentage": percentage})));
+    for plans in [[least, plain.clone()], [plain, most]] {
+        check_change(sum(), plans, &[used("04-05", 1_000), used("04-20", -500)], "10");
+    }
+}
+
+#[test]
+fn a_refund_follows_a_line_into_and_out_of_a_pool() {
+    let usage = |units| [by_model("04-05", "a", 100), by_model("04-20", "a", units)];
+    check_change(sum(), pools(json!({"per_unit": 1}), json!({})), &usage(-20), "80");
+    let [pool, own] = pools(json!({"per_unit": 3}), json!({}));
+    check_change(sum(), [own, pool], &usage(-100), "0");
+}
+
+#[test]
+fn a_charge_keeps_its_minimum_when_its_line_leaves() {
+    let mut plans = pools(json!({"per_unit": 1}), json!({"minimum": 50}));
+    (plans[0]["charges"][0]["pooled"], plans[1]["charges"][1]["pooled"]) = (false.into(), false.into());
+    for (units, due) in [(1, "50"), (100, "100")] {
+        check_change(sum(), plans.clone(), &[by_model("04-05", "a", units)], due);
+    }
+}
+
+#[test]
+fn a_bill_that_stays_uncorrected_keeps_its_draws() {
+    let release = |meter| Metering::new().meter(meter);
+    let add_on = with(
+        yearly(subscribe("01-01", plan(json!(null), json!({"charges": []})))),
+        json!({"subscription": "support"}),
+    );
+    let more = [
+        ("01-01", add_on),
+        ("04-01", grant("04-01", 50, json!({}))),
+        ("04-20", cancel("06-01")),
+    ];
+    let steps = changed(only(entry(60, 1)), only(entry(20, 1)), &more);
+    // April draws all 50, and would draw only 40 under the new release.
+    let mut service = run(
+        ProcessingOrder::LogTime,
+        release(Meter::sum("units", "units")),
+        &steps,
+        "05-02",
+    );
+    service
+        .driver
+        .restart_with(topology(release(Meter::max("units", "units"))))
+        .unwrap();
+    service.pass("06-02");
+    assert_eq!(service.due(), number("30"));
 }

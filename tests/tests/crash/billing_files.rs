@@ -49,6 +49,12 @@ fn record(value: &Value) -> Value {
     json!({"topic": if value.get("action").is_some() { "accounts" } else { "usage" }, "value": value})
 }
 
+fn written((day, value): &(&str, Value)) -> Value {
+    let mut record = record(value);
+    record["timestamp"] = time(day).into();
+    record
+}
+
 #[track_caller]
 fn bill(values: &[Value], order: &str) -> Vec<Statement> {
     bill_records(
@@ -151,19 +157,34 @@ fn old_hourly_history_is_billed() {
 
 #[test]
 fn a_dump_replays_with_its_corrections() {
-    let written = [
+    let dump = [
         ("01-01", subscribe("acme", "01-01", json!({"fee": 31}))),
         ("02-03", cancel("acme", "01-11")),
         ("02-05", event("acme", "01-06", 2)),
         ("01-05", event("acme", "01-05", 1)),
     ];
-    let records = written.iter().map(|(day, value)| {
-        let mut record = record(value);
-        record["timestamp"] = time(day).into();
-        record
-    });
+    let statements = bill_records(dump.iter().map(written), &["--log-time"]);
+    assert_eq!(totals(&statements), ["32.00", "-21.00", "2.00"]);
+}
+
+#[test]
+fn commands_keep_an_order_that_makes_sense() {
+    let start = |day, fee: i64| subscribe("acme", day, json!({"fee": fee}));
+    let moved = [
+        start("03-01", 5),
+        cancel("acme", "02-01"),
+        start("02-01", 20),
+        event("acme", "03-05", 1),
+    ];
+    assert_eq!(totals(&bill(&moved, "log_time")), ["20.00", "21.00"]);
+
+    let newest_first = [
+        ("01-09", event("acme", "01-09", 1)),
+        ("01-05", start("01-01", 20)),
+        ("01-01", start("01-01", 5)),
+    ];
     assert_eq!(
-        totals(&bill_records(records, &["--log-time"])),
-        ["32.00", "-21.00", "2.00"]
+        totals(&bill_records(newest_first.iter().map(written), &["--close"])),
+        ["21.00"]
     );
 }

@@ -5,7 +5,8 @@
 use std::collections::BTreeMap;
 
 use super::Pass;
-use super::tracks::{Run, Track};
+use super::runs::Run;
+use super::tracks::Track;
 use crate::rating::ratio::Ratio;
 use crate::rating::tally::LineKey;
 use crate::{Decimal, Time};
@@ -30,7 +31,10 @@ impl Charged {
             run.amount = uncapped.clone().min((&cap.round(rounding) - &self.amount).max(zero()));
         }
         self.above_cap += &(&uncapped - &run.amount);
-        if run.is_only_refund && run.amount.is_negative() && (&self.amount + &run.amount).is_negative() {
+        // Rounding must not take usage below zero. With bounds per event, a negative event can be worth more than a positive one.
+        let is_only_refund =
+            charge.price.per_event().is_none() && run.units.as_ref().is_some_and(|it| !it.end().is_negative());
+        if is_only_refund && run.amount.is_negative() && (&self.amount + &run.amount).is_negative() {
             run.amount = (-&self.amount).min(zero());
         }
         self.amount += &run.amount;
@@ -63,9 +67,10 @@ pub(super) fn apply_caps(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
             }
             for (line, amount) in run.lines.iter().zip(pass.allocate(run)) {
                 let is_last = Some(run.range.end) == end;
-                let above_cap = is_last
-                    .then(|| std::mem::take(&mut charged.above_cap))
-                    .unwrap_or_default();
+                let above_cap = match is_last {
+                    true => std::mem::take(&mut charged.above_cap),
+                    false => Decimal::default(),
+                };
                 history
                     .entry(line.key)
                     .or_default()

@@ -1,16 +1,19 @@
 //! Prices a period up to any point in it.
 //!
 //! The rule is that each plan prices the usage of the whole period, and charges the share that belongs to its own time. [`tracks`]
-//! follows each line or pool through the period's plans, [`shares`] applies the rule, and [`bounds`] the caps and minimums.
+//! follows each line or pool through the period's plans, [`shares`] applies the rule, and [`refunds`] and [`bounds`] limit the
+//! results.
 
 mod bounds;
+mod refunds;
+mod runs;
 mod shares;
 mod tracks;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use self::tracks::{Run, charges_of};
+use self::runs::{Run, charges_of};
 use super::LevelTiers;
 use super::credits::Cost;
 use super::extent::{Extent, Extents};
@@ -159,6 +162,7 @@ impl Pass<'_> {
     fn bill_meter(self, lines: &[MeasuredLine<'_>], idle: &[MeasuredLine<'_>], bill: &mut Bill) {
         let mut tracks = tracks::of(self, lines, idle);
         tracks.iter_mut().for_each(|track| shares::charge(self, track));
+        refunds::limit(self, &mut tracks);
         bounds::apply_caps(self, &mut tracks);
         if self.is_end() {
             bounds::apply_minimums(self, &mut tracks);

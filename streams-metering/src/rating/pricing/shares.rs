@@ -4,14 +4,16 @@
 use std::mem::discriminant;
 use std::ops::Range;
 
-use super::tracks::{Run, Track};
+use super::refunds::Units;
+use super::runs::Run;
+use super::tracks::Track;
 use super::{Pass, length_ms};
 use crate::meter::Aggregation;
 use crate::price::Position;
 use crate::rating::LevelTiers;
 use crate::rating::measure::MEAN;
 use crate::rating::ratio::Ratio;
-use crate::{Charge, Decimal, Item, Price, Quantity, Time};
+use crate::{Decimal, Item, Price, Quantity, Time};
 
 /// Sets the amounts and items of a track's runs, and removes those that charge nothing yet.
 pub(super) fn charge(pass: Pass<'_>, track: &mut Track<'_>) {
@@ -73,46 +75,6 @@ fn charge_parts<'r, 'a: 'r>(parts: impl Iterator<Item = (&'r mut Run<'a>, Ratio)
     }
 }
 
-/// The part of a running total that one run has added.
-struct Units<'a> {
-    range: Range<Decimal>,
-    charge: Option<&'a Charge>,
-    /// The total that selects a volume tier.
-    total: Decimal,
-}
-
-impl Units<'_> {
-    /// Returns what its charge makes of some units, without fees.
-    fn cost(&self, units: [&Decimal; 2]) -> Decimal {
-        let Some(charge) = self.charge else {
-            return Decimal::default();
-        };
-        let [start, end] = units.map(|units| {
-            let (quantity, total) = (&Quantity::of(units.clone()), &self.total);
-            charge.price.amount_at(Position {
-                quantity,
-                total,
-                flat_fees: 0,
-            })
-        });
-        charge.adjust.discounted(&(&end - &start))
-    }
-
-    /// Takes back the `earlier` units that negative usage cancels. Returns by how much its own price exceeds what they have cost.
-    fn take_back(&self, earlier: &mut [Units<'_>]) -> Decimal {
-        let mut excess = Decimal::default();
-        for other in earlier {
-            let kept = (&other.range.start).max(&self.range.end).clone();
-            if kept < other.range.end {
-                let units = [&kept, &other.range.end];
-                excess += &(&self.cost(units) - &other.cost(units));
-                other.range.end = kept;
-            }
-        }
-        excess.max(Decimal::default())
-    }
-}
-
 /// For a count or a sum, a run's share is its own units, and the flat fees of the tiers that it reaches first.
 fn by_units(pass: Pass<'_>, track: &mut Track<'_>) {
     track.runs.retain(|run| pass.at.has_reached(run.range.start));
@@ -123,33 +85,43 @@ fn by_units(pass: Pass<'_>, track: &mut Track<'_>) {
         let through = Quantity::from_iter([&running, &run.within(pass.at.until)]);
         (run, std::mem::replace(&mut running, through.clone()), through)
     }));
-    let (mut paid, mut earlier) = (Some(0).filter(|_| !track.has_paid_flat_fees), Vec::new());
+    let mut paid = Some(0).filter(|_| !track.has_paid_flat_fees);
     for steps in steps.chunk_by_mut(|(a, ..), (b, ..)| a.price().map(discriminant) == b.price().map(discriminant)) {
         let total = &steps
             .last()
             .map(|(.., through)| through.units.clone())
             .unwrap_or_default();
+        // A volume price has only one flat fee, even if another plan moves its tiers.
+        let mut has_volume_fee = false;
         for (run, before, through) in steps {
-            let units = Units {
-                range: before.units.clone()..through.units.clone(),
-                charge: run.charge.map(|(_, charge)| charge),
-                total: total.clone(),
-            };
-            let excess = units.take_back(&mut earlier);
-            earlier.push(units);
+            let (range, total_units) = (before.units.clone()..through.units.clone(), total.clone());
+            run.units = Some(Units::new(range, total_units, &through.event_fees - &before.event_fees));
             let Some(price) = run.price() else { continue };
+            let reached = if through.units > before.units {
+                &through.units
+            } else {
+                &Decimal::default()
+            };
             let paid_before = paid.unwrap_or_else(|| price.flat_fees_at(&before.units, total));
-            let paid_after = *paid.insert(price.flat_fees_at(&through.units, total).max(paid_before));
+            let paid_after = match run.is_dormant || has_volume_fee {
+                true => paid_before,
+                false => price.flat_fees_at(reached, total).max(paid_before),
+            };
             let [start, end] =
                 [(&*before, paid_before), (&*through, paid_after)].map(|(quantity, flat_fees)| Position {
                     quantity,
                     total,
                     flat_fees,
                 });
-            run.charge_between(&price.amount_at(start).into(), &price.amount_at(end).into());
-            run.amount += &excess.round(run.plan.plan.rounding);
-            // With bounds per event, a negative event can be worth more than a positive one.
-            run.is_only_refund = !through.units.is_negative() && price.per_event().is_none();
+            let (at_start, at_end) = (price.amount_at(start), price.amount_at(end));
+            has_volume_fee |= matches!(price, Price::Volume(_))
+                && at_end
+                    != price.amount_at(Position {
+                        flat_fees: paid_before,
+                        ..end
+                    });
+            paid = Some(paid_after);
+            run.charge_between(&at_start.into(), &at_end.into());
             if pass.is_detailed {
                 run.set_items(price.items(Some(start), end), &Ratio::new(1, 1));
             }

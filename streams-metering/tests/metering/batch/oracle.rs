@@ -126,10 +126,10 @@ impl Period<'_> {
     }
 
     /// Returns the runs in which `select` gives one charge and one set of groups. It also tells special charges from others.
-    fn runs(&self, meter: &str, select: impl Fn(&Plan) -> Option<(Charge, Vec<u8>)>) -> Vec<(Run, bool)> {
+    fn runs(&self, meter: &str, select: impl Fn(&Part<'_>) -> Option<(Charge, Vec<u8>)>) -> Vec<(Run, bool)> {
         let (mut runs, whole) = (Vec::<(Run, bool)>::new(), self.parts[0].schedule.period_of(self.start));
         for part @ &Part { start, end, .. } in &self.parts {
-            let Some((charge, groups)) = select(&part.plan) else {
+            let Some((charge, groups)) = select(part) else {
                 continue;
             };
             let is_special = part.plan.special.is_some() && groups == [0];
@@ -362,41 +362,62 @@ impl Metered<'_> {
         let (period, meter) = (self.period, self.meter);
         let is_pooled = period.parts[0].plan.is_pooled && POOLED.contains(&meter);
         let general = |plan: &Plan, groups| Some((plan.charge_of(meter), groups)).filter(|_| !is_pooled);
-        let first = period.runs(meter, |plan| {
+        let first = period.runs(meter, |Part { plan, .. }| {
             plan.special.map(|it| (it, vec![0])).or(general(plan, vec![0]))
         });
         // A line exists under a charge if it has usage by the time that it leaves that charge.
         let stretches = first.chunk_by(|a, b| a.1 == b.1 && a.0.end == b.0.start);
         let exists = stretches.flat_map(|runs| vec![self.has_usage(0, runs[runs.len() - 1].0.end); runs.len()]);
         let exists = Vec::from_iter(exists);
-        let is_used = |special| {
-            first
-                .iter()
-                .zip(&exists)
-                .any(|((_, own), exists)| *own == special && *exists)
-        };
-        let (has_special, has_general) = (is_used(true), is_used(false));
         let first = first
             .into_iter()
             .zip(exists)
-            .filter(|((_, special), exists)| *exists || (*special && !has_special));
+            .filter(|((_, special), exists)| *exists || *special);
+        let (first, is_special): (Vec<_>, Vec<_>) = first.map(|(run, _)| run).unzip();
+        let shared = Vec::from_iter(
+            first
+                .iter()
+                .zip(&is_special)
+                .filter(|(_, it)| !**it)
+                .map(|(run, _)| run),
+        );
 
-        // Without lines, a charge has one that is idle. That costs the same as the group 1 without usage.
-        let second = match is_pooled {
-            true => period.runs(meter, |plan| {
-                Some((
-                    plan.charge_of(meter),
-                    Vec::from_iter(u8::from(plan.special.is_some())..2),
-                ))
-            }),
-            false if has_general && !self.has_usage(1, period.end) => Vec::new(),
-            false => period.runs(meter, |plan| general(plan, vec![1])),
+        // Where a charge has no line, it has one that is idle. That is like the group 1 without usage.
+        let is_idle = !is_pooled && !self.has_usage(1, period.end);
+        let second = period.runs(meter, |part| {
+            let groups = Vec::from_iter(u8::from(!is_pooled || part.plan.special.is_some())..2);
+            let has_line = shared.iter().any(|run| (run.start..run.end).contains(&part.start));
+            (!(is_idle && has_line)).then_some((part.plan.charge_of(meter), groups))
+        });
+        let second = Vec::from_iter(second.into_iter().map(|(run, _)| run));
+
+        // A charge's first line reaches its first tier at once, and the other one when it is used.
+        let rank = |group, runs: &[&Run]| {
+            let own = runs.chunk_by(|a, b| a.end == b.start).next()?;
+            let fees = own.chunk_by(|a, b| a.charge.price.of(0.0, 0) == b.charge.price.of(0.0, 0));
+            let unused = fees.take_while(|runs| !self.has_usage(group, runs[runs.len() - 1].end));
+            Some((own[0].start, unused.count(), group))
         };
-        self.track(first.map(|((run, _), _)| run).collect())
-            + self.track(second.into_iter().map(|(run, _)| run).collect())
+        let ranks = [rank(0, &shared), rank(1, &Vec::from_iter(&second)).filter(|_| !is_idle)];
+        let leader = ranks.into_iter().flatten().min().map(|(.., group)| group);
+        let stands_in = is_idle && !shared.is_empty();
+        let [(a, least_a), (b, least_b)] = [(0, first), (1, second)].map(|(group, runs)| {
+            let unused = match group {
+                1 if stands_in => runs.len(),
+                _ if is_pooled || leader.is_none_or(|leader| leader == group) => 0,
+                _ => runs.iter().take_while(|run| !self.has_usage(group, run.end)).count(),
+            };
+            self.track(runs, unused)
+        });
+        let at_least = |cost: f64, least: Option<f64>| cost.max(least.unwrap_or(f64::MIN));
+        match stands_in {
+            true => at_least(a + b, least_a.into_iter().chain(least_b).reduce(|a, b| a + b)),
+            false => at_least(a, least_a) + at_least(b, least_b),
+        }
     }
 
-    fn track(&self, mut runs: Vec<Run>) -> f64 {
+    /// Returns the cost of a line or a pool, and its minimum if that is due.
+    fn track(&self, mut runs: Vec<Run>, unused: usize) -> (f64, Option<f64>) {
         let (period, is_gauge) = (self.period, !["count", "sum", "level"].contains(&self.meter));
         let minimums = runs
             .iter()
@@ -433,11 +454,11 @@ impl Metered<'_> {
             )
         };
         let shares = match self.meter {
-            "count" | "sum" => sum_shares(&runs, &Vec::from_iter(runs.iter().map(values))),
+            "count" | "sum" => sum_shares(&runs, &Vec::from_iter(runs.iter().map(values)), unused),
             "level" => level_shares(&runs, &Vec::from_iter(runs.iter().map(held))),
             _ => runs.iter().map(by_time).collect(),
         };
-        capped(&runs, shares).max(minimum.unwrap_or(f64::MIN))
+        (capped(&runs, shares), minimum)
     }
 
     fn gauge(&self, group: u8) -> f64 {

@@ -109,10 +109,10 @@ impl Charge {
 /// What a run charges before its cap, and whether the usage so far is negative.
 pub(super) type Share = (f64, bool);
 
-/// Prices a count or a sum, given the values of each run's events.
-pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>]) -> Vec<Share> {
+/// Prices a count or a sum, given the values of each run's events. No tier is reached before the run `first`.
+pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec<Share> {
     let total_through = |run: usize| values[..=run].iter().flatten().sum::<i64>();
-    let (mut paid, mut is_entered, mut shares) = (BTreeMap::new(), [false; 2], Vec::new());
+    let (mut paid, mut is_entered, mut has_volume_fee, mut shares) = (BTreeMap::new(), [false; 2], false, Vec::new());
     for (number, Run { charge, .. }) in runs.iter().enumerate() {
         let (price, through) = (charge.price, total_through(number));
         let before = through - values[number].iter().sum::<i64>();
@@ -120,37 +120,52 @@ pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>]) -> Vec<Share> {
             .iter()
             .take_while(|run| run.charge.price.model == price.model);
         let total = total_through(number + alike.count() - 1) as f64;
-        let unit =
-            |nth: i64| charge.rate() * (price.of_units(nth as f64, total) - price.of_units((nth - 1) as f64, total));
-
-        let mut amount: f64 = (before + 1..=through).map(unit).sum();
-        paid.extend((before + 1..=through).map(|nth| (nth, unit(nth))));
-        let taken_back = through + 1..=before;
-        let was_paid: f64 = taken_back
-            .clone()
-            .map(|nth| paid.remove(&nth).unwrap_or(unit(nth)))
-            .sum();
-        amount -= was_paid.min(taken_back.map(unit).sum());
-
-        let (reached, last) = (price.tier(through as f64), price.tier(total));
         let mut fees: f64 = values[number].iter().map(|value| price.of_event(*value)).sum();
-        for (tier, is_entered) in is_entered.iter_mut().enumerate() {
-            let (is_due, is_passed) = match price.model {
-                Model::Graduated => (tier <= reached.min(last), false),
-                Model::Volume if reached >= last => (tier == last, tier < last || price.flat[last] > 0),
-                _ => (false, false),
+        let is_bounded = price.model == Model::BoundedPercentage;
+        let mean_fee = if is_bounded {
+            fees / (through - before) as f64
+        } else {
+            0.0
+        };
+        let unit = |nth: i64| mean_fee + price.of_units(nth as f64, total) - price.of_units((nth - 1) as f64, total);
+        let mut amount = charge.rate() * (price.of_units(through as f64, total) - price.of_units(before as f64, total));
+
+        paid.extend((before + 1..=through).map(|nth| (nth, (*charge, unit(nth)))));
+        let excess = (through + 1..=before).filter_map(|nth| {
+            let (earlier, cost) = paid.remove(&nth)?;
+            let cost = if is_bounded && earlier.price == price {
+                unit(nth)
+            } else {
+                cost
             };
-            fees += if is_due && !*is_entered {
+            Some(charge.rate() * unit(nth) - earlier.rate() * cost)
+        });
+        amount += excess.sum::<f64>().max(0.0);
+
+        let (reached, last) = (
+            if through > before {
+                price.tier(through as f64)
+            } else {
+                0
+            },
+            price.tier(total),
+        );
+        has_volume_fee &= price.model == Model::Volume;
+        let entered = match price.model {
+            _ if number < first || has_volume_fee => 0,
+            Model::Graduated => reached.min(last) + 1,
+            Model::Volume if reached >= last => last + 1,
+            _ => 0,
+        };
+        for tier in (0..entered).filter(|tier| !std::mem::replace(&mut is_entered[*tier], true)) {
+            let fee = if price.model == Model::Graduated || tier == last {
                 money(price.flat[tier])
             } else {
                 0.0
             };
-            *is_entered |= is_due || is_passed;
+            (fees, has_volume_fee) = (fees + fee, price.model == Model::Volume && fee > 0.0);
         }
-        shares.push((
-            amount + charge.rate() * fees,
-            through < 0 || price.model == Model::BoundedPercentage,
-        ));
+        shares.push((amount + charge.rate() * fees, through < 0 || is_bounded));
     }
     shares
 }

@@ -127,7 +127,10 @@ mod browser {
         let [a] = service.with_large_state(["a"], "");
         service.under_load(|| service.wait_for_output("rl", &[&a.app]));
         service.throttle(&["b"], true);
-        let (b, browser) = (service.instance("b", "rl", ""), streams_tests::browser::Browser::start()?);
+        let (b, browser) = (
+            service.instance("b", "rl", ""),
+            streams_tests::browser::Browser::start()?,
+        );
         b.wait("a warm-up", is_warming_up);
         browser.open(&format!("http://{}/status", b.address))?;
         browser.wait_for("#warmUps", r"1_\d")?;

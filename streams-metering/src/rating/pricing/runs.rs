@@ -1,0 +1,191 @@
+//! Divides each line of a meter by the charges that it has in a period.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use super::Pass;
+use super::refunds::Units;
+use crate::meter::Aggregation;
+use crate::rating::measure::MeasuredLine;
+use crate::rating::span::Span;
+use crate::rating::tally::LineKey;
+use crate::{Charge, Decimal, Group, Item, Price, PricePlan, Quantity, Time};
+
+/// A time in which a line, or a pool of lines, has one charge.
+pub(super) struct Run<'a> {
+    pub(super) range: Range<Time>,
+    /// The last plan of that time.
+    pub(super) plan: &'a PricePlan,
+    /// The charge with its index in the plan; `None` if the line is unpriced.
+    pub(super) charge: Option<(usize, &'a Charge)>,
+    pub(super) lines: Vec<&'a MeasuredLine<'a>>,
+    pub(super) amount: Decimal,
+    pub(super) items: Vec<Item>,
+    /// For a count or a sum, what it adds to the running total.
+    pub(super) units: Option<Units>,
+    /// Its line has yet to be used, and so has reached no tier.
+    pub(super) is_dormant: bool,
+    /// Its line is the idle one of a charge that is not pooled.
+    pub(super) is_vacant: bool,
+}
+
+impl<'a> Run<'a> {
+    pub(super) fn price(&self) -> Option<&'a Price> {
+        self.charge.map(|(_, charge)| &charge.price)
+    }
+
+    /// Returns what identifies its charge in every plan.
+    pub(super) fn when(&self) -> Option<&'a Group> {
+        self.charge.map(|(_, charge)| &charge.when)
+    }
+
+    pub(super) fn pool(&self) -> Option<&'a Group> {
+        let is_pooled = self.charge.is_some_and(|(index, _)| self.plan.pooled.contains(&index));
+        self.when().filter(|_| is_pooled)
+    }
+
+    pub(super) fn keys(&self) -> impl Iterator<Item = &'a LineKey> {
+        self.lines.iter().map(|line| line.key)
+    }
+}
+
+/// Returns what decides the price of a line: its charge and, if that is pooled, the conditions that take lines out of its pool.
+fn rule<'p>(plan: &'p PricePlan, line: &LineKey) -> Option<(&'p Charge, Option<Vec<&'p Group>>)> {
+    let (index, charge) = plan.plan.charge(&line.meter, &line.group)?;
+    let before = plan.plan.charges.iter().take(index);
+    let conditions = before
+        .filter(|other| other.meter == line.meter)
+        .map(|other| &other.when);
+    Some((charge, plan.pooled.contains(&index).then(|| conditions.collect())))
+}
+
+/// Returns the runs of a line, still without lines or amounts.
+pub(super) fn charges_of<'a>(span: &'a Span<'a>, line: &LineKey) -> Vec<Run<'a>> {
+    stretches_of(span, line, |_| false)
+}
+
+/// Like [`charges_of`], but a run also ends where `flag` changes.
+fn stretches_of<'a>(span: &'a Span<'a>, line: &LineKey, flag: impl Fn(Time) -> bool) -> Vec<Run<'a>> {
+    // A level's price is for a period of its plan's schedule.
+    let schedule = |part: &Range<Time>| {
+        span.schedule_at(part.start)
+            .filter(|_| line.aggregation == Aggregation::Level)
+    };
+    let stretches = span.stretches(|(first, a), (second, b)| {
+        a.plan.rounding == b.plan.rounding
+            && (schedule(first), flag(first.start)) == (schedule(second), flag(second.start))
+            && rule(a, line) == rule(b, line)
+    });
+    let run = |(range, plan): (Range<Time>, &'a PricePlan)| Run {
+        range,
+        plan,
+        charge: plan.plan.charge(&line.meter, &line.group),
+        lines: Vec::new(),
+        amount: Decimal::default(),
+        items: Vec::new(),
+        units: None,
+        is_dormant: false,
+        is_vacant: false,
+    };
+    stretches.map(run).collect()
+}
+
+/// Returns whether a line has usage that a run which ends at `end` must price.
+fn is_present(pass: Pass<'_>, line: &MeasuredLine<'_>, end: Time) -> bool {
+    let so_far = pass.span.range.start..end;
+    let has_events = |until: Time| !line.before(until.min(pass.at.until)).is_empty();
+    match line.key.aggregation {
+        Aggregation::Count | Aggregation::Sum => has_events(end),
+        Aggregation::Level => has_events(end) || !line.area(&pass.at.elapsed(&so_far)).is_zero(),
+        _ => has_events(pass.span.range.end),
+    }
+}
+
+/// Returns the runs of a line under each charge that prices it at some time. It has belonged to that charge from its start.
+fn used_runs<'a>(pass: Pass<'a>, line: &MeasuredLine<'_>) -> Vec<Run<'a>> {
+    let mut runs = charges_of(pass.span, line.key);
+    retain_stretches(
+        &mut runs,
+        |a, b| a.when() == b.when(),
+        |last| is_present(pass, line, last.range.end),
+    );
+    runs
+}
+
+/// Keeps the stretches of runs that are `alike`, if their last run `is_wanted`.
+fn retain_stretches<'a>(
+    runs: &mut Vec<Run<'a>>,
+    alike: impl Fn(&Run<'a>, &Run<'a>) -> bool,
+    is_wanted: impl Fn(&Run<'a>) -> bool,
+) {
+    let stretches = runs.chunk_by(alike);
+    let wanted =
+        Vec::from_iter(stretches.flat_map(|runs| std::iter::repeat_n(runs.last().is_some_and(&is_wanted), runs.len())));
+    let mut wanted = wanted.into_iter();
+    runs.retain(|_| wanted.next().unwrap_or(false));
+}
+
+/// Returns the first line of each charge, which takes the place of its idle line: the one that is used at the earliest flat fee.
+fn first_lines<'a>(
+    pass: Pass<'_>,
+    lines: &[(&'a MeasuredLine<'a>, Vec<Run<'a>>)],
+) -> BTreeMap<Option<&'a Group>, &'a LineKey> {
+    let (mut firsts, fee) = (BTreeMap::new(), |run: &Run<'_>| {
+        run.price().map(|it| it.unchecked_amount(&Quantity::default()))
+    });
+    for (line, runs) in lines.iter().filter(|_| pass.span.parts.len() > 1) {
+        for own in runs.chunk_by(|a, b| a.when() == b.when()) {
+            let fees = own.chunk_by(|a, b| fee(a) == fee(b)).filter_map(<[_]>::last);
+            let unused = fees.take_while(|run| !is_present(pass, line, run.range.end)).count();
+            if let Some(run) = own.first() {
+                let rank = (run.range.start, unused, line.key);
+                firsts
+                    .entry(run.when())
+                    .and_modify(|first| *first = rank.min(*first))
+                    .or_insert(rank);
+            }
+        }
+    }
+    firsts.into_iter().map(|(when, (.., line))| (when, line)).collect()
+}
+
+/// Returns the runs of a meter by their starts.
+pub(super) fn of<'a>(
+    pass: Pass<'a>,
+    lines: &'a [MeasuredLine<'a>],
+    idle: &'a [MeasuredLine<'a>],
+) -> BTreeMap<Time, Vec<Run<'a>>> {
+    let (mut runs, mut used) = (BTreeMap::<_, Run<'a>>::new(), BTreeSet::new());
+    let key = |run: &Run<'a>, line: &'a LineKey| (run.range.start, run.pool().ok_or(line));
+    let lines = Vec::from_iter(lines.iter().map(|line| (line, used_runs(pass, line))));
+    let firsts = first_lines(pass, &lines);
+    for (line, mut own) in lines {
+        let is_due = |run: &Run<'a>| {
+            run.pool().is_some() || firsts.get(&run.when()) == Some(&line.key) || is_present(pass, line, run.range.end)
+        };
+        // A line that is first used in a pool has not been charged on its own before.
+        retain_stretches(&mut own, |a, b| (a.when(), a.pool()) == (b.when(), b.pool()), is_due);
+        for mut run in own {
+            run.is_dormant = !is_due(&run);
+            used.insert((run.when(), run.range.start, run.range.end));
+            runs.entry(key(&run, line.key)).or_insert(run).lines.push(line);
+        }
+    }
+    for line in idle {
+        let when = Some(&line.key.group);
+        let is_used = |time: Time| {
+            used.iter()
+                .any(|(own, start, end)| *own == when && (start..end).contains(&&time))
+        };
+        for mut run in stretches_of(pass.span, line.key, is_used) {
+            if run.when() == when && !is_used(run.range.start) {
+                (run.lines, run.is_vacant) = (vec![line], run.pool().is_none());
+                runs.insert(key(&run, line.key), run);
+            }
+        }
+    }
+    let mut by_start = BTreeMap::<_, Vec<_>>::new();
+    runs.into_iter()
+        .for_each(|((start, _), run)| by_start.entry(start).or_default().push(run));
+    by_start
+}
