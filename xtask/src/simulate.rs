@@ -37,7 +37,7 @@ pub(crate) fn optimized_call(args: &[String]) -> Invocation {
     program(args, cargo::optimized(&SIMULATED))
 }
 
-pub(crate) const SIMULATED: [&str; 7] = [
+const SIMULATED: [&str; 7] = [
     "streams-core-record",
     "streams-core-group",
     "streams-core-engine",

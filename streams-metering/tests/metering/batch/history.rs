@@ -16,6 +16,7 @@ pub(super) type Input = (i64, &'static str, u8, Value);
 
 #[derive(Clone)]
 pub(super) struct History {
+    pub(super) meters: Vec<&'static str>,
     pub(super) has_negative_usage: bool,
     /// The decimal places of amounts.
     pub(super) places: i32,
@@ -215,7 +216,16 @@ impl History {
                 .extend((!is_voided).then(|| last.clone()));
             events.push((versions, is_voided));
         }
+        // A level has the most rules, and an add-on needs the sum.
+        let mut meters = vec![
+            "sum",
+            random.choice(METERS).unwrap(),
+            random.choice(["level", "max"]).unwrap(),
+        ];
+        meters.sort_unstable();
+        meters.dedup();
         History {
+            meters,
             has_negative_usage,
             places: random.choice([2, 8, 8]).unwrap(),
             customers,
@@ -363,7 +373,12 @@ fn charge_json(meter: &str, charge: Charge, disguise: u8) -> Value {
 impl History {
     fn plan_json(&self, plan: &Plan, (at, disguise): (i64, u8), is_add_on: bool) -> Value {
         let mut charges = Vec::new();
-        for meter in METERS.into_iter().filter(|meter| !is_add_on || *meter == "sum") {
+        for meter in self
+            .meters
+            .iter()
+            .copied()
+            .filter(|meter| !is_add_on || *meter == "sum")
+        {
             let unused = (disguise == 3).then(|| (Charge::default(), "9"));
             for (charge, group) in unused.into_iter().chain(plan.special.map(|charge| (charge, "0"))) {
                 charges.push(with(
@@ -379,7 +394,7 @@ impl History {
         }
         // Alerts make the ledger rate an account at other moments too.
         let thresholds = (plan.charge.price.units[0] % 2 == 0)
-            .then(|| json!({"name": "calls", "meter": "count", "at": {"then_every": 2}}));
+            .then(|| json!({"name": "calls", "meter": "sum", "at": {"then_every": 8}}));
         json!({"name": "p", "version": at % i64::from(u32::MAX), "currency": "EUR", "charges": charges,
             "thresholds": Vec::from_iter(thresholds), "fee": money(plan.fee), "minimum": money(plan.minimum),
             "rounding": {"mode": "half_away", "places": self.places}})

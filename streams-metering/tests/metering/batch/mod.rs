@@ -8,6 +8,8 @@ mod rules;
 mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Mutex;
+use std::thread;
 
 use fastrand::Rng;
 use streams_dsl::prelude::*;
@@ -17,7 +19,8 @@ use self::history::{History, Input};
 use self::oracle::METERS;
 use crate::harness::Service;
 
-fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng, explained: &mut usize) -> Service {
+fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &mut usize) -> Service {
+    let inputs = history.inputs(random);
     let others = [
         Meter::sum,
         Meter::min,
@@ -30,7 +33,8 @@ fn run(inputs: &[Input], order: ProcessingOrder, random: &mut Rng, explained: &m
     let meters = others.iter().zip(&METERS[1..]).map(|(new, name)| new(name, "value"));
     let meters = meters
         .chain([Meter::count("count")])
-        .map(|meter| meter.group_by(["group"]));
+        .filter(|meter| history.meters.contains(&meter.name()));
+    let meters = meters.map(|meter| meter.group_by(["group"]));
     let metering = Metering::new()
         .grace(DAY)
         .slice_facts(random.choice([1, 3, 30_000]).unwrap());
@@ -99,7 +103,7 @@ fn bills(statements: &[Statement]) -> Bills<Decimal> {
 fn compare(history: &History, statements: &[Statement]) {
     let mut expected = Bills::<f64>::new();
     for (number, customer) in history.customers.iter().enumerate() {
-        let bills = customer.bills().into_iter();
+        let bills = customer.bills(&history.meters).into_iter();
         expected.extend(bills.map(|((start, subscription), bill)| (period_id(number, start, subscription), bill)));
     }
     let (billed, lines) = (bills(statements), rules::lines(statements));
@@ -121,79 +125,107 @@ fn compare(history: &History, statements: &[Statement]) {
     }
 }
 
+/// Checks one history, and returns its numbers of corrections, periods with credits and explained events.
+fn check(seed: u64) -> [usize; 3] {
+    let (mut corrections, mut credited, mut explained) = (0, 0, 0);
+    let random = &mut Rng::with_seed(seed);
+    let (history, mut first) = (History::random(random), None);
+    for order in [
+        ProcessingOrder::LogTime,
+        ProcessingOrder::LogTime,
+        ProcessingOrder::EventTime,
+    ] {
+        let mut service = run(&history, order, random, &mut explained);
+        let mut rejects = service.read::<Reject>("rejects");
+        rejects.retain(|reject| reject.reason != RejectReason::NoSubscription);
+        assert_eq!((rejects, service.read::<Conflict>("conflicts")), (vec![], vec![]));
+
+        let (statements, mut ids) = (service.statements(), BTreeSet::new());
+        for statement in service.read::<Statement>("statements") {
+            assert!(ids.insert(statement.id.clone()), "{} twice", statement.id);
+            corrections += usize::from(statement.kind == StatementKind::Correction);
+            credited += usize::from(statement.kind == StatementKind::Final && statement.credits.is_positive());
+        }
+        let first = first.get_or_insert_with(|| {
+            compare(&history, &statements);
+            rules::check(&history, &statements);
+            statements.clone()
+        });
+        assert_eq!(bills(&statements), bills(first), "{order:?}");
+        for alert in service.read::<Alert>("alerts") {
+            assert!(ids.insert(alert.id.clone()), "{} twice", alert.id);
+        }
+        for (_, record) in service
+            .driver
+            .broker()
+            .read_committed("billing-metering-periods-changelog")
+        {
+            let period = record
+                .value
+                .map(|json| serde_json::from_slice::<Period>(&json).unwrap());
+            assert!(period.is_none_or(|period| period.counts.is_conserved()));
+        }
+        // Every period has expired, and with it its facts, tallies and statements.
+        let rows = service
+            .driver
+            .key_values::<Vec<u8>, Vec<u8>>("metering-ledger")
+            .unwrap();
+        let left = rows
+            .iter()
+            .map(|(key, _)| key)
+            .find(|key| key.starts_with(b"c") && b"bfinoprst".contains(&key[3]));
+        assert_eq!(left, None);
+    }
+    if let Some(plain) = first.filter(|_| !history.has_negative_usage) {
+        let changed = run(
+            &history.disguised(random),
+            ProcessingOrder::LogTime,
+            random,
+            &mut explained,
+        );
+        rules::check_unchanged(
+            &history.customers,
+            &rules::lines(&plain),
+            &rules::lines(&changed.statements()),
+        );
+    }
+    [corrections, credited, explained]
+}
+
 #[test]
 fn bills_equal_a_batch_computation() {
-    let seeds = std::env::var("METERING_HISTORIES").unwrap_or("0..8".into());
-    let (from, to) = seeds.split_once("..").unwrap();
-    let (mut corrections, mut credited, mut explained) = (0, 0, 0);
-    for seed in from.parse().unwrap()..to.parse().unwrap() {
-        println!("seed {seed}");
-        let random = &mut Rng::with_seed(seed);
-        let (history, mut first) = (History::random(random), None);
-        for order in [
-            ProcessingOrder::LogTime,
-            ProcessingOrder::LogTime,
-            ProcessingOrder::EventTime,
-        ] {
-            let mut service = run(&history.inputs(random), order, random, &mut explained);
-            let mut rejects = service.read::<Reject>("rejects");
-            rejects.retain(|reject| reject.reason != RejectReason::NoSubscription);
-            assert_eq!(
-                (rejects, service.read::<Conflict>("conflicts")),
-                (vec![], vec![]),
-                "seed {seed}"
-            );
-
-            let (statements, mut ids) = (service.statements(), BTreeSet::new());
-            for statement in service.read::<Statement>("statements") {
-                assert!(ids.insert(statement.id.clone()), "seed {seed}: {} twice", statement.id);
-                corrections += usize::from(statement.kind == StatementKind::Correction);
-                credited += usize::from(statement.kind == StatementKind::Final && statement.credits.is_positive());
-            }
-            let first = first.get_or_insert_with(|| {
-                compare(&history, &statements);
-                rules::check(&history, &statements);
-                statements.clone()
-            });
-            assert_eq!(bills(&statements), bills(first), "seed {seed}, {order:?}");
-            for alert in service.read::<Alert>("alerts") {
-                assert!(ids.insert(alert.id.clone()), "seed {seed}: {} twice", alert.id);
-            }
-            for (_, record) in service
-                .driver
-                .broker()
-                .read_committed("billing-metering-periods-changelog")
+    let range = std::env::var("METERING_HISTORIES").unwrap_or("0..24".into());
+    let (from, to) = range.split_once("..").unwrap();
+    let seeds = Mutex::new(from.parse::<u64>().unwrap()..to.parse().unwrap());
+    let (counts, failed) = (Mutex::new([0; 3]), Mutex::new(Vec::new()));
+    let next = || {
+        seeds
+            .lock()
+            .unwrap()
+            .next()
+            .filter(|_| failed.lock().unwrap().len() < 10)
+    };
+    let work = || {
+        while let Some(seed) = next() {
+            match thread::Builder::new()
+                .name(format!("seed {seed}"))
+                .spawn(move || check(seed))
+                .unwrap()
+                .join()
             {
-                let period = record
-                    .value
-                    .map(|json| serde_json::from_slice::<Period>(&json).unwrap());
-                assert!(period.is_none_or(|period| period.counts.is_conserved()), "seed {seed}");
+                Ok(own) => counts
+                    .lock()
+                    .unwrap()
+                    .iter_mut()
+                    .zip(own)
+                    .for_each(|(sum, own)| *sum += own),
+                Err(_) => failed.lock().unwrap().push(seed),
             }
-            // Every period has expired, and with it its facts, tallies and statements.
-            let rows = service
-                .driver
-                .key_values::<Vec<u8>, Vec<u8>>("metering-ledger")
-                .unwrap();
-            let left = rows
-                .iter()
-                .map(|(key, _)| key)
-                .find(|key| key.starts_with(b"c") && b"bfinoprst".contains(&key[3]));
-            assert_eq!(left, None, "seed {seed}");
         }
-        if let Some(plain) = first.filter(|_| !history.has_negative_usage) {
-            let changed = run(
-                &history.disguised(random).inputs(random),
-                ProcessingOrder::LogTime,
-                random,
-                &mut explained,
-            );
-            rules::check_unchanged(
-                &history.customers,
-                &rules::lines(&plain),
-                &rules::lines(&changed.statements()),
-            );
-        }
-    }
+    };
+    thread::scope(|scope| (0..thread::available_parallelism().unwrap().get()).for_each(|_| drop(scope.spawn(work))));
+    assert_eq!(failed.into_inner().unwrap(), [0; 0], "these seeds have failed");
+    let [corrections, credited, explained] = counts.into_inner().unwrap();
     assert!(
         corrections > 20 && credited > 6 && explained > 20,
         "{corrections} corrections, {credited} periods with credits, {explained} events explained"

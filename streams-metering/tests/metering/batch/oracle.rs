@@ -206,15 +206,16 @@ impl Customer {
     }
 
     /// Returns the fee, the usage and the shortfall of a period before `until`.
-    fn cost(&self, period: &Period<'_>, until: i64) -> [f64; 3] {
+    fn cost(&self, meters: &[&str], period: &Period<'_>, until: i64) -> [f64; 3] {
         let fees = period
             .parts
             .chunk_by(|a, b| a.plan.fee == b.plan.fee)
             .filter(|parts| parts[0].start < until);
         let prorated = |part: &Part<'_>, amount| money(amount) * period.periods(part.start, part.end);
         let fee: f64 = fees.flatten().map(|part| prorated(part, part.plan.fee)).sum();
-        let meters = METERS
-            .into_iter()
+        let meters = meters
+            .iter()
+            .copied()
             .filter(|meter| period.subscription == 0 || *meter == "sum");
         let usage: f64 = meters
             .map(|meter| {
@@ -240,7 +241,7 @@ impl Customer {
     }
 
     /// Returns the total and the credits of each period, by its start and subscription.
-    pub(super) fn bills(&self) -> BTreeMap<(i64, usize), [f64; 2]> {
+    pub(super) fn bills(&self, meters: &[&str]) -> BTreeMap<(i64, usize), [f64; 2]> {
         let periods = self.periods();
         let parts = periods.iter().flat_map(|period| &period.parts);
         let (mut cuts, mut balances) = (
@@ -273,7 +274,7 @@ impl Customer {
                 .range(period.start..)
                 .zip(cuts.range(period.start + 1..=period.end))
             {
-                let through = self.cost(period, *until);
+                let through = self.cost(meters, period, *until);
                 // Below zero, usage is a discount on the fee.
                 let below = through[1].min(0.0) - before[1].min(0.0);
                 let above = through[1].max(0.0) - before[1].max(0.0);
