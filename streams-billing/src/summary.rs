@@ -91,10 +91,10 @@ pub(crate) fn add(app: App, pipeline: Pipeline, closes: bool, is_strict: bool) -
                 unpriced.count
             ));
         }
-        let hint = if open > 0 && !closes {
-            "; --close bills them"
-        } else {
-            ""
+        let hint = match (open, closes) {
+            (0, _) => "",
+            (_, false) => "; --close bills them",
+            (_, true) => "; --close needs event-time or log-time order",
         };
         run.note(format!(
             "billed {}, duplicate {}, voided {}, rejected {rejected}, pending {}; periods still open: {open}{hint}",

@@ -231,7 +231,7 @@ fn report(
     if let Some(first) = &too_old.first {
         let count = too_old.records.len();
         write(format!(
-            "NOT BILLED: {count} record(s) came after much later ones, such as {first}"
+            "NOT BILLED: {count} record(s) arrived more than a horizon late, such as {first}"
         ))?;
     }
     // Without log-time order, they can also be from a late sender, whose rejects are ordinary.

@@ -50,7 +50,9 @@ pub fn main() -> ExitCode {
         Vec::from_iter(std::env::args_os().map(|it| it.to_string_lossy().trim_start_matches("--events=").to_owned()));
     let is_csv = |name: &str| [".csv", ".tsv"].iter().any(|end| name.to_lowercase().ends_with(end));
     // The reader of `App` needs little memory, but does not know CSV.
-    let has_json_usage = files.iter().any(|file| file.starts_with("usage=") && !is_csv(file));
+    let has_json_usage = files
+        .iter()
+        .any(|file| file.starts_with(&format!("{}usage=", args.prefix)) && !is_csv(file));
     let has_plans = files.iter().any(|file| file.starts_with("accounts="));
     let (app, billing) = match is_sample || has_json_usage {
         true => (app, args.billing),

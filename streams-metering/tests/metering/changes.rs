@@ -311,7 +311,9 @@ fn a_flat_fee_is_due_only_for_a_plans_own_units() {
     let plans = [json!({"volume": tiers(10, 0)}), json!({"graduated": tiers(10, 50)})].map(only);
     check_change(sum(), plans, &[used("04-05", 50), used("04-20", 100)], "185");
     let plans = [json!({"per_unit": 1}), json!({"graduated": tiers(0, 50)})].map(only);
-    check_change(sum(), plans, &[used("04-05", 500)], "500");
+    check_change(sum(), plans.clone(), &[used("04-05", 500)], "500");
+    check_change(sum(), plans.clone(), &[used("04-05", 500), used("04-20", 10)], "505");
+    check_change(sum(), plans, &[used("04-05", 50), used("04-20", 100)], "175");
 }
 
 #[test]

@@ -49,6 +49,31 @@ fn the_internal_topics_keep_their_format() {
     expect_test::expect_file!["format-2.txt"].assert_eq(&text);
 }
 
+#[test]
+fn command_ids_and_overridden_re_ratings_keep_their_format() {
+    let mut service = Service::subscribed(per_unit("1"));
+    for apply in [false, true] {
+        let rerate = json!({"customer": "acme", "action": "rerate", "id": "fix", "period": time("01-02"), "plan": per_unit("2"),
+            "apply": apply});
+        service.command("01-03", &rerate);
+    }
+    service.command(
+        "01-04",
+        &json!({"customer": "acme", "action": "cancel", "at": time("01-20")}),
+    );
+    let (rows, mut text) = (
+        service
+            .driver
+            .key_values::<Vec<u8>, Vec<u8>>("metering-ledger")
+            .unwrap(),
+        String::new(),
+    );
+    for (key, row) in rows.iter().filter(|(key, _)| b"bd".contains(&key[5])) {
+        writeln!(text, "{} => {}", key.escape_ascii(), row.value.escape_ascii()).unwrap();
+    }
+    expect_test::expect_file!["format-2-additions.txt"].assert_eq(&text);
+}
+
 /// Starts with the changelogs that commit `cc7ad39a` had written by 20 February, and returns the rest of the fixture. That has
 /// the later input, and what that commit emits for it.
 fn migrated() -> (Service, Vec<Value>) {

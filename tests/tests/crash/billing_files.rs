@@ -40,8 +40,10 @@ fn bill_records(records: impl Iterator<Item = Value>, flags: &[&str]) -> Vec<Sta
         .unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let records = serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>();
-    let statements =
-        records.map(|record| serde_json::from_value::<Statement>(record.unwrap()["value"].take()).unwrap());
+    let records = records
+        .map(Result::unwrap)
+        .filter(|record| record["topic"] == "statements");
+    let statements = records.map(|mut record| serde_json::from_value::<Statement>(record["value"].take()).unwrap());
     statements.filter(|it| it.kind != StatementKind::Draft).collect()
 }
 
@@ -87,7 +89,9 @@ fn a_file_is_billed_by_customer_or_newest_first() {
         values.push(json!({"specversion": "1.0", "source": "support", "id": "v", "type": "metering.void", "data": {"original": original}}));
         values
     };
-    let by_customer = ["acme", "globex"].map(history).concat();
+    let mut by_customer = ["acme", "globex"].map(history).concat();
+    // In arrival order, only a later record closes a period.
+    by_customer.push(subscribe("initech", "07-02", json!({})));
     let newest_first = Vec::from_iter(by_customer.iter().rev().cloned());
     for order in ["log_time", "event_time", "arrival"] {
         for values in [&by_customer, &newest_first] {

@@ -191,6 +191,11 @@ impl Pass<'_> {
                 ..Line::of_meter(&key.meter, &key.group, index, amount, &run.plan.plan)
             };
             match usage.is_idle {
+                // Before its first use, a line pays what its charge's idle line would.
+                true if run.units.is_some() => bill.idle.push(Line {
+                    group: run.when().cloned().unwrap_or_default(),
+                    ..line
+                }),
                 true => bill.idle.push(line),
                 false => bill.lines.push(Line {
                     offsets: measured.offsets.clone(),

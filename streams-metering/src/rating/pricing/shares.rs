@@ -86,6 +86,7 @@ fn by_units(pass: Pass<'_>, track: &mut Track<'_>) {
         (run, std::mem::replace(&mut running, through.clone()), through)
     }));
     let mut paid = Some(0).filter(|_| !track.has_paid_flat_fees);
+    let mut lacked_tiers = false;
     for steps in steps.chunk_by_mut(|(a, ..), (b, ..)| a.price().map(discriminant) == b.price().map(discriminant)) {
         let total = &steps
             .last()
@@ -102,7 +103,11 @@ fn by_units(pass: Pass<'_>, track: &mut Track<'_>) {
             } else {
                 &Decimal::default()
             };
-            let paid_before = paid.unwrap_or_else(|| price.flat_fees_at(&before.units, total));
+            // Usage under a price without tiers has reached them free of charge.
+            let passed = (paid.is_none() || (lacked_tiers && before.units.is_positive()))
+                .then(|| price.flat_fees_at(&before.units, total));
+            let paid_before = paid.max(passed).unwrap_or(0);
+            lacked_tiers = !price.has_flat_fees();
             let paid_after = match run.is_dormant || has_volume_fee {
                 true => paid_before,
                 false => price.flat_fees_at(reached, total).max(paid_before),

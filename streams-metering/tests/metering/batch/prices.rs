@@ -150,6 +150,13 @@ pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec
             },
             price.tier(total),
         );
+        let has_tiers = |run: &Run| [Model::Graduated, Model::Volume].contains(&run.charge.price.model);
+        if before > 0 && has_tiers(&runs[number]) && !has_tiers(&runs[number - 1]) {
+            let passed = price.tier(before as f64);
+            if price.model == Model::Graduated || passed >= last {
+                is_entered[..=passed.min(last)].fill(true);
+            }
+        }
         has_volume_fee &= price.model == Model::Volume;
         let entered = match price.model {
             _ if number < first || has_volume_fee => 0,

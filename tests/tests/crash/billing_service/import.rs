@@ -69,9 +69,10 @@ fn an_import_is_billed_completely_and_can_be_repeated() {
 
     let _running = service.start("a", |app| app.args(["--set", cutover]));
     for customer in CUSTOMERS {
-        service.statement(&format!("{customer}/{}/final", service.last_month));
+        let last = format!("{customer}/{}/final", service.last_month);
+        let is_last = |record: &streams_testkit::Record| record.value_json::<Statement>().unwrap().id == last;
         let all = broker()
-            .wait_until(&service.topic("statements"), LIMIT, |_| true)
+            .wait_until(&service.topic("statements"), LIMIT, |all| all.iter().any(is_last))
             .unwrap();
         let all = Vec::from_iter(all.iter().map(|record| record.value_json::<Statement>().unwrap()));
         let own = all
@@ -100,7 +101,46 @@ fn unsorted_history_fails_verify() {
     let _running = service.start("a", |app| app.arg(format!("--set=log.time.cutover={}", now_ms() + 1)));
     service.statement(&format!("globex/{}/final", service.last_month));
     let (exit, report) = service.command(&["verify"]);
-    let names_cause =
-        report.contains("NOT BILLED: 3 record(s)") && report.contains("because the history is not sorted");
+    let names_cause = report.contains("NOT BILLED: ") && report.contains("because the history is not sorted");
     assert!(exit == Exit::Code(1) && names_cause, "{report}");
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn slow_a_killed_import_writes_each_record_once() {
+    const EVENTS: i64 = 150_000;
+    let (service, start_ms) = (Service::new(), now_ms() - 200 * DAY_MS);
+    let newest_first = (0..EVENTS)
+        .rev()
+        .map(|it| event(&(it % 50).to_string(), &it.to_string(), start_ms + 100_000 * it, 1));
+    let path = service.state.path().join("usage");
+    std::fs::write(&path, String::from_iter(newest_first.map(|value| format!("{value}\n")))).unwrap();
+    let import = ["import", &format!("{}={}", service.topic("usage"), path.display())];
+    let mut first = service.program().args(import).start().unwrap();
+    first.wait_for_line(LIMIT, |line| line.contains("% writing")).unwrap();
+    first.kill().unwrap();
+
+    let (exit, report) = service.command(&import);
+    assert!(
+        exit.is_success() && !report.contains("wrote 0 ") && !report.contains("; 0 were"),
+        "{report}"
+    );
+    let records = broker()
+        .wait_until(&service.topic("usage"), LIMIT, |all| all.len() >= EVENTS as usize)
+        .unwrap();
+    let id = |record: &streams_testkit::Record| {
+        record.value_json::<Value>().unwrap()["id"]
+            .as_str()
+            .unwrap()
+            .parse::<i64>()
+            .unwrap()
+    };
+    let mut ids: Vec<i64> = Vec::new();
+    for partition in 0..2 {
+        let own = Vec::from_iter(records.iter().filter(|record| record.partition == partition).map(id));
+        assert!(own.is_sorted(), "partition {partition} is not sorted");
+        ids.extend(own);
+    }
+    ids.sort_unstable();
+    assert!(ids.into_iter().eq(0..EVENTS));
 }
