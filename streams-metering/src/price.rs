@@ -107,8 +107,8 @@ pub(crate) struct Position<'a> {
     pub(crate) quantity: &'a Quantity,
     /// It selects the tier of a volume price.
     pub(crate) total: &'a Decimal,
-    /// The flat fees of this many tiers, from the first one, are due or were paid.
-    pub(crate) flat_fees: usize,
+    /// Which tiers' flat fees are due or were paid. `None` stands for those that the total reaches.
+    pub(crate) flat_fees: Option<&'a [bool]>,
 }
 
 /// A part of an amount: a number of units, packages or fees at one price.
@@ -142,6 +142,17 @@ impl<'a> FromIterator<&'a Quantity> for Quantity {
             sum.event_fees += &quantity.event_fees;
             sum
         })
+    }
+}
+
+impl<'a> Position<'a> {
+    /// Returns the position at which all of `quantity` is priced.
+    pub(crate) fn end(quantity: &'a Quantity) -> Self {
+        Position {
+            quantity,
+            total: &quantity.units,
+            flat_fees: None,
+        }
     }
 }
 
@@ -183,7 +194,7 @@ impl Tier {
         tiers.get(Tier::index(tiers, units))
     }
 
-    fn index(tiers: &[Tier], units: &Decimal) -> usize {
+    pub(crate) fn index(tiers: &[Tier], units: &Decimal) -> usize {
         let is_below = |tier: &&Tier| tier.up_to.as_ref().is_some_and(|up_to| up_to < units);
         tiers.iter().take_while(is_below).count()
     }
@@ -244,7 +255,7 @@ impl Price {
         [billed, now]
             .into_iter()
             .try_for_each(|quantity| self.check(Some(&quantity.units)))?;
-        let mut items = self.items(Some(self.position(billed)), self.position(now));
+        let mut items = self.items(Some(Position::end(billed)), Position::end(now));
         items.retain(|item| !item.unit_price.is_zero());
         Ok(items)
     }
@@ -264,7 +275,7 @@ impl Price {
 
     /// Returns the amount of a price that has passed [`check`](Self::check).
     pub(crate) fn unchecked_amount(&self, quantity: &Quantity) -> Decimal {
-        self.amount_at(self.position(quantity))
+        self.amount_at(Position::end(quantity))
     }
 
     /// Returns the part of the total's price that is due at a position.
@@ -274,30 +285,11 @@ impl Price {
         amount
     }
 
-    /// Returns the position at which all of `quantity` is priced.
-    pub(crate) fn position<'q>(&self, quantity: &'q Quantity) -> Position<'q> {
-        let total = &quantity.units;
-        let flat_fees = self.flat_fees_at(total, total);
-        Position {
-            quantity,
-            total,
-            flat_fees,
-        }
-    }
-
-    pub(crate) fn has_flat_fees(&self) -> bool {
-        matches!(self, Price::Graduated(_) | Price::Volume(_))
-    }
-
-    /// Returns the [`flat_fees`](Position::flat_fees) once a running total has reached `units` on its way to `total`.
-    pub(crate) fn flat_fees_at(&self, units: &Decimal, total: &Decimal) -> usize {
-        let (Price::Graduated(tiers) | Price::Volume(tiers)) = self else {
-            return 0;
-        };
-        let [reached, last] = [units, total].map(|units| Tier::index(tiers, units));
+    /// Returns the tiers, if it has some that can have flat fees.
+    pub(crate) fn tiers(&self) -> Option<&[Tier]> {
         match self {
-            Price::Volume(_) if reached < last => 0,
-            _ => reached.min(last) + 1,
+            Price::Graduated(tiers) | Price::Volume(tiers) => Some(tiers),
+            _ => None,
         }
     }
 
@@ -319,18 +311,20 @@ impl Price {
         item: &mut dyn FnMut(&Decimal, &Decimal),
     ) {
         let (units, zero, one) = (&quantity.units, Decimal::default(), Decimal::from(1));
+        let has_flat_fee = |index, is_reached| flat_fees.map_or(is_reached, |due| due.get(index) == Some(&true));
         let fees = |count: i64, fee: &Decimal| Decimal::from(if fee.is_zero() { 0 } else { count });
         match self {
             Price::PerUnit(price) => item(units, price),
             Price::Graduated(tiers) => {
                 let mut below = Some(&zero);
                 for (index, tier) in tiers.iter().enumerate() {
+                    let is_reached = below.is_some();
                     if let Some(bottom) = below {
                         let top = tier.up_to.as_ref().map_or(units, |up_to| up_to.min(units));
                         item(&(top - bottom), &tier.unit);
                         below = Some(top).filter(|top| *top != units);
                     }
-                    if index < flat_fees {
+                    if has_flat_fee(index, is_reached) {
                         item(&fees(1, &tier.flat), &tier.flat);
                     }
                 }
@@ -339,7 +333,7 @@ impl Price {
                 let index = Tier::index(tiers, total);
                 if let Some(tier) = tiers.get(index) {
                     item(units, &tier.unit);
-                    item(&fees((index < flat_fees).into(), &tier.flat), &tier.flat);
+                    item(&fees(has_flat_fee(index, true).into(), &tier.flat), &tier.flat);
                 }
             }
             Price::Package { size, price, free } => item(&whole_blocks(&(units - free), size), price),

@@ -145,7 +145,7 @@ impl<'a> CommandOrder<'a> {
                 // To move a start to an earlier time, one cancels at that time and subscribes again.
                 is_reversed |= target.needed > Some(time) || (target.needed == Some(time) && target.start.is_none());
                 target.start = Some(target.start.map_or(time, |start| start.min(time)));
-            } else if target.start.is_none_or(|start| time < start) {
+            } else if target.start.is_none_or(|start| time <= start) {
                 target.needed = target.needed.max(Some(time));
             }
             target.written = target.written.max(entry.timestamp);

@@ -51,6 +51,8 @@ pub(super) struct Book<'a> {
     pub(super) output: Vec<Output>,
     /// Whether time passes without input, so that work can wait for a timer.
     pub(super) can_wait: bool,
+    /// Whether the account's timer has caused this change, and so is no longer set.
+    pub(super) has_timer_fired: bool,
     pub(super) memo: Option<&'a mut Memo>,
     // Most events need neither of these.
     progress: Option<Loaded<Progress>>,
@@ -81,6 +83,7 @@ impl<'a> Book<'a> {
             head,
             output: Vec::new(),
             can_wait: false,
+            has_timer_fired: false,
             memo: None,
             progress: None,
             contract: None,
@@ -134,6 +137,9 @@ impl<'a> Book<'a> {
             ];
             // A timer that is no longer needed fires without effect.
             current.timer = due.into_iter().flatten().min().map(|due| due.max(self.now().plus(1)));
+            // One that is about to fire must not move, because the input can end before a later time.
+            let overdue = stored.timer.filter(|due| *due <= self.now() && !self.has_timer_fired);
+            current.timer = overdue.or(current.timer);
             if let Some(due) = current.timer.filter(|due| stored.timer != Some(*due)) {
                 self.output.push(Output::Timer(Timer::event_time(due.0)));
             }

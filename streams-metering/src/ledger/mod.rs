@@ -247,6 +247,7 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             if timer.value.id == RECOUNT_TIMER {
                 return book.recount_from(Time::MAX);
             }
+            book.has_timer_fired = timer.value.id == 0;
             book.settle(Emit::Everything)?;
             let (progress, now) = (book.progress()?.clone(), book.now());
             let is_due = |due: Option<Time>| due.is_some_and(|due| due <= now);

@@ -61,6 +61,8 @@ enum Part {
 pub(crate) type Payments = Vec<(Option<String>, Decimal)>;
 
 struct Payment {
+    /// When the cost arose.
+    time: Time,
     part: Part,
     /// The id of the balance that paid it, or `None` for the customer.
     balance: Option<String>,
@@ -239,6 +241,7 @@ impl Wallet {
             payer.usage += &usage;
             for (part, amount) in [(Part::Fee, fee), (Part::Usage, usage)] {
                 payer.charges.push(Payment {
+                    time,
                     part,
                     balance: id.clone(),
                     amount,
@@ -311,26 +314,32 @@ impl Payer {
         self.draw(amount, (time, part), balances);
     }
 
-    fn draw(&mut self, mut amount: Decimal, (time, part): (Time, Part), balances: &mut [Balance]) {
-        if !amount.is_positive() {
-            return;
+    fn draw(&mut self, mut amount: Decimal, arisen: (Time, Part), balances: &mut [Balance]) {
+        if amount.is_positive() {
+            take(&mut amount, &mut self.surplus);
+            self.distribute(amount, arisen, balances);
         }
-        take(&mut amount, &mut self.surplus);
+    }
+
+    /// Charges an amount to the balances that can pay it, and the rest to the customer.
+    fn distribute(&mut self, mut amount: Decimal, (time, part): (Time, Part), balances: &mut [Balance]) {
         for balance in balances.iter_mut().filter(|balance| balance.left.is_positive()) {
             if !amount.is_positive() {
                 return;
             }
             let is_in_scope = part == Part::Usage || balance.scope == GrantScope::All;
             if is_in_scope && balance.grant.is_valid(time) && balance.is_in(&self.currency) {
-                let (id, amount) = (balance.grant.id.clone(), take(&mut amount, &mut balance.left));
+                let (balance, amount) = (Some(balance.grant.id.clone()), take(&mut amount, &mut balance.left));
                 self.charges.push(Payment {
+                    time,
                     part,
-                    balance: Some(id),
+                    balance,
                     amount,
                 });
             }
         }
         self.charges.push(Payment {
+            time,
             part,
             balance: None,
             amount,
@@ -339,13 +348,23 @@ impl Payer {
 
     /// Takes back earlier charges, the latest first: those of the same part, and then the others.
     fn reverse(&mut self, mut amount: Decimal, part: Part, balances: &mut [Balance]) {
-        for is_same in [true, false] {
-            for payment in self.charges.iter_mut().rev().filter(|it| (it.part == part) == is_same) {
-                let taken = take(&mut amount, &mut payment.amount);
-                payment.balance.iter().for_each(|id| refund(balances, id, &taken));
+        self.take_back(&mut amount, |own| own == part, balances);
+        // What the grants have got back can pay a fee that they could not pay when it arose.
+        for payment in std::mem::take(&mut self.charges) {
+            match payment.balance.is_none() && payment.part != part {
+                true => self.distribute(payment.amount, (payment.time, payment.part), balances),
+                false => self.charges.push(payment),
             }
         }
+        self.take_back(&mut amount, |own| own != part, balances);
         self.surplus += &amount;
+    }
+
+    fn take_back(&mut self, amount: &mut Decimal, is_wanted: impl Fn(Part) -> bool, balances: &mut [Balance]) {
+        for payment in self.charges.iter_mut().rev().filter(|payment| is_wanted(payment.part)) {
+            let taken = take(amount, &mut payment.amount);
+            payment.balance.iter().for_each(|id| refund(balances, id, &taken));
+        }
     }
 }
 

@@ -156,6 +156,11 @@ fn pools(price: Value, adjust: Value) -> [Value; 2] {
     [json!({"charges": [pool]}), json!({"charges": [own, pool]})]
 }
 
+fn unpooled(mut plans: [Value; 2]) -> [Value; 2] {
+    (plans[0]["charges"][0]["pooled"], plans[1]["charges"][1]["pooled"]) = (false.into(), false.into());
+    plans
+}
+
 #[test]
 fn a_pool_remembers_a_line_that_has_left() {
     let usage = [by_model("04-05", "a", 100), by_model("04-20", "b", 100)];
@@ -339,10 +344,14 @@ fn a_refund_follows_a_line_into_and_out_of_a_pool() {
 
 #[test]
 fn a_charge_keeps_its_minimum_when_its_line_leaves() {
-    let mut plans = pools(json!({"per_unit": 1}), json!({"minimum": 50}));
-    (plans[0]["charges"][0]["pooled"], plans[1]["charges"][1]["pooled"]) = (false.into(), false.into());
-    for (units, due) in [(1, "50"), (100, "100")] {
-        check_change(sum(), plans.clone(), &[by_model("04-05", "a", units)], due);
+    let plans = unpooled(pools(json!({"per_unit": 1}), json!({"minimum": 50})));
+    for (before, after, due) in [(1, 0, "50"), (100, 0, "100"), (1, 1_000, "2050")] {
+        check_change(
+            sum(),
+            plans.clone(),
+            &[by_model("04-05", "a", before), by_model("04-20", "a", after)],
+            due,
+        );
     }
 }
 
@@ -372,4 +381,77 @@ fn a_bill_that_stays_uncorrected_keeps_its_draws() {
         .unwrap();
     service.pass("06-02");
     assert_eq!(service.due(), number("30"));
+}
+
+#[test]
+fn a_refunded_grant_pays_a_later_fee() {
+    let plans = [30, 60].map(|fee| with(only(volume("1", "0.5")), json!({"fee": fee})));
+    let credit = ("04-01", grant("04-01", 105, json!({})));
+    check_change(sum(), plans, &[credit, used("04-05", 100), used("04-20", 20)], "0");
+}
+
+#[test]
+fn usage_repays_an_earlier_credit() {
+    let plans = [3, 1].map(|price| only(json!({"per_unit": price})));
+    check_change(sum(), plans, &[used("04-05", -50), used("04-20", 60)], "10");
+}
+
+#[test]
+fn an_added_tier_leaves_the_flat_fees_of_the_others() {
+    let (first, last) = (json!({"up_to": 100, "unit": 1}), json!({"unit": 1, "flat": 50}));
+    let [two, three] =
+        [json!([first, last]), json!([{"up_to": 10, "unit": 0}, first, last])].map(|it| only(json!({"graduated": it})));
+    check_change(
+        sum(),
+        [two.clone(), three.clone()],
+        &[used("04-05", 150), used("04-20", 10)],
+        "210",
+    );
+    check_change(sum(), [three, two], &[used("04-05", 50), used("04-20", 100)], "190");
+}
+
+#[test]
+fn a_charge_keeps_its_flat_fee_when_a_line_joins() {
+    let [after, before] = unpooled(pools(entry(20, 1), json!({})));
+    check_change(
+        sum(),
+        [before, after],
+        &[by_model("04-05", "a", 5), by_model("04-20", "a", 5)],
+        "30",
+    );
+}
+
+#[test]
+fn a_new_line_pays_its_flat_fee_after_a_pool() {
+    let plans = [true, false].map(|it| priced(entry(20, 1), json!({"pooled": it})));
+    check_change(
+        sum(),
+        plans,
+        &[
+            by_model("04-05", "a", 6),
+            by_model("04-20", "b", 6),
+            by_model("04-20", "c", 6),
+        ],
+        "60",
+    );
+}
+
+#[test]
+fn a_pools_cap_is_not_refunded_to_a_leaving_line() {
+    let usage = [by_model("04-05", "a", 500), by_model("04-20", "a", -200)];
+    check_change(sum(), pools(json!({"per_unit": 1}), json!({"cap": 100})), &usage, "100");
+}
+
+#[test]
+fn an_earlier_minimum_does_not_exceed_a_later_cap() {
+    let plans =
+        [json!({"minimum": 200}), json!({"minimum": 40, "cap": 40})].map(|it| adjusted(json!({"per_unit": 1}), it));
+    let [before, after] = plans;
+    let service = check(
+        sum(),
+        &changed(before, after, &[used("04-05", 10), used("04-20", 30)]),
+        "05-02",
+        "120",
+    );
+    assert_eq!(service.statements()[0].lines[1].amount, number("30"));
 }

@@ -25,19 +25,13 @@ fn event(customer: &str, day: &str, tokens: i64) -> Value {
         "data": {"tokens": tokens}})
 }
 
-/// Runs the program on whole records, and returns the final statements and corrections. Nothing may be rejected.
+/// Runs the program on whole records, and returns the final statements and corrections.
 #[track_caller]
 fn bill_records(records: impl Iterator<Item = Value>, flags: &[&str]) -> Vec<Statement> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, String::from_iter(records.map(|record| format!("{record}\n")))).unwrap();
     let mut program = Command::new(env!("CARGO_BIN_EXE_tutorial"));
-    let output = program
-        .arg("--events")
-        .arg(file.path())
-        .arg("--strict")
-        .args(flags)
-        .output()
-        .unwrap();
+    let output = program.arg("--events").arg(file.path()).args(flags).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let records = serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>();
     let records = records
@@ -61,7 +55,7 @@ fn written((day, value): &(&str, Value)) -> Value {
 fn bill(values: &[Value], order: &str) -> Vec<Statement> {
     bill_records(
         values.iter().map(record),
-        &["--close", &format!("--set=processing.order={order}")],
+        &["--close", "--strict", &format!("--set=processing.order={order}")],
     )
 }
 
@@ -191,4 +185,29 @@ fn commands_keep_an_order_that_makes_sense() {
         totals(&bill_records(newest_first.iter().map(written), &["--close"])),
         ["21.00"]
     );
+}
+
+#[test]
+fn a_restart_at_one_instant_is_billed_newest_first() {
+    let start = |day| subscribe("acme", day, json!({}));
+    let values = [
+        event("acme", "02-05", 2),
+        event("acme", "01-05", 1),
+        start("02-01"),
+        cancel("acme", "02-01"),
+        start("01-01"),
+    ];
+    assert_eq!(due(&bill(&values, "log_time"), "acme"), "3.00");
+}
+
+#[test]
+fn a_pending_event_delays_no_statement() {
+    let values = [
+        subscribe("acme", "01-01", json!({})),
+        cancel("acme", "02-01"),
+        event("acme", "02-05", 2),
+        event("acme", "01-05", 10),
+    ];
+    let statements = bill_records(values.iter().map(record), &["--close"]);
+    assert_eq!(due(&statements, "acme"), "10.00");
 }

@@ -2,7 +2,7 @@
 //!
 //! Rounding is monotonic, so bounding by rounded values still rounds each result once.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Pass;
 use super::runs::Run;
@@ -53,24 +53,20 @@ pub(super) fn apply_caps(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
             continue;
         };
         for line in &first.lines {
-            let earlier = history.get_mut(line.key).into_iter().flatten();
+            let earlier = history.get(line.key).into_iter().flatten();
             for (_, earlier) in earlier.filter(|(end, _)| *end <= first.range.start) {
                 charged.amount += &earlier.amount;
-                charged.above_cap += &std::mem::take(&mut earlier.above_cap);
+                charged.above_cap += &earlier.above_cap;
             }
         }
-        let end = runs.last().map(|run| run.range.end);
         for run in runs {
+            let before = charged.above_cap.clone();
             charged.limit(run);
             if Some(run.range.end) > last_start {
                 continue;
             }
-            for (line, amount) in run.lines.iter().zip(pass.allocate(run)) {
-                let is_last = Some(run.range.end) == end;
-                let above_cap = match is_last {
-                    true => std::mem::take(&mut charged.above_cap),
-                    false => Decimal::default(),
-                };
+            let [amounts, above_cap] = [&run.amount, &(&charged.above_cap - &before)].map(|it| pass.allocate(it, run));
+            for (line, (amount, above_cap)) in run.lines.iter().zip(amounts.into_iter().zip(above_cap)) {
                 history
                     .entry(line.key)
                     .or_default()
@@ -80,12 +76,22 @@ pub(super) fn apply_caps(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
     }
 }
 
-/// Raises the last run of each family of tracks, until the family costs its prorated minimums.
+/// Raises each family of tracks to the sum of its prorated minimums.
 pub(super) fn apply_minimums(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
-    let mut families = BTreeMap::<_, Vec<&mut Run<'_>>>::new();
-    for Track { runs, family, .. } in tracks {
-        let priced = runs.iter_mut().filter(|run| run.charge.is_some());
-        families.entry(*family).or_default().extend(priced);
+    // A charge that a line leaves or joins has its minimum to itself.
+    let vacant = tracks.iter().flat_map(|track| {
+        track
+            .runs
+            .iter()
+            .filter(|run| run.is_vacant)
+            .map(|run| (track.family, run.when()))
+    });
+    let (vacant, mut families) = (BTreeSet::from_iter(vacant), BTreeMap::<_, Vec<&mut Run<'_>>>::new());
+    for Track { runs, family } in tracks {
+        for run in runs.iter_mut().filter(|run| run.charge.is_some()) {
+            let own = run.when().filter(|when| vacant.contains(&(*family, Some(*when))));
+            families.entry((*family, own)).or_default().push(run);
+        }
     }
     let minimum = |run: &Run<'_>| -> Option<Ratio> {
         let minimum = run.charge?.1.adjust.minimum.as_ref()?;
@@ -96,7 +102,12 @@ pub(super) fn apply_minimums(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
             continue;
         };
         let charged: Decimal = runs.iter().map(|run| &run.amount).sum();
-        if let Some(last) = runs.into_iter().max_by_key(|run| run.range.end) {
+        let has_room = |run: &Run<'_>| {
+            let cap = run.charge.and_then(|(_, charge)| charge.adjust.cap.as_ref());
+            cap.is_none_or(|cap| !(&Ratio::from(cap.clone()) - &least).is_negative())
+        };
+        // The shortfall goes to the last run whose cap allows it.
+        if let Some(last) = runs.into_iter().max_by_key(|run| (has_room(run), run.range.end)) {
             let others = &charged - &last.amount;
             last.amount = last.amount.clone().max(&least.round(last.plan.plan.rounding) - &others);
         }

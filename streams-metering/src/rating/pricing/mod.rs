@@ -5,6 +5,7 @@
 //! results.
 
 mod bounds;
+mod flat_fees;
 mod refunds;
 mod runs;
 mod shares;
@@ -118,9 +119,9 @@ impl Pass<'_> {
         }
     }
 
-    /// Splits a run's amount among its lines, in proportion to their quantities.
-    fn allocate(self, run: &Run<'_>) -> Vec<Decimal> {
-        let (amount, rounding) = (run.amount.clone(), run.plan.plan.rounding);
+    /// Splits an amount among a run's lines, in proportion to their quantities.
+    fn allocate(self, amount: &Decimal, run: &Run<'_>) -> Vec<Decimal> {
+        let (amount, rounding) = (amount.clone(), run.plan.plan.rounding);
         if run.lines.len() == 1 {
             return vec![amount];
         }
@@ -179,7 +180,7 @@ impl Pass<'_> {
     }
 
     fn add_lines(self, mut run: Run<'_>, bill: &mut Bill) {
-        let (amounts, index) = (self.allocate(&run), run.charge.map(|(index, _)| index));
+        let (amounts, index) = (self.allocate(&run.amount, &run), run.charge.map(|(index, _)| index));
         for (measured, amount) in run.lines.iter().zip(amounts) {
             let (usage, key) = (self.usage(measured, &run.range), measured.key);
             if !usage.is_used && amount.is_zero() {

@@ -1,4 +1,5 @@
-//! Keeps negative usage of a count or a sum from refunding more than the units that it takes back have cost.
+//! Keeps negative usage of a count or a sum from refunding more than the units that it takes back have cost. Likewise, usage
+//! that makes up for a negative total repays at least what that was credited.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -48,7 +49,7 @@ impl Units {
                     price.amount_at(Position {
                         quantity,
                         total,
-                        flat_fees: 0,
+                        flat_fees: Some(&[]),
                     })
                 });
                 &end - &start
@@ -58,12 +59,37 @@ impl Units {
     }
 }
 
-/// Units that were charged, as far as they have not been taken back.
+/// Units that were charged or credited, as far as they have not been taken back.
 struct Held<'a> {
     units: Units,
     charge: Option<&'a Charge>,
     /// The end of those that are left.
     until: Decimal,
+}
+
+impl Held<'_> {
+    /// Takes back those that `own` cancels. Returns by how much its charge for that falls short of undoing their cost.
+    fn take_back(&mut self, own: &Units, charge: Option<&Charge>) -> Decimal {
+        let (start, zero) = (&self.units.range.start, Decimal::default());
+        let kept = match self.units.count().is_negative() {
+            true => start.min(&zero).min(own.end()).max(&self.until),
+            false => start.max(own.end()).min(&self.until),
+        };
+        if *kept == self.until {
+            return zero;
+        }
+        // Bounds per event give each run another mean rate, even under one price.
+        let is_same = |it: &Charge| it.price.per_event().is_some() && charge.is_some_and(|own| own.price == it.price);
+        let paid = if self.charge.is_some_and(is_same) {
+            own
+        } else {
+            &self.units
+        };
+        let units = [kept, &self.until];
+        let excess = &own.cost(charge, units) - &paid.cost(self.charge, units);
+        self.until = kept.clone();
+        excess
+    }
 }
 
 /// What each run has charged a line: the run's end, the line's units and its amount.
@@ -77,7 +103,7 @@ pub(super) fn limit(pass: Pass<'_>, tracks: &mut [Track<'_>]) {
     }
     let mut history = History::new();
     for run in runs() {
-        for (line, amount) in run.lines.iter().zip(pass.allocate(run)) {
+        for (line, amount) in run.lines.iter().zip(pass.allocate(&run.amount, run)) {
             let units = line.within(&run.range, pass.at.until).units;
             history
                 .entry(line.key)
@@ -113,22 +139,8 @@ fn limit_track<'a>(track: &mut Track<'a>, history: &History<'a>) {
             until: top,
         });
 
-        let mut excess = Decimal::default();
-        for other in &mut held {
-            let kept = (&other.units.range.start).max(own.end()).clone();
-            if kept < other.until {
-                // Bounds per event give each run another mean rate, even under one price.
-                let is_same =
-                    |it: &Charge| it.price.per_event().is_some() && charge.is_some_and(|own| own.price == it.price);
-                let paid = if other.charge.is_some_and(is_same) {
-                    &own
-                } else {
-                    &other.units
-                };
-                excess += &(&own.cost(charge, [&kept, &other.until]) - &paid.cost(other.charge, [&kept, &other.until]));
-                other.until = kept;
-            }
-        }
+        let excess = Vec::from_iter(held.iter_mut().map(|other| other.take_back(&own, charge)));
+        let excess: Decimal = excess.iter().sum();
         if charge.is_some() && excess.is_positive() {
             run.amount += &excess.round(run.plan.plan.rounding);
         }

@@ -25,6 +25,8 @@ pub(super) struct Run<'a> {
     pub(super) units: Option<Units>,
     /// Its line has yet to be used, and so has reached no tier.
     pub(super) is_dormant: bool,
+    /// Another line or pool has paid the flat fee of the first tier for it.
+    pub(super) is_first_tier_paid: bool,
     /// Its line is the idle one of a charge that is not pooled.
     pub(super) is_vacant: bool,
 }
@@ -32,6 +34,10 @@ pub(super) struct Run<'a> {
 impl<'a> Run<'a> {
     pub(super) fn price(&self) -> Option<&'a Price> {
         self.charge.map(|(_, charge)| &charge.price)
+    }
+
+    pub(super) fn has_tiers(&self) -> bool {
+        self.price().and_then(Price::tiers).is_some()
     }
 
     /// Returns what identifies its charge in every plan.
@@ -85,6 +91,7 @@ fn stretches_of<'a>(span: &'a Span<'a>, line: &LineKey, flag: impl Fn(Time) -> b
         items: Vec::new(),
         units: None,
         is_dormant: false,
+        is_first_tier_paid: false,
         is_vacant: false,
     };
     stretches.map(run).collect()
@@ -160,13 +167,12 @@ pub(super) fn of<'a>(
     let lines = Vec::from_iter(lines.iter().map(|line| (line, used_runs(pass, line))));
     let firsts = first_lines(pass, &lines);
     for (line, mut own) in lines {
-        let is_due = |run: &Run<'a>| {
-            run.pool().is_some() || firsts.get(&run.when()) == Some(&line.key) || is_present(pass, line, run.range.end)
-        };
-        // A line that is first used in a pool has not been charged on its own before.
+        let is_due =
+            |run: &Run<'a>| firsts.get(&run.when()) == Some(&line.key) || is_present(pass, line, run.range.end);
+        // A line does not count as having been in a pool, or out of one, before its first use.
         retain_stretches(&mut own, |a, b| (a.when(), a.pool()) == (b.when(), b.pool()), is_due);
         for mut run in own {
-            run.is_dormant = !is_due(&run);
+            run.is_dormant = run.pool().is_none() && !is_due(&run);
             used.insert((run.when(), run.range.start, run.range.end));
             runs.entry(key(&run, line.key)).or_insert(run).lines.push(line);
         }

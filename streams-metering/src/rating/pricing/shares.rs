@@ -4,6 +4,7 @@
 use std::mem::discriminant;
 use std::ops::Range;
 
+use super::flat_fees::Reached;
 use super::refunds::Units;
 use super::runs::Run;
 use super::tracks::Track;
@@ -85,48 +86,36 @@ fn by_units(pass: Pass<'_>, track: &mut Track<'_>) {
         let through = Quantity::from_iter([&running, &run.within(pass.at.until)]);
         (run, std::mem::replace(&mut running, through.clone()), through)
     }));
-    let mut paid = Some(0).filter(|_| !track.has_paid_flat_fees);
-    let mut lacked_tiers = false;
+    let mut reached = Reached::default();
     for steps in steps.chunk_by_mut(|(a, ..), (b, ..)| a.price().map(discriminant) == b.price().map(discriminant)) {
         let total = &steps
             .last()
             .map(|(.., through)| through.units.clone())
             .unwrap_or_default();
-        // A volume price has only one flat fee, even if another plan moves its tiers.
-        let mut has_volume_fee = false;
         for (run, before, through) in steps {
             let (range, total_units) = (before.units.clone()..through.units.clone(), total.clone());
             run.units = Some(Units::new(range, total_units, &through.event_fees - &before.event_fees));
             let Some(price) = run.price() else { continue };
-            let reached = if through.units > before.units {
-                &through.units
-            } else {
-                &Decimal::default()
-            };
-            // Usage under a price without tiers has reached them free of charge.
-            let passed = (paid.is_none() || (lacked_tiers && before.units.is_positive()))
-                .then(|| price.flat_fees_at(&before.units, total));
-            let paid_before = paid.max(passed).unwrap_or(0);
-            lacked_tiers = !price.has_flat_fees();
-            let paid_after = match run.is_dormant || has_volume_fee {
-                true => paid_before,
-                false => price.flat_fees_at(reached, total).max(paid_before),
-            };
-            let [start, end] =
-                [(&*before, paid_before), (&*through, paid_after)].map(|(quantity, flat_fees)| Position {
-                    quantity,
+            reached.change(price, &before.units, run.is_first_tier_paid);
+            let paid = reached.flags.clone();
+            if !run.is_dormant {
+                // Without units of its own, it reaches only the first tier.
+                let zero = Decimal::default();
+                reached.reach(
+                    if through.units > before.units {
+                        &through.units
+                    } else {
+                        &zero
+                    },
                     total,
-                    flat_fees,
-                });
-            let (at_start, at_end) = (price.amount_at(start), price.amount_at(end));
-            has_volume_fee |= matches!(price, Price::Volume(_))
-                && at_end
-                    != price.amount_at(Position {
-                        flat_fees: paid_before,
-                        ..end
-                    });
-            paid = Some(paid_after);
-            run.charge_between(&at_start.into(), &at_end.into());
+                );
+            }
+            let [start, end] = [(&*before, &paid), (&*through, &reached.flags)].map(|(quantity, due)| Position {
+                quantity,
+                total,
+                flat_fees: Some(due),
+            });
+            run.charge_between(&price.amount_at(start).into(), &price.amount_at(end).into());
             if pass.is_detailed {
                 run.set_items(price.items(Some(start), end), &Ratio::new(1, 1));
             }
@@ -145,7 +134,7 @@ fn by_time(pass: Pass<'_>, runs: &mut Vec<Run<'_>>) {
         let (price, quantity) = (run.price()?, run.before(pass.at.until));
         let share = Ratio::new(length_ms(&run.range), length_ms(&pass.span.range));
         if pass.is_detailed {
-            run.set_items(price.items(None, price.position(&quantity)), &share);
+            run.set_items(price.items(None, Position::end(&quantity)), &share);
         }
         Some((run, price.unchecked_amount(&quantity), share))
     }));
@@ -214,8 +203,8 @@ impl Holding {
     fn cost_of_units(&self, price: &Price) -> Ratio {
         let quantity = &self.mean();
         self.share.times(&price.amount_at(Position {
-            flat_fees: 0,
-            ..price.position(quantity)
+            flat_fees: Some(&[]),
+            ..Position::end(quantity)
         }))
     }
 }
@@ -261,7 +250,7 @@ fn share_level(pass: Pass<'_>, held: &mut [(&Price, Holding, &mut Run<'_>)]) {
                 false if cost.is_positive() => (whole.mean(), &part.over(&cost) * &whole.share),
                 false => (whole.mean(), holding.share.clone()),
             };
-            run.set_items(price.items(None, price.position(&mean)), &share);
+            run.set_items(price.items(None, Position::end(&mean)), &share);
         }
         (&mut **run, part)
     }));

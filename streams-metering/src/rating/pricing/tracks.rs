@@ -6,13 +6,11 @@ use super::Pass;
 use super::runs::{self, Run};
 use crate::rating::measure::MeasuredLine;
 use crate::rating::tally::LineKey;
-use crate::{Group, Price, Time};
+use crate::{Group, Time};
 
 /// The runs of one line or pool. They share their tiers, their cap and their minimum.
 pub(super) struct Track<'a> {
     pub(super) runs: Vec<Run<'a>>,
-    /// It takes over from tracks that have paid the flat fees so far.
-    pub(super) has_paid_flat_fees: bool,
     /// Tracks that take over from each other have the same number, and one minimum.
     pub(super) family: usize,
 }
@@ -31,8 +29,8 @@ pub(super) fn of<'a>(pass: Pass<'a>, lines: &'a [MeasuredLine<'a>], idle: &'a [M
                 None => others.push(run),
             }
         }
-        for run in others {
-            let track = linker.same_lines(&run).unwrap_or_else(|| linker.start(&run));
+        for mut run in others {
+            let track = linker.same_lines(&run).unwrap_or_else(|| linker.start(&mut run));
             linker.extend(track, run);
         }
     }
@@ -70,7 +68,7 @@ impl<'a> Linker<'a> {
     }
 
     /// Starts a track, which takes over from those that have ended with any of its lines.
-    fn start(&mut self, run: &Run<'a>) -> usize {
+    fn start(&mut self, run: &mut Run<'a>) -> usize {
         let earlier = run.keys().filter_map(|line| self.lines.get(line)).flatten();
         let ended = BTreeSet::from_iter(
             earlier
@@ -81,14 +79,10 @@ impl<'a> Linker<'a> {
             .iter()
             .filter_map(|track| self.tracks.get(*track))
             .flat_map(|track| &track.runs);
-        let has_paid_flat_fees = runs.any(|run| run.price().is_some_and(Price::has_flat_fees));
+        run.is_first_tier_paid = runs.any(Run::has_tiers);
         let family = self.unite(ended).unwrap_or(self.tracks.len());
         let runs = Vec::with_capacity(1);
-        self.tracks.push(Track {
-            runs,
-            has_paid_flat_fees,
-            family,
-        });
+        self.tracks.push(Track { runs, family });
         self.tracks.len() - 1
     }
 
@@ -110,14 +104,21 @@ impl<'a> Linker<'a> {
             let Some(when) = runs.iter().find(|run| run.is_vacant).map(Run::when) else {
                 continue;
             };
-            let has_line = |track: &Track<'a>| track.runs.iter().any(|run| !run.is_vacant && run.when() == when);
-            if let Some(line) = self.tracks.iter().position(has_line) {
-                self.unite([idle, line]);
-                self.tracks
-                    .get_mut(idle)
-                    .into_iter()
-                    .for_each(|track| track.has_paid_flat_fees |= is_idle);
+            let first_of_line = |(line, track): (usize, &Track<'a>)| {
+                let run = track.runs.iter().find(|run| !run.is_vacant && run.when() == when)?;
+                Some((run.range.start, line))
+            };
+            let Some((joined, line)) = self.tracks.iter().enumerate().filter_map(first_of_line).min() else {
+                continue;
+            };
+            // Whichever of them comes first pays for the first tier.
+            let has_paid = is_idle && runs.iter().any(|run| run.range.start < joined && run.has_tiers());
+            for (track, is_paid) in [(idle, is_idle), (line, has_paid)] {
+                let runs = self.tracks.get_mut(track).into_iter().flat_map(|track| &mut track.runs);
+                runs.filter(|run| run.range.start >= joined)
+                    .for_each(|run| run.is_first_tier_paid |= is_paid);
             }
+            self.unite([idle, line]);
         }
     }
 

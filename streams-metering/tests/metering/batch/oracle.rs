@@ -1,6 +1,7 @@
 //! The rules of the guide as a batch computation without rounding. It shares no code with the crate.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use jiff::civil::DateTime;
 use jiff::{Span, tz::TimeZone};
@@ -125,9 +126,9 @@ impl Period<'_> {
         periods
     }
 
-    /// Returns the runs in which `select` gives one charge and one set of groups. It also tells special charges from others.
-    fn runs(&self, meter: &str, select: impl Fn(&Part<'_>) -> Option<(Charge, Vec<u8>)>) -> Vec<(Run, bool)> {
-        let (mut runs, whole) = (Vec::<(Run, bool)>::new(), self.parts[0].schedule.period_of(self.start));
+    /// Returns the runs in which `select` gives one charge and one set of groups.
+    fn runs(&self, meter: &str, select: impl Fn(&Part<'_>) -> Option<(Charge, Vec<u8>)>) -> Vec<Run> {
+        let (mut runs, whole) = (Vec::<Run>::new(), self.parts[0].schedule.period_of(self.start));
         for part @ &Part { start, end, .. } in &self.parts {
             let Some((charge, groups)) = select(part) else {
                 continue;
@@ -135,27 +136,42 @@ impl Period<'_> {
             let is_special = part.plan.special.is_some() && groups == [0];
             let own = Some(part.schedule).filter(|own| meter == "level" && own.period_of(start) != whole);
             let schedule = own.map(|own| (own.anchor, own.zone, own.days));
-            match runs.last_mut() {
-                Some((last, was_special))
-                    if (last.end, last.charge, &last.groups, last.schedule, *was_special)
-                        == (start, charge, &groups, schedule, is_special) =>
-                {
-                    last.end = end
-                }
-                _ => runs.push((
-                    Run {
-                        start,
-                        end,
-                        charge,
-                        groups,
-                        schedule,
-                    },
+            let is_same = |it: &&mut Run| {
+                (it.end, it.charge, &it.groups, it.schedule, it.is_special)
+                    == (start, charge, &groups, schedule, is_special)
+            };
+            match runs.last_mut().filter(is_same) {
+                Some(last) => last.end = end,
+                None => runs.push(Run {
+                    start,
+                    end,
+                    charge,
                     is_special,
-                )),
+                    is_first_tier_paid: false,
+                    groups,
+                    schedule,
+                }),
             }
         }
         runs
     }
+}
+
+/// The balance that has paid, if any, the kind of cost, the amount and its time.
+type Payment = (Option<usize>, u8, f64, i64);
+
+fn pay(balances: &mut [(&Credit, Range<i64>, f64)], kind: u8, mut cost: f64, time: i64) -> Vec<Payment> {
+    let mut payments = Vec::new();
+    for (payer, (grant, valid, left)) in balances.iter_mut().enumerate() {
+        if valid.contains(&time) && !grant.is_foreign && (kind == 1 || !grant.is_for_usage) {
+            let amount = cost.min(*left);
+            (*left, cost) = (*left - amount, cost - amount);
+            payments.push((Some(payer), kind, amount, time));
+        }
+    }
+    payments.push((None, kind, cost, time));
+    payments.retain(|(_, _, amount, _)| *amount > 0.0);
+    payments
 }
 
 impl Customer {
@@ -291,31 +307,30 @@ impl Customer {
         }
         costs.sort_by_key(|(time, step, index, ..)| (*time, *step, *index));
         // For each period: its total, and what each balance or else the customer has paid for each kind of cost.
-        let mut paid = vec![(0.0_f64, Vec::<(Option<usize>, u8, f64)>::new()); periods.len()];
+        let mut paid = vec![(0.0_f64, Vec::<Payment>::new()); periods.len()];
         for (time, _, index, kind, cost) in costs {
             let (total, payments) = &mut paid[index];
             let mut change = (*total + cost).max(0.0) - total.max(0.0);
             *total += cost;
-            for (payer, _, amount) in payments.iter_mut().rev().filter(|(_, own, _)| *own == kind) {
+            for (payer, _, amount, _) in payments.iter_mut().rev().filter(|(_, own, ..)| *own == kind) {
                 let refund = (-change).clamp(0.0, *amount);
                 (*amount, change) = (*amount - refund, change + refund);
                 payer.iter().for_each(|payer| balances[*payer].2 += refund);
             }
-            change = change.max(0.0);
-            for (payer, (grant, valid, left)) in balances.iter_mut().enumerate() {
-                if valid.contains(&time) && !grant.is_foreign && (kind == 1 || !grant.is_for_usage) {
-                    let amount = change.min(*left);
-                    (*left, change) = (*left - amount, change - amount);
-                    payments.push((Some(payer), kind, amount));
+            let is_refund = cost < -1e-9;
+            for old @ (payer, own, amount, arisen) in std::mem::take(payments) {
+                match is_refund && payer.is_none() && own != kind {
+                    true => payments.extend(pay(&mut balances, own, amount, arisen)),
+                    false => payments.push(old),
                 }
             }
-            payments.push((None, kind, change));
+            payments.extend(pay(&mut balances, kind, change.max(0.0), time));
         }
         let bills = periods.iter().zip(paid).map(|(period, (total, payments))| {
             let credits = payments
                 .iter()
                 .filter(|(payer, ..)| payer.is_some())
-                .map(|(.., amount)| amount);
+                .map(|(_, _, amount, _)| amount);
             ((period.start, period.subscription), [total, credits.sum()])
         });
         bills.collect()
@@ -367,30 +382,24 @@ impl Metered<'_> {
             plan.special.map(|it| (it, vec![0])).or(general(plan, vec![0]))
         });
         // A line exists under a charge if it has usage by the time that it leaves that charge.
-        let stretches = first.chunk_by(|a, b| a.1 == b.1 && a.0.end == b.0.start);
-        let exists = stretches.flat_map(|runs| vec![self.has_usage(0, runs[runs.len() - 1].0.end); runs.len()]);
+        let stretches = first.chunk_by(|a, b| (a.is_special, a.end) == (b.is_special, b.start));
+        let exists = stretches.flat_map(|runs| vec![self.has_usage(0, runs[runs.len() - 1].end); runs.len()]);
         let exists = Vec::from_iter(exists);
+        let has_idle_special = first.iter().zip(&exists).any(|(run, exists)| run.is_special && !exists);
         let first = first
             .into_iter()
             .zip(exists)
-            .filter(|((_, special), exists)| *exists || *special);
-        let (first, is_special): (Vec<_>, Vec<_>) = first.map(|(run, _)| run).unzip();
-        let shared = Vec::from_iter(
-            first
-                .iter()
-                .zip(&is_special)
-                .filter(|(_, it)| !**it)
-                .map(|(run, _)| run),
-        );
+            .filter(|(run, exists)| *exists || run.is_special);
+        let mut first = Vec::from_iter(first.map(|(run, _)| run));
+        let shared = Vec::from_iter(first.iter().filter(|run| !run.is_special));
 
         // Where a charge has no line, it has one that is idle. That is like the group 1 without usage.
         let is_idle = !is_pooled && !self.has_usage(1, period.end);
-        let second = period.runs(meter, |part| {
+        let mut second = period.runs(meter, |part| {
             let groups = Vec::from_iter(u8::from(!is_pooled || part.plan.special.is_some())..2);
             let has_line = shared.iter().any(|run| (run.start..run.end).contains(&part.start));
             (!(is_idle && has_line)).then_some((part.plan.charge_of(meter), groups))
         });
-        let second = Vec::from_iter(second.into_iter().map(|(run, _)| run));
 
         // A charge's first line reaches its first tier at once, and the other one when it is used.
         let rank = |group, runs: &[&Run]| {
@@ -401,40 +410,52 @@ impl Metered<'_> {
         };
         let ranks = [rank(0, &shared), rank(1, &Vec::from_iter(&second)).filter(|_| !is_idle)];
         let leader = ranks.into_iter().flatten().min().map(|(.., group)| group);
-        let stands_in = is_idle && !shared.is_empty();
-        let [(a, least_a), (b, least_b)] = [(0, first), (1, second)].map(|(group, runs)| {
-            let unused = match group {
-                1 if stands_in => runs.len(),
-                _ if is_pooled || leader.is_none_or(|leader| leader == group) => 0,
-                _ => runs.iter().take_while(|run| !self.has_usage(group, run.end)).count(),
-            };
-            self.track(runs, unused)
-        });
-        let at_least = |cost: f64, least: Option<f64>| cost.max(least.unwrap_or(f64::MIN));
-        match stands_in {
-            true => at_least(a + b, least_a.into_iter().chain(least_b).reduce(|a, b| a + b)),
-            false => at_least(a, least_a) + at_least(b, least_b),
+        let joined = shared
+            .first()
+            .map(|run| run.start)
+            .filter(|_| is_idle && !second.is_empty());
+        if let Some(joined) = joined {
+            let has_paid = second.iter().any(|run| run.start < joined && run.has_tiers());
+            first
+                .iter_mut()
+                .for_each(|run| run.is_first_tier_paid = has_paid && run.start >= joined);
+            second
+                .iter_mut()
+                .for_each(|run| run.is_first_tier_paid = run.start >= joined);
         }
+
+        // What has one minimum: each line, unless a charge is idle for part of the time.
+        let mut sums = BTreeMap::<_, (f64, Option<f64>)>::new();
+        for (group, runs) in [(0, first), (1, second)] {
+            let unused = runs.iter().take_while(|run| !self.has_usage(group, run.end)).count();
+            let leads = is_pooled || leader.is_none_or(|leader| leader == group) || (group == 1 && is_idle);
+            for (run, amount) in runs.iter().zip(self.track(&runs, if leads { 0 } else { unused })) {
+                let is_apart = run.is_special && (has_idle_special || joined.is_some());
+                let (sum, least) = sums.entry((group == 1 && joined.is_none(), is_apart)).or_default();
+                *sum += amount;
+                if let Some(minimum) = run.charge.minimum.filter(|_| self.until == period.end) {
+                    *least.get_or_insert(0.0) += money(minimum) * period.periods(run.start, run.end);
+                }
+            }
+        }
+        sums.into_values()
+            .map(|(sum, least)| sum.max(least.unwrap_or(f64::MIN)))
+            .sum()
     }
 
-    /// Returns the cost of a line or a pool, and its minimum if that is due.
-    fn track(&self, mut runs: Vec<Run>, unused: usize) -> (f64, Option<f64>) {
+    /// Returns what the runs of a line or a pool cost, as far as they have started.
+    fn track(&self, runs: &[Run], unused: usize) -> Vec<f64> {
         let (period, is_gauge) = (self.period, !["count", "sum", "level"].contains(&self.meter));
-        let minimums = runs
-            .iter()
-            .filter_map(|run| Some(money(run.charge.minimum?) * period.periods(run.start, run.end)));
-        let minimum = minimums.reduce(|a, b| a + b).filter(|_| self.until == period.end);
         let continues = |a: &Run, b: &Run| {
             is_gauge
                 && (a.end, a.charge.price, a.charge.discount_percent)
                     == (b.start, b.charge.price, b.charge.discount_percent)
         };
-        runs.truncate(
-            runs.chunk_by(continues)
-                .filter(|runs| runs[0].start < self.until)
-                .flatten()
-                .count(),
-        );
+        let runs = &runs[..runs
+            .chunk_by(continues)
+            .filter(|runs| runs[0].start < self.until)
+            .flatten()
+            .count()];
         let values =
             |run: &Run| Vec::from_iter(self.events(&run.groups, run.start, run.end).into_iter().map(|it| it.1));
         let held = |run: &Run| Held {
@@ -455,11 +476,11 @@ impl Metered<'_> {
             )
         };
         let shares = match self.meter {
-            "count" | "sum" => sum_shares(&runs, &Vec::from_iter(runs.iter().map(values)), unused),
-            "level" => level_shares(&runs, &Vec::from_iter(runs.iter().map(held))),
+            "count" | "sum" => sum_shares(runs, &Vec::from_iter(runs.iter().map(values)), unused),
+            "level" => level_shares(runs, &Vec::from_iter(runs.iter().map(held))),
             _ => runs.iter().map(by_time).collect(),
         };
-        (capped(&runs, shares), minimum)
+        capped(runs, shares)
     }
 
     fn gauge(&self, group: u8) -> f64 {

@@ -43,6 +43,8 @@ pub(super) struct Run {
     pub(super) start: i64,
     pub(super) end: i64,
     pub(super) charge: Charge,
+    pub(super) is_special: bool,
+    pub(super) is_first_tier_paid: bool,
     /// The groups in it.
     pub(super) groups: Vec<u8>,
     /// For a level, its schedule if that has other periods than the first one.
@@ -100,6 +102,12 @@ impl Price {
     }
 }
 
+impl Run {
+    pub(super) fn has_tiers(&self) -> bool {
+        [Model::Graduated, Model::Volume].contains(&self.charge.price.model)
+    }
+}
+
 impl Charge {
     pub(super) fn rate(&self) -> f64 {
         1.0 - self.discount_percent as f64 / 100.0
@@ -112,7 +120,9 @@ pub(super) type Share = (f64, bool);
 /// Prices a count or a sum, given the values of each run's events. No tier is reached before the run `first`.
 pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec<Share> {
     let total_through = |run: usize| values[..=run].iter().flatten().sum::<i64>();
-    let (mut paid, mut is_entered, mut has_volume_fee, mut shares) = (BTreeMap::new(), [false; 2], false, Vec::new());
+    // The charged and the credited units by their positions, each with its charge and its cost.
+    let mut open: [BTreeMap<i64, (Charge, f64)>; 2] = Default::default();
+    let (mut is_entered, mut has_volume_fee, mut shares) = ([false; 2], false, Vec::new());
     for (number, Run { charge, .. }) in runs.iter().enumerate() {
         let (price, through) = (charge.price, total_through(number));
         let before = through - values[number].iter().sum::<i64>();
@@ -130,17 +140,27 @@ pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec
         let unit = |nth: i64| mean_fee + price.of_units(nth as f64, total) - price.of_units((nth - 1) as f64, total);
         let mut amount = charge.rate() * (price.of_units(through as f64, total) - price.of_units(before as f64, total));
 
-        paid.extend((before + 1..=through).map(|nth| (nth, (*charge, unit(nth)))));
-        let excess = (through + 1..=before).filter_map(|nth| {
-            let (earlier, cost) = paid.remove(&nth)?;
-            let cost = if is_bounded && earlier.price == price {
-                unit(nth)
-            } else {
-                cost
-            };
-            Some(charge.rate() * unit(nth) - earlier.rate() * cost)
-        });
-        amount += excess.sum::<f64>().max(0.0);
+        // Units that cancel earlier ones at least undo their cost.
+        let (sign, units) = if through < before {
+            (-1.0, through + 1..=before)
+        } else {
+            (1.0, before + 1..=through)
+        };
+        let mut excess = 0.0;
+        for nth in units {
+            if let Some((earlier, cost)) = open[usize::from(sign > 0.0)].remove(&nth) {
+                let cost = if is_bounded && earlier.price == price {
+                    unit(nth)
+                } else {
+                    cost
+                };
+                excess += sign * (earlier.rate() * cost - charge.rate() * unit(nth));
+            }
+            if sign > 0.0 || nth <= 0 {
+                open[usize::from(sign < 0.0)].insert(nth, (*charge, unit(nth)));
+            }
+        }
+        amount += f64::max(excess, 0.0);
 
         let (reached, last) = (
             if through > before {
@@ -150,13 +170,10 @@ pub(super) fn sum_shares(runs: &[Run], values: &[Vec<i64>], first: usize) -> Vec
             },
             price.tier(total),
         );
-        let has_tiers = |run: &Run| [Model::Graduated, Model::Volume].contains(&run.charge.price.model);
-        if before > 0 && has_tiers(&runs[number]) && !has_tiers(&runs[number - 1]) {
-            let passed = price.tier(before as f64);
-            if price.model == Model::Graduated || passed >= last {
-                is_entered[..=passed.min(last)].fill(true);
-            }
+        if before > 0 && runs[number].has_tiers() && !runs[number - 1].has_tiers() {
+            is_entered[..=price.tier(before as f64)].fill(true);
         }
+        is_entered[0] |= runs[number].is_first_tier_paid;
         has_volume_fee &= price.model == Model::Volume;
         let entered = match price.model {
             _ if number < first || has_volume_fee => 0,
@@ -229,10 +246,10 @@ pub(super) fn level_shares(runs: &[Run], held: &[Held]) -> Vec<Share> {
     shares
 }
 
-/// Adds up the shares of runs within their caps.
-pub(super) fn capped(runs: &[Run], shares: Vec<Share>) -> f64 {
+/// Returns the shares of runs within their caps.
+pub(super) fn capped(runs: &[Run], shares: Vec<Share>) -> Vec<f64> {
     let (mut charged, mut cut_off) = (0.0_f64, 0.0);
-    for (run, (share, may_pay_out)) in runs.iter().zip(shares) {
+    let amounts = runs.iter().zip(shares).map(|(run, (share, may_pay_out))| {
         let room = run.charge.cap.map_or(f64::MAX, |cap| (money(cap) - charged).max(0.0));
         let amount = if share < 0.0 {
             (share + cut_off).min(0.0)
@@ -240,11 +257,13 @@ pub(super) fn capped(runs: &[Run], shares: Vec<Share>) -> f64 {
             share.min(room)
         };
         cut_off += share - amount;
-        charged += if may_pay_out {
+        let amount = if may_pay_out {
             amount
         } else {
             amount.max(-charged.max(0.0))
         };
-    }
-    charged
+        charged += amount;
+        amount
+    });
+    amounts.collect()
 }

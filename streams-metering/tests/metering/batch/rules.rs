@@ -7,6 +7,7 @@ use streams_metering::*;
 use super::history::History;
 use super::oracle::Customer;
 use super::period_id;
+use super::prices::Model;
 
 /// The sum of the issued amounts, by period, kind, meter, group and plan version.
 pub(super) type Lines = BTreeMap<(String, LineKind, String, Group, u32), Decimal>;
@@ -48,6 +49,28 @@ pub(super) fn check(history: &History, statements: &[Statement]) {
             assert!(
                 !pays_only_usage || credits <= usage,
                 "{id}: grants for usage pay {credits} of {usage}"
+            );
+
+            // Bounds per event can make a negative event worth more than a positive one.
+            let is_bounded = period
+                .parts
+                .iter()
+                .any(|part| part.plan.charge.price.model == Model::BoundedPercentage);
+            let mut quantities = BTreeMap::<_, Decimal>::new();
+            for line in statements
+                .iter()
+                .filter(|it| inspect::split_id(&it.id).0 == id)
+                .flat_map(|it| &it.lines)
+            {
+                *quantities.entry((&*line.meter, &line.group)).or_default() += &line.quantity;
+            }
+            let is_negative = quantities
+                .iter()
+                .any(|((meter, _), quantity)| *meter == "sum" && quantity.is_negative());
+            let cost = sum(&lines, &id, |_, meter, _| meter == "sum");
+            assert!(
+                is_bounded || is_negative || !cost.is_negative(),
+                "{id}: the sum costs {cost}"
             );
 
             let caps: Option<Vec<_>> = period.parts.iter().map(|part| part.plan.charge.cap).collect();

@@ -1,0 +1,65 @@
+//! Which tiers a count or a sum has reached, through changes of its price. Each tier's flat fee is due once.
+
+use std::mem::discriminant;
+
+use crate::{Decimal, Price, Tier};
+
+#[derive(Default)]
+pub(super) struct Reached<'a> {
+    /// The last tiers, and which of them are reached.
+    tiers: &'a [Tier],
+    pub(super) flags: Vec<bool>,
+    /// The price of the last run, if it had one.
+    price: Option<&'a Price>,
+    /// Another line or pool has paid for the first tier.
+    is_first_paid: bool,
+    /// A volume price has only one flat fee, even if another plan moves its tiers.
+    has_volume_fee: bool,
+}
+
+/// Returns the total above which each tier starts.
+fn starts(tiers: &[Tier]) -> Vec<Option<&Decimal>> {
+    let ends = tiers.iter().map(|tier| tier.up_to.as_ref());
+    [None].into_iter().chain(ends).take(tiers.len()).collect()
+}
+
+impl<'a> Reached<'a> {
+    /// Continues under another price, with `units` used. A tier is the same as an earlier one with its start, or else its position.
+    pub(super) fn change(&mut self, price: &'a Price, units: &Decimal, is_first_paid: bool) {
+        let previous = self.price.replace(price);
+        self.has_volume_fee &= previous.map(discriminant) == Some(discriminant(price));
+        self.is_first_paid |= is_first_paid;
+        let (Some(tiers), lacked_tiers) = (price.tiers(), previous.is_some_and(|it| it.tiers().is_none())) else {
+            return;
+        };
+        let (old, new) = (starts(self.tiers), starts(tiers));
+        let is_reached = |(position, start): (usize, &Option<&Decimal>)| {
+            let moved = || Some(position).filter(|_| old.get(position).is_some_and(|start| !new.contains(start)));
+            let same = old.iter().position(|old| old == start).or_else(moved);
+            // A tier that usage has passed while it did not exist is free.
+            let is_free = match start {
+                Some(start) => units > *start && (same.is_none() || lacked_tiers),
+                None => self.is_first_paid || (units.is_positive() && lacked_tiers),
+            };
+            is_free || same.and_then(|same| self.flags.get(same)) == Some(&true)
+        };
+        (self.flags, self.tiers) = (new.iter().enumerate().map(is_reached).collect(), tiers);
+    }
+
+    /// Notes that the running total has reached `units` on its way to `total`.
+    pub(super) fn reach(&mut self, units: &Decimal, total: &Decimal) {
+        let [reached, last] = [units, total].map(|units| Tier::index(self.tiers, units));
+        match self.price {
+            Some(Price::Graduated(_)) => {}
+            Some(Price::Volume(tiers)) if reached >= last && !self.has_volume_fee => {
+                let is_new = self.flags.get(last) == Some(&false);
+                self.has_volume_fee = is_new && tiers.get(last).is_some_and(|tier| !tier.flat.is_zero());
+            }
+            _ => return,
+        }
+        self.flags
+            .iter_mut()
+            .take(reached.min(last) + 1)
+            .for_each(|flag| *flag = true);
+    }
+}
