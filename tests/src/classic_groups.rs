@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use rdkafka::ClientConfig;
 use rdkafka::consumer::{BaseConsumer, Consumer as _};
+use rdkafka::error::{KafkaError, RDKafkaErrorCode};
 use streams_core::TaskId;
 use streams_core::membership::codec::consumer_protocol::{Assignment, Subscription};
 use streams_core::membership::codec::structs::{TaskIds, TopicPartitions};
@@ -35,9 +36,10 @@ pub fn members(kafka: &Kafka, group: &str) -> Option<BTreeMap<String, ClassicMem
         .set("bootstrap.servers", kafka.bootstrap())
         .create()
         .unwrap_or_else(|error| panic!("{error}"));
-    let list = client
-        .fetch_group_list(Some(group), REQUEST)
-        .unwrap_or_else(|error| panic!("{group}: {error}"));
+    let list = match client.fetch_group_list(Some(group), REQUEST) {
+        Err(KafkaError::GroupListFetch(RDKafkaErrorCode::CoordinatorLoadInProgress)) => return None,
+        list => list.unwrap_or_else(|error| panic!("{group}: {error}")),
+    };
     let group = list.groups().iter().find(|found| found.name() == group)?;
     if group.state() != "Stable" {
         return None;
