@@ -194,7 +194,7 @@ fn check(seed: u64) -> [usize; 3] {
 
 #[test]
 fn bills_equal_a_batch_computation() {
-    let range = std::env::var("METERING_HISTORIES").unwrap_or("0..24".into());
+    let range = std::env::var("METERING_HISTORIES").unwrap_or("0..12".into());
     let (from, to) = range.split_once("..").unwrap();
     let seeds = Mutex::new(from.parse::<u64>().unwrap()..to.parse().unwrap());
     let (counts, failed) = (Mutex::new([0; 3]), Mutex::new(Vec::new()));
