@@ -44,7 +44,8 @@ pub(crate) struct Balance {
 /// The price of a period up to some point.
 #[derive(Default)]
 pub(super) struct Cost {
-    pub(super) fee: Decimal,
+    /// Each with the time at which it arises.
+    pub(super) fees: Vec<(Time, Decimal)>,
     pub(super) usage: Decimal,
     pub(super) shortfall: Decimal,
 }
@@ -90,8 +91,12 @@ pub(super) struct Wallet {
 }
 
 impl Cost {
+    fn fee(&self) -> Decimal {
+        self.fees.iter().fold(Decimal::default(), |sum, (_, fee)| &sum + fee)
+    }
+
     pub(super) fn total(&self) -> Decimal {
-        &(&self.fee + &self.usage) + &self.shortfall
+        &(&self.fee() + &self.usage) + &self.shortfall
     }
 }
 
@@ -230,29 +235,34 @@ impl Wallet {
             return;
         };
         // The first payments were for the fee, unless a grant for usage made them.
-        let mut unpaid_fee = cost.fee.clone();
+        let mut fees = cost.fees.clone();
         for (id, amount) in &opening.payments {
             let balance = self.balances.iter_mut().find(|it| Some(&it.grant.id) == id.as_ref());
-            let (mut usage, mut fee) = (amount.clone(), Decimal::default());
-            if balance.as_ref().is_none_or(|balance| balance.scope == GrantScope::All) {
-                fee = take(&mut usage, &mut unpaid_fee);
-            }
+            let (mut usage, pays_fees) = (
+                amount.clone(),
+                balance.as_ref().is_none_or(|it| it.scope == GrantScope::All),
+            );
             balance.into_iter().for_each(|balance| balance.left -= amount);
-            payer.usage += &usage;
-            for (part, amount) in [(Part::Fee, fee), (Part::Usage, usage)] {
-                payer.charges.push(Payment {
-                    time,
-                    part,
-                    balance: id.clone(),
-                    amount,
-                });
+            let payment = |time, part, amount| Payment {
+                time,
+                part,
+                balance: id.clone(),
+                amount,
+            };
+            for (arisen, fee) in fees.iter_mut().filter(|(_, fee)| pays_fees && fee.is_positive()) {
+                payer.charges.push(payment(*arisen, Part::Fee, take(&mut usage, fee)));
             }
+            payer.usage += &usage;
+            payer.charges.push(payment(time, Part::Usage, usage));
         }
         payer.surplus = (-&opening.total).max(Decimal::default());
         payer.usage -= &payer.surplus;
         let usage = &(&cost.usage + &cost.shortfall) - &payer.usage;
         // Negative usage may have offset the fee, and then does so again.
-        let parts = [(Part::Fee, unpaid_fee), (Part::Usage, usage)];
+        let parts = [
+            (Part::Fee, fees.iter().map(|(_, unpaid)| unpaid).sum()),
+            (Part::Usage, usage),
+        ];
         self.costs
             .extend(parts.map(|(part, amount)| (time, part, period, amount)));
     }
@@ -260,7 +270,7 @@ impl Wallet {
     /// Adds the cost of the segment that starts at `from`: the price `through` its end minus the price `before` it.
     pub(super) fn charge(&mut self, period: usize, from: Time, before: &Cost, through: &Cost) {
         self.costs.extend([
-            (from, Part::Fee, period, &through.fee - &before.fee),
+            (from, Part::Fee, period, &through.fee() - &before.fee()),
             (from, Part::Usage, period, &through.usage - &before.usage),
             (from, Part::Shortfall, period, &through.shortfall - &before.shortfall),
         ]);

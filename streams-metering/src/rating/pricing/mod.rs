@@ -138,7 +138,7 @@ impl Pass<'_> {
         for (range, PricePlan { plan, .. }) in self.span.stretches(|(_, a), (_, b)| is_same(a, b)) {
             if self.at.has_reached(range.start) && !plan.fee.is_zero() {
                 let fee = self.span.share(&range).times(&plan.fee).round(plan.rounding);
-                bill.cost.fee += &fee;
+                bill.cost.fees.push((range.start, fee.clone()));
                 bill.lines
                     .extend(self.is_detailed.then(|| Line::fixed(LineKind::Fee, fee, plan)));
             }
