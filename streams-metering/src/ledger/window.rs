@@ -87,7 +87,8 @@ impl PeriodRow {
 impl Window {
     /// Returns whether a period's statements stand. Only a change of the account corrects them, and a new release does not.
     pub(super) fn keeps(&self, row: &PeriodRow, period: &Rated) -> bool {
-        row.state == PeriodState::Final && period.range.end.max(row.end) <= self.unchanged_until
+        // A period that a command has extended is corrected at its new end.
+        row.state == PeriodState::Final && row.end == period.range.end && row.end <= self.unchanged_until
     }
 
     /// Returns the counts of the events in a period.

@@ -257,11 +257,13 @@ impl Wallet {
         }
         payer.surplus = (-&opening.total).max(Decimal::default());
         payer.usage -= &payer.surplus;
-        let usage = &(&cost.usage + &cost.shortfall) - &payer.usage;
-        // Negative usage may have offset the fee, and then does so again.
+        // A fee that negative usage has offset was not paid.
+        let (mut unpaid, zero) = (fees.iter().map(|(_, unpaid)| unpaid).sum(), Decimal::default());
+        let mut negative = ((&payer.usage).min(&zero) - &cost.usage).max(zero);
+        payer.usage -= &take(&mut unpaid, &mut negative);
         let parts = [
-            (Part::Fee, fees.iter().map(|(_, unpaid)| unpaid).sum()),
-            (Part::Usage, usage),
+            (Part::Fee, unpaid),
+            (Part::Usage, &(&cost.usage + &cost.shortfall) - &payer.usage),
         ];
         self.costs
             .extend(parts.map(|(part, amount)| (time, part, period, amount)));
@@ -358,14 +360,19 @@ impl Payer {
 
     /// Takes back earlier charges, the latest first: those of the same part, and then the others.
     fn reverse(&mut self, mut amount: Decimal, part: Part, balances: &mut [Balance]) {
+        // What the grants get back, and only that, can pay a fee that they could not pay when it arose.
+        let kept = Vec::from_iter(balances.iter_mut().map(|balance| std::mem::take(&mut balance.left)));
         self.take_back(&mut amount, |own| own == part, balances);
-        // What the grants have got back can pay a fee that they could not pay when it arose.
         for payment in std::mem::take(&mut self.charges) {
             match payment.balance.is_none() && payment.part != part {
                 true => self.distribute(payment.amount, (payment.time, payment.part), balances),
                 false => self.charges.push(payment),
             }
         }
+        balances
+            .iter_mut()
+            .zip(kept)
+            .for_each(|(balance, kept)| balance.left += &kept);
         self.take_back(&mut amount, |own| own != part, balances);
         self.surplus += &amount;
     }

@@ -384,6 +384,19 @@ fn a_bill_that_stays_uncorrected_keeps_its_draws() {
 }
 
 #[test]
+fn a_final_period_that_is_extended_is_corrected_at_its_new_end() {
+    let mut quarterly = subscribe("04-01", per_unit("1"));
+    quarterly["schedule"]["unit"] = "quarter".into();
+    let steps = [
+        april(json!({})),
+        used("04-05", 1),
+        ("05-03", quarterly),
+        used("06-05", 20),
+    ];
+    check(sum(), &steps, "07-02", "21");
+}
+
+#[test]
 fn a_refunded_grant_pays_a_later_fee() {
     let plans = [30, 60].map(|fee| with(only(volume("1", "0.5")), json!({"fee": fee})));
     let credit = ("04-01", grant("04-01", 105, json!({})));

@@ -197,7 +197,7 @@ fn bills_equal_a_batch_computation() {
     let range = std::env::var("METERING_HISTORIES").unwrap_or("0..10".into());
     let (from, to) = range.split_once("..").unwrap();
     // These have a refund in a period whose earlier draws have expired.
-    let rare = [138, 424].into_iter().filter(|_| from == "0");
+    let rare = [138, 229].into_iter().filter(|_| from == "0");
     let seeds = Mutex::new(rare.chain(from.parse::<u64>().unwrap()..to.parse().unwrap()));
     let (counts, failed) = (Mutex::new([0; 3]), Mutex::new(Vec::new()));
     let next = || {

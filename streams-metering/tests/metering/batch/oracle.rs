@@ -312,18 +312,23 @@ impl Customer {
             let (total, payments) = &mut paid[index];
             let mut change = (*total + cost).max(0.0) - total.max(0.0);
             *total += cost;
+            // Only what the grants get back can pay other costs.
+            let kept = Vec::from_iter(balances.iter_mut().map(|(.., left)| std::mem::take(left)));
             for (payer, _, amount, _) in payments.iter_mut().rev().filter(|(_, own, ..)| *own == kind) {
                 let refund = (-change).clamp(0.0, *amount);
                 (*amount, change) = (*amount - refund, change + refund);
                 payer.iter().for_each(|payer| balances[*payer].2 += refund);
             }
-            let is_refund = cost < -1e-9;
             for old @ (payer, own, amount, arisen) in std::mem::take(payments) {
-                match is_refund && payer.is_none() && own != kind {
+                match payer.is_none() && own != kind {
                     true => payments.extend(pay(&mut balances, own, amount, arisen)),
                     false => payments.push(old),
                 }
             }
+            balances
+                .iter_mut()
+                .zip(kept)
+                .for_each(|((.., left), kept)| *left += kept);
             payments.extend(pay(&mut balances, kind, change.max(0.0), time));
         }
         let bills = periods.iter().zip(paid).map(|(period, (total, payments))| {
