@@ -103,6 +103,8 @@ mod snapshots;
 mod soak;
 #[path = "crash/standbys.rs"]
 mod standbys;
+#[path = "crash/surroundings.rs"]
+mod surroundings;
 #[path = "crash/system.rs"]
 mod system;
 #[path = "crash/tutorial.rs"]

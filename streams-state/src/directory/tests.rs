@@ -134,6 +134,36 @@ fn a_foreign_folder_is_refused_untouched() {
 }
 
 #[test]
+fn the_remains_of_a_cleaned_directory_are_set_aside() {
+    let remains = [
+        "inputs.json",
+        "identity.json",
+        "0_0/CURRENT",
+        "global/LOG",
+        "1_2.broken-1/LOG",
+        ".nfs0001",
+    ];
+    for subset in 1..1 << remains.len() {
+        let place = Place::new();
+        let mut history = InputHistory::default();
+        history.record("usage", [1; 16], 0, 10);
+        let left = remains.iter().enumerate().filter(|(at, _)| subset >> at & 1 == 1);
+        let left: Vec<&str> = left.map(|(_, name)| *name).collect();
+        for path in left.iter().map(|name| place.folder().join(name)) {
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, serde_json::to_vec(&history).unwrap()).unwrap();
+        }
+        let directory = place.open().unwrap_or_else(|error| panic!("{left:?}: {error}"));
+        let tasks = directory.task_directories().unwrap();
+        assert!(tasks.iter().all(|task| task.set_aside), "{left:?}: {tasks:?}");
+        assert_eq!(tasks.len(), left.iter().filter(|name| name.contains('/')).count());
+        // It is the only evidence of an earlier run.
+        let has_history = directory.input_history() == Some(history);
+        assert_eq!(has_history, left.contains(&"inputs.json"), "{left:?}");
+    }
+}
+
+#[test]
 fn a_crash_at_the_very_first_start_is_no_foreign_folder() {
     let place = Place::new();
     fs::create_dir_all(place.folder()).unwrap();

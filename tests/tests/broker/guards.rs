@@ -4,6 +4,8 @@
 mod changelogs;
 #[path = "guards/copy.rs"]
 mod copy;
+#[path = "guards/inputs.rs"]
+mod inputs;
 #[path = "guards/offsets.rs"]
 mod offsets;
 #[path = "guards/versions.rs"]

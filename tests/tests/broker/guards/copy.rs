@@ -1,11 +1,13 @@
 //! The group and every disk are lost, and the copy of the offsets survives.
 
+use streams_core::codec::offset_copy::topic_name;
 use streams_core::upgrade::GroupOffset;
 use streams_testkit::{Kafka, KafkaOptions, wait_until};
 use streams_tests::broker;
 use streams_tests::local::{LIMIT, Local, wait_error};
 
 use super::{finish, lose_copy, lose_offsets, offsets_of, printed, reset_as_printed, run, send, set_by_hand, totals};
+use crate::membership::proxy::Proxy;
 
 /// Runs an application until "c" is processed while "d", which precedes it in the repartition topic, is not.
 fn processed_ahead(kafka: &'static Kafka, case: &str) -> Local {
@@ -154,4 +156,41 @@ fn an_outdated_copy_is_not_restored() {
     reset_as_printed(&error);
     finish(&app, &app.start(), 6);
     assert_eq!(totals(&app), "a=3");
+}
+
+fn copying(case: &str) -> Local {
+    Local::new(case, &[("in", 1), ("out", 1)], |builder, names| {
+        builder.stream::<String, String>(names.of("in")).to(names.of("out"));
+    })
+}
+
+/// Runs the application, and returns `segment.bytes` and `delete.retention.ms` of its copy.
+fn settings_of_copy(app: &Local) -> [String; 2] {
+    send(app, 0, &["a"]);
+    finish(app, &app.start(), 1);
+    let configs = broker().topics().configs(&topic_name(&app.id)).unwrap();
+    assert_eq!(configs["message.timestamp.type"], "LogAppendTime");
+    ["segment.bytes", "delete.retention.ms"].map(|name| configs[name].clone())
+}
+
+/// Confluent Cloud rejects smaller segments.
+#[test]
+fn the_copy_has_50_mib_segments_and_short_lived_markers() {
+    assert_eq!(settings_of_copy(&copying("copy-settings")), ["52428800", "3600000"]);
+}
+
+#[test]
+fn the_copy_is_created_although_a_policy_rejects_its_settings() {
+    const CREATE_TOPICS: i16 = 19;
+    const POLICY_VIOLATION: i16 = 44;
+    let proxy = Proxy::start(broker().bootstrap());
+    let app = copying("copy-policy").with("bootstrap.servers", &proxy.address());
+    // Version 4: the throttle time and one topic with its name, error code and null message.
+    let name = topic_name(&app.id);
+    let mut response = [0_i32.to_be_bytes(), 1_i32.to_be_bytes()].concat();
+    response.extend(i16::try_from(name.len()).unwrap().to_be_bytes());
+    response.extend(name.bytes());
+    response.extend([POLICY_VIOLATION, -1].into_iter().flat_map(i16::to_be_bytes));
+    proxy.respond(CREATE_TOPICS, response);
+    assert_eq!(settings_of_copy(&app), ["1073741824", "86400000"]);
 }

@@ -1,4 +1,4 @@
-//! An instance whose clock is ahead of the brokers'. The test driver has only one clock, so these tests drive a core.
+//! An instance whose clock differs from the brokers'. The test driver has only one clock, so these tests drive a core.
 
 use std::sync::Arc;
 
@@ -20,6 +20,8 @@ struct Instance {
     shell: MemoryShell,
     broker: MemoryBroker,
     broker_ms: i64,
+    /// How far the instance's clock is ahead.
+    ahead_ms: i64,
     /// Until the input is committed, how long a commit takes before its records are appended, and afterwards.
     delays_ms: (i64, i64),
 }
@@ -27,9 +29,21 @@ struct Instance {
 impl Instance {
     fn new(cutover_ms: Option<i64>, delays_ms: (i64, i64)) -> Self {
         let topology = topology(cutover_ms, |b| tumbling(&events(b, "in")));
+        Instance {
+            delays_ms,
+            ..Self::of(topology, AHEAD_MS)
+        }
+    }
+
+    fn in_order(order: ProcessingOrder, ahead_ms: i64, build: impl FnOnce(&StreamsBuilder)) -> Self {
+        let config = StreamsConfig::new("app", "").processing_order(order);
+        Self::of(crate::common::built(build).with_time_settings(&config), ahead_ms)
+    }
+
+    fn of(topology: Topology, ahead_ms: i64) -> Self {
         let plan = topology.plan("app", &InternalTopicDefaults::default()).unwrap();
         let (mut broker, mut topics) = (MemoryBroker::default(), Topics::new("app"));
-        for topic in ["in", "out", "app-n-changelog", &offset_copy::topic_name("app")] {
+        for topic in ["in", "other", "out", "app-n-changelog", &offset_copy::topic_name("app")] {
             broker.create_topic(topic, 1);
             topics.set_partitions(topic, 1);
         }
@@ -44,7 +58,7 @@ impl Instance {
             kept: Arc::default(),
             queries: Arc::default(),
         };
-        let mut core = StreamThreadCore::new(parts, T + AHEAD_MS);
+        let mut core = StreamThreadCore::new(parts, T + ahead_ms);
         core.set_offset_copy(Some([1; 16]), &Default::default());
         let member = GroupIdentity {
             member_id: "member".to_owned(),
@@ -56,11 +70,16 @@ impl Instance {
             shell: MemoryShell::new("app-1"),
             broker,
             broker_ms: T,
-            delays_ms,
+            ahead_ms,
+            delays_ms: (0, 0),
         }
     }
 
     fn write(&mut self, event_ms: i64) {
+        self.write_to("in", event_ms);
+    }
+
+    fn write_to(&mut self, topic: &str, event_ms: i64) {
         let record = LogRecord {
             offset: 0,
             timestamp_ms: self.broker_ms,
@@ -68,27 +87,39 @@ impl Instance {
             value: Some(event_ms.to_be_bytes().to_vec()),
             headers: Headers::default(),
         };
-        let log = self.broker.log_mut(&TopicPartition::new("in", 0));
+        let log = self.broker.log_mut(&TopicPartition::new(topic, 0));
         log.unwrap().append(record, None);
+    }
+
+    fn run_until(&mut self, broker_ms: i64) {
+        while self.broker_ms < broker_ms {
+            self.step();
+        }
+    }
+
+    fn counts(&self) -> Vec<i64> {
+        let values = self.broker.read_committed("out").into_iter();
+        let values = values.filter_map(|(_, record)| record.value?.try_into().ok());
+        values.map(i64::from_be_bytes).collect()
     }
 
     fn step(&mut self) {
         self.broker_ms += STEP_MS;
-        let (core, now_ms) = (&mut self.core, self.broker_ms + AHEAD_MS);
+        let (core, now_ms) = (&mut self.core, self.broker_ms + self.ahead_ms);
         core.accept(&mut self.shell.fetch(&self.broker, 100)).unwrap();
         if let Some(request) = core.progress_request(now_ms) {
             core.on_progress(Some(self.broker.progress(&request)), now_ms).unwrap();
         }
         core.process(now_ms, usize::MAX).unwrap();
-        while let Some(effect) = core.next_effect(self.broker_ms + AHEAD_MS).unwrap() {
+        while let Some(effect) = core.next_effect(self.broker_ms + self.ahead_ms).unwrap() {
             if matches!(effect, Effect::Flush { .. }) {
                 let committed = self.broker.committed(&TopicPartition::new("in", 0));
                 let is_slow = committed.is_none_or(|(offset, _)| *offset == 0);
                 let (before_ms, after_ms) = if is_slow { self.delays_ms } else { (0, 0) };
                 self.broker_ms += before_ms + after_ms;
-                core.on_broker_time(self.broker_ms - after_ms, self.broker_ms + AHEAD_MS);
+                core.on_broker_time(self.broker_ms - after_ms, self.broker_ms + self.ahead_ms);
             }
-            let now_ms = self.broker_ms + AHEAD_MS;
+            let now_ms = self.broker_ms + self.ahead_ms;
             self.shell.perform(effect, core, &mut self.broker, now_ms).unwrap();
         }
     }
@@ -121,4 +152,50 @@ fn a_watermark_before_the_cutover_stays_behind_the_brokers_clock() {
         watermark_ms = progress.map_or(watermark_ms, |progress| progress.watermark_ms.max(watermark_ms));
     }
     assert!((T..T + 30_000).contains(&watermark_ms), "{}", watermark_ms - T);
+}
+
+#[test]
+fn a_slow_clock_rejects_only_records_from_the_future() {
+    for order in [ProcessingOrder::EventTime, ProcessingOrder::LogTime] {
+        let mut instance = Instance::in_order(order, -600_000, |b| tumbling(&events(b, "in")));
+        instance.write(T);
+        instance.write(T + 600_000);
+        instance.run_until(T + 1_000);
+        instance.write(T + 1_000);
+        instance.run_until(T + 70_000);
+        instance.write(T + 70_000);
+        instance.run_until(T + 75_000);
+        assert_eq!(instance.counts(), [2], "{order:?}");
+    }
+}
+
+#[test]
+fn a_fast_clock_does_not_pass_a_quiet_partition_early() {
+    let build = |b: &StreamsBuilder| tumbling(&events(b, "in").merge(&events(b, "other")));
+    let mut instance = Instance::in_order(ProcessingOrder::EventTime, 600_000, build);
+    instance.write(T);
+    instance.write(T + 120_000);
+    instance.run_until(T + 10_000);
+    instance.write_to("other", T + 10_000);
+    instance.run_until(T + 130_000);
+    assert_eq!(instance.counts(), [2]);
+}
+
+#[test]
+fn a_fast_clock_does_not_close_a_window_early() {
+    let build = |b: &StreamsBuilder| {
+        let windows = events(b, "in")
+            .group_by_key()
+            .windowed_by(TimeWindows::of(MINUTE).grace(SECOND));
+        let windows = windows.emit_strategy(EmitStrategy::OnWindowClose);
+        send(&windows.close_by_wall_clock(SECOND).count("n"));
+    };
+    for order in [ProcessingOrder::Arrival, ProcessingOrder::EventTime] {
+        let mut instance = Instance::in_order(order, 600_000, build);
+        instance.write(T);
+        instance.run_until(T + 10_000);
+        instance.write(T + 10_000);
+        instance.run_until(T + 70_000);
+        assert_eq!(instance.counts(), [2], "{order:?}");
+    }
 }
