@@ -1,8 +1,10 @@
 //! Items that are public only for the other crates of this workspace. They may change in any release.
 
 pub use crate::operations::hand_over::hand_over_of;
+pub use crate::processor::context::progress::clock_lead_ms;
 pub use crate::publish::warm_ups::WarmUpMetrics;
 pub use crate::restore::catch_up::{Replay, positions_of, replays, set_acceptable_lag};
+pub use crate::runtime::clock_skew::{clock_skew_ms, on_system_clock};
 pub use crate::runtime::copy_tracker::CopyTracker;
 pub use crate::runtime::outdated::set_plan;
 pub use crate::topology::matching::{

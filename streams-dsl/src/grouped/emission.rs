@@ -201,6 +201,7 @@ impl WallClock {
         // Before the first record there is nothing to close, and no time to be late for.
         let observed = cx.observed(clocks.observed);
         let is_busy = self.when_idle && time_ms < clocks.last_record_ms.get();
+        let time_ms = time_ms.saturating_sub(streams_core::__private::clock_lead_ms(cx));
         if observed < 0 || time_ms <= observed || is_busy {
             return Ok(());
         }

@@ -92,10 +92,11 @@ impl Findings {
                 ConditionKind::ProgressPollFailing => Some("Stalled watermark"),
                 ConditionKind::ExpiredOutput => Some("Expired output"),
                 ConditionKind::WarmUpStalled => Some("Stalled warm-up"),
+                ConditionKind::WrongClock => Some("Wrong clock"),
                 _ => None,
             };
             let severity = match condition.kind {
-                ConditionKind::WarmUpStalled => Severity::Warning,
+                ConditionKind::WarmUpStalled | ConditionKind::WrongClock => Severity::Warning,
                 _ => Severity::Critical,
             };
             let (first, rest) = condition

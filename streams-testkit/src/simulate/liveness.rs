@@ -87,7 +87,7 @@ impl World<'_> {
             })
     }
 
-    /// Returns the watermark that idleness gives a partition, by the slowest clock.
+    /// Returns the watermark that idleness gives a partition, by the slowest clock of the instances and the brokers.
     fn idle_time_ms(&self, at: &TopicPartition) -> i64 {
         let delay_ms = self.scenario.topology.time.max_input_delay_ms;
         let clocks = (0..self.instances.len()).map(|instance| self.clock_ms(instance));
@@ -97,7 +97,7 @@ impl World<'_> {
             .get(at)
             .map_or(self.now_ms, |(_, since_ms)| *since_ms);
         match self.now_ms - since_ms >= delay_ms {
-            true => clocks.min().unwrap_or(self.now_ms).saturating_sub(delay_ms),
+            true => clocks.fold(self.now_ms, i64::min).saturating_sub(delay_ms),
             false => i64::MIN,
         }
     }

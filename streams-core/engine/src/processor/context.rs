@@ -3,7 +3,7 @@
 mod clocks;
 mod output;
 mod problems;
-mod progress;
+pub(crate) mod progress;
 mod source_time;
 
 use std::rc::Rc;

@@ -2,7 +2,7 @@
 
 mod api;
 mod bad_records;
-mod context;
+pub(crate) mod context;
 mod counters;
 mod delayed;
 mod dropped;

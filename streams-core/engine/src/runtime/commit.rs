@@ -243,6 +243,9 @@ impl StreamThreadCore {
         match (step, outcome) {
             (Step::Begin, Outcome::Done) => self.producer.begin_transaction(now_ms),
             (Step::Flush, Outcome::Flushed(reports)) => {
+                if self.abort_if_clock_was_wrong() {
+                    return Ok(());
+                }
                 if let Some(closed) = &mut self.commit.closed {
                     for (id, epoch) in &mut closed.tasks {
                         if let Some(Slot::Running(task)) = self.tasks.get(id) {

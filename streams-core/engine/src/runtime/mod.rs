@@ -47,6 +47,7 @@ pub use guards::GuardSettings;
 #[doc(hidden)]
 pub use logins::LoginWatch;
 pub(crate) use membership::outdated;
+pub(crate) use processing::clock_skew;
 pub use processing::control::Controls;
 #[doc(hidden)]
 pub use processing::in_time_order::feeding_windows;

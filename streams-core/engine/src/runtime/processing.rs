@@ -1,6 +1,7 @@
 //! Schedules record processing across tasks, and suspends it when a commit must finish first.
 
 pub(super) mod accept;
+pub(crate) mod clock_skew;
 pub(super) mod control;
 mod in_flight;
 pub(super) mod in_time_order;
@@ -37,6 +38,7 @@ pub(super) struct Processing {
     progress: progress::ProgressPolls,
     polls: watermarks::PollHistory,
     log_clock: log_time::LogClock,
+    clock_skew: clock_skew::ClockSkew,
     steps: steps::Steps,
 }
 

@@ -5,6 +5,10 @@ use crate::error::ProcessResult;
 use crate::processor::{RawRecord, TaskContext};
 
 impl Task {
+    pub(crate) fn set_clock_skew(&mut self, skew_ms: i64) {
+        self.cx.source.clock_skew_ms = skew_ms;
+    }
+
     #[inline]
     pub(super) fn read_heads(&mut self) -> ProcessResult {
         for at in 0..self.queues.len() {

@@ -37,6 +37,8 @@ pub enum ConditionKind {
     ExpiredOutput,
     /// A standby task has not gained on its changelogs for a minute, so its active task cannot move to it.
     WarmUpStalled,
+    /// The instance's clock differs from the brokers' clock by more than a second.
+    WrongClock,
 }
 
 impl ConditionKind {
@@ -48,6 +50,7 @@ impl ConditionKind {
             ConditionKind::ProgressPollFailing => "progress-poll-failing",
             ConditionKind::ExpiredOutput => "expired-output",
             ConditionKind::WarmUpStalled => "warm-up-stalled",
+            ConditionKind::WrongClock => "wrong-clock",
         }
     }
 }
@@ -56,10 +59,8 @@ impl Condition {
     /// Returns whether it still counts. A thread that has lost its tasks no longer polls, and so never clears its condition.
     fn is_recent(&self, now_ms: i64) -> bool {
         let lifetime_ms = match self.kind {
-            ConditionKind::BrokersUnreachable | ConditionKind::ProgressPollFailing | ConditionKind::WarmUpStalled => {
-                LOG_INTERVAL_MS
-            }
             ConditionKind::ExpiredOutput => DroppedRecords::RECENT_MS,
+            _ => LOG_INTERVAL_MS,
         };
         now_ms - self.last_ms < lifetime_ms
     }

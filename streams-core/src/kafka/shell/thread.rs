@@ -1,6 +1,7 @@
 //! A stream thread: one OS thread with its own core, clients and membership.
 
 pub(super) mod client_queues;
+mod clock_skew;
 pub(super) mod committed;
 pub(super) mod committer;
 pub(super) mod effects;

@@ -9,6 +9,11 @@ pub(crate) struct InputProgress {
     pub(crate) drained_at_ms: Option<i64>,
 }
 
+/// Returns how many milliseconds the wall clock is ahead of the brokers' clock. Event time must not follow it that far.
+pub fn clock_lead_ms(cx: &TaskContext) -> i64 {
+    cx.source.clock_skew_ms.min(0).saturating_neg()
+}
+
 impl TaskContext {
     /// Makes the runtime update [`input_drained_at_ms`](Self::input_drained_at_ms) every `interval_ms` milliseconds.
     /// Each update costs the stream thread one `OffsetFetch` request and one `ListOffsets` request per broker.

@@ -41,6 +41,8 @@ pub(crate) struct SourceClock {
     /// In log-time order, the source time from which it is log time.
     pub(crate) cutover_ms: Option<i64>,
     pub(crate) max_time_ahead_ms: i64,
+    /// The brokers' clock minus the wall clock.
+    pub(crate) clock_skew_ms: i64,
     /// The source time of the current record or timer; -1 before the first. It never decreases.
     pub(crate) time_ms: i64,
     /// The task's records with a later timestamp do not advance stream time; see `limit_stream_time`.
@@ -62,6 +64,7 @@ impl Default for SourceClock {
             plan: None,
             cutover_ms: None,
             max_time_ahead_ms: i64::MAX,
+            clock_skew_ms: 0,
             time_ms: -1,
             latest_ms: i64::MAX,
             effective_ms: None,
@@ -265,19 +268,20 @@ impl TaskContext {
         event_ms.saturating_sub(written_ms) > self.source.max_time_ahead_ms
     }
 
-    /// Returns when an input record was written: its Kafka timestamp, or the wall clock if that timestamp is implausible. In
-    /// log-time order, only a timestamp that a sender has set far ahead is.
+    /// Returns when an input record was written: its Kafka timestamp, or the present if a sender has set that timestamp ahead
+    /// (in log-time order, far ahead). The present is the later of the wall clock and the brokers' clock.
     #[inline]
     pub(crate) fn written_ms(&self, batch: &PartitionBatch, index: usize) -> i64 {
         let record_ms = batch.timestamp_ms(index);
+        let now_ms = self.now_ms.saturating_add(self.source.clock_skew_ms.max(0));
         let is_plausible = match self.source.cutover_ms {
-            None => record_ms <= self.now_ms,
-            Some(_) => batch.has_broker_times || !self.is_from_the_future(record_ms, self.now_ms),
+            None => batch.has_broker_times || record_ms <= now_ms,
+            Some(_) => batch.has_broker_times || !self.is_from_the_future(record_ms, now_ms),
         };
         if is_plausible && record_ms >= 0 {
             record_ms
         } else {
-            self.now_ms
+            now_ms
         }
     }
 

@@ -65,7 +65,9 @@ impl StreamThreadCore {
             lowest_ms: broker_ms - now_ms,
             highest_ms: broker_ms - clock.closed_ms,
         };
-        clock.offset = Some(clock.offset.map_or(measured, |known| known.narrowed(measured)));
+        let offset = clock.offset.map_or(measured, |known| known.narrowed(measured));
+        clock.offset = Some(offset);
+        self.measure_clock_skew(offset.lowest_ms, offset.highest_ms);
     }
 
     /// Requests a commit if only slow ones have measured the brokers' clock, and a record or timer could be late for that reason.

@@ -9,6 +9,7 @@ mod history;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use super::clock_skew::clock_skew_ms;
 use super::progress::ProgressResponse;
 use super::steps::Writer;
 use crate::codec::CommitMetadata;
@@ -122,8 +123,9 @@ impl StreamThreadCore {
             Some(cutover_ms) => (written_until_ms >= Some(cutover_ms), written_until_ms.and(delivered_ms)),
             None => (false, delivered_ms),
         };
-        // Before the cut-over, a fast wall clock must not promise a time that the log has yet to reach.
-        let promised = |time_ms: i64| time_ms.min(written_until_ms.unwrap_or(i64::MAX));
+        // A fast wall clock must not promise a time that the log has yet to reach.
+        let skew_ms = clock_skew_ms(self).min(0);
+        let promised = |time_ms: i64| (time_ms.saturating_add(skew_ms)).min(written_until_ms.unwrap_or(i64::MAX));
         let tasks = self.connected_tasks(&order);
         let has_only_history = self.has_only_history(response);
         for (task, group, inputs) in &tasks {

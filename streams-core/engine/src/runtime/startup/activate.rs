@@ -6,6 +6,7 @@ use crate::TaskId;
 use crate::config::ProcessingGuarantee;
 use crate::error::{Error, ProcessResult};
 use crate::processor::TaskCounters;
+use crate::runtime::clock_skew::clock_skew_ms;
 use crate::runtime::core::StreamThreadCore;
 use crate::runtime::effect::{Effect, RestoreFailure, Restored};
 use crate::runtime::slot::Slot;
@@ -214,6 +215,7 @@ impl StreamThreadCore {
             order: self.order.as_ref().map(|order| (order, &*self.plan)),
             cutover_ms: self.cutover_ms(),
         })?;
+        task.set_clock_skew(clock_skew_ms(self));
         if let Some((topic, inputs)) = copy {
             task.copy_offsets_to(topic, &inputs);
         }

@@ -166,6 +166,7 @@ impl ThreadIo for StreamThread {
         self.counts
             .look(&self.clients.cluster, &self.plan, &mut self.core, now_ms);
         self.shared.query_queue.serve(&mut self.core);
+        self.compare_clocks();
         self.hold_tasks();
         if let Some((controls, handlers)) = self.controlled.news(&self.shares, &mut self.controls_seen) {
             self.core.control(controls);

@@ -69,6 +69,7 @@ impl StreamThread {
             .recent
             .count_dropped(reported, &status.counters, refused, now_ms);
         self.publish_clients();
+        self.report_clock_skew();
         self.publish_activity(now_ms);
         let stores = self.clients.restorer.stores();
         self.metrics.publish_standbys(&status, &stores);

@@ -24,6 +24,8 @@ struct Instance {
     ahead_ms: i64,
     /// Until the input is committed, how long a commit takes before its records are appended, and afterwards.
     delays_ms: (i64, i64),
+    /// Whether commits measure the brokers' clock.
+    has_copy: bool,
 }
 
 impl Instance {
@@ -72,6 +74,7 @@ impl Instance {
             broker_ms: T,
             ahead_ms,
             delays_ms: (0, 0),
+            has_copy: true,
         }
     }
 
@@ -112,7 +115,7 @@ impl Instance {
         }
         core.process(now_ms, usize::MAX).unwrap();
         while let Some(effect) = core.next_effect(self.broker_ms + self.ahead_ms).unwrap() {
-            if matches!(effect, Effect::Flush { .. }) {
+            if matches!(effect, Effect::Flush { .. }) && self.has_copy {
                 let committed = self.broker.committed(&TopicPartition::new("in", 0));
                 let is_slow = committed.is_none_or(|(offset, _)| *offset == 0);
                 let (before_ms, after_ms) = if is_slow { self.delays_ms } else { (0, 0) };
@@ -167,6 +170,18 @@ fn a_slow_clock_rejects_only_records_from_the_future() {
         instance.run_until(T + 75_000);
         assert_eq!(instance.counts(), [2], "{order:?}");
     }
+}
+
+#[test]
+fn a_corrected_system_clock_counts_without_the_brokers_clock() {
+    let mut instance = Instance::in_order(ProcessingOrder::EventTime, -600_000, |b| tumbling(&events(b, "in")));
+    instance.has_copy = false;
+    instance.run_until(T + 1_000);
+    streams_core::__private::on_system_clock(&mut instance.core, 600_000);
+    instance.write(T + 1_000);
+    instance.write(T + 70_000);
+    instance.run_until(T + 75_000);
+    assert_eq!(instance.counts(), [1]);
 }
 
 #[test]
