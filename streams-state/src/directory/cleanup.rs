@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::StateDirectory;
-use super::files::names;
+use super::files::{is_task_directory, names};
 use super::incoming::{COPY, INCOMING};
 use crate::error::StateError;
 
@@ -134,6 +134,23 @@ fn rename_aside(path: &Path, ending: &str) -> Result<PathBuf, StateError> {
 #[cfg(feature = "rocksdb")]
 pub(crate) fn set_aside(path: &Path) -> Result<PathBuf, StateError> {
     rename_aside(path, BROKEN)
+}
+
+/// Sets aside every task's state, and returns how many there were. Whatever deleted the format marker may have deleted any of
+/// their files too.
+pub(super) fn set_aside_all(folder: &Path) -> Result<u64, StateError> {
+    let mut count = 0;
+    for name in names(folder)? {
+        if is_task_directory(&name) && !name.contains('.') {
+            let aside = rename_aside(&folder.join(&name), BROKEN)?;
+            tracing::warn!(
+                task_id = name, path = %aside.display(),
+                "files were deleted from the state directory; moved the task's state aside to restore it from its changelogs"
+            );
+            count += 1;
+        }
+    }
+    Ok(count)
 }
 
 /// Finishes removals that a crash interrupted.

@@ -11,8 +11,8 @@ pub const FORMAT: u32 = 1;
 const MARKER: &str = "format";
 const MARKER_TEXT: &str = "kafka streams for rust, state format ";
 const LOCK: &str = "lock";
-/// Files that may exist without the marker, after a crash during the first start.
-const BEFORE_MARKER: [&str; 2] = [LOCK, "format.new"];
+/// The files of the directory. Each may also have a temporary one that ends in `.new`.
+const FILES: [&str; 4] = [MARKER, LOCK, super::identity::NAME, super::history::NAME];
 
 /// Rejects a `state.dir` that is an application directory of Kafka Streams for Java (`StateDirectory`).
 pub(super) fn reject_java_directory(state_dir: &Path) -> Result<(), StateError> {
@@ -53,7 +53,7 @@ pub(super) fn check_application_id(id: &str) -> Result<(), StateError> {
     Ok(())
 }
 
-/// Returns `true` if the format marker exists, and `false` if the directory is missing or new.
+/// Returns `true` if the format marker exists, and `false` if the directory is missing, new or partly deleted.
 pub(super) fn check_marker(folder: &Path) -> Result<bool, StateError> {
     let marker = folder.join(MARKER);
     let text = match std::fs::read_to_string(&marker) {
@@ -87,11 +87,18 @@ pub(crate) fn marker_text(format: u32) -> String {
     format!("{MARKER_TEXT}{format}\n")
 }
 
+/// Returns whether `name` is that of a task's directory, possibly with a suffix such as `.broken-1`.
+pub(super) fn is_task_directory(name: &str) -> bool {
+    let task = name.split_once('.').map_or(name, |(task, _)| task);
+    is_task_name(task) || task == "global"
+}
+
+/// A crash during the first start or a cleaner of old files leaves only this library's names. Hidden files belong to the file
+/// system: NFS creates one for each deleted file that is still open.
 fn check_unmarked(folder: &Path) -> Result<bool, StateError> {
-    match names(folder)?
-        .into_iter()
-        .find(|name| !BEFORE_MARKER.contains(&name.as_str()))
-    {
+    let is_known =
+        |name: &str| FILES.contains(&name.trim_end_matches(".new")) || is_task_directory(name) || name.starts_with('.');
+    match names(folder)?.into_iter().find(|name| !is_known(name)) {
         Some(found) => Err(StateError::Foreign {
             path: folder.to_path_buf(),
             found: format!("{found:?} but no format marker"),

@@ -10,7 +10,7 @@ use super::StateDirectory;
 use super::files::write_atomically;
 use crate::error::StateError;
 
-const NAME: &str = "inputs.json";
+pub(super) const NAME: &str = "inputs.json";
 
 /// Offsets that the group had committed at some time. The group may have advanced since.
 ///

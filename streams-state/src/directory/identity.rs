@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::files::{host_name, write_atomically};
 use crate::error::StateError;
 
-const NAME: &str = "identity.json";
+pub(super) const NAME: &str = "identity.json";
 const VERSION: u32 = 1;
 
 /// The identity of this process.

@@ -93,12 +93,14 @@ impl StateDirectory {
         files::create_private_dir(&folder)?;
         let lock = files::lock(&folder)?;
         // Check again, now that the lock excludes other writers.
+        let mut set_aside = 0;
         if !files::check_marker(&folder)? {
+            set_aside = cleanup::set_aside_all(&folder)?;
             files::write_marker(&folder)?;
         }
         cleanup::remove_leftovers(&folder)?;
         // Write the history first, because an identity without a history indicates a run whose commits are unknown.
-        if !IdentityFile::exists(&folder) {
+        if !IdentityFile::exists(&folder) && !folder.join(history::NAME).exists() {
             InputHistory::default().store(&folder)?;
         }
         let (identity_file, origin) = IdentityFile::load_or_create(&folder, config.process_id.as_deref())?;
@@ -122,7 +124,7 @@ impl StateDirectory {
             identity,
             identity_file: Mutex::new(identity_file),
             open_tasks: Mutex::default(),
-            set_aside: AtomicU64::new(0),
+            set_aside: AtomicU64::new(set_aside),
             _lock: lock,
         }))
     }
