@@ -24,6 +24,8 @@
 /// Items that are public only for the other crates of this workspace. They may change in any release.
 #[doc(hidden)]
 pub mod __private {
+    #[cfg(feature = "kafka")]
+    pub use streams_core_client::__private::create_short_log;
     pub use streams_core_engine::__private::*;
     pub use streams_core_group::__private::*;
     #[cfg(feature = "kafka")]

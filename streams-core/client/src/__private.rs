@@ -4,6 +4,8 @@ use std::sync::mpsc::Receiver;
 
 use streams_core_group::__private::WarmUps;
 
+use crate::admin::{AdminClient, TopicSpec};
+use crate::errors::ClientError;
 pub use crate::group::log_ends::EndsReader;
 use crate::group::{CommandSender, MembershipConfig, StreamsMembership};
 use crate::membership::{MembershipError, MembershipEvent};
@@ -14,4 +16,25 @@ pub fn start_membership(
     warm_ups: WarmUps,
 ) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
     StreamsMembership::start_with(config, Some(warm_ups))
+}
+
+/// Creates a compacted topic that is read from its start. Small segments and a short life of transaction markers keep that read
+/// short. Both are only defaults for `spec`, and are left out if the brokers' policy rejects them.
+pub fn create_short_log(admin: &AdminClient, spec: &TopicSpec, timeout_ms: u64) -> Result<(), ClientError> {
+    // Confluent Cloud rejects smaller segments.
+    const DEFAULTS: [(&str, &str); 2] = [("segment.bytes", "52428800"), ("delete.retention.ms", "3600000")];
+    let create = |defaults: &[(&str, &str)]| {
+        let is_unset = |(name, _): &&(&str, &str)| spec.configs.iter().all(|(set, _)| set != name);
+        let defaults = defaults.iter().filter(is_unset);
+        let mut spec = spec.clone();
+        (spec.configs).extend(defaults.map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
+        // An empty value leaves the setting to the brokers.
+        spec.configs.retain(|(_, value)| !value.is_empty());
+        let results = admin.create_topics(&[spec], timeout_ms)?;
+        results.into_iter().try_for_each(|(_, result)| result)
+    };
+    create(&DEFAULTS).or_else(|error| match &*error.name {
+        "POLICY_VIOLATION" | "INVALID_CONFIG" => create(&[]),
+        _ => Err(error),
+    })
 }

@@ -175,7 +175,6 @@ impl Log {
         let configs = [
             ("cleanup.policy", "compact"),
             ("message.timestamp.type", "LogAppendTime"),
-            ("segment.bytes", "16777216"),
         ];
         let spec = TopicSpec {
             name: topic.to_owned(),
@@ -187,8 +186,7 @@ impl Log {
         };
         // "Already exists" is also a failure that restarts the relay: the queried broker is behind, and there may be
         // receipts to read.
-        let made = admin.create_topics(&[spec], self.call_ms).map_err(kafka(MAKING))?;
-        made.into_iter().try_for_each(|(_, made)| made).map_err(kafka(MAKING))
+        streams_core::__private::create_short_log(&admin, &spec, self.call_ms).map_err(kafka(MAKING))
     }
 
     /// Sends the events and the receipt and waits for delivery, without committing.

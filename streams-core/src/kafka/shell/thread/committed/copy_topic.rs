@@ -1,5 +1,7 @@
 //! Creates the topic for the [copy of the offsets](crate::codec::offset_copy).
 
+use streams_core_client::__private::create_short_log;
+
 use super::logs::retry;
 use crate::codec::offset_copy::topic_name;
 use crate::config::StreamsConfig;
@@ -8,8 +10,6 @@ use crate::kafka::errors::{ClientError, ClientErrorKind};
 use crate::kafka::shell::cluster::{REQUEST_TIMEOUT_MS, failure_of};
 use crate::runtime::{CallFailure, FailureClass};
 
-/// Bounds the part of the topic that is not compacted, which a recovery must read.
-const SEGMENT_BYTES: &str = "16777216";
 const TIMESTAMP_TYPE: &str = "message.timestamp.type";
 
 /// Returns the id of the topic, which is created if it is missing. The inner error explains why the application must
@@ -43,13 +43,11 @@ fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Re
     if let Some(id) = find()? {
         return Ok(Some(id));
     }
-    let mut configs = std::collections::BTreeMap::from([("segment.bytes".to_owned(), SEGMENT_BYTES.to_owned())]);
-    configs.extend(config.topic_configs().clone());
+    let mut configs = config.topic_configs().clone();
     // Its delivery reports then show the brokers' clock.
     if !configs.get(TIMESTAMP_TYPE).is_some_and(String::is_empty) {
         configs.insert(TIMESTAMP_TYPE.to_owned(), "LogAppendTime".to_owned());
     }
-    configs.retain(|_, value| !value.is_empty());
     configs.insert("cleanup.policy".to_owned(), "compact".to_owned());
     let spec = TopicSpec {
         name: name.to_owned(),
@@ -57,8 +55,8 @@ fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Re
         replication_factor: config.replication_factor,
         configs: configs.into_iter().collect(),
     };
-    match admin.create_topics(&[spec], REQUEST_TIMEOUT_MS)?.pop() {
-        Some((_, Err(error))) if error.kind != ClientErrorKind::TopicExists => Err(error),
+    match create_short_log(admin, &spec, REQUEST_TIMEOUT_MS) {
+        Err(error) if error.kind != ClientErrorKind::TopicExists => Err(error),
         _ => find(),
     }
 }
