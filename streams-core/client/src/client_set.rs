@@ -30,14 +30,17 @@ pub struct ClientSet {
 
 #[derive(Debug, Default)]
 struct State {
-    /// The number of clients whose threads may be running.
+    /// The number of clients whose threads may be running, except detached ones.
     open: usize,
     shared: Vec<Weak<SharedClient>>,
 }
 
 /// A client's place in its set. It is dropped after the client's threads have ended.
 #[derive(Debug)]
-pub(crate) struct Member(Arc<ClientSet>);
+pub(crate) struct Member {
+    set: Arc<ClientSet>,
+    is_detached: AtomicBool,
+}
 
 /// A client with several owners, which its set can destroy while they still exist.
 #[derive(Debug)]
@@ -78,7 +81,10 @@ impl ClientSet {
             self.note_response();
             crate::ffi::exit::register();
         }
-        Ok(Member(Arc::clone(self)))
+        Ok(Member {
+            set: Arc::clone(self),
+            is_detached: AtomicBool::new(false),
+        })
     }
 
     /// Returns the time since a broker last responded, or `None` before the first client exists.
@@ -129,15 +135,22 @@ impl ClientSet {
 
 impl Member {
     pub(crate) fn set(&self) -> &ClientSet {
-        &self.0
+        &self.set
+    }
+
+    /// Ends the set's wait for this client. It still counts as open when the process exits.
+    pub(crate) fn detach(&self) {
+        if !self.is_detached.swap(true, Ordering::AcqRel) {
+            lock(&self.set.state).open -= 1;
+            self.set.destroyed.notify_all();
+        }
     }
 }
 
 impl Drop for Member {
     fn drop(&mut self) {
         OPEN_IN_PROCESS.fetch_sub(1, Ordering::AcqRel);
-        lock(&self.0.state).open -= 1;
-        self.0.destroyed.notify_all();
+        self.detach();
     }
 }
 

@@ -416,9 +416,9 @@ fn serve(client: &Client, queue: &EventQueue, shared: &Shared) {
         client.keep_a_broker();
         client.coordinator_wait().wake_if_stuck();
         let is_waiting = || shared.is_committing.load(Ordering::Relaxed) || client.coordinator_wait().is_waiting();
-        // The stream thread has abandoned this call, and the instance waits for the client to be destroyed.
+        // The stream thread has abandoned this call. librdkafka cannot cancel it, so its thread destroys the client later.
         if client.set().is_some_and(ClientSet::is_closing) && is_waiting() {
-            client.cancel_call(c"the instance closed while a coordinator was unreachable");
+            client.detach();
         }
         let Some(mut event) = queue.poll(EVENT_WAIT_MS) else {
             continue;

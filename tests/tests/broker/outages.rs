@@ -241,18 +241,18 @@ fn close_during_commit(blocked: i16, pipelined: &str) {
 
 /// librdkafka has no timeout for this wait.
 #[test]
-fn close_ends_a_commit_that_waits_for_the_group_coordinator() {
+fn close_does_not_wait_for_the_group_coordinator() {
     close_during_commit(FIND_COORDINATOR, "true");
 }
 
 /// The commit would be retried until the transaction's timeout.
 #[test]
-fn close_ends_a_commit_that_waits_for_the_transaction_coordinator() {
+fn close_does_not_wait_for_the_transaction_coordinator() {
     close_during_commit(END_TXN, "true");
 }
 
 #[test]
-fn close_ends_a_commit_without_pipelining() {
+fn close_does_not_wait_for_an_unpipelined_commit() {
     close_during_commit(END_TXN, "false");
 }
 

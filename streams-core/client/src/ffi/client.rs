@@ -84,6 +84,7 @@ impl Client {
         // Every librdkafka thread has an OpenSSL random generator. When initialized by this call, OpenSSL does not free
         // them at process exit, when a client may still be closing.
         openssl::init();
+        super::version::warn_if_untested();
         let conf = Conf::new(config)?;
         if kind == Kind::Admin {
             // librdkafka queues statistics even without a callback.
@@ -155,6 +156,11 @@ impl Client {
 
     pub(crate) fn set(&self) -> Option<&ClientSet> {
         self.shared().member.as_ref().map(Member::set)
+    }
+
+    /// Lets the client's instance close without waiting for it.
+    pub(crate) fn detach(&self) {
+        self.shared().member.iter().for_each(Member::detach);
     }
 
     /// Fails if the client's instance is closing.

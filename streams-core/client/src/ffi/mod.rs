@@ -12,7 +12,6 @@
 
 pub(crate) mod admin;
 mod bootstrap;
-mod cancel;
 pub(crate) mod client;
 pub(crate) mod consume;
 pub(crate) mod error;
@@ -23,3 +22,4 @@ pub(crate) mod produce;
 pub(crate) mod signal;
 mod sys;
 mod token;
+mod version;

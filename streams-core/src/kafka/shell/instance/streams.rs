@@ -365,6 +365,8 @@ impl KafkaStreams {
     /// `timeout`: the stores are closed and the threads of all Kafka clients have ended, so the process may exit.
     /// Otherwise, or if a state listener is the caller, the shutdown continues in the background.
     ///
+    /// A producer whose commit still waits for an unreachable coordinator is not waited for. It ends in the background.
+    ///
     /// Close every instance before the process exits. Otherwise the exit is an ordinary crash for state and offsets. On
     /// Linux with glibc it keeps its status, but skips static destructors and earlier `atexit` handlers. Elsewhere,
     /// RocksDB's static destructors run while its threads may be working, which can kill the process with a signal.
