@@ -5,6 +5,7 @@ use std::sync::mpsc::Receiver;
 use streams_core_group::__private::WarmUps;
 
 use crate::admin::{AdminClient, TopicSpec};
+use crate::consumer::BatchConsumer;
 use crate::errors::ClientError;
 pub use crate::group::log_ends::EndsReader;
 use crate::group::{CommandSender, MembershipConfig, StreamsMembership};
@@ -16,6 +17,11 @@ pub fn start_membership(
     warm_ups: WarmUps,
 ) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
     StreamsMembership::start_with(config, Some(warm_ups))
+}
+
+/// Returns how many metadata responses a consumer has received. Each is counted before the consumer acts on it.
+pub fn metadata_responses(consumer: &BatchConsumer) -> u64 {
+    consumer.client.metadata_responses()
 }
 
 /// Creates a compacted topic that is read from its start. Small segments and a short life of transaction markers keep that read

@@ -50,7 +50,7 @@ pub struct AssignedPartition {
 ///
 /// Java counterpart: the consumer of `org.apache.kafka.streams.processor.internals.StreamThread`.
 pub struct BatchConsumer {
-    client: Arc<Client>,
+    pub(crate) client: Arc<Client>,
     events: SignalledQueue,
     slots: Vec<Slot>,
     next: usize,

@@ -7,6 +7,7 @@ pub use crate::restore::catch_up::{Replay, positions_of, replays, set_acceptable
 pub use crate::runtime::clock_skew::{clock_skew_ms, on_system_clock};
 pub use crate::runtime::copy_tracker::CopyTracker;
 pub use crate::runtime::outdated::set_plan;
+pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
 };

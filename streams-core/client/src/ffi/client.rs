@@ -2,6 +2,7 @@
 
 use std::ffi::{CString, c_char, c_int, c_void};
 use std::ptr::{self, NonNull};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::sync::{Mutex, PoisonError};
 use std::thread;
@@ -50,6 +51,7 @@ pub(super) struct Shared {
     pub(super) logins: Logins,
     pub(super) coordinator_wait: CoordinatorWait,
     pub(super) late_requests: LateRequests,
+    pub(super) metadata_responses: AtomicU64,
     pub(super) member: Option<Member>,
 }
 
@@ -173,6 +175,10 @@ impl Client {
 
     pub(crate) fn logins(&self) -> &Logins {
         &self.shared().logins
+    }
+
+    pub(crate) fn metadata_responses(&self) -> u64 {
+        self.shared().metadata_responses.load(Ordering::Acquire)
     }
 
     pub(crate) fn coordinator_wait(&self) -> &CoordinatorWait {

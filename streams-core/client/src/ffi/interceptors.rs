@@ -3,12 +3,14 @@
 use std::ffi::{CStr, c_char, c_int, c_void};
 use std::net::TcpStream;
 use std::os::fd::BorrowedFd;
+use std::sync::atomic::Ordering;
 
 use super::client::Shared;
 use super::error::code;
 use super::sys::b;
 
 const NAME: &CStr = c"kafka-streams-rust";
+const METADATA: i16 = 3;
 
 type Kafka = *mut b::rd_kafka_t;
 type Text = *const c_char;
@@ -109,6 +111,9 @@ unsafe extern "C" fn on_response(
     // This is also called for a request that has timed out or lost its connection.
     if error == code::NO_ERROR {
         shared.late_requests.on_response(key);
+        if key == METADATA {
+            shared.metadata_responses.fetch_add(1, Ordering::Release);
+        }
         if let Some(member) = &shared.member {
             member.set().note_response();
         }

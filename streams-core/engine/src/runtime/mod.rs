@@ -55,6 +55,7 @@ pub use processing::progress::{ProgressRequest, ProgressResponse};
 pub use settings::{CoreParts, RuntimeSettings, StateOpener};
 pub(crate) use standby::copy_tracker;
 pub use standby::retained_stores::RetainedStores;
+pub(crate) use startup::recreated;
 pub use status::hanging::HangingTransaction;
 pub use status::meter::{AbortReason, CommitSample};
 pub use status::{CoreStatus, CoreTotals, TaskPhase, TaskStatus};

@@ -7,6 +7,7 @@ mod changelogs;
 mod inputs;
 mod marks;
 mod orphaned_rows;
+pub(crate) mod recreated;
 mod standby;
 mod validate_store;
 

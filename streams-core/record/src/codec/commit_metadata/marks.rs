@@ -9,12 +9,14 @@
 //! | `copy:` | topic id | the offset has a [copy](crate::codec::offset_copy) in that topic |
 //! | `retired:<application.id>` | 0 | `streams reshard` has moved the application to that id |
 //! | `sink:<id>` | offset | an external sink has written the records below this offset |
+//! | `topic:<hash>:<id>` | offset | that offset belongs to the topic with this id; the hash is of `<cluster id>:<topic>` |
 
 use super::CommitMetadata;
 
 const LOG: &str = "log:";
 const RETIRED: &str = "retired:";
 const SINK: &str = "sink:";
+const TOPIC: &str = "topic:";
 const PURGE: [&str; 2] = ["purge:", "purge-time:"];
 
 /// The state of one store's changelog, as recorded by a commit.
@@ -109,7 +111,7 @@ impl CommitMetadata {
     /// Returns the metadata without the entries of this module: the clocks only.
     #[doc(hidden)]
     pub fn without_marks(mut self) -> Self {
-        let prefixes = [LOG, RETIRED, SINK, super::super::offset_copy::COPIED]
+        let prefixes = [LOG, RETIRED, SINK, TOPIC, super::super::offset_copy::COPIED]
             .into_iter()
             .chain(PURGE);
         self.entries

@@ -5,6 +5,7 @@ mod copy_topic;
 mod history;
 mod inputs;
 mod logs;
+mod topic_ids;
 
 pub(crate) use auditor::Auditor;
 pub(crate) use history::SharedHistory;

@@ -4,6 +4,7 @@ use std::sync::atomic::Ordering;
 use std::sync::mpsc::TryRecvError;
 use std::time::Duration;
 
+use streams_core_client::__private::metadata_responses;
 use streams_core_engine::publish::Phase;
 
 use super::StreamThread;
@@ -81,6 +82,7 @@ impl ThreadIo for StreamThread {
         if let Effect::SendOffsets { offsets, .. } | Effect::CommitOffsets { offsets, .. } = &mut effect {
             self.omit_deleted_topics(offsets);
             crate::external::add_sink_marks(offsets);
+            self.clients.auditor.mark_topics(offsets);
             // Anyone who sees these offsets committed must find their records counted.
             self.shared.set_status(self.core.status());
         }
@@ -126,6 +128,8 @@ impl ThreadIo for StreamThread {
             code: error.name.clone(),
             message: error.to_string(),
         })?;
+        let responses = (!fetched.is_empty()).then(|| metadata_responses(&self.clients.consumer));
+        (self.clients.auditor).watch_inputs(self.clients.cluster.admin(), responses, &mut self.core);
         self.polled_ns = Clock::now_ns();
         self.shared.polled(self.polled_ns);
         let records = fetched.iter().map(Fetched::records).sum();

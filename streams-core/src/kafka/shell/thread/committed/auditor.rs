@@ -1,10 +1,13 @@
 //! Runs the [audit](crate::runtime::Audit) of the application before a stream thread starts tasks.
 
+mod recreated;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::history::SharedHistory;
 use super::logs::{ClusterLogs, retry};
+use super::topic_ids::TopicIds;
 use super::{Committed, OWN_MS};
 use crate::TaskId;
 use crate::TopicPartition;
@@ -20,7 +23,7 @@ use crate::kafka::shell::cluster::{Cluster, REQUEST_TIMEOUT_MS, failure_of};
 use crate::kafka::upgrade::{Clients, UpgradeError};
 use crate::membership::MembershipError;
 use crate::runtime::{
-    Audit, CallFailure, CommittedOffset, Evidence, Finding, GroupOffsets, GuardSettings, StartAt, TopicFacts,
+    Audit, CallFailure, CommittedOffset, Evidence, Finding, GroupOffsets, GuardSettings, Logs, StartAt, TopicFacts,
 };
 use crate::topology::TopologyPlan;
 use streams_core_client::deadline::Deadline;
@@ -42,6 +45,9 @@ pub(crate) struct Auditor {
     /// Whether an audit has passed since this thread became a member.
     has_passed: bool,
     topics: BTreeMap<String, TopicFacts>,
+    ids: TopicIds,
+    /// The inputs whose offsets belonged to a deleted topic of the same name, as of the last audit.
+    recreated: BTreeSet<String>,
     /// The partitions of starting tasks that have no offset.
     missing: BTreeSet<TopicPartition>,
     /// The offsets of the commit in flight.
@@ -78,6 +84,8 @@ impl Auditor {
             history,
             has_passed: false,
             topics: BTreeMap::new(),
+            ids: TopicIds::new(),
+            recreated: BTreeSet::new(),
             missing: BTreeSet::new(),
             committing: Vec::new(),
             waiting: None,
@@ -91,6 +99,7 @@ impl Auditor {
     pub(crate) fn set_inputs(&mut self, inputs: &Inputs) {
         self.plan = Arc::clone(&inputs.plan);
         self.new_topics.clone_from(&inputs.new_topics);
+        self.ids.retain(|topic| recreated::is_input(&inputs.plan, topic));
     }
 
     /// Returns whether a partition of a starting task has no offset because its topic has just appeared.
@@ -98,17 +107,42 @@ impl Auditor {
         self.missing.contains(at) && self.new_topics.contains(&*at.topic)
     }
 
+    /// Returns whether all records of such a partition are still to be processed, whatever `auto.offset.reset` is.
+    pub(crate) fn starts_at_beginning(&self, at: &TopicPartition) -> bool {
+        self.is_new(at) || (self.missing.contains(at) && self.recreated.contains(&*at.topic))
+    }
+
     /// Requires another audit, because the group may have been deleted or retired while the thread was not a member.
     pub(crate) fn membership_lost(&mut self) {
         self.has_passed = false;
     }
 
-    /// Audits the application before `task` and others start from `committed`. The inner error means that there is no
-    /// verdict yet.
+    /// Audits the application before `task` and others start from `committed`, and removes the offsets of deleted
+    /// topics from it. The inner error means that there is no verdict yet.
     ///
     /// # Errors
     /// Fails if the audit finds a problem.
     pub(crate) fn check(
+        &mut self,
+        cluster: &Cluster,
+        task: TaskId,
+        committed: &mut [Committed],
+    ) -> ProcessResult<Result<(), CallFailure>> {
+        // Only an audit has current topic ids, and another instance may have committed for a newer topic.
+        self.has_passed &= !committed.iter().any(|found| self.is_stale(found));
+        let verdict = self.verdict(cluster, task, committed)?;
+        if verdict.is_ok() {
+            for found in committed {
+                if self.is_stale(found) {
+                    found.1 = None;
+                    self.missing.insert(found.0.clone());
+                }
+            }
+        }
+        Ok(verdict)
+    }
+
+    fn verdict(
         &mut self,
         cluster: &Cluster,
         task: TaskId,
@@ -203,7 +237,7 @@ impl Auditor {
         // Read the history first, so that everything in it was committed before the offsets are read.
         let history = self.history.get();
         // Stable offsets of all partitions might never arrive while other members commit.
-        let found = match offsets_so_far(&self.target) {
+        let mut found = match offsets_so_far(&self.target) {
             Ok(found) => found,
             Err(error @ MembershipError::Unreachable { .. }) => return Err(retry(error.to_string())),
             Err(error) => {
@@ -225,6 +259,11 @@ impl Auditor {
             );
         }
         self.topics = self.describe(cluster, &offsets)?;
+        self.ids.find_cluster(&self.target)?;
+        self.recreated = self.remove_stale(&mut found);
+        let replaced = self.replaced_inputs(&found, history.as_ref(), &SavedOffsets::new());
+        self.recreated.extend(replaced);
+        let offsets = GroupOffsets::new(&found);
         let audit = Audit {
             plan: &self.plan,
             settings: &self.settings,
@@ -250,17 +289,29 @@ impl Auditor {
             self.history.record(&self.topics, &known);
             return Ok(None);
         };
+        let has_offset = |at: &TopicPartition| found.iter().any(|found| found.topic == *at.topic);
+        let copies = match audit.inputs().iter().all(has_offset) {
+            true => SavedOffsets::new(),
+            false => logs.saved_offsets()?,
+        };
+        let replaced = self.replaced_inputs(&found, None, &copies);
         // The records that were found may belong to a commit that is newer than the offsets.
         let failed = |error: MembershipError| retry(error.to_string());
         let pending = committed_offsets(&self.target, Some(&audit.inputs())).map_err(failed)?;
-        let now = GroupOffsets::new(&offsets_so_far(&self.target).map_err(failed)?);
-        if pending.undecided.iter().all(|at| offsets.is_live(at)) && now.has_shape_of(&offsets) {
+        let mut now = offsets_so_far(&self.target).map_err(failed)?;
+        self.remove_stale(&mut now);
+        if pending.undecided.iter().all(|at| offsets.is_live(at)) && GroupOffsets::new(&now).has_shape_of(&offsets) {
+            self.recreated.extend(replaced);
             return Ok(Some(finding));
         }
         Err(retry("the group's offsets changed during the audit".to_owned()))
     }
 
-    fn describe(&self, cluster: &Cluster, offsets: &GroupOffsets) -> Result<BTreeMap<String, TopicFacts>, CallFailure> {
+    fn describe(
+        &mut self,
+        cluster: &Cluster,
+        offsets: &GroupOffsets,
+    ) -> Result<BTreeMap<String, TopicFacts>, CallFailure> {
         let mut names: BTreeSet<String> = offsets.topics(&self.plan).into_iter().collect();
         for sub in &self.plan.subtopologies {
             let changelogs = sub.changelogs.iter().map(|log| &log.topic.name);
@@ -273,6 +324,9 @@ impl Auditor {
             match topic {
                 Ok(topic) => {
                     let (id, partitions) = (topic.topic_id, topic.partitions);
+                    if recreated::is_input(&self.plan, &name) {
+                        self.ids.observe(&name, id);
+                    }
                     topics.insert(name, TopicFacts { id, partitions });
                 }
                 // The task that needs such a topic reports it.
@@ -280,7 +334,10 @@ impl Auditor {
                 Err(error) => return Err(failure_of(&error)),
             }
         }
-        Ok(topics)
+        match self.ids.has_changed() {
+            true => Err(retry("an input was deleted and created again".to_owned())),
+            false => Ok(topics),
+        }
     }
 
     fn writes_ahead(&self) -> bool {
@@ -341,6 +398,10 @@ impl Auditor {
                 StartAt::End => "latest",
                 StartAt::Time(_) => "by_duration",
             };
+            if self.recreated.contains(&*at.topic) {
+                tracing::warn!(topic_partition = %at, "the input was deleted and created again; reading it from its start");
+                continue;
+            }
             tracing::warn!(
                 topic_partition = %at,
                 offset,

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Clients, SLICE_MS, failed, offsets};
+use super::{Auditor, Clients, SLICE_MS, failed, offsets};
 use crate::TopicPartition;
 use crate::error::ProcessResult;
 use crate::runtime::{FailureClass, Outcome, StartAt, StreamThreadCore};
@@ -18,7 +18,7 @@ impl Clients {
             Err(error) => return Ok(failed(&error)),
         };
         if let Some(task) = core.starting_task() {
-            let checked = self.auditor.check(&self.cluster, task, &offsets)?;
+            let checked = self.auditor.check(&self.cluster, task, &mut offsets)?;
             match checked.and_then(|()| self.auditor.copy_topic(&self.cluster)) {
                 Ok(topic_id) => core.set_offset_copy(topic_id, self.auditor.topics()),
                 Err(failure) => return Ok(Outcome::Failed(failure)),
@@ -27,6 +27,7 @@ impl Clients {
             core.set_stored_cutover(self.auditor.stored_cutover_ms(&offsets));
             self.auditor.history.inputs.warn_once(&self.cluster);
         }
+        Auditor::unmark_topics(&mut offsets);
         crate::external::load_sink_marks(&offsets);
         Ok(Outcome::Committed(offsets))
     }
@@ -34,7 +35,7 @@ impl Clients {
     pub(super) fn starts(&mut self, places: &[(TopicPartition, StartAt)], core: &StreamThreadCore) -> Outcome {
         let mut places = places.to_vec();
         // `latest` would skip the records that were written before the topic was found.
-        for (_, place) in places.iter_mut().filter(|(at, _)| self.auditor.is_new(at)) {
+        for (_, place) in places.iter_mut().filter(|(at, _)| self.auditor.starts_at_beginning(at)) {
             *place = StartAt::Beginning;
         }
         let starts = match self.cluster.starts(places.clone()) {
