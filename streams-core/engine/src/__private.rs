@@ -11,3 +11,4 @@ pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
 };
+pub use crate::topology::order::outputs::{declare_key_change, unordered_output_warning};

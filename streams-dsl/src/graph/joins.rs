@@ -85,6 +85,9 @@ impl Graph {
         for topic in &self.partial_results {
             topology.declare_partial_results(topic);
         }
+        for node in self.key_changes.iter().filter_map(|id| self.node(*id)) {
+            streams_core::__private::declare_key_change(topology, &node.name);
+        }
         for topic in &self.packed_topics {
             topology.pack_by_default(topic);
         }

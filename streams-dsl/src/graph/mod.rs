@@ -54,6 +54,8 @@ pub(crate) struct Graph {
     pub(crate) packed_topics: Vec<String>,
     pub(crate) attachments: Vec<streams_core::topology::Attachment>,
     pub(crate) partial_results: Vec<String>,
+    /// The nodes of `select_key`, `map` and `flat_map`.
+    pub(crate) key_changes: Vec<NodeId>,
     /// The repartitions created for joins under a generated name, by parent node, so that a second join reuses them.
     pub(crate) join_repartitions: BTreeMap<NodeId, NodeId>,
     /// Where `late` can attach a stream.

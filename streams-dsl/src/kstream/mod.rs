@@ -135,8 +135,10 @@ impl<K: 'static, V: 'static> KStream<K, V> {
         let node = self.builder.with(|graph| {
             let name = graph.names.node(step, None);
             let node = graph.add(name, &[self.node], Processor::stateless(factory));
+            let changes_key = matches!(step, Step::Map | Step::FlatMap | Step::SelectKey);
+            graph.key_changes.extend(changes_key.then_some(node));
             if let Some(added) = graph.node_mut(node) {
-                added.flags.key_changing = matches!(step, Step::Map | Step::FlatMap | Step::SelectKey);
+                added.flags.key_changing = changes_key;
                 added.flags.value_changing = matches!(step, Step::MapValues | Step::FlatMapValues);
             }
             node

@@ -19,7 +19,7 @@ mod lock;
 pub(crate) mod matching;
 mod model;
 mod options;
-mod order;
+pub(crate) mod order;
 mod outputs;
 mod pattern;
 mod placement;

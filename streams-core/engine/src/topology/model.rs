@@ -282,6 +282,8 @@ pub struct Topology {
     pub(crate) history: super::history::History,
     /// See [`declare_partial_results`](Self::declare_partial_results).
     pub(crate) partial_results: std::collections::BTreeSet<String>,
+    /// The nodes that give their records new keys.
+    pub(crate) key_changes: std::collections::BTreeSet<Arc<str>>,
     pub(crate) packing: super::order::Packing,
     pub(crate) attachments: Vec<super::Attachment>,
     /// The problems found while the topology was built.

@@ -2,6 +2,7 @@
 //! lag behind source time, and the caches that must be off.
 
 mod checks;
+pub(crate) mod outputs;
 mod stores;
 #[cfg(test)]
 mod tests;

@@ -335,3 +335,32 @@ fn history_that_is_loaded_first_advances_no_clock() {
     assert_eq!(driver.read_all("order")[0].key.as_deref(), Some(&b"b"[..]));
     assert_eq!(read(&mut driver), ["b 0", "a 0"]);
 }
+
+#[test]
+fn only_an_output_with_new_keys_gets_a_warning() {
+    let warning = |order, write: Operator| {
+        let config = StreamsConfig::new("app", "").processing_order(order);
+        let topology = crate::common::built(|b| write(&events(b, "in"))).with_time_settings(&config);
+        streams_core::__private::unordered_output_warning(&topology)
+    };
+    fn rekeyed(stream: &Stream) -> Stream {
+        stream.select_key(|_, value| value.to_string())
+    }
+    let direct: Operator = |stream| drop(rekeyed(stream).filter(|_, _| true).to("mid"));
+    for order in [ProcessingOrder::EventTime, ProcessingOrder::LogTime] {
+        let text = warning(order, direct).unwrap();
+        assert!(
+            text.contains("written to mid,") && text.contains("`repartition()`"),
+            "{text}"
+        );
+        assert_eq!(
+            warning(order, |stream| drop(rekeyed(stream).repartition().to("mid"))),
+            None
+        );
+        assert_eq!(
+            warning(order, |stream| drop(stream.filter(|_, _| true).to("mid"))),
+            None
+        );
+    }
+    assert_eq!(warning(ProcessingOrder::Arrival, direct), None);
+}

@@ -149,7 +149,8 @@ impl KafkaStreams {
             (Err(error), _) => return Err(Error::from(error).into()),
         };
         let plan = topology.plan(&config.application_id, &defaults).map_err(Error::from)?;
-        if let Some(warning) = topology.order_warning(&plan) {
+        let of_outputs = crate::__private::unordered_output_warning(&topology);
+        for warning in topology.order_warning(&plan).into_iter().chain(of_outputs) {
             tracing::warn!("{warning}");
         }
         let handlers = ErrorHandlers::of(&config);
