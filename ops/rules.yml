@@ -149,7 +149,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} partitions are blocked by a hanging transaction"
-          description: "{{ $labels.job }} on {{ $labels.instance }} has been blocked for 15 minutes, longer than any broker keeps a transaction open. Abort the transaction manually. The log gives the topic, partition and offset."
+          description: "{{ $labels.job }} on {{ $labels.instance }} has been blocked for 15 minutes, longer than any broker keeps a transaction open. Aborting it loses its records, even if its other partitions are committed, so follow the runbook. The log gives the topic, partition and offset."
           runbook_url: docs/guide/src/runbooks.md#stuck-last-stable-offset
 
       # Records

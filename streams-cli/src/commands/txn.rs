@@ -138,8 +138,8 @@ fn holders(found: &[Holder], topic: &str) -> Result<Report, Failure> {
     let hanging = found.iter().find(|holder| holder.transactional_id.is_none());
     if let Some(holder) = hanging {
         text.push_str(&format!(
-            "\nA hanging transaction never times out. To abort it, run: streams txn abort --topic {topic} --partition \
-             {}",
+            "\nA hanging transaction never times out. Aborting it loses its records, even if its other partitions are \
+             committed, so read them first. To abort it, run: streams txn abort --topic {topic} --partition {}",
             holder.partition
         ));
     }
@@ -170,7 +170,8 @@ fn abort(inspector: &Inspector, what: &AbortTarget, apply: bool) -> Result<Repor
     let text = match apply {
         true => format!("Aborted: {}", what.trim_end()),
         false => format!(
-            "Would abort: {}\nNothing was changed. Run again with --apply to abort it.",
+            "Would abort: {}\nIts records would be lost. If it is hanging, its other partitions may be committed.\n\
+             Nothing was changed. Run again with --apply to abort it.",
             what.trim_end()
         ),
     };

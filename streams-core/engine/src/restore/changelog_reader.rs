@@ -397,7 +397,8 @@ impl Running {
                 tracing::error!(
                     task_id = %task, store = changelog_name, topic = &*at.topic, partition = at.partition, offset, target, waited_ms,
                     "the restore is blocked by another producer's hanging transaction; find the producer with \
-                     `streams txn list --topic` and abort the transaction with `streams txn abort`"
+                     `streams txn list --topic`. `streams txn abort` loses its records, even if its other partitions are \
+                     committed, so read them first"
                 );
             } else {
                 tracing::warn!(

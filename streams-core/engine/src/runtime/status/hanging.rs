@@ -121,7 +121,8 @@ impl StreamThreadCore {
                     end,
                     waited_ms = now_ms - standing.since_ms,
                     "the input is blocked by another producer's hanging transaction; find it with \
-                     kafka-transactions.sh find-hanging and abort it"
+                     kafka-transactions.sh find-hanging. Aborting it loses its records, even if its other partitions are \
+                     committed, so read them first"
                 );
             }
             found.insert(

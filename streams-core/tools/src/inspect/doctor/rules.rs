@@ -347,7 +347,7 @@ fn held_back(facts: &Facts) -> Vec<Finding> {
         };
         let reason = format!(
             "an open transaction of {who} blocks the partition at offset {}; read_committed consumers cannot read past \
-             it",
+             it. Aborting it loses its records, even if its other partitions are committed",
             holder.start_offset
         );
         let link = "runbooks.md#stuck-last-stable-offset";

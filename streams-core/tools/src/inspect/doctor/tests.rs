@@ -197,6 +197,11 @@ fn an_open_transaction_that_nobody_writes_to_is_told_with_the_command_that_ends_
     };
     let found = finds("held-back", |facts| input(facts).holders.push(holder(None)));
     assert_eq!(found.remedy, "streams txn abort --topic usage --partition 2 --apply");
+    assert!(
+        found.reason.contains("Aborting it loses its records"),
+        "{}",
+        found.reason
+    );
     finds("held-back", |facts| {
         input(facts).holders.push(holder(Some("shop-1")));
         facts.transactions.push(transaction("shop-1", 60_001));
