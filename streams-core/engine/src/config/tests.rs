@@ -75,7 +75,7 @@ fn every_key_and_default_of_java_is_in_the_table() {
 }
 
 #[test]
-fn every_honoured_key_has_a_field_and_the_fields_default_is_the_tables() {
+fn every_supported_key_has_a_field_with_the_listed_default() {
     let fresh = StreamsConfig::new("", "");
     for key in TABLE.iter().filter(|key| key.class == Class::Honoured) {
         if RENAMED.iter().any(|(old, _)| *old == key.name) {
@@ -116,7 +116,7 @@ fn every_honoured_key_has_a_field_and_the_fields_default_is_the_tables() {
 }
 
 #[test]
-fn every_key_of_the_table_is_read_with_its_java_default_unless_that_is_not_built() {
+fn java_defaults_of_supported_keys_are_accepted() {
     for key in TABLE
         .iter()
         .filter(|key| key.java_default.is_some_and(|default| default != "<required>"))
@@ -128,7 +128,7 @@ fn every_key_of_the_table_is_read_with_its_java_default_unless_that_is_not_built
 }
 
 #[test]
-fn each_key_stands_once() {
+fn config_keys_are_unique() {
     let mut names: Vec<_> = TABLE.iter().map(|key| key.name).collect();
     names.sort_unstable();
     assert!(names.windows(2).all(|pair| pair[0] != pair[1]));
@@ -143,7 +143,7 @@ fn the_page_is_up_to_date() {
 }
 
 #[test]
-fn properties_and_setters_give_the_same() {
+fn properties_and_setters_produce_equal_configs() {
     let pairs = [
         ("commit.interval.ms", "50"),
         ("num.stream.threads", "3"),
@@ -181,7 +181,7 @@ fn an_unknown_key_names_the_nearest_one() {
 }
 
 #[test]
-fn all_findings_are_told_together() {
+fn all_config_errors_are_reported_together() {
     let error = StreamsConfig::from_properties([
         ("bootstrap.servers", "nowhere"),
         ("num.stream.threads", "0"),
@@ -233,7 +233,7 @@ fn a_segment_must_hold_a_batch() {
 }
 
 #[test]
-fn the_environment_names_keys_in_capitals() {
+fn environment_variables_map_to_config_keys() {
     let variables = [
         ("STREAMS_APPLICATION_ID", "app"),
         ("STREAMS_BOOTSTRAP_SERVERS", "localhost:9092"),
@@ -253,7 +253,7 @@ fn the_environment_names_keys_in_capitals() {
 }
 
 #[test]
-fn the_environment_wins_over_the_program_where_the_program_lets_it() {
+fn with_env_overrides_programmatic_settings() {
     let config = || {
         StreamsConfig::new("app", "localhost:9092")
             .num_stream_threads(2)
@@ -282,7 +282,7 @@ fn invalid_warm_up_settings_only_warn() {
 }
 
 #[test]
-fn keys_without_effect_are_told_with_the_reason() {
+fn keys_without_effect_warn_with_a_reason() {
     assert_eq!(
         warnings(&[
             ("rack.aware.assignment.strategy", "none"),
@@ -324,7 +324,7 @@ fn a_temporary_state_directory_is_warned_of() {
 }
 
 #[test]
-fn what_the_library_reads_itself_is_read() {
+fn settings_used_by_the_library_are_parsed() {
     let config = parsed(&[
         ("max.poll.records", "7"),
         ("main.consumer.auto.offset.reset", "latest"),
@@ -343,7 +343,7 @@ fn what_the_library_reads_itself_is_read() {
 }
 
 #[test]
-fn a_reset_by_duration_takes_the_durations_that_java_takes() {
+fn reset_by_duration_accepts_java_durations() {
     let reset = |text| parsed(&[("consumer.auto.offset.reset", text)]).map(|config| config.offset_reset());
     for (text, ms) in [
         ("by_duration:PT1H", 3_600_000),
@@ -372,7 +372,7 @@ fn a_reset_by_duration_takes_the_durations_that_java_takes() {
 }
 
 #[test]
-fn variables_of_tests_are_no_settings() {
+fn test_environment_variables_are_not_settings() {
     let names = [
         "STREAMS_TEST_SEED",
         "STREAMS_TESTKIT_CHILD",

@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn a_shortened_dead_letter_fits_names_its_record_and_never_passes_a_part_for_the_whole() {
+    fn shortened_dead_letter_fits_and_has_no_partial_payload() {
         const SIZES: [usize; 4] = [0, 100, 900, 20_000];
         for max_bytes in [400, 1_000, 10_000] {
             for at in 0..256 {

@@ -159,7 +159,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_record_that_failed_twice_tells_the_last_failure_and_keeps_its_own_headers() {
+    fn twice_failed_record_reports_last_failure_and_keeps_its_headers() {
         let mut twice = Headers::default();
         twice.add("trace", Some(b"1"));
         for one in [headers("in", 0, 3, "first"), headers("in", 1, 9, "second")] {

@@ -219,7 +219,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rate_is_the_mean_of_the_last_five_seconds_and_history_is_bounded() {
+    fn rate_is_a_five_second_mean_with_bounded_history() {
         let (task, meters) = (TaskId::new(0, 1), TaskMeters::default());
         let state = &TaskState::in_memory("0_1", Vec::new()).unwrap();
         let mut sampler = ActivitySampler::default();

@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ends_and_the_slowest_broker_are_read_and_what_is_not_known_yet_is_left_out() {
+    fn statistics_yield_known_end_offsets_and_the_slowest_broker() {
         let json = r#"{"name": "x", "brokers": {
                 "a:9092/1": {"nodeid": 1, "req_timeouts": 2, "rtt": {"min": 1, "avg": 1500, "cnt": 7}},
                 "b:9092/2": {"nodeid": 2, "txretries": 4, "throttle": {"max": 70}, "req_timeouts": 1, "rtt": {"avg": 900, "cnt": 3}},

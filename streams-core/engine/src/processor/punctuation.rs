@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn an_abort_puts_wall_clock_schedules_back_so_that_their_work_is_done_again() {
+    fn abort_rewinds_wall_clock_schedules() {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::WallClockTime, 3_600_000, 0, callback());
         let committed = queue.next_times();
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_3_an_abort_does_not_fire_a_stream_time_punctuation_whose_work_is_committed() {
+    fn rule_1_3_abort_does_not_refire_committed_stream_time_punctuation() {
         let mut queue = PunctuationQueue::default();
         queue.add(PunctuationType::StreamTime, 100, 0, callback());
         queue.take_due(PunctuationType::StreamTime, 1_000).unwrap();
@@ -320,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_3_a_cancelled_schedule_does_not_lend_its_time_to_the_next_one() {
+    fn rule_1_3_cancelled_schedule_does_not_shift_the_next_one() {
         let mut queue = PunctuationQueue::default();
         let first = queue.add(PunctuationType::WallClockTime, 50, 0, callback());
         queue.add(PunctuationType::WallClockTime, 3_600_000, 0, callback());
@@ -334,7 +334,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_same_punctuator_at_the_same_or_a_later_time_passes_a_failure() {
+    fn only_the_same_punctuator_catching_up_clears_a_failure() {
         let run = |node: &str, time_ms, succeeds| {
             let mut queue = PunctuationQueue::default();
             queue.add(PunctuationType::StreamTime, 100, 0, callback());

@@ -223,7 +223,7 @@ fn ratios_are_shares_of_the_round() {
 }
 
 #[test]
-fn restored_records_of_two_restores_add_up_and_the_rest_is_a_gauge() {
+fn restored_records_accumulate_and_remaining_records_are_a_gauge() {
     let seen = published(|metrics| {
         // The second restore starts once the first is included in the task's counts.
         for (ended, restored, remaining) in [(0, 40, 60), (0, 100, 0), (100, 0, 0), (100, 5, 10)] {
@@ -247,7 +247,7 @@ fn restored_records_of_two_restores_add_up_and_the_rest_is_a_gauge() {
 }
 
 #[test]
-fn a_standby_shows_its_lag_and_what_it_applied_and_counts_on_when_it_comes_back() {
+fn standby_reports_lag_and_keeps_its_count_across_reassignments() {
     let store = |position, end, records| {
         let store = crate::restore::StorePosition {
             store: "counts".to_owned(),
@@ -287,7 +287,7 @@ fn a_standby_shows_its_lag_and_what_it_applied_and_counts_on_when_it_comes_back(
 }
 
 #[test]
-fn a_task_that_left_shows_its_last_counts_and_nothing_buffered_and_is_told_no_more() {
+fn revoked_task_keeps_final_counts_and_reports_an_empty_buffer() {
     let left = |counters| CoreStatus {
         tasks: Vec::new(),
         counters,
@@ -348,7 +348,7 @@ fn aborts_are_counted_by_their_reasons() {
 }
 
 #[test]
-fn the_phases_of_a_start_follow_each_other_and_only_the_first_start_counts() {
+fn startup_phases_are_timed_in_sequence_and_only_once() {
     let seen = published(|metrics| {
         for (phase, at_ms) in [
             (Phase::Restore, 1),
@@ -497,7 +497,7 @@ fn every_property_of_rocksdb_is_in_the_table() {
 }
 
 #[test]
-fn the_pinned_bytes_of_the_shared_cache_are_read_once_for_all_stores() {
+fn shared_cache_pinned_usage_is_read_once_for_all_stores() {
     let pass = super::stores::PropertyPass::default();
     let read_for = |store| streams_state::PROPERTY_NAMES.map(|name| (name, pass.read(name, || Some(store))));
     read_for(1);

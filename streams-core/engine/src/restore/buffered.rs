@@ -190,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_of_the_first_version_know_what_was_emitted_from_the_entry_before_them() {
+    fn v0_entry_takes_its_prior_value_from_the_previous_entry() {
         let mut state = state();
         let (first, second) = (v0(9, b"0", b"1"), v0(9, b"1", b"2"));
         replay(
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_emitted_is_also_known_from_rows_of_an_earlier_replay_and_forgotten_with_a_deletion() {
+    fn prior_value_survives_replays_and_is_cleared_by_a_tombstone() {
         let mut state = state();
         let (first, second) = (v0(9, b"0", b"1"), v0(9, b"1", b"2"));
         replay(&mut state, 0, &[(b"a", Some(&first), None), (b"b", Some(&first), None)]).unwrap();

@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn a_listener_of_restores_is_told_each_step_and_a_panic_changes_nothing() {
+    fn restore_listener_gets_every_event_and_its_panic_is_contained() {
         let told = Recorder::default();
         let at = StorePosition {
             store: "counts".to_owned(),
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_listener_is_told_in_the_words_of_kip_988_and_a_panic_changes_nothing() {
+    fn standby_listener_gets_kip_988_events_despite_a_panic() {
         let told = Recorder::default();
         let (task, at) = (
             TaskId::new(0, 1),

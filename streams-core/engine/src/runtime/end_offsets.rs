@@ -63,7 +63,7 @@ mod tests {
     use crate::topology::test_support::topology;
 
     #[test]
-    fn what_the_application_writes_itself_is_drained_and_the_rest_ends_where_it_was_told() {
+    fn self_written_inputs_are_drained_and_others_have_end_offsets() {
         let topology = topology(&[
             "repartition r",
             "source s: in loop",

@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_4_3_the_fifth_failure_at_one_record_stops_the_client_and_names_it() {
+    fn rule_4_3_fifth_failure_at_one_record_stops_the_client() {
         let mut log = FailureLog::default();
         for at in 0..4 {
             pause(&log.react(1, failure_at(17), ReplaceThread, at * 1_000));

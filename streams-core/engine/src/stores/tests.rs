@@ -122,7 +122,7 @@ fn eviction_keeps_the_budget_and_loses_nothing() {
 }
 
 #[test]
-fn a_full_cache_flushes_only_when_it_is_the_turn_of_a_dirty_entry() {
+fn full_cache_flushes_only_when_evicting_a_dirty_entry() {
     let (store, mut cx) = store(20_000);
     let mut flushes = 0;
     for n in 0..1_000 {
@@ -159,7 +159,7 @@ fn a_delete_is_logged_although_a_scan_has_already_written_it() {
 }
 
 #[test]
-fn a_row_that_only_a_scan_has_written_is_gone_after_its_delete() {
+fn delete_removes_a_row_written_only_by_a_scan() {
     let (store, mut cx) = store(1 << 20);
     put(&store, &mut cx, "k", Some(1));
     assert_eq!(keys(&store, &mut cx, Direction::Forward).len(), 1);
@@ -213,7 +213,7 @@ fn value(store: &KeyValueStore<String, i64>, cx: &mut TaskContext, key: &str) ->
 }
 
 #[test]
-fn rule_3_3_a_node_downstream_of_a_flush_may_read_and_write_the_same_store() {
+fn rule_3_3_node_downstream_of_flush_can_use_the_store() {
     let act = |store: &KeyValueStore<String, i64>, cx: &mut TaskContext, key: &str| {
         let found = value(store, cx, key);
         if key == "a" {
@@ -267,7 +267,7 @@ fn rule_3_4_scan_during_flush_sees_unflushed_entries() {
 }
 
 #[test]
-fn rule_3_6_old_value_is_last_flushed_and_transient_rows_emit_nothing() {
+fn rule_3_6_old_value_is_last_flushed_and_transients_emit_nothing() {
     let ((store, mut cx), downstream) = listened(|_, _, _| {}, true);
     for value in [Some(1), Some(2)] {
         put(&store, &mut cx, "a", value);
@@ -295,7 +295,7 @@ fn rule_3_6_old_value_is_last_flushed_and_transient_rows_emit_nothing() {
 }
 
 #[test]
-fn rule_3_7_a_flushed_entry_has_the_time_and_place_of_its_last_update() {
+fn rule_3_7_flushed_entry_has_its_last_update_context() {
     let ((store, mut cx), downstream) = listened(|_, _, _| {}, false);
     let headers = Headers::default();
     for (time_ms, value) in [(50, 1), (40, 2)] {
@@ -314,7 +314,7 @@ fn rule_3_7_a_flushed_entry_has_the_time_and_place_of_its_last_update() {
 }
 
 #[test]
-fn rule_3_8_and_9_a_cache_of_any_size_ends_with_the_same_rows() {
+fn rule_3_8_and_9_cache_size_does_not_change_rows() {
     let rows = |cache_bytes: usize| {
         let (store, mut cx) = store(cache_bytes);
         let store = Rc::new(store);

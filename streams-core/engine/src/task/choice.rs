@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn the_smallest_event_time_goes_first_and_ties_go_to_the_first_partition() {
+    fn smallest_timestamp_wins_and_ties_go_to_the_first_partition() {
         let first = |records| smallest_head(&queues(records), &mut Ties::of(0));
         assert_eq!(first([&[7], &[5]]), Some(1));
         assert_eq!(first([&[5], &[5]]), Some(0));
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_drained_input_is_waited_for_as_long_as_max_task_idle_says() {
+    fn drained_input_is_awaited_for_max_task_idle_ms() {
         let mut clock = IdleClock::default();
         let mut queues = queues([&[5], &[]]);
         queues[1].push_eof(0);

@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn older_brokers_have_one_limit_for_both_directions_and_log_append_time_has_none() {
+    fn legacy_timestamp_limit_is_symmetric_and_ignores_log_append_time() {
         let difference = "message.timestamp.difference.max.ms";
         let mut configs = vec![("message.timestamp.before.max.ms", UNLIMITED), (difference, "1000")];
         assert_eq!(exceeded(&configs, 1), Some(difference));

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn topics_print_in_the_given_order_and_a_dynamic_sink_prints_its_extractor() {
+    fn description_keeps_topic_order_and_shows_the_dynamic_sink_extractor() {
         let mut topology = topology(&["source s: b a"]);
         topology.add_sink("k", &["s"], SinkTopic::Dynamic("by_country".into()), node());
         let expected = "Topologies:\n   Sub-topology: 0\n    Source: s (topics: [b, a])\n      --> k\n    \

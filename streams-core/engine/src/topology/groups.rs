@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_with_parents_in_two_groups_joins_them_under_the_first_number() {
+    fn node_with_parents_in_two_groups_merges_them() {
         let groups = groups(&["source a: ta", "source b: tb", "source c: tc", "proc m < c a"]);
         assert_eq!(
             groups,

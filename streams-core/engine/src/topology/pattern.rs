@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pattern_reads_the_topics_that_exist_and_fit_as_a_whole() {
+    fn pattern_reads_existing_topics_that_match_in_full() {
         let topology = by_pattern("in-.*|x");
         assert_eq!(read(&topology), ["other"]);
         let bound = topology.with_topics(["in-b", "in-a", "x", "xx", "pin-a"]);
@@ -186,13 +186,13 @@ mod tests {
     }
 
     #[test]
-    fn a_topic_read_by_name_that_fits_a_pattern_is_found() {
+    fn named_topic_matching_a_pattern_is_rejected() {
         let found = by_pattern("o.*").validate().unwrap_err().to_string();
         assert!(found.contains("`other`") && found.contains("`o.*`"), "{found}");
     }
 
     #[test]
-    fn one_topic_of_two_patterns_is_found_once_it_exists() {
+    fn topic_matching_two_patterns_is_rejected_once_it_exists() {
         let mut topology = by_pattern("in-.*");
         let more = TopicPattern::new(".*-a").unwrap();
         topology.add_pattern_source("more", more, AutoOffsetReset::Configured, source());
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_regular_expression_is_told() {
+    fn invalid_regular_expression_is_rejected() {
         let told = TopicPattern::new("in-[").unwrap_err().to_string();
         assert!(TopicPattern::new("a)(b").is_err());
         assert!(
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn a_streams_group_refuses_patterns_and_says_what_to_do() {
+    fn a_streams_group_rejects_patterns_with_a_remedy() {
         let refused = by_pattern("in-.*").check_for_streams_group().unwrap_err().to_string();
         assert!(refused.contains("`all`") && refused.contains("stream_of"), "{refused}");
         assert_eq!(topology(&["source named: other"]).check_for_streams_group(), Ok(()));

@@ -9,7 +9,7 @@ fn names(topics: impl IntoIterator<Item = Arc<str>>) -> Vec<String> {
 }
 
 #[test]
-fn a_plan_names_topics_with_the_application_id_and_keeps_global_stores_apart() {
+fn plan_prefixes_internal_topics_and_separates_global_stores() {
     let mut topology = topology(&[
         "global g: tg gs gp",
         "repartition r 5",
@@ -90,7 +90,7 @@ fn a_name_that_is_too_long_with_the_application_id_is_refused() {
 }
 
 #[test]
-fn a_group_over_two_subtopologies_is_in_the_plan_and_in_neither_of_them() {
+fn copartition_group_spanning_subtopologies_belongs_only_to_the_plan() {
     let topology = topology(&[
         "source a: ta",
         "source b: tb",

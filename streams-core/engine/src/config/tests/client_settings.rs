@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn the_more_special_prefix_wins_over_the_less_special_one_and_that_over_none() {
+fn most_specific_client_prefix_wins() {
     let pairs = [
         ("fetch.min.bytes", "1"),
         ("consumer.fetch.min.bytes", "2"),
@@ -75,7 +75,7 @@ fn rule_2_7_isolation_defaults_to_javas_except_for_changelogs() {
 }
 
 #[test]
-fn without_transactions_a_producer_has_no_transactional_id_and_commits_come_every_30_s() {
+fn non_transactional_guarantees_omit_transactional_id_and_commit_every_30s() {
     for guarantee in ["at_least_once", "at_most_once"] {
         let pairs = [
             ("processing.guarantee", guarantee),

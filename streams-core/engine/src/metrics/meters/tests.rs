@@ -40,7 +40,7 @@ fn at_info_no_record_reads_the_clock() {
 }
 
 #[test]
-fn only_from_debug_on_is_a_store_timed_and_iterators_are_always_counted() {
+fn store_timing_needs_debug_level_but_iterators_are_always_counted() {
     for (level, timed) in [(RecordingLevel::Info, 0), (RecordingLevel::Debug, 1)] {
         let recording = Recording {
             level,

@@ -32,7 +32,7 @@ fn reported(timeouts: u64) -> ClientReport {
 }
 
 #[test]
-fn a_task_shows_how_far_it_is_behind_in_each_input_until_it_is_given_away() {
+fn task_reports_lag_per_input_until_revoked() {
     let seen = Seen::default();
     let lags = || {
         let of = |name: &str| {

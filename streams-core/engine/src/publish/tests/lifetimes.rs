@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_restore_tells_how_long_it_will_take_once_it_has_a_speed() {
+fn restore_reports_remaining_time_once_its_rate_is_known() {
     for (remaining, left_ms, seconds) in [(60, None, -1.0), (60, Some(2_500), 2.5), (0, None, 0.0)] {
         let progress = RestoreProgress {
             remaining,
@@ -18,7 +18,7 @@ fn a_restore_tells_how_long_it_will_take_once_it_has_a_speed() {
 }
 
 #[test]
-fn a_task_holds_no_series_while_it_is_away_and_all_of_them_when_it_is_back() {
+fn task_releases_its_series_when_revoked_and_reacquires_them() {
     let seen = Seen::default();
     let held = || {
         let (numbers, samples) = (seen.numbers.lock().unwrap(), seen.samples.lock().unwrap());

@@ -99,7 +99,7 @@ fn code(class: FailureClass, code: &str) -> Option<(FailureClass, String)> {
 }
 
 #[test]
-fn rule_5_1_a_restore_that_waits_does_not_hold_up_the_others() {
+fn rule_5_1_waiting_restore_does_not_block_others() {
     let (mut restores, ids) = started(&[3, 3]);
     restores.take(rows(ids[0], 0..2));
     restores.take(rows(ids[1], 0..3));

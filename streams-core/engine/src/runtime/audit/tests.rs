@@ -161,7 +161,7 @@ fn a_first_start_and_a_crash_before_the_first_commit_pass() {
 }
 
 #[test]
-fn a_task_that_starts_later_than_the_others_and_a_new_input_pass() {
+fn late_starting_task_and_new_input_pass_the_audit() {
     let running = || Cluster::new().processed().live("in", 0, 3, &[]).live(R, 0, 4, &["c"]);
     running().records("in", 1, 0..9).records(R, 1, 0..2).starts(REKEYED);
     for source in ["source s: in other", "source s: other"] {
@@ -190,7 +190,7 @@ fn rule_2_5_history_without_offsets_stops_the_application() {
 }
 
 #[test]
-fn rule_2_5_the_offsets_of_one_side_of_a_repartition_topic_are_not_enough() {
+fn rule_2_5_both_sides_of_a_repartition_need_offsets() {
     let cluster = || Cluster::new().processed();
     cluster()
         .live(R, 0, 4, &["c"])
@@ -206,7 +206,7 @@ fn rule_2_5_the_offsets_of_one_side_of_a_repartition_topic_are_not_enough() {
 }
 
 #[test]
-fn at_least_once_may_write_before_it_replaces_offsets_that_were_set_by_hand() {
+fn at_least_once_may_write_before_replacing_manual_offsets() {
     let mut cluster = Cluster::new()
         .records("in", 0, 0..3)
         .records(R, 0, 0..3)
@@ -224,7 +224,7 @@ fn at_most_once_may_punctuate_without_an_offset() {
 }
 
 #[test]
-fn rule_2_5_offsets_that_were_moved_back_upstream_of_a_store_stop_unless_the_replay_is_allowed() {
+fn rule_2_5_rewound_upstream_offsets_stop_unless_replay_is_allowed() {
     let at = |offset| {
         Cluster::new()
             .processed()
@@ -242,14 +242,14 @@ fn rule_2_5_offsets_that_were_moved_back_upstream_of_a_store_stop_unless_the_rep
 }
 
 #[test]
-fn offsets_that_were_moved_back_together_with_the_deletion_of_the_internal_topics_pass() {
+fn rewound_offsets_pass_if_internal_topics_were_deleted() {
     let mut cluster = Cluster::new().records("in", 0, 0..3).by_hand("in", 0, 0);
     cluster.history.record("in", ID, 0, 3);
     cluster.starts(REKEYED);
 }
 
 #[test]
-fn rule_2_5_the_replay_setting_does_not_cover_lost_offsets_of_an_application_with_stores() {
+fn rule_2_5_replay_setting_excludes_lost_offsets_of_stateful_applications() {
     let mut cluster = Cluster::new().processed();
     cluster.allows_replay = true;
     cluster.starts(REKEYED_STATELESS);
@@ -294,7 +294,7 @@ fn a_dropped_repartition_topic_stops_only_while_it_has_unprocessed_records() {
 }
 
 #[test]
-fn offsets_that_were_set_to_zero_or_for_only_one_input_of_a_store_stop_without_local_state() {
+fn zeroed_or_partial_offsets_stop_startup_without_local_state() {
     let (one, two) = (
         &["source s: in", "proc p < s [c]"],
         &["source s: in other", "proc p < s [c]"],

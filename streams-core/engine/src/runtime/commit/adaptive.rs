@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_broker_gets_fewer_commits_and_one_slow_commit_holds_nothing_up() {
+    fn commit_pause_follows_sustained_latency_not_one_slow_commit() {
         assert!((0..20).all(|took_ms| took_ms + after(0, took_ms).pause_ms(true) >= APART_MS));
         assert_eq!(after(4, 50).pause_ms(true), 4);
         assert_eq!(after(50, 50).pause_ms(true), 26);
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_told_of_the_markers_goes_before_the_guess_but_not_before_the_distance() {
+    fn reported_marker_time_overrides_the_estimate_but_not_minimum_spacing() {
         for (took_ms, told, markers_ms, pause_ms) in [
             (30, Some(2), 2, 3),
             (30, Some(25), 25, 26),

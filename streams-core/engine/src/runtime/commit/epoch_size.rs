@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_11_full_epochs_that_commit_grow_it_back_until_it_is_as_it_was() {
+    fn rule_1_11_full_committed_epochs_restore_the_size_limit() {
         let mut size = EpochSize::default();
         size.processed(80);
         size.timed_out();

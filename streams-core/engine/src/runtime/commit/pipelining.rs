@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_11_a_record_that_takes_a_good_part_of_the_transaction_is_seen_before_it_does_harm() {
+    fn rule_1_11_slow_record_suspends_pipelining_before_a_timeout() {
         let mut pipelining = Pipelining::default();
         record(&mut pipelining, 2_500);
         assert!(pipelining.may(TIMEOUT_MS));
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_1_11_each_time_out_makes_it_wait_twice_as_long_up_to_a_bound() {
+    fn rule_1_11_each_timeout_doubles_the_bounded_backoff() {
         let mut pipelining = Pipelining::default();
         let mut pauses = Vec::new();
         for _ in 0..9 {

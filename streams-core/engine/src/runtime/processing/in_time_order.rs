@@ -74,7 +74,7 @@ mod tests {
     use crate::topology::test_support::topology;
 
     #[test]
-    fn every_sub_topology_on_the_way_to_a_clock_keeps_the_order_and_no_other() {
+    fn only_subtopologies_upstream_of_a_clock_keep_time_order() {
         let feeding = |clock: Option<&str>| {
             let mut topology = topology(&[
                 "repartition a",

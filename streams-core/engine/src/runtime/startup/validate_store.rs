@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_9_an_interrupted_restore_that_began_too_long_ago_begins_again() {
+    fn rule_2_9_stale_interrupted_restore_restarts_from_the_beginning() {
         // Tombstones for the rows it has read may have been removed from the log.
         let (mut state, id) = interrupted();
         let restore = judged(&mut state, id, &facts(1), BEGUN_MS + 5_001).unwrap();
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_4b_a_replay_that_is_interrupted_again_and_again_does_not_stay_young() {
+    fn rule_2_4b_interrupted_replays_do_not_refresh_store_age() {
         // Tombstones that it has not reached keep ageing, and may have been removed from the log.
         let (mut state, id) = behind();
         let tail = judged(&mut state, id, &facts(1), BEGUN_MS + 4_000).unwrap();
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_4b_a_replay_that_has_ended_is_as_young_as_its_beginning() {
+    fn rule_2_4b_finished_replay_is_dated_from_its_start() {
         let (mut state, id) = behind();
         let tail = judged(&mut state, id, &facts(1), BEGUN_MS + 4_000).unwrap();
         crate::restore::apply(&mut state, &tail, &[], 100).unwrap();
@@ -251,7 +251,7 @@ mod tests {
 
     /// This also applies during a restore: the rows already read prove that the log has lost records.
     #[test]
-    fn rule_2_4c_and_d_a_changelog_that_was_remade_or_truncated_stops_and_names_itself() {
+    fn rule_2_4c_and_d_recreated_or_truncated_changelog_stops_the_task() {
         let refused = [
             (facts(2), Use::Active),
             (truncated(), Use::Active),
@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_4d_a_standby_does_not_wait_until_a_truncated_changelog_seems_to_fit_again() {
+    fn rule_2_4d_standby_of_truncated_changelog_is_fully_restored() {
         for (mut state, id) in [behind(), interrupted()] {
             let judged = judged_for(Use::Standby, &mut state, id, &truncated(), BEGUN_MS);
             let restore = judged.unwrap().unwrap();

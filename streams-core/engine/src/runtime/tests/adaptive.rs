@@ -46,7 +46,7 @@ fn times_ms(world: &mut World, from_ms: i64) -> BTreeMap<&'static str, i64> {
 }
 
 #[test]
-fn a_transaction_begins_before_its_adaptive_commit_is_due_though_no_record_wakes_the_thread() {
+fn transaction_begins_before_its_adaptive_commit_without_new_records() {
     let times_ms = times_ms(&mut applied(copy(), 1), 0);
     assert!(
         0 < times_ms["send"] && times_ms["send"] < times_ms["flush"],
@@ -55,7 +55,7 @@ fn a_transaction_begins_before_its_adaptive_commit_is_due_though_no_record_wakes
 }
 
 #[test]
-fn a_transaction_begins_when_the_markers_before_it_are_told_to_be_written() {
+fn transaction_begins_once_previous_markers_are_reported_written() {
     for written_ms in [1, 30] {
         let mut world = applied(copy(), 1);
         let now_ms = world.now_ms + written_ms;
@@ -68,7 +68,7 @@ fn a_transaction_begins_when_the_markers_before_it_are_told_to_be_written() {
 
 /// This includes a cache, whose output is emitted at the commit.
 #[test]
-fn news_of_markers_that_never_comes_holds_a_commit_up_for_a_moment_only() {
+fn missing_marker_report_delays_a_commit_only_briefly() {
     for topology in [copy(), counting()] {
         let mut world = applied(topology, 1);
         world.core().watch_markers(|| true);

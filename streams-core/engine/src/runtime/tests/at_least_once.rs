@@ -108,7 +108,7 @@ fn rule_2_7_the_offsets_follow_the_state_which_follows_the_changelog() {
 }
 
 #[test]
-fn a_copy_killed_after_any_effect_loses_nothing_and_repeats_what_was_not_committed_at_most() {
+fn kill_at_any_effect_repeats_only_uncommitted_records() {
     let mut whole = world(&copy(), 0);
     whole.start();
     run_to_end(&mut whole);
@@ -175,7 +175,7 @@ fn changelog_counts(world: &World) -> Vec<i64> {
 /// committing offsets. After a kill the stores are ahead of the offsets, but never record uncommitted input offsets,
 /// which would block the next start.
 #[test]
-fn rule_2_7_state_is_applied_by_size_while_the_offsets_wait_for_their_time() {
+fn rule_2_7_memory_pressure_applies_state_without_committing_offsets() {
     let short_of_memory = |disk: &MemoryDisk| {
         let mut world = world(&counting(), 1);
         world.settings.max_uncommitted_bytes = 1;
@@ -209,7 +209,7 @@ fn rule_2_7_state_is_applied_by_size_while_the_offsets_wait_for_their_time() {
 }
 
 #[test]
-fn a_commit_that_may_pass_is_made_again_with_the_same_offsets_and_repeats_nothing() {
+fn retriable_commit_is_retried_with_the_same_offsets() {
     for class in [FailureClass::Retriable, FailureClass::Unknown] {
         for carried_out in [false, true] {
             let mut world = started(false);
@@ -250,7 +250,7 @@ fn a_commit_that_may_pass_is_made_again_with_the_same_offsets_and_repeats_nothin
 }
 
 #[test]
-fn a_commit_that_fails_for_longer_than_the_task_timeout_stops_the_thread_and_says_which_setting() {
+fn commit_failing_past_task_timeout_stops_and_names_the_setting() {
     let mut world = started(false);
     world.settings.task_timeout_ms = 5_000;
     world.kill();
@@ -274,7 +274,7 @@ fn epoch(member_epoch: i32) -> GroupIdentity {
 }
 
 #[test]
-fn a_stale_epoch_is_asked_for_and_the_commit_made_once_more_with_the_newer_one() {
+fn stale_member_epoch_is_refreshed_and_the_commit_retried() {
     let mut world = started(false);
     world
         .respond_at(is_offsets, failure(FailureClass::StaleMember))
@@ -381,7 +381,7 @@ fn what_was_sent_has_settled_before_the_changelogs_are_read_again() {
 }
 
 #[test]
-fn tasks_lost_while_the_offsets_are_on_their_way_come_back_without_a_loss() {
+fn task_loss_during_an_offset_commit_loses_no_records() {
     for outcome in [
         None,
         Some(FailureClass::StaleMember),
@@ -438,7 +438,7 @@ fn undelivered(changelog: bool, retriable: bool) -> Outcome {
 }
 
 #[test]
-fn an_undelivered_output_is_left_out_repeated_or_fatal_as_the_production_handler_says() {
+fn production_handler_decides_the_outcome_of_undelivered_output() {
     let lenient = || {
         Arc::new(ErrorHandlers {
             production: Arc::new(LogAndContinue),
@@ -477,7 +477,7 @@ fn an_undelivered_output_is_left_out_repeated_or_fatal_as_the_production_handler
 
 /// Every record would be rejected in the same way, and each start would drop more of them.
 #[test]
-fn no_handler_can_drop_records_for_a_topic_that_may_not_be_written_or_can_not_exist() {
+fn no_handler_can_drop_records_for_unauthorized_or_invalid_topics() {
     for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {
         for code in [
             "TOPIC_AUTHORIZATION_FAILED",

@@ -126,7 +126,7 @@ fn a_run_without_a_crash_is_exact_and_has_no_transactions() {
 }
 
 #[test]
-fn rule_7_a_claim_names_the_records_about_to_be_processed_and_the_next_waits_until_they_are_applied() {
+fn rule_7_claims_cover_upcoming_records_and_alternate_with_applies() {
     let mut world = started(true);
     let mut order = Vec::new();
     let mut claimed = std::collections::BTreeMap::new();
@@ -158,7 +158,7 @@ fn rule_7_a_claim_names_the_records_about_to_be_processed_and_the_next_waits_unt
 }
 
 #[test]
-fn rule_7_killed_after_any_effect_nothing_is_repeated_and_one_claim_is_lost_at_most() {
+fn rule_7_kill_repeats_nothing_and_loses_at_most_one_claim() {
     for counts in [false, true] {
         let mut whole = started(counts);
         run_to_end(&mut whole);
@@ -198,7 +198,7 @@ fn rule_7_state_and_outputs_lose_the_same_claim() {
 }
 
 #[test]
-fn rule_7_a_claim_of_unknown_outcome_that_the_group_holds_is_processed() {
+fn rule_7_claim_in_doubt_is_processed_if_committed() {
     for nth in 0..3 {
         let mut world = started(false);
         let claim = run_to_claim(&mut world, nth);
@@ -223,7 +223,7 @@ fn rule_7_a_claim_of_unknown_outcome_that_the_group_holds_is_processed() {
 /// A claim that is not visible may still be in flight. Only a new member may continue, from the offsets committed by
 /// then.
 #[test]
-fn rule_7_a_claim_of_unknown_outcome_that_the_group_does_not_hold_makes_a_new_member() {
+fn rule_7_uncommitted_claim_in_doubt_forces_a_rejoin() {
     for nth in 0..3 {
         let mut world = started(false);
         run_to_claim(&mut world, nth);

@@ -30,7 +30,7 @@ fn processed(world: &mut World) -> Vec<u64> {
 }
 
 #[test]
-fn a_pause_at_any_moment_commits_what_was_done_and_changes_no_result() {
+fn pause_at_any_point_commits_work_and_preserves_results() {
     let feed = || (0..30).map(|time| (["a", "b", "c"][time as usize % 3], time));
     let mut whole = World::new(counting(), 0);
     whole.feed(feed());
@@ -64,7 +64,7 @@ fn a_pause_at_any_moment_commits_what_was_done_and_changes_no_result() {
 }
 
 #[test]
-fn no_punctuation_runs_in_a_pause_and_a_paused_subtopology_alone_stands_still() {
+fn pause_stops_punctuation_only_in_paused_subtopologies() {
     let mut world = World::new(billing(), 1 << 20);
     world.settings.reset = Some(ResetTo::Latest);
     world.start();
@@ -83,7 +83,7 @@ fn no_punctuation_runs_in_a_pause_and_a_paused_subtopology_alone_stands_still() 
 }
 
 #[test]
-fn what_is_claimed_is_processed_in_a_pause_because_a_crash_would_lose_it() {
+fn claimed_records_are_processed_during_a_pause() {
     for after in 0..20 {
         let mut world = World::new(copy(), 0);
         world.settings.guarantee = ProcessingGuarantee::AtMostOnce;

@@ -35,7 +35,7 @@ fn what_lies_beyond_the_ends_is_neither_processed_nor_committed() {
 }
 
 #[test]
-fn an_input_that_has_nothing_for_the_run_is_committed_where_it_began() {
+fn input_with_nothing_to_read_commits_its_start_offset() {
     let mut world = world(Some([0, 5]));
     world.start();
     world.run_to_end();
@@ -47,7 +47,7 @@ fn an_input_that_has_nothing_for_the_run_is_committed_where_it_began() {
 }
 
 #[test]
-fn killed_after_any_effect_it_ends_at_the_same_offsets_and_the_next_run_counts_on() {
+fn killed_bounded_run_ends_at_the_same_offsets() {
     let mut whole = world(None);
     whole.start();
     whole.run_to_end();

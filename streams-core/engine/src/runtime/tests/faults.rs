@@ -147,7 +147,7 @@ fn retries_past_transaction_timeout_replace_the_producer() {
 }
 
 #[test]
-fn a_stale_member_asks_for_a_heartbeat_at_once_and_its_work_is_not_committed() {
+fn stale_member_heartbeats_immediately_and_commits_nothing() {
     let mut world = world(false);
     fail_at(&mut world, FailureClass::StaleMember, |effect| {
         matches!(effect, Effect::SendOffsets { .. })
@@ -158,7 +158,7 @@ fn a_stale_member_asks_for_a_heartbeat_at_once_and_its_work_is_not_committed() {
 }
 
 #[test]
-fn rule_1_1_a_commit_uses_the_identity_of_the_last_event_applied() {
+fn rule_1_1_commit_uses_the_last_applied_member_identity() {
     let mut world = world(false);
     world.process.as_mut().unwrap().core.on_epoch(GroupIdentity {
         member_id: "m".to_owned(),
@@ -195,7 +195,7 @@ fn rule_1_4_nothing_of_a_lost_incarnation_is_ever_sent() {
 }
 
 #[test]
-fn rule_1_5_a_revoked_task_is_committed_and_applied_before_the_rest_is_acknowledged() {
+fn rule_1_5_revoked_task_is_committed_and_applied_before_acknowledgement() {
     let mut world = world(true);
     assert!(world.run(|_, effect| matches!(effect, Effect::Send { .. })).unwrap());
     let now_ms = world.now_ms;
@@ -227,7 +227,7 @@ fn rule_1_5_a_revoked_task_is_committed_and_applied_before_the_rest_is_acknowled
 }
 
 #[test]
-fn rule_4_1_a_failing_record_stops_the_thread_and_commits_nothing_of_its_epoch() {
+fn rule_4_1_failing_record_stops_thread_without_committing_its_epoch() {
     let mut world = World::new(counting(), 1 << 20);
     world.feed([("a", 1), ("a", 2)]);
     let log = world.broker.log_mut(&crate::TopicPartition::new("in", 1)).unwrap();
@@ -256,7 +256,7 @@ fn unguarded_panic_fails_the_current_record() {
 }
 
 #[test]
-fn rule_3_1_a_resumed_failure_leaves_a_dirty_aggregate_as_it_was() {
+fn rule_3_1_skipped_failure_leaves_a_dirty_aggregate_unchanged() {
     for cache_bytes in [0, 1 << 20] {
         let mut world = World::new(counting(), cache_bytes);
         world.handlers = Arc::new(ErrorHandlers {
@@ -281,7 +281,7 @@ fn rule_3_1_a_resumed_failure_leaves_a_dirty_aggregate_as_it_was() {
 }
 
 #[test]
-fn a_second_recovery_before_the_first_has_ended_still_gives_up_what_is_fetched() {
+fn nested_recovery_still_discards_fetched_records() {
     for second in [FailureClass::Fatal, FailureClass::Fenced] {
         let mut world = world(true);
         fail_at(&mut world, FailureClass::Abortable, |effect| {
@@ -340,7 +340,7 @@ fn world_with_state() -> World {
 }
 
 #[test]
-fn rule_2_4_state_that_seems_newer_than_its_changelog_is_compared_with_the_log_as_it_is_now() {
+fn rule_2_4_state_seemingly_ahead_of_changelog_is_rechecked() {
     let mut world = world_with_state();
     world.feed([("a", 4)]);
     world.start();
@@ -363,7 +363,7 @@ fn rule_2_4_state_that_seems_newer_than_its_changelog_is_compared_with_the_log_a
 }
 
 #[test]
-fn rule_2_4_state_that_is_newer_than_its_changelog_stops_the_thread() {
+fn rule_2_4_state_ahead_of_changelog_stops_the_thread() {
     let mut world = world_with_state();
     let log = world
         .broker

@@ -173,7 +173,7 @@ fn rule_2_4b_row_deleted_during_long_downtime_is_removed() {
 }
 
 #[test]
-fn rule_2_4b_a_global_store_that_has_seen_everything_stays_however_old() {
+fn rule_2_4b_current_global_store_is_kept_at_any_age() {
     let world = world();
     start(&world, 1, 0).unwrap();
     // Nothing may be read again, so the log is effectively empty.
@@ -222,7 +222,7 @@ fn rule_2_4c_stops_if_global_topic_is_recreated_while_read() {
 }
 
 #[test]
-fn rule_2_4d_a_global_topic_that_becomes_shorter_is_filled_up_to_its_new_end() {
+fn rule_2_4d_truncated_global_topic_restores_to_its_new_end() {
     let mut core = filling(&world());
     look(&mut core, 1, 7, HOUR_MS).unwrap();
     assert_eq!(core.remaining(), 2, "what came since the start is not waited for");
@@ -252,7 +252,7 @@ fn unreadable_global_topic_stops_the_instance() {
 }
 
 #[test]
-fn rule_2_4b_a_deleted_row_does_not_stay_because_its_topic_is_trimmed_too() {
+fn rule_2_4b_deleted_row_does_not_survive_a_trimmed_topic() {
     let mut world = world();
     start(&world, 1, 0).unwrap();
     write(&mut world, &[("a", None), ("c", Some(3))]);

@@ -69,7 +69,7 @@ fn take_turns(world: &mut World, turns: usize) -> (Option<Effect>, bool) {
 
 /// The number of tasks is unchanged, so there is no rebalance.
 #[test]
-fn a_new_partition_of_a_task_that_is_there_is_read_whenever_it_comes_and_nothing_is_lost_or_repeated() {
+fn new_partition_of_existing_task_is_read_without_loss() {
     for guarantee in [
         ProcessingGuarantee::ExactlyOnceV2,
         ProcessingGuarantee::AtLeastOnce,
@@ -107,7 +107,7 @@ fn counts_that_are_told_again_disturb_no_task() {
 }
 
 #[test]
-fn counts_of_a_broker_that_is_behind_the_group_do_not_explain_its_tasks() {
+fn stale_partition_counts_do_not_explain_assigned_tasks() {
     let plan = World::new(merge(), 0).parts().plan;
     let explain = |counts: &[(&str, i32)], partition| {
         let mut topics = Topics::new("app");

@@ -34,7 +34,7 @@ fn take_over(world: &mut World) -> u64 {
 }
 
 #[test]
-fn a_store_in_memory_goes_on_when_its_task_comes_soon_after_its_standby_went() {
+fn in_memory_standby_store_is_reused_on_prompt_reassignment() {
     let taken_away: [fn(&mut World); 2] = [|warm| assign(warm, 2, &[], &[]), |warm| warm.core().on_lost().unwrap()];
     for take_away in taken_away {
         // The task may be assigned before the restorer has returned the state.

@@ -58,7 +58,7 @@ fn by_duration(duration: Duration) -> World {
 }
 
 #[test]
-fn a_reset_by_duration_starts_at_the_first_young_record_and_leaves_out_nothing_behind_it() {
+fn reset_by_duration_starts_at_the_first_recent_record() {
     let times = |duration| {
         let mut times = copied_times(&mut by_duration(duration));
         times.sort_unstable();

@@ -38,7 +38,7 @@ fn counted(guarantee: ProcessingGuarantee) -> World {
 }
 
 #[test]
-fn rule_2_4c_a_recreated_changelog_stops_a_task_without_local_state_under_every_guarantee() {
+fn rule_2_4c_recreated_changelog_stops_task_without_local_state() {
     use ProcessingGuarantee::{AtLeastOnce, AtMostOnce, ExactlyOnceV2};
     for guarantee in [ExactlyOnceV2, AtLeastOnce, AtMostOnce] {
         let mut world = counted(guarantee);
@@ -50,7 +50,7 @@ fn rule_2_4c_a_recreated_changelog_stops_a_task_without_local_state_under_every_
 }
 
 #[test]
-fn rule_2_4d_a_changelog_that_lost_the_last_commit_stops_a_task_without_local_state_until_the_loss_is_allowed() {
+fn rule_2_4d_truncated_changelog_stops_task_unless_loss_is_allowed() {
     let mut world = counted(ProcessingGuarantee::ExactlyOnceV2);
     let log = world.broker.log_mut(&TopicPartition::new(CHANGELOG, 1));
     log.unwrap().truncate(0);

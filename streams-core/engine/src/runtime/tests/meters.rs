@@ -45,7 +45,7 @@ fn with_meters(world: &World, mut look: impl FnMut(TaskId, &TaskMeters)) {
 }
 
 #[test]
-fn sources_count_records_and_bytes_by_topic_and_latencies_by_the_wall_clock() {
+fn sources_meter_records_bytes_and_latency_by_topic() {
     let mut world = world(RecordingLevel::Info);
     world.run_to_end();
     let (mut records, mut e2e) = (0, Vec::new());

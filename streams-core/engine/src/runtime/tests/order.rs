@@ -24,7 +24,7 @@ fn committed(world: &World, topic: &str) -> CommitMetadata {
 }
 
 #[test]
-fn a_topic_that_is_no_longer_ordered_is_refused_until_it_is_drained() {
+fn formerly_ordered_topic_is_rejected_until_drained() {
     let (mut world, mut metadata) = (ordered(copy()), CommitMetadata::default());
     let (time_ms, writer) = (5, world.tasks[0]);
     let key = (SourceTime { time_ms, writer }, 1);
@@ -56,7 +56,7 @@ fn a_window_changelog_is_purged_of_expired_rows_only() {
 }
 
 #[test]
-fn a_partition_time_in_the_future_does_not_survive_the_switch_to_event_time_order() {
+fn switch_to_event_time_order_discards_future_partition_time() {
     let mut world = ordered(copy());
     let metadata = CommitMetadata {
         partition_time_ms: Some(1 << 42),
@@ -70,7 +70,7 @@ fn a_partition_time_in_the_future_does_not_survive_the_switch_to_event_time_orde
 }
 
 #[test]
-fn progress_is_committed_again_for_an_input_whose_offset_was_set_by_hand() {
+fn progress_is_recommitted_after_a_manual_offset_change() {
     let mut world = ordered(merge());
     world.broker.create_topic("other", 2);
     for _ in 0..2 {

@@ -100,7 +100,7 @@ fn records_are_processed_while_a_commit_is_on_its_way() {
 }
 
 #[test]
-fn a_kill_while_any_call_is_on_its_way_neither_loses_nor_repeats() {
+fn kill_during_any_call_neither_loses_nor_repeats_records() {
     for (topology, counts) in [(copy(), false), (counting(), true)] {
         for cut in 0.. {
             let mut world = world(&topology);
@@ -139,7 +139,7 @@ fn a_failure_of_any_call_drops_both_epochs_and_loses_nothing() {
 
 /// Without transactions, at-least-once also processes the next epoch concurrently; at-most-once does not.
 #[test]
-fn without_transactions_a_kill_while_any_call_is_on_its_way_keeps_the_guarantee() {
+fn kill_during_any_call_keeps_the_non_transactional_guarantee() {
     for guarantee in [ProcessingGuarantee::AtLeastOnce, ProcessingGuarantee::AtMostOnce] {
         let at_least_once = guarantee == ProcessingGuarantee::AtLeastOnce;
         let fresh = || {
@@ -390,7 +390,7 @@ fn rule_1_11_after_one_time_out_slow_records_meet_no_other() {
 
 /// One record in ten is slow; each wrong guess doubles the backoff.
 #[test]
-fn rule_1_11_a_slow_record_now_and_then_costs_few_time_outs() {
+fn rule_1_11_occasional_slow_records_cause_few_timeouts() {
     let one_of_ten = |number, timeout_ms| if number % 10 == 9 { 2 * timeout_ms } else { 1 };
     let timeouts = run_slow(400, one_of_ten);
     assert!(timeouts <= 4, "{timeouts} transactions ran out of their time");

@@ -120,7 +120,7 @@ fn rule_1_3_punctuation_without_input_fires_once_after_unknown_outcome() {
 }
 
 #[test]
-fn rule_1_10_a_disk_that_is_full_at_the_apply_moves_no_bill() {
+fn rule_1_10_full_disk_at_apply_keeps_the_punctuation_schedule() {
     let mut world = world();
     let due_ms = world.core().next_wall_clock_ms().unwrap();
     world.now_ms = due_ms;

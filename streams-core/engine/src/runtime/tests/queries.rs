@@ -77,7 +77,7 @@ fn uncommitted_rows_are_visible_only_on_request() {
 }
 
 #[test]
-fn a_task_that_is_on_its_way_is_an_error_that_says_so() {
+fn query_of_an_unassigned_or_starting_task_reports_why() {
     let mut world = World::new(counting(), 1 << 20);
     world.feed([("a", 1)]);
     let elsewhere = query_count(&world, &request("a")).unwrap_err();

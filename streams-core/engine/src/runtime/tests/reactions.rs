@@ -396,7 +396,7 @@ fn a_question_that_is_answered_in_between_has_not_failed_for_long() {
 }
 
 #[test]
-fn an_assignment_that_fails_beside_an_open_transaction_leaves_no_task_without_input() {
+fn failed_assign_during_a_transaction_leaves_no_task_without_input() {
     let mut world = world();
     let mut assigned = 0;
     world

@@ -42,7 +42,7 @@ fn committed(world: &World) -> Option<i64> {
 }
 
 #[test]
-fn rule_1_15_a_task_that_stays_works_and_commits_while_a_new_one_restores() {
+fn rule_1_15_retained_task_commits_while_a_new_one_restores() {
     let mut world = World::new(counting(), 1 << 20);
     world.feed([("a", 1), (KEY, 2), ("a", 3)]);
     world.start();
@@ -214,7 +214,7 @@ fn the_next_epoch_lets_commits_go_on_and_is_what_they_carry() {
 
 /// Otherwise the shell would poll in a busy loop for the entire rebalance.
 #[test]
-fn a_thread_whose_records_wait_for_the_next_epoch_knows_that_it_may_sleep() {
+fn thread_may_sleep_while_records_await_the_next_epoch() {
     let bounds: [fn(&mut crate::runtime::StreamThreadCore); 2] = [
         |core| core.set_memory(0, 100),
         |core| _ = core.commit.parts().1.timed_out(),

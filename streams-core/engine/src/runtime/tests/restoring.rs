@@ -103,7 +103,7 @@ fn retriable(code: &str) -> RestoreFailure {
 }
 
 #[test]
-fn rule_2_1_a_store_whose_last_commit_was_applied_is_current_after_a_crash() {
+fn rule_2_1_fully_applied_store_needs_no_restore_after_crash() {
     let mut world = counted();
     restart(&mut world);
     assert_eq!(restores(&mut world), []);
@@ -152,7 +152,7 @@ fn rule_2_2_owner_without_state_reads_operator_times_from_commit() {
 }
 
 #[test]
-fn rule_2_2_operator_times_are_those_of_the_commit_when_the_crash_came_before_the_apply() {
+fn rule_2_2_committed_operator_times_survive_a_crash_before_apply() {
     let mut world = ordered();
     world.feed([("a", 200)]);
     world.run_to(|effect| matches!(effect, Effect::Apply { .. }));
@@ -194,7 +194,7 @@ fn rule_2_4_compaction_past_position_forces_full_restore() {
 }
 
 #[test]
-fn rule_2_4_a_changelog_trimmed_while_it_is_replayed_is_judged_again() {
+fn rule_2_4_changelog_trimmed_during_replay_is_reassessed() {
     let mut world = counted();
     world.feed([("a", 100)]);
     world.run_to(|effect| matches!(effect, Effect::Apply { .. }));
@@ -233,7 +233,7 @@ fn rule_2_5_rewound_offsets_stop_the_task_with_a_remedy() {
 
 /// The group was deleted, and the instance that takes over has no local state.
 #[test]
-fn rule_2_5_rows_of_a_changelog_without_any_committed_offset_stop_the_task() {
+fn rule_2_5_changelog_rows_without_committed_offsets_stop_the_task() {
     let world = counted();
     let log = world.broker.log(&TopicPartition::new(CHANGELOG, 1)).unwrap();
     let (rows, _) = log.read_committed(0, usize::MAX);
@@ -303,7 +303,7 @@ fn rule_2_5_aborted_first_transaction_in_changelog_is_ignored() {
 }
 
 #[test]
-fn rule_2_5_an_input_that_ends_below_its_committed_offset_is_not_counted_twice() {
+fn rule_2_5_truncated_input_is_not_counted_twice() {
     for policy in [ResetTo::Earliest, ResetTo::ByDuration(std::time::Duration::MAX)] {
         let mut world = counted();
         world.kill();
@@ -367,7 +367,7 @@ fn without_state_a_truncated_input_is_read_again_as_the_policy_says() {
 }
 
 #[test]
-fn rule_5_3_a_restore_ends_at_its_target_and_not_where_an_open_transaction_holds_the_log() {
+fn rule_5_3_restore_waits_past_open_transactions_for_its_target() {
     for committed in [true, false] {
         let mut world = counted();
         world.kill();
@@ -434,7 +434,7 @@ fn rule_5_4_restore_result_is_ignored_after_reassignment() {
 
 /// A task whose state is still held by another thread of the process does not block other tasks from starting.
 #[test]
-fn rule_1_15_a_task_whose_state_is_in_other_hands_holds_up_no_other() {
+fn rule_1_15_task_with_locked_state_blocks_no_other_task() {
     let mut world = counted();
     world.kill();
     let disk = world.disk.clone().unwrap();
@@ -479,7 +479,7 @@ fn progressing_restore_outlasts_task_timeout() {
 }
 
 #[test]
-fn a_failed_restore_that_needs_no_second_does_not_count_towards_the_timeout_of_a_later_one() {
+fn obsolete_restore_failure_does_not_count_towards_later_timeouts() {
     let mut world = counted();
     world.disk = Some(MemoryDisk::default());
     restart(&mut world);

@@ -43,7 +43,7 @@ fn is_commit(effect: &Effect) -> bool {
 /// A commits nothing of what it did before it was fenced, although it has rejoined with the same member id and has the
 /// newest epoch, under which the broker checks nothing.
 #[test]
-fn rule_1_1_work_begun_before_a_loss_is_not_committed_with_the_epoch_of_the_rejoin() {
+fn rule_1_1_work_from_before_fencing_is_never_committed() {
     for is in [
         |effect: &Effect| matches!(effect, Effect::BeginTransaction),
         |effect: &Effect| matches!(effect, Effect::Send { .. }),
@@ -79,7 +79,7 @@ fn rule_1_1_work_begun_before_a_loss_is_not_committed_with_the_epoch_of_the_rejo
 }
 
 #[test]
-fn rule_1_6_nothing_is_read_before_the_producer_is_settled_and_no_log_before_the_offsets() {
+fn rule_1_6_startup_initializes_producer_then_reads_offsets_then_changelogs() {
     let order = |world: &mut World| {
         let mut order = Vec::new();
         world
@@ -138,7 +138,7 @@ fn rule_1_6_offsets_that_another_transaction_still_holds_are_waited_for() {
 }
 
 #[test]
-fn rule_1_6_offsets_that_were_read_before_the_producer_was_fenced_are_read_again() {
+fn rule_1_6_offsets_are_reread_after_producer_fencing() {
     let mut world = world(true);
     world.run_to_end();
     world.kill();
@@ -227,7 +227,7 @@ fn rule_1_5_revocation_is_acknowledged_when_recovery_restarts() {
 }
 
 #[test]
-fn rule_1_9_records_fetched_before_a_rewind_are_not_processed_after_it() {
+fn rule_1_9_records_fetched_before_a_rewind_are_discarded() {
     let mut world = world(false);
     world.run_to(|effect| matches!(effect, Effect::Flush { .. }));
     let process = world.process.as_mut().unwrap();
@@ -248,7 +248,7 @@ fn rule_1_9_records_fetched_before_a_rewind_are_not_processed_after_it() {
 }
 
 #[test]
-fn rule_1_10_a_full_disk_at_any_apply_costs_a_tail_and_nothing_else() {
+fn rule_1_10_full_disk_at_apply_costs_only_a_replay() {
     for full_at in 0.. {
         let mut world = world(true);
         world.disk = Some(MemoryDisk::default());
@@ -463,13 +463,13 @@ fn rule_10_commits_of_a_trickle_keep_a_distance() {
 }
 
 #[test]
-fn rule_10_a_stream_that_never_pauses_is_committed_before_the_interval_too() {
+fn rule_10_continuous_stream_commits_before_the_interval() {
     let commits = commits_of_a_trickle(1, false);
     assert!((5..=30).contains(&commits), "{commits} commits of 100 records");
 }
 
 #[test]
-fn rule_10_after_a_burst_the_thread_wakes_before_the_interval_to_see_whether_there_is_more() {
+fn rule_10_thread_wakes_before_the_interval_after_a_burst() {
     let mut world = World::new(copy(), 0);
     world.settings.commit_interval_ms = 60_000;
     world.start();

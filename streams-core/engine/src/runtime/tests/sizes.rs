@@ -73,7 +73,7 @@ fn rule_4_4_handler_can_drop_oversized_record_and_it_is_counted() {
 }
 
 #[test]
-fn rule_4_4_a_record_that_is_dropped_for_its_size_is_kept_as_a_dead_letter() {
+fn rule_4_4_oversized_record_becomes_a_dead_letter() {
     let mut world = world(copy(), &[("out", with_value(1))], 0);
     world.broker.create_topic("dead", 1);
     world.handlers = resume(Some("dead"));
@@ -120,7 +120,7 @@ fn rule_4_4_oversized_changelog_row_always_stops_the_thread() {
 /// If a topic's limit was unknown or has shrunk, the shell learns it from the broker's rejection, and reprocessed
 /// records are checked against it before they are sent.
 #[test]
-fn rule_4_4_a_limit_that_is_learned_by_a_refusal_counts_when_the_records_are_processed_again() {
+fn rule_4_4_limit_learned_from_rejection_applies_on_reprocessing() {
     let mut world = world(copy(), &[], 0);
     world.handlers = resume(None);
     world.start();
@@ -137,7 +137,7 @@ fn rule_4_4_a_limit_that_is_learned_by_a_refusal_counts_when_the_records_are_pro
 }
 
 #[test]
-fn a_producer_with_new_settings_takes_the_place_of_the_old_one_between_transactions() {
+fn reconfigured_producer_is_swapped_in_between_transactions() {
     let mut world = world(copy(), &[], 0);
     world.start();
     world.run_to(|effect| matches!(effect, crate::runtime::Effect::CommitTransaction { .. }));
@@ -153,7 +153,7 @@ fn a_producer_with_new_settings_takes_the_place_of_the_old_one_between_transacti
 }
 
 #[test]
-fn rule_4_4_no_handler_lets_a_dead_letter_pass_that_could_not_be_sent() {
+fn rule_4_4_no_handler_can_drop_an_undeliverable_dead_letter() {
     let mut world = world(copy(), &[], 0);
     world.handlers = resume(Some("dead"));
     world.start();

@@ -97,7 +97,7 @@ fn restores(world: &mut World) -> Vec<(TaskId, i64, bool)> {
 }
 
 #[test]
-fn a_task_goes_on_from_a_snapshot_and_others_do_not_wait_for_it() {
+fn task_resumes_from_a_snapshot_without_blocking_others() {
     let (mut world, elsewhere) = lost(|_, _| {});
     world.feed(keys(3));
     let mut order = Vec::new();
@@ -134,7 +134,7 @@ fn only_the_end_of_the_changelog_is_read_behind_a_snapshot() {
 }
 
 #[test]
-fn a_snapshot_that_is_ahead_of_its_changelog_is_removed_and_the_changelog_read() {
+fn snapshot_ahead_of_its_changelog_is_discarded() {
     let (mut world, elsewhere) = lost(|world, _| {
         let changelog = TopicPartition::new("app-counts-changelog", 1);
         world.broker.log_mut(&changelog).unwrap().truncate(3);
@@ -145,7 +145,7 @@ fn a_snapshot_that_is_ahead_of_its_changelog_is_removed_and_the_changelog_read()
 }
 
 #[test]
-fn a_snapshot_that_has_more_input_than_the_group_has_committed_is_removed() {
+fn snapshot_ahead_of_committed_input_offsets_is_discarded() {
     let (mut world, elsewhere) = lost(|world, _| {
         let input = TopicPartition::new("in", 1);
         world.broker.set_committed(&input, Some((4, String::new())));

@@ -166,7 +166,7 @@ impl Span for Commits {
 }
 
 #[test]
-fn an_abort_is_logged_with_its_reason_and_fails_the_span_of_its_commit_alone() {
+fn abort_logs_its_reason_and_fails_only_its_commit_span() {
     let commits = Commits::default();
     let recorded = recorded(|| {
         let mut world = World::new(counting(), 1 << 20);
@@ -197,7 +197,7 @@ fn an_abort_is_logged_with_its_reason_and_fails_the_span_of_its_commit_alone() {
 }
 
 #[test]
-fn a_transaction_that_took_too_long_is_logged_with_the_setting_to_raise() {
+fn transaction_timeout_is_logged_with_the_setting_to_raise() {
     let recorded = recorded(|| {
         let mut world = World::new(counting(), 1 << 20);
         world.feed([("a", 1)]);

@@ -211,7 +211,7 @@ fn step(world: &mut World) {
 }
 
 #[test]
-fn a_standby_becomes_active_with_its_open_state_and_replays_only_the_tail() {
+fn promoted_standby_keeps_open_state_and_replays_only_the_tail() {
     let mut pair = Pair::counted();
     // Three more commits that the standby does not see.
     for at in 0..3 {
@@ -243,7 +243,7 @@ fn a_standby_becomes_active_with_its_open_state_and_replays_only_the_tail() {
 /// A takeover takes less than a second because little happens between the assignment and the first record: a few broker
 /// requests of some milliseconds each, and nothing that grows with the state.
 #[test]
-fn a_warm_task_is_taken_up_after_two_questions_to_the_brokers_and_no_restore() {
+fn warm_takeover_needs_two_broker_requests_and_no_restore() {
     let mut pair = Pair::counted();
     pair.active.feed([("a", 100), ("b", 101)]);
     pair.active.kill();
@@ -267,7 +267,7 @@ fn a_warm_task_is_taken_up_after_two_questions_to_the_brokers_and_no_restore() {
 }
 
 #[test]
-fn rule_1_4_the_state_is_in_one_hand_while_it_is_handed_over() {
+fn rule_1_4_state_has_one_owner_during_a_handover() {
     let mut pair = Pair::counted();
     pair.with_warm(|warm| {
         assign(warm, 2, &TASKS, &[]);
@@ -334,7 +334,7 @@ fn an_active_task_becomes_a_standby_with_its_open_state_and_back() {
 
 /// Assignments that follow each other at any moment, each task in any state of its life.
 #[test]
-fn a_task_that_changes_hands_at_any_moment_is_opened_once_and_counts_exactly() {
+fn random_reassignments_open_state_once_and_keep_counts_exact() {
     for seed in 0..60_u64 {
         let mut pair = Pair::counted();
         let mut drawn = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15);
@@ -467,7 +467,7 @@ fn a_standby_that_was_killed_in_the_middle_goes_on() {
 
 /// The changelog was truncated, as after an unclean election; an active task would stop here.
 #[test]
-fn rule_2_4_a_standby_beyond_the_end_of_its_changelog_is_restored_and_stops_nothing() {
+fn rule_2_4_standby_ahead_of_its_changelog_is_restored() {
     let mut pair = Pair::counted();
     pair.with_warm(|warm| {
         let at = TopicPartition::new(CHANGELOG, 1);
@@ -534,7 +534,7 @@ fn rule_2_4c_standby_of_recreated_changelog_is_not_promoted_empty() {
 }
 
 #[test]
-fn rule_2_4_a_standby_below_the_start_of_its_changelog_is_restored() {
+fn rule_2_4_standby_below_the_changelog_start_is_restored() {
     let mut pair = Pair::counted();
     for at in 0..5 {
         pair.active.feed([("a", 100 + at), ("c", 110 + at)]);
@@ -550,7 +550,7 @@ fn rule_2_4_a_standby_below_the_start_of_its_changelog_is_restored() {
 
 /// One partition's standby cannot start for a long time, while the other partition's active task keeps working.
 #[test]
-fn a_standby_that_can_not_be_taken_up_holds_up_no_active_task() {
+fn standby_that_cannot_start_blocks_no_active_task() {
     let mut pair = Pair::counted();
     pair.active.kill();
     pair.with_warm(|warm| {
@@ -581,7 +581,7 @@ fn a_standby_that_can_not_be_taken_up_holds_up_no_active_task() {
 }
 
 #[test]
-fn a_full_disk_ends_no_thread_and_the_standby_catches_up_when_there_is_room() {
+fn standby_survives_a_full_disk_and_catches_up() {
     let mut pair = Pair::counted();
     let disk = pair.warm.disk.clone().unwrap();
     disk.set_full(true);

@@ -157,7 +157,7 @@ fn rule_2_3_restore_omits_rows_that_processing_skipped() {
 }
 
 #[test]
-fn rule_2_3_rows_without_a_usable_time_are_skipped_or_dated_as_processing_did() {
+fn rule_2_3_restore_handles_invalid_timestamps_as_processing_does() {
     for (timestamps, kept) in [(Timestamps::SkipInvalid, 2), (Timestamps::PartitionTimeOnInvalid, 3)] {
         let mut world = World::new(table(timestamps), 0);
         let value = 7_i64.to_be_bytes();
@@ -177,7 +177,7 @@ fn rule_2_3_rows_without_a_usable_time_are_skipped_or_dated_as_processing_did() 
 }
 
 #[test]
-fn rule_2_3_a_restore_stops_at_a_row_that_processing_would_stop_at_and_names_it() {
+fn rule_2_3_restore_stops_at_an_undeserializable_row() {
     let mut world = World::new(table(Timestamps::FailOnInvalid), 0);
     world.handlers = continuing();
     feed(&mut world, &POISONED);

@@ -57,7 +57,7 @@ fn transactions(world: &mut World) -> Vec<i64> {
 }
 
 #[test]
-fn rule_1_11_after_a_transaction_timeout_transactions_are_half_as_large_and_grow_back() {
+fn rule_1_11_timeout_halves_the_transaction_size() {
     for class in [FailureClass::Fenced, FailureClass::Retriable, FailureClass::Abortable] {
         let mut world = slow_world(counting());
         assert_eq!(status(&world).most_records, None);
@@ -175,7 +175,7 @@ fn rule_5_2_input_blocked_for_15_minutes_is_reported_with_offset() {
 }
 
 #[test]
-fn rule_5_2_an_input_that_moves_on_is_not_held_any_more() {
+fn rule_5_2_advancing_input_is_no_longer_reported_as_hanging() {
     let mut world = World::new(copy(), 0);
     world.feed([("b", 1)]);
     world.start();
@@ -258,7 +258,7 @@ fn waiting_for_a_word() -> World {
 }
 
 #[test]
-fn rule_1_12_a_thread_that_waits_for_a_word_of_the_group_processes_no_more_than_its_memory_holds() {
+fn rule_1_12_thread_awaiting_the_group_respects_its_memory_limit() {
     let mut world = waiting_for_a_word();
     let now_ms = world.now_ms;
     while world.core().process(now_ms, 1).unwrap() > 0 {}
@@ -271,7 +271,7 @@ fn rule_1_12_a_thread_that_waits_for_a_word_of_the_group_processes_no_more_than_
 }
 
 #[test]
-fn rule_6_3_a_recovery_does_not_end_the_wait_for_a_word_of_the_group() {
+fn rule_6_3_recovery_does_not_end_waiting_for_the_group() {
     let mut world = waiting_for_a_word();
     world.fetch_fails(0, FetchErrorKind::OutOfRange { offset: 0 }).unwrap();
     let asks = |effect: &Effect| matches!(effect, Effect::HeartbeatNow);

@@ -15,7 +15,7 @@ fn processed(world: &mut World, partition: i32) -> u64 {
 
 /// Slow user code processes few records per turn, so one task could take all of them until its backlog ends.
 #[test]
-fn a_backlog_of_one_task_does_not_keep_the_others_from_their_records() {
+fn backlog_of_one_task_does_not_starve_others() {
     const BACKLOG: u64 = 300;
     for (backlog, other) in [("b", "a"), ("a", "b")] {
         let mut world = World::new(copy(), 0);
@@ -39,7 +39,7 @@ fn a_backlog_of_one_task_does_not_keep_the_others_from_their_records() {
 
 /// The shell ends a turn when its time is up or the thread must stop.
 #[test]
-fn a_turn_that_is_cut_short_ends_with_the_record_in_hand_and_the_other_task_is_next() {
+fn interrupted_turn_finishes_its_record_and_switches_tasks() {
     let mut world = World::new(copy(), 0);
     world.start();
     world.run_to_end();
@@ -114,7 +114,7 @@ fn work_beside_commits(world: &mut World, rounds: usize, asks: bool) -> Vec<&'st
 /// Records processed during one commit make the next one due, with `commit.interval.ms=0` or a processor that always
 /// requests commits.
 #[test]
-fn rule_1_15_commits_that_follow_each_other_keep_no_task_from_starting_and_no_topic_from_being_purged() {
+fn rule_1_15_continuous_commits_block_neither_task_startup_nor_purging() {
     for guarantee in [ProcessingGuarantee::ExactlyOnceV2, ProcessingGuarantee::AtLeastOnce] {
         for (commit_interval_ms, asks) in [(0, false), (100, true)] {
             let what = format!("{guarantee:?}, every {commit_interval_ms} ms");

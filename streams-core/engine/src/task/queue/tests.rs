@@ -81,7 +81,7 @@ fn due_at(times: &[i64]) -> PartitionBatch {
 }
 
 #[test]
-fn records_that_are_not_due_wait_and_the_position_stays_in_front_of_them() {
+fn records_not_yet_due_hold_back_the_position() {
     let mut queue = queue(0);
     queue.wait_until_due();
     queue.set_wall_clock(1_000);
@@ -128,7 +128,7 @@ fn compacted_gaps_are_skipped_by_naming_the_head() {
 }
 
 #[test]
-fn a_queue_with_an_end_takes_nothing_beyond_it_and_stands_exactly_there() {
+fn bounded_queue_stops_exactly_at_its_end_offset() {
     let mut queue = queue(0);
     queue.end_at(5);
     queue.push_records(batch(0..3));
@@ -149,7 +149,7 @@ fn a_queue_with_an_end_takes_nothing_beyond_it_and_stands_exactly_there() {
 }
 
 #[test]
-fn an_end_in_the_middle_of_a_batch_and_one_behind_the_position() {
+fn queue_handles_end_offsets_mid_batch_and_before_the_position() {
     let mut middle = queue(0);
     middle.end_at(2);
     middle.push_records(batch(0..6));

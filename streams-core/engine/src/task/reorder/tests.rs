@@ -103,7 +103,7 @@ fn a_watermark_holds_only_after_its_fence_and_for_records_below_it() {
 }
 
 #[test]
-fn an_end_that_a_new_leader_has_lost_is_not_waited_for() {
+fn end_offset_lost_by_a_new_leader_is_not_awaited() {
     let mut buffer = ReorderBuffer::new(0, None, writers());
     buffer.accept(batch(&[(0, 30)], 0..1), usize::MAX).unwrap();
     assert!(buffer.add_fence(fence(5, 100)).unwrap().is_empty());
@@ -111,7 +111,7 @@ fn an_end_that_a_new_leader_has_lost_is_not_waited_for() {
 }
 
 #[test]
-fn a_record_whose_place_has_passed_is_released_at_once_and_marked() {
+fn out_of_order_record_is_released_immediately_and_marked() {
     let log = [(0, 30), (1, 10)];
     let mut buffer = ReorderBuffer::new(0, None, writers());
     buffer.accept(batch(&log, 0..1), usize::MAX).unwrap();
@@ -123,7 +123,7 @@ fn a_record_whose_place_has_passed_is_released_at_once_and_marked() {
 }
 
 #[test]
-fn an_unknown_writer_is_waited_for_only_if_it_writes_after_the_first_poll() {
+fn unknown_writer_is_awaited_only_after_the_first_poll() {
     let log = [(WRITERS, 10), (0, 30), (WRITERS + 1, 40), (0, 50)];
     let mut buffer = ReorderBuffer::new(0, None, writers());
     buffer.accept(batch(&log, 0..2), usize::MAX).unwrap();
@@ -137,7 +137,7 @@ proptest! {
 
     /// Reads a log of packs under crashes and rewinds. With `lies`, watermarks pass records that are still to come.
     #[test]
-    fn each_record_is_processed_once_and_in_order_unless_a_watermark_lies(
+    fn records_are_processed_once_and_ordered_if_watermarks_are_correct(
         steps in prop::collection::vec((0..WRITERS, 0..4_i64), 1..40),
         actions in prop::collection::vec(0..8_u8, 0..150),
         max_bytes in prop::sample::select(vec![1, 800, usize::MAX]),

@@ -38,7 +38,7 @@ fn a_new_session_aborts_and_fences_the_old_one() {
 }
 
 #[test]
-fn a_decided_transaction_is_seen_marker_by_marker_and_the_next_one_waits() {
+fn markers_complete_a_transaction_individually_and_block_the_next() {
     let (mut broker, out) = broker();
     broker.delay_markers(true);
     let session = broker.init_producer("tx");

@@ -315,7 +315,7 @@ partitions = as many as the largest of orders
     }
 
     #[test]
-    fn what_lies_between_tasks_goes_to_a_renamed_topic_if_the_same_steps_are_around_it() {
+    fn renamed_repartition_topic_inherits_records_if_its_neighbors_match() {
         let (was, is) = ("by-name-repartition", "by-person-repartition");
         let renamed = OLD.replace("by-name", "by-person").replace("counts", "totals");
         assert!(lock(&renamed).takes_over(is, &lock(OLD), was));

@@ -33,7 +33,7 @@ fn planned(order: ProcessingOrder) -> (Topology, TopologyPlan) {
 }
 
 #[test]
-fn only_event_time_order_marks_topics_and_ends_retention_by_the_wall_clock() {
+fn only_event_time_order_marks_topics_and_disables_retention() {
     let with_config = |order, key: &str, value: &str| {
         let (_, plan) = planned(order);
         let topics = plan.internal_topics().into_iter();
@@ -50,7 +50,7 @@ fn only_event_time_order_marks_topics_and_ends_retention_by_the_wall_clock() {
 }
 
 #[test]
-fn a_cycle_is_named_in_a_warning_and_only_stores_that_feed_ordered_input_forward_immediately() {
+fn cycle_warns_and_only_stores_feeding_ordered_input_forward_immediately() {
     let (topology, plan) = planned(ProcessingOrder::EventTime);
     assert!(
         topology

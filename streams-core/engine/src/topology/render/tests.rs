@@ -93,7 +93,7 @@ fn a_topic_and_a_repartition_topic_of_one_name_are_two_shapes() {
 }
 
 #[test]
-fn a_look_into_a_global_store_is_a_dashed_line_and_in_both_pictures() {
+fn global_store_lookup_is_dashed_in_mermaid_and_dot() {
     let topology = topology(&["global g: tg gs gp", "source a: in", "proc p < a [g]"]);
     let (chart, graph) = (topology.to_mermaid(), topology.to_dot());
     assert!(chart.contains("    s0 -.-> n3\n"), "{chart}");

@@ -45,7 +45,7 @@ fn reason(ended: &EndedRestore) -> &str {
 }
 
 #[test]
-fn rule_2_4d_a_log_that_has_become_shorter_than_the_target_is_not_waited_for() {
+fn rule_2_4d_log_truncated_below_target_ends_the_restore() {
     for standby in [false, true] {
         let (mut restores, id) = begun(standby);
         restores.take(eof(id, 2));
@@ -86,7 +86,7 @@ fn a_restore_ends_in_the_round_in_which_its_topic_is_confirmed() {
 }
 
 #[test]
-fn a_confirmation_that_does_not_come_is_left_to_the_start_up_and_nothing_is_read_again() {
+fn confirmation_timeout_defers_to_startup_and_keeps_the_position() {
     let (mut restores, id) = begun(false);
     restores.take(rows(id, 2..5));
     assert!(round(&mut restores, None, 1).is_none());
