@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_1_reports_of_an_aborted_epoch_are_dropped_also_late_ones() {
+    fn rule_2_1_delivery_reports_of_aborted_epochs_are_dropped() {
         let mut tally = DeliveryTracker::default();
         tally.reports(3).unwrap().acknowledge(1, 5);
         tally.drop_through(3);

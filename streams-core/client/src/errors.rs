@@ -474,7 +474,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_refused_for_its_sequence_producer_id_or_transaction_rewinds_and_a_fenced_one_needs_a_new_producer() {
+    fn producer_state_errors_rewind_and_fencing_replaces_the_producer() {
         for number in [45, 49, 59, 120] {
             assert_eq!(delivery_reaction(number), RecoveryAction::AbortAndRewind, "{number}");
         }
@@ -521,7 +521,7 @@ mod tests {
     }
 
     #[test]
-    fn a_question_to_a_broker_that_the_client_has_let_go_of_is_asked_again() {
+    fn request_to_a_destroyed_broker_handle_is_retriable() {
         for lost in [code::DESTROY, code::DESTROY_BROKER, code::PARTIAL] {
             assert_eq!(ClientErrorKind::of(lost, "describing topic"), ClientErrorKind::TimedOut);
         }

@@ -122,7 +122,7 @@ mod tests {
     use crate::config::OAuthBearerToken;
 
     #[test]
-    fn tokens_are_for_clients_that_log_in_by_them_and_nothing_secret_is_shown() {
+    fn token_callback_is_only_for_oauthbearer_and_debug_hides_secrets() {
         let tokens = OAuthBearerTokenCallback::new(|| Ok(OAuthBearerToken::new("t", 1, "me")));
         let given = |mechanism: &str| {
             let pairs = [("sasl.mechanism", mechanism), ("sasl.password", "hunter2")];

@@ -70,7 +70,7 @@ fn try_input(target: &Target, input: &[u8], how: &str) {
 }
 
 #[test]
-fn no_input_of_the_corpus_panics_breaks_a_law_or_asks_for_much_memory() {
+fn corpus_inputs_neither_panic_break_invariants_nor_overallocate() {
     for target in targets() {
         warm_up(target);
         for input in corpus_of(target) {

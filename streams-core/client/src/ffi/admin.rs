@@ -410,7 +410,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_offset_that_no_leader_told_is_an_error_and_one_that_does_not_exist_is_none() {
+    fn invalid_offset_is_an_error_but_no_match_is_not() {
         let code_of = |offset, code| {
             let entry = ListEntry {
                 topic: "changelog".to_owned(),

@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_address_gets_its_share_and_the_working_one_goes_first_next_time() {
+    fn addresses_share_the_timeout_and_the_working_one_goes_first() {
         let addresses: Vec<SocketAddr> = vec![([127, 0, 0, 1], 1).into(), ([127, 0, 0, 1], 2).into()];
         let mut tried = Vec::new();
         for _ in 0..2 {

@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn a_deposed_leader_is_left_for_good() {
+    fn deposed_leader_is_never_used_again() {
         let mut leaders = Leaders::default();
         leaders.learn(&metadata(1, 5));
         let mut seen = Vec::new();

@@ -359,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn an_abort_is_not_asked_for_when_records_may_run_out_of_their_time() {
+    fn abort_is_skipped_when_records_may_time_out() {
         let standing = TransactionState::new(&settings(&[("message.timeout.ms", "100")]));
         assert_eq!(standing.abort_ms(), u64::MAX, "nothing was sent");
         standing.begun();

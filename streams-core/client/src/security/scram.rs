@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_ignores_our_nonce_or_asks_for_too_few_or_many_iterations_is_refused() {
+    fn invalid_server_nonce_salt_or_iteration_count_is_rejected() {
         for (message, word) in [
             ("r=other,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096", "nonce"),
             ("r=rOprNGfwEbeRWgbNEkqO,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096", "nonce"),

@@ -96,7 +96,7 @@ fn refusal(security: &Security, script: &mut Script) -> String {
 }
 
 #[test]
-fn what_cannot_be_used_is_named_with_what_to_do_and_without_secrets() {
+fn invalid_security_setting_is_explained_without_secrets() {
     let sasl = ("security.protocol", "SASL_SSL");
     let ssl = ("security.protocol", "SSL");
     for (pairs, key, word) in [
@@ -165,7 +165,7 @@ fn secrets_are_not_shown() {
 }
 
 #[test]
-fn a_password_is_said_as_rfc_4616_has_it_and_the_session_is_told() {
+fn plain_login_follows_rfc_4616_and_returns_the_session_lifetime() {
     let mut script = Script::of([sasl_response("", 60_000)]);
     assert_eq!(log_in(&by_password("PLAIN"), &mut script).unwrap(), Some(60_000));
     assert_eq!(script.said, [b"\0ann\0hunter2".to_vec()]);
@@ -189,7 +189,7 @@ fn a_refused_password_says_what_to_check_and_not_the_password() {
 }
 
 #[test]
-fn a_mechanism_that_the_listener_lacks_and_a_listener_without_logins_are_told_apart() {
+fn unsupported_mechanism_and_non_sasl_listener_have_different_errors() {
     let answer = |error_code, mechanisms: &[&str]| Script {
         handshake: SaslHandshakeResponse {
             error_code,
@@ -246,7 +246,7 @@ fn a_token_is_said_as_rfc_7628_has_it_with_its_extensions() {
 }
 
 #[test]
-fn a_refused_token_is_acknowledged_and_the_brokers_reason_told_without_the_token() {
+fn rejected_token_is_acknowledged_and_reported_without_the_token() {
     let mut script = Script::of([sasl_response("{\"status\":\"invalid_token\"}", 0), refuses("…")]);
     let text = refusal(&by_token(Ok(OAuthBearerToken::new("a.b.c", 5, "ann"))), &mut script);
     assert!(

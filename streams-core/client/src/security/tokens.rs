@@ -113,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_file_is_read_again_within_a_minute_and_a_bad_one_is_explained() {
+    fn token_file_is_reread_every_minute_and_validated() {
         let file = tempfile::NamedTempFile::new().unwrap();
         let read = |text: &str, now_ms| {
             std::fs::write(&file, text).unwrap();

@@ -61,7 +61,7 @@ fn heartbeat(epoch: i32, owned: Option<&[i32]>) -> HeartbeatRequest {
 }
 
 #[test]
-fn a_task_follows_the_topic_with_most_partitions_whatever_happens_to_the_others() {
+fn tasks_follow_the_topic_with_the_most_partitions() {
     let mut group = group();
     group.on_topics(ready(), 0);
     // The second member of two: the ranges of the topics do not belong to the same tasks.

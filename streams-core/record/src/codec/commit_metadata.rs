@@ -165,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn merging_keeps_the_later_time_of_each_name_and_the_own_partition_time() {
+    fn merge_keeps_later_entries_and_its_own_partition_time() {
         let mut a = CommitMetadata {
             partition_time_ms: Some(5),
             ..Default::default()

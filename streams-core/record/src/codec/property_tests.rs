@@ -123,7 +123,7 @@ proptest! {
     }
 
     #[test]
-    fn one_keys_windows_are_ordered_by_start_and_sequence_and_its_sessions_by_end_and_start(
+    fn window_and_session_keys_sort_in_time_order(
         key in bytes(), a in 0i64.., b in 0i64.., first in 0u32.., second in 0u32..
     ) {
         let window = |start_ms, sequence| WindowKey { key: &key, start_ms, sequence }.to_changelog_key();

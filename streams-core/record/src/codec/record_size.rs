@@ -71,7 +71,7 @@ mod tests {
 
     /// These are the sizes that `DumpLogSegments` shows for such batches on a broker.
     #[test]
-    fn a_batch_of_one_record_has_the_size_that_a_broker_gives_it() {
+    fn single_record_batch_size_matches_the_broker() {
         assert_eq!(sizes(None, None, &[]).0, 61 + 1 + 3 + 1 + 1 + 1);
         assert_eq!(sizes(Some(b"k"), Some(b"value"), &[]).0, 61 + 1 + 3 + 2 + 6 + 1);
         assert_eq!(sizes(Some(b"k"), Some(&[0; 63]), &[]).0, 61 + 2 + 3 + 2 + 64 + 1);

@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn a_serde_of_ones_own_is_named_by_its_type_and_can_say_more() {
+    fn custom_serde_format_defaults_to_its_type_name() {
         struct Plain;
         struct Versioned;
         macro_rules! serde_of_units {

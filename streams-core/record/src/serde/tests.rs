@@ -180,7 +180,7 @@ fn reading_into_a_value_gives_what_reading_anew_gives() {
 }
 
 #[test]
-fn reading_into_text_keeps_its_memory_but_not_that_of_a_huge_record() {
+fn deserialize_into_reuses_buffers_but_shrinks_huge_ones() {
     let mut text = String::with_capacity(4_096);
     Utf8.deserialize_into("t", Some(b"short"), &mut text).unwrap();
     assert_eq!((text.as_str(), text.capacity()), ("short", 4_096));

@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn records_come_by_event_time_and_never_out_of_the_order_of_their_partition() {
+    fn records_merge_by_event_time_and_keep_partition_order() {
         let record = |partition, timestamp_ms| InputRecord {
             topic: "in".to_owned(),
             partition,

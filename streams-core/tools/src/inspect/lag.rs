@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_held_back_counts_from_the_last_stable_offset_and_deleted_records_do_not_count() {
+    fn lag_splits_at_last_stable_offset_and_excludes_deleted_records() {
         let committed = |offset| GroupOffset {
             topic: "in".to_owned(),
             partition: 0,

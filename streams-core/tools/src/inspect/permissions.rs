@@ -170,7 +170,7 @@ mod tests {
     use crate::test_support::topology;
 
     #[test]
-    fn an_application_may_read_its_inputs_write_its_outputs_and_own_what_begins_with_its_name() {
+    fn permissions_cover_inputs_outputs_and_the_application_prefix() {
         let topology = topology(&[
             "repartition r",
             "source s: in",

@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn topics_of_another_application_whose_name_begins_alike_stay() {
+    fn topics_of_an_application_with_a_similar_id_are_kept() {
         let outline = [
             "0 reads usage",
             "0 reads names",
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_topology_only_what_is_named_is_deleted() {
+    fn without_a_topology_only_listed_topics_are_deleted() {
         let offset = |topic: &str| GroupOffset {
             topic: topic.to_owned(),
             partition: 0,

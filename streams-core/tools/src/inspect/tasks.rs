@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn a_task_that_nobody_has_is_told_and_so_is_one_that_moves() {
+    fn unassigned_and_moving_tasks_are_reported() {
         let member = |has: &[i32], shall: &[i32]| DescribedMember {
             assignment: lists(has),
             target_assignment: lists(shall),
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn members_of_a_classic_group_have_tasks_if_they_are_ours_and_partitions_if_they_are_javas() {
+    fn classic_members_show_tasks_for_rust_and_partitions_for_java() {
         let member = |data| {
             let assignment = Assignment {
                 partitions: vec![TopicPartitions {

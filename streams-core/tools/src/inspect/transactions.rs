@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_oldest_open_transaction_comes_first_and_one_without_a_coordinator_has_no_id() {
+    fn blockers_sort_oldest_first_and_orphans_have_no_transactional_id() {
         let producer = |producer_id, txn_start_offset| ActiveProducer {
             producer_id,
             txn_start_offset,

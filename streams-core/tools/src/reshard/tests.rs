@@ -85,7 +85,7 @@ fn a_task_begins_with_the_latest_clocks_of_its_parents() {
 }
 
 #[test]
-fn a_window_whose_final_result_a_merge_would_skip_is_in_the_way() {
+fn window_whose_final_result_would_be_skipped_blocks_a_merge() {
     let topology = with_store(StoreSpec::session("s", 1_000));
     let is_refused = |partitions, task, end_ms| {
         let row = SessionKey {
@@ -106,7 +106,7 @@ fn a_window_whose_final_result_a_merge_would_skip_is_in_the_way() {
 }
 
 #[test]
-fn versions_keep_the_order_of_their_tasks_time_and_what_came_too_late_stays_out() {
+fn versions_keep_task_time_order_and_exclude_late_records() {
     let plan = plan(&with_store(StoreSpec::versioned("s", 10)), &facts(3));
     let mut rows = plan.moves[0].rows();
     let records = [(0, 100), (0, 90), (0, 89), (1, 5)];

@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_is_reused_for_a_minute_or_half_its_lifetime_and_while_the_endpoint_fails() {
+    fn token_is_reused_until_refresh_and_during_endpoint_failures() {
         let endpoint = endpoint(&[3_600, 40, 3_600, 0]);
         let start_ms = crate::clock::Clock::new().now_ms();
         let times_ms = [0, 59_999, 60_000, 79_999, 80_000, 140_000];

@@ -191,7 +191,7 @@ proptest! {
     }
 
     #[test]
-    fn a_task_that_two_members_claim_is_given_to_none_until_both_have_given_it_up(
+    fn doubly_claimed_task_is_unassigned_until_both_members_release_it(
         processes in prop::collection::vec(0u8..4, 2..6),
     ) {
         let layout = layout(&[4]);
@@ -234,7 +234,7 @@ fn few_tasks_are_spread_over_processes_before_threads() {
 }
 
 #[test]
-fn a_task_whose_member_is_gone_goes_to_the_copy_of_its_state() {
+fn task_of_a_departed_member_goes_to_its_standby() {
     let layout = layout(&[0, 6]);
     let (_, mut all) = settle(&layout, &members(&[0, 1, 2]), 1);
     let gone = all.remove(0);

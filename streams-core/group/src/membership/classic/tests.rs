@@ -146,7 +146,7 @@ fn rebalance(member: &mut ClassicMember, active: &[TaskId], now_ms: i64) {
 }
 
 #[test]
-fn a_rebalance_waits_for_the_threads_answer_but_not_long() {
+fn rebalance_waits_a_bounded_time_for_the_thread() {
     let mut member = follower(&[0, 1]);
     assert!(matches!(member.next(1_000), ClassicStep::Heartbeat(_)));
     member.on_heartbeat(code(27), 1_000);
@@ -158,7 +158,7 @@ fn a_rebalance_waits_for_the_threads_answer_but_not_long() {
 }
 
 #[test]
-fn tasks_go_on_while_the_group_rebalances() {
+fn tasks_keep_running_while_the_group_rebalances() {
     let mut member = follower(&[0, 1]);
     rebalance(&mut member, &[task(0), task(1)], 1_000);
     join(&mut member, 1_000);
@@ -171,7 +171,7 @@ fn tasks_go_on_while_the_group_rebalances() {
 }
 
 #[test]
-fn a_member_that_missed_a_generation_has_lost_its_tasks_before_it_has_the_new_one() {
+fn missed_generation_reports_lost_tasks_before_the_new_epoch() {
     let mut member = follower(&[0, 1]);
     rebalance(&mut member, &[task(0), task(1)], 1_000);
     join(&mut member, 1_000);
@@ -194,7 +194,7 @@ fn a_generation_number_that_is_used_again_counts_as_missed() {
 }
 
 #[test]
-fn who_has_to_give_up_a_task_joins_again_when_it_has_and_not_before() {
+fn member_rejoins_only_after_releasing_its_revoked_task() {
     let mut member = follower(&[0, 1]);
     rebalance(&mut member, &[task(0), task(1)], 1_000);
     join(&mut member, 1_000);
@@ -213,7 +213,7 @@ fn who_has_to_give_up_a_task_joins_again_when_it_has_and_not_before() {
 }
 
 #[test]
-fn an_answer_older_than_the_assignment_releases_nothing_that_was_just_given() {
+fn stale_acknowledgement_does_not_release_newly_assigned_tasks() {
     let mut member = follower(&[0]);
     rebalance(&mut member, &[task(0)], 1_000);
     join(&mut member, 1_000);
@@ -231,7 +231,7 @@ fn an_answer_older_than_the_assignment_releases_nothing_that_was_just_given() {
 }
 
 #[test]
-fn another_process_with_the_same_identity_ends_this_member_with_the_remedy() {
+fn duplicate_identity_is_fatal_and_reports_the_remedy() {
     let mut member = follower(&[0]);
     member.next(1_000);
     member.on_heartbeat(code(82), 1_000);
@@ -244,7 +244,7 @@ fn another_process_with_the_same_identity_ends_this_member_with_the_remedy() {
 }
 
 #[test]
-fn members_of_a_java_application_are_named_and_waited_for_as_long_as_dead_ones_may_stay() {
+fn java_members_are_reported_and_awaited_until_sessions_expire() {
     let mut member = ClassicMember::new(config("p"), 0);
     let mut now_ms = 0;
     let mut told = Vec::new();
@@ -275,7 +275,7 @@ fn members_of_a_java_application_are_named_and_waited_for_as_long_as_dead_ones_m
 }
 
 #[test]
-fn a_member_that_a_new_coordinator_has_not_read_of_joins_anew_instead_of_ending() {
+fn member_unknown_to_a_new_coordinator_rejoins() {
     let mut member = ClassicMember::new(config("p"), 0);
     join(&mut member, 0);
     member.on_joined(joined("m2", 5, "other"), 0);
@@ -302,7 +302,7 @@ fn refused(error_code: i16) -> JoinGroupResponse {
 }
 
 #[test]
-fn a_member_whose_group_belongs_to_others_has_lost_its_tasks() {
+fn protocol_mismatch_makes_the_member_lose_its_tasks() {
     let mut member = follower(&[0]);
     rebalance(&mut member, &[task(0)], 1_000);
     join(&mut member, 1_000);
@@ -319,7 +319,7 @@ fn a_member_whose_group_belongs_to_others_has_lost_its_tasks() {
 
 /// `group.protocol=auto`: the brokers were upgraded, and all other members have rejoined as a streams group.
 #[test]
-fn a_member_that_may_have_another_protocol_looks_for_it_and_goes_on_where_there_is_none() {
+fn auto_protocol_member_probes_for_streams_until_its_deadline() {
     let config = ClassicConfig {
         yields: true,
         ..config("p")
@@ -352,7 +352,7 @@ fn a_member_that_may_have_another_protocol_looks_for_it_and_goes_on_where_there_
 }
 
 #[test]
-fn answers_to_a_member_of_another_protocol_say_nothing_to_the_one_after_it() {
+fn assignment_numbers_continue_after_a_protocol_switch() {
     let mut member = ClassicMember::new(config("p"), 0);
     member.take_over(7);
     join(&mut member, 0);
@@ -367,7 +367,7 @@ fn answers_to_a_member_of_another_protocol_say_nothing_to_the_one_after_it() {
 }
 
 #[test]
-fn a_thread_that_stands_still_leaves_and_comes_back_as_a_new_member() {
+fn stalled_thread_leaves_and_rejoins_as_a_new_member() {
     let mut member = follower(&[0]);
     assert!(matches!(member.next(60_000), ClassicStep::Leave(request) if request.member_id == "m1"));
     assert!(matches!(events(&mut member)[..], [MembershipEvent::Lost { .. }]));
@@ -379,7 +379,7 @@ fn a_thread_that_stands_still_leaves_and_comes_back_as_a_new_member() {
 }
 
 #[test]
-fn a_member_that_is_closed_leaves_unless_the_application_named_its_identity() {
+fn closed_member_leaves_the_group_unless_it_is_static() {
     let mut member = follower(&[0]);
     let leave = MembershipCommand::Leave {
         shutdown_application: false,
@@ -401,7 +401,7 @@ fn a_member_that_is_closed_leaves_unless_the_application_named_its_identity() {
 }
 
 #[test]
-fn a_claim_in_doubt_makes_a_new_member_at_once_also_while_a_join_is_awaited() {
+fn claim_in_doubt_resets_the_member_during_a_pending_join() {
     let mut member = follower(&[0]);
     rebalance(&mut member, &[task(0)], 1_000);
     join(&mut member, 1_000);
@@ -448,7 +448,7 @@ fn an_assignment_shows_kafkas_tools_the_partitions_of_its_tasks() {
 }
 
 #[test]
-fn members_hear_who_answers_queries_about_what() {
+fn members_receive_query_endpoints_and_their_partitions() {
     let (mut member, _) = leader(TopicsReport::Ready(layout(3)));
     let told = events(&mut member);
     let Some(MembershipEvent::Endpoints { endpoints }) = told.last() else {
@@ -459,7 +459,7 @@ fn members_hear_who_answers_queries_about_what() {
 }
 
 #[test]
-fn the_leader_looks_for_missing_topics_soon_and_begins_a_rebalance_when_they_are_there() {
+fn leader_polls_for_missing_topics_and_rebalances_when_they_exist() {
     let missing = Status {
         code: StatusCode::MissingSourceTopics,
         detail: "Source topics in are missing.".to_owned(),
@@ -481,7 +481,7 @@ fn the_leader_looks_for_missing_topics_soon_and_begins_a_rebalance_when_they_are
 }
 
 #[test]
-fn topics_that_grew_begin_a_rebalance_and_a_silent_cluster_does_not() {
+fn added_partitions_trigger_a_rebalance_but_unavailable_metadata_does_not() {
     let (mut member, _) = leader(TopicsReport::Ready(layout(2)));
     events(&mut member);
     let unconfirmed = Status {
@@ -503,7 +503,7 @@ fn topics_that_grew_begin_a_rebalance_and_a_silent_cluster_does_not() {
 }
 
 #[test]
-fn a_leader_that_came_back_does_not_share_out_again() {
+fn returning_leader_does_not_reassign_tasks() {
     let mut member = ClassicMember::new(config("p"), 0);
     join(&mut member, 0);
     let response = JoinGroupResponse {
@@ -536,7 +536,7 @@ fn a_short_session_yields_to_the_brokers_minimum() {
 }
 
 #[test]
-fn tasks_of_another_topology_are_not_taken_up() {
+fn tasks_of_another_topology_are_not_started() {
     let mut changed = config("p");
     changed.topology.subtopologies[0].source_topics.push("more".to_owned());
     let mut member = ClassicMember::new(changed, 0);

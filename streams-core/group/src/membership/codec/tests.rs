@@ -230,7 +230,7 @@ fn the_header_has_tags_from_flexible_versions_on() {
 }
 
 #[test]
-fn the_coordinator_of_a_transactional_id_is_asked_for_by_another_key_type() {
+fn transaction_coordinator_lookup_uses_its_own_key_type() {
     let transactional_id = "t".to_owned();
     let find = encode_request(
         &super::coordinator::FindTransactionCoordinatorRequest { transactional_id },
@@ -343,7 +343,7 @@ fn an_offset_commit_carries_member_and_epoch() {
 }
 
 #[test]
-fn requests_about_a_group_as_a_whole_are_written_and_read_as_the_definitions_say() {
+fn group_admin_requests_match_the_protocol_definitions() {
     let some = OffsetFetchRequest {
         require_stable: true,
         group_id: "g".into(),

@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn an_open_transaction_comes_with_its_partitions_and_the_producer_that_holds_them() -> Result<(), WireError> {
+    fn open_transaction_decodes_with_its_partitions_and_producer() -> Result<(), WireError> {
         let described = DescribedTransaction {
             transactional_id: "billing-1".to_owned(),
             state: "Ongoing".to_owned(),

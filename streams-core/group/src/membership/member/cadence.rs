@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn asks_often_until_tasks_come_and_for_a_while_after_an_epoch_change() {
+    fn heartbeats_are_frequent_before_assignment_and_after_epoch_changes() {
         let mut cadence = Cadence::new(None, "m", 0);
         assert_eq!(cadence.next_at_ms(), 0);
         assert_eq!(pause(&mut cadence, 10, true, true), WAITING_MS);

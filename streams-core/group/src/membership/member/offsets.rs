@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn offsets_of_held_copies_are_said_with_task_lists_and_then_in_the_interval() {
+    fn standby_offsets_are_sent_with_task_lists_and_periodically() {
         let (held, given_away) = (TaskId::new(0, 0), TaskId::new(1, 3));
         let tasks = BTreeSet::from([held]);
         let mut offsets = Offsets::default();

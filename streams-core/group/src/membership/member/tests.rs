@@ -213,7 +213,7 @@ fn rule_1_1_every_change_of_the_epoch_is_an_event() {
 }
 
 #[test]
-fn rule_1_5_a_revocation_keeps_the_old_epoch_until_it_is_acknowledged() {
+fn rule_1_5_revocation_keeps_the_old_epoch_until_acknowledged() {
     let mut member = settled(&[0, 1]);
     heartbeat(&mut member, 10_000);
     member.on_answer(response_with(3, Some(&[0])), 10_000);

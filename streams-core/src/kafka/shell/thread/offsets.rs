@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_names_each_topic_once_and_the_identity_it_is_fenced_by() {
+    fn commit_request_groups_by_topic_and_carries_the_member_identity() {
         let group = GroupIdentity {
             member_id: "m".to_owned(),
             member_epoch: 4,

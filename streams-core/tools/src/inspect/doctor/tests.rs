@@ -184,7 +184,7 @@ fn mistake_10_one_business_object_lies_in_several_partitions() {
 }
 
 #[test]
-fn an_open_transaction_that_nobody_writes_to_is_told_with_the_command_that_ends_it() {
+fn hanging_transaction_is_reported_with_the_abort_command() {
     let holder = |id: Option<&str>| BlockingProducer {
         topic: "usage".to_owned(),
         partition: 2,

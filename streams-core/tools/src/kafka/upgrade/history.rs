@@ -169,7 +169,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_loser_of_a_race_is_ignored_and_a_null_clears_the_history() {
+    fn history_ignores_a_race_loser_and_clears_on_null() {
         let mut history = History::default();
         let mut append = |key: &str, value: Option<&str>| {
             history.read(history.end, Some(key.as_bytes()), value.map(str::as_bytes));

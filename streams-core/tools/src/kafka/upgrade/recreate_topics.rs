@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn no_broker_has_an_earlier_topic_however_far_behind_it_is_and_wherever_the_last_run_died() {
+    fn recreated_topic_reaches_every_lagging_broker_after_any_interruption() {
         const LONG_AGO: i32 = -100;
         let spec = TopicSpec {
             name: "changelog".to_owned(),

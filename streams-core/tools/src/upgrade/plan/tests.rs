@@ -203,14 +203,14 @@ fn rows_of_another_form_stand_in_the_way() {
 }
 
 #[test]
-fn records_of_a_kept_repartition_topic_are_not_skipped_because_none_was_committed() {
+fn uncommitted_records_of_a_kept_repartition_topic_are_not_skipped() {
     for old in [Some(OLD), None] {
         assert_eq!(plan(old, Some(OLD), &facts(TOPICS, UNREAD)).begun, []);
     }
 }
 
 #[test]
-fn a_group_that_would_take_the_new_version_says_nothing_of_its_state() {
+fn group_acceptance_does_not_imply_compatible_state() {
     let allows = |new: &str| {
         let plan = plan(Some(OLD), Some(new), &facts(TOPICS, &[]));
         [Outcome::TakesAnyTopology, Outcome::SameTopology].map(|outcome| plan.allows(outcome))

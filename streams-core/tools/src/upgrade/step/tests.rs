@@ -81,7 +81,7 @@ fn offsets_and_their_metadata_outlive_the_group_and_its_topology() {
 }
 
 #[test]
-fn an_upgrade_that_is_stopped_after_any_step_goes_on_to_the_same_end() {
+fn upgrade_interrupted_at_any_step_resumes_to_the_same_result() {
     let offsets = vec![offset(0, 7), offset(1, 9), offset(2, 0)];
     let mut start = World::with(streams("old"), offsets);
     start.begins = vec![offset(7, 0), offset(8, 0)];

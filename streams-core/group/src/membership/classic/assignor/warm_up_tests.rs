@@ -304,7 +304,7 @@ fn stalled_warm_ups_do_not_block_other_members() {
 }
 
 #[test]
-fn an_owner_is_told_of_a_standby_that_is_still_empty() {
+fn owner_is_notified_of_an_empty_standby() {
     let mut model = Model::running(&[0, 2], &[0], 1);
     model.join(1);
     model.rebalance();

@@ -37,7 +37,7 @@ const JAVAS_FRAMES: &str = include_str!("../javas-frames.txt");
 
 /// Covers both of Java's heartbeat versions and the coordinator's responses.
 #[test]
-fn what_java_sent_and_was_answered_is_read_and_written_byte_for_byte() {
+fn recorded_java_heartbeats_round_trip_byte_for_byte() {
     let mut seen = std::collections::BTreeMap::new();
     for line in JAVAS_FRAMES.lines().filter(|line| !line.starts_with('#')) {
         let [java, direction, version, bytes] = line.split(' ').collect::<Vec<_>>()[..] else {

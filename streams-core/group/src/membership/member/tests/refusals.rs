@@ -152,7 +152,7 @@ fn empty_ids_and_impossible_topologies_are_refused_before_anything_is_sent() {
 
 /// `group.protocol=auto`: the thread used the classic protocol in between.
 #[test]
-fn a_member_that_was_refused_for_its_protocol_can_join_when_the_group_has_changed() {
+fn member_rejected_for_its_protocol_can_join_later() {
     let mut member = settled(&[0]);
     let before = member.assignment();
     heartbeat(&mut member, 10_000);

@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_refusal_or_a_lasting_failure_falls_back() {
+    fn only_a_rejection_or_a_lasting_failure_falls_back() {
         assert!(Fallback::default().fail(true, 0));
         let mut fallback = Fallback::default();
         let falls_back = [0, 59_999, 60_000, 120_000].map(|now_ms| fallback.fail(false, now_ms));
