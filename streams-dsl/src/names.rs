@@ -269,7 +269,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_given_node_name_draws_its_number_and_a_given_store_name_does_not() {
+    fn explicit_name_consumes_an_index_for_nodes_but_not_stores() {
         let mut names = Names::default();
         assert_eq!(names.node(Step::Source, Some("src")), "src");
         assert_eq!(names.store("KSTREAM-AGGREGATE-", Some("counts")), "counts");

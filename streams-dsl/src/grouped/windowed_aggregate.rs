@@ -235,7 +235,7 @@ mod tests {
     use crate::{TimeWindows, Window};
 
     #[test]
-    fn the_cutoff_separates_records_that_miss_a_window_from_those_that_do_not() {
+    fn cutoff_separates_exactly_the_records_that_miss_a_window() {
         let of = |size_ms: u32, advance_ms: u32| {
             TimeWindows::of(size_ms * crate::MILLISECOND).advance_by(advance_ms * crate::MILLISECOND)
         };

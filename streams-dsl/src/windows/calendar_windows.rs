@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_window_closes_with_the_month_in_which_it_ends_and_the_grace() {
+    fn window_closes_after_its_month_and_the_grace_period() {
         let month_end = 31 * DAY_MS;
         let days = CalendarWindows::of(Calendar::days("UTC")).close_with(Calendar::months("UTC"));
         let closing = days.grace(2 * HOUR).closing();

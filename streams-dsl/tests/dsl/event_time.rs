@@ -283,7 +283,7 @@ impl FixedKeyProcessor<String, i64, i64> for Aside {
 }
 
 #[test]
-fn a_side_output_of_the_same_types_stays_separate_and_must_be_read() {
+fn side_output_stays_separate_and_must_be_consumed() {
     let run = |reads: bool| {
         let mut driver = driver(ProcessingOrder::Arrival, 1, |b| {
             let main = b.stream::<String, i64>("in").process_values(|| Aside);
@@ -331,7 +331,7 @@ fn a_declared_delay_lets_windows_behind_a_processor_close_without_records() {
 }
 
 #[test]
-fn a_window_behind_a_foreign_key_join_is_refused_in_event_time_order() {
+fn event_time_order_rejects_windows_after_foreign_key_joins() {
     let started = BOTH.map(|order| {
         try_driver(order, 1, |b| {
             let (orders, prices) = (b.table::<String, i64>("in"), b.table::<String, i64>("prices"));

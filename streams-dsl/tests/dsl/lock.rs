@@ -111,7 +111,7 @@ value.type = i64
 }
 
 #[test]
-fn a_store_of_another_name_is_a_rename_and_its_old_name_is_told() {
+fn renamed_store_is_reported_with_its_old_name() {
     let renamed = |b: &StreamsBuilder| windowed(b, TimeWindows::of(HOUR).grace(MINUTE), "invoices".into());
     let (verdict, text, group) = change(hourly, renamed);
     assert_eq!(verdict, LockVerdict::Rename);
@@ -299,7 +299,7 @@ fn a_generated_name_that_went_over_to_other_rows_is_found() {
 }
 
 #[test]
-fn a_generated_name_that_comes_or_goes_among_its_like_is_not_taken_for_sure() {
+fn shifted_generated_names_among_similar_stores_are_ambiguous() {
     let counts = |unnamed: usize, named: &'static [&'static str]| {
         move |b: &StreamsBuilder| {
             let clicks = b.stream::<String, i64>("clicks").group_by_key();

@@ -116,7 +116,7 @@ fn rule_9_time_jump_expires_only_closed_windows() {
 }
 
 #[test]
-fn a_filter_of_a_stored_table_sends_no_delete_for_a_row_that_was_not_there() {
+fn materialized_table_filter_emits_no_tombstone_for_absent_rows() {
     let builder = StreamsBuilder::new();
     let table = builder.table_with("in", Consumed::<String, i64>::default(), "t");
     table.filter(|_, value| *value > 0).to_stream().to("out");
@@ -185,7 +185,7 @@ fn building_twice_gives_the_same_topology() {
 }
 
 #[test]
-fn what_follows_through_a_repartition_topic_is_there_when_pipe_returns_also_without_a_commit_for_each_record() {
+fn pipe_drains_repartition_topics_without_per_record_commits() {
     let builder = StreamsBuilder::new();
     let by_value = builder
         .stream::<String, String>("in")
@@ -208,7 +208,7 @@ fn what_follows_through_a_repartition_topic_is_there_when_pipe_returns_also_with
 }
 
 #[test]
-fn a_late_record_that_deletes_an_aggregate_does_not_take_its_time_back() {
+fn late_delete_does_not_rewind_the_aggregate_timestamp() {
     let builder = StreamsBuilder::new();
     let open = builder.stream::<String, i64>("in").group_by_key();
     let row =

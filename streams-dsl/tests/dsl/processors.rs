@@ -118,7 +118,7 @@ impl Processor<String, String, String, String> for Fails {
 }
 
 #[test]
-fn a_child_that_failed_for_good_stops_the_thread_whatever_its_parent_makes_of_it() {
+fn fatal_child_failure_stops_the_thread_regardless_of_its_parent() {
     for by_panic in [false, true] {
         let builder = StreamsBuilder::new();
         let passed = builder

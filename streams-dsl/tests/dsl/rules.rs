@@ -92,7 +92,7 @@ fn updated_thrice(builder: &StreamsBuilder) -> TopologyTestDriver {
 }
 
 #[test]
-fn rule_3_10_versions_and_windows_that_emit_on_close_are_not_cached() {
+fn rule_3_10_versioned_and_emit_on_close_stores_are_uncached() {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, i64>("in").group_by_key();
     let store = |name: &str| Materialized::named(name).caching(true);
@@ -125,7 +125,7 @@ fn rule_3_10_versions_and_windows_that_emit_on_close_are_not_cached() {
 }
 
 #[test]
-fn rule_3_10_a_join_of_streams_keeps_every_record_with_the_cache_on() {
+fn rule_3_10_stream_join_keeps_every_record_with_caching() {
     let builder = StreamsBuilder::new();
     let (left, right) = (
         builder.stream::<String, i64>("in"),
@@ -195,7 +195,7 @@ fn flushed(handlers: Arc<ErrorHandlers>) -> (TopologyTestDriver, Result<(), Stri
 }
 
 #[test]
-fn rule_4_5_a_failure_in_a_flush_drops_the_forward_and_not_the_row() {
+fn rule_4_5_flush_failure_drops_output_but_keeps_the_row() {
     let (driver, flushed) = flushed(resuming());
     flushed.unwrap();
     let keys = |topic: &str| -> Vec<Vec<u8>> { driver.read_all(topic).into_iter().map(|r| r.key.unwrap()).collect() };
@@ -206,7 +206,7 @@ fn rule_4_5_a_failure_in_a_flush_drops_the_forward_and_not_the_row() {
 }
 
 #[test]
-fn rule_4_5_a_failure_in_a_flush_names_the_record_of_the_entry_and_not_the_one_in_hand() {
+fn rule_4_5_flush_failure_reports_the_record_of_the_entry() {
     let (driver, flushed) = flushed(Arc::default());
     let text = flushed.unwrap_err();
     assert!(text.contains("in-0 at offset 1"), "{text}");

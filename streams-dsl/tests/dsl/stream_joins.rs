@@ -103,7 +103,7 @@ fn bounds_are_inclusive_on_both_sides_and_asymmetric() {
 }
 
 #[test]
-fn partners_come_by_their_time_and_then_in_the_order_of_their_arrival() {
+fn matches_are_ordered_by_timestamp_then_arrival() {
     let mut run = Run::inner(windows(10, 10, 100));
     for (value, time) in [("b", 7), ("a", 5), ("c", 7)] {
         assert_eq!(run.pipe("R", K, value, time), NONE);
@@ -130,7 +130,7 @@ fn records_of_equal_key_and_time_are_all_kept() {
 }
 
 #[test]
-fn a_row_is_seen_as_long_as_a_partner_in_time_can_come() {
+fn row_stays_visible_while_an_on_time_match_can_arrive() {
     // Java hides the row at 0 from a matching record at 5 that is not late, because its store is at 10, the retention.
     let mut run = Run::inner(windows(5, 5, 0));
     assert_eq!(run.pipe("L", K, "a", 0), NONE);
@@ -152,7 +152,7 @@ fn records_without_partner_wait_for_the_close_of_their_own_side() {
 }
 
 #[test]
-fn what_is_emitted_at_once_comes_in_the_order_of_time_side_and_key() {
+fn unmatched_records_are_emitted_by_time_side_and_key() {
     let mut run = Run::outer(windows(5, 5, 0));
     let records = [
         ("L", "b", 3),
@@ -175,7 +175,7 @@ fn what_is_emitted_at_once_comes_in_the_order_of_time_side_and_key() {
 }
 
 #[test]
-fn a_late_record_waits_for_its_grace_and_an_even_later_one_does_not() {
+fn late_record_waits_only_while_its_window_is_open() {
     let mut run = Run::left(windows(10, 10, 100));
     assert_eq!(run.pipe("L", Some("z"), "0", 50), NONE);
     assert_eq!(run.pipe("L", K, "1", 30), NONE);
@@ -194,7 +194,7 @@ fn a_left_join_emits_rows_of_the_left_side_only() {
 }
 
 #[test]
-fn null_keys_of_a_kept_side_are_joined_with_nothing_and_the_rest_is_dropped() {
+fn null_keys_are_emitted_on_outer_sides_and_otherwise_dropped() {
     let mut run = Run::left(windows(5, 5, 0));
     assert_eq!(run.pipe("L", None, "1", 0), ["null=(1,null)@0"]);
     assert_eq!(run.pipe("R", None, "x", 0), NONE);
@@ -287,7 +287,7 @@ fn a_self_join_on_one_store_gives_what_it_gives_on_two() {
 }
 
 #[test]
-fn a_left_or_outer_join_of_a_stream_with_itself_gives_the_same_on_one_store_and_on_two() {
+fn outer_self_joins_agree_on_one_store_and_two() {
     // A record without a key has no match, and `late` is older than any store retains.
     let records = [
         (K, "a", 10),
@@ -366,7 +366,7 @@ fn every_join_of_a_stream_with_itself_is_on_one_store() {
 }
 
 #[test]
-fn a_partner_that_has_to_be_later_is_found_beyond_the_size_of_the_window() {
+fn later_match_is_found_beyond_the_window_size() {
     // From 80 to 100 later: a size of 20, and left records are needed for 100.
     let mut run = Run::inner(windows(0, 100, 0).later_by_at_least(Duration::from_millis(80)));
     assert_eq!(run.pipe("L", K, "l", 0), NONE);
@@ -378,7 +378,7 @@ fn a_partner_that_has_to_be_later_is_found_beyond_the_size_of_the_window() {
 }
 
 #[test]
-fn a_left_record_whose_partner_has_to_be_earlier_is_alone_at_once() {
+fn left_record_needing_an_earlier_match_is_emitted_immediately() {
     let mut run = Run::left(windows(100, 0, 0).earlier_by_at_least(Duration::from_millis(80)));
     assert_eq!(run.pipe("R", K, "r", 0), NONE);
     assert_eq!(run.pipe("L", K, "l79", 79), ["k=(l79,null)@79"]);
@@ -386,7 +386,7 @@ fn a_left_record_whose_partner_has_to_be_earlier_is_alone_at_once() {
 }
 
 #[test]
-fn a_stream_whose_partners_have_to_be_later_does_not_meet_its_own_record_on_one_store_either() {
+fn self_join_with_a_minimum_delay_skips_the_same_record() {
     for single_store_self_join in [false, true] {
         let optimization = Optimization {
             single_store_self_join,

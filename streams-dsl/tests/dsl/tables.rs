@@ -157,7 +157,7 @@ fn cached_and_uncached_groups_end_equal() {
 }
 
 #[test]
-fn groups_under_one_name_share_a_repartition_and_a_name_reaches_its_nodes() {
+fn named_grouping_shares_one_repartition_and_names_its_nodes() {
     let builder = StreamsBuilder::new();
     let groups = builder.table::<String, i64>("t");
     let groups = groups.group_by_with(|key, value| (key.clone(), *value), Grouped::named("by-key"));
@@ -188,7 +188,7 @@ fn tables_of_two_builders_are_not_joined() {
 }
 
 #[test]
-fn the_result_of_a_join_is_stored_where_serdes_are_given_without_a_name() {
+fn unnamed_materialized_with_serdes_stores_the_join_result() {
     let builder = StreamsBuilder::new();
     let (left, right) = (
         builder.table::<String, i64>("left"),

@@ -48,7 +48,7 @@ fn headers_and_nulls_go_in_and_come_out() {
 }
 
 #[test]
-fn records_piped_at_once_lie_in_the_topic_before_the_first_is_processed() {
+fn pipe_all_produces_every_record_before_processing() {
     let mut driver = driver(sums);
     let input = TestInput::<String, i64>::of("in");
     input.pipe_all(&mut driver, [("a", 1, 5), ("a", 2, 3)]).unwrap();
@@ -62,7 +62,7 @@ fn records_piped_at_once_lie_in_the_topic_before_the_first_is_processed() {
 }
 
 #[test]
-fn a_windowed_key_has_its_end_only_when_the_serde_knows_the_size() {
+fn windowed_key_end_requires_a_serde_with_the_window_size() {
     let mut driver = driver(|builder| {
         let words = builder.stream::<String, i64>("in").group_by_key();
         words

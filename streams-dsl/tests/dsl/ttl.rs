@@ -75,7 +75,7 @@ fn rows_die_by_stream_time_and_leave_a_tombstone_in_the_changelog() {
 }
 
 #[test]
-fn a_row_with_an_end_of_its_own_says_so_in_a_header_and_others_do_not() {
+fn only_rows_with_a_custom_expiry_have_the_header() {
     let mut driver = driver();
     pipe(&mut driver, "short", -2, 0);
     pipe(&mut driver, "usual", 7, 0);
@@ -182,7 +182,7 @@ fn expiry_keeps_up_with_large_commits() {
 }
 
 #[test]
-fn a_row_that_expires_before_rows_that_were_already_removed_is_removed_too() {
+fn row_expiring_before_already_removed_rows_is_removed_too() {
     let mut driver = driver();
     for (key, seconds) in [("a", 50), ("b", 100), ("late", 1)] {
         pipe(&mut driver, key, 1, seconds);

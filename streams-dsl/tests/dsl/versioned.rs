@@ -46,7 +46,7 @@ fn table(builder: &StreamsBuilder, topic: &str, history: Duration) -> KTable<Str
 }
 
 #[test]
-fn every_accepted_version_is_logged_with_its_own_time_and_a_refused_one_is_dropped() {
+fn accepted_versions_are_logged_and_expired_ones_dropped() {
     let builder = StreamsBuilder::new();
     table(&builder, "T", 100 * MILLISECOND).to_stream().to("out");
     let mut driver = start(&builder);
@@ -102,7 +102,7 @@ fn a_filtered_version_that_never_was_is_deleted_all_the_same() {
 }
 
 #[test]
-fn an_aggregate_with_versions_goes_on_from_the_newest_and_keeps_the_older_ones() {
+fn versioned_aggregate_builds_on_the_newest_version_and_keeps_history() {
     let builder = StreamsBuilder::new();
     let grouped = builder.stream::<String, String>("in").group_by_key();
     let all = grouped.aggregate(

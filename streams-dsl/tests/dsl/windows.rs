@@ -164,7 +164,7 @@ fn sessions(gap: u64, grace: u64, emit: EmitStrategy, store: Materialized<String
 }
 
 #[test]
-fn a_closed_session_takes_no_record_even_if_that_is_in_time_for_itself() {
+fn closed_session_does_not_absorb_an_on_time_record() {
     let mut run = sessions(7, 9, EmitStrategy::OnWindowClose, "s".into());
     assert_eq!(run.pipe("a", 1, 160), []);
     assert_eq!(run.pipe("b", 1, 177), [("a".into(), 160, 160, Some(1), 160)]);
@@ -237,7 +237,7 @@ fn a_cached_session_store_ends_with_the_same_rows() {
 }
 
 #[test]
-fn a_session_grows_by_a_delete_and_a_longer_one_and_its_changelog_holds_javas_bytes() {
+fn growing_session_emits_a_tombstone_and_logs_java_bytes() {
     let mut run = sessions(10, 0, EmitStrategy::OnWindowUpdate, "sess".into());
     run.pipe("k", 1, 10_000);
     let grown = run.pipe("k", 1, 10_001);
@@ -435,7 +435,7 @@ mod suppress {
     const NONE: [&str; 0] = [];
 
     #[test]
-    fn an_update_waits_at_the_place_of_the_first_one_of_its_key() {
+    fn suppressed_update_keeps_the_deadline_of_the_first_update() {
         let mut driver = table_of(Suppressed::until_time_limit(ms(10)));
         assert_eq!(pipe(&mut driver, "a", "1", 0), NONE);
         assert_eq!(pipe(&mut driver, "b", "1", 5), NONE);

@@ -74,7 +74,7 @@ fn waiting_records_join_by_time_and_at_one_time_by_key() {
 }
 
 #[test]
-fn a_record_later_than_the_grace_joins_at_once_and_one_at_its_edge_waits_for_none() {
+fn record_at_or_beyond_the_grace_limit_joins_immediately() {
     let mut driver = driver(false);
     pipe(&mut driver, "T", "k", Some("a"), 0);
     pipe(&mut driver, "S2", "k", Some("1"), 20);

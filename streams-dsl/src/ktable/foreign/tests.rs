@@ -117,7 +117,7 @@ fn the_end_of_a_subscription_deletes_it_from_store_and_changelog() {
 }
 
 #[test]
-fn an_inner_join_counts_rows_without_a_foreign_key_and_retracts_their_results() {
+fn inner_join_drops_null_foreign_keys_and_retracts_their_results() {
     let mut driver = driver(false);
     pipe(&mut driver, "R", "x", Some("1"), 0);
     pipe(&mut driver, "L", "k", Some("|a"), 1);
@@ -130,7 +130,7 @@ fn an_inner_join_counts_rows_without_a_foreign_key_and_retracts_their_results() 
 }
 
 #[test]
-fn an_update_that_keeps_the_foreign_key_is_answered_only_by_a_foreign_row() {
+fn update_with_unchanged_foreign_key_emits_nothing_without_a_match() {
     let mut driver = driver(false);
     pipe(&mut driver, "L", "k", Some("x|a"), 1);
     pipe(&mut driver, "L", "k", Some("x|b"), 2);
@@ -144,7 +144,7 @@ fn an_update_that_keeps_the_foreign_key_is_answered_only_by_a_foreign_row() {
 }
 
 #[test]
-fn a_left_join_answers_every_change_of_a_left_row_but_the_delete_of_none() {
+fn left_join_emits_every_left_change_except_absent_row_deletes() {
     let mut driver = driver(true);
     pipe(&mut driver, "L", "k", None, 0);
     pipe(&mut driver, "L", "k", Some("x|a"), 1);
@@ -308,7 +308,7 @@ pub(super) fn model(
 }
 
 #[test]
-fn the_last_result_of_each_key_is_that_of_the_last_rows_whatever_the_batches() {
+fn final_results_match_the_model_for_any_batching() {
     for seed in 0..40 {
         let mut random = fastrand::Rng::with_seed(seed);
         let left_join = random.bool();

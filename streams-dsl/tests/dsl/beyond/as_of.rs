@@ -15,7 +15,7 @@ fn worth(builder: &StreamsBuilder, as_of: AsOf) {
 }
 
 #[test]
-fn a_value_counts_from_its_time_to_the_next_ones_whatever_the_order_of_arrival() {
+fn value_applies_until_the_next_version_in_any_arrival_order() {
     run(|b| worth(b, AsOf::stored_in("values", HOUR)))
         .pipe("right", [("a", 1, at(10)), ("a", 3, at(30)), ("a", 2, at(20))])
         .pipe(
@@ -59,7 +59,7 @@ fn records_wait_for_late_values_over_a_restart() {
 }
 
 #[test]
-fn what_is_older_than_the_history_is_gone_but_for_the_newest_value() {
+fn history_expires_except_for_the_newest_value() {
     run(|b| worth(b, AsOf::stored_in("values", 10 * MILLISECOND)))
         .pipe("right", [("a", 1, at(0)), ("a", 2, at(5)), ("b", 3, at(100))])
         .pipe("left", [("a", 4, at(4)), ("a", 95, at(95))])

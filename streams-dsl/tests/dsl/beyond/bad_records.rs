@@ -25,7 +25,7 @@ fn places(bad: &KStream<Option<Vec<u8>>, Option<Vec<u8>>>) -> KStream<Option<Vec
 }
 
 #[test]
-fn what_can_not_be_read_or_processed_goes_on_and_the_rest_is_processed() {
+fn failed_records_are_routed_aside_and_processing_continues() {
     run(|b| {
         let stream = b.stream::<i64, i64>("in");
         stream.map_values(|_, value| 100 / value).to("out");
@@ -77,7 +77,7 @@ fn a_bad_record_is_written_as_the_dead_letter_of_java() {
 }
 
 #[test]
-fn a_failure_behind_an_aggregation_names_its_record_and_leaves_the_row_as_it_was() {
+fn failed_aggregation_reports_its_record_and_keeps_the_row() {
     for cache_bytes in [0, 1 << 20] {
         let builder = StreamsBuilder::new();
         let stream = builder.stream::<String, i64>("in");
@@ -112,7 +112,7 @@ fn a_failure_behind_an_aggregation_names_its_record_and_leaves_the_row_as_it_was
 }
 
 #[test]
-fn a_failure_in_a_flush_goes_on_without_bytes_in_the_same_commit() {
+fn flush_failure_is_routed_without_payload_in_the_same_commit() {
     let builder = StreamsBuilder::new();
     let stream = builder.stream::<String, i64>("in");
     let sums = stream
@@ -203,7 +203,7 @@ fn a_restart_sends_no_bad_record_twice() {
 }
 
 #[test]
-fn an_event_time_that_is_read_from_a_bad_value_is_a_bad_record() {
+fn timestamp_extraction_from_an_invalid_value_yields_a_bad_record() {
     run(|b| {
         let read = Consumed::<String, i64>::named("source").timestamps_by(|_, value, _| *value);
         let stream = b.stream_with("in", read);

@@ -21,7 +21,7 @@ fn sums(builder: &StreamsBuilder, windows: CalendarWindows, emit: EmitStrategy) 
 }
 
 #[test]
-fn a_day_of_23_hours_and_one_of_25_hold_their_records_to_the_last_millisecond() {
+fn days_of_23_and_25_hours_have_exact_bounds() {
     for (start, hours) in [(SPRING_MS, 23), (AUTUMN_MS, 25)] {
         let next = start + hours * HOUR_MS;
         run(|b| sums(b, days(), EmitStrategy::OnWindowUpdate))
@@ -47,7 +47,7 @@ fn a_day_of_23_hours_and_one_of_25_hold_their_records_to_the_last_millisecond() 
 }
 
 #[test]
-fn a_day_is_emitted_when_its_own_end_and_the_grace_are_over() {
+fn day_is_emitted_after_its_end_plus_grace() {
     for (start, hours) in [(SPRING_MS, 23), (AUTUMN_MS, 25)] {
         let closes = start + hours * HOUR_MS + HOUR_MS;
         let windows = days().grace(HOUR);
@@ -63,7 +63,7 @@ fn a_day_is_emitted_when_its_own_end_and_the_grace_are_over() {
 }
 
 #[test]
-fn several_days_that_close_at_once_are_emitted_in_the_order_of_their_ends() {
+fn days_closing_together_are_emitted_in_end_order() {
     run(|b| sums(b, days(), EmitStrategy::OnWindowClose))
         .pipe(
             "in",
@@ -83,7 +83,7 @@ fn several_days_that_close_at_once_are_emitted_in_the_order_of_their_ends() {
 }
 
 #[test]
-fn suppress_waits_for_the_end_of_the_day_and_reads_it_back_from_the_changelog() {
+fn suppress_waits_for_the_day_end_across_a_restart() {
     let end = AUTUMN_MS + 25 * HOUR_MS;
     run(|b| {
         let counts = b
@@ -135,7 +135,7 @@ fn a_table_of_days_knows_their_ends_with_and_without_cache() {
 }
 
 #[test]
-fn keys_have_the_bytes_of_javas_time_windows_on_topics_and_in_the_changelog() {
+fn keys_use_the_java_time_window_encoding() {
     let builder = StreamsBuilder::new();
     sums(&builder, days(), EmitStrategy::OnWindowUpdate);
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();

@@ -226,7 +226,7 @@ fn records_without_a_row_are_counted() {
 }
 
 #[test]
-fn merged_inputs_of_an_aggregation_stop_only_if_they_have_keys_in_common() {
+fn merged_aggregation_inputs_stop_only_if_they_share_keys() {
     let counted = |prefix: &'static str| {
         let topology = built(|b| {
             let raw = b.stream::<String, Option<i64>>("raw-prices");

@@ -102,7 +102,7 @@ fn a_failure_leaves_the_window_as_it_was() {
 }
 
 #[test]
-fn the_changelog_holds_count_and_aggregate_and_a_tombstone_of_a_full_window() {
+fn changelog_holds_count_aggregate_and_a_tombstone_per_full_window() {
     let builder = StreamsBuilder::new();
     sums(&builder, false);
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();

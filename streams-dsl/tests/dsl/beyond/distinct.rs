@@ -48,7 +48,7 @@ proptest! {
 }
 
 #[test]
-fn a_final_count_is_emitted_once_and_a_late_item_goes_to_the_late_stream() {
+fn final_count_is_emitted_once_and_late_items_are_diverted() {
     run(|b| {
         let windows = b
             .stream::<String, i64>("in")

@@ -38,7 +38,7 @@ fn a_dropped_duplicate_makes_no_others_duplicates() {
 }
 
 #[test]
-fn what_is_later_than_the_grace_is_dropped_and_counted_and_what_is_not_is_judged() {
+fn late_records_are_dropped_and_the_rest_are_deduplicated() {
     run(deduplicated)
         .pipe(
             "in",
@@ -99,7 +99,7 @@ fn ids_are_forgotten_when_no_record_in_time_can_ask_for_them() {
 }
 
 #[test]
-fn the_changelog_holds_ids_and_times_as_a_window_store_of_java_does() {
+fn changelog_uses_the_java_window_store_encoding() {
     let builder = StreamsBuilder::new();
     deduplicated(&builder);
     let mut driver = TopologyTestDriver::new(&builder.build().unwrap(), DriverOptions::default()).unwrap();
@@ -150,7 +150,7 @@ fn no_time_within_is_found_by_the_build() {
 
 /// The model remembers every record that it kept and never expires any.
 #[test]
-fn any_order_of_arrival_with_kills_in_between_keeps_what_the_model_keeps() {
+fn deduplication_matches_the_model_under_reordering_and_kills() {
     let (within, grace) = (10, 100);
     let mut random = fastrand::Rng::with_seed(42);
     let builder = StreamsBuilder::new();

@@ -40,7 +40,7 @@ fn a_replay_gives_the_ids_of_the_first_try() {
 }
 
 #[test]
-fn a_record_of_a_punctuation_has_no_id_and_that_is_a_failure_of_the_step() {
+fn punctuation_record_without_an_event_id_fails_the_step() {
     use streams_dsl::{BoxError, Processor, ProcessorContext, PunctuationType, PunctuatorId};
     struct Ticks;
     impl Processor<String, i64, String, i64> for Ticks {

@@ -42,7 +42,7 @@ fn check<K: 'static, V: 'static>(results: impl FnOnce(&StreamsBuilder, &KStream<
 }
 
 #[test]
-fn closed_windows_have_ids_of_their_own_and_not_the_bytes_of_the_record_that_closed_them() {
+fn closed_windows_get_their_own_ids_and_no_source_bytes() {
     check(|_, input| {
         let windows = input.group_by_key().windowed_by(TimeWindows::of(SECOND));
         windows
@@ -67,7 +67,7 @@ fn closed_windows_have_ids_of_their_own_and_not_the_bytes_of_the_record_that_clo
 }
 
 #[test]
-fn records_without_a_partner_have_ids_of_their_own_and_not_the_bytes_of_the_record_that_released_them() {
+fn unmatched_records_get_their_own_ids_and_no_source_bytes() {
     check(|builder, input| {
         let other = builder.stream::<String, i64>("other");
         input.left_join_with(

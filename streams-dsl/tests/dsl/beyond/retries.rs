@@ -132,7 +132,7 @@ fn a_killed_process_goes_on_waiting() {
 }
 
 #[test]
-fn after_the_last_tier_it_is_a_dead_letter_and_goes_back_to_that_tier() {
+fn exhausted_record_becomes_a_dead_letter_of_the_last_tier() {
     let bank = Bank::default();
     let handlers = ErrorHandlers {
         processing: Arc::new(LogAndContinue),
@@ -176,7 +176,7 @@ fn without_such_a_handler_the_last_failure_stops_the_thread() {
 }
 
 #[test]
-fn errors_that_no_attempt_cures_go_to_the_handler_at_once_and_panics_wait_too() {
+fn permanent_errors_skip_retries_but_panics_are_retried() {
     let builder = StreamsBuilder::new();
     let retries = Retries::named("pay", [SECOND]).only_if(|error| error.to_string().contains("later"));
     let orders = builder.stream::<String, i64>("orders");

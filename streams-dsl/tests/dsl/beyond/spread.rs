@@ -22,7 +22,7 @@ fn sums(builder: &StreamsBuilder) {
 }
 
 #[test]
-fn the_parts_add_up_to_what_one_phase_counts_with_and_without_cache_and_over_kills() {
+fn partial_aggregates_add_up_across_cache_sizes_and_kills() {
     for cache_bytes in [0, 1 << 20] {
         let builder = StreamsBuilder::new();
         sums(&builder);
@@ -126,7 +126,7 @@ fn in_order_parts_are_cached_unless_the_result_is_regrouped() {
 }
 
 #[test]
-fn a_null_aggregate_takes_its_part_away_and_the_last_one_the_row() {
+fn null_aggregate_removes_its_part_and_finally_the_row() {
     run(|b| {
         let grouped = b.stream::<String, i64>("in").group_by_key().spread_over(2);
         // A zero resets its partial aggregate.
@@ -165,7 +165,7 @@ fn null_keys_are_dropped_and_counted() {
 }
 
 #[test]
-fn the_names_are_those_that_are_stated_and_no_parts_are_found_by_the_build() {
+fn names_are_as_documented_and_zero_parts_are_rejected() {
     let builder = StreamsBuilder::new();
     sums(&builder);
     let described = builder.build().unwrap().describe();

@@ -71,7 +71,7 @@ fn an_n_of_zero_is_rejected() {
 }
 
 #[test]
-fn rows_with_equal_scores_are_ordered_by_id_and_may_change_their_other_fields() {
+fn tied_rows_are_ordered_by_id_and_can_be_updated() {
     run(|b| {
         let rows = b
             .table::<String, String>("in")

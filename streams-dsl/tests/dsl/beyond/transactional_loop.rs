@@ -39,7 +39,7 @@ fn a_record_that_fails_and_is_passed_over_has_sent_nothing() {
 }
 
 #[test]
-fn what_is_sent_keeps_its_order_and_has_the_time_and_headers_of_its_input() {
+fn output_keeps_order_and_inherits_input_timestamp_and_headers() {
     let mut both = TransactionalLoop::consume::<String, i64>(&["left", "right"]);
     let out = both.output::<String, Option<String>>("out");
     let both = both.process(move |record, transaction| {

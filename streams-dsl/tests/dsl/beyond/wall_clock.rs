@@ -22,7 +22,7 @@ fn counts(builder: &StreamsBuilder, close: impl FnOnce(Minutes) -> Minutes) {
 type Minutes = streams_dsl::TimeWindowedKStream<String, i64>;
 
 #[test]
-fn a_silent_source_gives_its_last_results_and_what_comes_late_then_is_late_after_a_restart_too() {
+fn idle_source_closes_windows_and_they_stay_closed_after_restart() {
     run(|b| counts(b, |minutes| minutes.close_when_idle(10 * SECOND)))
         .advance(50_000)
         .pipe("in", [("a", 1, at(50_000)), ("b", 1, at(50_001))])
@@ -41,7 +41,7 @@ fn a_silent_source_gives_its_last_results_and_what_comes_late_then_is_late_after
 }
 
 #[test]
-fn while_records_come_an_idle_source_is_not_closed_and_a_wall_clock_goes_on() {
+fn busy_source_defers_idle_close_but_not_wall_clock_close() {
     // A second of wall clock between records that are an hour old.
     let busy = |close: fn(Minutes) -> Minutes| {
         let mut run = run(|b| counts(b, close)).advance(3_600_000);
@@ -100,7 +100,7 @@ fn sessions_and_sliding_windows_close_too() {
 }
 
 #[test]
-fn rule_2_2_a_crash_in_the_middle_takes_the_decision_back_with_the_results() {
+fn rule_2_2_crash_rolls_back_window_close_with_its_results() {
     let fails = Arc::new(AtomicBool::new(true));
     let builder = StreamsBuilder::new();
     let minutes = builder.stream::<String, i64>("in").group_by_key();
@@ -138,7 +138,7 @@ fn rule_2_2_a_crash_in_the_middle_takes_the_decision_back_with_the_results() {
 
 /// A record that is waiting for another input (`max.task.idle.ms`) has arrived, so the source is not idle.
 #[test]
-fn what_waits_to_be_processed_is_not_made_late_by_an_idle_source() {
+fn idle_close_does_not_make_buffered_records_late() {
     let builder = StreamsBuilder::new();
     let both = builder.stream::<String, i64>("x").merge(&builder.stream("y"));
     let minutes = both.group_by_key().windowed_by(TimeWindows::of(MINUTE));
@@ -209,7 +209,7 @@ fn without_emission_on_close_the_build_says_so() {
 }
 
 #[test]
-fn a_record_that_waits_upstream_of_a_repartition_topic_is_not_made_late() {
+fn record_waiting_upstream_of_a_repartition_is_not_made_late() {
     let closers: [fn(Minutes) -> Minutes; 2] = [|m| m.close_when_idle(SECOND), |m| m.close_by_wall_clock(SECOND)];
     for close in closers {
         let builder = StreamsBuilder::new();

@@ -50,7 +50,7 @@ fn expected(price_of: impl Fn(i64) -> i64) -> BTreeMap<String, i64> {
 }
 
 #[test]
-fn results_in_windows_and_in_sessions_find_the_rows_of_their_keys_in_every_partition() {
+fn windowed_results_join_table_rows_in_every_partition() {
     let in_windows = bills(|usage, prices| {
         let sums = usage
             .windowed_by(TimeWindows::of(HOUR))
@@ -74,7 +74,7 @@ fn results_in_windows_and_in_sessions_find_the_rows_of_their_keys_in_every_parti
 }
 
 #[test]
-fn windowed_keys_that_were_changed_go_through_a_topic_that_is_partitioned_by_the_key_alone() {
+fn changed_windowed_keys_are_repartitioned_by_the_inner_key() {
     let next = |number: i64| (number + 1) % CUSTOMERS;
     let bills = bills(|usage, prices| {
         let sums = usage

@@ -29,7 +29,7 @@ fn a_scheduled_row_leaves_its_table_with_a_timestamp_that_brokers_accept() {
 }
 
 #[test]
-fn a_future_row_has_the_same_time_after_a_restore_from_its_source_topic() {
+fn future_row_keeps_its_timestamp_after_a_source_topic_restore() {
     let builder = StreamsBuilder::new();
     let _ = builder.table_with("in", from_value(), "rows");
     let config = StreamsConfig::new("app", "").processing_order(ProcessingOrder::EventTime);
@@ -83,7 +83,7 @@ fn a_stream_that_fills_a_store_still_goes_after_its_own_tables() {
 }
 
 #[test]
-fn a_result_that_was_held_back_is_not_late_for_the_operators_after_it() {
+fn delayed_join_result_is_not_late_downstream() {
     type Operator = fn(KStream<String, i64>) -> KStream<String, i64>;
     let operators: [Operator; 3] = [
         |joined| joined,

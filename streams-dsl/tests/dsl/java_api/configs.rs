@@ -58,7 +58,7 @@ fn names_are_given_by_every_config() {
 }
 
 #[test]
-fn a_partitioner_sends_a_record_to_one_partition_to_several_or_to_none() {
+fn partitioner_selects_one_several_or_no_partitions() {
     let choose = |_: &str, _: &String, value: &i64, count: i32| match value {
         0 => Partitions::Each(Vec::new()),
         1 => Partitions::One(2),

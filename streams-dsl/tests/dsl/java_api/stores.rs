@@ -102,7 +102,7 @@ fn every_kind_of_store_works_in_memory() {
 }
 
 #[test]
-fn a_row_that_had_to_go_is_deleted_in_the_changelog_and_the_order_is_that_of_use() {
+fn lru_store_evicts_by_use_and_logs_tombstones() {
     /// Reads for a negative value and writes for others.
     struct Use;
     impl Processor<String, i64, String, i64> for Use {
@@ -215,7 +215,7 @@ fn a_global_table_is_read_in_the_test_driver() {
 }
 
 #[test]
-fn windows_and_sessions_of_a_processor_expire_by_what_was_written_to_their_store() {
+fn window_and_session_stores_expire_by_their_own_observed_time() {
     const HOUR_MS: i64 = 3_600_000;
     let mut driver = driver(|b| {
         b.add_state_store(Stores::key_value::<String, i64>("kv"));

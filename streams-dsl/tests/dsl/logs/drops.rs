@@ -400,7 +400,7 @@ fn rows_of_the_guide() -> BTreeSet<(String, String)> {
 }
 
 #[test]
-fn every_place_that_drops_records_stands_in_the_guide_and_every_reason_has_a_place() {
+fn guide_lists_every_drop_site_and_reason() {
     let mut known: BTreeSet<(String, String)> = CASES
         .iter()
         .map(|case| (case.place.to_owned(), case.reason.to_owned()))
@@ -466,7 +466,7 @@ fn every_place_that_drops_a_record_counts_it_once_and_tells_it() {
 }
 
 #[test]
-fn a_record_without_a_partition_has_a_counter_and_a_line_of_its_own() {
+fn unpartitioned_record_has_its_own_counter_and_log_line() {
     let log = logged(|| {
         let builder = StreamsBuilder::new();
         builder.stream::<Text, Text>("in").repartition().to("out");
@@ -485,7 +485,7 @@ fn a_record_without_a_partition_has_a_counter_and_a_line_of_its_own() {
 }
 
 #[test]
-fn a_flood_of_dropped_records_is_a_line_a_minute_and_every_record_is_in_one() {
+fn drops_are_logged_once_a_minute_with_complete_counts() {
     let log = logged(|| {
         let builder = StreamsBuilder::new();
         streams(&builder).0.group_by_key().count("counts");

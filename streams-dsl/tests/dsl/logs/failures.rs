@@ -262,7 +262,7 @@ pub(super) fn going_on() -> ErrorHandlers {
 }
 
 #[test]
-fn where_handlers_go_on_a_panic_costs_its_record_alone_which_is_counted_told_and_kept_as_a_dead_letter() {
+fn skipped_panic_is_counted_logged_and_dead_lettered() {
     for stage in STAGES {
         let log = logged(|| {
             let mut driver = driver(stage, going_on());
@@ -294,7 +294,7 @@ fn where_handlers_go_on_a_panic_costs_its_record_alone_which_is_counted_told_and
 }
 
 #[test]
-fn where_handlers_stop_the_error_names_the_record_and_nothing_of_it_is_visible() {
+fn fatal_error_identifies_the_record_and_exposes_no_output() {
     for stage in STAGES {
         let mut driver = driver(stage, ErrorHandlers::default());
         pipe(&mut driver, 1).unwrap();
@@ -350,7 +350,7 @@ fn a_handler_that_panics_has_let_nothing_pass() {
 }
 
 #[test]
-fn the_name_of_an_event_stands_in_the_log_and_in_the_dead_letter() {
+fn event_id_appears_in_the_log_and_the_dead_letter() {
     let log = logged(|| {
         let named = ErrorHandlers {
             event_id: Some(Arc::new(|record| {

@@ -43,7 +43,7 @@ fn assert_has(log: &Log, line: &str, fields: &[&str]) {
 }
 
 #[test]
-fn lines_about_a_record_have_its_place_trace_business_key_attempt_and_result() {
+fn record_log_lines_have_position_trace_key_attempt_and_result() {
     let log = log_of(StreamsConfig::new("app", "localhost:9092"), "secret");
     let (place, trace) = ("topic=\"in\" partition=0 offset=0", &format!("trace_id=\"{TRACE}\""));
     assert_has(&log, "TRACE streams_core::record", &[place, trace]);

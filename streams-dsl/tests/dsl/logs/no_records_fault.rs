@@ -161,7 +161,7 @@ impl FixedKeyProcessor<String, i64, i64> for Passing {
 }
 
 #[test]
-fn a_store_that_can_not_write_or_read_a_row_ends_the_thread_whatever_the_handlers_say() {
+fn store_serde_failure_stops_the_thread_regardless_of_handlers() {
     let mut passed = Vec::new();
     for (name, build) in STORES {
         for (number, cache_bytes) in (WRITE_PANICS..=READ_FAILS).flat_map(|number| [(number, 0), (number, 1 << 20)]) {
@@ -253,7 +253,7 @@ fn rule_3_1_failed_processor_update_keeps_cached_row() {
 }
 
 #[test]
-fn rule_3_1_a_cached_row_that_an_update_keeps_for_itself_is_never_taken_for_deleted() {
+fn rule_3_1_update_keeping_a_cached_row_fails_explicitly() {
     let mut driver = driver(summing, ErrorHandlers::default(), 1 << 20).unwrap();
     let error = pipe_together(&mut driver, &[1, 15, 20]).unwrap_err().to_string();
     assert!(error.contains("return it as it was passed in"), "{error}");
@@ -311,7 +311,7 @@ fn code_whose_init_fails_gets_no_record() {
 }
 
 #[test]
-fn a_full_buffer_that_is_to_shut_down_does_so_and_makes_no_dead_letter_of_what_it_holds() {
+fn full_strict_buffer_shuts_down_without_dead_letters() {
     let build = |b: &StreamsBuilder| {
         let counts = b.stream::<String, i64>("in").group_by(|_, value| *value).count("s");
         let strict = Suppressed::until_time_limit(DAY).max_records(1).shut_down_when_full();
@@ -344,7 +344,7 @@ fn a_partitioner_is_never_passed_over_for_a_topic_that_records_choose() {
 }
 
 #[test]
-fn a_bad_record_of_a_global_table_is_counted_and_the_log_says_that_it_has_no_dead_letter() {
+fn bad_global_record_is_counted_and_logged_without_dead_letter() {
     let build = |b: &StreamsBuilder| {
         let prices = b.global_table::<String, i64>("prices");
         let stream = b.stream::<String, i64>("in");

@@ -30,7 +30,7 @@ fn null_values_are_dropped_by_sliding_windows_and_counted_by_sessions() {
 }
 
 #[test]
-fn windows_have_the_latest_time_and_the_headers_of_the_update_and_sessions_their_end_and_none() {
+fn window_and_session_results_have_expected_timestamps_and_headers() {
     let mut driver = driver(|b| {
         let grouped = b.stream::<String, i64>("in").group_by_key();
         let windows = TimeWindows::of(ms(100)).grace(ms(100));
@@ -86,7 +86,7 @@ fn an_aggregate_that_becomes_null_deletes_its_row_and_tells_it() {
 }
 
 #[test]
-fn a_suppressed_update_waits_for_the_stream_time_of_its_own_updates_and_deletes_are_told_too() {
+fn suppress_follows_its_own_stream_time_and_emits_tombstones() {
     run(|b| {
         let table = b.table::<String, i64>("in");
         table

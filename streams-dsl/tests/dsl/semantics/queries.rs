@@ -65,7 +65,7 @@ fn all<T>(rows: QueryRows<T>) -> Vec<T> {
 }
 
 #[test]
-fn a_key_is_found_in_its_partition_and_the_answer_says_where_it_is_from() {
+fn key_query_returns_the_row_with_its_partition_and_position() {
     let driver = filled();
     let sums = driver.store::<String, i64>("sums").unwrap();
     let mut partitions = std::collections::BTreeSet::new();
@@ -155,7 +155,7 @@ fn versions_rows_that_die_and_global_stores_are_asked_too() {
 }
 
 #[test]
-fn a_wrong_type_name_or_kind_is_an_error_that_says_what_the_store_has() {
+fn wrong_store_name_type_or_kind_error_lists_what_exists() {
     let driver = filled();
     let error = driver.store::<String, String>("sums").err().unwrap();
     assert_eq!(

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn streams_of_one_set_of_topics_are_one_source_and_overlapping_sets_are_refused() {
+fn equal_topic_sets_share_a_source_and_overlaps_are_rejected() {
     let builder = StreamsBuilder::new();
     builder
         .stream_of::<String, i64>(["a", "b"], Consumed::default())
@@ -19,7 +19,7 @@ fn streams_of_one_set_of_topics_are_one_source_and_overlapping_sets_are_refused(
 }
 
 #[test]
-fn a_table_takes_the_last_record_whatever_its_time_and_tells_deletes_of_rows_that_it_has_not() {
+fn table_keeps_the_last_record_and_forwards_all_tombstones() {
     run(|b| {
         let table = b.table_with::<Text, i64>("in", Consumed::default(), "rows");
         table.to_stream().to("out");
@@ -68,7 +68,7 @@ fn a_dynamic_sink_sees_the_records_time_and_headers() {
 }
 
 #[test]
-fn records_without_a_key_do_not_go_through_a_repartition_and_have_a_counter_of_their_own() {
+fn repartition_drops_null_keys_and_counts_them_separately() {
     let mut driver = driver(|b| {
         let stream = b.stream::<Text, i64>("in").select_key(|key, _| key.clone());
         stream.repartition().to("out");
@@ -113,7 +113,7 @@ fn stateless_operators_drop_no_null() {
 }
 
 #[test]
-fn a_record_goes_to_the_first_branch_that_takes_it_and_else_nowhere() {
+fn record_goes_only_to_the_first_matching_branch() {
     run(|b| {
         let split = b.stream::<String, i64>("in").split();
         split.branch("large", |_, value| *value > 10).to("large");
@@ -126,7 +126,7 @@ fn a_record_goes_to_the_first_branch_that_takes_it_and_else_nowhere() {
 }
 
 #[test]
-fn a_child_has_a_record_with_its_whole_subtree_before_the_next_child_gets_it() {
+fn records_are_forwarded_depth_first() {
     run(|b| {
         let stream = b.stream::<String, i64>("in");
         stream
@@ -143,7 +143,7 @@ fn a_child_has_a_record_with_its_whole_subtree_before_the_next_child_gets_it() {
 }
 
 #[test]
-fn headers_pass_every_stateless_operator_and_a_change_is_seen_below_it_alone() {
+fn headers_pass_stateless_operators_and_changes_affect_only_downstream_nodes() {
     let mut driver = driver(|b| {
         let stream = b.stream::<String, i64>("in");
         stream
@@ -162,7 +162,7 @@ fn headers_pass_every_stateless_operator_and_a_change_is_seen_below_it_alone() {
 }
 
 #[test]
-fn the_task_takes_the_record_with_the_smallest_time_of_all_that_lie_there() {
+fn task_takes_the_buffered_record_with_the_smallest_timestamp() {
     let mut driver = driver(|b| {
         b.stream::<String, i64>("a").merge(&b.stream("b")).to("out");
     });

@@ -17,7 +17,7 @@ fn a_tables_closures_are_not_called_for_deletes() {
 }
 
 #[test]
-fn a_row_that_moves_to_another_group_leaves_the_old_one_first_and_one_that_stays_is_one_update() {
+fn regrouped_row_is_subtracted_first_and_unmoved_row_updates_once() {
     run(|b| {
         let table = b.table::<String, String>("in");
         let grouped = table.group_by(|_, group| (group.clone(), 1));
@@ -59,7 +59,7 @@ fn the_time_of_a_group_never_goes_back() {
 }
 
 #[test]
-fn a_stream_table_join_is_triggered_by_the_stream_alone_and_has_its_time_and_headers() {
+fn stream_side_triggers_table_join_and_supplies_timestamp_and_headers() {
     let mut driver = driver(|b| {
         let table = b.table::<String, i64>("table");
         b.stream::<String, i64>("in")
@@ -73,7 +73,7 @@ fn a_stream_table_join_is_triggered_by_the_stream_alone_and_has_its_time_and_hea
 }
 
 #[test]
-fn what_can_not_be_joined_with_a_table_is_dropped_and_a_left_join_keeps_records_without_key() {
+fn table_join_drops_nulls_but_left_join_keeps_null_keys() {
     let records = [
         (None::<&str>, Some("v"), at(1)),
         (Some("a"), None, at(2)),
@@ -99,7 +99,7 @@ fn what_can_not_be_joined_with_a_table_is_dropped_and_a_left_join_keeps_records_
 }
 
 #[test]
-fn a_join_of_tables_has_the_later_time_and_the_headers_of_the_update() {
+fn table_join_has_the_later_timestamp_and_the_update_headers() {
     let mut driver = driver(|b| {
         let (left, right) = (b.table::<String, i64>("l"), b.table::<String, i64>("r"));
         left.join(&right, |_, l, r| l + r).to_stream().to("out");
@@ -111,7 +111,7 @@ fn a_join_of_tables_has_the_later_time_and_the_headers_of_the_update() {
 }
 
 #[test]
-fn joins_of_tables_drop_null_keys_and_may_tell_a_delete_of_what_they_never_told() {
+fn table_joins_drop_null_keys_and_may_emit_redundant_tombstones() {
     run(|b| {
         let (left, right) = (b.table::<Text, i64>("l"), b.table::<Text, i64>("r"));
         left.join(&right, |_, l, r| l + r).to_stream().to("inner");
@@ -143,7 +143,7 @@ fn a_null_key_passes_a_repartition_before_a_global_left_join() {
 }
 
 #[test]
-fn a_join_with_a_global_table_keeps_the_streams_key_needs_no_repartition_and_looks_up_the_mapped_one() {
+fn global_join_keeps_the_stream_key_and_needs_no_repartition() {
     let builder = StreamsBuilder::new();
     let names = builder.global_table::<Text, String>("names");
     let orders = builder.stream::<Text, Text>("orders").select_key(|key, _| key.clone());

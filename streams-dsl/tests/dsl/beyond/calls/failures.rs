@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_silent_call_is_dropped_tried_again_and_in_the_end_a_dead_letter() {
+fn timed_out_call_is_retried_then_becomes_a_dead_letter() {
     let mut app = App::mapping(
         with_dead_letters(),
         calls().concurrency(1).timeout(SECOND).retries([MINUTE]),
@@ -28,7 +28,7 @@ fn a_silent_call_is_dropped_tried_again_and_in_the_end_a_dead_letter() {
 }
 
 #[test]
-fn a_failure_stops_at_its_own_offset_and_its_key_does_not_overtake_it() {
+fn failed_call_stops_at_its_offset_and_preserves_key_order() {
     let calls = calls()
         .retries([SECOND])
         .retry_only_if(|error| error.to_string() != "invalid card");
@@ -88,7 +88,7 @@ fn what_the_source_drops_is_not_called_and_is_counted_once() {
 }
 
 #[test]
-fn a_pause_holds_all_new_calls_and_fails_nothing_however_often_it_comes() {
+fn repeated_pauses_hold_new_calls_without_failing_any() {
     for guarantee in GUARANTEES {
         let mut app = App::mapping(under(guarantee), calls().concurrency(2));
         app.pipe("in", &["a0", "b1", "c2"]);
@@ -118,7 +118,7 @@ fn a_pause_holds_all_new_calls_and_fails_nothing_however_often_it_comes() {
 }
 
 #[test]
-fn a_serde_that_is_away_when_the_call_is_due_makes_no_dead_letter() {
+fn unavailable_serde_at_call_time_creates_no_dead_letter() {
     use std::sync::atomic::{AtomicBool, Ordering};
     use streams_core::serde::{Serde, SerdeError, Utf8};
 

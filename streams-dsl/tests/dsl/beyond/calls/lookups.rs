@@ -20,7 +20,7 @@ fn joining(lookups: Lookups, is_left: bool) -> App {
 }
 
 #[test]
-fn without_a_cache_an_answer_serves_only_records_that_were_there_before_its_call() {
+fn uncached_lookup_serves_only_records_that_preceded_its_call() {
     let mut app = joining("rows".into(), false);
     app.pipe("in", &["a0", "a1"]);
     app.pipe("in", &["a2"]);
@@ -47,7 +47,7 @@ fn the_cache_keeps_the_rows_used_last_until_their_time_is_over() {
 }
 
 #[test]
-fn a_missing_row_is_remembered_an_error_is_not_and_a_null_is_not_asked_for() {
+fn lookup_caches_missing_rows_but_not_errors_and_skips_nulls() {
     for (is_left, out, dropped) in [(true, &["a1 None", "a2 None", "n3 None"][..], 1), (false, &[], 2)] {
         let mut app = joining(Lookups::from("rows").cache(9, MINUTE), is_left);
         app.pipe("in", &["a0", "a1"]);

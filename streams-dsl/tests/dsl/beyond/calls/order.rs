@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn calls_are_bounded_those_of_a_key_take_turns_and_results_keep_their_order() {
+fn calls_are_bounded_serialized_per_key_and_emitted_in_order() {
     let mut app = App::mapping(DriverOptions::default(), calls().concurrency(2).look_ahead(4));
     app.pipe("in", &["a0", "b1", "b2", "c3", "d4"]);
     assert_eq!(app.open(), ["a0", "b1"]);
@@ -17,7 +17,7 @@ fn calls_are_bounded_those_of_a_key_take_turns_and_results_keep_their_order() {
 }
 
 #[test]
-fn no_commit_covers_a_call_in_flight_and_a_kill_repeats_calls_alone() {
+fn commits_exclude_pending_calls_and_a_kill_repeats_only_calls() {
     for guarantee in GUARANTEES {
         let mut app = App::new(under(guarantee), |b, service| {
             let stream = b.stream("in");
@@ -39,7 +39,7 @@ fn no_commit_covers_a_call_in_flight_and_a_kill_repeats_calls_alone() {
 }
 
 #[test]
-fn what_a_cache_above_emits_is_called_with_one_identity_and_counted_once() {
+fn cached_upstream_update_is_called_with_one_stable_id() {
     for guarantee in GUARANTEES {
         let mut options = under(guarantee);
         (options.settings.cache_bytes, options.commit_each) = (1 << 20, false);
@@ -67,7 +67,7 @@ fn what_a_cache_above_emits_is_called_with_one_identity_and_counted_once() {
 }
 
 #[test]
-fn a_table_and_stream_time_do_not_run_ahead_of_a_record_that_waits() {
+fn table_and_stream_time_do_not_overtake_a_waiting_record() {
     for guarantee in GUARANTEES {
         let mut app = App::new(under(guarantee), |b, service| {
             let (asked, rows) = (service.map(&b.stream("in"), "ask"), b.table::<String, String>("rows"));
@@ -89,7 +89,7 @@ fn a_table_and_stream_time_do_not_run_ahead_of_a_record_that_waits() {
 }
 
 #[test]
-fn two_steps_on_one_topic_call_side_by_side_and_other_tasks_go_on() {
+fn two_steps_call_concurrently_without_blocking_other_tasks() {
     let mut app = App::new(DriverOptions::default(), |b, service| {
         service.map(&b.stream("in"), "one").to("out");
         service.map(&b.stream("in"), "two").to("out");
@@ -124,7 +124,7 @@ fn null_keys_pass_the_topic_in_front_with_their_times_and_headers() {
 }
 
 #[test]
-fn a_task_that_is_given_away_drops_its_calls_and_does_not_wait() {
+fn revoked_task_drops_its_calls_without_waiting() {
     for guarantee in GUARANTEES {
         let mut app = App::mapping(under(guarantee), calls());
         app.pipe("in", &["a0"]);
@@ -144,7 +144,7 @@ fn settings_that_would_answer_nothing_fail_the_build() {
 }
 
 #[test]
-fn at_most_once_a_full_claim_that_waits_for_another_input_is_not_planned_for_ever() {
+fn full_claim_awaiting_another_input_does_not_loop_forever() {
     let mut options = under(ProcessingGuarantee::AtMostOnce);
     options.settings.max_task_idle_ms = 100;
     options.settings.buffered_records_per_partition = 2;

@@ -53,7 +53,7 @@ fn a_release_that_changes_the_bytes_of_stored_keys_does_not_start() {
 }
 
 #[test]
-fn keys_with_a_hash_set_are_rejected_and_keys_with_a_sorted_set_are_counted() {
+fn hash_set_keys_are_rejected_and_sorted_set_keys_work() {
     let key = "[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]";
     let mut unordered = count_by(Json::<HashSet<u8>>::new(), "counts");
     let error = send(&mut unordered, key).unwrap_err();
