@@ -98,7 +98,7 @@ fn every_guarantee_goes_on_at_its_offsets_after_a_restart() {
 /// `auto` creates a streams group if the broker supports it, and otherwise a classic group. Each resumes from the
 /// other's offsets.
 #[test]
-fn auto_takes_the_protocol_that_the_brokers_have_and_an_empty_group_changes_it() {
+fn auto_picks_a_supported_protocol_and_empty_groups_can_switch() {
     let app = cases::counting("classic-auto", 1);
     for protocol in ["auto", "classic", "auto"] {
         let streams = app.start_running_with("group.protocol", protocol);

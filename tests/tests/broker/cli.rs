@@ -44,7 +44,7 @@ fn states(topic: &str) -> Vec<(String, String)> {
 }
 
 #[test]
-fn each_record_is_told_with_its_fate_and_the_one_that_holds_a_topic_can_be_ended() {
+fn records_show_transaction_state_and_a_blocker_can_be_aborted() {
     let input = topic("read", 1);
     let begin = |id: &str| Transaction::begin(broker().bootstrap(), &unique(id)).unwrap();
     let send = |transaction: &Transaction, value: &str| {
@@ -150,7 +150,7 @@ fn commit_under_way(app: &Local) -> TransactionalProducer {
 }
 
 #[test]
-fn an_application_is_seen_with_its_tasks_its_lag_and_everything_that_went_through_it() {
+fn commands_show_application_tasks_lag_and_audit_results() {
     let app = Local::new("cli", &[("in", 2), ("out", 2)], |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.filter(|_, value| value != "lost").to(names.of("out"));
@@ -273,7 +273,7 @@ fn the_threads_of_groups_of_other_protocols_are_seen_too() {
 
 /// No broker is contacted. Windows, sessions and versions have a different layout on disk than in changelogs.
 #[test]
-fn every_kind_of_store_is_read_from_the_disk_while_somebody_has_it_open() {
+fn every_store_kind_is_read_from_disk_while_open() {
     let root = tempfile::tempdir().unwrap();
     let specs = vec![
         StoreSpec::window("hours", 3_600_000, false),

@@ -106,7 +106,7 @@ fn slow_exactly_once_commits_a_backlog_under_a_quota() {
 }
 
 #[test]
-fn the_group_is_reached_through_a_known_broker_when_the_bootstrap_server_is_gone() {
+fn group_stays_reachable_after_the_bootstrap_server_fails() {
     let bootstrap = streams_testkit::Proxy::start().unwrap();
     bootstrap.lead_to(broker().bootstrap().parse().unwrap());
     let mut target = GroupTarget::new(bootstrap.address().to_string(), unique("known-brokers"));

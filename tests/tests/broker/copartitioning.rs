@@ -62,7 +62,7 @@ fn write(app: &Local, topic: &str, partitioner: &str, keys: std::ops::Range<usiz
 }
 
 #[test]
-fn a_crc32_table_stops_the_join_before_an_event_is_missed_and_the_remedy_charges_all() {
+fn crc32_table_stops_the_join_and_the_remedy_loses_nothing() {
     let (app, is_repartitioned) = app("crc32-table", false);
     write(&app, "prices", "consistent_random", 0..KEYS);
     // The rows are committed, so the second run knows them only from its sample.

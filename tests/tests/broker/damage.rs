@@ -59,7 +59,7 @@ fn wait_failed(streams: &KafkaStreams) -> String {
 }
 
 #[test]
-fn a_record_that_is_damaged_in_the_log_stops_the_application_and_none_behind_it_is_processed() {
+fn corrupt_input_record_stops_the_application_before_later_records() {
     let app = counting();
     for (value, at) in [("whole", 1), ("spoiled", 2), ("behind", 3)] {
         app.produce("in", &[("k", Some(value), at)]);
@@ -90,7 +90,7 @@ fn a_record_that_is_damaged_in_the_log_stops_the_application_and_none_behind_it_
 }
 
 #[test]
-fn a_row_that_is_damaged_in_a_changelog_ends_its_restore_and_is_not_left_out() {
+fn corrupt_changelog_record_fails_the_restore() {
     let app = counting();
     let streams = app.start_running();
     // Use current timestamps, because a log rolls between an old record and the marker after it.

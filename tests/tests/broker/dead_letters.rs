@@ -112,7 +112,7 @@ fn dead_letters_go_back_once_each_however_often_that_is_asked() {
 }
 
 #[test]
-fn a_retried_record_comes_through_once_and_one_that_failed_for_good_goes_back_to_its_last_tier() {
+fn redriven_record_returns_to_its_last_tier_and_succeeds_once() {
     let shop = shop("retries", true);
     let streams = shop.start();
     shop.app

@@ -342,7 +342,7 @@ fn a_price_for_next_month_holds_nothing_back_and_survives_a_restore() {
 }
 
 #[test]
-fn a_window_changelog_is_purged_by_event_time_and_keeps_its_open_windows() {
+fn window_changelog_purge_by_event_time_keeps_open_windows() {
     purges(false);
 }
 

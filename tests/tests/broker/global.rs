@@ -136,7 +136,7 @@ fn rule_2_4c_recreated_global_topic_stops_running_instance() {
 }
 
 #[test]
-fn a_handler_that_an_operator_changes_decides_about_the_rows_of_global_tables_too() {
+fn handler_changed_at_runtime_applies_to_global_tables() {
     let app = Application::new("global-handler", &[]);
     let streams = app.streams();
     streams.start().unwrap();

@@ -77,7 +77,7 @@ fn comparable(rows: Vec<Vec<String>>, names: &[(&str, &str)]) -> Vec<Vec<String>
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn kafkas_tool_describes_state_members_and_offsets_of_our_group_as_of_javas() {
+fn kafka_tool_describes_rust_and_java_groups_alike() {
     let libs = peers::jars(peers::CURRENT);
     let (java_app, input, output) = (unique("tool-java"), topic("tool-in", 2), topic("tool-out", 2));
     let state = tempfile::tempdir().unwrap();

@@ -44,7 +44,7 @@ fn the_group_knows_rack_tags_and_endpoint_of_a_member() {
 
 /// Test every guarantee: each commits differently, and at-least-once and at-most-once rejoin with a new member id.
 #[test]
-fn a_static_member_that_was_closed_finds_its_tasks_and_every_count_once() {
+fn restarted_static_member_keeps_its_tasks_and_exact_counts() {
     for guarantee in ["exactly_once_v2", "at_least_once", "at_most_once"] {
         let local = application()
             .with("group.instance.id", "shop")

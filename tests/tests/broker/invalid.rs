@@ -103,7 +103,7 @@ pub(crate) fn skip_bad_record(app: &Local, results: usize, words: &[&str]) -> Fa
 }
 
 #[test]
-fn a_timestamp_too_far_ahead_stops_with_the_record_and_the_setting_and_the_printed_command_helps() {
+fn future_timestamp_stops_the_application_with_a_working_remedy() {
     let app = with_topics(Local::without_topics("ahead", repartition_and_count), &[ANY_TIME]);
     let changelog = [("cleanup.policy", "compact"), ANY_TIME];
     app.kafka().create_topic(&app.changelog("c"), 1, &changelog).unwrap();
@@ -123,7 +123,7 @@ fn a_timestamp_too_far_ahead_stops_with_the_record_and_the_setting_and_the_print
 }
 
 #[test]
-fn a_timestamp_too_far_ahead_for_a_repartition_topic_becomes_a_dead_letter_that_keeps_the_time() {
+fn future_timestamp_for_repartition_becomes_dead_letter_with_that_timestamp() {
     let app = with_topics(Local::without_topics("ahead-skip", repartition_and_count), &[]);
     let future = now_ms() + 2 * HOUR_MS;
     produce_around(&app, NewRecord::new("a", "bad").at(future));
@@ -135,7 +135,7 @@ fn a_timestamp_too_far_ahead_for_a_repartition_topic_becomes_a_dead_letter_that_
 
 /// The count takes the highest timestamp of its records, so the bad one must not reach the store.
 #[test]
-fn a_timestamp_too_far_ahead_for_a_changelog_skips_its_input_record_and_no_other() {
+fn future_timestamp_for_changelog_skips_only_its_input_record() {
     for (cache_bytes, out) in [("0", ANY_TIME), ("1000000", ONE_HOUR_AHEAD)] {
         let app = with_topics(Local::without_topics("ahead-row", count), &[out]);
         let app = app.with("statestore.cache.max.bytes", cache_bytes);
@@ -150,7 +150,7 @@ fn a_timestamp_too_far_ahead_for_a_changelog_skips_its_input_record_and_no_other
 
 /// A cache writes only the highest timestamp of a key, so each abort reveals one.
 #[test]
-fn many_timestamps_too_far_ahead_for_a_cached_window_store_make_no_valid_record_late() {
+fn future_timestamps_in_cached_windows_make_no_valid_record_late() {
     const MANY: i64 = 100;
     let app = Local::without_topics("ahead-windows", |builder, names| {
         let grouped = builder.stream::<String, String>(names.of("in")).group_by_key();
@@ -198,7 +198,7 @@ fn a_record_that_an_output_does_not_accept_is_skipped_alone() {
 
 /// The limits of a topic that is chosen per record are not known before the first rejection.
 #[test]
-fn any_number_of_bad_records_for_a_chosen_topic_is_dropped_and_counted() {
+fn any_number_of_bad_records_for_dynamic_topics_is_dropped() {
     const MANY: usize = 200;
     let app = Local::without_topics("invalid-chosen", |builder, names| {
         let out = names.of("out").to_owned();

@@ -56,7 +56,7 @@ fn a_close_ends_with_the_record_in_hand_however_many_wait() {
 }
 
 #[test]
-fn slow_records_are_committed_as_they_go_and_not_when_all_that_waited_are_done() {
+fn slow_records_are_committed_before_the_backlog_ends() {
     let (app, begun, slow) = slow("commit-slow", Duration::from_millis(300));
     let streams = app.start();
     app.wait_committed(&streams, "in", 1);

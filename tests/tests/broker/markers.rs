@@ -87,7 +87,7 @@ fn the_coordinator_tells_of_the_transaction_that_the_next_one_waits_for() {
 }
 
 #[test]
-fn commits_go_on_when_the_answer_about_markers_does_not_come_or_makes_no_sense() {
+fn commits_continue_despite_a_missing_or_malformed_marker_response() {
     for hangs in [true, false] {
         let mut copying = Copying::start("markers-untold");
         let ((arrive, arrived), (release, released)) = (channel(), channel::<()>());

@@ -222,7 +222,7 @@ fn two_members_share_the_tasks_and_hand_them_over() {
 }
 
 #[test]
-fn a_member_that_crashed_and_came_back_with_its_id_goes_on_at_once() {
+fn crashed_member_with_the_same_id_resumes_immediately() {
     let (app, input) = (unique("crash"), topic("in", 4));
     let mut one = Thread::join(config(&app, "m1", sums(&app, &input)));
     let mut two = Thread::join(config(&app, "m2", sums(&app, &input)));

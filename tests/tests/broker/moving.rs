@@ -146,7 +146,7 @@ impl Moving {
 }
 
 #[test]
-fn the_commands_of_the_guide_move_an_application_from_java_to_rust_and_back() {
+fn guide_commands_migrate_from_java_to_rust_and_back() {
     let [look, members] = &commands()[..] else {
         panic!("the chapter has other commands than this test: {:?}", commands())
     };
@@ -177,7 +177,7 @@ fn the_commands_of_the_guide_move_an_application_from_java_to_rust_and_back() {
 /// concurrently with it.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn a_classic_java_application_is_taken_over_when_its_members_are_gone_and_not_before() {
+fn classic_java_application_is_taken_over_only_after_members_leave() {
     let moving = Moving::new("classic-java", "sum");
     let mut java = moving.java("sum", "classic");
     moving.feed(5);
@@ -194,7 +194,7 @@ fn a_classic_java_application_is_taken_over_when_its_members_are_gone_and_not_be
 /// Both versions are Java's; a streams group would reject the second.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn a_java_application_gets_another_topology_and_goes_on_at_its_offsets_and_rows() {
+fn upgraded_java_application_keeps_its_offsets_and_rows() {
     let [look, _] = &commands()[..] else {
         panic!("the chapter has other commands than this test: {:?}", commands())
     };
@@ -212,7 +212,7 @@ fn a_java_application_gets_another_topology_and_goes_on_at_its_offsets_and_rows(
 }
 
 #[test]
-#[ignore = "run by the_commands_of_the_guide_move_an_application_from_java_to_rust_and_back"]
+#[ignore = "run by guide_commands_migrate_from_java_to_rust_and_back"]
 fn streams() -> ExitCode {
     commands::run(STREAMS)
 }

@@ -57,7 +57,7 @@ fn waiting(streams: &KafkaStreams) -> (usize, bool) {
 }
 
 #[test]
-fn a_paused_application_keeps_its_tasks_processes_nothing_and_leaves_no_transaction_open() {
+fn paused_application_keeps_tasks_without_processing_or_open_transactions() {
     let app = app("paused");
     let streams = app.instance_at(app.state.path());
     // Before the start, as in Java.

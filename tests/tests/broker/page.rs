@@ -91,7 +91,7 @@ pub(crate) fn finds(status: &Value, text: &str) -> bool {
 }
 
 #[test]
-fn the_status_tells_lag_counts_and_rates_by_node_and_where_a_dead_letter_came_from() {
+fn status_reports_lag_node_rates_and_dead_letter_origins() {
     let app = app("page-numbers");
     feed(&app, 0..10);
     app.produce("in", &[("secret", Some("secret"), 1)]);

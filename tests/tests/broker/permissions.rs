@@ -82,21 +82,21 @@ fn wait_for_running_or_error(streams: &KafkaStreams) -> bool {
 }
 
 #[test]
-fn an_input_that_may_not_be_read_stops_the_application_and_is_named() {
+fn denied_input_read_stops_with_a_clear_error() {
     let app = without(Resource::Topic, |id| format!("{id}.in"), Operation::Read);
     let error = wait_error(&app.start());
     assert_names(&error, &[app.name("in"), "Read"]);
 }
 
 #[test]
-fn an_input_that_may_not_be_described_stops_the_application_and_is_named() {
+fn denied_input_describe_stops_with_a_clear_error() {
     let app = without(Resource::Topic, |id| format!("{id}.in"), Operation::Describe);
     let error = wait_error(&app.start());
     assert_names(&error, &[app.name("in"), "Describe"]);
 }
 
 #[test]
-fn an_output_that_may_not_be_written_stops_the_application_and_is_named() {
+fn denied_output_write_stops_with_a_clear_error() {
     let app = without(Resource::Topic, |id| format!("{id}.out"), Operation::Write);
     let error = fails(&app);
     assert_names(&error, &[app.name("out"), "Write"]);
@@ -114,14 +114,14 @@ fn without_transactions_no_handler_drops_what_may_not_be_written() {
 }
 
 #[test]
-fn a_changelog_that_may_not_be_written_stops_the_application_and_is_named() {
+fn denied_changelog_write_stops_with_a_clear_error() {
     let app = without(Resource::Topic, |id| format!("{id}-c-changelog"), Operation::Write);
     let error = fails(&app);
     assert_names(&error, &[&app.changelog("c"), "Write"]);
 }
 
 #[test]
-fn a_changelog_that_may_not_be_read_stops_a_restore_and_is_named() {
+fn denied_changelog_read_stops_the_restore_with_a_clear_error() {
     let app = without(Resource::Topic, |id| format!("{id}-c-changelog"), Operation::Read);
     let streams = app.start();
     wait_running(&streams);
@@ -134,7 +134,7 @@ fn a_changelog_that_may_not_be_read_stops_a_restore_and_is_named() {
 }
 
 #[test]
-fn a_changelog_whose_settings_may_not_be_read_stops_the_application_and_is_named() {
+fn denied_changelog_describe_configs_stops_with_a_clear_error() {
     let app = without(
         Resource::Topic,
         |id| format!("{id}-c-changelog"),
@@ -145,21 +145,21 @@ fn a_changelog_whose_settings_may_not_be_read_stops_the_application_and_is_named
 }
 
 #[test]
-fn a_transactional_id_that_may_not_be_used_stops_the_application_and_is_named() {
+fn denied_transactional_id_stops_with_a_clear_error() {
     let app = without(Resource::TransactionalId, str::to_owned, Operation::Write);
     let error = wait_error(&app.start());
     assert_names(&error, &[&app.id, "Write", "transactional id"]);
 }
 
 #[test]
-fn a_group_that_may_not_be_used_stops_the_application_and_is_named() {
+fn denied_group_read_stops_with_a_clear_error() {
     let app = without(Resource::Group, str::to_owned, Operation::Read);
     let error = wait_error(&app.start());
     assert_names(&error, &[&app.id, "Read", "group"]);
 }
 
 #[test]
-fn a_group_that_may_not_be_deleted_stops_an_upgrade_before_anything_is_lost() {
+fn denied_group_delete_stops_an_upgrade_without_loss() {
     let app = without(Resource::Group, str::to_owned, Operation::Delete);
     let streams = app.start_running();
     app.produce("in", &[("a", Some("x"), 1)]);
@@ -175,7 +175,7 @@ fn a_group_that_may_not_be_deleted_stops_an_upgrade_before_anything_is_lost() {
 }
 
 #[test]
-fn internal_topics_that_may_not_be_made_stop_the_application_and_are_named() {
+fn denied_internal_topic_creation_stops_with_a_clear_error() {
     let app = without(Resource::Topic, |id| format!("{id}-c-changelog"), Operation::Create);
     // A cluster permission applies to every topic, so it must match.
     deny(

@@ -137,7 +137,7 @@ fn uncommitted_state_is_told_by_the_stream_thread() {
 
 /// It keeps its tasks, which the group may have given to another instance.
 #[test]
-fn an_instance_that_does_not_hear_from_its_group_answers_only_who_takes_old_rows() {
+fn instance_cut_off_from_its_group_serves_only_stale_queries() {
     let proxy = Proxy::start(streams_tests::broker().bootstrap());
     let app = counting("cut-off")
         .with("bootstrap.servers", &proxy.address())

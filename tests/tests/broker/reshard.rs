@@ -194,7 +194,7 @@ fn events(topic: &str) -> BTreeMap<(String, String, i64), usize> {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn every_store_goes_from_two_partitions_to_four_and_to_three_and_gives_what_a_fresh_run_gives() {
+fn reshard_of_every_store_kind_matches_a_fresh_run() {
     let to_the_end = |rounds: Range<i64>| rounds.chain([LAST_ROUND]);
     let (inputs, expected) = (topics(3), topics(1));
     feed(&inputs, to_the_end(0..13));
@@ -246,7 +246,7 @@ fn one_of_each(topic: &str) {
 }
 
 #[test]
-fn nothing_goes_on_while_records_would_be_left_behind_and_an_attempt_that_failed_is_replaced() {
+fn reshard_rejects_leftover_records_and_replaces_a_failed_attempt() {
     let ([input], [other]) = (topics(2), topics(3));
     let (old, grown, new) = (counting(&input), counting(&input), counting(&other));
     one_of_each(&input);
@@ -308,7 +308,7 @@ fn rows_of_producers_that_partition_in_another_way_are_refused() {
 }
 
 #[test]
-fn dead_letters_and_an_input_that_begins_before_the_old_one_ends_are_in_the_way_until_they_are_allowed() {
+fn dead_letters_and_input_overlap_block_resharding_unless_allowed() {
     let ([input, letters], [other]) = (topics(2), topics(3));
     let (old, new) = (counting(&input), counting(&other));
     let config = old

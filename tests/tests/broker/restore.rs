@@ -177,7 +177,7 @@ fn running_is_told_once_and_not_before_the_tasks_run() {
 /// A restore that is blocked by an open transaction is cancelled when its task moves to another instance. It releases
 /// the task's state directory and stops reading.
 #[test]
-fn a_restore_of_a_task_that_was_given_away_ends_before_its_target() {
+fn revoking_a_task_cancels_its_blocked_restore() {
     let (id, input, output) = (
         unique("restore-away"),
         topic("restore-away-in", 2),

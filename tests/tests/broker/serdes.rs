@@ -52,7 +52,7 @@ fn rows(changelog: &str) -> Vec<Vec<u8>> {
 }
 
 #[test]
-fn old_rows_are_read_lazily_and_after_a_migration_the_upcaster_can_go() {
+fn old_rows_upcast_lazily_until_migration_makes_the_upcaster_unnecessary() {
     let program = Arc::new(Mutex::new(Versioned::unmarked(Utf8)));
     let deployed = Arc::clone(&program);
     let app = Local::new("migrate", &[("in", 2)], move |builder, names| {
@@ -101,7 +101,7 @@ fn old_rows_are_read_lazily_and_after_a_migration_the_upcaster_can_go() {
 }
 
 #[test]
-fn a_migration_undoes_no_write_revives_no_row_and_goes_on_where_it_was_stopped() {
+fn migration_is_resumable_and_preserves_newer_writes_and_deletes() {
     let (kafka, id) = (broker(), unique("migrate"));
     let changelog = format!("{id}-all-changelog");
     kafka.create_topic(&changelog, 1, &[("retention.ms", "-1")]).unwrap();
@@ -162,7 +162,7 @@ fn a_migration_undoes_no_write_revives_no_row_and_goes_on_where_it_was_stopped()
 }
 
 #[test]
-fn an_outage_of_the_registry_makes_no_dead_letter_and_the_application_goes_on_after_it() {
+fn application_survives_a_registry_outage_without_extra_dead_letters() {
     let server = TestRegistry::start(None);
     let registry = SchemaRegistry::new(HttpRegistry::new(&server.url).unwrap())
         .unwrap()

@@ -20,7 +20,7 @@ fn excessive_transaction_timeout_stops_with_both_settings() {
 }
 
 #[test]
-fn a_reset_by_duration_starts_at_the_first_young_record_or_at_the_end() {
+fn a_reset_by_duration_starts_at_recent_records_or_end() {
     let app = Local::new("by-duration", &[("in", 3), ("out", 1)], |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     })

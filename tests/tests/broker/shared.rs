@@ -6,7 +6,7 @@ use streams_testkit::NewRecord;
 use streams_tests::{broker, topic, topic_with};
 
 #[test]
-fn all_tests_of_a_binary_meet_the_same_broker_but_not_the_same_topics() {
+fn tests_share_the_broker_but_not_topics() {
     let (one, two) = (topic("orders", 2), topic("orders", 3));
     broker().produce(&one, [NewRecord::new("k", "v").at(1)]).unwrap();
     let there = std::thread::spawn(|| broker().bootstrap().to_owned());

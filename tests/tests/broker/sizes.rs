@@ -108,7 +108,7 @@ fn rule_4_4_lowered_limit_is_learned_from_rejection() {
 
 /// A dynamic topic is not known until a record arrives.
 #[test]
-fn rule_4_4_the_limit_of_a_chosen_topic_is_learned_by_the_refusal() {
+fn rule_4_4_dynamic_topic_limit_is_learned_from_a_rejection() {
     let app = copying("chosen", 1_000, |builder, names| {
         let out = names.of("out").to_owned();
         let stream = builder.stream::<String, String>(names.of("in"));
@@ -123,7 +123,7 @@ fn rule_4_4_the_limit_of_a_chosen_topic_is_learned_by_the_refusal() {
 }
 
 #[test]
-fn rule_4_4_a_row_that_its_changelog_does_not_take_stops_the_application_and_names_both_sizes() {
+fn rule_4_4_oversized_changelog_row_stops_and_reports_both_sizes() {
     let mut app = Local::without_topics("large-row", |builder, names| {
         let grouped = builder.stream::<String, String>(names.of("in")).group_by_key();
         let all = grouped.reduce(|_, new, all: String| all + new, "all");
@@ -160,7 +160,7 @@ fn rule_4_4_a_row_that_its_changelog_does_not_take_stops_the_application_and_nam
 
 /// The topic for dead letters is the configuration's, the handlers are given in code.
 #[test]
-fn rule_4_4_a_record_above_the_limit_of_a_client_that_compresses_is_kept_as_a_dead_letter() {
+fn rule_4_4_record_over_compressing_client_limit_becomes_dead_letter() {
     let mut app = copying("client-size", 1_000_000, |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.map_values(|_, value| value.repeat(100)).to(names.of("out"));
@@ -201,7 +201,7 @@ fn produce_large(app: &Local, value: &[u8], compression: &str) {
 const LONGEST_VALUE: usize = 1_048_588 - 73;
 
 #[test]
-fn the_largest_record_of_an_input_is_forwarded_to_a_topic_with_the_same_limit() {
+fn largest_input_record_fits_an_output_with_the_same_limit() {
     for (limit, value) in [("1048588", LONGEST_VALUE), ("12000000", 11_999_000)] {
         let mut app = Local::without_topics("same-limit", copy);
         app.topic("in", 1, &[("max.message.bytes", limit)]);
@@ -217,7 +217,7 @@ fn the_largest_record_of_an_input_is_forwarded_to_a_topic_with_the_same_limit() 
 }
 
 #[test]
-fn a_compressed_record_above_the_limit_is_forwarded_with_the_compression_that_the_error_names() {
+fn oversized_compressed_record_is_forwarded_with_the_suggested_compression() {
     let app = Local::new("compressed", &[("in", 1), ("out", 1)], copy);
     produce_large(&app, &vec![b'x'; 3_000_000], "lz4");
     let error = wait_error(&app.start());

@@ -173,7 +173,7 @@ fn moves_by_snapshot(name: &str, snapshots: impl Fn() -> ObjectSnapshots, root: 
 }
 
 #[test]
-fn a_new_machine_begins_with_a_snapshot_from_a_folder_and_reads_only_what_came_since() {
+fn new_host_loads_a_directory_snapshot_and_replays_the_tail() {
     let root = TempDir::new().unwrap();
     moves_by_snapshot(
         "snapshot-folder",
@@ -228,7 +228,7 @@ fn records_are_processed_and_committed_while_a_snapshot_can_not_be_saved() {
 }
 
 #[test]
-fn a_snapshot_of_a_changelog_that_was_made_again_gives_way_to_the_changelog() {
+fn snapshot_of_a_recreated_changelog_is_ignored() {
     let root = TempDir::new().unwrap();
     let snapshots = || ObjectSnapshots::in_folder(root.path()).unwrap();
     let app = Application::new("snapshot-other");

@@ -104,7 +104,7 @@ fn a_removal_that_takes_too_long_is_told_and_goes_on() {
 }
 
 #[test]
-fn rule_6_3_a_thread_whose_user_code_does_not_return_is_not_ready() {
+fn rule_6_3_thread_stuck_in_user_code_is_not_ready() {
     let door = Arc::new(Mutex::new(()));
     let (in_closure, entered) = (Arc::clone(&door), Arc::new(AtomicBool::new(false)));
     let enters = Arc::clone(&entered);

@@ -43,7 +43,7 @@ fn joined_topics_with_different_counts_are_named_with_their_counts() {
 }
 
 #[test]
-fn an_internal_topic_with_another_count_than_its_inputs_is_named_with_both() {
+fn internal_topic_partition_mismatch_reports_both_counts() {
     let mut app = Local::without_topics("internal-count", |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
         stream.group_by_key().count("c").to_stream().to(names.of("out"));
@@ -108,7 +108,7 @@ fn input_deleted_while_running_is_reported() {
 
 /// Not the transaction's time is blamed, which the missing topic uses up.
 #[test]
-fn an_output_topic_that_nobody_has_made_is_named_and_written_to_when_it_exists() {
+fn missing_output_topic_is_reported_and_written_once_created() {
     let mut app = Local::without_topics("no-output", |builder, names| {
         builder.stream::<String, String>(names.of("in")).to(names.of("out"));
     });
@@ -128,7 +128,7 @@ fn an_output_topic_that_nobody_has_made_is_named_and_written_to_when_it_exists()
 }
 
 #[test]
-fn a_missing_output_is_named_without_a_partition_and_with_what_to_do_under_every_guarantee() {
+fn missing_output_error_has_a_remedy_under_every_guarantee() {
     let started = ["exactly_once_v2", "at_least_once", "at_most_once"].map(|guarantee| {
         let mut app = Local::without_topics("no-output-text", |builder, names| {
             builder.stream::<String, String>(names.of("in")).to(names.of("out"));
@@ -192,7 +192,7 @@ fn grown_stateless_input_is_read_completely() {
 
 /// There is no new task, so the group assigns nothing.
 #[test]
-fn the_smaller_of_two_inputs_that_grows_while_the_application_runs_is_read_whole() {
+fn the_smaller_of_two_inputs_is_fully_read_after_growing() {
     let app = Local::new("growing-merge", &[("L", 2), ("R", 1), ("out", 1)], |builder, names| {
         let right = builder.stream::<String, String>(names.of("R"));
         let left = builder.stream::<String, String>(names.of("L"));
@@ -214,7 +214,7 @@ fn to_the_last() -> Produced<String, String> {
 
 /// Consumers find each key in the partition where other producers would put it.
 #[test]
-fn an_output_that_grows_while_the_application_runs_is_partitioned_by_its_new_count() {
+fn an_output_that_grows_uses_its_new_partition_count() {
     let topics = [("in", 1), ("named", 1), ("chosen", 1)];
     let app = Local::new("growing-output", &topics, |builder, names| {
         let stream = builder.stream::<String, String>(names.of("in"));
@@ -246,7 +246,7 @@ fn an_output_that_grows_while_the_application_runs_is_partitioned_by_its_new_cou
 }
 
 #[test]
-fn a_topic_that_records_choose_is_partitioned_like_one_that_the_topology_names() {
+fn dynamic_topic_is_partitioned_like_a_static_one() {
     let outputs = ["named", "chosen", "named-windows", "chosen-windows"];
     let topics: Vec<_> = outputs.iter().map(|topic| (*topic, 5)).chain([("in", 1)]).collect();
     let app = Local::new("chosen", &topics, |builder, names| {

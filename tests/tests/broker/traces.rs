@@ -106,7 +106,7 @@ fn counting(builder: &StreamsBuilder, input: &str, output: &str) {
 }
 
 #[test]
-fn a_trace_goes_from_the_producer_through_a_repartition_topic_and_a_cache_to_the_output() {
+fn trace_continues_through_repartition_and_cache_to_the_output() {
     let (collector, provider) = Collector::new(Sampler::AlwaysOff);
     let app = Local::new("traced", &[("in", 1), ("out", 1)], |builder, names| {
         counting(builder, names.of("in"), names.of("out"))
@@ -179,7 +179,7 @@ fn without_a_tracer_or_unsampled_the_headers_pass_internal_topics_unchanged() {
 }
 
 #[test]
-fn a_malformed_context_begins_a_new_trace_which_is_committed_under_every_guarantee() {
+fn malformed_context_starts_a_new_trace_under_every_guarantee() {
     use ProcessingGuarantee::{AtLeastOnce, AtMostOnce, ExactlyOnceV2};
     for guarantee in [ExactlyOnceV2, AtLeastOnce, AtMostOnce] {
         let (collector, provider) = Collector::new(Sampler::AlwaysOn);
@@ -215,7 +215,7 @@ fn only_what_the_w3c_allows_is_a_context() {
 }
 
 #[test]
-fn retries_and_the_dead_letter_continue_the_trace_with_failed_spans_that_name_the_event() {
+fn retries_and_dead_letter_continue_the_trace_with_failed_spans() {
     let (collector, provider) = Collector::new(Sampler::AlwaysOff);
     let config = config(&provider).processing_exception_handler(OnError::Continue);
     let mut options = DriverOptions::of(&config.errors_dead_letter_queue_topic_name("dead"));
@@ -256,7 +256,7 @@ impl Processor<String, String, String, String> for CustomSpan {
 }
 
 #[test]
-fn spans_and_new_records_of_a_processor_are_children_of_the_record_in_hand() {
+fn processor_spans_and_records_are_children_of_the_current_record() {
     let (collector, provider) = Collector::new(Sampler::AlwaysOff);
     let mut driver = driven(DriverOptions::of(&config(&provider)), &headers(PRODUCER), |builder| {
         builder

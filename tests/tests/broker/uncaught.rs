@@ -121,7 +121,7 @@ fn rule_4_3_thread_replacements_per_record_are_bounded() {
 }
 
 #[test]
-fn a_close_does_not_wait_for_a_thread_that_is_to_be_replaced() {
+fn close_does_not_wait_for_a_pending_thread_replacement() {
     let app = Application::new("uncaught-close", 1);
     let state = TempDir::new().unwrap();
     let streams = app.instance(&state);

@@ -69,7 +69,7 @@ fn committed(app: &Local) -> BTreeMap<i32, i64> {
 }
 
 #[test]
-fn it_ends_at_the_given_offsets_and_the_next_run_goes_on_from_there() {
+fn run_ends_at_given_offsets_and_the_next_run_resumes() {
     let app = counting("ends");
     feed(&app, 100);
     let at = |partition| TopicPartition::new(app.name("in"), partition);
@@ -269,7 +269,7 @@ fn a_run_whose_threads_are_replaced_for_ever_ends() {
 }
 
 #[test]
-fn a_run_under_the_id_of_an_earlier_one_reads_what_it_asks_for_or_is_refused() {
+fn reused_run_id_reads_the_requested_range_or_fails() {
     let app = with_topics("rerun", |builder, names| {
         builder
             .stream::<String, String>(names.of("in"))

@@ -108,7 +108,7 @@ impl Versioned {
 }
 
 #[test]
-fn a_new_version_goes_on_from_the_offsets_and_rows_of_the_old_one() {
+fn new_version_resumes_from_the_old_offsets_and_rows() {
     let mut versioned = Versioned::new("upgraded");
     versioned.run();
 
@@ -209,7 +209,7 @@ fn leave_between_tasks(versioned: &Versioned) -> String {
 }
 
 #[test]
-fn what_is_between_tasks_is_processed_by_the_new_version_also_when_the_upgrade_dies() {
+fn pending_repartition_records_survive_an_interrupted_upgrade() {
     let mut versioned = Versioned::new("between");
     versioned.run();
     let repartition = leave_between_tasks(&versioned);
@@ -262,7 +262,7 @@ fn what_is_between_tasks_is_processed_by_the_new_version_also_when_the_upgrade_d
 }
 
 #[test]
-fn records_that_only_the_old_version_can_process_stop_the_upgrade_unless_nobody_needs_them() {
+fn records_only_old_version_can_process_block_upgrade_unless_abandoned() {
     let mut versioned = Versioned::new("unread");
     versioned.run();
     let repartition = leave_between_tasks(&versioned);

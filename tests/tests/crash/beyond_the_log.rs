@@ -201,7 +201,7 @@ fn a_topology_that_books_in_a_database_agrees_with_it_after_kills() {
 }
 
 #[test]
-fn an_event_gets_the_same_answer_every_time_until_its_id_is_forgotten() {
+fn inbox_repeats_its_response_until_the_id_is_purged() {
     let bank = Bank::new();
     let inbox = BlockingInbox::new(Inbox::new("ledger"), bank.database());
     let answer = |id: &str, cents| {
@@ -389,7 +389,7 @@ impl Provider for Card {
 }
 
 #[test]
-fn a_provider_that_charges_without_an_answer_charges_once_and_is_left_alone() {
+fn unresponsive_provider_charges_once_and_opens_the_breaker() {
     let bank = Bank::new();
     let card = Card::default();
     let settings = CallSettings {

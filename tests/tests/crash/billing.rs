@@ -115,7 +115,7 @@ fn names_prefix(names: &Names) -> String {
 /// Without a kill nothing may be restored, and every topic has unlimited retention.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn topics_of_the_billing_keep_their_records_for_ever_and_a_clean_restart_restores_nothing() {
+fn billing_topics_never_expire_and_clean_restart_restores_nothing() {
     let kafka = broker();
     let prefix = format!("{}.", unique("clean"));
     let names = Names::with_prefix(&prefix);
@@ -158,7 +158,7 @@ fn topics_of_the_billing_keep_their_records_for_ever_and_a_clean_restart_restore
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn the_most_verbose_log_has_nothing_of_the_data_until_it_is_asked_for() {
+fn most_verbose_log_omits_record_data_unless_enabled() {
     let kafka = broker();
     let prefix = format!("{}.", unique("discreet"));
     let names = Names::with_prefix(&prefix);

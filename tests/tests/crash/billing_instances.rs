@@ -143,7 +143,7 @@ fn two_processes_bill_every_cent_once_under_sigkills() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly billing-year"]
-fn one_or_three_processes_give_the_same_bills_for_a_backlog_and_a_live_feed() {
+fn bills_match_across_process_counts_for_backlog_and_live_input() {
     let kills: usize = std::env::var("STREAMS_CRASH_BILLING_KILLS").map_or(4, |kills| kills.parse().unwrap());
     let data = DataDir::new(std::env::var_os(DATA).map_or_else(sample_dir, PathBuf::from));
     let feed = Feed::read(&data, |_| true).unwrap();

@@ -166,7 +166,7 @@ fn assert_documented(answer: &Value, route: &str) {
 }
 
 #[test]
-fn every_instance_answers_and_unbilled_usage_shows() {
+fn every_instance_serves_queries_and_unbilled_usage_is_reported() {
     let service = Service::new();
     let instances = ["a", "b"].map(|name| service.start(name, |app| app));
     let (start, mut plan) = (service.last_month, sample::pay_as_you_go());

@@ -34,7 +34,7 @@ fn a_killed_instance_has_its_tasks_back_at_once_and_nothing_moves() {
 }
 
 #[test]
-fn tasks_of_a_killed_instance_go_to_the_others_when_its_session_ends() {
+fn tasks_of_a_killed_instance_move_after_its_session_expires() {
     let group = classic(Work::Count, 4)
         .with("main.consumer.session.timeout.ms", "6000")
         .with("producer.transaction.timeout.ms", "5000");
@@ -56,7 +56,7 @@ fn tasks_of_a_killed_instance_go_to_the_others_when_its_session_ends() {
 }
 
 #[test]
-fn rule_6_2_fewer_threads_after_a_kill_get_all_the_tasks_at_once() {
+fn rule_6_2_fewer_threads_after_kill_get_all_tasks_immediately() {
     let group = classic(Work::Count, 3).with("num.stream.threads", "3");
     let mut first = group.start("A");
     group.wait_shared(&[1, 1, 1], || group.feed(KEYS));
@@ -133,7 +133,7 @@ fn a_paused_member_follows_its_group_to_streams_groups() {
 
 /// The other two guarantees both rejoin with the same identity, which the coordinator fences.
 #[test]
-fn a_killed_instance_without_transactions_loses_or_repeats_what_it_may_and_does_not_wait() {
+fn killed_non_transactional_instance_restarts_without_waiting() {
     for guarantee in ["at_least_once", "at_most_once"] {
         let group = classic(Work::Count, 2).with("processing.guarantee", guarantee);
         let mut first = group.start("A");

@@ -138,7 +138,7 @@ fn tls_parameters_mean_what_they_mean_to_libpq() {
 }
 
 #[test]
-fn the_outbox_works_behind_a_pooler_in_transaction_mode_and_leaves_nothing_in_its_sessions() {
+fn outbox_works_through_a_transaction_pooler_without_session_state() {
     let server = postgres();
     let pooler = PgBouncer::start(&server);
     let database = Database::new(&pooler.connection(&server.database("pooled"))).unwrap();

@@ -34,7 +34,7 @@ fn counts_at_least_once_are_never_too_low_under_kills() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly guarantees"]
-fn a_copy_at_most_once_repeats_nothing_under_kills_and_loses_a_claim_a_kill_at_most() {
+fn a_copy_at_most_once_has_bounded_loss_under_kills() {
     let app = Application::under(Kind::Copy, "at_most_once");
     let lives = under_kills(&app, 100);
     let kills = lives.len() - 1;

@@ -97,7 +97,7 @@ const PLAIN_POINTS: [Point; 5] = [
 ];
 
 #[test]
-fn at_least_once_loses_nothing_by_an_abort_at_each_point_and_repeats_something() {
+fn at_least_once_loses_nothing_at_any_abort_point() {
     let app = Application::under(Kind::Copy, "at_least_once");
     for point in &PLAIN_POINTS {
         die_at(&app, point);
@@ -112,7 +112,7 @@ fn at_least_once_loses_nothing_by_an_abort_at_each_point_and_repeats_something()
 }
 
 #[test]
-fn at_most_once_repeats_nothing_by_an_abort_at_each_point_and_loses_something() {
+fn at_most_once_repeats_nothing_at_any_abort_point() {
     let app = Application::under(Kind::Copy, "at_most_once");
     for point in &PLAIN_POINTS {
         die_at(&app, point);
@@ -126,7 +126,7 @@ fn at_most_once_repeats_nothing_by_an_abort_at_each_point_and_loses_something() 
 /// As if its host were paused. Nothing has crashed, so nothing may be lost or repeated.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn without_transactions_a_thread_goes_on_when_a_commit_of_offsets_never_returns() {
+fn non_transactional_thread_survives_a_hanging_offset_commit() {
     std::thread::scope(|scope| {
         for guarantee in ["at_least_once", "at_most_once"] {
             scope.spawn(move || {

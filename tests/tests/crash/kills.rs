@@ -170,7 +170,7 @@ fn a_copy_is_exact_after_kills() {
 }
 
 #[test]
-fn counts_are_exact_after_kills_and_a_restart_applies_the_last_transaction_at_most() {
+fn kills_keep_counts_exact_and_replay_at_most_one_transaction() {
     counts_under_kills(Kind::CountEach, 500);
 }
 

@@ -32,7 +32,7 @@ fn produce(service: &Service, key: &str) {
 }
 
 #[test]
-fn a_loop_that_is_fenced_in_a_transaction_reads_it_again_and_counts_the_fence() {
+fn fenced_loop_reprocesses_its_transaction_and_counts_the_fencing() {
     let service = Service::new("fenced", &["in", "out"], 1);
     let streams = copy(&service).0.start(service.config_without_timed_commits()).unwrap();
     produce(&service, "first");

@@ -49,7 +49,7 @@ const POINTS: [Point; 7] = [
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn topics_database_and_provider_agree_after_a_kill_and_a_failure_at_each_point() {
+fn topics_database_and_provider_agree_after_each_injected_fault() {
     let points = POINTS.into_iter().zip(["error", "panic"].into_iter().cycle());
     run(points.flat_map(|(point, manner)| [(point, "kill"), (point, manner)]));
 }
@@ -174,7 +174,7 @@ impl Faults {
 }
 
 #[test]
-#[ignore = "run by topics_database_and_provider_agree_after_a_kill_and_a_failure_at_each_point"]
+#[ignore = "run by topics_database_and_provider_agree_after_each_injected_fault"]
 fn payments_process() {
     if !is_child_of_test(CHILD) {
         return;

@@ -16,7 +16,7 @@ const LATE_MS: u64 = 4_000;
 
 #[test]
 #[ignore = "run by cargo xtask nightly java-mixed"]
-fn java_and_rust_serve_one_group_together_and_take_over_from_each_other() {
+fn java_and_rust_share_a_group_and_fail_over() {
     let mut peers = Peers::new("mixed");
     // As a reference, Java's process also runs the same applications by itself under another name.
     let start = |peers: &Peers, side| match side {

@@ -200,7 +200,7 @@ fn a_relay_that_dies_behind_any_step_neither_loses_nor_repeats() {
 }
 
 #[test]
-fn relays_that_are_killed_at_random_moments_while_others_work_neither_lose_nor_repeat() {
+fn randomly_killed_relays_neither_lose_nor_repeat_events() {
     let kafka = broker();
     let shop = Shop::new(kafka);
     let child = shop.child(kafka.bootstrap(), "never");
@@ -246,7 +246,7 @@ fn a_commit_whose_answer_is_lost_is_settled_by_its_receipt() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn an_event_that_kafka_refuses_holds_back_its_aggregate_alone_until_somebody_decides() {
+fn rejected_event_blocks_only_its_aggregate_until_resolved() {
     let kafka = broker();
     let shop = Shop::new(kafka);
     let missing = format!("{}-missing", shop.name);

@@ -95,7 +95,7 @@ impl Provider for Mailer {
 }
 
 #[test]
-fn a_provider_without_keys_is_not_called_again_blindly_and_is_reconciled_behind_any_backlog() {
+fn keyless_provider_is_not_retried_and_reconciles_despite_a_backlog() {
     let (books, mailer) = (Books::new(), Mailer::default());
     // As many unexecuted calls as one reconciliation checks.
     books.rows("insert into streams_attempt select 'mail', n::text, '' from generate_series(1, 1000) as n");
@@ -212,7 +212,7 @@ fn a_request_with_a_new_optional_field_gets_the_stored_answer_unchanged() {
 }
 
 #[test]
-fn a_relay_shows_the_age_of_what_is_unsent_and_deletes_only_what_was_sent_long_ago() {
+fn relay_reports_unsent_age_and_purges_only_old_sent_events() {
     let (service, books) = (Service::new("house", &["out"], 1), Books::new());
     for id in ["unsent", "old", "recent"] {
         let event = OutboxEvent::new(id, service.topic("out"));
@@ -244,7 +244,7 @@ fn a_relay_shows_the_age_of_what_is_unsent_and_deletes_only_what_was_sent_long_a
 }
 
 #[test]
-fn a_key_that_cannot_be_noted_is_the_fault_of_its_record_and_no_outage() {
+fn unstorable_key_is_a_record_error_not_an_outage() {
     let (books, mailer) = (Books::new(), Mailer::default());
     let calls = Calls::new("mail", mailer.clone(), CallSettings::default());
     for key in ["a\0".to_owned(), "k".repeat(10_000)] {

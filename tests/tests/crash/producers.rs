@@ -57,7 +57,7 @@ fn unacknowledged<T: Send>(kafka: &Kafka, topic: &str, call: impl FnOnce() -> T 
 }
 
 #[test]
-fn a_retry_after_a_lost_acknowledgement_is_a_duplicate_unless_the_producer_is_idempotent() {
+fn retry_after_lost_ack_duplicates_unless_the_producer_is_idempotent() {
     let kafka = proxied_broker();
     let with = idempotent(&kafka.listener(NET).unwrap());
     let mut without = with.clone();

@@ -148,7 +148,7 @@ fn rule_6_1_configured_process_id_resumes_without_its_volume() {
 }
 
 #[test]
-fn rule_6_2_fewer_threads_after_a_kill_get_all_the_tasks_at_once() {
+fn rule_6_2_fewer_threads_after_kill_get_all_tasks_immediately() {
     let group = Group::new(Work::Count, 3).with("num.stream.threads", "3");
     let mut first = group.start("A");
     group.wait_shared(&[1, 1, 1], || group.feed(KEYS));
@@ -192,7 +192,7 @@ fn a_killed_instance_comes_back_as_the_same_member_and_nothing_moves() {
 }
 
 #[test]
-fn rule_6_5_a_lost_directory_costs_a_session_timeout_and_a_restore() {
+fn rule_6_5_lost_directory_costs_a_session_timeout_and_restore() {
     let group = Group::on(impatient_broker(), Work::Count, 2);
     let mut first = group.start("A");
     group.feed(KEYS);
@@ -219,7 +219,7 @@ fn rule_6_5_a_lost_directory_costs_a_session_timeout_and_a_restore() {
 
 /// A punctuator's transaction moves no offset but must still be fenced.
 #[test]
-fn rule_1_2_a_paused_process_whose_task_moved_commits_nothing_when_it_wakes() {
+fn rule_1_2_resumed_process_commits_nothing_for_a_moved_task() {
     let group = Group::on(impatient_broker(), Work::Punctuate, 1).with("producer.transaction.timeout.ms", "5000");
     let written_by = |name: &str| {
         let name = format!("{name} ");

@@ -127,7 +127,7 @@ fn killed(mut running: RunningApp, what: &str, is_in_the_middle: impl Fn(&mut Ru
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn a_month_is_billed_again_to_the_cent_after_a_kill_in_the_middle() {
+fn reprocessed_month_is_exact_after_a_kill() {
     let jars = peers::jars(peers::CURRENT);
     let billing = Billing::new("month");
     billing.feed.write_departures(kafka(), &billing.names).unwrap();
@@ -158,7 +158,7 @@ fn a_month_is_billed_again_to_the_cent_after_a_kill_in_the_middle() {
 }
 
 #[test]
-#[ignore = "run by a_month_is_billed_again_to_the_cent_after_a_kill_in_the_middle"]
+#[ignore = "run by reprocessed_month_is_exact_after_a_kill"]
 fn billing() -> ExitCode {
     if !is_child_of_test(BILLING) {
         return ExitCode::SUCCESS;

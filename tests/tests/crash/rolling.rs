@@ -349,7 +349,7 @@ fn three_instances_roll_over_to_a_new_store_under_sigkills() {
 /// The first repartition topic in event-time order changes the name of the group's protocol.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn slow_static_members_with_two_threads_roll_over_to_their_first_repartition_topic() {
+fn slow_static_members_roll_over_to_their_first_repartition_topic() {
     roll_three_instances(&Service::new("num.stream.threads=2 group.instance.id=@"), "v", "t");
 }
 

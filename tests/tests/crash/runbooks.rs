@@ -118,7 +118,7 @@ fn running(app: &ChildApp) -> (RunningApp, String) {
 }
 
 #[test]
-fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on() {
+fn guide_commands_work_on_running_stopped_and_restarted_applications() {
     let jars = peers::jars(peers::CURRENT);
     let kafka = kafka();
     let (prefix, names, _) = fed(&kafka, "runbooks");
@@ -196,7 +196,7 @@ fn the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on(
 }
 
 #[test]
-#[ignore = "run by the_commands_of_the_guide_work_on_an_application_that_runs_stops_and_goes_on"]
+#[ignore = "run by guide_commands_work_on_running_stopped_and_restarted_applications"]
 fn streams() -> ExitCode {
     commands::run(STREAMS)
 }

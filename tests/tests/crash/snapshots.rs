@@ -8,7 +8,7 @@ use crate::exact::{Transactions, assert_exact};
 use crate::hooks::{ABORTED, come_back, die_at, working};
 
 #[test]
-fn counts_are_exact_after_an_abort_in_the_middle_of_saving_and_of_bringing_a_snapshot() {
+fn counts_are_exact_after_aborts_during_snapshot_save_and_load() {
     let mut app = Application::new(Kind::CountEach);
     app.snapshots = Some(TempDir::new().unwrap());
     // Between the files of the first snapshots, and of later ones.

@@ -117,7 +117,7 @@ fn take_over(group: &Group, dies: &mut RunningApp, survivor: &RunningApp) -> Tak
 
 /// Which of the two settings counts, and where it is.
 #[test]
-fn who_asks_for_standby_tasks_in_a_group_that_has_none_is_told_how_to_have_them() {
+fn standby_setting_ignored_by_the_group_logs_a_hint() {
     const HINT: &str = "streams.num.standby.replicas=1";
     let asks = |group: Group| group.with("num.standby.replicas", "1");
     let mut told = asks(Group::new(Work::Count, 1)).start("A");
@@ -132,7 +132,7 @@ fn who_asks_for_standby_tasks_in_a_group_that_has_none_is_told_how_to_have_them(
 /// A large store under load is killed with SIGKILL. The killed instance then restarts, and the task moves to it and
 /// back.
 #[test]
-fn a_standby_takes_over_with_the_tail_alone_and_goes_to_and_fro_without_being_opened_again() {
+fn a_standby_takes_over_with_tail_replay_and_no_reopening() {
     let keys = std::env::var("STREAMS_STANDBY_KEYS").map_or(KEYS, |keys| keys.parse().unwrap());
     let group = Group::on(standby_broker(), Work::Warm, 2).with("producer.transaction.timeout.ms", "3000");
     let mut first = group.start("A");

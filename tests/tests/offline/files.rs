@@ -33,7 +33,7 @@ fn the_sample_is_january_2013_whole() {
 }
 
 #[test]
-fn every_carrier_of_the_sample_has_a_name_and_some_aircraft_are_unknown() {
+fn sample_carriers_have_names_and_some_aircraft_are_unknown() {
     let airlines: BTreeSet<_> = rows("examples/usage-billing/data/airlines.csv")
         .into_iter()
         .map(|row| row[0].clone())
@@ -50,7 +50,7 @@ fn every_carrier_of_the_sample_has_a_name_and_some_aircraft_are_unknown() {
 }
 
 #[test]
-fn the_given_cases_have_distinct_names_and_the_machine_readable_ones_can_be_run() {
+fn given_cases_have_unique_ids_and_runnable_ones_are_complete() {
     let given: Value = serde_json::from_str(&text("tests/cases/given.json")).unwrap();
     let cases = given["cases"].as_array().unwrap();
     let names: BTreeSet<_> = cases.iter().map(|case| case["id"].as_str().unwrap()).collect();

@@ -49,7 +49,7 @@ fn anchor(heading: &str) -> String {
 }
 
 #[test]
-fn each_alert_says_how_bad_it_is_what_it_means_and_where_its_runbook_stands() {
+fn each_alert_has_severity_description_and_runbook_link() {
     let prometheus = Prometheus::start(&[]);
     let alerts = prometheus.alerts();
     assert!(!alerts.is_empty());

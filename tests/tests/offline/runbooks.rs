@@ -49,7 +49,7 @@ fn quoted_log_lines_are_what_the_libraries_log() {
 }
 
 #[test]
-fn every_block_of_commands_says_what_it_shows_or_why_it_is_not_run() {
+fn every_command_block_has_expected_output_or_a_skip_reason() {
     let all: Vec<_> = PAGES.into_iter().flat_map(blocks).collect();
     let run = all.iter().filter(|block| block.shows.is_some()).count();
     assert!(run > 20 && run * 4 > all.len() * 3, "{run} of {} are run", all.len());

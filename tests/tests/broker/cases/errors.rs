@@ -61,7 +61,7 @@ fn case_ts_minus_one_stops_and_names_the_record() {
 }
 
 #[test]
-fn case_ts_minus_one_is_skipped_or_dated_where_that_is_asked_for() {
+fn case_ts_minus_one_follows_the_timestamp_policy() {
     let skipped = minus_one("ts-skip", Some(Timestamps::SkipInvalid));
     let streams = skipped.start();
     skipped.wait_committed(&streams, "in", 3);
@@ -120,7 +120,7 @@ fn case_eos_record_too_large_stops_and_names_topic_and_sizes() {
 }
 
 #[test]
-fn case_eos_record_too_large_is_dropped_and_counted_where_a_handler_says_so() {
+fn case_eos_record_too_large_is_dropped_by_the_handler() {
     let app = with_a_large_record("large-resume");
     let handlers = streams_dsl::ErrorHandlers {
         production: std::sync::Arc::new(streams_dsl::LogAndContinue),

@@ -62,7 +62,7 @@ impl Billing {
 }
 
 #[test]
-fn records_that_a_dedupe_step_has_seen_are_held_back_until_it_is_bypassed() {
+fn redrive_withholds_deduplicated_records_until_deduplication_is_bypassed() {
     let billing = Billing::start("redrive-dedupe", |input, price| {
         let items = input.flat_map_values(|_, items| items.split(',').map(str::to_owned).collect::<Vec<_>>());
         let unique = items.drop_duplicates_by(MINUTE, |_, item| item.clone(), "seen");
@@ -96,7 +96,7 @@ fn records_that_a_dedupe_step_has_seen_are_held_back_until_it_is_bypassed() {
 }
 
 #[test]
-fn records_that_failed_before_a_dedupe_step_go_back_unless_they_are_late_for_it() {
+fn records_that_failed_before_deduplication_are_redriven_unless_late() {
     let billing = Billing::start("redrive-before", |input, price| {
         input.map_values(price).drop_duplicates(MINUTE, "seen")
     });
@@ -112,7 +112,7 @@ fn records_that_failed_before_a_dedupe_step_go_back_unless_they_are_late_for_it(
 }
 
 #[test]
-fn records_of_closed_windows_are_held_back_until_they_are_forced_into_the_late_stream() {
+fn redrive_withholds_records_of_closed_windows_until_forced() {
     let billing = Billing::start("redrive-window", |input, price| {
         let by_key = input.map_values(price).group_by(|key, _| key.to_uppercase());
         let hours = by_key.windowed_by(TimeWindows::of(HOUR));

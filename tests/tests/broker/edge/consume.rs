@@ -175,7 +175,7 @@ fn a_negative_start_offset_and_a_missing_group_id_are_refused() {
 }
 
 #[test]
-fn committed_offsets_come_back_with_epoch_and_metadata_and_absence_is_not_an_error() {
+fn committed_offsets_have_epoch_and_metadata_and_may_be_absent() {
     let topic = topic("edge-committed", 2, &[]);
     let mut producer = transactional(&topic);
     producer.begin().unwrap();

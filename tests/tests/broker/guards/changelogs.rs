@@ -18,7 +18,7 @@ fn without_changelog(app: Local) -> Local {
 }
 
 #[test]
-fn rule_2_4c_a_deleted_changelog_stops_the_instance_without_local_state_too() {
+fn rule_2_4c_deleted_changelog_stops_instances_without_local_state_too() {
     let app = without_changelog(counting("deleted-two", 1).with("streams.heartbeat.max.ms", "100"));
     let elsewhere = TempDir::new().unwrap();
     let (first, second) = (app.start(), app.instance_at(elsewhere.path()));
@@ -34,7 +34,7 @@ fn rule_2_4c_a_deleted_changelog_stops_the_instance_without_local_state_too() {
 }
 
 #[test]
-fn rule_2_4c_a_changelog_that_is_deleted_while_two_instances_run_stops_the_one_that_takes_over() {
+fn rule_2_4c_changelog_deleted_while_running_stops_the_next_owner() {
     let app = counting("deleted-running", 1).with("streams.heartbeat.max.ms", "100");
     send(&app, 0, &["a", "a"]);
     let owner = app.start_running();
@@ -53,7 +53,7 @@ fn rule_2_4c_a_changelog_that_is_deleted_while_two_instances_run_stops_the_one_t
 }
 
 #[test]
-fn rule_2_4c_local_state_that_a_reset_has_left_on_another_host_is_reported_as_such() {
+fn rule_2_4c_state_left_by_a_remote_reset_is_reported() {
     let app = counting("left-over", 1);
     send(&app, 0, &["a", "a"]);
     finish(&app, &app.start(), 2);
@@ -68,7 +68,7 @@ fn rule_2_4c_local_state_that_a_reset_has_left_on_another_host_is_reported_as_su
 }
 
 #[test]
-fn rule_2_4c_the_loss_of_a_store_can_be_accepted_and_the_setting_removed_afterwards() {
+fn rule_2_4c_store_loss_needs_accepting_only_once() {
     let app = counting("deleted-accepted", 1).with("processing.guarantee", "at_least_once");
     let app = app.with("group.protocol", "classic");
     send(&app, 0, &["a", "a"]);
@@ -92,7 +92,7 @@ fn rule_2_4c_the_loss_of_a_store_can_be_accepted_and_the_setting_removed_afterwa
 
 /// The offsets have no topic id, like those of the first release. Only the local state shows the loss.
 #[test]
-fn rule_2_4c_without_a_topic_id_in_the_offsets_the_local_state_shows_the_loss() {
+fn rule_2_4c_local_state_detects_loss_without_a_topic_id() {
     let app = without_changelog(counting("deleted-bare", 1));
     set_by_hand(&app, &offsets_of(&app));
     let error = wait_error(&app.start());

@@ -30,7 +30,7 @@ fn stateless(case: &str) -> Local {
 }
 
 #[test]
-fn rule_2_5_no_task_commits_while_downstream_state_has_lost_its_offsets() {
+fn rule_2_5_no_task_commits_while_downstream_offsets_are_lost() {
     let app = rekeyed_count("lost-upstream", 1);
     send(&app, 0, &["a", "a", "b"]);
     finish(&app, &app.start(), 3);
@@ -83,7 +83,7 @@ fn rule_2_5_offsets_that_are_restored_in_part_stop_every_task() {
 }
 
 #[test]
-fn rule_2_5_at_least_once_stops_for_lost_offsets_too_and_the_printed_reset_counts_from_the_start() {
+fn rule_2_5_lost_offsets_stop_at_least_once_until_reset() {
     let app = rekeyed_count("lost-at-least-once", 1).with("processing.guarantee", "at_least_once");
     let app = app.with("group.protocol", "classic");
     send(&app, 0, &["a", "a", "b"]);
@@ -98,7 +98,7 @@ fn rule_2_5_at_least_once_stops_for_lost_offsets_too_and_the_printed_reset_count
 }
 
 #[test]
-fn rule_2_5_an_application_without_stores_replays_its_input_only_on_request() {
+fn rule_2_5_stateless_application_replays_input_only_on_request() {
     for guarantee in ["exactly_once_v2", "at_least_once"] {
         let app = stateless("lost-stateless").with("processing.guarantee", guarantee);
         send(&app, 0, &["a"; 10]);
@@ -116,7 +116,7 @@ fn rule_2_5_an_application_without_stores_replays_its_input_only_on_request() {
 }
 
 #[test]
-fn rule_2_5_an_identity_without_an_input_history_counts_as_an_earlier_run() {
+fn rule_2_5_identity_without_input_history_counts_as_earlier_run() {
     let app = stateless("lost-released");
     // A run that commits nothing proves nothing.
     stop(&app.start_running());
@@ -133,7 +133,7 @@ fn rule_2_5_an_identity_without_an_input_history_counts_as_an_earlier_run() {
 }
 
 #[test]
-fn rule_2_5_offsets_that_were_set_back_stop_the_start_until_they_are_restored_or_reset() {
+fn rule_2_5_rewound_offsets_block_startup_until_restored_or_reset() {
     let app = crate::cases::counting("set-back", 1);
     send(&app, 0, &["a", "a"]);
     finish(&app, &app.start(), 2);
@@ -156,7 +156,7 @@ fn rule_2_5_offsets_that_were_set_back_stop_the_start_until_they_are_restored_or
 }
 
 #[test]
-fn rule_2_5_an_input_offset_that_was_moved_back_upstream_of_a_store_is_replayed_only_on_request() {
+fn rule_2_5_rewound_upstream_input_is_replayed_only_on_request() {
     let app = rekeyed_count("moved-back", 1);
     send(&app, 0, &["a", "a"]);
     finish(&app, &app.start(), 2);
@@ -171,7 +171,7 @@ fn rule_2_5_an_input_offset_that_was_moved_back_upstream_of_a_store_is_replayed_
 }
 
 #[test]
-fn rule_2_5_the_remedies_for_a_missing_reset_policy_and_for_an_offset_beyond_the_end_work() {
+fn rule_2_5_remedies_fix_missing_reset_policy_and_excessive_offset() {
     let app = crate::cases::counting("no-policy", 1).with("auto.offset.reset", "none");
     send(&app, 0, &["a", "a"]);
     let error = wait_error(&app.start());
@@ -311,7 +311,7 @@ fn offsets_that_were_set_to_zero_stop_an_instance_without_local_state() {
 }
 
 #[test]
-fn a_deleted_repartition_topic_stops_the_application_until_it_is_reset_or_the_loss_is_accepted() {
+fn deleted_repartition_topic_blocks_startup_until_reset_or_accepted() {
     for is_reset in [false, true] {
         let app = Local::new("deleted-repartition", &[("in", 1), ("out", 1)], |builder, names| {
             let stream = builder.stream::<String, String>(names.of("in"));

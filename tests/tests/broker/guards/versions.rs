@@ -127,7 +127,7 @@ fn dropped_repartition(stream: KStream<String, String>, is_new: bool) -> KStream
 }
 
 #[test]
-fn an_upgrade_of_an_unnamed_store_asks_for_the_lockfiles_and_keeps_the_rows_with_them() {
+fn upgrade_of_unnamed_store_requires_lockfiles_and_keeps_rows() {
     let edited = Edited::new("streams", unnamed);
     let error = edited.refused();
     for options in ["--apply", "--to topology.lock --apply"] {
@@ -148,7 +148,7 @@ fn a_changed_topology_starts_from_nothing_under_a_new_id() {
 }
 
 #[test]
-fn an_upgrade_without_lockfiles_can_be_forced_and_the_guard_still_protects_the_rows() {
+fn guard_protects_rows_after_a_forced_upgrade_without_lockfiles() {
     let edited = Edited::new("streams", unnamed);
     let (_, refusal) = edited.upgrade_with("--apply");
     let (exit_code, output) = edited.upgrade_with(&format!("--apply {}", printed(&refusal, "--anyway")));
@@ -158,7 +158,7 @@ fn an_upgrade_without_lockfiles_can_be_forced_and_the_guard_still_protects_the_r
 }
 
 #[test]
-fn unprocessed_records_of_a_renamed_repartition_topic_stop_the_start_until_they_are_carried_over() {
+fn records_in_renamed_repartition_topic_block_startup_until_carried_over() {
     let edited = Edited::new("classic", renamed_repartition);
     let topic = format!("{}-old-repartition", edited.app.id);
     broker().produce(&topic, [NewRecord::new("a", "a").at(1_000)]).unwrap();
@@ -167,7 +167,7 @@ fn unprocessed_records_of_a_renamed_repartition_topic_stop_the_start_until_they_
 }
 
 #[test]
-fn a_classic_group_stops_for_renamed_stores_and_repartition_topics_until_it_is_upgraded() {
+fn renames_stop_a_classic_group_until_it_is_upgraded() {
     for steps in [unnamed, unnamed_after_repartition, renamed_repartition] {
         let edited = Edited::new("classic", steps);
         edited.upgrade_as_printed(&edited.refused());
@@ -176,7 +176,7 @@ fn a_classic_group_stops_for_renamed_stores_and_repartition_topics_until_it_is_u
 }
 
 #[test]
-fn a_renamed_store_is_noticed_after_an_upgrade_without_lockfiles_and_after_offsets_set_by_hand() {
+fn store_rename_is_detected_despite_missing_lockfiles_or_manual_offsets() {
     for by_hand in [false, true] {
         let edited = Edited::new("streams", renamed_store);
         assert_eq!(edited.upgrade_with("--apply").0, 0);
@@ -206,7 +206,7 @@ fn the_rows_of_a_renamed_store_can_be_given_up() {
 }
 
 #[test]
-fn unprocessed_records_of_a_dropped_repartition_topic_stop_the_start_until_they_are_given_up() {
+fn records_in_dropped_repartition_topic_block_startup_until_abandoned() {
     let edited = Edited::new("classic", dropped_repartition);
     let topic = format!("{}-old-repartition", edited.app.id);
     broker().produce(&topic, [NewRecord::new("a", "a").at(1_000)]).unwrap();
@@ -218,7 +218,7 @@ fn unprocessed_records_of_a_dropped_repartition_topic_stop_the_start_until_they_
 }
 
 #[test]
-fn unprocessed_records_of_a_dropped_repartition_topic_can_be_finished_by_the_previous_version() {
+fn previous_version_can_drain_a_dropped_repartition_topic() {
     let edited = Edited::new("classic", dropped_repartition);
     let topic = format!("{}-old-repartition", edited.app.id);
     broker().produce(&topic, [NewRecord::new("a", "a").at(1_000)]).unwrap();

@@ -37,7 +37,7 @@ fn the_first_tasks_come_within_a_few_heartbeats() {
 }
 
 #[test]
-fn the_first_tasks_come_when_the_delay_of_a_default_broker_is_over() {
+fn first_tasks_arrive_after_the_default_initial_rebalance_delay() {
     let options = KafkaOptions::own_broker().setting("group.streams.initial.rebalance.delay.ms", "3000");
     let sent = heartbeats(&Kafka::start(options).unwrap());
     assert!((2..=AFTER_THE_DELAY).contains(&sent), "{sent} heartbeats");

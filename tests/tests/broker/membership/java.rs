@@ -113,12 +113,12 @@ fn check(java: &str, version: i16) {
 }
 
 #[test]
-fn heartbeats_of_java_4_4_and_its_answers_are_read_and_written_byte_for_byte() {
+fn heartbeats_of_java_4_4_round_trip_exactly() {
     check(peers::CURRENT, 1);
 }
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn heartbeats_of_java_4_2_and_its_answers_are_read_and_written_byte_for_byte() {
+fn heartbeats_of_java_4_2_round_trip_exactly() {
     check("4.2.0", 0);
 }

@@ -100,7 +100,7 @@ fn the_page_draws_the_billing_example_with_its_rates_and_dead_letters() -> Resul
 
 #[test]
 #[ignore = "run by cargo xtask nightly browser"]
-fn behind_tls_a_token_and_a_prefix_the_page_shows_a_restore_a_failure_and_that_nobody_answers() -> Result<()> {
+fn secured_page_shows_restores_failures_and_an_unreachable_server() -> Result<()> {
     let app = app("page-browser");
     feed(&app, 0..10);
     let first = app.start();

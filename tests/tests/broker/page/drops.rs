@@ -93,7 +93,7 @@ fn drops_show_by_reason_on_the_page_and_in_the_doctor() {
 }
 
 #[test]
-fn input_that_was_deleted_before_it_was_read_shows_on_the_page_and_in_the_doctor() {
+fn deleted_unread_input_appears_on_the_page_and_in_doctor() {
     let app = hourly("page-skipped");
     let row = ("a", Some("x"), 5);
     app.produce_to("in", 0, &[row]);

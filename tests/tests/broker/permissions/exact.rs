@@ -115,7 +115,7 @@ fn now_ms() -> i64 {
 }
 
 #[test]
-fn the_printed_permissions_are_enough_and_the_doctor_misses_each_until_it_is_granted() {
+fn printed_permissions_suffice_and_doctor_reports_each_missing_one() {
     let app = application();
     let (printed, missed) = (printed_rules(&app), prescribed(&app));
     assert_eq!(printed.len(), 10);
@@ -135,7 +135,7 @@ fn the_printed_permissions_are_enough_and_the_doctor_misses_each_until_it_is_gra
 
 #[test]
 #[ignore = "run by cargo xtask nightly permissions"]
-fn what_is_printed_is_enough_in_other_groups_and_what_the_doctor_prescribes_too() {
+fn printed_permissions_suffice_in_other_groups_as_do_prescribed_ones() {
     for protocol in ["classic", "consumer"] {
         let app = application().with("group.protocol", protocol);
         grant(&app, &printed_rules(&app));
@@ -148,7 +148,7 @@ fn what_is_printed_is_enough_in_other_groups_and_what_the_doctor_prescribes_too(
 
 #[test]
 #[ignore = "run by cargo xtask nightly permissions"]
-fn none_of_the_printed_permissions_can_be_left_out_and_the_missing_one_is_named() {
+fn each_printed_permission_is_required_and_reported_when_missing() {
     let mut errors = Vec::new();
     for left_out in 0..printed_rules(&application()).len() {
         let app = application();

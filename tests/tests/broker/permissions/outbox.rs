@@ -13,7 +13,7 @@ use streams_tests::unique;
 use super::strict_broker;
 
 #[test]
-fn an_event_for_a_topic_that_may_not_be_written_or_cannot_exist_holds_back_no_other() {
+fn event_for_unauthorized_or_invalid_topic_blocks_no_other() {
     let (kafka, server, name) = (strict_broker(), postgres(), unique("shop"));
     let (open, closed) = (format!("{name}-open"), format!("{name}-closed"));
     deny(kafka.bootstrap(), Resource::Topic, &closed, Operation::Write);

@@ -10,7 +10,7 @@ use super::*;
 const CHILD: &str = "security::secrets::talkative";
 
 #[test]
-fn passwords_keys_and_tokens_are_in_no_line_of_the_most_verbose_log() {
+fn most_verbose_log_contains_no_passwords_keys_or_tokens() {
     let secured = secured();
     let input = unique("quiet");
     secured.kafka.create_topic(&input, 1, &[]).unwrap();
@@ -51,7 +51,7 @@ fn passwords_keys_and_tokens_are_in_no_line_of_the_most_verbose_log() {
 }
 
 #[test]
-#[ignore = "run by passwords_keys_and_tokens_are_in_no_line_of_the_most_verbose_log"]
+#[ignore = "run by most_verbose_log_contains_no_passwords_keys_or_tokens"]
 fn talkative() {
     if !is_child_of_test(CHILD) {
         return;

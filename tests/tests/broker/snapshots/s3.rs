@@ -25,7 +25,7 @@ fn a_new_machine_downloads_a_snapshot_and_reads_the_tail() {
 
 #[test]
 #[ignore = "run by cargo xtask nightly s3"]
-fn a_large_file_goes_up_once_in_parts_comes_back_and_is_deleted_when_nothing_names_it() {
+fn large_file_uploads_once_downloads_and_is_deleted_when_unreferenced() {
     let (server, folder, into) = (S3::start().unwrap(), TempDir::new().unwrap(), TempDir::new().unwrap());
     let large: Vec<u8> = (0..5_000_000_u32).flat_map(u32::to_be_bytes).collect();
     std::fs::write(folder.path().join("1.sst"), &large).unwrap();

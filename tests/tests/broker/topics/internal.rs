@@ -46,7 +46,7 @@ fn hourly(protocol: &str) -> Local {
 }
 
 #[test]
-fn unsafe_settings_stop_the_start_before_any_commit_and_the_printed_commands_help() {
+fn unsafe_settings_block_startup_and_the_printed_commands_fix_them() {
     for protocol in PROTOCOLS {
         let app = hourly(protocol);
         let (repartition, changelog) = (format!("{}-keys-repartition", app.id), app.changelog("hours"));
@@ -78,7 +78,7 @@ fn unsafe_settings_stop_the_start_before_any_commit_and_the_printed_commands_hel
 
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn an_internal_topic_that_the_brokers_never_create_stops_the_start_with_their_reason() {
+fn failed_internal_topic_creation_stops_with_the_broker_reason() {
     let cases = [
         ("streams", "replication.factor", "3", "only 1 broker"),
         ("classic", "replication.factor", "3", "only 1 broker"),
@@ -111,7 +111,7 @@ fn an_internal_topic_that_the_brokers_never_create_stops_the_start_with_their_re
 
 /// Kafka treats `.` and `_` in topic names as the same character.
 #[test]
-fn an_internal_topic_whose_name_collides_stops_the_start_until_the_other_topic_is_deleted() {
+fn topic_name_collision_blocks_startup_until_it_is_resolved() {
     let app = Local::new("collision", &[("in", 1)], |builder, names| {
         builder
             .stream::<String, String>(names.of("in"))

@@ -18,7 +18,7 @@ fn source(address: &str, parameters: &str) -> Value {
 }
 
 #[test]
-fn a_standby_answers_while_the_owner_is_dead() {
+fn standby_serves_queries_while_the_owner_is_dead() {
     let service = Service::new();
     let mut instances = ["a", "b"].map(|name| service.start(name, |app| app.arg("--set=num.standby.replicas=1")));
     for (_, address) in &instances {

@@ -221,7 +221,7 @@ fn restoring_tasks_go_back_to_an_instance_that_returns_with_its_disk() {
 /// The instance returns within its session, so it inherits its assignment without a rebalance.
 #[test]
 #[ignore = "run by cargo xtask nightly slow"]
-fn slow_a_standby_takes_over_from_an_instance_that_restarts_without_its_stores() {
+fn slow_standby_takes_over_from_an_instance_restarted_without_stores() {
     let (service, mut running) = (Service::new(SETTINGS), Vec::new());
     let settings = "num.standby.replicas=1 session.timeout.ms=45000";
     let [a, mut b] = service.with_large_state(["a", "b"], settings);

@@ -25,7 +25,7 @@ fn change(op: &str, before: Value, after: Value) -> Value {
 }
 
 #[test]
-fn changes_are_updates_of_a_table_with_a_schema_around_them_or_without() {
+fn changes_decode_as_table_updates_with_or_without_schema() {
     let (row, ann) = (json!({ "id": 1, "name": "Ann" }), Customer { name: "Ann".into() });
     for (change, update) in [
         (change("r", Value::Null, row.clone()), Some(Some(&ann))),

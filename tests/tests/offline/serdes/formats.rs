@@ -22,7 +22,7 @@ struct Pair {
 const PAIR: &str = r#"{"name":"a","type":"long"},{"name":"b","type":"string"}"#;
 
 #[test]
-fn each_format_has_the_bytes_of_its_specification_and_takes_no_more_or_fewer() {
+fn each_format_matches_its_specification_and_rejects_wrong_lengths() {
     fn assert_form<T: Debug + PartialEq>(serde: impl Serde<T>, value: &T, bytes: &[u8]) {
         assert_eq!(written(&serde, value), bytes, "{}", serde.format());
         assert_eq!(&read(&serde, bytes).unwrap(), value);
@@ -44,7 +44,7 @@ fn each_format_has_the_bytes_of_its_specification_and_takes_no_more_or_fewer() {
 }
 
 #[test]
-fn a_value_that_does_not_fit_its_schema_leaves_no_bytes_and_another_schema_is_another_format() {
+fn schema_mismatch_writes_nothing_and_schemas_determine_the_format() {
     let avro = |fields: &str| Avro::<Pair>::schema(&record("p", fields)).unwrap();
     let (other, mut out) = (avro(&PAIR.replace("string", "int")), vec![7]);
     let error = bad(other.serialize(

@@ -62,7 +62,7 @@ fn assert_accepted<T: Serialize + DeserializeOwned + std::fmt::Debug + 'static>(
 }
 
 #[test]
-fn a_running_sum_in_a_store_has_the_bits_of_the_plain_sum() {
+fn stored_float_sum_is_bit_exact() {
     let one: f64 = read(&Json::new(), b"0.21000000000000002").unwrap();
     assert_eq!(one.to_bits(), 0.210_000_000_000_000_02_f64.to_bits());
     let (mut driver, mut sum) = (means(), 0.0);
@@ -97,7 +97,7 @@ fn non_finite_floats_are_the_strings_that_jackson_writes() {
 }
 
 #[test]
-fn a_stored_null_in_place_of_a_float_is_explained_and_can_be_read_as_an_option() {
+fn stored_null_float_is_explained_and_readable_as_option() {
     fn count_after_null<T>() -> Result<i64, String>
     where
         T: Clone + Default + Serialize + DeserializeOwned + 'static,
@@ -145,7 +145,7 @@ fn invoice<T>(line: T) -> Invoice<T> {
 }
 
 #[test]
-fn a_value_that_would_not_come_back_is_rejected_with_its_field_and_the_remedy_works() {
+fn value_that_cannot_round_trip_is_rejected_with_a_remedy() {
     fn assert_only_outside_tagged<T>(amount: T, cause: &str)
     where
         T: Clone + Serialize + DeserializeOwned + std::fmt::Debug + 'static,
@@ -224,7 +224,7 @@ fn an_omitted_field_needs_a_default() {
 }
 
 #[test]
-fn a_type_that_is_only_an_output_can_leave_out_a_required_field() {
+fn output_only_type_may_skip_a_required_field() {
     #[derive(Serialize, Deserialize)]
     struct Receipt {
         cents: i128,
@@ -297,7 +297,7 @@ fn a_byte_order_mark_is_accepted() {
 }
 
 #[test]
-fn a_registry_frame_is_named_and_the_serde_that_the_error_suggests_reads_it() {
+fn registry_frame_error_suggests_a_serde_that_reads_it() {
     let framed = b"\0\0\0\0\x2a\"text\"";
     for error in [
         bad(read(&Json::<String>::new(), framed)),

@@ -106,7 +106,7 @@ fn run(fails_after: i64) -> (Vec<i64>, Option<Box<Error>>, i64) {
 }
 
 #[test]
-fn a_failure_at_any_call_of_a_serde_ends_the_thread_and_the_next_life_misses_nothing() {
+fn serde_outage_at_any_call_stops_thread_and_loses_nothing() {
     let (expected, _, calls) = run(i64::MAX);
     assert_eq!(expected.len(), 7, "{expected:?}");
     for call in 0..calls {

@@ -215,7 +215,7 @@ fn only_the_registrys_own_word_makes_a_record_bad() {
 }
 
 #[test]
-fn an_unknown_id_makes_no_bad_record_unless_the_subject_can_be_read() {
+fn unknown_id_is_bad_only_if_the_subject_is_readable() {
     // Karapace responds like this to a user without the permission, and so does an empty registry.
     let (server, record) = (TestRegistry::start(None), [0, 0, 0, 0, 1, 14]);
     let error = unavailable(read(&longs(&without_retries(&server.url)), &record));
@@ -276,7 +276,7 @@ fn a_schema_is_registered_with_references_and_extra_headers() {
 }
 
 #[test]
-fn a_short_outage_is_waited_for_at_each_address_in_turn_and_a_long_one_is_not() {
+fn short_outage_retries_each_address_and_long_outage_fails_fast() {
     let (dead, alive) = (TestRegistry::start(None), TestRegistry::start(None));
     dead.contents().fault = Some(Fault::HangUp);
     alive.contents().faults.push_back(Fault::Answer(503, ""));

@@ -16,7 +16,7 @@ fn second(first: Versioned<i64>) -> Versioned<i64> {
 }
 
 #[test]
-fn each_version_goes_through_the_upcasters_behind_it_and_the_newest_is_written() {
+fn old_versions_are_upcast_and_the_newest_is_written() {
     let serde = second(first());
     assert_eq!(written(&serde, &200), b"\xc1\xffv\x02\x18\xc8");
     for (bytes, is_current) in [
@@ -66,7 +66,7 @@ fn lock<K: Clone + 'static, V: Clone + 'static>(
 }
 
 #[test]
-fn the_lockfile_has_the_version_and_lets_it_rise_as_long_as_the_old_ones_are_read() {
+fn lockfile_allows_version_bumps_while_old_versions_stay_readable() {
     use LockVerdict::{Compatible, NeedsReset};
     let of = |value| lock::<i64, i64>(Long, value);
     let (plain, one, two) = (lock::<i64, String>(Long, Utf8), of(first()), of(second(first())));
