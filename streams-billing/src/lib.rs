@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_topology_without_metering_is_refused() {
+    fn topology_without_metering_is_rejected() {
         let builder = streams_dsl::StreamsBuilder::new();
         builder.stream::<String, i64>("usage").to("copy");
         let app = App::new("copy", builder.build()).args(AppArgs::default());

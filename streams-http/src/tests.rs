@@ -134,7 +134,7 @@ fn with_copy(owner: &HostInfo, copy: Option<&HostInfo>) -> Arc<LocalStores> {
 }
 
 #[test]
-fn a_key_is_answered_as_json_and_an_absent_one_by_no_rows() {
+fn key_query_returns_json_rows_or_none_if_absent() {
     let driver = filled();
     let server = serve(driver.queries(), &Security::default());
     let (status, answer) = get(&server, "/stores/sums?key=7");
@@ -149,7 +149,7 @@ fn a_key_is_answered_as_json_and_an_absent_one_by_no_rows() {
 }
 
 #[test]
-fn an_owner_that_is_silent_leaves_time_for_its_copy() {
+fn unresponsive_owner_leaves_time_to_query_the_standby() {
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let owner = HostInfo::new("127.0.0.1", silent.local_addr().unwrap().port());
     let driver = filled();
@@ -160,7 +160,7 @@ fn an_owner_that_is_silent_leaves_time_for_its_copy() {
 }
 
 #[test]
-fn lists_go_on_over_all_partitions() {
+fn listing_paginates_across_all_partitions() {
     let driver = filled();
     let server = serve(driver.queries(), &Security::default());
     let (mut keys, mut after) = (Vec::new(), String::new());
@@ -180,7 +180,7 @@ fn lists_go_on_over_all_partitions() {
 }
 
 #[test]
-fn questions_that_make_no_sense_say_why() {
+fn invalid_queries_return_the_reason() {
     let driver = filled();
     let server = serve(driver.queries(), &Security::default());
     for (path, status, words) in [
@@ -197,7 +197,7 @@ fn questions_that_make_no_sense_say_why() {
 }
 
 #[test]
-fn stores_want_the_token_and_probes_do_not() {
+fn stores_require_the_token_and_probes_do_not() {
     let driver = filled();
     let server = serve(driver.queries(), &Security::default().bearer_token("secret\n"));
     let at = server.address();
@@ -222,7 +222,7 @@ fn routes_of_the_application_share_the_port() {
 }
 
 #[test]
-fn an_instance_without_the_partition_hands_the_question_on() {
+fn instance_without_the_partition_forwards_the_query() {
     let driver = filled();
     let security = Security::default().bearer_token("secret");
     let owner = serve(driver.queries(), &security);
@@ -254,7 +254,7 @@ fn an_instance_without_the_partition_hands_the_question_on() {
 }
 
 #[test]
-fn other_types_are_refused_by_name_and_a_dead_owner_is_to_be_asked_again() {
+fn wrong_types_are_rejected_and_dead_owner_is_retriable() {
     let driver = filled();
     let owner = serve(driver.queries(), &Security::default());
     let other = serve(elsewhere(&host(&owner)), &Security::default());
@@ -280,7 +280,7 @@ fn other_types_are_refused_by_name_and_a_dead_owner_is_to_be_asked_again() {
 }
 
 #[test]
-fn a_fallback_of_the_application_is_behind_the_token_too() {
+fn application_fallback_route_requires_the_token() {
     let server = StateServer::new().merge(axum::Router::new().fallback(|| async { "bills" }));
     let server = server
         .health(|| true, || true)

@@ -126,7 +126,7 @@ const FIRST: Files<'static> = &[("1.sst", "one"), ("2.sst", "two"), ("CURRENT", 
 const SECOND: Files<'static> = &[("2.sst", "two"), ("3.sst", "three"), ("CURRENT", "MANIFEST-2")];
 
 #[test]
-fn a_snapshot_comes_back_as_it_was_and_each_file_goes_up_once() {
+fn snapshot_round_trips_and_uploads_each_file_once() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     assert_eq!(load(&snapshots, &wanted(1)).0, None);
@@ -142,7 +142,7 @@ fn a_snapshot_comes_back_as_it_was_and_each_file_goes_up_once() {
 }
 
 #[test]
-fn a_snapshot_that_does_not_match_the_changelog_gives_way_to_one_that_does() {
+fn load_skips_snapshots_that_do_not_match_the_changelog() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     save(&snapshots, FIRST, mark(1, 40)).unwrap();
@@ -159,7 +159,7 @@ fn a_snapshot_that_does_not_match_the_changelog_gives_way_to_one_that_does() {
 }
 
 #[test]
-fn a_damaged_file_is_found_gives_way_to_the_snapshot_before_and_is_saved_again() {
+fn corrupt_file_falls_back_to_older_snapshot_and_is_reuploaded() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     save(&snapshots, FIRST, mark(1, 40)).unwrap();
@@ -183,7 +183,7 @@ fn a_damaged_file_is_found_gives_way_to_the_snapshot_before_and_is_saved_again()
 }
 
 #[test]
-fn an_attempt_that_is_broken_off_shows_nothing_and_counts_for_the_next_one() {
+fn interrupted_upload_is_invisible_and_its_files_are_reused() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     let names: Vec<String> = (0..40).map(|number| format!("{number:02}.sst")).collect();
@@ -199,7 +199,7 @@ fn an_attempt_that_is_broken_off_shows_nothing_and_counts_for_the_next_one() {
 }
 
 #[test]
-fn bringing_that_was_broken_off_goes_on_with_the_files_that_are_there() {
+fn interrupted_download_reuses_the_files_already_fetched() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     let names: Vec<String> = (0..40).map(|number| format!("{number:02}.sst")).collect();
@@ -219,7 +219,7 @@ fn bringing_that_was_broken_off_goes_on_with_the_files_that_are_there() {
 }
 
 #[test]
-fn old_snapshots_and_files_that_none_names_go_and_those_that_stay_are_whole() {
+fn cleanup_deletes_only_old_snapshots_and_unreferenced_files() {
     let root = TempDir::new().unwrap();
     let mut snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     snapshots.age = Duration::ZERO;
@@ -245,7 +245,7 @@ fn old_snapshots_and_files_that_none_names_go_and_those_that_stay_are_whole() {
 }
 
 #[test]
-fn a_task_that_is_saved_every_ten_minutes_keeps_the_snapshots_of_an_hour() {
+fn frequent_saves_keep_an_hour_of_snapshots() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     for position in 1..30 {
@@ -283,7 +283,7 @@ fn a_paused_instance_that_saves_an_older_state_takes_nobody_back() {
 }
 
 #[test]
-fn files_of_the_same_name_length_and_time_in_two_tasks_are_not_taken_for_one() {
+fn identical_file_metadata_in_two_tasks_does_not_collide() {
     let root = TempDir::new().unwrap();
     let snapshots = ObjectSnapshots::in_folder(root.path()).unwrap();
     let time = std::time::SystemTime::UNIX_EPOCH + Duration::from_secs(1_000_000_000);

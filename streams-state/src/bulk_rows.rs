@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_record_of_a_key_counts_and_the_keys_come_in_order() {
+    fn last_record_per_key_wins_and_keys_are_sorted() {
         let mut rows = BulkRows::default();
         rows.add(b"b", Some(b"1"));
         rows.add(b"a", Some(b"2"));
@@ -324,7 +324,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn rows_come_as_a_map_would_have_them_however_often_they_are_put_back(
+        fn rows_match_a_map_however_often_they_are_put_back(
             records in prop::collection::vec((key(), prop::option::of(0..9_u8)), 0..200),
             cuts in prop::collection::vec(0..200_usize, 0..3),
         ) {

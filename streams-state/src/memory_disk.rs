@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn rule_2_9_rows_of_a_restore_that_could_not_be_written_are_written_with_the_next() {
+    fn rule_2_9_unwritten_restore_rows_go_into_the_next_write() {
         let disk = MemoryDisk::default();
         let mut state = TaskState::on_memory_disk(&disk, "0_0", specs()).unwrap();
         let kept: StoreId = state.store_id("kept").unwrap();
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_left_in_the_middle_of_a_restore_from_zero_starts_empty() {
+    fn store_left_mid_full_restore_starts_empty() {
         let disk = MemoryDisk::default();
         let mut state = TaskState::on_memory_disk(&disk, "0_0", specs()).unwrap();
         epoch(&mut state, b"1", 7).unwrap();

@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn the_folder_of_an_orphan_is_deleted_and_that_of_a_killed_one_is_not() {
+    fn directory_is_deleted_for_orphaned_but_not_killed_processes() {
         let folders = [tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap()];
         let mut programs = folders.each_ref().map(|folder| {
             let mut program = shell("exec sleep 1000");

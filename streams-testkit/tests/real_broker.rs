@@ -197,7 +197,7 @@ fn slow_offset_reads_wait_for_an_abandoned_transaction() {
 }
 
 #[test]
-fn a_wait_for_records_that_never_come_ends_in_an_error_that_names_the_topic() {
+fn record_wait_timeout_names_the_topic() {
     let kafka = shared();
     let topic = format!("patience-{}", std::process::id());
     kafka.create_topic(&topic, 1, &[]).unwrap();
@@ -262,7 +262,7 @@ fn two_brokers_run_at_once_and_know_nothing_of_each_other() {
 }
 
 #[test]
-fn settings_reach_the_broker_and_a_wrong_one_is_explained_with_the_log() {
+fn broker_applies_settings_and_reports_invalid_ones_with_its_log() {
     let kafka = start(KafkaOptions::own_broker().setting("log.retention.ms", "123456"));
     kafka.create_topic("t", 1, &[]).unwrap();
     assert_eq!(kafka.topics().configs("t").unwrap()["retention.ms"], "123456");
@@ -290,7 +290,7 @@ fn a_port_that_is_taken_is_named_before_anything_is_started() {
 }
 
 #[test]
-fn the_program_for_a_first_try_writes_what_is_typed_and_shows_what_is_in_its_topics() {
+fn broker_binary_produces_typed_lines_and_prints_topic_records() {
     let mut program = Command::new(env!("CARGO_BIN_EXE_broker"))
         .args(["--port", "0", "usage:2", "invoices"])
         .env_remove("KAFKA_BOOTSTRAP")

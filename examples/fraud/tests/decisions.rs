@@ -36,7 +36,7 @@ fn payment(at_ms: i64) -> Sent {
 }
 
 #[test]
-fn a_payment_gets_one_decision_with_one_id_whatever_comes_first_or_twice() {
+fn payment_gets_one_decision_despite_reordering_and_duplicates() {
     let mut sent = [login("BR", 1), login("JP", 2), payment(3), payment(3)];
     for _ in 0..sent.len() {
         let id = "two-countries/ann/p1".to_owned();

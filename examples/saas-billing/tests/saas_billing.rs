@@ -119,7 +119,7 @@ fn a_csv_file_is_billed_on_the_users_plans() {
 }
 
 #[test]
-fn a_bad_file_or_row_is_named_and_the_other_rows_are_billed() {
+fn bad_input_is_reported_and_valid_rows_are_billed() {
     let header = "time,input_tokens,output_tokens\n";
     assert!(bill(b"").contains("header line must name"));
     assert!(bill(header.as_bytes()).contains("no events"));

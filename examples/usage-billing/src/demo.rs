@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_table_keeps_its_header_and_total_and_counts_the_omitted_rows() {
+    fn shortened_table_keeps_header_and_total_and_counts_omissions() {
         let table = |rows: usize| format!("header\n{}all", "row\n".repeat(rows));
         assert_eq!(shortened(&table(16)), table(16));
         assert_eq!(shortened(&table(17)), table(15).replace("all", "(2 more)\nall"));

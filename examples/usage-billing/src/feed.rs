@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn departures_come_in_the_order_of_arrival_and_out_of_the_order_of_events() {
+    fn departures_are_ordered_by_arrival_not_by_event_time() {
         let data = DataDir::new(sample_dir());
         let feed = Feed::read(&data, |_| true).unwrap();
         let arrivals = feed.departures.iter().filter_map(|record| {

@@ -25,7 +25,7 @@ impl HealthSource for Check {
 }
 
 #[test]
-fn a_check_that_fails_hangs_or_panics_fails_its_probe_alone_and_reasons_need_the_token() {
+fn bad_check_fails_only_its_probe_and_reasons_need_authorization() {
     let server = StateServer::new()
         .health_source("a", Check::Passes)
         .health_source("b", Check::Hangs)

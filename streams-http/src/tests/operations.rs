@@ -140,7 +140,7 @@ fn applications_of_one_process_share_a_port_and_its_probes() {
 }
 
 #[test]
-fn a_limit_is_lifted_by_what_shows_that_there_is_none_and_not_by_leaving_it_out() {
+fn null_lifts_a_limit_but_an_omitted_field_does_not() {
     let changes = |body| {
         serde_json::from_str::<crate::operations::Wanted>(body)
             .unwrap()

@@ -209,7 +209,7 @@ fn the_windows_of_a_key_in_several_partitions_are_all_returned() {
 }
 
 #[test]
-fn one_row_is_not_returned_for_a_key_that_has_a_row_in_each_partition() {
+fn key_present_in_several_partitions_requires_an_explicit_partition() {
     let driver = filled();
     let (totals, key) = (driver.store::<String, i64>("totals").unwrap(), "all".to_owned());
     let error = totals.get(&key).unwrap_err().to_string();

@@ -44,7 +44,7 @@ twice 3
 }
 
 #[test]
-fn a_series_goes_a_minute_after_its_task_while_idle_ones_and_the_applications_stay() {
+fn only_series_of_revoked_tasks_expire_after_a_minute() {
     let (recorder, start) = (PrometheusRecorder::default(), Instant::now());
     let shown_at = |seconds| {
         let text = recorder.render_at(start + Duration::from_secs(seconds));
@@ -65,7 +65,7 @@ fn a_series_goes_a_minute_after_its_task_while_idle_ones_and_the_applications_st
 }
 
 #[test]
-fn a_full_recorder_refuses_new_series_and_has_room_again_when_tasks_have_gone() {
+fn full_recorder_rejects_new_series_until_tasks_are_revoked() {
     let recorder = PrometheusRecorder::new(PrometheusOptions::default().max_series(10).linger(Duration::ZERO));
     let series = || recorder.render().matches("task_id").count();
     with_local_recorder(&recorder, || {

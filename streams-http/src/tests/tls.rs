@@ -39,7 +39,7 @@ fn write_identity(certificate: &Path, key: &Path) {
 }
 
 #[test]
-fn instances_and_clients_talk_by_tls_and_trust_what_they_were_told_to() {
+fn tls_connections_trust_only_configured_authorities() {
     let folder = tempfile::tempdir().unwrap();
     let (certificate, key) = (folder.path().join("server.pem"), folder.path().join("server.key"));
     write_identity(&certificate, &key);

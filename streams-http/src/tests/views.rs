@@ -19,7 +19,7 @@ fn serve_view(stores: Arc<LocalStores>) -> RunningServer {
 }
 
 #[test]
-fn a_live_owner_answers_before_its_standby() {
+fn live_owner_is_preferred_over_its_standby() {
     let driver = filled();
     let [owner, standby] = [(); 2].map(|()| serve_view(driver.queries()));
     let asked = serve_view(with_copy(&host(&owner), Some(&host(&standby))));

@@ -218,7 +218,7 @@ fn a_re_rating_outlasts_an_earlier_start() {
 }
 
 #[test]
-fn a_command_at_the_start_of_what_is_kept_bills_nothing_twice() {
+fn command_at_the_start_of_retained_history_bills_nothing_twice() {
     let daily = |at: &str, fee: i64, anchor: &str| {
         let schedule = json!({"anchor": anchor, "zone": "UTC", "unit": "day", "every": 30});
         with(
@@ -555,7 +555,7 @@ fn the_latest_reading_wins_within_a_millisecond() {
 }
 
 #[test]
-fn a_void_works_within_the_horizon_and_is_told_otherwise() {
+fn void_applies_within_the_horizon_and_is_rejected_beyond_it() {
     let wrong = used("04-02", 9_000);
     let steps = [
         april(json!({})),
@@ -581,7 +581,7 @@ fn late_events_share_a_correction_that_needs_no_further_input() {
 }
 
 #[test]
-fn a_command_before_what_is_kept_reports_its_time() {
+fn command_before_retained_history_reports_its_adjusted_time() {
     let steps = [april(json!({"fee": 30})), ("09-20", cancel("04-16"))];
     let mut service = run(ProcessingOrder::LogTime, Metering::new().meter(sum()), &steps, "10-02");
     let rejects = service.read::<Reject>("rejects");

@@ -111,7 +111,7 @@ fn limited() -> Metering {
 }
 
 #[test]
-fn a_mistyped_year_is_refused() {
+fn mistyped_year_is_rejected() {
     let start = |at| subscribe(at, plan(json!({"per_unit": 1}), json!({"fee": 30})));
     for order in [ProcessingOrder::LogTime, ProcessingOrder::EventTime] {
         let steps = [

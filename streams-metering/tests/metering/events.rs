@@ -67,7 +67,7 @@ fn a_retry_is_a_duplicate_in_any_mode_formatting_or_period() {
 }
 
 #[test]
-fn the_same_id_with_another_body_is_a_conflict_unless_the_source_differs() {
+fn reused_id_with_another_body_conflicts_within_one_source() {
     let mut service = Service::subscribed(per_unit("1"));
     service.send(&units("a", "01-02", 1));
     service.send(&units("a", "01-02", 10));
@@ -83,7 +83,7 @@ fn the_same_id_with_another_body_is_a_conflict_unless_the_source_differs() {
 }
 
 #[test]
-fn an_id_that_may_be_forgotten_is_rejected_and_its_row_is_deleted() {
+fn expired_id_is_rejected_and_its_row_deleted() {
     let mut service = Service::subscribed(per_unit("1"));
     service.send(&units("a", "01-02", 1));
     for id in 0..20 {
@@ -142,7 +142,7 @@ fn ids_are_logged_restored_and_expired_in_packs() {
 }
 
 #[test]
-fn a_bad_event_is_rejected_with_its_cause_and_can_be_sent_again() {
+fn bad_event_is_rejected_with_cause_and_can_be_resent() {
     let with = |name: &str, value: serde_json::Value| {
         let mut event = units("a", "01-02", 1);
         event[name] = value;

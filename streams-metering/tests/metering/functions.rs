@@ -27,7 +27,7 @@ fn rounding_follows_its_mode_on_both_sides_of_zero() {
 }
 
 #[test]
-fn allocated_parts_add_up_and_differ_from_their_share_by_less_than_a_unit() {
+fn allocated_parts_add_up_and_round_within_one_unit() {
     let mut random = fastrand::Rng::with_seed(7);
     for _ in 0..500 {
         let amount = Decimal::from(random.i64(-9_999..9_999)).percent(&1.into());
@@ -169,7 +169,7 @@ fn a_huge_step_reports_a_bounded_number_of_levels() {
 }
 
 #[test]
-fn numbers_keep_their_digits_on_both_sides_of_the_limits_of_64_bits() {
+fn numbers_keep_their_digits_around_the_64_bit_limit() {
     let small = ["0", "7", "0.00", "0.05", "-0.05", "120.500", "0.000000000000000001"];
     let large = [
         "18446744073709551615",

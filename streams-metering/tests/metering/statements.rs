@@ -10,7 +10,7 @@ fn volume() -> serde_json::Value {
 }
 
 #[test]
-fn a_period_gets_a_draft_at_its_end_and_a_final_statement_after_the_grace_period() {
+fn period_statement_is_drafted_at_end_and_finalized_after_grace() {
     let mut service = Service::subscribed(per_unit("0.125"));
     service.send(&units("a", "01-10", 1));
     service.pass("02-01");

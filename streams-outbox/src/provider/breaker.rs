@@ -169,7 +169,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_dead_provider_is_asked_ever_less_and_one_that_lives_again_is_found(
+        fn breaker_backs_off_from_a_dead_provider_and_detects_recovery(
             outcomes in proptest::collection::vec((any::<bool>(), 0_i64..20), 0..200),
         ) {
             let (mut breaker, mut now_ms) = (Breaker::new(SETTINGS), 0);

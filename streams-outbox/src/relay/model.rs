@@ -337,7 +337,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
 
     #[test]
-    fn every_event_is_in_the_log_once_and_in_the_order_of_its_aggregate(
+    fn every_event_is_published_once_in_aggregate_order(
         rows in proptest::collection::vec((0_u8..4, prop_oneof![9 => Just(0_u8), 1 => 1_u8..3]), 1..25),
         schedule in proptest::collection::vec((0..RELAYS, fault()), 0..250),
     ) {

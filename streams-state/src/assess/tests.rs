@@ -47,7 +47,7 @@ fn rule_2_1_store_followed_by_own_marker_is_current() {
 }
 
 #[test]
-fn rule_2_1_without_the_flag_the_entry_at_the_position_may_be_a_record() {
+fn rule_2_1_entry_at_an_unflagged_position_is_replayed() {
     assert_eq!(
         assess(Some(&at(0, false)), &log(0, 1, Cleanup::Compact), NOW),
         Verdict::Tail { from: 0, to: 1 }
@@ -55,7 +55,7 @@ fn rule_2_1_without_the_flag_the_entry_at_the_position_may_be_a_record() {
 }
 
 #[test]
-fn rule_2_3_a_source_topic_is_restored_to_the_committed_offset_only() {
+fn rule_2_3_source_topic_restores_only_to_the_committed_offset() {
     let facts = |committed| ChangelogFacts {
         source_topic_committed: Some(committed),
         ..log(0, 100, Cleanup::Compact)
@@ -96,7 +96,7 @@ fn rule_2_4a_a_trimmed_delete_policy_changelog_keeps_the_rows() {
 }
 
 #[test]
-fn rule_2_4a_an_idle_delete_policy_changelog_that_was_emptied_is_current_or_kept() {
+fn rule_2_4a_emptied_delete_policy_changelog_keeps_the_store() {
     assert_eq!(
         assess(Some(&at(10, true)), &log(11, 11, Cleanup::Delete), NOW),
         Verdict::Current
@@ -134,7 +134,7 @@ fn rule_2_4b_an_old_store_that_is_current_stays() {
 }
 
 #[test]
-fn rule_2_4b_a_trimmed_changelog_keeps_rows_that_no_record_could_bring_back() {
+fn rule_2_4b_trimmed_changelog_keeps_unrecoverable_rows() {
     let old = StoreMetadata {
         applied_at_ms: NOW - 30 * DAY,
         ..at(10, false)
@@ -216,7 +216,7 @@ fn rule_2_5_a_higher_committed_offset_is_normal() {
 }
 
 #[test]
-fn rule_2_4b_old_sessions_and_tables_do_not_resume_on_trimmed_changelog() {
+fn rule_2_4b_old_stores_do_not_resume_on_trimmed_changelog() {
     let (sessions, table) = (StoreSpec::session("sessions", DAY).kind, StoreKind::KeyValue);
     let is_emptied = |store, age_ms, log_start| {
         let known = StoreMetadata {

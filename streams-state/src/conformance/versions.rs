@@ -338,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn versions_of_a_task_are_those_of_the_model_over_epochs_and_restores() {
+    fn task_versions_match_the_model_across_epochs_and_restores() {
         versioned_store(400, OfTask::new).unwrap();
     }
 

@@ -64,7 +64,7 @@ fn rule_6_4_second_process_is_rejected_with_directory_owner() {
 
 /// A child process shares its parent's open files until it calls `exec`.
 #[test]
-fn a_directory_is_free_when_it_is_dropped_although_a_copy_of_the_lock_file_is_still_open() {
+fn drop_unlocks_the_directory_despite_a_duplicated_lock_file_descriptor() {
     let place = Place::new();
     let first = place.open().unwrap();
     let copy = first._lock.0.try_clone().unwrap();
@@ -263,7 +263,7 @@ fn rule_6_2_surplus_members_are_listed_until_they_are_forgotten() {
 }
 
 #[test]
-fn rule_6_2_no_member_is_surplus_while_the_thread_count_stays_or_grows() {
+fn rule_6_2_no_member_is_surplus_unless_thread_count_shrinks() {
     let place = Place::new();
     let directory = place.open().unwrap();
     for thread in 1..=2 {
@@ -364,7 +364,7 @@ fn rule_1_4_a_task_is_open_once_only() {
 }
 
 #[test]
-fn rule_2_4_dormant_task_directories_are_removed_and_open_ones_are_not() {
+fn rule_2_4_cleanup_removes_only_dormant_task_directories() {
     let place = Place::new();
     let directory = place.open().unwrap();
     for task in ["0_0", "0_1", "0_2.broken-1", "0_3.removed-1"] {

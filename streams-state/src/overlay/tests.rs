@@ -42,7 +42,7 @@ fn windows_over_an_overlay_conform() {
 }
 
 #[test]
-fn an_iterator_seals_the_layer_and_is_merged_away_when_it_is_gone() {
+fn iterator_seals_a_layer_that_is_merged_after_its_drop() {
     let mut store = overlay();
     store.put(b"a", Some(b"1")).unwrap();
     let rows = store.all(Direction::Forward).unwrap();

@@ -197,7 +197,7 @@ fn a_held_snapshot_stands_still_and_ends_with_its_task() {
 }
 
 #[test]
-fn a_snapshot_that_is_held_for_a_minute_of_commits_is_taken_back() {
+fn snapshot_held_for_a_minute_of_commits_is_released() {
     let mut state = state();
     commit(&mut state);
     let held = state.reader().hold().unwrap();

@@ -56,7 +56,7 @@ fn feed(state: &mut TaskState, id: StoreId, log: &[Record], from: usize, to: usi
 
 /// A restore can continue with a state whose file could not be written, without reading those records again.
 #[test]
-fn rule_2_9_rows_whose_file_could_not_be_written_are_in_the_next_one() {
+fn rule_2_9_rows_of_a_failed_file_go_into_the_next() {
     let root = tempfile::tempdir().unwrap();
     let (mut state, id) = open(root.path(), 100);
     let log: Vec<Record> = (0..20).map(|number| (number, Some(vec![number; 30]))).collect();
@@ -83,7 +83,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 24, ..ProptestConfig::default() })]
 
     #[test]
-    fn rule_2_9_a_restore_in_files_killed_anywhere_ends_with_the_last_value_of_each_key(
+    fn rule_2_9_killed_bulk_restore_ends_with_the_latest_values(
         log in prop::collection::vec((0..40_u8, prop::option::weighted(0.8, prop::collection::vec(any::<u8>(), 0..60))), 1..400),
         batch in 1..60_usize,
         kills in prop::collection::vec(0..12_usize, 0..4),
@@ -190,7 +190,7 @@ fn rule_2_9_a_second_begin_forgets_the_files_of_the_first() {
 
 /// Files that are written concurrently in the background are ingested in order.
 #[test]
-fn rule_2_9_files_written_side_by_side_leave_the_last_value_of_each_key() {
+fn rule_2_9_concurrently_written_files_keep_the_latest_values() {
     let root = tempfile::tempdir().unwrap();
     // Small enough that a few batches fill a file, but large enough that files are used.
     let (mut state, id) = open(root.path(), 20_000);

@@ -36,7 +36,7 @@ fn commit(state: &mut TaskState, number: i64) {
 }
 
 #[test]
-fn a_copy_taken_while_epochs_are_applied_is_at_one_of_them_in_all_its_stores() {
+fn checkpoint_during_applies_has_all_stores_at_one_epoch() {
     let (root, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let here = directory(root.path());
     let mut state = TaskState::open(&here, "0_0", specs()).unwrap();

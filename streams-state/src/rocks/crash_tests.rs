@@ -61,7 +61,7 @@ fn metadata(n: i64) -> EpochMetadata {
 }
 
 #[test]
-#[ignore = "run by rule_2_11_a_kill_at_any_moment_leaves_a_prefix_of_the_epochs_with_every_acknowledged_one"]
+#[ignore = "run by rule_2_11_kill_keeps_every_acknowledged_epoch_without_gaps"]
 fn child_applies_epochs_until_it_is_killed() {
     let Ok(home) = std::env::var(HOME) else { return };
     let mut state = open(Path::new(&home));
@@ -149,7 +149,7 @@ fn check(home: &Path, acknowledged: i64) {
 }
 
 #[test]
-fn rule_2_11_a_kill_at_any_moment_leaves_a_prefix_of_the_epochs_with_every_acknowledged_one() {
+fn rule_2_11_kill_keeps_every_acknowledged_epoch_without_gaps() {
     let home = tempfile::tempdir().unwrap();
     for kill in 0..KILLS {
         // Spread the kills over a few epochs. The exact moment depends on the scheduler.

@@ -320,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn the_state_of_a_running_application_is_read_with_its_windows_and_not_touched() {
+    fn state_of_a_running_application_is_read_without_modification() {
         let root = tempfile::tempdir().unwrap();
         let specs = vec![
             StoreSpec::key_value("counts"),
@@ -369,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn where_an_application_has_no_state_there_are_no_folders() {
+    fn application_without_state_has_no_task_directories() {
         let root = tempfile::tempdir().unwrap();
         assert!(StoredTask::folders(root.path(), "app").unwrap().is_empty());
         assert!(StoredTask::open(&root.path().join("0_0")).is_err());

@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn the_memtable_filters_of_500_tasks_take_at_most_twice_those_of_16() {
+    fn memtable_filters_at_most_double_from_16_to_500_tasks() {
         let shared = super::SharedMemory::new(&MemoryBudget::of(6 << 30), false);
         let total = |tasks| (1..=tasks).map(|open| shared.filter_ratio(open)).sum::<f64>();
         assert!(total(500) <= 2.0 * total(16), "{} and {}", total(500), total(16));

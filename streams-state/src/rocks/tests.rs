@@ -180,7 +180,7 @@ fn a_store_left_in_a_restore_from_zero_begins_empty_again() {
 }
 
 #[test]
-fn a_store_that_another_version_did_not_have_begins_from_zero_when_it_comes_back() {
+fn store_removed_and_added_again_starts_empty() {
     let home = Home::new();
     let mut state = home.open();
     let id = state.store_id("counts").unwrap();
@@ -431,7 +431,7 @@ fn a_full_disk_leaves_the_directory_as_it_was() {
 }
 
 #[test]
-fn a_snapshot_that_somebody_forgot_does_not_keep_the_task_from_being_opened_again() {
+fn leaked_snapshot_does_not_prevent_reopening_the_task() {
     let home = Home::new();
     let directory = directory(home.root.path());
     let open = || TaskState::open(&directory, "0_0", vec![StoreSpec::key_value("counts")]);

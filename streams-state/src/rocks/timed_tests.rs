@@ -82,7 +82,7 @@ fn versions_ends_and_the_observed_time_outlive_the_process() {
 }
 
 #[test]
-fn a_restore_from_zero_that_was_interrupted_goes_on_with_the_versions_it_had() {
+fn interrupted_full_restore_resumes_with_its_versions() {
     let root = tempfile::tempdir().unwrap();
     let mut state = open(root.path());
     let versions = state.store_id("versions").unwrap();

@@ -75,7 +75,7 @@ mod tests {
     use crate::{EpochMetadata, MemoryDisk, StoreMetadata, StoreSpec, TaskState};
 
     #[test]
-    fn only_what_is_committed_of_whole_stores_with_a_position_is_carried_over() {
+    fn only_committed_rows_of_complete_logged_stores_carry_over() {
         let names = ["whole", "half", "unlogged"];
         let disk = MemoryDisk::default();
         let open = || {

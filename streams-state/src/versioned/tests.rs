@@ -50,7 +50,7 @@ fn a_tombstone_that_replaces_the_newest_value_is_still_the_newest_version() {
 }
 
 #[test]
-fn an_update_older_than_the_history_is_refused_and_one_at_its_edge_is_not() {
+fn update_is_rejected_only_beyond_the_history_retention() {
     let mut store = store(100);
     store.put(b"other", 1_050, Some(b"x")).unwrap();
     assert_eq!(store.put(b"k", 949, Some(b"z")).unwrap(), VersionPut::Expired);

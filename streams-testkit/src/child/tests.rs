@@ -26,7 +26,7 @@ fn a_line_printed_before_the_wait_is_found() {
 }
 
 #[test]
-fn waiting_for_a_line_of_an_ended_process_fails_at_once_with_its_output() {
+fn waiting_on_an_exited_process_fails_immediately_with_its_output() {
     let mut app = shell("echo oops; exit 3").start().unwrap();
     let error = app.wait_for_line(LIMIT, |line| line == "ready").unwrap_err();
     let text = error.to_string();
@@ -98,7 +98,7 @@ fn function_for_a_process() {
 }
 
 #[test]
-fn a_kill_loop_kills_so_many_times_and_then_lets_the_work_end() {
+fn kill_loop_kills_the_requested_number_of_times_then_finishes() {
     let folder = tempfile::tempdir().unwrap();
     let progress = folder.path().join("progress");
     // Each process appends one line; the work is done when six processes have.

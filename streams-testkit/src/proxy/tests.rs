@@ -50,7 +50,7 @@ fn ends(from: &mut TcpStream) -> bool {
 }
 
 #[test]
-fn an_open_link_passes_both_ways_and_a_cut_one_closes_and_refuses() {
+fn open_link_forwards_and_cut_link_closes_connections() {
     let pair = Pair::new();
     let (mut client, mut server) = pair.connect();
     client.write_all(b"ask1").unwrap();
@@ -67,7 +67,7 @@ fn an_open_link_passes_both_ways_and_a_cut_one_closes_and_refuses() {
 }
 
 #[test]
-fn what_was_sent_into_silence_arrives_when_it_ends() {
+fn data_sent_on_a_silent_link_arrives_when_it_reopens() {
     let pair = Pair::new();
     let (mut client, mut server) = pair.connect();
     pair.proxy.set(Link::Silent);
@@ -84,7 +84,7 @@ fn what_was_sent_into_silence_arrives_when_it_ends() {
 }
 
 #[test]
-fn an_answer_that_was_lost_ends_the_connection_when_the_link_is_open_again() {
+fn lost_response_closes_the_connection_when_the_link_reopens() {
     let pair = Pair::new();
     let (mut client, mut server) = pair.connect();
     pair.proxy.set(Link::Unanswered);

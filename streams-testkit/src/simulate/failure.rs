@@ -111,7 +111,7 @@ mod tests {
     use crate::simulate::{InputRecord, simulate};
 
     #[test]
-    fn state_outside_the_stores_is_named_whether_it_grows_or_comes_to_rest() {
+    fn state_outside_the_stores_is_reported_as_the_cause() {
         for most in [1, u64::MAX] {
             let (builder, seen) = (StreamsBuilder::new(), Arc::new(AtomicU64::new(0)));
             let stream = builder.stream::<String, String>("in");
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn records_that_are_late_behind_a_repartition_topic_are_named_as_the_cause() {
+    fn late_records_after_a_repartition_are_reported_as_the_cause() {
         let builder = StreamsBuilder::new();
         let stream = builder
             .stream::<String, String>("in")

@@ -60,7 +60,7 @@ fn other_spellings_give_the_same_departures() {
 }
 
 #[test]
-fn an_ambiguous_or_broken_row_is_an_error_with_file_line_and_cause() {
+fn invalid_row_error_has_file_line_and_cause() {
     for (from, to, cause) in [
         ("517", "", "contradicts"),
         ("1400", "1.400", "ambiguous"),

@@ -4,7 +4,7 @@ use super::{Mutation, entry, found_within};
 use crate::simulate::SimulationReport;
 
 #[test]
-fn copies_are_kept_handed_over_and_compared() {
+fn standbys_are_promoted_and_compared() {
     let mut report = SimulationReport::default();
     for (name, seed) in ["count", "reused-table", "outbox"]
         .into_iter()
@@ -21,7 +21,7 @@ fn copies_are_kept_handed_over_and_compared() {
 }
 
 #[test]
-fn a_copy_that_is_ahead_of_what_is_committed_is_found() {
+fn standby_ahead_of_committed_state_is_detected() {
     let found = found_within(Mutation::StandbyAhead, &["reused-table"], 300);
     let (seed, what) = found.expect("a seed finds it");
     println!(

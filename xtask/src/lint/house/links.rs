@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_link_to_a_file_that_is_not_there_is_found_with_its_line() {
+    fn broken_link_is_reported_with_its_line() {
         assert_eq!(
             found("text\n[a](../../../README.md) and [b](nowhere.md)\n"),
             ["docs/guide/src/x.md:2: the link `nowhere.md` points to docs/guide/src/nowhere.md, which does not exist"]
