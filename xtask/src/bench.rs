@@ -1,8 +1,13 @@
 //! `cargo xtask bench`: builds the benchmarks as a generated service is built, and runs their harness.
 
+#[allow(dead_code, reason = "only the harness reads the values")]
+#[path = "../../benches/src/bin/compare/options.rs"]
+mod options;
+
 use std::process::ExitCode;
 
 use anyhow::Result;
+use clap::Parser as _;
 
 use crate::cargo::{Invocation, Metadata};
 use crate::prebuilt::Prebuilt;
@@ -15,6 +20,7 @@ pub(crate) const PROFILE: &str = "service";
 
 /// Passes the arguments to the harness.
 pub(crate) fn command(args: &[String]) -> Result<ExitCode> {
+    options::Options::parse_from(["cargo xtask bench"].into_iter().chain(args.iter().map(String::as_str)));
     let target_dir = Metadata::read()?.target_dir();
     setup::ensure(setup::Needs::Everything)?;
     let rocksdb = Prebuilt::obtain(true)?;

@@ -15,6 +15,7 @@ mod fuzz;
 mod lint;
 mod msrv;
 mod mutants;
+mod new;
 mod nightly;
 mod prebuilt;
 mod progress;
@@ -38,6 +39,8 @@ cargo xtask COMMAND
   lint [core|house|deny|spelling|guide|all]
                                  rustfmt, clippy, dependencies, spelling, the guide, house rules (default: all; core: without C++)
   demo [--stay | --flights]      setup, then a billing example on a real Kafka with one SIGKILL in the middle
+  new NAME [--dir DIR] [--metering]
+                                 creates a service, as `streams new` does
   rocksdb [--from-source] [PROJECT]
                                  downloads or compiles RocksDB once for this host, and makes the Cargo project PROJECT link it
   broker [--port N] [--data DIR] [TOPIC[:PARTITIONS]...]
@@ -76,14 +79,18 @@ fn run(args: &[String]) -> anyhow::Result<ExitCode> {
         println!("{HELP}");
         return Ok(ExitCode::SUCCESS);
     };
+    let wants_help = rest.first().is_some_and(|first| first == "--help" || first == "-h");
     match command.as_str() {
+        "bench" => bench::command(rest),
+        "new" => new::command(rest),
+        // The other commands would pass the flag on to a program that they must build first.
+        _ if wants_help => run(&[]),
         "setup" => setup::command(rest),
         "test" => test::command(rest),
         "lint" => lint::command(rest),
         "demo" => demo::command(rest),
         "rocksdb" => prebuilt::command(rest),
         "broker" => broker::command(rest),
-        "bench" => bench::command(rest),
         "cases" => cases::command(rest),
         "billing-cases" => cases::billing(rest),
         "differential" => differential::command(rest),

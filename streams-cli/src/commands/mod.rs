@@ -68,7 +68,10 @@ impl Cli {
     pub(crate) fn run(&self, application: Option<&Application>, console: &mut Console) -> u8 {
         let target = &self.target;
         let answer = match &self.command {
-            Command::New(args) => new::run(args),
+            Command::New(args) => {
+                let (text, json) = new::run(args).map_err(Failure::of)?;
+                Report::of(&json, text, true)
+            }
             Command::Lag(args) => lag::run(args, target, application),
             Command::Tasks(args) => tasks::run(args, target, application),
             Command::Describe(args) => describe::run(args, target, application),

@@ -1,12 +1,12 @@
 //! `streams new`: creates a service from the files in `templates`.
+//!
+//! xtask includes this file as `cargo xtask new`, which needs no C++. So it must use nothing else of this crate.
 
 use std::io;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 use serde_json::json;
-
-use crate::report::{Failure, Report};
 
 /// Creates a service with a topology, tests, a Dockerfile, a Compose file and Kubernetes manifests
 #[derive(Debug, clap::Args)]
@@ -125,7 +125,8 @@ const METERING: Kind = Kind {
     ],
 };
 
-pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
+/// Returns the report as text and as JSON.
+pub(crate) fn run(args: &Args) -> Result<(String, serde_json::Value), String> {
     check_name(&args.name)?;
     let kind = if args.metering { METERING } else { TOTALS };
     let (mut values, link) = match &args.git {
@@ -147,8 +148,8 @@ pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
     let directory = args.dir.clone().unwrap_or_else(|| PathBuf::from(&args.name));
     let shown = directory.display();
     create(&directory, &files, link).map_err(|error| match error.kind() {
-        io::ErrorKind::AlreadyExists => Failure::of(format!("{shown} already exists; choose another name or --dir")),
-        _ => Failure::of(format!("cannot create {shown}: {error}")),
+        io::ErrorKind::AlreadyExists => format!("{shown} already exists; choose another name or --dir"),
+        _ => format!("cannot create {shown}: {error}"),
     })?;
     let note = match &rocksdb {
         Some(directory) => format!("It links the RocksDB in {directory}."),
@@ -157,28 +158,27 @@ pub(crate) fn run(args: &Args) -> Result<Report, Failure> {
             .to_owned(),
     };
     let paths: Vec<&str> = files.iter().map(|(path, _)| *path).collect();
-    Ok(Report {
-        text: format!("Created {shown}. {note}\nNext: cd {shown} && cargo test"),
-        json: json!({ "directory": shown.to_string(), "files": paths, "rocksdb": rocksdb }),
-        is_fine: true,
-    })
+    Ok((
+        format!("Created {shown}. {note}\nNext: cd {shown} && cargo test"),
+        json!({ "directory": shown.to_string(), "files": paths, "rocksdb": rocksdb }),
+    ))
 }
 
-fn check_name(name: &str) -> Result<(), Failure> {
+fn check_name(name: &str) -> Result<(), String> {
     let is_valid = name.len() <= MAX_NAME_LENGTH
         && name.starts_with(|c: char| c.is_ascii_lowercase())
         && !name.ends_with('-')
         && name.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9' | '-'));
     if !is_valid {
-        return Err(Failure::of(format!(
+        return Err(format!(
             "invalid name {name:?}: use at most {MAX_NAME_LENGTH} lowercase letters, digits and hyphens, starting with \
              a letter and not ending with a hyphen; --dir sets the directory"
-        )));
+        ));
     }
     if name.starts_with("streams-") || RESERVED.split(' ').any(|reserved| reserved == name) {
-        return Err(Failure::of(format!(
+        return Err(format!(
             "the name {name:?} is reserved by Cargo or a dependency; choose another one"
-        )));
+        ));
     }
     Ok(())
 }
@@ -195,11 +195,11 @@ fn dependencies(kind: &Kind, source: impl Fn(&str) -> String) -> Values {
     ]
 }
 
-fn from_git(url: &str, kind: &Kind) -> Result<Values, Failure> {
+fn from_git(url: &str, kind: &Kind) -> Result<Values, String> {
     if !url.contains("://") {
-        return Err(Failure::of(format!(
+        return Err(format!(
             "invalid git URL {url:?}: Cargo needs a scheme, such as https://, ssh:// or file://"
-        )));
+        ));
     }
     let mut values = dependencies(kind, |_| format!("git = {}", quoted(url)));
     values.extend(["COPY_LIBRARY", "LIBRARY_CONTEXT", "LINK"].map(|key| (key, String::new())));
@@ -207,15 +207,15 @@ fn from_git(url: &str, kind: &Kind) -> Result<Values, Failure> {
 }
 
 /// Unless a checkout is `given`, the files refer to it by a link, whose target is also returned.
-fn from_checkout(given: Option<&Path>, kind: &Kind) -> Result<(Values, Option<PathBuf>), Failure> {
+fn from_checkout(given: Option<&Path>, kind: &Kind) -> Result<(Values, Option<PathBuf>), String> {
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).parent();
     let checkout = given.or(own).and_then(|root| root.canonicalize().ok());
     let checkout = checkout.filter(|root| root.join("streams-app/Cargo.toml").is_file());
     let Some(root) = checkout.as_deref().and_then(Path::to_str) else {
         let place = given.map_or_else(String::new, |given| format!(" in {}", given.display()));
-        return Err(Failure::of(format!(
+        return Err(format!(
             "found no checkout of the library{place}; pass --library DIR or --git URL"
-        )));
+        ));
     };
     let (root, note) = match given {
         Some(_) => (root, ""),

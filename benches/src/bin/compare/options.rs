@@ -1,0 +1,82 @@
+//! The command line. xtask includes this file, to print help and reject mistakes before it builds the benchmarks.
+
+use std::path::PathBuf;
+
+use clap::{Parser, ValueEnum};
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Suite {
+    /// Each operator and the metering pipeline against Kafka Streams, with defaults and tuned
+    Java,
+    /// Nexmark and the metering pipeline against Flink, and the recovery from SIGKILL
+    Flink,
+    /// 500 partitions against 50
+    Partitions,
+    /// Ten times the keys, with state larger than memory.max.bytes
+    Growth,
+    /// Two stream threads against one
+    Threads,
+    /// Exactly-once against at-least-once
+    Guarantees,
+    /// Event-time order against arrival order
+    Order,
+    /// Log-time order against event-time order
+    LogTime,
+    /// From a usage event to its quota alert in log-time order, for several values of max.input.delay.ms
+    Alerts,
+    /// The CPU time and the alerts' latency of metering at 1,000 events per second
+    Live,
+    /// The latency of the billing API's allowance under ingestion
+    Allowance,
+    /// Exactly-once with the copy of the offsets against without it
+    OffsetCopy,
+    /// Metering with ids that expire against ids that do not
+    Expiry,
+    /// Metering with 5 and 50 million ids in the deduplication store
+    Ids,
+    /// Metering with many lines, a million customers, and a backdated command for 10 million events
+    Ledger,
+    /// A restore of 10 million keys into an empty directory
+    Restore,
+    /// Latency at 5,000 records per second
+    Latency,
+    /// Bounded runs, with and without ordering
+    Backfill,
+    /// Backlog rate, latency and requests with a round trip of 2 and 20 ms, against Kafka Streams
+    Network,
+    /// The longest wait for an alert while instances join or restart
+    Handover,
+}
+
+/// Runs benchmarks on a dedicated broker. Nothing else should run on the machine.
+#[derive(Parser)]
+#[command(name = "cargo xtask bench")]
+pub(crate) struct Options {
+    #[arg(value_enum, default_values = ["java", "flink"])]
+    pub(crate) suites: Vec<Suite>,
+    /// Measured rounds
+    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
+    pub(crate) rounds: u32,
+    /// Size of the input or duration, in percent of the standard
+    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u64).range(1..))]
+    pub(crate) scale: u64,
+    /// Only these rows, separated by commas
+    #[arg(long, value_delimiter = ',')]
+    pub(crate) only: Vec<String>,
+    /// Adds another build of the `peer` program to the java, partitions, growth, live, network and handover suites
+    #[arg(long, value_name = "PROGRAM")]
+    pub(crate) baseline: Option<PathBuf>,
+    /// Keeps the CPUs from sleeping during the latency suite
+    #[arg(long)]
+    pub(crate) awake: bool,
+}
+
+impl Options {
+    pub(crate) fn scaled(&self, standard: u64) -> u64 {
+        (standard * self.scale / 100).max(1)
+    }
+
+    pub(crate) fn includes(&self, row: &str) -> bool {
+        self.only.is_empty() || self.only.iter().any(|only| only == row)
+    }
+}
