@@ -41,6 +41,10 @@ pub fn main() -> ExitCode {
     if args.demo.is_chosen {
         return streams_app::exit_code(args.demo.run());
     }
+    if std::env::args_os().len() == 1 && !args.app.selects_input() {
+        let story = now().and_then(crate::story::describe);
+        return streams_app::exit_code(story.and_then(|story| Ok(write!(std::io::stdout(), "{story}")?)));
+    }
     let app = App::new("saas-billing", crate::topology(&args.prefix));
     let app = app.defaults(|config| config.processing_order(ProcessingOrder::LogTime));
     #[cfg(feature = "kafka")]

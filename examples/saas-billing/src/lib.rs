@@ -6,6 +6,7 @@ mod demo;
 pub mod file;
 pub mod offline;
 pub mod sample;
+mod story;
 
 use streams_dsl::prelude::*;
 use streams_metering::{CloudEvent, Meter, Metering};

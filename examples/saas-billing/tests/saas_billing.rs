@@ -48,6 +48,20 @@ fn the_sample_has_retries_a_plan_change_an_alert_and_corrections() {
 }
 
 #[test]
+fn the_first_run_prints_what_the_readme_shows() {
+    let output = std::process::Command::new(env!("CARGO_BIN_EXE_saas-billing"))
+        .output()
+        .unwrap();
+    assert!(output.status.success() && output.stderr.is_empty(), "{output:?}");
+    let text = String::from_utf8(output.stdout).unwrap();
+    let shown = format!("$ cargo run -p saas-billing\n{text}```");
+    assert!(
+        include_str!("../../../README.md").contains(&shown),
+        "README.md should show\n{text}"
+    );
+}
+
+#[test]
 fn a_file_gives_the_same_bill_however_it_was_saved() {
     let csv = "Timestamp,Customer,Input Tokens,output_tokens\n2025-01-31 23:59:59.9999,zoë,1000000,0\n2025-02-01T01:00:00+02:00,zoë,0,1000\n";
     let clean = bill(csv.as_bytes());

@@ -1,4 +1,4 @@
-//! Checks that the README's program compiles, by comparing it with the example `hourly-bill`.
+//! Compares the code in the READMEs with code that other tests build.
 
 use std::path::Path;
 
@@ -29,15 +29,16 @@ fn dependencies(manifest: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_whole_program_of_the_readme_is_the_example_to_the_letter() {
+fn the_readme_shows_the_tutorials_program() {
     let readme = project_file("README.md");
-    assert_eq!(block(&readme, "rust"), project_file("examples/hourly-bill/src/main.rs"));
+    let program = format!("```rust\n{}```", block(&readme, "rust"));
+    assert!(project_file("docs/guide/src/tutorial.md").contains(&program));
 }
 
 #[test]
-fn the_manifest_of_the_readme_has_what_the_example_needs() {
+fn the_shown_manifest_has_the_examples_dependencies() {
     let (shown, ours) = (
-        block(&project_file("README.md"), "toml"),
+        block(&project_file("examples/hourly-bill/README.md"), "toml"),
         project_file("examples/hourly-bill/Cargo.toml"),
     );
     assert_eq!(dependencies(&shown), dependencies(&ours));

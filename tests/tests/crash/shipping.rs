@@ -330,9 +330,9 @@ fn assert_self_contained(package: &Path, path: &Path) {
     }
 }
 
-/// Builds the README's program with `source` in place of its path to the library, and runs it on a broker.
+/// Builds the example `hourly-bill` as its README says, with `source` in place of its path to the library, and runs it on a broker.
 fn run_readme_program(parent: &Path, source: &str, cargo_config: &str) -> PathBuf {
-    let readme = fs::read_to_string(checkout().join("README.md")).unwrap();
+    let readme = fs::read_to_string(checkout().join("examples/hourly-bill/README.md")).unwrap();
     let block = |language: &str| {
         readme
             .split(&format!("```{language}\n"))
@@ -352,7 +352,10 @@ fn run_readme_program(parent: &Path, source: &str, cargo_config: &str) -> PathBu
     for (file, text) in [
         ("Cargo.toml", block("toml").lines().map(with_source).collect()),
         ("Cargo.lock", fs::read_to_string(checkout().join("Cargo.lock")).unwrap()),
-        ("src/main.rs", block("rust").to_owned()),
+        (
+            "src/main.rs",
+            fs::read_to_string(checkout().join("examples/hourly-bill/src/main.rs")).unwrap(),
+        ),
         (".cargo/config.toml", rocksdb + cargo_config),
     ] {
         fs::create_dir_all(project.join(file).parent().unwrap()).unwrap();

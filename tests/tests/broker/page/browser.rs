@@ -1,4 +1,4 @@
-//! The status page in a real browser. Screenshots are saved in `tmp/page` in the target directory; the README uses
+//! The status page in a real browser. Screenshots are saved in `tmp/page` in the target directory; the guide uses
 //! `billing.png`.
 
 use std::path::{Path, PathBuf};
