@@ -1,13 +1,16 @@
-//! Three brokers: the one that coordinates the group is killed, and then its successor.
+//! Several brokers: the group's coordinator is killed, or a partition moves.
 
 use std::collections::BTreeMap;
 
+use streams_core::TopicPartition;
 use streams_core::kafka::admin::AdminClient;
+use streams_core::kafka::group::{GroupTarget, LogEnds, cluster_metadata};
 use streams_dsl::KafkaStreams;
 use streams_testkit::{KafkaCluster, KafkaOptions, wait_until};
 use streams_tests::local::{LIMIT, Local, stop};
 
 use crate::cases::count;
+use crate::membership::proxy::raw_call;
 use crate::threads::{PARTITIONS, feed, wait_tasks};
 
 #[test]
@@ -92,4 +95,45 @@ fn kill_coordinator(cluster: &mut KafkaCluster, group: &str) -> i32 {
     wait_until("another coordinator", LIMIT, moved).unwrap();
     all_are_answered();
     killed
+}
+
+/// Returns the request that makes `node` the only replica of partition 0: AlterPartitionReassignments, version 0.
+fn reassignment(topic: &str, node: i32) -> Vec<u8> {
+    // The key, the version, the correlation id, a null client id and no tags.
+    let mut request = vec![0, 45, 0, 0, 0, 0, 0, 1, 255, 255, 0];
+    request.extend(30_000_i32.to_be_bytes());
+    // A compact length is one more than the number of elements.
+    request.extend([2, u8::try_from(topic.len() + 1).unwrap()]);
+    request.extend(topic.bytes());
+    request.extend([2, 0, 0, 0, 0, 2]);
+    request.extend(node.to_be_bytes());
+    request.extend([0, 0, 0]);
+    [&u32::try_from(request.len()).unwrap().to_be_bytes()[..], &request].concat()
+}
+
+/// A failed progress poll counts as an outage, after which time stands still for 15 s.
+#[test]
+#[ignore = "run by cargo xtask nightly coordinators"]
+fn no_progress_poll_fails_while_a_partition_moves() {
+    let cluster = KafkaCluster::start(2, KafkaOptions::default()).unwrap();
+    cluster.topics().create("moving", 1, &[]).unwrap();
+    let target = GroupTarget::new(cluster.bootstrap(), "app");
+    let metadata = || cluster_metadata(&target, &["moving"], false).unwrap();
+    let brokers = metadata().brokers;
+    let address = format!("{}:{}", brokers[0].host, brokers[0].port);
+    let (mut reader, mut failures) = (LogEnds::new(target.clone()), Vec::new());
+    std::thread::scope(|scope| {
+        let moves = scope.spawn(|| {
+            for node in brokers.iter().map(|broker| broker.id).cycle().take(10) {
+                raw_call(&address, &reassignment("moving", node));
+                let has_moved = || Ok(metadata().topics[0].partitions[0].leader == node);
+                wait_until("the new leader", LIMIT, has_moved).unwrap();
+            }
+        });
+        while !moves.is_finished() {
+            let mut ends = BTreeMap::from([(TopicPartition::new("moving", 0), 0)]);
+            failures.extend(reader.raise(&mut ends).err().map(|error| error.to_string()));
+        }
+    });
+    assert_eq!(failures, [""; 0]);
 }
