@@ -61,7 +61,7 @@ pub fn run(topology: Topology, config: StreamsConfig) -> anyhow::Result<()> {
 ///
 /// # Errors
 /// Never: see above.
-pub(crate) fn run_all(applications: Vec<(String, Topology, StreamsConfig)>) -> anyhow::Result<()> {
+pub fn run_all(applications: Vec<(String, Topology, StreamsConfig)>) -> anyhow::Result<()> {
     let stops: Vec<Notify> = applications.iter().map(|_| Notify::new()).collect();
     let failures = Mutex::new(Vec::new());
     std::thread::scope(|scope| {

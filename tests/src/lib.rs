@@ -6,6 +6,7 @@
 #![allow(clippy::panic)] // a harness fails its test
 
 pub mod acls;
+pub mod apache;
 pub mod backlog;
 pub mod browser;
 pub mod cases;

@@ -474,7 +474,7 @@ fn instance() {
         let clients: Vec<&str> = clients.split(',').collect();
         match clients.contains(&metering::ID) {
             true => app::run(),
-            false => benches::clients(&clients).unwrap(),
+            false => streams_tests::apache::clients(&clients).unwrap(),
         }
     }
 }

@@ -29,6 +29,6 @@ fn kafkas_own_exactly_once_test_passes_with_two_instances_and_kills() {
 #[ignore = "run by kafkas_own_exactly_once_test_passes_with_two_instances_and_kills"]
 fn client() {
     if is_child_of_test(APP) {
-        benches::eos::client().unwrap();
+        streams_tests::apache::eos::client().unwrap();
     }
 }

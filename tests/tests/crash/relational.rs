@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use benches::relational::{Article, AugmentedArticle, AugmentedComment, Comment, RowSerde};
 use streams_dsl::{DefaultSerde, Serde};
 use streams_testkit::{Kafka, is_child_of_test};
+use streams_tests::apache::relational::{Article, AugmentedArticle, AugmentedComment, Comment, RowSerde};
 use streams_tests::peers;
 
 use crate::system::{Second, SystemTest, setting};
@@ -82,6 +82,6 @@ where
 #[ignore = "run by kafkas_own_relational_test_passes_with_two_instances_and_kills"]
 fn client() {
     if is_child_of_test(APP) {
-        benches::relational::client().unwrap();
+        streams_tests::apache::relational::client().unwrap();
     }
 }

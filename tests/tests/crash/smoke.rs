@@ -87,6 +87,6 @@ fn count_of(record: &Record) -> i64 {
 #[ignore = "run by kafkas_own_smoke_test_passes_with_two_instances_and_kills"]
 fn client() {
     if is_child_of_test(APP) {
-        benches::smoke::client().unwrap();
+        streams_tests::apache::smoke::client().unwrap();
     }
 }

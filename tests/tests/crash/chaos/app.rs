@@ -18,8 +18,14 @@ pub(crate) const TAKEOVER: Duration = Duration::from_secs(15);
 pub(crate) fn run() -> ! {
     let applications: [fn() -> Result<ExitCode, AppError>; 3] = [
         || serve(metering::ID, metering::topology(), &[]),
-        || serve(RELATIONAL, benches::relational::topology(), &[]),
-        || serve(ORDERED, benches::ordered::topology(), &[benches::ordered::NO_IDLENESS]),
+        || serve(RELATIONAL, streams_tests::apache::relational::topology(), &[]),
+        || {
+            serve(
+                ORDERED,
+                streams_tests::apache::ordered::topology(),
+                &[streams_tests::apache::ordered::NO_IDLENESS],
+            )
+        },
     ];
     let (sender, ended) = mpsc::channel();
     for application in applications {

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use benches::ordered::{INPUT, OUTPUT, WINDOW_MS, chain, key_of};
 use streams_testkit::{Kafka, NewRecord, Record, wait_until};
+use streams_tests::apache::ordered::{INPUT, OUTPUT, WINDOW_MS, chain, key_of};
 
 use super::instances::Instances;
 use super::timeline::Timeline;

@@ -3,7 +3,7 @@
 
 use streams_dsl::{Materialized, StreamsBuilder, Topology, TopologyError};
 
-use crate::system::Client;
+use super::Client;
 
 /// Java's client commits so seldom that a kill hits an open transaction.
 const COMMIT_INTERVAL_MS: &str = "5000";

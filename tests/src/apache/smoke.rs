@@ -8,7 +8,7 @@ use streams_dsl::{
     ProcessorContext, Record, SECOND, StreamsBuilder, Suppressed, TimeWindows, Topology, TopologyError, Windowed,
 };
 
-use crate::system::Client;
+use super::Client;
 
 /// The key of the records that move stream time on at the end.
 const FLUSH: &str = "flush";
@@ -141,7 +141,7 @@ impl<K: 'static, V: 'static> Processor<K, V, (), ()> for Count {
     }
 }
 
-/// Runs the client; orders as for [`crate::eos::client`].
+/// Runs the client; orders as for [`super::eos::client`].
 ///
 /// # Errors
 /// When the application can't start, fails, or does not close in time.

@@ -1,9 +1,13 @@
-//! What the clients of Kafka's own system tests share: orders by environment, as `tests/peers/SmokeDriver.java` gives them.
+//! The applications of Apache Kafka's system tests. `tests/peers/SmokeDriver.java` configures them through the environment.
+
+pub mod eos;
+pub mod ordered;
+pub mod relational;
+pub mod smoke;
 
 use anyhow::bail;
+use benches::{env, extra_properties, log_to_stderr, run, run_all};
 use streams_dsl::{StreamsConfig, Topology};
-
-use crate::application::{env, extra_properties, log_to_stderr, run, run_all};
 
 /// A client of one of the tests.
 pub(crate) struct Client {
@@ -54,10 +58,10 @@ pub fn clients(names: &[&str]) -> anyhow::Result<()> {
     log_to_stderr("info");
     let client = |name: &&str| {
         let client = match *name {
-            "smoke" => crate::smoke::system_client()?,
-            "relational" => crate::relational::system_client()?,
-            "ordered" => crate::ordered::system_client()?,
-            "eos" => crate::eos::system_client()?,
+            "smoke" => smoke::system_client()?,
+            "relational" => relational::system_client()?,
+            "ordered" => ordered::system_client()?,
+            "eos" => eos::system_client()?,
             other => bail!("there is no client `{other}`"),
         };
         let config = client.config(client.id.to_owned())?;

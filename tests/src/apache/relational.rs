@@ -6,7 +6,7 @@ mod rows;
 
 use streams_dsl::{Materialized, StreamsBuilder, TableJoined, Topology, TopologyError, serdes};
 
-use crate::system::Client;
+use super::Client;
 
 pub use rows::{Article, AugmentedArticle, AugmentedComment, Comment, RowSerde};
 
@@ -68,7 +68,7 @@ impl AugmentedComment {
     }
 }
 
-/// Runs the client; orders as for [`crate::eos::client`].
+/// Runs the client; orders as for [`super::eos::client`].
 ///
 /// # Errors
 /// When the application can't start, fails, or does not close in time.

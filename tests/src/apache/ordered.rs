@@ -2,7 +2,7 @@
 
 use streams_dsl::prelude::*;
 
-use crate::system::Client;
+use super::Client;
 
 /// The input topic. Its values are numbers.
 pub const INPUT: &str = "ordered-in";
