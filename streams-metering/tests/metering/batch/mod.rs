@@ -193,6 +193,11 @@ fn check(seed: u64) -> [usize; 3] {
 }
 
 #[test]
+#[allow(
+    clippy::disallowed_types,
+    clippy::disallowed_methods,
+    reason = "the histories run in parallel"
+)]
 fn bills_equal_a_batch_computation() {
     let range = std::env::var("METERING_HISTORIES").unwrap_or("0..10".into());
     let (from, to) = range.split_once("..").unwrap();
