@@ -83,7 +83,7 @@ impl HealthSource for streams_core::kafka::Health {
         let health = self.clone();
         holds(
             move || health.is_ready(),
-            "some tasks are not running, a stream thread is stuck, or a hanging transaction blocks an input",
+            "some tasks are not running or still warming up, a stream thread is stuck, or a hanging transaction blocks an input",
         )
         .await
     }
