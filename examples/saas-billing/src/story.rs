@@ -77,8 +77,10 @@ fn retries(inputs: &[Input]) -> usize {
     let events = inputs
         .iter()
         .filter_map(|input| serde_json::from_str::<serde_json::Value>(&input.json).ok());
-    let calls = events.filter(|event| event["type"] == "completion");
-    let calls = Vec::from_iter(calls.map(|call| ["source", "id", "data"].map(|field| call[field].to_string())));
+    let calls = events.filter(|event| event.get("type").is_some_and(|kind| kind == "completion"));
+    let calls = Vec::from_iter(
+        calls.map(|call| ["source", "id", "data"].map(|field| call.get(field).map(ToString::to_string))),
+    );
     calls.len() - BTreeSet::from_iter(&calls).len()
 }
 

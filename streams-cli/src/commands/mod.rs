@@ -22,7 +22,7 @@ mod txn;
 mod upgrade;
 
 use crate::application::{Application, Target};
-use crate::report::{Console, Output};
+use crate::report::{Console, Failure, Output, Report};
 
 /// Inspects Kafka Streams applications and manages their offsets, topics and state.
 ///
@@ -68,10 +68,10 @@ impl Cli {
     pub(crate) fn run(&self, application: Option<&Application>, console: &mut Console) -> u8 {
         let target = &self.target;
         let answer = match &self.command {
-            Command::New(args) => {
-                let (text, json) = new::run(args).map_err(Failure::of)?;
-                Report::of(&json, text, true)
-            }
+            Command::New(args) => match new::run(args) {
+                Ok((text, json)) => Report::of(&json, text, true),
+                Err(message) => Err(Failure::of(message)),
+            },
             Command::Lag(args) => lag::run(args, target, application),
             Command::Tasks(args) => tasks::run(args, target, application),
             Command::Describe(args) => describe::run(args, target, application),
