@@ -74,4 +74,6 @@ pub use time::Time;
 #[doc = include_str!("../.docs/guide/src/metering-operations.md")]
 #[doc = include_str!("../.docs/guide/src/metering-plans.md")]
 #[doc = include_str!("../.docs/guide/src/metering-bills.md")]
+#[doc = include_str!("../.docs/guide/src/metering-changes.md")]
+#[doc = include_str!("../.docs/guide/src/metering-history.md")]
 pub struct Guide;

@@ -57,8 +57,8 @@ pub(crate) fn stages(metadata: &Metadata) -> Result<Vec<Stage>> {
     stages.push(Stage::cargo("seeds", simulate::optimized_call(&seeds)));
     let classic = ["--seeds", "3000", "--classic"].map(str::to_owned);
     stages.push(Stage::cargo("seeds-classic", simulate::optimized_call(&classic)));
-    let histories = Invocation::new(["test", "-p", "streams-metering", "--test", "metering", "--release"]);
-    let histories = histories.args(["--config", "profile.release.overflow-checks=true"]);
+    let histories = Invocation::new(["test", "-p", "streams-metering", "--test", "metering"]);
+    let histories = histories.args(["--config", "profile.dev.opt-level=3"]);
     let histories = histories.args(["batch::"]).env("METERING_HISTORIES", "0..10000");
     stages.push(Stage::cargo("ledger", histories));
     // 200 kills instead of the 5 in CI.

@@ -443,7 +443,7 @@ impl TopologyTestDriver {
             let got = !fetched.is_empty();
             for fetched in &mut fetched {
                 if let Fetched::Records(batch) = fetched {
-                    batch.has_broker_times = true;
+                    batch.has_broker_times = self.core.cutover_ms().is_some();
                 }
             }
             self.core.accept(&mut fetched)?;
