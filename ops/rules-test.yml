@@ -27,6 +27,15 @@ tests:
               description: The state is 6 (5 pending error, 6 error). The last ERROR line of its log gives the cause and the remedy. No committed work is lost.
               runbook_url: docs/guide/src/runbooks.md#the-application-stopped
 
+  - name: an instance that has exited after a torn commit
+    interval: 1m
+    input_series:
+      - { series: 'kafka_streams_torn_commit{job="ill", instance="a", transaction="7"}', values: '_ 1 stale' }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ labels: '{alertname="KafkaStreamsTornCommit", job="ill"}', value: 1 }]
+
   - name: a stream thread that failed and was replaced
     interval: 1m
     input_series:

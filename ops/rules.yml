@@ -15,6 +15,16 @@ groups:
           description: "The state is {{ $value }} (5 pending error, 6 error). The last ERROR line of its log gives the cause and the remedy. No committed work is lost."
           runbook_url: docs/guide/src/runbooks.md#the-application-stopped
 
+      - alert: KafkaStreamsTornCommit
+        # The instance exits, so its last sample must count for a while.
+        expr: max by (job, transaction) (max_over_time(kafka_streams_torn_commit[10m])) > 0
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} has a torn commit: {{ $labels.transaction }}"
+          description: "Kafka has committed only part of a transaction. The application stays stopped until `streams txn repair` has run."
+          runbook_url: docs/guide/src/runbooks.md#torn-commit
+
       - alert: KafkaStreamsThreadFails
         expr: sum by (job, instance) (increase(kafka_streams_failed_stream_threads[10m])) > 0
         for: 0m

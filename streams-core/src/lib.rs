@@ -28,6 +28,7 @@ pub mod __private {
     pub use streams_core_client::__private::create_short_log;
     pub use streams_core_engine::__private::*;
     pub use streams_core_group::__private::*;
+    pub use streams_core_record::__private::*;
     #[cfg(feature = "kafka")]
     pub use streams_core_tools::kafka::__private::*;
 }

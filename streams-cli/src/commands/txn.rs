@@ -1,4 +1,6 @@
-//! `streams txn`: lists open transactions and aborts them manually.
+//! `streams txn`: lists open transactions, aborts them manually, and repairs torn commits.
+
+mod repair;
 
 use serde_json::json;
 use streams_core::text::Printable;
@@ -10,12 +12,13 @@ use crate::report::{Failure, Report};
 use crate::table::{or_dash, table};
 use crate::time::{moment, span};
 
-/// Lists open transactions, or aborts one that blocks a topic
+/// Lists open transactions, aborts one that blocks a topic, or repairs a torn commit
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Examples:
   streams txn list --bootstrap localhost:9092
   streams txn list --bootstrap localhost:9092 --topic usage
-  streams txn abort --bootstrap localhost:9092 --id billing-1 --apply")]
+  streams txn abort --bootstrap localhost:9092 --id billing-1 --apply
+  streams txn repair --bootstrap localhost:9092 --application-id billing --apply")]
 pub(crate) struct Args {
     #[command(subcommand)]
     command: Command,
@@ -55,13 +58,26 @@ enum Command {
         #[arg(long)]
         apply: bool,
     },
+    /// Repairs the commits that Kafka has applied only in part. Dry run unless --apply is given
+    ///
+    /// Stop all instances first. The aborted records are written again and the offsets are committed, in one transaction, so the
+    /// command can be interrupted and repeated. It also ends commits that have lost a marker. Exits with 1 if the results cannot be
+    /// exact, and names the input to reprocess.
+    Repair {
+        /// Repair the commits
+        #[arg(long)]
+        apply: bool,
+    },
 }
 
 pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application>) -> Result<Report, Failure> {
-    let inspector = target.topic_inspector(application)?;
+    let inspector = || target.topic_inspector(application);
     match &args.command {
-        Command::List { topic: Some(topic), .. } => holders(&inspector.holders_of(topic).map_err(Failure::of)?, topic),
-        Command::List { all, .. } => transactions(&inspector.transactions(*all).map_err(Failure::of)?),
+        Command::Repair { apply } => repair::run(&target.config(application)?, *apply),
+        Command::List { topic: Some(topic), .. } => {
+            holders(&inspector()?.holders_of(topic).map_err(Failure::of)?, topic)
+        }
+        Command::List { all, .. } => transactions(&inspector()?.transactions(*all).map_err(Failure::of)?),
         Command::Abort {
             id,
             topic,
@@ -77,7 +93,7 @@ pub(crate) fn run(args: &Args, target: &Target, application: Option<&Application
                     ));
                 }
             };
-            abort(&inspector, &what, *apply)
+            abort(&inspector()?, &what, *apply)
         }
     }
 }
@@ -138,8 +154,8 @@ fn holders(found: &[Holder], topic: &str) -> Result<Report, Failure> {
     let hanging = found.iter().find(|holder| holder.transactional_id.is_none());
     if let Some(holder) = hanging {
         text.push_str(&format!(
-            "\nA hanging transaction never times out. Aborting it loses its records, even if its other partitions are \
-             committed, so read them first. To abort it, run: streams txn abort --topic {topic} --partition {}",
+            "\nA hanging transaction never times out. If this library wrote it, try `streams txn repair` first. Aborting it \
+             loses its records, even if its other partitions are committed, so read them first. To abort it, run: streams txn abort --topic {topic} --partition {}",
             holder.partition
         ));
     }

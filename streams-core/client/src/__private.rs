@@ -3,13 +3,16 @@
 use std::sync::mpsc::Receiver;
 
 use streams_core_group::__private::WarmUps;
+use streams_core_record::__private::OutputRange;
 
 use crate::admin::{AdminClient, TopicSpec};
 use crate::consumer::BatchConsumer;
 use crate::errors::ClientError;
 pub use crate::group::log_ends::EndsReader;
+pub use crate::group::transaction_client::TransactionClient;
 use crate::group::{CommandSender, MembershipConfig, StreamsMembership};
 use crate::membership::{MembershipError, MembershipEvent};
+use crate::producer::Reports;
 
 /// Like [`StreamsMembership::start`], for a member that takes part in the warm-ups of a classic group.
 pub fn start_membership(
@@ -17,6 +20,11 @@ pub fn start_membership(
     warm_ups: WarmUps,
 ) -> Result<(Receiver<MembershipEvent>, CommandSender), MembershipError> {
     StreamsMembership::start_with(config, Some(warm_ups))
+}
+
+/// Returns the offsets of the acknowledged records in each partition.
+pub fn outputs_of(reports: &Reports) -> &[OutputRange] {
+    &reports.outputs
 }
 
 /// Returns how many metadata responses a consumer has received. Each is counted before the consumer acts on it.

@@ -5,6 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use streams_core_record::__private::OutputRange;
+
+use crate::TopicPartition;
 use crate::errors::{RecoveryAction, delivery_reaction};
 use crate::ffi::error::{code, describe, name};
 use crate::ffi::produce::Delivery;
@@ -44,8 +47,12 @@ pub struct Reports {
     /// The partitions that they were written to.
     #[doc(hidden)]
     pub partitions: BTreeSet<(usize, i32)>,
-    /// The last partition seen. Reports arrive in batches, so this saves most lookups in the set.
-    last_partition: Option<(usize, i32)>,
+    /// Their offsets in each of those partitions.
+    pub(crate) outputs: Vec<OutputRange>,
+    /// Each partition's index in `outputs`.
+    indexes: BTreeMap<(usize, i32), usize>,
+    /// The last partition seen, with its index. Reports arrive in batches, so this saves most lookups.
+    last_partition: Option<((usize, i32), usize)>,
     /// The records that may have caused the rejection of a batch.
     #[doc(hidden)]
     pub rejected: Vec<RejectedRecord>,
@@ -163,13 +170,12 @@ impl Reports {
             RecoveryAction::Ignore => {
                 self.acknowledge(slot, delivery.offset);
                 self.acked_bytes += delivery.bytes();
-                let partition = delivery.partition_key();
-                if self.last_partition.replace(partition) != Some(partition) && self.partitions.insert(partition) {
-                    let (timestamp_ms, is_append_time) = delivery.record.timestamp();
-                    *self.restamped.entry(delivery.topic()).or_insert(true) &= is_append_time;
-                    if is_append_time {
-                        self.append_times_ms.insert(delivery.topic(), timestamp_ms);
-                    }
+                let index = match self.last_partition {
+                    Some((partition, index)) if partition == delivery.partition_key() => index,
+                    _ => self.enter_partition(delivery),
+                };
+                if let Some(output) = self.outputs.get_mut(index) {
+                    output.add(delivery.offset);
                 }
             }
             _ => {
@@ -197,6 +203,22 @@ impl Reports {
                 }
             }
         }
+    }
+
+    /// Returns the index of a record's partition, and notes what the first record of a partition shows.
+    fn enter_partition(&mut self, delivery: &Delivery<'_>) -> usize {
+        let partition = delivery.partition_key();
+        let index = *self.indexes.entry(partition).or_insert(self.outputs.len());
+        self.last_partition = Some((partition, index));
+        if self.partitions.insert(partition) {
+            let (topic, (timestamp_ms, is_append_time)) = (delivery.topic(), delivery.record.timestamp());
+            (self.outputs).push(OutputRange::new(TopicPartition::new(&*topic, delivery.partition)));
+            if is_append_time {
+                self.append_times_ms.insert(topic.clone(), timestamp_ms);
+            }
+            *self.restamped.entry(topic).or_insert(true) &= is_append_time;
+        }
+        index
     }
 
     fn acknowledge(&mut self, slot: u32, offset: i64) {

@@ -5,6 +5,10 @@ pub use crate::processor::context::progress::clock_lead_ms;
 pub use crate::publish::warm_ups::WarmUpMetrics;
 pub use crate::restore::catch_up::{Replay, positions_of, replays, set_acceptable_lag};
 pub use crate::runtime::clock_skew::{clock_skew_ms, on_system_clock};
+pub use crate::runtime::commit_check::{
+    Blocked, Check, Commit, CommitChecks, End, LogCopy, LostMarkers, Missing, Offsets, Prober, Reach, TransactionLogs,
+    aborted_ranges, survey_group,
+};
 pub use crate::runtime::copy_tracker::CopyTracker;
 pub use crate::runtime::outdated::set_plan;
 pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};

@@ -33,6 +33,15 @@ pub enum Error {
         /// The disagreement, with its offsets and the remedy.
         reason: String,
     },
+    /// Kafka has committed a transaction in some partitions and aborted it in others. All instances stop.
+    #[error("torn commit: {transaction}. Continuing would lose or repeat records; {remedy}")]
+    #[non_exhaustive]
+    TornCommit {
+        /// The transaction, and how it has ended in each partition.
+        transaction: String,
+        /// How to repair it.
+        remedy: String,
+    },
     /// A key or value failed to deserialize and the deserialization handler returned `Fail`.
     #[error(
         "cannot deserialize the {what} of {topic_partition} at offset {offset}: {}",

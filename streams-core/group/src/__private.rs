@@ -3,7 +3,11 @@
 pub use crate::membership::classic::inventory::{Inventory, OpenCopy, Positions, ProcessInventory};
 pub use crate::membership::classic::matched::{MatchedTopics, set_matched_topics};
 pub use crate::membership::classic::warm_ups::WarmUps;
+pub use crate::membership::codec::empty_transaction::{
+    AddOffsets, AddPartitions, EndTransaction, VERSION as EMPTY_TRANSACTION_VERSION,
+};
 pub use crate::membership::codec::list_offsets::high_watermarks::HighWatermarksRequest;
+pub use crate::membership::codec::probe::{LogSlice, ProbeRequest};
 pub use crate::membership::codec::warm_up::{Advice, Report, StateCopy, Target};
 
 use crate::membership::codec::consumer_protocol::{self, Assignment, Subscription};

@@ -1,6 +1,8 @@
 //! Records, serdes, byte formats and hashes: the lowest layer of `streams-core`, which re-exports it. It does no I/O.
 #![forbid(unsafe_code)]
 
+#[doc(hidden)]
+pub mod __private;
 pub mod codec;
 pub mod fetch;
 pub mod headers;

@@ -65,7 +65,11 @@ impl Findings {
                     "The instance has stopped: {}",
                     why.as_deref().unwrap_or("it failed to start")
                 );
-                self.add(Severity::Critical, Some("The application stopped"), text);
+                let runbook = match overview.error.as_deref() {
+                    Some(streams_core::Error::TornCommit { .. }) => "Torn commit",
+                    _ => "The application stopped",
+                };
+                self.add(Severity::Critical, Some(runbook), text);
             }
             State::Rebalancing if tasks.any(|task| task.phase == TaskPhase::Restoring) => {
                 self.add(Severity::Info, Some("Restore slow"), "Tasks are restoring their state.");

@@ -58,6 +58,8 @@ pub(super) struct Connection {
     client_id: String,
     security: Security,
     correlation_id: i32,
+    /// That of the last response. Several requests may be sent before the first response is read.
+    received_id: i32,
     timeout: Duration,
     /// When to reauthenticate. The broker closes the connection some time after that.
     renew_at: Option<Deadline>,
@@ -84,6 +86,7 @@ impl Connection {
             client_id: client_id.to_owned(),
             security: security.clone(),
             correlation_id: 0,
+            received_id: 0,
             timeout,
             renew_at: None,
         })
@@ -183,7 +186,8 @@ impl Connection {
         };
         let mut answer = vec![0; len];
         self.read(&mut answer)?;
-        decode_response::<R>(version, self.correlation_id, &answer).map_err(|source| ConnectionError::Wire {
+        self.received_id = self.received_id.wrapping_add(1);
+        decode_response::<R>(version, self.received_id, &answer).map_err(|source| ConnectionError::Wire {
             server: self.server.name.clone(),
             source,
         })

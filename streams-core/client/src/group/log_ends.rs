@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use streams_core_group::__private::HighWatermarksRequest;
 
 use super::GroupTarget;
-use super::broker::{Session, metadata_of};
-use super::leaders::Leaders;
+use super::broker::metadata_of;
+use super::leader_sessions::LeaderSessions;
 use super::oneshot::Failed;
 use crate::TopicPartition;
 use crate::deadline::Deadline;
@@ -20,7 +20,6 @@ use crate::ffi::error::name;
 use crate::membership::MembershipError;
 use crate::membership::codec::Request;
 use crate::membership::codec::list_offsets::{LogEnd, LogEndsRequest, VERSIONS};
-use crate::membership::codec::metadata::{self, MetadataRequest};
 use crate::membership::codec::structs::TopicOf;
 
 /// The interval between two requests for the leaders, in milliseconds.
@@ -65,20 +64,16 @@ impl LogEnds {
 
 /// A reader of end offsets and partition counts. A listing fails if a second attempt, with the current leaders, fails too.
 pub struct EndsReader {
-    target: GroupTarget,
-    leaders: Leaders,
+    brokers: LeaderSessions,
     leader_check: Deadline,
-    sessions: BTreeMap<String, Session>,
 }
 
 impl EndsReader {
     /// Creates a reader that connects on first use.
     pub fn new(target: GroupTarget) -> Self {
         EndsReader {
-            target,
-            leaders: Leaders::default(),
+            brokers: LeaderSessions::new(target),
             leader_check: Deadline::after_ms(LEADER_CHECK_MS),
-            sessions: BTreeMap::new(),
         }
     }
 
@@ -94,7 +89,7 @@ impl EndsReader {
 
     /// Returns the partition count of a topic of the last listing, as the leaders knew it then.
     pub fn partitions(&self, topic: &str) -> Option<i32> {
-        self.leaders.partitions(topic)
+        self.brokers.leaders.partitions(topic)
     }
 
     fn list<R: Request<Response = Vec<TopicOf<LogEnd>>>>(
@@ -105,7 +100,7 @@ impl EndsReader {
         let mut attempt = || {
             let ends = self.attempt(partitions, request);
             // Responses may still be pending on the connections.
-            ends.inspect_err(|_| *self = Self::new(self.target.clone()))
+            ends.inspect_err(|_| *self = Self::new(self.brokers.target.clone()))
         };
         attempt().or_else(|_| attempt()).map_err(|failed| {
             let (is_refused, cause) = match failed {
@@ -122,26 +117,33 @@ impl EndsReader {
         request: fn(LogEndsRequest) -> R,
     ) -> Result<Ends, Failed> {
         let topics = BTreeSet::from_iter(partitions.iter().map(|at| &*at.topic));
-        if partitions.iter().any(|at| self.leaders.of(at).is_none()) {
-            (self.leaders).learn(&metadata_of(&self.target, &Vec::from_iter(topics.clone()), false)?);
+        if partitions.iter().any(|at| self.brokers.leaders.of(at).is_none()) {
+            (self.brokers.leaders).learn(&metadata_of(
+                &self.brokers.target,
+                &Vec::from_iter(topics.clone()),
+                false,
+            )?);
         } else if self.leader_check.has_passed()
-            && let Some(broker) = self.leaders.next_to_ask(|broker| self.sessions.contains_key(broker))
+            && let Some(broker) = self
+                .brokers
+                .leaders
+                .next_to_ask(|broker| self.brokers.sessions.contains_key(broker))
         {
-            self.ask_for_leaders(broker, &topics)?;
+            self.brokers.ask_for_leaders(broker, &topics)?;
             self.leader_check = Deadline::after_ms(LEADER_CHECK_MS);
         }
         // The first partition that does not exist, by topic.
         let next = BTreeMap::from_iter(topics.iter().map(|topic| (*topic, self.partitions(topic).unwrap_or(0))));
         let mut by_leader = BTreeMap::<String, Vec<&TopicPartition>>::new();
         for at in partitions {
-            let leader = self.leaders.of(at);
+            let leader = self.brokers.leaders.of(at);
             let leader = leader.ok_or_else(|| Failed::Retry(format!("{at} currently has no leader")))?;
             by_leader.entry(leader.clone()).or_default().push(at);
         }
         // All requests are sent first, so that they take one round trip together.
         let mut pending = Vec::new();
         for (leader, led) in by_leader {
-            let mut session = self.session(&leader)?;
+            let mut session = self.brokers.take(&leader)?;
             let version = session.send(&request(request_for(&led, &next)), VERSIONS)?;
             pending.push((leader, led, session, version));
         }
@@ -161,9 +163,9 @@ impl EndsReader {
                 let end = listed.get(&(*topic, *partition));
                 end.is_some_and(|end| end.error_code == UNKNOWN_TOPIC_OR_PARTITION)
             };
-            self.sessions.insert(leader.clone(), session);
+            self.brokers.sessions.insert(leader.clone(), session);
             if !next.iter().all(is_absent) {
-                self.ask_for_leaders(leader, &topics)?;
+                self.brokers.ask_for_leaders(leader, &topics)?;
             }
         }
         Ok(ends)
@@ -177,28 +179,11 @@ impl EndsReader {
             0 => Err(Failed::Retry(format!("the response has no offset of {at}"))),
             code if LEADER_CHANGES.contains(&code) => Err(Failed::Retry(cause())),
             code => Err(Failed::Fatal(MembershipError::Unexpected {
-                group: self.target.group_id.clone(),
+                group: self.brokers.target.group_id.clone(),
                 code,
                 broker_message: cause(),
             })),
         }
-    }
-
-    /// Takes the connection to a broker, or opens one if there is none or its SASL session is about to expire.
-    fn session(&mut self, broker: &str) -> Result<Session, Failed> {
-        let usable = (self.sessions.remove(broker)).filter(|session| session.connection.renewal_due_ms() != Some(0));
-        Ok(usable.map_or_else(|| Session::to(broker, &self.target), Ok)?)
-    }
-
-    fn ask_for_leaders(&mut self, broker: String, topics: &BTreeSet<&str>) -> Result<(), Failed> {
-        let request = MetadataRequest {
-            topics: topics.iter().map(|topic| (*topic).to_owned()).collect(),
-            operations: false,
-        };
-        let mut session = self.session(&broker)?;
-        self.leaders.learn(&session.request_in(&request, metadata::VERSIONS)?);
-        self.sessions.insert(broker, session);
-        Ok(())
     }
 }
 

@@ -15,6 +15,7 @@ mod connection;
 mod coordinator;
 mod group_admin;
 mod known_brokers;
+mod leader_sessions;
 mod leaders;
 pub(crate) mod log_ends;
 mod mailbox;
@@ -25,6 +26,7 @@ mod session;
 mod streams;
 mod thread;
 mod transaction;
+pub(crate) mod transaction_client;
 
 #[cfg(test)]
 mod tests;

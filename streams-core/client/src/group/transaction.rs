@@ -53,7 +53,7 @@ impl TransactionWatch {
             .session
             .take()
             .filter(|session| session.connection.renewal_due_ms() != Some(0));
-        let mut session = usable.map_or_else(|| self.connect(), Ok)?;
+        let mut session = usable.map_or_else(|| coordinator_of(&self.target, &self.transactional_id), Ok)?;
         let request = DescribeTransactionsRequest {
             transactional_ids: vec![self.transactional_id.clone()],
         };
@@ -67,19 +67,20 @@ impl TransactionWatch {
             ))),
         }
     }
+}
 
-    fn connect(&self) -> Result<Session, Failed> {
-        let request = FindTransactionCoordinatorRequest {
-            transactional_id: self.transactional_id.clone(),
-        };
-        match Session::any(&self.target)?
-            .request_in(&request, coordinator::VERSIONS)?
-            .first()
-        {
-            Some(found) if found.error_code == 0 => Ok(Session::to(&address(&found.host, found.port), &self.target)?),
-            found => Err(Failed::Retry(format!(
-                "no transaction coordinator is available: {found:?}"
-            ))),
-        }
+/// Connects to the coordinator of a transactional id.
+pub(super) fn coordinator_of(target: &GroupTarget, transactional_id: &str) -> Result<Session, Failed> {
+    let request = FindTransactionCoordinatorRequest {
+        transactional_id: transactional_id.to_owned(),
+    };
+    match Session::any(target)?
+        .request_in(&request, coordinator::VERSIONS)?
+        .first()
+    {
+        Some(found) if found.error_code == 0 => Ok(Session::to(&address(&found.host, found.port), target)?),
+        found => Err(Failed::Retry(format!(
+            "no transaction coordinator is available: {found:?}"
+        ))),
     }
 }

@@ -94,6 +94,12 @@ impl ClientMetrics {
         labels.gauge(&table::LAST_POLL_SECONDS_AGO).set(seconds);
     }
 
+    /// Publishes the torn commit that has stopped the instance.
+    pub fn torn_commit(&self, transaction: &str) {
+        let labels = self.labels.and("transaction", transaction);
+        labels.gauge(&table::TORN_COMMIT).set(1.0);
+    }
+
     /// Publishes the seconds since a broker last responded.
     pub fn broker_silence(&self, seconds: f64) {
         self.labels.gauge(&table::LAST_BROKER_RESPONSE_SECONDS_AGO).set(seconds);

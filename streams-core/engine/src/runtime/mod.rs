@@ -3,6 +3,7 @@
 
 mod audit;
 mod commit;
+pub(crate) mod commit_check;
 mod core;
 mod effect;
 mod end_offsets;

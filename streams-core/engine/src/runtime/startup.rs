@@ -173,6 +173,10 @@ impl StreamThreadCore {
         self.start_ups.stops_application
     }
 
+    pub(super) fn guards(&self) -> &GuardSettings {
+        &self.start_ups.guards
+    }
+
     /// Returns the latest known topics.
     #[must_use]
     pub fn topics(&self) -> &std::sync::Arc<crate::topics::Topics> {

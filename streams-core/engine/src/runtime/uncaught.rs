@@ -169,7 +169,11 @@ impl FailureLog {
             // Two processes with the same identity would fence each other indefinitely.
             (
                 None,
-                Error::Produce { .. } | Error::TaskCorrupted { .. } | Error::TaskMigrated { .. } | Error::Bug { .. },
+                Error::Produce { .. }
+                | Error::TaskCorrupted { .. }
+                | Error::TornCommit { .. }
+                | Error::TaskMigrated { .. }
+                | Error::Bug { .. },
             ) => Place::Text(error.to_string()),
             _ => return 1,
         };

@@ -264,6 +264,13 @@ impl Task {
         }
     }
 
+    /// Includes the offsets that are already committed in the next commit.
+    pub(crate) fn commit_offsets_again(&mut self) {
+        for queue in &mut self.queues {
+            queue.start_is_uncommitted |= queue.committed.is_some();
+        }
+    }
+
     /// Returns whether such a start offset is still uncommitted.
     pub(crate) fn has_uncommitted_start(&self) -> bool {
         self.queues.iter().any(|queue| queue.start_is_uncommitted)

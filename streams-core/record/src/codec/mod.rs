@@ -18,6 +18,7 @@ mod headers;
 mod io;
 mod join;
 mod list;
+pub(crate) mod manifest;
 #[doc(hidden)]
 pub mod offset_copy;
 #[doc(hidden)]

@@ -67,6 +67,8 @@ impl Permission {
         let mut may = |topic: &str, operation| {
             topics.entry(topic.to_owned()).or_default().insert(operation);
         };
+        // The checks for torn commits and lost markers read what was written.
+        let checks_commits = config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2;
         for subtopology in &plan.subtopologies {
             subtopology.external_sources().for_each(|topic| may(topic, "Read"));
             let written = subtopology
@@ -76,6 +78,7 @@ impl Permission {
             for topic in written {
                 may(topic, "Write");
                 may(topic, "DescribeConfigs");
+                checks_commits.then(|| may(topic, "Read"));
             }
             let lent = subtopology.changelogs.iter().filter(|changelog| changelog.source_topic);
             lent.for_each(|changelog| may(&changelog.topic.name, "DescribeConfigs"));
@@ -89,6 +92,7 @@ impl Permission {
             for operation in ["Create", "DescribeConfigs", "Write"] {
                 may(letters, operation);
             }
+            checks_commits.then(|| may(letters, "Read"));
         }
         let mut all: Vec<Permission> = topics
             .into_iter()
@@ -190,8 +194,8 @@ mod tests {
             .collect();
         let expected = [
             "Topic in Read",
-            "Topic letters Create DescribeConfigs Write",
-            "Topic out DescribeConfigs Write",
+            "Topic letters Create DescribeConfigs Read Write",
+            "Topic out DescribeConfigs Read Write",
             "Topic app-* Create Delete DescribeConfigs Read Write",
             "Group app Read",
             "TransactionalId app-* Write",

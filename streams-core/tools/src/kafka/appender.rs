@@ -1,6 +1,9 @@
 //! Writes records in transactions, for tools that must not write one twice.
 
-use super::producer::TransactionalProducer;
+use streams_core_client::__private::outputs_of;
+use streams_core_record::__private::OutputRange;
+
+use super::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use super::upgrade::Clients;
 use crate::output::OutputBuffer;
 use crate::{BoxError, TopicPartition};
@@ -12,6 +15,8 @@ const CALL_MS: u64 = 60_000;
 pub struct Appender {
     producer: TransactionalProducer,
     buffer: OutputBuffer,
+    /// The number of records in the buffer that were sent.
+    sent: usize,
 }
 
 #[allow(clippy::missing_errors_doc, reason = "every error is one of the Kafka client")]
@@ -19,11 +24,17 @@ impl Appender {
     /// Creates the producer `APP-NAME`. This resolves any transaction that an earlier run left open, and fences a run that is still
     /// active.
     pub fn new(clients: &Clients, name: &str) -> Result<Self, BoxError> {
-        let id = format!("{}-{name}", clients.config.application_id);
-        let producer = TransactionalProducer::new(clients.transactional_properties(&id))?;
+        Self::with_id(clients, &format!("{}-{name}", clients.config.application_id))
+    }
+
+    pub(super) fn with_id(clients: &Clients, transactional_id: &str) -> Result<Self, BoxError> {
+        let producer = TransactionalProducer::new(clients.transactional_properties(transactional_id))?;
         producer.init_transactions(CALL_MS)?;
-        let buffer = OutputBuffer::default();
-        Ok(Appender { producer, buffer })
+        Ok(Appender {
+            producer,
+            buffer: OutputBuffer::default(),
+            sent: 0,
+        })
     }
 
     /// Adds a record to the next transaction.
@@ -51,28 +62,47 @@ impl Appender {
         self.buffer.is_empty()
     }
 
-    /// Begins a transaction, and waits until the brokers have its records.
+    /// Begins a transaction unless one is open, and waits until the brokers have its records.
     pub fn send(&mut self) -> Result<(), BoxError> {
-        let epoch = self.producer.begin()?;
-        self.producer
-            .send_all(&self.buffer)
-            .map_err(|error| error.to_string())?;
+        if self.sent == 0 {
+            self.producer.begin()?;
+        }
+        let first = std::mem::replace(&mut self.sent, self.buffer.len());
+        (self.producer.send_from(&self.buffer, first)).map_err(|error| error.to_string())?;
         self.producer.flush(CALL_MS)?;
         self.producer
-            .reports(epoch)
+            .reports(self.producer.epoch())
             .cause()
             .map_or(Ok(()), |failed| Err(failed.to_string().into()))
+    }
+
+    /// Returns the offsets of what was sent.
+    pub(super) fn outputs(&self) -> Vec<OutputRange> {
+        outputs_of(&self.producer.reports(self.producer.epoch())).to_vec()
+    }
+
+    /// Adds the offsets of a group without members to the transaction.
+    pub(super) fn send_offsets(&mut self, group_id: &str, offsets: &[OffsetCommit]) -> Result<(), BoxError> {
+        let group = GroupIdentity {
+            group_id: group_id.to_owned(),
+            member_id: String::new(),
+            member_epoch: -1,
+            instance_id: None,
+        };
+        Ok(self.producer.send_offsets(offsets, &group, CALL_MS)?)
     }
 
     /// Commits what was sent.
     pub fn commit(&mut self) -> Result<(), BoxError> {
         self.producer.commit(CALL_MS)?;
         self.buffer.clear();
+        self.sent = 0;
         Ok(())
     }
 
     /// Aborts what was sent. If that fails, the brokers abort the transaction when it times out.
     pub fn abort(&mut self) {
         let _ = self.producer.abort(CALL_MS);
+        self.sent = 0;
     }
 }

@@ -4,9 +4,11 @@ mod appender;
 pub mod inspect;
 pub mod migrate;
 pub mod redrive;
+mod repair;
 pub mod reset;
 pub mod reshard;
 pub mod restore_offsets;
+mod transaction_logs;
 pub mod upgrade;
 
 use streams_core_client::*;
@@ -15,4 +17,16 @@ use streams_core_client::*;
 #[doc(hidden)]
 pub mod __private {
     pub use super::appender::Appender;
+    pub use super::repair::{RepairError, RepairReport, RepairedCommit, repair};
+    pub use super::transaction_logs::ClusterTransactions;
+    use crate::inspect::doctor::{Facts, Finding};
+
+    /// Returns a finding for each torn commit, and adds what cannot be checked to `skipped`.
+    pub fn torn_commits(
+        inspector: &super::inspect::Inspector,
+        facts: &Facts,
+        skipped: &mut Vec<String>,
+    ) -> Vec<Finding> {
+        inspector.torn_commits(facts, skipped)
+    }
 }

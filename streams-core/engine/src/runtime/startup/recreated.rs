@@ -2,6 +2,7 @@
 
 use crate::error::{Error, INPUTS};
 use crate::runtime::core::StreamThreadCore;
+use crate::runtime::slot::Slot;
 use crate::runtime::status::meter::AbortReason;
 
 /// Discards the uncommitted work and the fetched records, and starts the tasks again.
@@ -10,6 +11,14 @@ pub fn restart_for_recreated_input(core: &mut StreamThreadCore, topic: &str) {
     core.start_ups.reset_next.retain(|at, _| *at.topic != *topic);
     core.refetch_offsets();
     core.abort_and_rebuild(AbortReason::OutOfRange);
+    // A task without stores remembers only its offsets. The audit decides whether state downstream has the old records.
+    for (id, slot) in &mut core.tasks {
+        if let Slot::Waiting { state, .. } = slot
+            && (core.plan.subtopology(id.subtopology)).is_some_and(|sub| sub.stores.is_empty())
+        {
+            *state = None;
+        }
+    }
 }
 
 /// Corrects an error about missing offsets. Setting them back, as it advises, would skip records of the new topic.

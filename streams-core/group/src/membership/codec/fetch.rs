@@ -4,6 +4,8 @@
 //! Source: `FetchRequest.json`, `FetchResponse.json`, `DefaultRecordBatch` (headers), `ControlRecordType` (markers).
 
 use super::Request;
+use super::probe::{ProbeRequest, read_fetch, write_fetch};
+use super::structs::TopicOf;
 use super::wire::{Reader, WireError, Writer};
 
 /// The highest supported version, which is the last with topic names. Brokers support it since 2.7.
@@ -82,78 +84,26 @@ impl Request for FetchRequest {
     }
 
     fn write(&self, version: i16, out: &mut Writer) {
-        // A consumer.
-        out.i32(-1);
-        out.i32(MAX_WAIT_MS);
-        out.i32(1);
-        out.i32(self.max_bytes);
-        // Uncommitted records too; no session.
-        out.i8(0);
-        out.i32(0);
-        out.i32(-1);
-        // One topic with one partition.
-        out.length(1);
-        out.string(&self.topic);
-        out.length(1);
-        out.i32(self.partition);
-        // The current leader epoch and the last fetched epoch are unknown. The log start offset is only for followers.
-        out.i32(-1);
-        out.i64(self.offset);
-        if version >= 12 {
-            out.i32(-1);
-        }
-        out.i64(-1);
-        out.i32(self.max_bytes);
-        out.no_tags();
-        out.no_tags();
-        // Nothing to forget, no rack.
-        out.length(0);
-        out.string("");
-        out.no_tags();
+        let request = ProbeRequest {
+            topics: vec![TopicOf {
+                name: self.topic.clone(),
+                partitions: vec![(self.partition, self.offset)],
+            }],
+            is_committed: false,
+            partition_bytes: self.max_bytes,
+        };
+        write_fetch(&request, (MAX_WAIT_MS, self.max_bytes), version, out);
     }
 
     fn read_response(_version: i16, bytes: &mut Reader<'_>) -> Result<FetchedLog, WireError> {
-        let _throttle_time_ms = bytes.i32()?;
-        let error_code = bytes.i16()?;
-        let _session = bytes.i32()?;
-        let mut log = FetchedLog {
-            error_code,
-            ..FetchedLog::default()
-        };
-        for _ in 0..bytes.length("array length")?.unwrap_or(0) {
-            let _topic = bytes.string()?;
-            for _ in 0..bytes.length("array length")?.unwrap_or(0) {
-                log = read_partition(bytes)?;
-            }
-            bytes.skip_tags()?;
-        }
-        bytes.skip_tags()?;
+        let (error_code, topics) = read_fetch(bytes)?;
+        let last = topics.into_iter().flat_map(|topic| topic.partitions).last();
+        let mut log = last.map(|(_, slice)| slice.log).unwrap_or_default();
         if error_code != 0 {
             log.error_code = error_code;
         }
         Ok(log)
     }
-}
-
-fn read_partition(bytes: &mut Reader<'_>) -> Result<FetchedLog, WireError> {
-    let _partition = bytes.i32()?;
-    let mut log = FetchedLog {
-        error_code: bytes.i16()?,
-        high_watermark: bytes.i64()?,
-        last_stable_offset: bytes.i64()?,
-        start: bytes.i64()?,
-        batches: Vec::new(),
-    };
-    // Aborted transactions are only sent to `read_committed` consumers, so this array is null.
-    for _ in 0..bytes.length("array length")?.unwrap_or(0) {
-        let _producer_and_offset = bytes.take(16)?;
-        bytes.skip_tags()?;
-    }
-    let _preferred_replica = bytes.i32()?;
-    let records = bytes.length("records length")?.unwrap_or(0);
-    log.batches = batch_heads(bytes.take(records)?)?;
-    bytes.skip_tags()?;
-    Ok(log)
 }
 
 /// Returns the batch headers in a range of a log. Omits the last batch if it is truncated.

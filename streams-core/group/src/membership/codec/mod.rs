@@ -16,7 +16,9 @@
 //! | SyncGroup | 14 | 4, 5 |
 //! | DescribeGroups | 15 | 5 |
 //! | SaslHandshake | 17 | 1 |
-//! | AddOffsetsToTxn (to test a permission) | 25 | 1 to 3 |
+//! | AddPartitionsToTxn | 24 | 3 |
+//! | AddOffsetsToTxn | 25 | 1 to 3 |
+//! | EndTxn | 26 | 3 |
 //! | WriteTxnMarkers | 27 | 1 |
 //! | SaslAuthenticate | 36 | 1, 2 |
 //! | DeleteGroups | 42 | 2 |
@@ -40,6 +42,7 @@ pub mod delete_groups;
 pub mod describe;
 pub mod describe_classic;
 pub mod describe_consumer;
+pub(crate) mod empty_transaction;
 pub mod fetch;
 pub mod heartbeat;
 #[doc(hidden)]
@@ -47,6 +50,7 @@ pub mod list_offsets;
 pub mod metadata;
 pub mod offset_commit;
 pub mod offset_fetch;
+pub(crate) mod probe;
 mod reader;
 pub mod sasl;
 #[doc(hidden)]

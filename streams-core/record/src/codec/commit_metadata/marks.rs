@@ -7,6 +7,7 @@
 //! | `log:` | 0 | `streams reset` or `streams upgrade` has accounted for every store |
 //! | `purge:<store>`, `purge-time:<store>` | offset, time | no window below this changelog offset starts after this time |
 //! | `copy:` | topic id | the offset has a [copy](crate::codec::offset_copy) in that topic |
+//! | `commit:`, `checked:` | offsets in the copy | see [`CommitMarks`](crate::codec::manifest::CommitMarks) |
 //! | `retired:<application.id>` | 0 | `streams reshard` has moved the application to that id |
 //! | `sink:<id>` | offset | an external sink has written the records below this offset |
 //! | `topic:<hash>:<id>` | offset | that offset belongs to the topic with this id; the hash is of `<cluster id>:<topic>` |
@@ -113,7 +114,8 @@ impl CommitMetadata {
     pub fn without_marks(mut self) -> Self {
         let prefixes = [LOG, RETIRED, SINK, TOPIC, super::super::offset_copy::COPIED]
             .into_iter()
-            .chain(PURGE);
+            .chain(PURGE)
+            .chain(super::super::manifest::MARKS);
         self.entries
             .retain(|name, _| !prefixes.clone().any(|prefix| name.starts_with(prefix)));
         self

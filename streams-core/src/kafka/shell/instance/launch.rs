@@ -29,11 +29,12 @@ use crate::kafka::shell::target::{group_target, with_tokens};
 use crate::kafka::shell::thread::client_queues::ClientQueues;
 use crate::kafka::shell::thread::committed::{Auditor, CommittedReader, SharedHistory};
 use crate::kafka::shell::thread::committer::Committer;
-use crate::kafka::shell::thread::effects::Clients;
+use crate::kafka::shell::thread::effects::{Checks, Clients};
 use crate::kafka::shell::thread::joined_tables::JoinedTables;
 use crate::kafka::shell::thread::markers::MarkersWatch;
 use crate::kafka::shell::thread::partition_counts::Counts;
 use crate::kafka::shell::thread::progress::ProgressPoller;
+use crate::kafka::shell::thread::purger::Purger;
 use crate::kafka::shell::thread::size_limits::Sizes;
 use crate::kafka::shell::thread::{Shared, StreamThread, ThreadEvent};
 use crate::membership::MembershipError;
@@ -230,6 +231,16 @@ impl Launcher {
             config.transaction_timeout_ms(),
         )?;
         let dead_letters = lock(&inner.handlers).dead_letter_topic.clone();
+        let properties = config.producer_properties(ids, number);
+        let sizes = Sizes::new(&inner.plan, dead_letters.as_deref(), &properties);
+        let checks = (producer_config.get("transactional.id")).map(|id| {
+            Checks::start(
+                (&ids.stream_thread(number), id),
+                sizes.written(),
+                config,
+                committed.target(),
+            )
+        });
         let clients = Clients {
             group_id: config.application_id.clone(),
             consumer,
@@ -237,14 +248,11 @@ impl Launcher {
             buffer_metrics: BufferMetrics::new(&ids.stream_thread(number)),
             producer_logins: Default::default(),
             committer,
-            purger: Default::default(),
+            purger: Purger::new(config),
             markers,
+            checks: checks.transpose()?,
             transactional: config.processing_guarantee == ProcessingGuarantee::ExactlyOnceV2,
-            sizes: Sizes::new(
-                &inner.plan,
-                dead_letters.as_deref(),
-                &config.producer_properties(ids, number),
-            ),
+            sizes,
             producer_config,
             cluster: Cluster::new(admin(with_tokens(config, config.admin_properties(ids)))?),
             restorer: self.restorer(

@@ -298,6 +298,9 @@ impl Inner {
         metrics.broker_silence(self.check_brokers().as_secs_f64());
         let set_aside = directory.map_or(0, |directory| directory.set_aside_total());
         metrics.publish(self.state.borrow().number(), alive, failed, set_aside);
+        if let Some(Error::TornCommit { transaction, .. }) = lock(&self.error).as_deref() {
+            metrics.torn_commit(transaction);
+        }
         let totals = &self.snapshot_totals;
         let read = |total: &AtomicU64| total.load(Ordering::Relaxed);
         metrics.snapshots(

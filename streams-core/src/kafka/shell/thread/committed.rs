@@ -42,16 +42,27 @@ pub(crate) fn offsets_of(partitions: &[TopicPartition], offsets: &[GroupOffset])
 pub(crate) struct CommittedReader {
     target: GroupTarget,
     unanswered: u32,
+    /// Whether the last request on a separate connection has found pending offsets.
+    is_long_pending: bool,
 }
 
 impl CommittedReader {
     pub(crate) fn new(mut target: GroupTarget) -> Self {
         target.request_timeout_ms = OWN_MS;
-        CommittedReader { target, unanswered: 0 }
+        CommittedReader {
+            target,
+            unanswered: 0,
+            is_long_pending: false,
+        }
     }
 
     pub(crate) fn target(&self) -> &GroupTarget {
         &self.target
+    }
+
+    /// Returns whether the reads since the last call have found offsets that stayed pending for several seconds.
+    pub(crate) fn take_long_pending(&mut self) -> bool {
+        std::mem::take(&mut self.is_long_pending)
     }
 
     /// Returns the stable committed offsets of these partitions.
@@ -85,7 +96,7 @@ impl CommittedReader {
     }
 
     /// Returns `None` if the coordinator does not respond or a transaction is still open.
-    fn fetch_offsets(&self, partitions: &[TopicPartition]) -> Option<Vec<Committed>> {
+    fn fetch_offsets(&mut self, partitions: &[TopicPartition]) -> Option<Vec<Committed>> {
         match committed_offsets(&self.target, Some(partitions)) {
             Ok(found) if found.undecided.is_empty() => {
                 tracing::info!(
@@ -94,6 +105,7 @@ impl CommittedReader {
                 Some(offsets_of(partitions, &found.offsets))
             }
             Ok(found) => {
+                self.is_long_pending = true;
                 tracing::debug!(
                     undecided = ?found.undecided,
                     "the committed offsets are pending in an open transaction"

@@ -33,7 +33,7 @@ pub(super) const GRACE_MS: u64 = 200;
 pub(super) enum ProducerCall {
     /// Wait for every delivery report.
     Flush,
-    /// Add the offsets to the transaction.
+    /// Wait for the manifest, then add the offsets to the transaction.
     SendOffsets(Vec<OffsetCommit>, GroupIdentity),
     /// Commit the transaction.
     Commit,
@@ -70,7 +70,9 @@ impl CommitCall {
             CommitCall::Producer(producer, call) => {
                 let result = match &call {
                     ProducerCall::Flush => producer.flush(SLICE_MS),
-                    ProducerCall::SendOffsets(offsets, group) => producer.send_offsets(offsets, group, SLICE_MS),
+                    ProducerCall::SendOffsets(offsets, group) => {
+                        (producer.flush(SLICE_MS)).and_then(|()| producer.send_offsets(offsets, group, SLICE_MS))
+                    }
                     ProducerCall::Commit => producer.commit(commit_ms),
                 };
                 Returned::Producer(producer, call, result)
@@ -164,7 +166,7 @@ impl Committer {
     /// Returns the total time that a call may take, in milliseconds. Sending offsets waits for in-flight responses from
     /// two coordinators; no other call takes longer than a commit.
     fn bound_ms(&self) -> u64 {
-        self.commit_ms * 2 + SLICE_MS
+        self.commit_ms * 2 + SLICE_MS * 2
     }
 
     /// Returns the name of the call in flight if it has timed out.

@@ -1,9 +1,12 @@
 //! Executes the core's effects with librdkafka.
 
+mod checks;
 mod delivery;
 mod starts;
 
 use streams_state::StateDirectory;
+
+pub(crate) use checks::Checks;
 
 use super::committed::{Auditor, CommittedReader};
 use super::committer::{CommitCall, Committer, GRACE_MS, ProducerCall, Returned, SLICE_MS};
@@ -26,6 +29,7 @@ use crate::membership::MembershipCommand;
 use crate::membership::grant_text;
 use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, StreamThreadCore};
 use streams_core_client::logins::Logins;
+use streams_core_engine::__private::LostMarkers;
 use streams_core_engine::publish::BufferMetrics;
 
 /// The clients of one stream thread.
@@ -40,6 +44,8 @@ pub(crate) struct Clients {
     pub(crate) purger: Purger,
     /// Present only with transactions.
     pub(crate) markers: Option<MarkersWatch>,
+    /// Present only with transactions.
+    pub(crate) checks: Option<Checks>,
     /// Whether there are transactions (exactly once).
     pub(crate) transactional: bool,
     pub(crate) producer_config: ClientProperties,
@@ -103,9 +109,10 @@ impl Clients {
             Effect::RecreateProducer => {
                 self.producer = None;
                 self.sent_epoch = None;
+                self.lost_markers(LostMarkers::suspend);
                 Outcome::Done
             }
-            Effect::FetchCommitted { partitions } => self.committed(&partitions, core)?,
+            Effect::FetchCommitted { partitions } => self.committed(&partitions, core, now_ms)?,
             Effect::ResolveReset { partitions } => self.starts(&partitions, core),
             Effect::ListChangelogs { partitions } => self
                 .cluster
@@ -137,13 +144,7 @@ impl Clients {
                 self.consumer.resume(&partitions);
                 Outcome::Done
             }
-            Effect::BeginTransaction => match self.producer()?.begin() {
-                Ok(epoch) => {
-                    self.producer_epoch = epoch;
-                    Outcome::Done
-                }
-                Err(error) => refused(&error),
-            },
+            Effect::BeginTransaction => self.begin(now_ms)?,
             Effect::Send { epoch } => {
                 if !self.transactional && self.sent_epoch != Some(epoch) {
                     match self.producer()?.begin() {
@@ -157,7 +158,10 @@ impl Clients {
                 self.flushing_epoch = epoch;
                 return self.hand_over(ProducerCall::Flush);
             }
-            Effect::SendOffsets { offsets, group, .. } => {
+            Effect::SendOffsets { mut offsets, group, .. } => {
+                if let Some(failure) = self.send_manifest(&mut offsets, now_ms)? {
+                    return Ok(Some(Outcome::Failed(failure)));
+                }
                 self.auditor.committing(&offsets);
                 let identity = GroupIdentity {
                     group_id: self.group_id.clone(),
@@ -181,7 +185,10 @@ impl Clients {
                 self.membership.send(MembershipCommand::Rejoin { member_id });
                 Outcome::Done
             }
-            Effect::AbortTransaction => ended(self.producer()?.abort(SLICE_MS)),
+            Effect::AbortTransaction => {
+                let aborted = self.producer()?.abort(SLICE_MS);
+                ended(aborted.inspect(|()| self.lost_markers(LostMarkers::aborted)))
+            }
             Effect::Apply { .. } => {
                 core.apply(now_ms)?;
                 hooked("after-apply", Outcome::Done)
@@ -196,7 +203,7 @@ impl Clients {
                 Outcome::Done
             }
             Effect::Purge { before } => {
-                self.purger.purge(self.cluster.admin(), before);
+                self.purger.purge(self.cluster.admin(), before, now_ms);
                 Outcome::Done
             }
             Effect::Restore(_) => return Err(Error::bug("a restore effect has no outcome")),
@@ -247,6 +254,10 @@ impl Clients {
                     }
                     (ProducerCall::Commit, Ok(())) => {
                         self.auditor.committed();
+                        if let Some(checks) = &mut self.checks {
+                            checks.commits.committed(now_ms());
+                            checks.lost.committed();
+                        }
                         Some(hooked("after-commit-before-apply", Outcome::Done))
                     }
                     (_, Err(error)) => Some(self.refused(&error)),
@@ -297,11 +308,24 @@ impl Clients {
         match made {
             Ok(producer) => {
                 let ready = producer.init_transactions(SLICE_MS);
+                let ready = ready.inspect(|()| self.lost_markers(LostMarkers::restarted));
                 self.producer = Some(producer);
                 ready.map_or_else(|error| self.refused(&error), |()| Outcome::Done)
             }
             Err(error) => refused(&error),
         }
+    }
+
+    fn begin(&mut self, now_ms: i64) -> ProcessResult<Outcome> {
+        if let Some(failure) = self.before_begin(now_ms)? {
+            return Ok(Outcome::Failed(failure));
+        }
+        let begun = self.producer()?.begin();
+        Ok(ended(begun.map(|epoch| self.producer_epoch = epoch)))
+    }
+
+    fn lost_markers(&mut self, change: fn(&mut LostMarkers)) {
+        self.checks.iter_mut().for_each(|checks| change(&mut checks.lost));
     }
 
     /// Creates the producer if there is none. A non-transactional producer needs no further initialization.

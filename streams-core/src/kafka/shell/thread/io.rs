@@ -60,6 +60,7 @@ impl ThreadIo for StreamThread {
         let of_consumer = self.clients.consumer.logins().lasting_failure();
         let failure = of_consumer.or_else(|| self.clients.producer_logins.lasting_failure());
         self.core.on_logins(failure.as_deref(), self.clock.now_ms())?;
+        self.clients.run_checks(&mut self.core, self.clock.now_ms())?;
         self.check_missing_topics(gate)
     }
 
@@ -171,6 +172,7 @@ impl ThreadIo for StreamThread {
             .look(&self.clients.cluster, &self.plan, &mut self.core, now_ms);
         self.shared.query_queue.serve(&mut self.core);
         self.compare_clocks();
+        self.clients.purger.purge_kept(self.clients.cluster.admin(), now_ms);
         self.hold_tasks();
         if let Some((controls, handlers)) = self.controlled.news(&self.shares, &mut self.controls_seen) {
             self.core.control(controls);

@@ -1,13 +1,20 @@
-//! Lists open and blocking transactions, and aborts them manually.
+//! Lists open, blocking and torn transactions, and aborts them manually.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use streams_core_engine::__private::{Commit, Missing, Prober, TransactionLogs, survey_group};
+
+use super::cluster::{READ, may};
 use super::{InspectError, Inspector};
 use crate::TopicPartition;
+use crate::inspect::doctor::{Facts, Finding, Severity};
 use crate::inspect::{BlockingProducer, TransactionReport};
 use crate::kafka::clock::Clock;
-use crate::kafka::group::{describe_transactions, list_transactions, producers_of, write_abort_marker};
+use crate::kafka::group::{
+    cluster_metadata, describe_transactions, list_transactions, producers_of, write_abort_marker,
+};
 use crate::kafka::producer::TransactionalProducer;
+use crate::kafka::transaction_logs::ClusterTransactions;
 use crate::membership::codec::metadata::Broker;
 
 /// The states in which a transaction blocks its partitions.
@@ -78,6 +85,47 @@ impl Inspector {
         let open = list_transactions(&self.clients.target, &OPEN)?;
         let open: Vec<_> = open.into_iter().map(|(_, transaction)| transaction).collect();
         Ok(BlockingProducer::all_of(partition, &producers, &open))
+    }
+
+    /// Returns a finding for each torn commit of the application, and adds what cannot be checked to `skipped`.
+    pub(in crate::kafka) fn torn_commits(&self, facts: &Facts, skipped: &mut Vec<String>) -> Vec<Finding> {
+        const CHECK: &str = "torn commits and lost markers";
+        let (mut logs, mut prober) = (
+            ClusterTransactions::new(&self.clients.config, &self.clients.target),
+            Prober::default(),
+        );
+        let found = match logs.find_copy(&self.clients.admin) {
+            Ok(Some(copy)) => survey_group(&copy, &mut prober, &mut logs).map_err(|missing| missing.to_string()),
+            Ok(None) => return Vec::new(),
+            Err(error) => Err(error.to_string()),
+        };
+        let id = &facts.application_id;
+        if let Err(Missing::Refused(cause)) = logs.describe(&format!("{id}-doctor")) {
+            skipped.push(format!("lost markers (needs Kafka 3.0): {cause}"));
+        }
+        let outputs = Vec::from_iter(facts.topics.iter().map(|topic| &*topic.name));
+        let outputs = cluster_metadata(&self.clients.target, &outputs, true).map(|metadata| metadata.topics);
+        let unreadable = outputs.into_iter().flatten().filter(|topic| !may(topic, READ));
+        let unreadable = unreadable
+            .map(|topic| topic.name)
+            .chain(prober.skipped().keys().cloned());
+        let unreadable = Vec::from_iter(BTreeSet::from_iter(unreadable));
+        if !unreadable.is_empty() {
+            skipped.push(format!("{CHECK} (needs Read): {}", unreadable.join(", ")));
+        }
+        let (commits, _) = found.unwrap_or_else(|cause| {
+            skipped.push(format!("{CHECK}: {cause}"));
+            Default::default()
+        });
+        let finding = |commit: &Commit| Finding {
+            rule: "torn-commit",
+            severity: Severity::Error,
+            subject: id.clone(),
+            reason: format!("torn commit: {commit}"),
+            remedy: "stop all instances, run `streams txn repair --apply`, and start them again".to_owned(),
+            link: "runbooks.md#torn-commit",
+        };
+        Commit::torn(&commits).map(finding).collect()
     }
 
     /// Aborts a transaction, so that its records are never committed. Without `apply`, only reports which one.

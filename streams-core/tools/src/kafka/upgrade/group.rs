@@ -39,7 +39,7 @@ impl Clients {
         Ok(GroupNow { kind, offsets })
     }
 
-    fn type_without_members(&self) -> Result<GroupType, UpgradeError> {
+    pub(in crate::kafka) fn type_without_members(&self) -> Result<GroupType, UpgradeError> {
         let member = |client: &str, member: &str, host: &str| format!("{client} ({member}) on {host}");
         let (kind, members): (_, Vec<String>) = match describe_group(&self.target) {
             Ok(group) => {

@@ -1,5 +1,7 @@
 //! Passes output buffers to the producer and interprets its rejections and delivery reports.
 
+use streams_core_client::__private::outputs_of;
+
 use super::{Clients, hooked, no_producer};
 use crate::TopicPartition;
 use crate::codec::offset_copy;
@@ -19,6 +21,9 @@ impl Clients {
     /// Sends every output buffer. A record that the client rejects as too large never reached the broker, so the
     /// production handler may skip it.
     pub(super) fn send(&mut self, core: &mut StreamThreadCore) -> ProcessResult<Option<Outcome>> {
+        if let Some(failure) = self.before_send(core) {
+            return Ok(Some(Outcome::Failed(failure)));
+        }
         let producer = self.producer.as_mut().ok_or_else(no_producer)?;
         let (mut dropped, mut failed_before) = (0, false);
         'all: for outbox in core.outboxes() {
@@ -121,6 +126,9 @@ impl Clients {
         }
         if let Some(broker_ms) = reports.append_times_ms.get(&offset_copy::topic_name(&self.group_id)) {
             core.on_broker_time(*broker_ms, now_ms);
+        }
+        if let Some(checks) = &mut self.checks {
+            outputs_of(&reports).clone_into(&mut checks.outputs);
         }
         let flushed = Outcome::Flushed(offsets::reports_of(&reports));
         Ok(Some(hooked("after-flush-before-offsets", flushed)))

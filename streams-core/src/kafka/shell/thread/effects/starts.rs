@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use streams_core_engine::__private::{CommitChecks, LogCopy};
+
 use super::{Auditor, Clients, SLICE_MS, failed, offsets};
 use crate::TopicPartition;
 use crate::error::ProcessResult;
@@ -12,22 +14,37 @@ impl Clients {
         &mut self,
         partitions: &[TopicPartition],
         core: &mut StreamThreadCore,
+        now_ms: i64,
     ) -> ProcessResult<Outcome> {
         let mut offsets = match self.committed.read(&self.consumer, partitions) {
             Ok(offsets) => offsets,
-            Err(error) => return Ok(failed(&error)),
+            Err(error) => {
+                if self.committed.take_long_pending() {
+                    self.settle_offsets();
+                }
+                return Ok(failed(&error));
+            }
         };
         if let Some(task) = core.starting_task() {
-            let checked = self.auditor.check(&self.cluster, task, &mut offsets)?;
-            match checked.and_then(|()| self.auditor.copy_topic(&self.cluster)) {
-                Ok(topic_id) => core.set_offset_copy(topic_id, self.auditor.topics()),
+            // The audit would take the effects of a torn commit for lost offsets.
+            let mut checked = self.check_start(&offsets, core, now_ms)?;
+            if checked.is_ok() {
+                checked = self.auditor.check(&self.cluster, task, &mut offsets)?;
+            }
+            let topic_id = match checked.and_then(|()| self.auditor.copy_topic(&self.cluster)) {
+                Ok(topic_id) => topic_id,
                 Err(failure) => return Ok(Outcome::Failed(failure)),
+            };
+            core.set_offset_copy(topic_id, self.auditor.topics());
+            if let Some((checks, id)) = self.checks.as_mut().zip(topic_id) {
+                checks.commits.set_copy(Some(LogCopy::new(&self.group_id, id)));
             }
             self.auditor.recover_metadata(&mut offsets);
             core.set_stored_cutover(self.auditor.stored_cutover_ms(&offsets));
             self.auditor.history.inputs.warn_once(&self.cluster);
         }
         Auditor::unmark_topics(&mut offsets);
+        CommitChecks::remove_marks(&mut offsets);
         crate::external::load_sink_marks(&offsets);
         Ok(Outcome::Committed(offsets))
     }

@@ -1,0 +1,3 @@
+//! Items that are public only for the other crates of this workspace. They may change in any release.
+
+pub use crate::codec::manifest::{CommitMarks, InputRange, Manifest, OutputRange};
