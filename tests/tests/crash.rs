@@ -107,5 +107,8 @@ mod standbys;
 mod surroundings;
 #[path = "crash/system.rs"]
 mod system;
+#[cfg(feature = "test-hooks")]
+#[path = "crash/torn.rs"]
+mod torn;
 #[path = "crash/tutorial.rs"]
 mod tutorial;

@@ -3,6 +3,7 @@
 //!
 //! All mutants are compiled into one program, and an environment variable enables one of them.
 
+mod commit_checks;
 mod list;
 mod log_time;
 mod order;
@@ -37,6 +38,7 @@ fn all() -> impl Iterator<Item = &'static Mutant> {
         .chain(&order::ORDER)
         .chain(&log_time::LOG_TIME)
         .chain(&warm_ups::WARM_UPS)
+        .chain(&commit_checks::COMMIT_CHECKS)
 }
 
 fn is_among(mutants: &[Mutant], mutant: &Mutant) -> bool {
@@ -153,6 +155,8 @@ impl Copy {
             arguments.extend(["--topology", "logged-*"].map(str::to_owned));
         } else if is_among(&warm_ups::WARM_UPS, mutant) {
             arguments.extend(["--topology", "count", "--classic"].map(str::to_owned));
+        } else if is_among(&commit_checks::COMMIT_CHECKS, mutant) {
+            arguments.extend(["--topology", "count"].map(str::to_owned));
         }
         let call = simulate::optimized_call(&arguments);
         let output = self.output(mutant.name, &call)?;

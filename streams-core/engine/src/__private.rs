@@ -12,6 +12,7 @@ pub use crate::runtime::commit_check::{
 pub use crate::runtime::copy_tracker::CopyTracker;
 pub use crate::runtime::outdated::set_plan;
 pub use crate::runtime::recreated::{blame_recreated_input, restart_for_recreated_input};
+pub use crate::test_driver::broker::markers::{Marker, MarkerFate, MemoryTransactions};
 pub use crate::topology::matching::{
     check_pattern_counts, is_reserved, matches_pattern, unmatched_patterns, with_cluster_topics,
 };

@@ -20,6 +20,7 @@ use crate::serde::Utf8;
 use crate::stores::{Layout, WindowLayout};
 use crate::upgrade::{GroupOffset, SavedGroup};
 use crate::{Headers, TaskId, Window, Windowed};
+use streams_core_record::__private::{Manifest, OutputRange};
 use streams_core_record::packed_headers::{HeaderIter, append};
 
 macro_rules! targets {
@@ -40,6 +41,7 @@ pub(super) const TARGETS: &[Target] = targets! {
     "table_change" table_change, table_change_seeds;
     "commit_metadata" commit_metadata, commit_metadata_seeds;
     "offset_copy" offset_copy, offset_copy_seeds;
+    "manifest" manifest, manifest_seeds;
     "pack" packed_records, || vec![vec![10, 12, 2, 4, 2, b'k', 1, 2, 2, b'h', 0, 1, 4, 2, 4, 1, 2, b'v', 0]];
     "row_pack" packed_rows, || vec![vec![10, 40, 2, b'a', 2, b'v', 2, 3, 2, b'b', 2, b'v']];
     "subscription" subscription, subscription_seeds;
@@ -240,6 +242,22 @@ fn offset_copy_seeds() -> Vec<Vec<u8>> {
             .encode(&crate::TopicPartition::new("in", 0), saved)
             .1,
     ]
+}
+
+fn manifest(bytes: &[u8]) -> Result<(), String> {
+    let (key, _) = Manifest::default().encode();
+    let read = |value: &[u8]| Manifest::decode(key.as_bytes(), value).ok()?;
+    read_back(read(bytes), |manifest| read(&manifest.encode().1))
+}
+
+fn manifest_seeds() -> Vec<Vec<u8>> {
+    let outputs = [0, 1].map(|partition| OutputRange::new(crate::TopicPartition::new("out", partition)));
+    let manifest = Manifest {
+        outputs: outputs.into(),
+        repairs: vec![7],
+        ..Manifest::default()
+    };
+    vec![manifest.encode().1]
 }
 
 fn packed_records(bytes: &[u8]) -> Result<(), String> {

@@ -3,7 +3,7 @@
 use streams_core::TaskId;
 use streams_core::error::ProcessResult;
 use streams_core::fetch::{Fetched, PartitionId};
-use streams_core::membership::MembershipEvent;
+use streams_core::membership::{MembershipEvent, TaskGate};
 use streams_core::runtime::{
     Effect, Restored, StreamThreadCore, SuspendReason, SuspendedStandby, ThreadIo, ThreadLoop,
 };
@@ -133,6 +133,14 @@ impl ThreadIo for SimulatedIo<'_, '_> {
             self.thread.core.set_topics(self.world.scenario.topics.clone());
         }
         Ok(are_known)
+    }
+
+    fn check_group(&mut self, _: &TaskGate) -> ProcessResult {
+        let (now_ms, thread) = (self.now_ms(), &mut *self.thread);
+        let checks = thread.checks.as_mut();
+        checks.map_or(Ok(()), |checks| {
+            checks.run(&mut thread.core, &mut self.world.broker, now_ms)
+        })
     }
 
     fn next_restored(&mut self) -> Option<Restored> {

@@ -95,6 +95,7 @@ impl World<'_> {
                 thread.producer.plain = false;
                 thread.producer.fenced = false;
                 thread.producer.spent = false;
+                thread.checks.iter_mut().for_each(|checks| checks.lost.suspend());
                 Outcome::Done
             }
             Effect::OpenProducer => {
@@ -131,10 +132,18 @@ impl World<'_> {
                 Outcome::Done
             }
             Effect::BeginTransaction => match &thread.producer.session {
-                Some(_) => Outcome::Done,
+                Some(_) => {
+                    thread.producer.outputs.clear();
+                    thread.checks.iter_mut().for_each(|checks| checks.lost.suspend());
+                    Outcome::Done
+                }
                 None => failed(FailureClass::Fenced, "_FENCED"),
             },
             Effect::Send { epoch } => {
+                if (thread.checks.as_mut()).is_some_and(|checks| !checks.may_send(&thread.core, &mut self.broker)) {
+                    let outcome = failed(FailureClass::Abortable, "an earlier transaction is open");
+                    return thread.core.on_outcome(outcome, clock_ms).map(|()| None);
+                }
                 let taken = thread.producer.take(&mut thread.core, &self.broker, epoch, self.now_ms);
                 taken.map_err(|what| streams_core::Error::Topics { message: what })?;
                 #[cfg(test)]
@@ -148,7 +157,11 @@ impl World<'_> {
                 let Some(offsets) = self.mutate_offsets(offsets) else {
                     return thread.core.on_outcome(Outcome::Done, clock_ms).map(|()| None);
                 };
-                match thread.producer.session.clone() {
+                let mut offsets = offsets;
+                let is_written = thread
+                    .write_manifest(&mut offsets, &mut self.broker, self.now_ms)
+                    .is_ok();
+                match thread.producer.session.clone().filter(|_| is_written) {
                     Some(session) => {
                         return Ok(Some(Request::SendOffsets {
                             session,

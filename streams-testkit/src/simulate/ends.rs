@@ -22,6 +22,10 @@ impl World<'_> {
         let key = thread.key;
         self.given_up += 1;
         self.note(|| format!("{key} ends: {error}"));
+        if let Error::TornCommit { .. } = *error {
+            self.put_back(thread);
+            return self.repair_commit(&error);
+        }
         if !self.excuses(&thread, &error) {
             self.put_back(thread);
             return self.fail(format!("{key} stopped: {error}"));

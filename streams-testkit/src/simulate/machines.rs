@@ -13,6 +13,7 @@ use streams_core::{TaskId, TopicPartition};
 use streams_state::{MemoryDisk, StoreSpec, TaskState};
 
 use super::group::Membership;
+use super::markers::{COPY_ID, Checks};
 use super::process::{GlobalRun, Instance, Key, Producer, Thread};
 use super::scenario::APPLICATION_ID;
 use super::world::{Event, TRANSACTION_TIMEOUT_MS, World};
@@ -189,12 +190,13 @@ impl World<'_> {
             warm_ups.enable(member);
         }
         let mut core = StreamThreadCore::new(self.parts(machine), clock_ms);
-        core.set_offset_copy(Some([1; 16]), &Default::default());
+        core.set_offset_copy(Some(COPY_ID), &Default::default());
         core.set_end_time(self.log_time.end_ms);
         // The third instance has yet to get the setting.
         if let Some(max_bytes) = self.pack_bytes.filter(|_| instance != 2) {
             core.pack_all(max_bytes);
         }
+        let transactional_id = format!("{APPLICATION_ID}-{process_id}-{number}");
         Ok(Box::new(Thread {
             key: Key {
                 instance,
@@ -204,7 +206,8 @@ impl World<'_> {
             },
             core,
             consumer: MemoryConsumer::default(),
-            producer: Producer::new(format!("{APPLICATION_ID}-{process_id}-{number}")),
+            checks: (self.scenario.is_transactional()).then(|| Checks::new(&transactional_id, &self.broker)),
+            producer: Producer::new(transactional_id),
             member,
             beating: false,
             request: 0,

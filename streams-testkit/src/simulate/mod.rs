@@ -24,6 +24,8 @@
 //!
 //! In log-time order, the input's timestamps say when it is written, and each run must equal a replay of its input.
 //!
+//! Some runs lose transaction markers or tear commits. The application must mend that or report it, and never report a whole commit.
+//!
 //! Some runs inject one fatal fault that an application must not silently survive: its offsets expire or are reset, a
 //! changelog is truncated or recreated, or input is deleted before it was read. The application must then stop with an
 //! explanation, change nothing, and reach the exact result once the damage is undone.
@@ -65,6 +67,7 @@ mod laws;
 mod liveness;
 mod log_time;
 mod machines;
+mod markers;
 mod moves;
 mod oracle;
 mod process;

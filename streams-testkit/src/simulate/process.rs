@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use streams_core::runtime::ThreadLoop;
 
-use streams_core::__private::{CopyTracker, ProcessInventory};
+use streams_core::__private::{CopyTracker, OutputRange, ProcessInventory};
 use streams_core::TopicPartition;
 use streams_core::codec::offset_copy;
 use streams_core::membership::{MembershipCommand, MembershipEvent};
@@ -18,6 +18,7 @@ use streams_state::MemoryDisk;
 
 use super::ends::SIMULATED;
 use super::group::Membership;
+use super::markers::Checks;
 use super::restorer::Restorer;
 use super::scenario::APPLICATION_ID;
 use crate::Seeded;
@@ -126,6 +127,8 @@ pub(super) struct Thread {
     pub(super) core: StreamThreadCore,
     pub(super) consumer: MemoryConsumer,
     pub(super) producer: Producer,
+    /// Present only with transactions.
+    pub(super) checks: Option<Checks>,
     pub(super) member: Membership,
     pub(super) beating: bool,
     /// A classic member's last request, and whether its response may be delayed.
@@ -189,6 +192,8 @@ pub(super) struct Producer {
     reports_of: u32,
     /// When the last copy of the offsets among those reports was appended.
     pub(super) copied_ms: Option<i64>,
+    /// The offsets of the open transaction's records.
+    pub(super) outputs: Vec<OutputRange>,
     pub(super) fenced: bool,
     /// Whether a commit or abort ended with an unknown outcome. Any further call may make librdkafka abort the process.
     pub(super) spent: bool,
@@ -205,6 +210,7 @@ impl Producer {
             reports: Reports::default(),
             reports_of: 0,
             copied_ms: None,
+            outputs: Vec::new(),
             fenced: false,
             spent: false,
         }
@@ -271,6 +277,13 @@ impl Producer {
         };
         let (slot, epoch) = (queued.slot, queued.epoch);
         let is_copy = *at.topic == offset_copy::topic_name(APPLICATION_ID);
+        if self.session.is_some() {
+            if self.outputs.iter().all(|output| output.at != *at) {
+                self.outputs.push(OutputRange::new(at.clone()));
+            }
+            let output = self.outputs.iter_mut().filter(|output| output.at == *at);
+            output.for_each(|output| output.add(offset.unwrap_or(-1)));
+        }
         self.queue.remove(first);
         if self.reports_of != epoch {
             self.reports_of = epoch;

@@ -55,6 +55,10 @@ impl World<'_> {
 
     /// Changelogs are compacted up to somewhere. Deletions go when they are old enough.
     pub(super) fn compact(&mut self) {
+        // A broker cleans only old segments, long after a torn commit was found.
+        if self.has_marker_fault() {
+            return;
+        }
         for (number, topic_partition) in self.changelog_partitions() {
             let compacts = self.scenario.changelogs.get(number);
             if compacts.is_none_or(|changelog| changelog.cleanup == Cleanup::Delete || changelog.keeps_versions) {
@@ -74,6 +78,9 @@ impl World<'_> {
     /// Advances the changelogs' start offsets without losing needed records: past the records of expired windows
     /// (retention), or up to the first record that is still its key's latest (record deletion).
     pub(super) fn trim_changelogs(&mut self) -> bool {
+        if self.has_marker_fault() {
+            return false;
+        }
         let mut trimmed = false;
         for (number, topic_partition) in self.changelog_partitions() {
             let Some(changelog) = self.scenario.changelogs.get(number) else {

@@ -126,6 +126,9 @@ impl Simulation {
         }
         let phases = self.mixed_phases(seed);
         let mut world = World::new(scenario, &phases, seed, profile, traced);
+        if scenario.is_transactional() && world.profile.calamity.is_none() && seed % 2 == 1 {
+            world.markers.rng = Some(Seeded::new(seed ^ 0x3A2C));
+        }
         if scenario.is_log_time() {
             world.draw_log_time_faults();
         }

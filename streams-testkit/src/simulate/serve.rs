@@ -348,7 +348,7 @@ impl World<'_> {
         number: u64,
     ) -> ProcessResult {
         let clock_ms = self.clock_ms(thread.key.instance);
-        let outcome = match (fate, answer) {
+        let mut outcome = match (fate, answer) {
             (Fate::Refused(FailureClass::Abortable), _)
                 if matches!(request, Request::Flush { .. }) && thread.producer.plain =>
             {
@@ -387,6 +387,22 @@ impl World<'_> {
             .take_if(|_| matches!(outcome, Outcome::Flushed(_)))
         {
             thread.core.on_broker_time(broker_ms, clock_ms);
+        }
+        if let Some(checks) = &mut thread.checks {
+            match (request, &outcome) {
+                (Request::Committed(_), _) => {
+                    checks.on_offsets(&mut outcome, &thread.core, &mut self.broker, clock_ms)?
+                }
+                (_, Outcome::Failed(_)) => {}
+                (Request::Init { .. }, _) => checks.lost.restarted(),
+                (Request::Flush { .. }, _) => checks.outputs.clone_from(&thread.producer.outputs),
+                (Request::End { committed: false, .. }, _) => checks.lost.aborted(),
+                (Request::End { committed: true, .. }, _) => {
+                    checks.commits.committed(clock_ms);
+                    checks.lost.committed();
+                }
+                _ => {}
+            }
         }
         self.note(|| format!("{} receives #{number}: {outcome:?}", thread.key));
         thread.core.on_outcome(outcome, clock_ms)

@@ -336,6 +336,9 @@ fn every_kind_of_fault_strikes_somewhere() {
     }
     let disruptions = Disruption::ALL.iter().map(|disruption| disruption.name());
     let others = [
+        "abort marker lost",
+        "commit marker lost",
+        "torn commit repaired",
         "explained: hanging transaction",
         "explained: offsets expired",
         "input in a transaction",

@@ -168,6 +168,9 @@ impl World<'_> {
 
     /// Returns whether every task runs on exactly the one thread that the group assigned it to.
     fn is_settled(&mut self) -> bool {
+        if self.has_marker_fault() {
+            return false;
+        }
         let mut owned = Vec::new();
         for instance in self.instances.iter().filter(|instance| instance.up) {
             let awake = instance.paused_until_ms.max(instance.threads_stalled_until_ms) <= self.now_ms;

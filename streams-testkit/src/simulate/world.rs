@@ -101,6 +101,7 @@ pub(super) struct World<'s> {
     pub(super) moves: super::moves::Moves,
     pub(super) log_time: super::log_time::LogTime,
     pub(super) foreign: Foreign,
+    pub(super) markers: super::markers::MarkerFaults,
     pub(super) ages: Ages,
     pub(super) harm: Option<Damage>,
     /// Inputs that arrive once the damage is undone.
@@ -176,6 +177,7 @@ impl<'s> World<'s> {
             moves: Default::default(),
             log_time: Default::default(),
             foreign: Foreign::default(),
+            markers: Default::default(),
             ages: Ages::default(),
             harm: None,
             held_back: Vec::new(),
@@ -365,9 +367,10 @@ impl<'s> World<'s> {
         if self.rng.below(100) < self.profile.marker_pace {
             for _ in 0..=self.rng.below(self.broker.waiting_markers() as u64 + 1) {
                 let which = usize::try_from(self.rng.below(64)).unwrap_or(0);
-                self.broker.write_marker(which);
+                self.send_marker(which);
             }
         }
+        self.watch_markers();
         self.note_ages();
         self.check_offsets();
     }

@@ -1,11 +1,24 @@
 //! An in-memory broker: topics, transactions with fencing and timeouts, and a group's committed offsets. It has no
 //! threads, and the caller supplies the time.
 
+pub(crate) mod markers;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::log::{Log, LogRecord};
 use crate::TopicPartition;
 use crate::runtime::{ProgressRequest, ProgressResponse};
+use markers::{Faults, Marker};
+
+/// Offsets with the number of their request: of two transactions the later request wins, whichever ends first.
+type PendingOffsets = BTreeMap<TopicPartition, (u64, i64, String)>;
+
+/// A transaction's number has its producer's id above this many bits.
+const NUMBER_BITS: u32 = 40;
+
+fn producer_of(transaction: u64) -> i64 {
+    (transaction >> NUMBER_BITS).cast_signed()
+}
 
 /// A producer's session: an older one of the same transactional id is fenced.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,6 +43,7 @@ pub enum TransactionError {
 
 #[derive(Debug, Default)]
 struct ProducerState {
+    id: u32,
     epoch: u32,
     open: Option<Transaction>,
     /// The outcome is decided, and markers are still to be written.
@@ -43,14 +57,30 @@ struct Transaction {
     number: u64,
     began_ms: i64,
     partitions: BTreeSet<TopicPartition>,
-    /// Offsets with the number of their request: of two transactions the later request wins, whichever ends first.
-    offsets: BTreeMap<TopicPartition, (u64, i64, String)>,
+    offsets: PendingOffsets,
 }
 
 impl Transaction {
     /// Returns the number of markers: one per partition, and one for the group's offsets.
     fn markers(&self) -> usize {
         self.partitions.len() + usize::from(!self.offsets.is_empty())
+    }
+
+    /// Removes the marker with this index. The last is the group's.
+    fn take_marker(&mut self, index: usize, transactional_id: &str, commits: bool) -> Marker {
+        let at = self.partitions.iter().nth(index).cloned();
+        let mut offsets = PendingOffsets::new();
+        match &at {
+            Some(at) => drop(self.partitions.remove(at)),
+            None => offsets = std::mem::take(&mut self.offsets),
+        }
+        Marker {
+            transactional_id: transactional_id.to_owned(),
+            at,
+            commits,
+            number: self.number,
+            offsets,
+        }
     }
 }
 
@@ -67,6 +97,7 @@ pub struct MemoryBroker {
     transactions: u64,
     offset_requests: u64,
     delay_markers: bool,
+    faults: Faults,
 }
 
 impl MemoryBroker {
@@ -125,7 +156,12 @@ impl MemoryBroker {
     /// Starts a session (`InitProducerId`): an earlier one is fenced, its open transaction aborted, and all markers of the
     /// id are written.
     pub fn init_producer(&mut self, transactional_id: &str) -> ProducerSession {
-        let state = self.producers.entry(transactional_id.to_owned()).or_default();
+        let id = u32::try_from(self.producers.len()).unwrap_or(0) + 1;
+        let state = self.producers.entry(transactional_id.to_owned());
+        let state = state.or_insert_with(|| ProducerState {
+            id,
+            ..ProducerState::default()
+        });
         state.epoch += 1;
         let epoch = state.epoch;
         let open = state.open.take().map(|transaction| (transaction, false));
@@ -157,6 +193,7 @@ impl MemoryBroker {
             self.transactions = number;
         }
         let state = self.state(session)?;
+        let number = number | u64::from(state.id) << NUMBER_BITS;
         Ok(state.open.get_or_insert_with(|| Transaction {
             number,
             began_ms: now_ms,
@@ -297,60 +334,38 @@ impl MemoryBroker {
     /// Writes one pending marker, for a log or for the group's offsets; `which` selects it. Returns whether there was
     /// one.
     pub fn write_marker(&mut self, which: usize) -> bool {
-        let mut left = which.checked_rem(self.waiting_markers()).unwrap_or(0);
-        let mut chosen = None;
-        for (id, state) in &self.producers {
-            let Some((transaction, committed)) = &state.ending else {
-                continue;
-            };
-            if left < transaction.markers() {
-                let partition = transaction.partitions.iter().nth(left).cloned();
-                chosen = Some((id.clone(), transaction.number, *committed, partition));
-                break;
-            }
-            left -= transaction.markers();
-        }
-        let Some((id, number, committed, partition)) = chosen else {
-            return false;
-        };
-        // A marker without a partition is the group's, and makes its offsets visible.
-        let mut offsets = BTreeMap::new();
-        if let Some(state) = self.producers.get_mut(&id)
-            && let Some((transaction, _)) = &mut state.ending
-        {
-            match &partition {
-                Some(partition) => drop(transaction.partitions.remove(partition)),
-                None => offsets = std::mem::take(&mut transaction.offsets),
-            }
-            if transaction.markers() == 0 {
-                state.ending = None;
-                state.last = Some(committed);
-            }
-        }
-        if let Some(log) = partition.and_then(|partition| self.log_mut(&partition)) {
-            log.end(number, committed);
-        }
-        if committed {
-            self.take_offsets(offsets);
-        }
-        true
+        markers::MemoryTransactions(self).send_marker(which, |_, _| markers::MarkerFate::Written)
     }
 
-    fn finish(&mut self, id: &str, transaction: Transaction, committed: bool) {
-        for topic_partition in &transaction.partitions {
-            if let Some(log) = self.log_mut(topic_partition) {
-                log.end(transaction.number, committed);
+    fn take_marker(&mut self, which: usize) -> Option<Marker> {
+        let mut left = which.checked_rem(self.waiting_markers())?;
+        for (id, state) in &mut self.producers {
+            let Some((transaction, commits)) = &mut state.ending else {
+                continue;
+            };
+            if left >= transaction.markers() {
+                left -= transaction.markers();
+                continue;
             }
+            let marker = transaction.take_marker(left, id, *commits);
+            if transaction.markers() == 0 {
+                (state.last, state.ending) = (Some(marker.commits), None);
+            }
+            return Some(marker);
         }
-        if committed {
-            self.take_offsets(transaction.offsets);
+        None
+    }
+
+    fn finish(&mut self, id: &str, mut transaction: Transaction, committed: bool) {
+        while transaction.markers() > 0 {
+            self.apply_marker(transaction.take_marker(0, id, committed), committed);
         }
         if let Some(state) = self.producers.get_mut(id) {
             state.last = Some(committed);
         }
     }
 
-    fn take_offsets(&mut self, offsets: BTreeMap<TopicPartition, (u64, i64, String)>) {
+    fn take_offsets(&mut self, offsets: PendingOffsets) {
         for (topic_partition, (request, offset, metadata)) in offsets {
             let known = self.committed.get(&topic_partition).map_or(0, |(request, _)| *request);
             if known < request {
@@ -399,7 +414,8 @@ impl MemoryBroker {
             let mut transactions = state.open.iter().chain(ending);
             transactions.any(|transaction| transaction.offsets.contains_key(topic_partition))
         };
-        !self.producers.values().any(pending)
+        let is_lost = |lost: &Marker| lost.offsets.contains_key(topic_partition);
+        !self.producers.values().any(pending) && !self.faults.lost.iter().any(is_lost)
     }
 
     /// Returns whether a transaction is open or still completing.

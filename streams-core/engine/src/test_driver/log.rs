@@ -1,5 +1,7 @@
 //! One partition's log in memory, with transactions: records, markers, last stable offset.
 
+mod batches;
+
 use std::collections::BTreeMap;
 
 use crate::Headers;
@@ -22,7 +24,8 @@ pub struct LogRecord {
 #[derive(Clone, Debug)]
 enum Entry {
     Record(LogRecord, Option<u64>),
-    Marker,
+    /// The end of a transaction, with that transaction's first offset.
+    Marker(u64, i64),
     /// Removed by compaction; its offset is not reused.
     Removed,
 }
@@ -139,10 +142,10 @@ impl Log {
 
     /// Ends a transaction; a log that it did not touch gets no marker.
     pub fn end(&mut self, transaction: u64, committed: bool) {
-        if self.open.remove(&transaction).is_some() {
+        if let Some(first) = self.open.remove(&transaction) {
             let fate = if committed { Fate::Committed } else { Fate::Aborted };
             self.fates.insert(transaction, fate);
-            self.entries.push(Entry::Marker);
+            self.entries.push(Entry::Marker(transaction, first));
         }
     }
 

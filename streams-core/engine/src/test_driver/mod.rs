@@ -1,7 +1,7 @@
 //! Runs topologies without Kafka: the production engine with an in-memory broker and a manually advanced clock.
 
 mod backlog;
-mod broker;
+pub(crate) mod broker;
 mod computed;
 mod consumer;
 mod driver;

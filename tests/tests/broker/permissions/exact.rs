@@ -77,6 +77,11 @@ fn prescribed(app: &Local) -> Vec<Rule> {
         .collect()
 }
 
+/// Returns whether only the checks of commits need the permission.
+fn is_optional(app: &Local, rule: &Rule) -> bool {
+    rule.name == app.name("out") && format!("{:?}", rule.operation) == "Read"
+}
+
 fn grant(app: &Local, rules: &[Rule]) {
     create(app.kafka().bootstrap(), rules);
     settle(app.kafka());
@@ -118,19 +123,31 @@ fn now_ms() -> i64 {
 fn printed_permissions_suffice_and_doctor_reports_each_missing_one() {
     let app = application();
     let (printed, missed) = (printed_rules(&app), prescribed(&app));
-    assert_eq!(printed.len(), 10);
+    assert_eq!(printed.len(), 11);
     let report = run_command(&app, "doctor");
     for skipped in [
         "Not checked: the retention",
+        "Not checked: torn commits and lost markers (needs Read)",
         "Not checked: the brokers' transaction.max.timeout.ms",
     ] {
         assert!(report.contains(skipped), "{report}");
     }
-    for rule in &printed {
+    for rule in printed.iter().filter(|rule| !is_optional(&app, rule)) {
         assert!(missed.iter().any(|missed| rule.covers(missed)), "{rule:?}: {missed:?}");
     }
     grant(&app, &printed);
     does_everything(&app);
+}
+
+#[test]
+fn an_application_runs_without_read_on_its_output() {
+    let app = application();
+    let mut rules = printed_rules(&app);
+    rules.retain(|rule| !is_optional(&app, rule));
+    grant(&app, &rules);
+    does_everything(&app);
+    let unchecked = format!("torn commits and lost markers (needs Read): {}.", app.name("out"));
+    assert!(run_command(&app, "doctor").contains(&unchecked));
 }
 
 #[test]
@@ -155,15 +172,13 @@ fn each_printed_permission_is_required_and_reported_when_missing() {
         let mut rules = printed_rules(&app);
         let missing = rules.remove(left_out);
         grant(&app, &rules);
+        if is_optional(&app, &missing) {
+            continue;
+        }
         let missed = prescribed(&app);
         let operation = format!("{:?}", missing.operation);
-        // Only Write lets it describe the output. Without that, the broker does not tell which other permissions it has.
-        let is_hidden = operation == "Write" && missing.name == app.name("out");
         let needless = missed.iter().filter(|rule| !missing.covers(rule)).count();
-        assert!(
-            missed.len() > needless && needless == usize::from(is_hidden),
-            "{missing:?}: {missed:?}"
-        );
+        assert!(missed.len() > needless && needless == 0, "{missing:?}: {missed:?}");
         app.produce("in", &[("a", Some("x"), now_ms())]);
         // The application only warns; see `limits`.
         if operation == "DescribeConfigs" && missing.name == app.name("out") {

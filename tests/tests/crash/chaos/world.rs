@@ -26,19 +26,16 @@ pub(crate) const TAKEOVER: Duration = Duration::from_secs(8);
 /// Gives each task of a streams group a standby, and each member a session of 6 s.
 pub(crate) const GROUP_CONFIG: &str = "streams.num.standby.replicas=1,streams.session.timeout.ms=6000,\
     streams.heartbeat.interval.ms=1000,streams.initial.rebalance.delay.ms=0";
-/// Later brokers lose a transaction's markers while one of its partitions has no leader (KAFKA-20734), which no client
-/// can repair.
-pub(crate) const KAFKA: &str = "4.2.1";
 
 /// Starts the brokers in the round's folder, because only their logs and data show whether a difference is their fault.
-pub(crate) fn brokers(count: usize, folder: &Path) -> KafkaCluster {
+pub(crate) fn brokers(count: usize, version: &str, folder: &Path) -> KafkaCluster {
     let users = "org.apache.kafka.common.security.plain.PlainLoginModule required user_chaos=\"chaos\";";
     let listener = Listener::new(NET, "SASL_PLAINTEXT")
         .setting("sasl.enabled.mechanisms", "PLAIN")
         .setting("plain.sasl.jaas.config", users);
     let options = KafkaOptions::own_broker()
         .listener(listener.proxied())
-        .version(KAFKA)
+        .version(version)
         // The smoke driver's records are two days old. A restarted broker would consider its producer expired, and
         // would duplicate retried records in the input.
         .setting("producer.id.expiration.ms", "2000000000")

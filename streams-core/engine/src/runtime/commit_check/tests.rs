@@ -1,1 +1,140 @@
-//! Tests.
+//! Probes of transactions on the in-memory broker. The simulator tests the protocol as a whole.
+#![allow(clippy::unwrap_used, clippy::indexing_slicing)]
+
+use streams_core_record::__private::OutputRange;
+
+use super::*;
+use crate::Headers;
+use crate::test_driver::broker::markers::{MarkerFate, MemoryTransactions};
+use crate::test_driver::{LogRecord, MemoryBroker, ProducerSession};
+
+struct Writer {
+    broker: MemoryBroker,
+    session: ProducerSession,
+    checks: CommitChecks,
+}
+
+fn copy() -> LogCopy {
+    LogCopy::new("app", [1; 16])
+}
+
+fn out() -> TopicPartition {
+    TopicPartition::new("out", 0)
+}
+
+impl Writer {
+    fn new() -> Self {
+        let (mut broker, mut checks) = (MemoryBroker::default(), CommitChecks::new("app-1"));
+        broker.create_topic(&copy().at.topic, 1);
+        broker.create_topic("out", 1);
+        broker.delay_markers(true);
+        checks.set_copy(Some(copy()));
+        let session = broker.init_producer("app-1");
+        Writer {
+            broker,
+            session,
+            checks,
+        }
+    }
+
+    fn send(&mut self, at: &TopicPartition, (key, value): (String, Vec<u8>)) -> i64 {
+        let record = LogRecord {
+            offset: 0,
+            timestamp_ms: 0,
+            key: Some(key.into_bytes()),
+            value: Some(value),
+            headers: Headers::default(),
+        };
+        self.broker.send(&self.session, at, record, 0).unwrap().unwrap()
+    }
+
+    /// Runs a transaction whose marker in `out` has this fate.
+    fn run(&mut self, commits: bool, fate: MarkerFate) {
+        let outputs = [out(), copy().at].map(|at| {
+            let mut output = OutputRange::new(at.clone());
+            output.add(self.send(&at, ("in:0".to_owned(), Vec::new())));
+            output
+        });
+        let mut metadata = CommitMetadata::default();
+        metadata.mark_copied(copy().id);
+        let mut offsets = [CommittedOffset {
+            topic_partition: TopicPartition::new("in", 0),
+            offset: outputs[0].last + 1,
+            leader_epoch: -1,
+            metadata: metadata.encode().unwrap(),
+        }];
+        let manifest = self.checks.prepare(&outputs, &mut offsets).unwrap().encode();
+        self.send(&copy().at, manifest);
+        let offsets = offsets.map(|sent| (sent.topic_partition, sent.offset, sent.metadata));
+        self.broker.send_offsets(&self.session, offsets.into(), 0).unwrap();
+        self.broker.end_transaction(&self.session, commits).unwrap();
+        commits.then(|| self.checks.committed(0));
+        while MemoryTransactions(&mut self.broker).send_marker(0, |marker, _| match marker.at == Some(out()) {
+            true => fate,
+            false => MarkerFate::Written,
+        }) {}
+    }
+
+    fn torn(&mut self) -> Vec<String> {
+        let logs = &mut MemoryTransactions(&mut self.broker);
+        let (commits, _) = survey_group(&copy(), &mut Prober::default(), logs).unwrap();
+        Commit::torn(&commits).map(ToString::to_string).collect()
+    }
+
+    /// Settles as a restarted producer, and returns the number of visible records in `out`.
+    fn restart(&mut self) -> usize {
+        self.session = self.broker.init_producer("app-1");
+        let (mut checks, mut lost) = (CommitChecks::new("app-1"), LostMarkers::new(["out"]));
+        checks.set_copy(Some(copy()));
+        lost.restarted();
+        let logs = &mut MemoryTransactions(&mut self.broker);
+        let settled = [0, 1].map(|_| lost.settle(&checks, (&mut Prober::default(), logs), 0).is_ok());
+        assert_eq!(settled, [false, true]);
+        self.broker.read_committed("out").len()
+    }
+}
+
+#[test]
+fn a_torn_commit_is_found_between_whole_and_aborted_ones() {
+    let mut writer = Writer::new();
+    writer.run(false, MarkerFate::Written);
+    writer.run(true, MarkerFate::Written);
+    writer.run(true, MarkerFate::Reversed);
+    writer.run(false, MarkerFate::Written);
+    writer.run(true, MarkerFate::Written);
+    let expected = "transaction 6 of app-1 is committed in app-committed-offsets-0; aborted in out-0";
+    assert_eq!(writer.torn(), [expected]);
+}
+
+#[test]
+fn compacted_aborted_records_are_not_taken_for_committed() {
+    let mut writer = Writer::new();
+    writer.run(true, MarkerFate::Written);
+    writer.run(false, MarkerFate::Written);
+    // The cleaner removes the records, the marker and the entry of the index.
+    let log = writer.broker.log_mut(&out()).unwrap();
+    log.truncate(2);
+    let other = log.read_committed(0, 1).0.remove(0);
+    (0..3).for_each(|_| drop(log.append(other.clone(), None)));
+    assert_eq!(writer.torn(), [""; 0]);
+}
+
+#[test]
+fn a_lost_marker_is_written_with_its_true_outcome() {
+    for commits in [false, true] {
+        let mut writer = Writer::new();
+        writer.run(true, MarkerFate::Written);
+        writer.run(commits, MarkerFate::Lost);
+        assert_eq!(writer.restart(), 1 + usize::from(commits));
+        assert_eq!(writer.torn(), [""; 0]);
+    }
+}
+
+#[test]
+fn an_aborted_transaction_joined_to_a_commit_never_becomes_visible() {
+    let mut writer = Writer::new();
+    writer.run(true, MarkerFate::Lost);
+    writer.run(false, MarkerFate::Lost);
+    assert_eq!(writer.restart(), 0);
+    assert_eq!(writer.torn().len(), 1);
+}

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use streams_core_engine::__private::{Commit, Missing, Prober, TransactionLogs, survey_group};
+use streams_core_engine::__private::{Commit, Prober, survey_group};
 
 use super::cluster::{READ, may};
 use super::{InspectError, Inspector};
 use crate::TopicPartition;
-use crate::inspect::doctor::{Facts, Finding, Severity};
+use crate::inspect::doctor::{BrokerFacts, Facts, Finding, Severity};
 use crate::inspect::{BlockingProducer, TransactionReport};
 use crate::kafka::clock::Clock;
 use crate::kafka::group::{
@@ -15,7 +15,9 @@ use crate::kafka::group::{
 };
 use crate::kafka::producer::TransactionalProducer;
 use crate::kafka::transaction_logs::ClusterTransactions;
+use crate::membership::codec::Request as _;
 use crate::membership::codec::metadata::Broker;
+use crate::membership::codec::transactions::DescribeTransactionsRequest;
 
 /// The states in which a transaction blocks its partitions.
 const OPEN: [&str; 4] = ["Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"];
@@ -96,12 +98,16 @@ impl Inspector {
         );
         let found = match logs.find_copy(&self.clients.admin) {
             Ok(Some(copy)) => survey_group(&copy, &mut prober, &mut logs).map_err(|missing| missing.to_string()),
+            Ok(None) if facts.is_exactly_once => Ok(Default::default()),
             Ok(None) => return Vec::new(),
             Err(error) => Err(error.to_string()),
         };
         let id = &facts.application_id;
-        if let Err(Missing::Refused(cause)) = logs.describe(&format!("{id}-doctor")) {
-            skipped.push(format!("lost markers (needs Kafka 3.0): {cause}"));
+        let describes = |broker: &BrokerFacts| {
+            (broker.requests.iter()).any(|(key, _)| *key == DescribeTransactionsRequest::API_KEY)
+        };
+        if !facts.offers.iter().all(describes) {
+            skipped.push("lost markers (needs Kafka 3.0)".to_owned());
         }
         let outputs = Vec::from_iter(facts.topics.iter().map(|topic| &*topic.name));
         let outputs = cluster_metadata(&self.clients.target, &outputs, true).map(|metadata| metadata.topics);

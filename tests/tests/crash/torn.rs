@@ -1,0 +1,123 @@
+//! Commits that Kafka applies only in part. The test ends a paused transaction in some partitions itself, as a deposed coordinator
+//! or an operator would.
+
+#[path = "torn/lost_markers.rs"]
+mod lost_markers;
+#[path = "torn/service.rs"]
+mod service;
+
+use streams_tests::broker;
+
+use service::{BATCH, PAUSE, Service};
+
+/// The parts of a transaction, by the end of their topics' names.
+const PARTS: [&str; 5] = [
+    "__consumer_offsets",
+    "-committed-offsets",
+    "-changelog",
+    "-repartition",
+    "-direct",
+];
+const ALL: u32 = (1 << PARTS.len()) - 1;
+
+/// Commits the parts whose bits are set, and lets a restart abort the others.
+fn tear(committed: u32) {
+    let service = Service::with_one_batch(broker());
+    let mut paused = service.pause_in_next_batch(&PARTS);
+    for (bit, part) in PARTS.iter().enumerate() {
+        if committed & (1 << bit) != 0 {
+            service.write_marker(part, true);
+        }
+    }
+    paused.kill().unwrap();
+    if ![0, ALL].contains(&committed) {
+        let error = service.wait_for_alarm(&mut service.start(""));
+        let (whole, aborted) = error.split_once("; aborted in ").unwrap();
+        for (bit, part) in PARTS.iter().enumerate() {
+            let side = if committed & (1 << bit) != 0 { whole } else { aborted };
+            let name = if bit == 0 { "the group's offsets" } else { part };
+            assert!(side.contains(name), "{committed:05b}: {name}: {error}");
+        }
+        service.command("doctor", 1, "torn commit: transaction");
+        service.command("txn repair", 0, "Nothing was changed");
+        service.command("txn repair --apply", 0, "The repair is exact");
+        service.command("txn repair --apply", 0, "There is nothing to repair");
+    }
+    service.finish_on_an_empty_disk(2);
+    assert_eq!(
+        service.counts("direct"),
+        Vec::from_iter(1..=3 * BATCH),
+        "{committed:05b}"
+    );
+    assert_eq!(
+        service.counts("total"),
+        Vec::from_iter(1..=3 * BATCH),
+        "{committed:05b}"
+    );
+}
+
+#[test]
+fn a_commit_torn_by_a_crash_is_repaired_exactly() {
+    [0b00001, 0b11110].into_iter().for_each(tear);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn every_subset_of_a_commit_gives_exact_totals() {
+    std::thread::scope(|scope| {
+        for first in 0..4 {
+            scope.spawn(move || (first..=ALL).step_by(4).for_each(tear));
+        }
+    });
+}
+
+/// Aborts one part of a commit that then succeeds, and sends another batch. Returns the stopped service.
+fn tear_a_success(part: &str) -> Service {
+    let service = Service::with_one_batch(broker());
+    let mut running = service.pause_in_next_batch(&PARTS);
+    service.write_marker(part, false);
+    service.send_batch();
+    service.resume();
+    let error = service.wait_for_alarm(&mut running);
+    assert!(error.split_once("; aborted in ").unwrap().1.contains(part), "{error}");
+    service
+}
+
+#[test]
+fn a_successful_commit_with_an_aborted_output_stops_the_application() {
+    let service = tear_a_success("-direct");
+    service.command("txn repair --apply", 0, "write 10 records to");
+    service.finish_on_an_empty_disk(3);
+    let mut counts = service.counts("direct");
+    counts.sort_unstable();
+    assert_eq!(counts, Vec::from_iter(1..=4 * BATCH));
+}
+
+#[test]
+fn a_repaired_changelog_keeps_its_newer_rows() {
+    let service = tear_a_success("-changelog");
+    service.command("txn repair --apply", 0, "The repair is exact");
+    service.finish_on_an_empty_disk(3);
+    assert_eq!(service.counts("direct"), Vec::from_iter(1..=4 * BATCH));
+}
+
+#[test]
+fn the_repair_of_late_repartition_records_names_the_input() {
+    let service = tear_a_success("-repartition");
+    service.command("txn repair --apply", 1, "-in-0 from offset 10 to 19");
+}
+
+#[test]
+fn a_torn_first_commit_is_repaired() {
+    let service = Service::new(broker(), -1);
+    service.send_batch();
+    let mut paused = service.start(PAUSE);
+    service.wait_for_pause(&mut paused);
+    service.write_marker("-direct", true);
+    paused.kill().unwrap();
+    service.wait_for_alarm(&mut service.start(""));
+    service.command("txn repair --apply", 0, "The repair is exact");
+    service.finish_on_an_empty_disk(1);
+    assert_eq!(service.counts("direct"), Vec::from_iter(1..=2 * BATCH));
+    assert_eq!(service.counts("total"), Vec::from_iter(1..=2 * BATCH));
+}

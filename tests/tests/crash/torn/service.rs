@@ -1,0 +1,240 @@
+//! An application whose transactions have offsets, their copy, a changelog, a repartition topic and an output.
+
+use std::process::ExitCode;
+use std::time::Duration;
+
+use streams_core::kafka::admin::{AdminClient, TopicSpec};
+use streams_core::kafka::group::{GroupTarget, describe_transactions, list_transactions};
+use streams_core::membership::codec::encode_request;
+use streams_core::membership::codec::structs::TopicOf;
+use streams_core::membership::codec::transactions::{DescribedTransaction, MARKERS_VERSION, WriteTxnMarkersRequest};
+use streams_dsl::prelude::*;
+use streams_dsl::{KafkaStreams, State};
+use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, is_child_of_test, wait_until};
+use streams_tests::local::count_text;
+use streams_tests::{acls, commands, unique};
+use tempfile::TempDir;
+
+use crate::application::LIMIT;
+
+const APP: &str = "torn::service::app";
+const STREAMS: &str = "torn::service::streams";
+pub(super) const BATCH: usize = 10;
+pub(super) const PAUSE: &str = "after-offsets-sent-before-commit=pause";
+
+/// Counts its input directly, and again after a repartition. It has `App`'s order and group protocol.
+#[test]
+#[ignore = "run by a_commit_torn_by_a_crash_is_repaired_exactly"]
+fn app() {
+    if !is_child_of_test(APP) {
+        return;
+    }
+    tracing_subscriber::fmt().with_ansi(false).init();
+    let [id, bootstrap, state] = ["ID", "KAFKA_BOOTSTRAP", "STATE"].map(|name| std::env::var(name).unwrap());
+    let builder = StreamsBuilder::new();
+    let input = builder.stream::<String, String>(format!("{id}.data-in"));
+    (input.group_by_key().count("first").to_stream()).to(format!("{id}.data-direct"));
+    let all = input.select_key(|_, _| "all".to_owned()).group_by_key();
+    all.count("second").to_stream().to(format!("{id}.data-total"));
+    let config = StreamsConfig::new(id, bootstrap).state_dir(state);
+    let config = config.processing_order(ProcessingOrder::EventTime);
+    let settings = [
+        ("group.protocol", "classic"),
+        ("statestore.cache.max.bytes", "0"),
+        ("max.input.delay.ms", "200"),
+    ];
+    let config = (settings.into_iter()).fold(config, |config, (key, value)| config.property(key, value).unwrap());
+    let streams = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
+    streams.start().unwrap();
+    let stops = std::path::PathBuf::from(std::env::var("STOP").unwrap());
+    while !streams.wait_for(Duration::from_millis(20), State::is_final) && !stops.exists() {}
+    assert!(streams.close(LIMIT));
+    println!(
+        "stopped: {}",
+        streams.error().map(|error| error.to_string()).unwrap_or_default()
+    );
+}
+
+#[test]
+#[ignore = "run by a_commit_torn_by_a_crash_is_repaired_exactly"]
+fn streams() -> ExitCode {
+    commands::run(STREAMS)
+}
+
+pub(super) struct Service {
+    kafka: &'static Kafka,
+    id: String,
+    folder: TempDir,
+}
+
+impl Service {
+    /// Creates the topics. The direct output has this many replicas; -1 is the brokers' default.
+    pub(super) fn new(kafka: &'static Kafka, replication_factor: i32) -> Self {
+        let (id, folder) = (unique("torn"), TempDir::new().unwrap());
+        let service = Service { kafka, id, folder };
+        for topic in ["in", "total"] {
+            kafka.create_topic(&service.topic(topic), 1, &[]).unwrap();
+        }
+        let direct = TopicSpec {
+            name: service.topic("direct"),
+            partitions: 1,
+            replication_factor,
+            configs: vec![("min.insync.replicas".to_owned(), "1".to_owned())],
+        };
+        let admin = AdminClient::new(vec![("bootstrap.servers".to_owned(), kafka.bootstrap().to_owned())]).unwrap();
+        admin.create_topics(&[direct], 30_000).unwrap().remove(0).1.unwrap();
+        service
+    }
+
+    pub(super) fn with_one_batch(kafka: &'static Kafka) -> Self {
+        let service = Service::new(kafka, -1);
+        service.run_next_batch(0);
+        service
+    }
+
+    pub(super) fn topic(&self, name: &str) -> String {
+        format!("{}.data-{name}", self.id)
+    }
+
+    pub(super) fn target(&self) -> GroupTarget {
+        GroupTarget::new(self.kafka.bootstrap(), &*self.id)
+    }
+
+    pub(super) fn send_batch(&self) {
+        let records = (0..BATCH).map(|_| NewRecord::new("key", "value"));
+        self.kafka.produce(&self.topic("in"), records).unwrap();
+    }
+
+    pub(super) fn start(&self, hooks: &str) -> RunningApp {
+        let [state, stop, go_on] = ["state", "stop", "go-on"].map(|name| self.folder.path().join(name));
+        [&stop, &go_on]
+            .into_iter()
+            .for_each(|file| drop(std::fs::remove_file(file)));
+        let child = ChildApp::this_test(APP).unwrap().env("ID", &self.id);
+        let child = child.env("KAFKA_BOOTSTRAP", self.kafka.bootstrap());
+        let child = child.env("STATE", state).env("STOP", stop);
+        let child = child.env("STREAMS_TEST_HOOKS_GO_ON", go_on);
+        child.env("STREAMS_TEST_HOOKS", hooks).start().unwrap()
+    }
+
+    pub(super) fn resume(&self) {
+        std::fs::write(self.folder.path().join("go-on"), "").unwrap();
+    }
+
+    /// Waits until both outputs have this many batches, and stops the instance.
+    pub(super) fn stop_after(&self, batches: usize, running: &mut RunningApp) {
+        let is_done = || {
+            let has_all = |topic| self.counts(topic).len() >= batches * BATCH;
+            Ok(running.exit()?.is_some() || ["direct", "total"].into_iter().all(has_all))
+        };
+        let waited = wait_until("the results", LIMIT, is_done);
+        std::fs::write(self.folder.path().join("stop"), "").unwrap();
+        let last = running.wait_for_line(LIMIT, |line| line.starts_with("stopped:"));
+        assert!(
+            waited.is_ok() && last.is_ok_and(|line| line.trim() == "stopped:"),
+            "{:#?}",
+            running.lines()
+        );
+        running.wait(LIMIT).unwrap();
+    }
+
+    /// Processes one more batch after `batches`.
+    pub(super) fn run_next_batch(&self, batches: usize) {
+        self.send_batch();
+        self.stop_after(batches + 1, &mut self.start(""));
+    }
+
+    /// Lets the state catch up with its changelogs, and then restores it from them alone to process one more batch.
+    pub(super) fn finish_on_an_empty_disk(&self, batches: usize) {
+        self.stop_after(batches, &mut self.start(""));
+        std::fs::remove_dir_all(self.folder.path().join("state")).unwrap();
+        self.run_next_batch(batches);
+    }
+
+    pub(super) fn wait_for_pause(&self, running: &mut RunningApp) {
+        let paused = running.wait_for_line(LIMIT, |line| line.contains("paused at a test hook"));
+        paused.unwrap();
+    }
+
+    /// Sends a batch, and pauses an instance before the commit of a transaction that has these parts.
+    pub(super) fn pause_in_next_batch(&self, parts: &[&str]) -> RunningApp {
+        self.send_batch();
+        let mut running = self.start(PAUSE);
+        self.wait_for_pause(&mut running);
+        let topics = self.transaction().topics;
+        let has = |part: &&str| topics.iter().any(|topic| topic.name.ends_with(part));
+        assert!(parts.iter().all(has), "{topics:?}");
+        running
+    }
+
+    /// Returns the state of the application's transactional id.
+    pub(super) fn transaction(&self) -> DescribedTransaction {
+        let mut all = list_transactions(&self.target(), &[]).unwrap().into_iter();
+        let is_own = |id: &str| id.starts_with(&format!("{}-", self.id));
+        let (broker, listed) = all.find(|(_, listed)| is_own(&listed.transactional_id)).unwrap();
+        let described = describe_transactions(&self.target(), &broker, vec![listed.transactional_id]);
+        described.unwrap().remove(0)
+    }
+
+    /// Ends the open transaction in the partitions of the topics whose names end like this.
+    pub(super) fn write_marker(&self, part: &str, commits: bool) {
+        let transaction = self.transaction();
+        for topic in transaction.topics.iter().filter(|topic| topic.name.ends_with(part)) {
+            let request = WriteTxnMarkersRequest {
+                producer_id: transaction.producer_id,
+                producer_epoch: transaction.producer_epoch,
+                coordinator_epoch: 0,
+                topic: TopicOf {
+                    name: topic.name.clone(),
+                    partitions: topic.partitions.clone(),
+                },
+            };
+            let mut frame = encode_request(&request, MARKERS_VERSION, 1, "");
+            // The length and the header have 15 bytes, and the count, the producer id and its epoch 11.
+            frame[26] = commits.into();
+            let response = acls::try_exchange(self.kafka.bootstrap(), &frame[4..]).unwrap();
+            // The partition's error code, then the tagged fields of four levels.
+            assert!(response.ends_with(&[0; 6]), "{response:?}");
+        }
+    }
+
+    /// Waits until the instance has stopped for a torn commit, and returns its error.
+    pub(super) fn wait_for_alarm(&self, running: &mut RunningApp) -> String {
+        let error = running.wait_for_line(Duration::from_secs(60), |line| line.starts_with("stopped:"));
+        let (error, repair) = (error.unwrap(), format!("--application-id {} --apply", self.id));
+        assert!(
+            error.contains("torn commit") && error.contains(&repair),
+            "{:#?}",
+            running.lines()
+        );
+        running.wait(LIMIT).unwrap();
+        error
+    }
+
+    /// Runs a `streams` command, which must exit with `code` and print `text`.
+    pub(super) fn command(&self, words: &str, code: i32, text: &str) {
+        let words = format!(
+            "streams {words} --bootstrap {} --application-id {}",
+            self.kafka.bootstrap(),
+            self.id
+        );
+        let child = ChildApp::this_test(STREAMS).unwrap();
+        let mut running = child
+            .env("STREAMS_ARGUMENTS", words.replace(' ', "\n"))
+            .start()
+            .unwrap();
+        let (exit, output) = (running.wait(LIMIT).unwrap(), running.lines().join("\n"));
+        // The test harness turns any failure into its own code.
+        assert!(
+            (exit == Exit::Code(0)) == (code == 0) && output.contains(text),
+            "{words}: {exit:?}\n{output}"
+        );
+    }
+
+    /// Returns the counts in an output, in its order.
+    pub(super) fn counts(&self, topic: &str) -> Vec<usize> {
+        let records = self.kafka.collect(&self.topic(topic)).unwrap();
+        let count = |value: Option<&[u8]>| count_text(value).parse().unwrap();
+        records.iter().map(|record| count(record.value.as_deref())).collect()
+    }
+}
