@@ -8,7 +8,7 @@ mod service;
 
 use streams_tests::broker;
 
-use service::{BATCH, PAUSE, Service};
+use service::{BATCH, Service};
 
 /// The parts of a transaction, by the end of their topics' names.
 const PARTS: [&str; 5] = [
@@ -109,10 +109,10 @@ fn the_repair_of_late_repartition_records_names_the_input() {
 
 #[test]
 fn a_torn_first_commit_is_repaired() {
-    let service = Service::new(broker(), -1);
-    service.send_batch();
-    let mut paused = service.start(PAUSE);
-    service.wait_for_pause(&mut paused);
+    let mut service = Service::new(broker(), -1);
+    // In the other orders, the first commit has only the start offsets.
+    service.order = "arrival";
+    let mut paused = service.pause_in_next_batch(&PARTS);
     service.write_marker("-direct", true);
     paused.kill().unwrap();
     service.wait_for_alarm(&mut service.start(""));

@@ -39,7 +39,8 @@ fn transactions_are_measured_and_series_leave_with_their_task_and_their_thread()
     });
     wait("the sizes of transactions", &|lines| {
         // Each input makes an output and a changelog record, of 3 + 8 bytes. Each transaction also copies its offsets.
-        let copies = app.kafka().collect(&format!("{}-committed-offsets", app.id)).unwrap();
+        let mut copies = app.kafka().collect(&format!("{}-committed-offsets", app.id)).unwrap();
+        copies.retain(|copy| !copy.key.as_ref().unwrap().starts_with(b"manifest"));
         let copied = copies.iter().flat_map(|copy| [&copy.key, &copy.value]).flatten();
         let copied_bytes = copied.map(Vec::len).sum::<usize>() as f64;
         let records = sum(lines, "transaction_records_sum", "") - copies.len() as f64;

@@ -24,7 +24,7 @@ fn transaction_log_bytes(folder: &Path, node: i32) -> u64 {
 fn slow_a_commit_survives_a_quick_coordinator_restart() {
     let folder = tempfile::tempdir().unwrap();
     let options = KafkaOptions::own_broker()
-        .version(crate::chaos::world::KAFKA)
+        .version("4.2.1")
         .setting("transaction.state.log.num.partitions", "1")
         // Kafka's defaults.
         .setting("broker.session.timeout.ms", "9000")

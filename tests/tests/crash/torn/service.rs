@@ -20,9 +20,9 @@ use crate::application::LIMIT;
 const APP: &str = "torn::service::app";
 const STREAMS: &str = "torn::service::streams";
 pub(super) const BATCH: usize = 10;
-pub(super) const PAUSE: &str = "after-offsets-sent-before-commit=pause";
+const PAUSE: &str = "after-offsets-sent-before-commit=pause";
 
-/// Counts its input directly, and again after a repartition. It has `App`'s order and group protocol.
+/// Counts its input directly, and again after a repartition.
 #[test]
 #[ignore = "run by a_commit_torn_by_a_crash_is_repaired_exactly"]
 fn app() {
@@ -32,13 +32,14 @@ fn app() {
     tracing_subscriber::fmt().with_ansi(false).init();
     let [id, bootstrap, state] = ["ID", "KAFKA_BOOTSTRAP", "STATE"].map(|name| std::env::var(name).unwrap());
     let builder = StreamsBuilder::new();
-    let input = builder.stream::<String, String>(format!("{id}.data-in"));
-    (input.group_by_key().count("first").to_stream()).to(format!("{id}.data-direct"));
+    let input = builder.stream::<String, String>(&format!("{id}.data-in"));
+    (input.group_by_key().count("first").to_stream()).to(&format!("{id}.data-direct"));
     let all = input.select_key(|_, _| "all".to_owned()).group_by_key();
-    all.count("second").to_stream().to(format!("{id}.data-total"));
+    all.count("second").to_stream().to(&format!("{id}.data-total"));
     let config = StreamsConfig::new(id, bootstrap).state_dir(state);
-    let config = config.processing_order(ProcessingOrder::EventTime);
+    let order = std::env::var("ORDER").unwrap();
     let settings = [
+        ("processing.order", &*order),
         ("group.protocol", "classic"),
         ("statestore.cache.max.bytes", "0"),
         ("max.input.delay.ms", "200"),
@@ -65,13 +66,20 @@ pub(super) struct Service {
     kafka: &'static Kafka,
     id: String,
     folder: TempDir,
+    /// `processing.order`.
+    pub(super) order: &'static str,
 }
 
 impl Service {
     /// Creates the topics. The direct output has this many replicas; -1 is the brokers' default.
     pub(super) fn new(kafka: &'static Kafka, replication_factor: i32) -> Self {
         let (id, folder) = (unique("torn"), TempDir::new().unwrap());
-        let service = Service { kafka, id, folder };
+        let service = Service {
+            kafka,
+            id,
+            folder,
+            order: "event_time",
+        };
         for topic in ["in", "total"] {
             kafka.create_topic(&service.topic(topic), 1, &[]).unwrap();
         }
@@ -110,7 +118,10 @@ impl Service {
         [&stop, &go_on]
             .into_iter()
             .for_each(|file| drop(std::fs::remove_file(file)));
-        let child = ChildApp::this_test(APP).unwrap().env("ID", &self.id);
+        let child = ChildApp::this_test(APP)
+            .unwrap()
+            .env("ID", &self.id)
+            .env("ORDER", self.order);
         let child = child.env("KAFKA_BOOTSTRAP", self.kafka.bootstrap());
         let child = child.env("STATE", state).env("STOP", stop);
         let child = child.env("STREAMS_TEST_HOOKS_GO_ON", go_on);
@@ -151,18 +162,13 @@ impl Service {
         self.run_next_batch(batches);
     }
 
-    pub(super) fn wait_for_pause(&self, running: &mut RunningApp) {
-        let paused = running.wait_for_line(LIMIT, |line| line.contains("paused at a test hook"));
-        paused.unwrap();
-    }
-
     /// Sends a batch, and pauses an instance before the commit of a transaction that has these parts.
     pub(super) fn pause_in_next_batch(&self, parts: &[&str]) -> RunningApp {
         self.send_batch();
         let mut running = self.start(PAUSE);
-        self.wait_for_pause(&mut running);
+        (running.wait_for_line(LIMIT, |line| line.contains("paused at a test hook"))).unwrap();
         let topics = self.transaction().topics;
-        let has = |part: &&str| topics.iter().any(|topic| topic.name.ends_with(part));
+        let has = |part: &&str| topics.iter().any(|topic| topic.topic.ends_with(part));
         assert!(parts.iter().all(has), "{topics:?}");
         running
     }
@@ -179,13 +185,13 @@ impl Service {
     /// Ends the open transaction in the partitions of the topics whose names end like this.
     pub(super) fn write_marker(&self, part: &str, commits: bool) {
         let transaction = self.transaction();
-        for topic in transaction.topics.iter().filter(|topic| topic.name.ends_with(part)) {
+        for topic in transaction.topics.iter().filter(|topic| topic.topic.ends_with(part)) {
             let request = WriteTxnMarkersRequest {
                 producer_id: transaction.producer_id,
                 producer_epoch: transaction.producer_epoch,
                 coordinator_epoch: 0,
                 topic: TopicOf {
-                    name: topic.name.clone(),
+                    name: topic.topic.clone(),
                     partitions: topic.partitions.clone(),
                 },
             };
