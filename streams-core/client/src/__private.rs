@@ -33,8 +33,13 @@ pub fn metadata_responses(consumer: &BatchConsumer) -> u64 {
 }
 
 /// Creates a compacted topic that is read from its start. Small segments and a short life of transaction markers keep that read
-/// short. Both are only defaults for `spec`, and are left out if the brokers' policy rejects them.
-pub fn create_short_log(admin: &AdminClient, spec: &TopicSpec, timeout_ms: u64) -> Result<(), ClientError> {
+/// short. These and `more` are only defaults for `spec`, and are left out if the brokers' policy rejects them.
+pub fn create_short_log(
+    admin: &AdminClient,
+    spec: &TopicSpec,
+    more: &[(&str, &str)],
+    timeout_ms: u64,
+) -> Result<(), ClientError> {
     // Confluent Cloud rejects smaller segments.
     const DEFAULTS: [(&str, &str); 2] = [("segment.bytes", "52428800"), ("delete.retention.ms", "3600000")];
     let create = |defaults: &[(&str, &str)]| {
@@ -47,7 +52,7 @@ pub fn create_short_log(admin: &AdminClient, spec: &TopicSpec, timeout_ms: u64) 
         let results = admin.create_topics(&[spec], timeout_ms)?;
         results.into_iter().try_for_each(|(_, result)| result)
     };
-    create(&DEFAULTS).or_else(|error| match &*error.name {
+    create(&[&DEFAULTS, more].concat()).or_else(|error| match &*error.name {
         "POLICY_VIOLATION" | "INVALID_CONFIG" => create(&[]),
         _ => Err(error),
     })

@@ -22,7 +22,7 @@ const ALL: u32 = (1 << PARTS.len()) - 1;
 
 /// Commits the parts whose bits are set, and lets a restart abort the others.
 fn tear(committed: u32) {
-    let service = Service::with_one_batch(broker());
+    let service = Service::with_one_batch(broker(), "");
     let mut paused = service.pause_in_next_batch(&PARTS);
     for (bit, part) in PARTS.iter().enumerate() {
         if committed & (1 << bit) != 0 {
@@ -72,8 +72,8 @@ fn every_subset_of_a_commit_gives_exact_totals() {
 }
 
 /// Aborts one part of a commit that then succeeds, and sends another batch. Returns the stopped service.
-fn tear_a_success(part: &str) -> Service {
-    let service = Service::with_one_batch(broker());
+fn tear_a_success(part: &str, setting: &'static str) -> Service {
+    let service = Service::with_one_batch(broker(), setting);
     let mut running = service.pause_in_next_batch(&PARTS);
     service.write_marker(part, false);
     service.send_batch();
@@ -85,7 +85,7 @@ fn tear_a_success(part: &str) -> Service {
 
 #[test]
 fn a_successful_commit_with_an_aborted_output_stops_the_application() {
-    let service = tear_a_success("-direct");
+    let service = tear_a_success("-direct", "group.protocol=streams");
     service.command("txn repair --apply", 0, "write 10 records to");
     service.finish_on_an_empty_disk(3);
     let mut counts = service.counts("direct");
@@ -95,7 +95,7 @@ fn a_successful_commit_with_an_aborted_output_stops_the_application() {
 
 #[test]
 fn a_repaired_changelog_keeps_its_newer_rows() {
-    let service = tear_a_success("-changelog");
+    let service = tear_a_success("-changelog", "");
     service.command("txn repair --apply", 0, "The repair is exact");
     service.finish_on_an_empty_disk(3);
     assert_eq!(service.counts("direct"), Vec::from_iter(1..=4 * BATCH));
@@ -103,7 +103,7 @@ fn a_repaired_changelog_keeps_its_newer_rows() {
 
 #[test]
 fn the_repair_of_late_repartition_records_names_the_input() {
-    let service = tear_a_success("-repartition");
+    let service = tear_a_success("-repartition", "");
     service.command("txn repair --apply", 1, "-in-0 from offset 10 to 19");
 }
 
@@ -111,7 +111,7 @@ fn the_repair_of_late_repartition_records_names_the_input() {
 fn a_torn_first_commit_is_repaired() {
     let mut service = Service::new(broker(), -1);
     // In the other orders, the first commit has only the start offsets.
-    service.order = "arrival";
+    service.setting = "processing.order=arrival";
     let mut paused = service.pause_in_next_batch(&PARTS);
     service.write_marker("-direct", true);
     paused.kill().unwrap();

@@ -31,7 +31,7 @@ metrics! {
     ALIVE_STREAM_THREADS: Client "alive-stream-threads" Gauge Count Java => "Stream threads that are running.";
     FAILED_STREAM_THREADS: Client "failed-stream-threads" Counter Count Java => "Stream threads that stopped with an error.";
     TORN_COMMIT: Client "torn-commit" Gauge Count Ours "transaction"
-        => "1 once the instance has found a torn commit. The label names the transaction and its partitions.";
+        => "1 once the instance has found a torn commit. The label then names the transaction and its partitions.";
     MEMORY_BYTES: Client "memory-bytes" Gauge Bytes Ours "part" => "Memory in use, by part: `process` (resident set size, if the operating system reports it), `storage` (RocksDB's block cache, including the memtables charged to it), `caches` (typed cache entries), `overlays` (rows of open and committing epochs), `outbox` (records waiting to be sent) and `input-queues` (records fetched but not processed; has no entry in `memory-limit-bytes`). `block-cache-pinned-usage` and `memtable-usage` are included in `storage`.";
     MEMORY_LIMIT_BYTES: Client "memory-limit-bytes" Gauge Bytes Ours "part" => "Each part's share of `memory.max.bytes`, and the `total`. `process` is the cgroup's limit, or the host's memory if there is none. While an overlay is being applied, it counts three times against its share.";
     STATE_SET_ASIDE_TOTAL: Client "state-set-aside-total" Counter Count Ours

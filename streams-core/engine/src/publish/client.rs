@@ -54,6 +54,7 @@ pub struct ClientMetrics {
 impl ClientMetrics {
     pub fn new(level: RecordingLevel, client_id: &str, application_id: &str) -> Self {
         let labels = labels(level, client_id, application_id);
+        labels.and("transaction", "").gauge(&table::TORN_COMMIT).set(0.0);
         ClientMetrics {
             state: labels.gauge(&table::CLIENT_STATE),
             alive: labels.gauge(&table::ALIVE_STREAM_THREADS),

@@ -165,18 +165,21 @@ fn copying(case: &str) -> Local {
 }
 
 /// Runs the application, and returns `segment.bytes` and `delete.retention.ms` of its copy.
-fn settings_of_copy(app: &Local) -> [String; 2] {
+fn settings_of_copy(app: &Local) -> [String; 3] {
     send(app, 0, &["a"]);
     finish(app, &app.start(), 1);
     let configs = broker().topics().configs(&topic_name(&app.id)).unwrap();
     assert_eq!(configs["message.timestamp.type"], "LogAppendTime");
-    ["segment.bytes", "delete.retention.ms"].map(|name| configs[name].clone())
+    ["segment.bytes", "delete.retention.ms", "min.compaction.lag.ms"].map(|name| configs[name].clone())
 }
 
 /// Confluent Cloud rejects smaller segments.
 #[test]
 fn the_copy_has_50_mib_segments_and_short_lived_markers() {
-    assert_eq!(settings_of_copy(&copying("copy-settings")), ["52428800", "3600000"]);
+    assert_eq!(
+        settings_of_copy(&copying("copy-settings")),
+        ["52428800", "3600000", "600000"]
+    );
 }
 
 #[test]
@@ -192,5 +195,5 @@ fn the_copy_is_created_although_a_policy_rejects_its_settings() {
     response.extend(name.bytes());
     response.extend([POLICY_VIOLATION, -1].into_iter().flat_map(i16::to_be_bytes));
     proxy.respond(CREATE_TOPICS, response);
-    assert_eq!(settings_of_copy(&app), ["1073741824", "86400000"]);
+    assert_eq!(settings_of_copy(&app), ["1073741824", "86400000", "0"]);
 }

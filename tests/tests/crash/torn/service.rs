@@ -10,6 +10,7 @@ use streams_core::membership::codec::structs::TopicOf;
 use streams_core::membership::codec::transactions::{DescribedTransaction, MARKERS_VERSION, WriteTxnMarkersRequest};
 use streams_dsl::prelude::*;
 use streams_dsl::{KafkaStreams, State};
+use streams_http::{PrometheusOptions, PrometheusRecorder};
 use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, is_child_of_test, wait_until};
 use streams_tests::local::count_text;
 use streams_tests::{acls, commands, unique};
@@ -20,6 +21,7 @@ use crate::application::LIMIT;
 const APP: &str = "torn::service::app";
 const STREAMS: &str = "torn::service::streams";
 pub(super) const BATCH: usize = 10;
+const METRIC: &str = "kafka_streams_torn_commit{";
 const PAUSE: &str = "after-offsets-sent-before-commit=pause";
 
 /// Counts its input directly, and again after a repartition.
@@ -31,25 +33,28 @@ fn app() {
     }
     tracing_subscriber::fmt().with_ansi(false).init();
     let [id, bootstrap, state] = ["ID", "KAFKA_BOOTSTRAP", "STATE"].map(|name| std::env::var(name).unwrap());
+    let recorder = PrometheusRecorder::new(PrometheusOptions::default()).install().unwrap();
     let builder = StreamsBuilder::new();
     let input = builder.stream::<String, String>(&format!("{id}.data-in"));
     (input.group_by_key().count("first").to_stream()).to(&format!("{id}.data-direct"));
     let all = input.select_key(|_, _| "all".to_owned()).group_by_key();
     all.count("second").to_stream().to(&format!("{id}.data-total"));
     let config = StreamsConfig::new(id, bootstrap).state_dir(state);
-    let order = std::env::var("ORDER").unwrap();
+    let extra = std::env::var("SETTING").unwrap();
     let settings = [
-        ("processing.order", &*order),
+        ("processing.order", "event_time"),
         ("group.protocol", "classic"),
         ("statestore.cache.max.bytes", "0"),
         ("max.input.delay.ms", "200"),
     ];
-    let config = (settings.into_iter()).fold(config, |config, (key, value)| config.property(key, value).unwrap());
+    let config = (settings.into_iter().chain(extra.split_once('=')))
+        .fold(config, |config, (key, value)| config.property(key, value).unwrap());
     let streams = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
     streams.start().unwrap();
     let stops = std::path::PathBuf::from(std::env::var("STOP").unwrap());
     while !streams.wait_for(Duration::from_millis(20), State::is_final) && !stops.exists() {}
     assert!(streams.close(LIMIT));
+    (recorder.render().lines().filter(|line| line.starts_with(METRIC))).for_each(|line| println!("{line}"));
     println!(
         "stopped: {}",
         streams.error().map(|error| error.to_string()).unwrap_or_default()
@@ -66,8 +71,8 @@ pub(super) struct Service {
     kafka: &'static Kafka,
     id: String,
     folder: TempDir,
-    /// `processing.order`.
-    pub(super) order: &'static str,
+    /// A setting that replaces one of the application's, as `key=value`.
+    pub(super) setting: &'static str,
 }
 
 impl Service {
@@ -78,7 +83,7 @@ impl Service {
             kafka,
             id,
             folder,
-            order: "event_time",
+            setting: "",
         };
         for topic in ["in", "total"] {
             kafka.create_topic(&service.topic(topic), 1, &[]).unwrap();
@@ -94,8 +99,9 @@ impl Service {
         service
     }
 
-    pub(super) fn with_one_batch(kafka: &'static Kafka) -> Self {
-        let service = Service::new(kafka, -1);
+    pub(super) fn with_one_batch(kafka: &'static Kafka, setting: &'static str) -> Self {
+        let mut service = Service::new(kafka, -1);
+        service.setting = setting;
         service.run_next_batch(0);
         service
     }
@@ -121,7 +127,7 @@ impl Service {
         let child = ChildApp::this_test(APP)
             .unwrap()
             .env("ID", &self.id)
-            .env("ORDER", self.order);
+            .env("SETTING", self.setting);
         let child = child.env("KAFKA_BOOTSTRAP", self.kafka.bootstrap());
         let child = child.env("STATE", state).env("STOP", stop);
         let child = child.env("STREAMS_TEST_HOOKS_GO_ON", go_on);
@@ -214,6 +220,8 @@ impl Service {
             running.lines()
         );
         running.wait(LIMIT).unwrap();
+        let is_alert = |line: &String| line.starts_with(METRIC) && line.contains("aborted in") && line.ends_with(" 1");
+        assert!(running.lines().iter().any(is_alert), "{:#?}", running.lines());
         error
     }
 

@@ -55,7 +55,9 @@ fn find_or_create(admin: &AdminClient, config: &StreamsConfig, name: &str) -> Re
         replication_factor: config.replication_factor,
         configs: configs.into_iter().collect(),
     };
-    match create_short_log(admin, &spec, REQUEST_TIMEOUT_MS) {
+    // Compaction removes aborted manifests, which the next owner of their tasks must still find.
+    let lag = [("min.compaction.lag.ms", "600000")];
+    match create_short_log(admin, &spec, &lag, REQUEST_TIMEOUT_MS) {
         Err(error) if error.kind != ClientErrorKind::TopicExists => Err(error),
         _ => find(),
     }
