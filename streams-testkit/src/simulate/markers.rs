@@ -11,8 +11,8 @@ use streams_core::runtime::{CommittedOffset, FailureClass, Outcome, StreamThread
 use streams_core::test_driver::{LogRecord, MemoryBroker, TransactionError};
 use streams_core::{Error, Headers, TopicPartition};
 
-use super::calls::failed;
-use super::process::Thread;
+use super::calls::{Request, failed};
+use super::process::{Producer, Thread};
 use super::scenario::APPLICATION_ID;
 use super::world::World;
 use crate::Seeded;
@@ -26,11 +26,11 @@ const FOUND_WITHIN_MS: i64 = 240_000;
 
 /// The checks of one thread.
 pub(super) struct Checks {
-    pub(super) commits: CommitChecks,
+    commits: CommitChecks,
     pub(super) lost: LostMarkers,
     prober: Prober,
     /// What the flushed transaction has written.
-    pub(super) outputs: Vec<OutputRange>,
+    outputs: Vec<OutputRange>,
 }
 
 impl Checks {
@@ -76,8 +76,31 @@ impl Checks {
         !is_held(&mut self.lost)
     }
 
+    /// Learns from a response, and may turn it into a failure.
+    pub(super) fn on_outcome(
+        &mut self,
+        (request, outcome): (&Request, &mut Outcome),
+        (core, producer): (&StreamThreadCore, &Producer),
+        broker: &mut MemoryBroker,
+        now_ms: i64,
+    ) -> ProcessResult {
+        match (request, &outcome) {
+            (Request::Committed(_), _) => self.on_offsets(outcome, core, broker, now_ms)?,
+            (_, Outcome::Failed(_)) => {}
+            (Request::Init { .. }, _) => self.lost.restarted(),
+            (Request::Flush { .. }, _) => self.outputs.clone_from(&producer.outputs),
+            (Request::End { committed: false, .. }, _) => self.lost.aborted(),
+            (Request::End { committed: true, .. }, _) => {
+                self.commits.committed(now_ms);
+                self.lost.committed();
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
     /// Checks the start of tasks after their offsets were requested.
-    pub(super) fn on_offsets(
+    fn on_offsets(
         &mut self,
         outcome: &mut Outcome,
         core: &StreamThreadCore,

@@ -389,20 +389,8 @@ impl World<'_> {
             thread.core.on_broker_time(broker_ms, clock_ms);
         }
         if let Some(checks) = &mut thread.checks {
-            match (request, &outcome) {
-                (Request::Committed(_), _) => {
-                    checks.on_offsets(&mut outcome, &thread.core, &mut self.broker, clock_ms)?
-                }
-                (_, Outcome::Failed(_)) => {}
-                (Request::Init { .. }, _) => checks.lost.restarted(),
-                (Request::Flush { .. }, _) => checks.outputs.clone_from(&thread.producer.outputs),
-                (Request::End { committed: false, .. }, _) => checks.lost.aborted(),
-                (Request::End { committed: true, .. }, _) => {
-                    checks.commits.committed(clock_ms);
-                    checks.lost.committed();
-                }
-                _ => {}
-            }
+            let client = (&thread.core, &thread.producer);
+            checks.on_outcome((request, &mut outcome), client, &mut self.broker, clock_ms)?;
         }
         self.note(|| format!("{} receives #{number}: {outcome:?}", thread.key));
         thread.core.on_outcome(outcome, clock_ms)

@@ -33,6 +33,8 @@ const CHECK_MS: i64 = 1_000;
 const IDLE_MS: i64 = 10_000;
 /// The age at which a commit's missing marker is searched for, in milliseconds.
 const OVERDUE_MS: i64 = 10_000;
+/// How long a former owner's transaction that is committed nowhere is watched, in milliseconds. Its markers may never come.
+const ABANDONED_MS: i64 = 120_000;
 /// The interval at which idle tasks commit how far the checks have got, in milliseconds.
 const RECOMMIT_MS: i64 = 30_000;
 /// The most commits in one check.
@@ -257,7 +259,10 @@ impl CommitChecks {
         }
         for commit in check.commits {
             let position = commit.manifest.position;
-            match self.unchecked.get_mut(&position).filter(|_| commit.is_open()) {
+            let is_awaited = |(_, since_ms): &&mut (Commit, i64)| {
+                commit.is_open() && (commit.is_committed() || now_ms - *since_ms < ABANDONED_MS)
+            };
+            match self.unchecked.get_mut(&position).filter(is_awaited) {
                 Some((known, _)) => *known = commit,
                 None => drop(self.unchecked.remove(&position)),
             }

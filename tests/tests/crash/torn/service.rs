@@ -26,7 +26,7 @@ const PAUSE: &str = "after-offsets-sent-before-commit=pause";
 
 /// Counts its input directly, and again after a repartition.
 #[test]
-#[ignore = "run by a_commit_torn_by_a_crash_is_repaired_exactly"]
+#[ignore = "run by start"]
 fn app() {
     if !is_child_of_test(APP) {
         return;
@@ -62,7 +62,7 @@ fn app() {
 }
 
 #[test]
-#[ignore = "run by a_commit_torn_by_a_crash_is_repaired_exactly"]
+#[ignore = "run by command"]
 fn streams() -> ExitCode {
     commands::run(STREAMS)
 }

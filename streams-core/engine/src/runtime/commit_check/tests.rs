@@ -115,7 +115,9 @@ fn compacted_aborted_records_are_not_taken_for_committed() {
     let log = writer.broker.log_mut(&out()).unwrap();
     log.truncate(2);
     let other = log.read_committed(0, 1).0.remove(0);
-    (0..3).for_each(|_| drop(log.append(other.clone(), None)));
+    for _ in 0..3 {
+        log.append(other.clone(), None);
+    }
     assert_eq!(writer.torn(), [""; 0]);
 }
 

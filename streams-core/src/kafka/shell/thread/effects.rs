@@ -2,11 +2,13 @@
 
 mod checks;
 mod delivery;
+mod failures;
 mod starts;
 
 use streams_state::StateDirectory;
 
 pub(crate) use checks::Checks;
+use failures::{done, ended, failed, refused};
 
 use super::committed::{Auditor, CommittedReader};
 use super::committer::{CommitCall, Committer, GRACE_MS, ProducerCall, Returned, SLICE_MS};
@@ -15,18 +17,17 @@ use super::offsets;
 use super::purger::Purger;
 use super::size_limits::Sizes;
 use crate::error::{Error, ProcessResult};
-use crate::kafka::admin::{Isolation, OffsetSpec, TopicOperation};
+use crate::kafka::admin::{Isolation, OffsetSpec};
 use crate::kafka::consumer::{AssignedPartition, BatchConsumer};
-use crate::kafka::errors::{ClientError, RecoveryAction, TxnError};
+use crate::kafka::errors::TxnError;
 use crate::kafka::group::CommandSender;
 use crate::kafka::producer::{GroupIdentity, OffsetCommit, TransactionalProducer};
 use crate::kafka::properties::ClientProperties;
 use crate::kafka::shell::clock::{Clock, Watch};
-use crate::kafka::shell::cluster::{Cluster, failure_of};
+use crate::kafka::shell::cluster::Cluster;
 use crate::kafka::shell::hooks;
 use crate::kafka::shell::restore::restorer::Restorer;
 use crate::membership::MembershipCommand;
-use crate::membership::grant_text;
 use crate::runtime::{CallFailure, CommittedOffset, Effect, FailureClass, Outcome, StreamThreadCore};
 use streams_core_client::logins::Logins;
 use streams_core_engine::__private::LostMarkers;
@@ -341,31 +342,6 @@ impl Clients {
             Err(error) => refused(&error),
         }
     }
-
-    /// Converts a producer error to an outcome. librdkafka does not report which topic lacks the Write permission.
-    fn refused(&self, error: &TxnError) -> Outcome {
-        let mut outcome = refused(error);
-        if let Outcome::Failed(failure) = &mut outcome {
-            let remedy = match failure.code.as_str() {
-                "TOPIC_AUTHORIZATION_FAILED" => self.cluster.lacking(TopicOperation::Write, &self.sizes.written()),
-                "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" => {
-                    let mut settings = self.producer_config.iter();
-                    let id = settings.find(|(name, _)| name == "transactional.id");
-                    let id = id.map_or("", |(_, id)| id);
-                    let permission = format!("Write and Describe on transactional id {id}");
-                    let resource = format!("--resource-pattern-type prefixed --transactional-id {}-", self.group_id);
-                    grant_text(&permission, &["Write", "Describe"], &resource)
-                }
-                "GROUP_AUTHORIZATION_FAILED" => {
-                    let permission = format!("Read on consumer group {}", self.group_id);
-                    grant_text(&permission, &["Read"], &format!("--group {}", self.group_id))
-                }
-                _ => String::new(),
-            };
-            failure.message += &remedy;
-        }
-        outcome
-    }
 }
 
 fn no_producer() -> Box<Error> {
@@ -390,34 +366,5 @@ fn hooked(point: &str, outcome: Outcome) -> Outcome {
         class: FailureClass::Fatal,
         code: "TEST_HOOK".to_owned(),
         message: format!("injected failure at {point}"),
-    })
-}
-
-fn done(result: Result<(), ClientError>) -> Outcome {
-    result.map_or_else(|error| failed(&error), |()| Outcome::Done)
-}
-
-fn failed(error: &ClientError) -> Outcome {
-    Outcome::Failed(failure_of(error))
-}
-
-fn ended(result: Result<(), TxnError>) -> Outcome {
-    result.map_or_else(|error| refused(&error), |()| Outcome::Done)
-}
-
-fn refused(error: &TxnError) -> Outcome {
-    let class = match error.reaction() {
-        RecoveryAction::Again => FailureClass::Retriable,
-        RecoveryAction::AbortAndRewind => FailureClass::Abortable,
-        RecoveryAction::AbortAndRejoin => FailureClass::StaleMember,
-        RecoveryAction::ReplaceProducer if error.is_fenced() => FailureClass::Fenced,
-        RecoveryAction::ReplaceProducer => FailureClass::Fatal,
-        RecoveryAction::AbortAndStop | RecoveryAction::Stop => FailureClass::Stop,
-        RecoveryAction::Ignore => return Outcome::Done,
-    };
-    Outcome::Failed(CallFailure {
-        class,
-        code: error.name.clone(),
-        message: error.to_string(),
     })
 }
