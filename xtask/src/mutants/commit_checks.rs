@@ -7,7 +7,7 @@ const LOST: &str = "streams-core/engine/src/runtime/commit_check/lost_markers.rs
 const PROBE: &str = "streams-core/engine/src/runtime/commit_check/probe.rs";
 const SURVEY: &str = "streams-core/engine/src/runtime/commit_check/survey.rs";
 
-pub(super) const COMMIT_CHECKS: [Mutant; 8] = [
+pub(super) const COMMIT_CHECKS: [Mutant; 9] = [
     Mutant {
         name: "start-on-torn-commit",
         rule: "2.12",
@@ -39,6 +39,14 @@ pub(super) const COMMIT_CHECKS: [Mutant; 8] = [
         file: SURVEY,
         old: "=> marks.commit < position,",
         new: "=> !BROKEN && marks.commit < position,",
+    },
+    Mutant {
+        name: "trust-stale-offsets",
+        rule: "2.12",
+        what: "a thread that has lost its tasks raises an alarm over their new owner's commit",
+        file: SURVEY,
+        old: "&& !commit.is_replaced &&",
+        new: "&& !BROKEN && !commit.is_replaced &&",
     },
     Mutant {
         name: "earlier-abort-counts",

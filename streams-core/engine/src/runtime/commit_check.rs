@@ -69,6 +69,7 @@ impl Check {
     /// Asks the brokers. What they do not answer is asked again in the next check.
     pub fn run(&mut self, prober: &mut Prober, logs: &mut dyn TransactionLogs) {
         prober.probe(&mut self.commits, &self.copy.at, logs);
+        survey::confirm_offsets(&mut self.commits, &self.copy, logs);
         self.copy_end = logs.end_of(&self.copy.at).ok();
     }
 }
@@ -137,10 +138,11 @@ impl CommitChecks {
         };
         self.add_successes(&mut commits);
         let unavailable = prober.probe(&mut commits, &copy.at, logs);
+        let are_outdated = survey::confirm_offsets(&mut commits, copy, logs);
         if let Some(torn) = Commit::torn(&commits).next() {
             return Err(torn_error(core, torn));
         }
-        if let Some(cause) = unavailable {
+        if let Some(cause) = unavailable.or_else(|| are_outdated.then(|| "the offsets have changed".to_owned())) {
             return Ok(Err(format!("cannot check the last transactions: {cause}")));
         }
         if let Some(open) = commits.iter().find(|found| found.is_committed() && found.is_open()) {
@@ -217,6 +219,8 @@ impl CommitChecks {
             self.inputs.insert(input.at.clone(), (input.to, manifest.position));
         }
         self.next_position = self.next_position.max(manifest.position + 1);
+        let foreign = self.unchecked.values_mut().filter(|(commit, _)| !commit.has_succeeded);
+        foreign.for_each(|(commit, _)| commit.compare_with(&manifest));
         let mut commit = Commit::new(manifest);
         commit.has_succeeded = true;
         self.unchecked.insert(commit.manifest.position, (commit, now_ms));
@@ -263,6 +267,9 @@ impl CommitChecks {
                 commit.is_open() && (commit.is_committed() || now_ms - *since_ms < ABANDONED_MS)
             };
             match self.unchecked.get_mut(&position).filter(is_awaited) {
+                Some((known, _)) if known.is_replaced => {
+                    (known.ends, known.producer_id) = (commit.ends, commit.producer_id)
+                }
                 Some((known, _)) => *known = commit,
                 None => drop(self.unchecked.remove(&position)),
             }

@@ -33,6 +33,8 @@ pub struct Commit {
     pub has_succeeded: bool,
     /// The end of its offsets.
     pub offsets: End,
+    /// Whether a later commit has built on the one before it, which proves that its offsets were aborted.
+    pub(super) is_replaced: bool,
     /// Its end in each of the manifest's outputs, with the offset up to which a marker was searched for.
     pub(super) ends: Vec<(End, i64)>,
     /// Whether a marker beyond the last stable offset is worth searching for.
@@ -48,6 +50,7 @@ impl Commit {
             producer_id: None,
             has_succeeded: false,
             offsets: End::Unknown,
+            is_replaced: false,
             is_urgent: false,
         }
     }
@@ -61,6 +64,19 @@ impl Commit {
     pub fn partitions(&self, wanted: End) -> impl Iterator<Item = &TopicPartition> {
         let found = self.outputs().filter(move |(_, end)| *end == wanted);
         found.map(|(output, _)| &output.at)
+    }
+
+    /// Notes a later transaction that has succeeded.
+    pub(super) fn compare_with(&mut self, later: &Manifest) {
+        let position = self.manifest.position;
+        let mut skipping = later
+            .inputs
+            .iter()
+            .filter(|input| (0..position).contains(&input.previous));
+        if position < later.position && skipping.any(|input| self.manifest.inputs.iter().any(|own| own.at == input.at))
+        {
+            (self.is_replaced, self.offsets) = (true, End::Aborted);
+        }
     }
 
     fn has(&self, end: End) -> bool {

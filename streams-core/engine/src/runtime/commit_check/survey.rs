@@ -96,7 +96,9 @@ impl Offsets {
         let Manifest { position, inputs, .. } = &commit.manifest;
         let has = |end: &End| inputs.iter().any(|input| self.end_of(*position, input) == *end);
         let found = [End::Aborted, End::Committed, End::Open].into_iter().find(has);
-        commit.offsets = found.unwrap_or(End::Unknown);
+        if !commit.is_replaced {
+            commit.offsets = found.unwrap_or(End::Unknown);
+        }
     }
 }
 
@@ -139,7 +141,32 @@ pub(super) fn read(
         offsets.judge(&mut commit);
         commit
     });
-    Ok((commits.collect(), end))
+    let mut commits = Vec::from_iter(commits);
+    for index in 0..commits.len() {
+        let (earlier, later) = commits.split_at_mut(index);
+        if let Some(later) = later.first().filter(|later| later.is_committed()) {
+            let doubtful = earlier.iter_mut().filter(|commit| !commit.has_succeeded);
+            doubtful.for_each(|commit| commit.compare_with(&later.manifest));
+        }
+    }
+    Ok((commits, end))
+}
+
+/// Reads the offsets again if they would make one of these probed commits torn or open. A thread that has lost its tasks
+/// without knowing it has offsets from before their new owner's commits. Returns whether any were outdated.
+pub(super) fn confirm_offsets(commits: &mut [Commit], copy: &LogCopy, logs: &mut dyn TransactionLogs) -> bool {
+    let is_doubtful = |commit: &&mut Commit| {
+        commit.is_committed() && !commit.is_replaced && matches!(commit.offsets, End::Aborted | End::Open)
+    };
+    let (mut offsets, mut are_outdated) = (None, false);
+    for commit in commits.iter_mut().filter(is_doubtful) {
+        match offsets.get_or_insert_with(|| Offsets::of_group(copy, logs)) {
+            Ok(offsets) => offsets.judge(commit),
+            Err(_) => commit.offsets = End::Open,
+        }
+        are_outdated |= commit.offsets != End::Aborted;
+    }
+    are_outdated
 }
 
 /// Probes the unchecked transactions of a whole group, which may be running. Also returns its offsets.

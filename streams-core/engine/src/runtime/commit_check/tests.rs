@@ -140,3 +140,18 @@ fn an_aborted_transaction_joined_to_a_commit_never_becomes_visible() {
     assert_eq!(writer.restart(), 0);
     assert_eq!(writer.torn().len(), 1);
 }
+
+#[test]
+fn offsets_from_before_another_owners_commit_raise_no_alarm() {
+    let mut writer = Writer::new();
+    writer.run(true, MarkerFate::Written);
+    let input = TopicPartition::new("in", 0);
+    let stale = Offsets::of_inputs(&[(input.clone(), writer.broker.committed(&input).cloned())], &copy());
+    writer.run(true, MarkerFate::Written);
+    let logs = &mut MemoryTransactions(&mut writer.broker);
+    let (mut commits, _) = survey::read(&copy(), &stale, logs).unwrap();
+    Prober::default().probe(&mut commits, &copy().at, logs);
+    assert_eq!(Commit::torn(&commits).count(), 1);
+    assert!(survey::confirm_offsets(&mut commits, &copy(), logs));
+    assert_eq!(Commit::torn(&commits).count(), 0);
+}
