@@ -175,7 +175,7 @@ impl World<'_> {
         let (profile, scenario) = (&self.profile, self.scenario);
         // The simulated repair cannot help a reader or a standby that has passed aborted records.
         let is_repairable = |marker: &Marker, broker: &MemoryBroker| match &marker.at {
-            Some(at) if scenario.changelogs.iter().any(|log| *log.topic == *at.topic) => profile.instances == 1,
+            Some(at) if scenario.changelogs.iter().any(|log| *log.topic == *at.topic) => profile.has_one_instance(),
             Some(at) => !(scenario
                 .sources
                 .iter()
@@ -187,7 +187,7 @@ impl World<'_> {
                     (0..broker.partitions(topic).unwrap_or(0))
                         .all(|partition| broker.committed(&TopicPartition::new(&**topic, partition)).is_some())
                 };
-                profile.instances * profile.threads == 1 && scenario.sources.iter().all(is_committed)
+                profile.has_one_instance() && profile.threads == 1 && scenario.sources.iter().all(is_committed)
             }
         };
         let mut fault = None;
@@ -240,6 +240,13 @@ impl World<'_> {
         }
         self.profile.count("torn commit repaired");
         (0..self.instances.len()).for_each(|instance| self.crash(instance));
-        MemoryTransactions(&mut self.broker).repair();
+        // Like the command, the operator first ends what is open.
+        self.calls.clear();
+        self.end_foreign();
+        self.broker.end_overdue(self.now_ms, 0);
+        while self.broker.write_marker(0) {}
+        let mut transactions = MemoryTransactions(&mut self.broker);
+        transactions.write_lost();
+        transactions.repair();
     }
 }

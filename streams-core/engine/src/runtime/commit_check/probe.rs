@@ -161,9 +161,14 @@ fn is_aborted(slice: &LogSlice, producer_id: i64, offset: i64) -> bool {
 fn read_stable(slice: &LogSlice, parts: &mut BTreeSet<(i64, Part)>, commits: &mut [Commit]) {
     let stable_end = slice.log.last_stable_offset;
     let Some(last) = slice.log.batches.last().map(|batch| batch.last_offset) else {
-        // Compaction has left nothing, or a transaction holds the rest back.
-        let gone = std::mem::take(parts).into_iter();
-        return give_up(gone.filter(|(offset, _)| *offset < stable_end), commits);
+        // An open transaction holds the rest back, or else the records are gone.
+        for (_, part) in std::mem::take(parts) {
+            update(commits, part, |output, _, _| match output.run_end < stable_end {
+                true => End::Unknown,
+                false => End::Open,
+            });
+        }
+        return;
     };
     let last = parts.first().map_or(last, |(first, _)| last.max(*first));
     while let Some((offset, part)) = parts.first().copied().filter(|(offset, _)| *offset <= last) {
