@@ -161,14 +161,17 @@ fn is_aborted(slice: &LogSlice, producer_id: i64, offset: i64) -> bool {
 fn read_stable(slice: &LogSlice, parts: &mut BTreeSet<(i64, Part)>, commits: &mut [Commit]) {
     let stable_end = slice.log.last_stable_offset;
     let Some(last) = slice.log.batches.last().map(|batch| batch.last_offset) else {
-        // An open transaction holds the rest back, or else the records are gone.
-        for (_, part) in std::mem::take(parts) {
-            update(commits, part, |output, _, _| match output.run_end < stable_end {
-                true => End::Unknown,
-                false => End::Open,
+        let is_held_back = stable_end < slice.log.high_watermark;
+        if let Some((offset, part)) = parts.pop_first() {
+            // Compaction has left nothing, or the log was truncated before the marker.
+            update(commits, part, |output, _, _| {
+                match offset < stable_end || (output.run_end < stable_end && !is_held_back) {
+                    true => End::Unknown,
+                    false => End::Open,
+                }
             });
         }
-        return;
+        return parts.retain(|(offset, _)| *offset < stable_end || !is_held_back);
     };
     let last = parts.first().map_or(last, |(first, _)| last.max(*first));
     while let Some((offset, part)) = parts.first().copied().filter(|(offset, _)| *offset <= last) {

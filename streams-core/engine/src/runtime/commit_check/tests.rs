@@ -12,6 +12,8 @@ struct Writer {
     broker: MemoryBroker,
     session: ProducerSession,
     checks: CommitChecks,
+    /// Whether another producer opens a transaction in `out` before the marker.
+    interrupts: bool,
 }
 
 fn copy() -> LogCopy {
@@ -34,6 +36,7 @@ impl Writer {
             broker,
             session,
             checks,
+            interrupts: false,
         }
     }
 
@@ -55,6 +58,11 @@ impl Writer {
             output.add(self.send(&at, ("in:0".to_owned(), Vec::new())));
             output
         });
+        if self.interrupts {
+            let own = std::mem::replace(&mut self.session, self.broker.init_producer("other"));
+            self.send(&out(), Default::default());
+            self.session = own;
+        }
         let mut metadata = CommitMetadata::default();
         metadata.mark_copied(copy().id);
         let mut offsets = [CommittedOffset {
@@ -154,4 +162,12 @@ fn offsets_from_before_another_owners_commit_raise_no_alarm() {
     assert_eq!(Commit::torn(&commits).count(), 1);
     assert!(survey::confirm_offsets(&mut commits, &copy(), logs));
     assert_eq!(Commit::torn(&commits).count(), 0);
+}
+
+#[test]
+fn a_torn_commit_is_found_behind_another_producers_open_transaction() {
+    let mut writer = Writer::new();
+    writer.interrupts = true;
+    writer.run(true, MarkerFate::Reversed);
+    assert_eq!(writer.torn().len(), 1);
 }
