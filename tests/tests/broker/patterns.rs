@@ -162,7 +162,8 @@ fn deleting_a_topic_leaves_the_others_running() {
         fill(&app, "a", 1);
         app.wait_committed(&streams, "a", 1);
         // An abort loses the record of the deleted topic.
-        assert_counted(&app, &[&streams], app.records("out").len().max(4));
+        let kept = broker().collect(&format!("{}-counts-repartition", app.id)).unwrap();
+        assert_counted(&app, &[&streams], kept.len().max(4));
         stop(&streams);
     }
 }
