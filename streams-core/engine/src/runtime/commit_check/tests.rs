@@ -14,6 +14,8 @@ struct Writer {
     checks: CommitChecks,
     /// Whether another producer opens a transaction in `out` before the marker.
     interrupts: bool,
+    /// Where a marker can fail; `None` is the group's offsets.
+    faulty: Option<TopicPartition>,
 }
 
 fn copy() -> LogCopy {
@@ -37,6 +39,7 @@ impl Writer {
             session,
             checks,
             interrupts: false,
+            faulty: Some(out()),
         }
     }
 
@@ -51,7 +54,7 @@ impl Writer {
         self.broker.send(&self.session, at, record, 0).unwrap().unwrap()
     }
 
-    /// Runs a transaction whose marker in `out` has this fate.
+    /// Runs a transaction whose marker in the faulty place has this fate.
     fn run(&mut self, commits: bool, fate: MarkerFate) {
         let outputs = [out(), copy().at].map(|at| {
             let mut output = OutputRange::new(at.clone());
@@ -77,7 +80,7 @@ impl Writer {
         self.broker.send_offsets(&self.session, offsets.into(), 0).unwrap();
         self.broker.end_transaction(&self.session, commits).unwrap();
         commits.then(|| self.checks.committed(0));
-        while MemoryTransactions(&mut self.broker).send_marker(0, |marker, _| match marker.at == Some(out()) {
+        while MemoryTransactions(&mut self.broker).send_marker(0, |marker, _| match marker.at == self.faulty {
             true => fate,
             false => MarkerFate::Written,
         }) {}
@@ -170,4 +173,23 @@ fn a_torn_commit_is_found_behind_another_producers_open_transaction() {
     writer.interrupts = true;
     writer.run(true, MarkerFate::Reversed);
     assert_eq!(writer.torn().len(), 1);
+}
+
+#[test]
+fn offsets_that_lost_their_marker_get_their_true_outcome() {
+    let input = TopicPartition::new("in", 0);
+    for (commits, offset) in [(false, 1), (true, 3)] {
+        let mut writer = Writer::new();
+        writer.faulty = None;
+        writer.run(true, MarkerFate::Written);
+        writer.run(commits, MarkerFate::Lost);
+        assert!(!writer.broker.is_stable(&input));
+        let (mut checks, mut lost) = (CommitChecks::new("app-1"), LostMarkers::new(["out"]));
+        checks.set_copy(Some(copy()));
+        lost.restarted();
+        let logs = &mut MemoryTransactions(&mut writer.broker);
+        lost.settle_offsets(&checks, (&mut Prober::default(), logs)).unwrap();
+        assert!(writer.broker.is_stable(&input));
+        assert_eq!(writer.broker.committed(&input).unwrap().0, offset);
+    }
 }
