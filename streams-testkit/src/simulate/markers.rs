@@ -162,7 +162,7 @@ pub(super) struct MarkerFaults {
 }
 
 impl World<'_> {
-    /// Returns whether a marker was lost or is wrong, and nobody has mended that yet.
+    /// Returns whether a marker was lost or is wrong, and nobody has repaired that yet.
     pub(super) fn has_marker_fault(&mut self) -> bool {
         let transactions = MemoryTransactions(&mut self.broker);
         !transactions.lost().is_empty() || transactions.wrong().next().is_some()
@@ -229,7 +229,7 @@ impl World<'_> {
         } else if self.healed && self.now_ms - since_ms > FOUND_WITHIN_MS {
             let faults = Vec::from_iter(transactions.wrong().chain(transactions.lost()));
             let faults = Vec::from_iter(faults.iter().map(|marker| (marker.at.clone(), marker.commits)));
-            self.fail(format!("a marker fault was neither mended nor reported: {faults:?}"));
+            self.fail(format!("a marker fault was neither repaired nor reported: {faults:?}"));
         }
     }
 

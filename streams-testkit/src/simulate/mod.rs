@@ -24,7 +24,7 @@
 //!
 //! In log-time order, the input's timestamps say when it is written, and each run must equal a replay of its input.
 //!
-//! Some runs lose transaction markers or tear commits. The application must mend that or report it, and never report a whole commit.
+//! Some runs lose transaction markers or tear commits. The application must repair that or report it, and never report a whole commit.
 //!
 //! Some runs inject one fatal fault that an application must not silently survive: its offsets expire or are reset, a
 //! changelog is truncated or recreated, or input is deleted before it was read. The application must then stop with an

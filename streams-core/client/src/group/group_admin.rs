@@ -221,7 +221,7 @@ pub fn set_offsets(target: &GroupTarget, offsets: &[GroupOffset]) -> Result<Empt
     })
 }
 
-fn by_topic<'a, T, P>(items: &'a [T], split: impl Fn(&'a T) -> (&'a str, P)) -> Vec<(String, Vec<P>)> {
+pub(super) fn by_topic<'a, T, P>(items: &'a [T], split: impl Fn(&'a T) -> (&'a str, P)) -> Vec<(String, Vec<P>)> {
     let mut topics: std::collections::BTreeMap<&str, Vec<P>> = std::collections::BTreeMap::new();
     for (topic, partition) in items.iter().map(split) {
         topics.entry(topic).or_default().push(partition);

@@ -9,6 +9,7 @@ use streams_core_group::__private::{
 
 use super::GroupTarget;
 use super::broker::{Session, metadata_of};
+use super::group_admin::by_topic;
 use super::leader_sessions::LeaderSessions;
 use super::leaders::Leaders;
 use super::oneshot::{Failed, repeat};
@@ -55,20 +56,13 @@ fn result_of(code: i16, subject: &dyn std::fmt::Display) -> Result<(), Missing> 
     }
 }
 
-fn by_topic<'p, P>(entries: impl IntoIterator<Item = (&'p TopicPartition, P)>) -> Vec<TopicOf<P>> {
-    let mut topics = BTreeMap::<&str, Vec<P>>::new();
-    for (at, entry) in entries {
-        topics.entry(&at.topic).or_default().push(entry);
-    }
-    let topic = |(name, partitions): (&str, _)| TopicOf {
-        name: name.to_owned(),
-        partitions,
-    };
-    topics.into_iter().map(topic).collect()
+fn topics_of<P>(partitions: &[&TopicPartition], entry: impl Fn(&TopicPartition) -> P) -> Vec<TopicOf<P>> {
+    let topics = by_topic(partitions, |at| (&*at.topic, entry(at))).into_iter();
+    topics.map(|(name, partitions)| TopicOf { name, partitions }).collect()
 }
 
-fn numbers<'p>(partitions: impl IntoIterator<Item = &'p TopicPartition>) -> Vec<TopicOf<i32>> {
-    by_topic(partitions.into_iter().map(|at| (at, at.partition)))
+fn numbers(partitions: &[&TopicPartition]) -> Vec<TopicOf<i32>> {
+    topics_of(partitions, |at| at.partition)
 }
 
 #[allow(clippy::missing_errors_doc, reason = "`Missing` describes them")]
@@ -86,11 +80,7 @@ impl TransactionClient {
     pub fn fetch(&mut self, from: &BTreeMap<TopicPartition, i64>, reach: Reach) -> Answers<LogSlice> {
         let [stable_bytes, all_bytes] = PARTITION_BYTES;
         let request = |partitions: &[&TopicPartition]| ProbeRequest {
-            topics: by_topic(
-                partitions
-                    .iter()
-                    .filter_map(|at| Some((*at, (at.partition, *from.get(at)?)))),
-            ),
+            topics: topics_of(partitions, |at| (at.partition, from.get(at).copied().unwrap_or(0))),
             is_committed: reach == Reach::Stable,
             partition_bytes: if reach == Reach::Stable {
                 stable_bytes
@@ -115,7 +105,7 @@ impl TransactionClient {
 
     /// Returns a partition's high watermark.
     pub fn end_of(&mut self, at: &TopicPartition) -> Result<i64, Missing> {
-        let request = |_: &[&TopicPartition]| HighWatermarksRequest(LogEndsRequest { topics: numbers([at]) });
+        let request = |_: &[&TopicPartition]| HighWatermarksRequest(LogEndsRequest { topics: numbers(&[at]) });
         let read = |end: list_offsets::LogEnd| (end.partition, end.error_code, end.offset);
         let mut answers = self.ask([at], (1, list_offsets::VERSIONS), request, read);
         answers.remove(at).unwrap_or(Err(Missing::Deleted))
@@ -124,7 +114,7 @@ impl TransactionClient {
     /// Returns the producers that each partition knows.
     pub fn producers(&mut self, partitions: &[TopicPartition]) -> Answers<Vec<ActiveProducer>> {
         let request = |partitions: &[&TopicPartition]| DescribeProducersRequest {
-            topics: numbers(partitions.iter().copied()),
+            topics: numbers(partitions),
         };
         let read = |found: transactions::PartitionProducers| (found.partition, found.error_code, found.producers);
         let versions = (transactions::VERSION, transactions::VERSION);
@@ -185,7 +175,8 @@ impl TransactionClient {
         call(&|coordinator| match partitions {
             [] => Ok((coordinator.request(&AddOffsets(producer, &target.group_id), version)?).error_code),
             _ => {
-                let topics = coordinator.request(&AddPartitions(producer, numbers(partitions)), version)?;
+                let topics =
+                    coordinator.request(&AddPartitions(producer, numbers(&Vec::from_iter(partitions))), version)?;
                 let mut codes = topics
                     .iter()
                     .flat_map(|topic| &topic.partitions)

@@ -27,7 +27,7 @@ use crate::codec::CommitMetadata;
 use crate::error::{Error, ProcessResult};
 use crate::task::CommittedOffset;
 
-/// The interval between two checks, and how old a commit must be for its markers to be expected, in milliseconds.
+/// The interval between two checks, in milliseconds.
 const CHECK_MS: i64 = 1_000;
 /// The interval between two looks at the end of the copy while there is nothing to check, in milliseconds.
 const IDLE_MS: i64 = 10_000;
@@ -235,7 +235,7 @@ impl CommitChecks {
         let interval_ms = if self.unchecked.is_empty() { IDLE_MS } else { CHECK_MS };
         let copy = self.copy.as_ref().filter(|_| now_ms - self.checked_ms >= interval_ms)?;
         self.checked_ms = now_ms;
-        // The markers of the latest commit are usually still on their way.
+        // The markers of the latest commit are usually not written yet.
         let ready = self.unchecked.values_mut();
         let ready = ready.filter(|(_, since_ms)| now_ms - *since_ms >= CHECK_MS / 10);
         let commits = ready.take(MAX_COMMITS).map(|(commit, since_ms)| {
@@ -249,7 +249,7 @@ impl CommitChecks {
         })
     }
 
-    /// Takes the results of a check. Now and then, it makes idle tasks commit them, which keeps the check at their next start short.
+    /// Takes the results of a check. Periodically, it makes idle tasks commit them, which keeps the check at their next start short.
     /// That commit also replaces offsets that a successful commit has lost.
     ///
     /// # Errors

@@ -116,13 +116,14 @@ impl LostMarkers {
             return Ok(());
         };
         let commits = own_commits(checks, prober, logs)?.ok_or_else(|| unprovable(&producer, &open))?;
-        let mut by_outcome = [Vec::new(), Vec::new()];
+        let (mut aborted, mut committed) = (Vec::new(), Vec::new());
         for (at, first) in &open {
-            let is_committed = is_committed(at, (*first, producer.producer_id), &commits, logs).map_err(waiting)?;
-            (by_outcome.get_mut(usize::from(is_committed)).into_iter()).for_each(|list| list.push(at.clone()));
+            match is_committed(at, (*first, producer.producer_id), &commits, logs).map_err(waiting)? {
+                true => committed.push(at.clone()),
+                false => aborted.push(at.clone()),
+            }
         }
         // The coordinator takes one transaction at a time, so the rest waits for the next attempt.
-        let [aborted, committed] = by_outcome;
         let commits = !committed.is_empty();
         let partitions = if commits { committed } else { aborted };
         let names = Vec::from_iter(partitions.iter().map(ToString::to_string)).join(", ");

@@ -4,12 +4,13 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Duration;
 
 use streams_core_client::deadline::Deadline;
-use streams_core_engine::__private::{Blocked, Check, CommitChecks, LogCopy, LostMarkers, Prober};
+use streams_core_engine::__private::{Blocked, Check, CommitChecks, LostMarkers, Prober};
 use streams_core_record::__private::OutputRange;
 use streams_core_tools::kafka::__private::ClusterTransactions;
 
 use super::{Clients, no_producer};
 use crate::TopicPartition;
+use crate::codec::offset_copy::topic_name;
 use crate::config::StreamsConfig;
 use crate::error::{Error, ProcessResult};
 use crate::kafka::group::GroupTarget;
@@ -54,7 +55,7 @@ impl Checks {
         };
         let thread = std::thread::Builder::new().name(format!("{name}-checks")).spawn(work);
         thread.map_err(|error| Error::bug(format!("failed to start the thread that checks commits: {error}")))?;
-        let copy = LogCopy::new(&config.application_id, [0; 16]).at.topic;
+        let copy = topic_name(&config.application_id);
         Ok(Checks {
             commits: CommitChecks::new(transactional_id),
             lost: LostMarkers::new(written.into_iter().chain([&*copy])),
@@ -205,7 +206,7 @@ impl Clients {
             return Ok(None);
         };
         let mut outbox = OutputBuffer::default();
-        let topic = outbox.topic(&crate::codec::offset_copy::topic_name(&self.group_id));
+        let topic = outbox.topic(&topic_name(&self.group_id));
         let pushed = outbox.push(topic, 0, now_ms, Some(key.as_bytes()), Some(&value), [], 0);
         pushed.map_err(|error| Error::bug(error.to_string()))?;
         let sent = self.producer.as_mut().ok_or_else(no_producer)?.send_all(&outbox);
