@@ -6,8 +6,12 @@ mod lost_markers;
 #[path = "torn/service.rs"]
 mod service;
 
+use streams_core::kafka::group::describe_classic_group;
+use streams_testkit::{Kafka, KafkaOptions, wait_until};
+use streams_tests::acls::{Operation, Resource, deny};
 use streams_tests::broker;
 
+use crate::application::LIMIT;
 use service::{BATCH, Service};
 
 /// The parts of a transaction, by the end of their topics' names.
@@ -120,4 +124,83 @@ fn a_torn_first_commit_is_repaired() {
     service.finish_on_an_empty_disk(1);
     assert_eq!(service.counts("direct"), Vec::from_iter(1..=2 * BATCH));
     assert_eq!(service.counts("total"), Vec::from_iter(1..=2 * BATCH));
+}
+
+fn assert_exact_after_two_batches(service: &Service) {
+    service.finish_on_an_empty_disk(2);
+    assert_eq!(service.counts("direct"), Vec::from_iter(1..=3 * BATCH));
+    assert_eq!(service.counts("total"), Vec::from_iter(1..=3 * BATCH));
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn a_killed_repair_can_be_repeated() {
+    // The repair can finish before the signal arrives.
+    let was_interrupted = (0..5).any(|_| {
+        let service = Service::with_one_batch(broker(), "");
+        let mut paused = service.pause_in_next_batch(&PARTS);
+        service.write_marker("-direct", true);
+        paused.kill().unwrap();
+        service.wait_for_alarm(&mut service.start(""));
+        let mut repair = service.start_command("txn repair --apply");
+        while repair.exit().unwrap().is_none() && !service.is_repairing() {}
+        drop(repair.kill());
+        let was_interrupted = service.is_repairing();
+        if was_interrupted {
+            service.command("txn repair --apply", 0, "The repair is exact");
+        }
+        assert_exact_after_two_batches(&service);
+        was_interrupted
+    });
+    assert!(was_interrupted);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn the_repair_ends_the_open_transaction_of_a_dead_instance() {
+    let service = Service::with_one_batch(broker(), "session.timeout.ms=6000");
+    let mut paused = service.pause_in_next_batch(&PARTS);
+    service.write_marker("-direct", true);
+    paused.kill().unwrap();
+    let is_empty = || Ok(describe_classic_group(&service.target()).is_ok_and(|group| group.members.is_empty()));
+    wait_until("the end of the session", LIMIT, is_empty).unwrap();
+    service.command("txn repair", 0, "Would end what was open");
+    service.command("txn repair --apply", 0, "Ended what was open");
+    assert_exact_after_two_batches(&service);
+}
+
+#[test]
+#[ignore = "run by cargo xtask nightly slow"]
+fn an_unreadable_output_is_named_in_one_warning() {
+    let options = KafkaOptions::own_broker()
+        .setting(
+            "authorizer.class.name",
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        )
+        .setting("allow.everyone.if.no.acl.found", "true");
+    let kafka = Box::leak(Box::new(Kafka::start(options).unwrap()));
+    let service = Service::new(kafka, -1);
+    deny(
+        kafka.bootstrap(),
+        Resource::Topic,
+        &service.topic("direct"),
+        Operation::Read,
+    );
+    // The broker applies both in order, so it knows the rule once it lists this topic.
+    kafka.create_topic("later", 1, &[]).unwrap();
+    let mut running = service.start("");
+    let is_warning = |line: &str| line.contains("can go unnoticed");
+    for batches in 1..=5 {
+        service.send_batch();
+        wait_until("the totals", LIMIT, || {
+            Ok(service.counts("total").len() == batches * BATCH)
+        })
+        .unwrap();
+    }
+    let warning = running.wait_for_line(LIMIT, is_warning).unwrap();
+    assert!(
+        warning.contains(&service.topic("direct")) && warning.contains("Read"),
+        "{warning}"
+    );
+    assert_eq!(running.lines().iter().filter(|line| is_warning(line)).count(), 1);
 }

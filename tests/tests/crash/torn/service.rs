@@ -10,10 +10,10 @@ use streams_core::membership::codec::structs::TopicOf;
 use streams_core::membership::codec::transactions::{DescribedTransaction, MARKERS_VERSION, WriteTxnMarkersRequest};
 use streams_dsl::prelude::*;
 use streams_dsl::{KafkaStreams, State};
-use streams_http::{PrometheusOptions, PrometheusRecorder};
+use streams_http::{PrometheusOptions, PrometheusRecorder, StateServer};
 use streams_testkit::{ChildApp, Exit, Kafka, NewRecord, RunningApp, is_child_of_test, wait_until};
 use streams_tests::local::count_text;
-use streams_tests::{acls, commands, unique};
+use streams_tests::{acls, commands, prometheus, unique};
 use tempfile::TempDir;
 
 use crate::application::LIMIT;
@@ -50,9 +50,13 @@ fn app() {
     let config = (settings.into_iter().chain(extra.split_once('=')))
         .fold(config, |config, (key, value)| config.property(key, value).unwrap());
     let streams = KafkaStreams::new(builder.build().unwrap(), config).unwrap();
+    let server = StateServer::of(&streams).listen_on_loopback(0).unwrap();
     streams.start().unwrap();
     let stops = std::path::PathBuf::from(std::env::var("STOP").unwrap());
     while !streams.wait_for(Duration::from_millis(20), State::is_final) && !stops.exists() {}
+    let (_, status) = prometheus::get(&server.address().to_string(), "/status.json");
+    let status: serde_json::Value = serde_json::from_str(&status).unwrap();
+    println!("status page: {}", status["findings"]);
     assert!(streams.close(LIMIT));
     (recorder.render().lines().filter(|line| line.starts_with(METRIC))).for_each(|line| println!("{line}"));
     println!(
@@ -188,6 +192,13 @@ impl Service {
         described.unwrap().remove(0)
     }
 
+    /// Returns whether `txn repair` has an open transaction.
+    pub(super) fn is_repairing(&self) -> bool {
+        let open = list_transactions(&self.target(), &["Ongoing"]).unwrap();
+        let id = format!("{}-txn-repair", self.id);
+        open.iter().any(|(_, listed)| listed.transactional_id == id)
+    }
+
     /// Ends the open transaction in the partitions of the topics whose names end like this.
     pub(super) fn write_marker(&self, part: &str, commits: bool) {
         let transaction = self.transaction();
@@ -222,21 +233,29 @@ impl Service {
         running.wait(LIMIT).unwrap();
         let is_alert = |line: &String| line.starts_with(METRIC) && line.contains("aborted in") && line.ends_with(" 1");
         assert!(running.lines().iter().any(is_alert), "{:#?}", running.lines());
+        let shown = ["status page:", "critical", "aborted in", "Torn commit", &repair];
+        let is_shown = |line: &String| shown.iter().all(|text| line.contains(text));
+        assert!(running.lines().iter().any(is_shown), "{:#?}", running.lines());
         error
     }
 
-    /// Runs a `streams` command, which must exit with `code` and print `text`.
-    pub(super) fn command(&self, words: &str, code: i32, text: &str) {
+    /// Starts a `streams` command.
+    pub(super) fn start_command(&self, words: &str) -> RunningApp {
         let words = format!(
             "streams {words} --bootstrap {} --application-id {}",
             self.kafka.bootstrap(),
             self.id
         );
         let child = ChildApp::this_test(STREAMS).unwrap();
-        let mut running = child
+        child
             .env("STREAMS_ARGUMENTS", words.replace(' ', "\n"))
             .start()
-            .unwrap();
+            .unwrap()
+    }
+
+    /// Runs a `streams` command, which must exit with `code` and print `text`.
+    pub(super) fn command(&self, words: &str, code: i32, text: &str) {
+        let mut running = self.start_command(words);
         let (exit, output) = (running.wait(LIMIT).unwrap(), running.lines().join("\n"));
         // The test harness turns any failure into its own code.
         assert!(
