@@ -98,6 +98,19 @@ struct Copy {
     target: PathBuf,
 }
 
+/// Removes the files below `folder` that are not in `kept`. Cargo would compile a module or a test that was deleted since.
+fn remove_others(folder: &std::path::Path, kept: &std::collections::BTreeSet<PathBuf>) -> Result<()> {
+    for entry in std::fs::read_dir(folder).with_context(|| format!("list {}", folder.display()))? {
+        let entry = entry?;
+        match entry.path() {
+            path if entry.file_type()?.is_dir() => remove_others(&path, kept)?,
+            path if kept.contains(&path) => {}
+            path => std::fs::remove_file(&path).with_context(|| format!("remove {}", path.display()))?,
+        }
+    }
+    Ok(())
+}
+
 impl Copy {
     fn make() -> Result<Self> {
         let folder = Metadata::read()?.target_dir().join("mutants");
@@ -111,9 +124,13 @@ impl Copy {
             .current_dir(&copy.root)
             .output()
             .context("git lists the files of the checkout")?;
-        for file in String::from_utf8_lossy(&listed.stdout).lines() {
-            copy.take_over(file)?;
-        }
+        let listed = String::from_utf8_lossy(&listed.stdout);
+        let files = Vec::from_iter(listed.lines().filter(|file| copy.root.join(file).exists()));
+        files.iter().try_for_each(|file| copy.take_over(file))?;
+        remove_others(
+            &copy.sources,
+            &files.iter().map(|file| copy.sources.join(file)).collect(),
+        )?;
         Ok(copy)
     }
 
@@ -128,7 +145,7 @@ impl Copy {
             return std::os::unix::fs::symlink(link, &to).with_context(|| format!("link {}", to.display()));
         }
         let Ok(bytes) = std::fs::read(&from) else {
-            return Ok(()); // deleted and not committed yet
+            return Ok(()); // a link to a directory
         };
         let bytes = match String::from_utf8(bytes) {
             Ok(text) => with_mutants(file, text)?.into_bytes(),
