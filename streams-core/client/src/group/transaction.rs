@@ -54,19 +54,23 @@ impl TransactionWatch {
             .take()
             .filter(|session| session.connection.renewal_due_ms() != Some(0));
         let mut session = usable.map_or_else(|| coordinator_of(&self.target, &self.transactional_id), Ok)?;
-        let request = DescribeTransactionsRequest {
-            transactional_ids: vec![self.transactional_id.clone()],
-        };
-        match session.request(&request, transactions::VERSION)?.first() {
+        match describe(&mut session, &self.transactional_id)? {
             Some(told) if told.error_code == 0 => {
                 self.session = Some(session);
-                Ok(told.clone())
+                Ok(told)
             }
             told => Err(Failed::Retry(format!(
                 "unexpected response from the transaction coordinator: {told:?}"
             ))),
         }
     }
+}
+
+/// Returns what its coordinator knows about a transactional id.
+pub(super) fn describe(coordinator: &mut Session, id: &str) -> Result<Option<DescribedTransaction>, Failed> {
+    let transactional_ids = vec![id.to_owned()];
+    let request = DescribeTransactionsRequest { transactional_ids };
+    Ok(coordinator.request(&request, transactions::VERSION)?.pop())
 }
 
 /// Connects to the coordinator of a transactional id.

@@ -13,15 +13,13 @@ use super::group_admin::by_topic;
 use super::leader_sessions::LeaderSessions;
 use super::leaders::Leaders;
 use super::oneshot::{Failed, repeat};
-use super::transaction::coordinator_of;
+use super::transaction::{coordinator_of, describe};
 use crate::TopicPartition;
 use crate::ffi::error::name;
 use crate::membership::MembershipError;
 use crate::membership::codec::list_offsets::{self, LogEndsRequest};
 use crate::membership::codec::structs::TopicOf;
-use crate::membership::codec::transactions::{
-    self, ActiveProducer, DescribeProducersRequest, DescribeTransactionsRequest, DescribedTransaction,
-};
+use crate::membership::codec::transactions::{self, ActiveProducer, DescribeProducersRequest, DescribedTransaction};
 use crate::membership::codec::{Request, fetch};
 
 /// The bytes that are fetched per partition for [`Reach::Stable`] and [`Reach::All`].
@@ -141,15 +139,8 @@ impl TransactionClient {
     /// Returns what the coordinator knows about a transactional id.
     pub fn describe(&mut self, transactional_id: &str) -> Result<DescribedTransaction, Missing> {
         const ID_NOT_FOUND: i16 = 105;
-        let request = DescribeTransactionsRequest {
-            transactional_ids: vec![transactional_id.to_owned()],
-        };
         let mut coordinator = coordinator_of(&self.brokers.target, transactional_id).map_err(missing)?;
-        match coordinator
-            .request(&request, transactions::VERSION)
-            .map_err(missing)?
-            .pop()
-        {
+        match describe(&mut coordinator, transactional_id).map_err(missing)? {
             Some(found) if found.error_code != ID_NOT_FOUND => {
                 result_of(found.error_code, &transactional_id).map(|()| found)
             }
