@@ -28,7 +28,7 @@ pub(crate) enum Suite {
     Live,
     /// The latency of the billing API's allowance under ingestion
     Allowance,
-    /// Exactly-once with the copy of the offsets against without it
+    /// Exactly-once with the copy of the offsets and the checks of commits, against neither
     OffsetCopy,
     /// Metering with ids that expire against ids that do not
     Expiry,

@@ -53,7 +53,8 @@ fn records_per_cpu(measurement: &Measurement) -> f64 {
 
 /// Prints the table, and writes it and the plot to `path` with the extensions `md` and `svg`.
 pub(crate) fn write(path: &Path, rows: &[RowResult]) -> Result<()> {
-    let (table, markdown, svg) = (table(rows)?, path.with_extension("md"), path.with_extension("svg"));
+    let (markdown, svg) = (path.with_extension("md"), path.with_extension("svg"));
+    let table = table(rows)? + &means(rows)?;
     fs::write(&markdown, &table)?;
     plot(&svg, rows)?;
     println!("\n{table}\nWrote {} and {}", markdown.display(), svg.display());
@@ -97,6 +98,37 @@ fn table(rows: &[RowResult]) -> Result<String> {
         table.push('\n');
     }
     Ok(table)
+}
+
+/// Returns the geometric mean of the ratios, and the bounds of its 95 % confidence interval by the normal approximation.
+fn geometric_mean(ratios: impl Iterator<Item = f64>) -> [f64; 3] {
+    let logs = Vec::from_iter(ratios.map(f64::ln));
+    let count = logs.len() as f64;
+    let mean = logs.iter().sum::<f64>() / count;
+    let variance = logs.iter().map(|log| (log - mean).powi(2)).sum::<f64>() / (count - 1.0);
+    let margin = 1.96 * (variance / count).sqrt();
+    [mean, mean - margin, mean + margin].map(f64::exp)
+}
+
+/// Lists the geometric means of the rows with enough rounds, which show differences of a few percent.
+fn means(rows: &[RowResult]) -> Result<String> {
+    let mut lines = String::new();
+    for row in rows {
+        let (first, others) = entries(Some(row))?;
+        for other in others.iter().filter(|other| other.rounds.len() >= 16) {
+            let [rate, cpu] = [rate, records_per_cpu].map(|figure| {
+                let rounds = first.rounds.iter().zip(&other.rounds);
+                let [mean, low, high] = geometric_mean(rounds.map(|(first, other)| figure(first) / figure(other)));
+                format!("{mean:.3} ({low:.3}–{high:.3})")
+            });
+            let (row, other) = (&row.name, other.name);
+            writeln!(
+                lines,
+                "\n{row} against {other}, geometric means with 95 % confidence: rate {rate}, per CPU-second {cpu}"
+            )?;
+        }
+    }
+    Ok(lines)
 }
 
 /// Draws a bar for each row and competitor, with a line for the range.
@@ -160,7 +192,13 @@ fn plot(path: &Path, rows: &[RowResult]) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::Spread;
+    use super::{Spread, geometric_mean};
+
+    #[test]
+    fn opposite_ratios_have_a_geometric_mean_of_one() {
+        let bounds = geometric_mean([0.5, 2.0].into_iter()).map(|bound| format!("{bound:.2}"));
+        assert_eq!(bounds, ["1.00", "0.26", "3.89"]);
+    }
 
     #[test]
     fn a_cell_shows_the_median_and_the_range() {

@@ -292,14 +292,27 @@ pub(crate) fn log_time(bench: &Bench) -> Vec<Row> {
     rows.map(closed).into()
 }
 
+/// Without the copy, an application writes no manifests and checks no commit.
 pub(crate) fn offset_copy(bench: &Bench) -> Vec<Row> {
-    operators(bench, &["copy", "sum"], |ours| {
+    let entries = |ours: Entry| {
         let without = Entry {
             copies_offsets: false,
             ..ours.clone()
         };
-        vec![ours.named("with the copy"), without.named("no copy")]
-    })
+        vec![ours.named("copy and checks"), without.named("neither")]
+    };
+    let mut rows = operators(bench, &["copy", "sum"], entries);
+    // Two threads interleave their batches in the repartition topic, so a check fetches records instead of a marker.
+    let shared = |ours: Entry| {
+        entries(Entry {
+            threads: 2,
+            ..ours.like_a_service()
+        })
+    };
+    rows.extend(operators(bench, &["repartition-sum"], shared));
+    rows.extend(metering(bench, entries).into_iter().take(1));
+    rows.iter_mut().for_each(|row| row.needs_closing = true);
+    rows
 }
 
 pub(crate) fn expiry(bench: &Bench) -> Vec<Row> {
