@@ -101,12 +101,11 @@ impl TransactionClient {
         answers
     }
 
-    /// Returns a partition's high watermark.
-    pub fn end_of(&mut self, at: &TopicPartition) -> Result<i64, Missing> {
-        let request = |_: &[&TopicPartition]| HighWatermarksRequest(LogEndsRequest { topics: numbers(&[at]) });
+    /// Returns the high watermark of each partition.
+    pub fn ends(&mut self, partitions: &[TopicPartition]) -> Answers<i64> {
+        let request = |led: &[&TopicPartition]| HighWatermarksRequest(LogEndsRequest { topics: numbers(led) });
         let read = |end: list_offsets::LogEnd| (end.partition, end.error_code, end.offset);
-        let mut answers = self.ask([at], (1, list_offsets::VERSIONS), request, read);
-        answers.remove(at).unwrap_or(Err(Missing::Deleted))
+        self.ask(partitions, (usize::MAX, list_offsets::VERSIONS), request, read)
     }
 
     /// Returns the producers that each partition knows.

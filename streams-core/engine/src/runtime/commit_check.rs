@@ -37,6 +37,8 @@ const OVERDUE_MS: i64 = 10_000;
 const ABANDONED_MS: i64 = 120_000;
 /// The interval at which idle tasks commit how far the checks have got, in milliseconds.
 const RECOMMIT_MS: i64 = 30_000;
+/// They commit sooner when the copy has grown by this many offsets, because their next owner must read those before it starts.
+const RECOMMIT_OFFSETS: i64 = 1_000;
 /// The most commits in one check.
 const MAX_COMMITS: usize = 1_000;
 
@@ -276,7 +278,8 @@ impl CommitChecks {
         }
         self.next_position = self.next_position.max(check.copy_end.unwrap_or(0));
         let (lowest, last_ms) = self.recommitted;
-        if lowest < self.checked() && now_ms - last_ms >= RECOMMIT_MS {
+        let growth = self.checked() - lowest;
+        if growth >= RECOMMIT_OFFSETS || (growth > 0 && now_ms - last_ms >= RECOMMIT_MS) {
             self.recommitted = (self.checked(), now_ms);
             for slot in core.tasks.values_mut() {
                 if let Slot::Running(task) = slot {

@@ -88,7 +88,12 @@ impl TransactionLogs for ClusterTransactions {
     }
 
     fn end_of(&mut self, at: &TopicPartition) -> Result<i64, Missing> {
-        self.client.end_of(at)
+        let end = self.client.ends(std::slice::from_ref(at)).remove(at);
+        end.unwrap_or(Err(Missing::Deleted))
+    }
+
+    fn are_empty(&mut self, partitions: &[TopicPartition]) -> bool {
+        self.client.ends(partitions).values().all(|end| matches!(end, Ok(0)))
     }
 
     fn manifests(&mut self, at: &TopicPartition, range: Range<i64>) -> Result<Vec<Manifest>, Missing> {

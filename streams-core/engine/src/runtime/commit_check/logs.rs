@@ -65,6 +65,11 @@ pub trait TransactionLogs {
     /// Returns a partition's high watermark.
     fn end_of(&mut self, at: &TopicPartition) -> Result<i64, Missing>;
 
+    /// Returns whether these partitions are known to have never had a record.
+    fn are_empty(&mut self, partitions: &[TopicPartition]) -> bool {
+        partitions.iter().all(|at| matches!(self.end_of(at), Ok(0)))
+    }
+
     /// Returns the manifests in this part of the copy, committed or not.
     fn manifests(&mut self, at: &TopicPartition, range: Range<i64>) -> Result<Vec<Manifest>, Missing>;
 

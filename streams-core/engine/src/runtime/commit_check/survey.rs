@@ -12,6 +12,8 @@ use crate::codec::CommitMetadata;
 
 /// How far back from the end of the copy the last manifest of an input without marks is searched for, in offsets.
 const UNMARKED_OFFSETS: i64 = 20_000;
+/// The same for new inputs without records, as after a change of the topology. No commit can have lost or repeated one of theirs.
+const EMPTY_OFFSETS: i64 = 1_000;
 
 /// Committed offsets, with what their metadata says about the copy.
 #[derive(Debug, Default)]
@@ -70,6 +72,13 @@ impl Offsets {
         self.known.is_empty() || self.known.values().any(|(.., marks)| marks.is_some())
     }
 
+    /// Returns whether the partitions of interest that have no marks have neither an offset nor a record.
+    fn are_unmarked_empty(&self, logs: &mut dyn TransactionLogs) -> bool {
+        let Some(only) = &self.only else { return false };
+        let unmarked = Vec::from_iter(only.iter().filter(|at| self.marks(at).is_none()).cloned());
+        unmarked.iter().all(|at| self.offset(at).is_none()) && logs.are_empty(&unmarked)
+    }
+
     fn includes(&self, at: &TopicPartition) -> bool {
         self.only.as_ref().is_none_or(|only| only.contains(at))
     }
@@ -109,7 +118,10 @@ pub(super) fn read(
     logs: &mut dyn TransactionLogs,
 ) -> Result<(Vec<Commit>, i64), Missing> {
     let end = logs.end_of(&copy.at)?;
-    let unmarked = end - UNMARKED_OFFSETS;
+    let unmarked = match end > EMPTY_OFFSETS && offsets.are_unmarked_empty(logs) {
+        true => end - EMPTY_OFFSETS,
+        false => end - UNMARKED_OFFSETS,
+    };
     let from_of = |at| offsets.marks(at).map_or(unmarked, |marks| marks.checked);
     let from = match &offsets.only {
         Some(only) => only.iter().map(from_of).min().unwrap_or(end),

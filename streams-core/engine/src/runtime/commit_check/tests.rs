@@ -193,3 +193,24 @@ fn offsets_that_lost_their_marker_get_their_true_outcome() {
         assert_eq!(writer.broker.committed(&input).unwrap().0, offset);
     }
 }
+
+#[test]
+fn only_an_input_with_records_is_searched_far_back() {
+    let (mut writer, input) = (Writer::new(), TopicPartition::new("in", 0));
+    writer.broker.create_topic("in", 1);
+    writer.faulty = None;
+    writer.run(true, MarkerFate::Reversed);
+    for _ in 0..1_500 {
+        writer.send(&copy().at, ("other:0".to_owned(), Vec::new()));
+    }
+    let manifests = |writer: &mut Writer| {
+        let offsets = Offsets::of_inputs(&[(input.clone(), None)], &copy());
+        let logs = &mut MemoryTransactions(&mut writer.broker);
+        survey::read(&copy(), &offsets, logs).unwrap().0.len()
+    };
+    assert_eq!(manifests(&mut writer), 0);
+    writer.send(&input, Default::default());
+    let logs = &mut MemoryTransactions(&mut writer.broker);
+    assert!(!logs.are_empty(std::slice::from_ref(&input)));
+    assert_eq!(manifests(&mut writer), 1);
+}
