@@ -14,11 +14,11 @@ use streams_core::kafka::producer::TransactionalProducer;
 use streams_core::murmur2::partition_for_key;
 use streams_core::output::OutputBuffer;
 
-const DAY_MS: i64 = 86_400_000;
+pub(crate) const DAY_MS: i64 = 86_400_000;
 const HOUR_MS: i64 = 3_600_000;
 /// 2025-01-01, when metering's subscriptions start.
 pub(crate) const METERING_START_MS: i64 = 1_735_689_600_000;
-/// The time between two metering events.
+/// The usual time between two metering events.
 pub(crate) const METERING_STEP_MS: i64 = 50;
 /// The customers that the orders of a foreign-key join refer to.
 const ORDER_CUSTOMERS: u64 = 10_000;
@@ -49,6 +49,8 @@ pub(crate) struct Shape {
     pub(crate) keys: u64,
     /// Random characters that are appended to each key.
     pub(crate) key_padding: usize,
+    /// The time between two metering events.
+    pub(crate) step_ms: i64,
 }
 
 /// Writes transactions to the topics of an application.
@@ -171,7 +173,7 @@ impl Generator {
         match self.shape.source {
             Source::Metering => {
                 numbers.try_for_each(|n| self.write_event(writer, n))?;
-                self.advance_second(writer, self.time_ms(self.written, METERING_STEP_MS))
+                self.advance_second(writer, self.time_ms(self.written, self.shape.step_ms))
             }
             Source::Nexmark => {
                 let config = NexmarkConfig {
@@ -194,7 +196,7 @@ impl Generator {
     pub(crate) fn close(&mut self, writer: &mut Writer) -> Result<()> {
         for hours in [2, 3] {
             let time_ms = match self.shape.source {
-                Source::Metering => (self.time_ms(self.written, METERING_STEP_MS) / DAY_MS + 1) * DAY_MS,
+                Source::Metering => (self.time_ms(self.written, self.shape.step_ms) / DAY_MS + 1) * DAY_MS,
                 _ => self.time_ms(self.written, 1),
             } + hours * HOUR_MS;
             for partition in 0..self.shape.partitions {
@@ -243,7 +245,7 @@ impl Generator {
 
     fn write_event(&mut self, writer: &mut Writer, number: u64) -> Result<()> {
         let customer = name("customer", self.random.u64(..self.shape.keys), 0);
-        let time_ms = self.time_ms(number, METERING_STEP_MS);
+        let time_ms = self.time_ms(number, self.shape.step_ms);
         let event = self.cloud_event(&customer, time_ms)?;
         for _ in 0..if number.is_multiple_of(50) { 2 } else { 1 } {
             let partition = self.random.i32(0..self.shape.partitions);

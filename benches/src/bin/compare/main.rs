@@ -43,6 +43,7 @@ fn main() -> Result<()> {
             Suite::Allowance => allowance::measure(&bench).map(|()| Vec::new())?,
             Suite::Live => alerts::live(&bench).map(|()| Vec::new())?,
             Suite::OffsetCopy => suites::offset_copy(&bench),
+            Suite::Metering => suites::metering_alone(&bench),
             Suite::Expiry => suites::expiry(&bench),
             Suite::Ids => restore::ids(&bench).map(|()| Vec::new())?,
             Suite::Ledger => ledger::measure(&bench).map(|()| Vec::new())?,

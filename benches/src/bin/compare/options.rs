@@ -30,6 +30,8 @@ pub(crate) enum Suite {
     Allowance,
     /// Exactly-once with the copy of the offsets and the checks of commits, against neither
     OffsetCopy,
+    /// The metering rows without a competitor, for a profile or a comparison with --baseline
+    Metering,
     /// Metering with ids that expire against ids that do not
     Expiry,
     /// Metering with 5 and 50 million ids in the deduplication store
@@ -63,7 +65,7 @@ pub(crate) struct Options {
     /// Only these rows, separated by commas
     #[arg(long, value_delimiter = ',')]
     pub(crate) only: Vec<String>,
-    /// Adds another build of the `peer` program to the java, partitions, growth, live, network and handover suites
+    /// Adds another build of the `peer` program to the java, metering, partitions, growth, live, network and handover suites
     #[arg(long, value_name = "PROGRAM")]
     pub(crate) baseline: Option<PathBuf>,
     /// Keeps the CPUs from sleeping during the latency suite

@@ -87,9 +87,8 @@ pub(crate) fn measure(bench: &Bench, row: &Row) -> Result<RowResult> {
         if row.needs_closing {
             let before_s = run.process()?.usage()?.total_s;
             run.close_windows(records)?;
-            let all = bench.options.scaled(row.warm_up) + records * u64::from(bench.options.rounds);
-            let closing_us = (run.process()?.usage()?.total_s - before_s) * 1e6 / all as f64;
-            println!("{label}: closing all windows and periods took {closing_us:.2} CPU µs per record");
+            let closing_us = (run.process()?.usage()?.total_s - before_s) * 1e6 / entry.shape.keys.max(1) as f64;
+            println!("{label}: closing all windows and periods took {closing_us:.0} CPU µs per key");
         }
         let digest = run.digest(row.output)?;
         ensure!(digest.items > 0, "{} wrote no output", entry.name);

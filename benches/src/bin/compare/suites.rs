@@ -2,7 +2,7 @@
 
 use crate::bench::{Bench, Program};
 use crate::digest::Output::{self, Bills, Stream, Table};
-use crate::input::{Shape, Source};
+use crate::input::{DAY_MS, METERING_STEP_MS, Shape, Source};
 use crate::rounds::{Extra, Row};
 use crate::run::Entry;
 
@@ -18,6 +18,7 @@ pub(crate) const fn shape(source: Source, keys: u64) -> Shape {
         partitions: PARTITIONS,
         keys,
         key_padding: 0,
+        step_ms: METERING_STEP_MS,
     }
 }
 
@@ -125,20 +126,43 @@ fn operators(bench: &Bench, names: &[&str], entries: impl Fn(Entry) -> Vec<Entry
         .collect()
 }
 
-fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> [Row; 3] {
+fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> Vec<Row> {
+    const HORIZON_S: u32 = 35 * 86_400;
+    // Periods are days. This gives each customer about 100 events in each.
+    let closing = |keys: u64| Shape {
+        keys,
+        step_ms: DAY_MS / 100 / keys.cast_signed(),
+        ..METERING
+    };
+    let per_period = |shape: Shape| (DAY_MS / shape.step_ms).unsigned_abs();
+    let (few, many) = (closing(METERING.keys), closing(100_000));
     let rows = [
-        ("metering", METERING.keys, 35 * 86_400),
-        ("metering-expiry", METERING.keys, SHORT_HORIZON_S),
-        ("metering-100k", 100_000, 35 * 86_400),
+        ("metering", METERING, HORIZON_S, 150_000),
+        ("metering-expiry", METERING, SHORT_HORIZON_S, 150_000),
+        ("metering-100k", shape(Source::Metering, 100_000), HORIZON_S, 150_000),
+        ("metering-closing", few, HORIZON_S, 2 * per_period(few)),
+        ("metering-100k-closing", many, HORIZON_S, per_period(many)),
     ];
-    rows.map(|(name, keys, horizon_s)| {
-        let ours = rust(bench, "metering", Shape { keys, ..METERING }).like_a_service();
+    // The last row takes longer than all others together, so it must be named.
+    let rows = rows.into_iter().filter(|row| row.1 != many || !bench.options.only.is_empty());
+    let rows = rows.map(|(name, shape, horizon_s, records)| {
+        let ours = rust(bench, "metering", shape).like_a_service();
         let ours = ours.variable("HORIZON_S", horizon_s);
         let entries = entries(ours.setting("memory.max.bytes", 512 << 20));
         Row {
             needs_closing: true,
-            ..row(name, Bills, 150_000, entries)
+            warm_up: 2 * records.min(300_000),
+            ..row(name, Bills, records, entries)
         }
+    });
+    rows.collect()
+}
+
+/// Runs the metering rows without a competitor.
+pub(crate) fn metering_alone(bench: &Bench) -> Vec<Row> {
+    metering(bench, |ours| {
+        let baseline = baseline(bench, &ours);
+        [ours].into_iter().chain(baseline).collect()
     })
 }
 
@@ -316,12 +340,10 @@ pub(crate) fn offset_copy(bench: &Bench) -> Vec<Row> {
 }
 
 pub(crate) fn expiry(bench: &Bench) -> Vec<Row> {
-    let [row, ..] = metering(bench, |ours| {
+    let rows = metering(bench, |ours| {
         let short = ours.clone().variable("HORIZON_S", SHORT_HORIZON_S);
         vec![short.named("3,700 s"), ours.named("35 days")]
     });
-    vec![Row {
-        extra: Some(Extra::Ids),
-        ..row
-    }]
+    let extra = Some(Extra::Ids);
+    Vec::from_iter(rows.into_iter().take(1).map(|row| Row { extra, ..row }))
 }
