@@ -98,20 +98,27 @@ impl CacheBudget {
             .set((self.used_bytes.get() + after).saturating_sub(before));
     }
 
-    /// Keeps an eighth of the budget free, at the expense of the largest caches. A task evicts only its own entries, so
-    /// without this, one that finds the budget full would flush after every record for as long as it runs.
+    /// Keeps an eighth of the budget free. A task evicts only its own entries, so without this, one that finds the budget full
+    /// would flush after every record for as long as it runs. Each cache can keep a share in proportion to its recent lookups.
     pub(crate) fn make_room<'s>(&self, stores: impl Iterator<Item = &'s dyn ManagedStore>) {
         let limit = self.max_bytes() - self.max_bytes() / 8;
         if self.used_bytes() <= limit {
             return;
         }
-        let sized = stores.map(|store| (store.cached_bytes(), store));
-        let mut largest = Vec::from_iter(sized.filter(|(bytes, _)| *bytes > 0));
-        largest.sort_by_key(|(bytes, _)| Reverse(*bytes));
-        let share = limit / largest.len().max(1);
-        for (bytes, store) in largest {
+        let sized = stores.filter(|store| store.cached_bytes() > 0);
+        let caches = Vec::from_iter(sized.map(|store| (store.age_lookups(), store)));
+        // A cache that does not count its lookups has the average.
+        let counted = Vec::from_iter(caches.iter().filter_map(|(lookups, _)| *lookups));
+        let average = counted.iter().sum::<usize>() / counted.len().max(1);
+        let total = (average + 1) * (caches.len() - counted.len()) + counted.iter().sum::<usize>() + counted.len();
+        let mut shares = Vec::from_iter(caches.into_iter().map(|(lookups, store)| {
+            let share = limit as u128 * (lookups.unwrap_or(average) + 1) as u128 / total as u128;
+            (usize::try_from(share).unwrap_or(limit), store)
+        }));
+        shares.sort_by_key(|(share, store)| Reverse(store.cached_bytes().saturating_sub(*share)));
+        for (share, store) in shares {
             let excess = self.used_bytes().saturating_sub(limit);
-            store.trim(bytes.saturating_sub(excess).max(share));
+            store.trim(store.cached_bytes().saturating_sub(excess).max(share));
         }
     }
 }

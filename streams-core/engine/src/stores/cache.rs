@@ -67,6 +67,8 @@ pub(crate) struct Cache<V> {
     /// Entries that are not yet in the task's byte store, and some that are.
     to_serialize: Vec<u32>,
     charged: usize,
+    /// The number of recent lookups.
+    pub(super) lookups: usize,
     /// Empty except in session stores.
     pub(super) sessions: RecentRows<Window>,
 }
@@ -83,6 +85,7 @@ impl<V> Default for Cache<V> {
             flushing: Vec::new(),
             to_serialize: Vec::new(),
             sessions: RecentRows::default(),
+            lookups: 0,
             charged: 0,
         }
     }

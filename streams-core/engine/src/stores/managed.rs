@@ -77,6 +77,12 @@ pub trait ManagedStore {
     /// Evicts clean entries in LRU order until the cache has at most `bytes`. Never flushes.
     fn trim(&self, _bytes: usize) {}
 
+    /// Returns the number of recent lookups in the cache, if they are counted. Each call lets them count for less.
+    #[doc(hidden)]
+    fn age_lookups(&self) -> Option<usize> {
+        None
+    }
+
     /// Returns the bytes charged for cached entries.
     fn cached_bytes(&self) -> usize {
         0

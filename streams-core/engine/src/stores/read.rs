@@ -127,6 +127,7 @@ impl<L: Layout, V: 'static> TypedStore<L, V> {
     /// Returns a key's cache slot, loading it from the task's storage on a miss. Makes at most one RocksDB read.
     pub(super) fn load(&self, cx: &TaskContext, key: &[u8]) -> ProcessResult<u32> {
         let found = self.cache.borrow_mut().find(key);
+        self.cache.borrow_mut().lookups += 1;
         let meter = &self.base.meter;
         meter.lookups.set(meter.lookups.get() + 1);
         if let Some(at) = found {

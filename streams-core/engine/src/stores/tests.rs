@@ -356,3 +356,34 @@ fn rule_3_2_keys_are_compared_as_bytes() {
         assert_eq!(values, [1, 4, 2], "cache {cache_bytes}");
     }
 }
+
+#[test]
+fn a_cache_without_lookups_yields_its_memory() {
+    let budget = CacheBudget::new(100_000);
+    let [(busy, mut busy_cx), (idle, mut idle_cx)] = [(), ()].map(|()| {
+        let cx = context(StoreSpec::key_value("s"));
+        let (budget, options) = (
+            Rc::clone(&budget),
+            StoreOptions {
+                caching: true,
+                timestamped: true,
+            },
+        );
+        let base = StoreBuilder {
+            budget,
+            ..builder(&cx, 0, None)
+        };
+        (
+            TypedStore::new(base, KeyValueLayout::new(String::shared()), i64::shared(), options),
+            cx,
+        )
+    });
+    let read = |store: &KeyValueStore<String, i64>, cx: &mut TaskContext| {
+        (0..1_000).for_each(|key| assert!(store.get(cx, &key.to_string()).unwrap().is_none()));
+        budget.make_room([&busy, &idle].into_iter().map(|store| store as &dyn ManagedStore));
+    };
+    read(&idle, &mut idle_cx);
+    (0..30).for_each(|_| read(&busy, &mut busy_cx));
+    let bytes = [busy.cached_bytes(), idle.cached_bytes()];
+    assert!(bytes[0] > 80_000 && bytes[0] + bytes[1] <= 87_500, "{bytes:?}");
+}

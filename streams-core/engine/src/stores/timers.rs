@@ -19,6 +19,8 @@ use crate::serde::SharedSerde;
 
 /// The length of `clock ++ time`, and of `0 ++ id`.
 const PREFIX: usize = 9;
+/// The most due timers that one scan reads.
+const READ_AHEAD: usize = 64;
 
 /// When a timer fires. Times are milliseconds since the Unix epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,6 +93,7 @@ pub struct TimerStore<K> {
     alarms: RefCell<Vec<Alarm>>,
     /// The timer that is firing, with its row's key.
     firing: Cell<Option<(Timer, Vec<u8>)>>,
+    reached_ms: Cell<i64>,
 }
 
 /// Wakes the processor for the first timer of a clock.
@@ -101,6 +104,8 @@ struct Alarm {
     hold_ms: i64,
     /// No sorted row is below this key. Searches start here, so that they do not pass the tombstones of fired timers.
     from: Vec<u8>,
+    /// The keys of the next sorted rows, last first, if their timers were due when they were read.
+    due: Vec<Box<[u8]>>,
 }
 
 impl<K: 'static> TimerStore<K> {
@@ -112,6 +117,7 @@ impl<K: 'static> TimerStore<K> {
             rows: ByteRows::new(base),
             alarms: RefCell::default(),
             firing: Cell::default(),
+            reached_ms: Cell::new(0),
         }
     }
 
@@ -158,6 +164,9 @@ impl<K: 'static> TimerStore<K> {
         }
         cx.punctuations
             .wake_by(alarm.schedule, timer.at_ms.saturating_add(alarm.hold_ms));
+        if alarm.due.first().is_some_and(|last| *sorted <= **last) {
+            alarm.due.clear();
+        }
         if sorted < alarm.from {
             alarm.from = sorted;
         }
@@ -171,6 +180,13 @@ impl<K: 'static> TimerStore<K> {
     pub fn get(&self, cx: &mut TaskContext, key: &K, id: i64) -> Result<Option<Timer>, BoxError> {
         let due = self.rows.get(cx, &self.row_key(cx, key, id)?)?;
         Ok(due.map(|due| self.decode(cx, &due, id)).transpose()?)
+    }
+
+    /// Returns the event time up to which timers last fired. It can be ahead of a late record's watermark.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reached_ms(&self) -> i64 {
+        self.reached_ms.get()
     }
 
     /// Returns the first `limit` event-time timers that are set for a time before `time_ms`.
@@ -241,6 +257,7 @@ impl<K: 'static> TimerStore<K> {
                 schedule,
                 hold_ms,
                 from: vec![tag(clock)],
+                due: Vec::new(),
             });
             self.take_due(cx, clock, -1)?;
         }
@@ -255,25 +272,31 @@ impl<K: 'static> TimerStore<K> {
         time_ms: i64,
     ) -> ProcessResult<Option<(K, Timer)>> {
         self.firing.set(None);
+        if clock == PunctuationType::StreamTime {
+            self.reached_ms.set(time_ms);
+        }
         let mut alarms = self.alarms.borrow_mut();
         let Some(alarm) = alarms.iter_mut().find(|alarm| alarm.clock == clock) else {
             return Ok(None);
         };
-        let end = [tag(clock) + 1];
         loop {
-            let (lower, upper) = (Bound::Included(&*alarm.from), Bound::Excluded(&end[..]));
-            let first = self
-                .rows
-                .range(cx, lower, upper, Direction::Forward)?
-                .next()
-                .transpose();
-            let Some((sorted, _)) = self.rows.state(cx, first)? else {
-                return Ok(None);
-            };
+            if alarm.due.is_empty() {
+                alarm.due = self.read_next(
+                    cx,
+                    &alarm.from,
+                    Timer {
+                        clock,
+                        at_ms: time_ms.max(0),
+                        id: 0,
+                    },
+                )?;
+            }
+            let Some(sorted) = alarm.due.pop() else { return Ok(None) };
             let (due, id, key) = self.split(cx, &sorted)?;
             let timer = self.decode(cx, due, i64::from_be_bytes(*id))?;
             alarm.from = sorted.to_vec();
             if timer.at_ms > time_ms {
+                alarm.due.clear();
                 cx.punctuations
                     .wake_by(alarm.schedule, timer.at_ms.saturating_add(alarm.hold_ms));
                 return Ok(None);
@@ -289,6 +312,26 @@ impl<K: 'static> TimerStore<K> {
                 return Ok(Some((self.rows.decode(cx, &*self.key, key)?, timer)));
             }
         }
+    }
+
+    /// Returns the first sorted key from `from` on, and those after it that are no later than `limit`. The last comes first.
+    fn read_next(&self, cx: &mut TaskContext, from: &[u8], limit: Timer) -> ProcessResult<Vec<Box<[u8]>>> {
+        let (end, limit, mut keys) = ([tag(limit.clock) + 1], limit.due(), Vec::new());
+        let rows = self
+            .rows
+            .range(cx, Bound::Included(from), Bound::Excluded(&end[..]), Direction::Forward)?;
+        for row in rows.take(READ_AHEAD) {
+            let (sorted, _) = self.rows.state(cx, row)?;
+            let is_due = sorted.get(..PREFIX) <= Some(&limit);
+            if is_due || keys.is_empty() {
+                keys.push(Box::from(&*sorted));
+            }
+            if !is_due {
+                break;
+            }
+        }
+        keys.reverse();
+        Ok(keys)
     }
 
     fn row_key(&self, cx: &TaskContext, key: &K, id: i64) -> Result<Vec<u8>, BoxError> {

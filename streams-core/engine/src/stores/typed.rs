@@ -434,6 +434,11 @@ impl<L: Layout, V: 'static> ManagedStore for TypedStore<L, V> {
         }
     }
 
+    fn age_lookups(&self) -> Option<usize> {
+        let lookups = &mut self.cache.borrow_mut().lookups;
+        Some(std::mem::replace(lookups, *lookups - lookups.div_ceil(8)))
+    }
+
     fn cached_bytes(&self) -> usize {
         self.cache.borrow().charged()
     }
