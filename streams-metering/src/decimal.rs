@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 use std::iter::Sum;
-use std::ops::{Add, AddAssign, Mul, Neg, Sub, SubAssign};
+use std::ops::{Add, AddAssign, Div, Mul, Neg, Rem, Sub, SubAssign};
 use std::str::FromStr;
 
 use bigdecimal::num_bigint::BigInt;
@@ -89,7 +89,19 @@ impl Decimal {
     /// Returns the same value without trailing zeros.
     #[must_use]
     pub fn normalized(&self) -> Decimal {
-        Decimal(self.0.normalized())
+        let Some((mut units, mut scale)) = self.small().filter(|(units, _)| *units != 0) else {
+            return Decimal(self.0.normalized());
+        };
+        while units % 10 == 0 {
+            (units, scale) = (units / 10, scale - 1);
+        }
+        Decimal(BigDecimal::new(units.into(), scale))
+    }
+
+    /// Returns the units and the scale, if the units are few. `BigDecimal` allocates several times for each step.
+    fn small(&self) -> Option<(i64, i64)> {
+        let (units, scale) = self.0.as_bigint_and_scale();
+        Some((units.to_i64()?, scale))
     }
 
     /// Returns `percent` hundredths of this value.
@@ -112,18 +124,10 @@ impl Decimal {
         ensure!(!divisor.is_zero(), "cannot divide {self} by zero");
         let places = i64::from(rounding.places);
         let scale = (self.0.fractional_digit_count() - places).max(divisor.0.fractional_digit_count());
-        let (dividend, divisor) = (self.units(scale + places), divisor.units(scale));
-        let (quotient, remainder) = (&dividend / &divisor, &dividend % &divisor);
-        let sign = dividend.signum() * divisor.signum();
-        let against_half = || (remainder.abs() * 2_u8).cmp(&divisor.abs());
-        let away_from_zero = !remainder.is_zero()
-            && match rounding.mode {
-                RoundingMode::HalfAway => against_half().is_ge(),
-                RoundingMode::HalfEven => against_half().is_gt() || (against_half().is_eq() && quotient.bit(0)),
-                RoundingMode::Ceil => sign.is_positive(),
-                RoundingMode::Floor => sign.is_negative(),
-            };
-        let units = if away_from_zero { quotient + sign } else { quotient };
+        let units = match self.small_units(scale + places).zip(divisor.small_units(scale)) {
+            Some((dividend, divisor)) => quotient::<i128>(&dividend, &divisor, rounding.mode).into(),
+            None => quotient::<BigInt>(&self.units(scale + places), &divisor.units(scale), rounding.mode),
+        };
         Ok(Decimal(BigDecimal::new(units, places)))
     }
 
@@ -174,11 +178,26 @@ impl Decimal {
         self.0.with_scale(scale).into_bigint_and_scale().0
     }
 
+    /// Like [`units`](Self::units), if the result is far below the limit of its type.
+    fn small_units(&self, scale: i64) -> Option<i128> {
+        let (units, own) = self.small()?;
+        let shift = u32::try_from(scale - own).ok().filter(|shift| *shift <= 18)?;
+        Some(i128::from(units) * 10_i128.pow(shift))
+    }
+
     /// Parses a number with up to `digits` digits on each side of the decimal point.
     fn parse(text: &str, digits: i64) -> Result<Decimal, Error> {
-        // Most quantities are small integers.
+        // Most quantities are small integers, and most prices have few digits.
         if let Ok(integer) = text.parse::<u64>() {
             return Ok(integer.into());
+        }
+        if let Some((whole, fraction)) = text.split_once('.').filter(|_| text.len() <= 19) {
+            let units = whole.bytes().chain(fraction.bytes());
+            let units = units.map(|byte| char::from(byte).to_digit(10).map(u64::from));
+            let units = units.reduce(|units, digit| Some(10 * units? + digit?)).flatten();
+            if let Some(units) = units.filter(|_| !whole.is_empty() && !fraction.is_empty()) {
+                return Ok(Decimal(BigDecimal::new(units.into(), fraction.len() as i64)));
+            }
         }
         let is_plain = |c: char| c.is_ascii_digit() || "+-.eE".contains(c);
         let has_short_exponent = text.split(['e', 'E']).nth(1).is_none_or(|exponent| exponent.len() <= 4);
@@ -216,6 +235,25 @@ impl Decimal {
         ensure!(!self.is_negative(), "{what} is {self}; it must not be negative");
         self.to_string().parse::<Decimal>().map(drop)
     }
+}
+
+/// Divides two integers, and rounds the result.
+fn quotient<T: Signed + Ord + From<u8>>(dividend: &T, divisor: &T, mode: RoundingMode) -> T
+where
+    for<'a> &'a T: Div<Output = T> + Rem<Output = T>,
+{
+    let (quotient, remainder) = (dividend / divisor, dividend % divisor);
+    let sign = dividend.signum() * divisor.signum();
+    let against_half = || (remainder.abs() * T::from(2)).cmp(&divisor.abs());
+    let is_odd = || !(&quotient % &T::from(2)).is_zero();
+    let away_from_zero = !remainder.is_zero()
+        && match mode {
+            RoundingMode::HalfAway => against_half().is_ge(),
+            RoundingMode::HalfEven => against_half().is_gt() || (against_half().is_eq() && is_odd()),
+            RoundingMode::Ceil => sign.is_positive(),
+            RoundingMode::Floor => sign.is_negative(),
+        };
+    if away_from_zero { quotient + sign } else { quotient }
 }
 
 impl FromStr for Decimal {

@@ -11,6 +11,7 @@ pub use crate::ledger::{
     RecentReject, Series, SeriesPosition, SeriesQuery, SeriesRow, migration,
 };
 use crate::meter::Aggregation;
+pub use crate::output::split_id;
 use crate::pipeline::{ACCOUNTS_STORE, Metered, Metering, key_of};
 use crate::{Error, Message, Origin, Statement, Time, UsageEvent};
 
@@ -20,12 +21,6 @@ pub const LEDGER_NODE: &str = "metering-ledger";
 pub const UNPRICED: &str = crate::problems::UNPRICED.name;
 /// The topic that the ledger reads, without the application's id.
 pub const LEDGER_INPUT: &str = "metering-by-customer-repartition";
-
-/// Splits a statement's id into its period's id and its name, such as `final`.
-#[must_use]
-pub fn split_id(id: &str) -> (&str, &str) {
-    id.rsplit_once('/').unwrap_or((id, ""))
-}
 
 /// Gets the record and the reason of each reject and conflict. After an abort, it gets them again.
 pub type RejectObserver = Box<dyn Fn(&Origin, &str) + Send + Sync>;

@@ -35,6 +35,13 @@ impl Line {
         }
     }
 
+    /// Returns more than the length of its JSON. A number has at most 400 bytes, and an escape has 6.
+    fn max_json_bytes(&self) -> usize {
+        let group = self.group.iter().map(|(name, value)| name.len() + value.len() + 1);
+        let text = self.meter.len() + self.plan.len() + group.sum::<usize>();
+        1_200 + 6 * text + 900 * self.items.len() + 100 * self.offsets.len()
+    }
+
     fn add(&mut self, other: &Line) {
         self.quantity = (&self.quantity + &other.quantity).normalized();
         self.amount += &other.amount;
@@ -82,6 +89,9 @@ pub(crate) fn difference(old: &[Line], new: &[Line]) -> Vec<Line> {
 
 /// Splits lines into pages that each fit in a record.
 pub(crate) fn pages(lines: &[Line]) -> Vec<&[Line]> {
+    if !lines.is_empty() && lines.iter().map(Line::max_json_bytes).sum::<usize>() <= MAX_PAGE_BYTES {
+        return vec![lines];
+    }
     let (mut json, mut bytes) = (Vec::new(), 0);
     let mut size = |line: &Line| {
         json.clear();

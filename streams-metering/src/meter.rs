@@ -64,6 +64,11 @@ impl Aggregation {
         }
     }
 
+    /// Returns whether each event changes the quantity by its own value.
+    pub(crate) fn adds_up(self) -> bool {
+        matches!(self, Self::Count | Self::Sum | Self::Level)
+    }
+
     /// Returns whether the quantity is the value of one event.
     pub(crate) fn is_extreme(self) -> bool {
         matches!(self, Self::Min | Self::Max | Self::Latest)

@@ -258,3 +258,9 @@ impl Reject {
         }
     }
 }
+
+/// Splits a statement's id into its period's id and its name, such as `final`.
+#[must_use]
+pub fn split_id(id: &str) -> (&str, &str) {
+    id.rsplit_once('/').unwrap_or((id, ""))
+}

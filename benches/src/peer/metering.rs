@@ -6,7 +6,7 @@ use clap::Parser as _;
 use streams_app::{App, AppArgs};
 use streams_billing::Billing;
 use streams_dsl::{StreamsBuilder, StreamsConfig, Topology};
-use streams_metering::{CloudEvent, Meter, Metering};
+use streams_metering::{CloudEvent, Meter, Metering, Time};
 
 use crate::application::env;
 
@@ -19,8 +19,8 @@ pub(super) fn service(topology: Topology, config: StreamsConfig, flags: &[String
     Ok(())
 }
 
-/// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default, `GRACE_S` the grace period, and
-/// `GROUP_BY` a dimension of the input tokens. `COUNT_ALERTS` adds a store.
+/// Returns the topology. `HORIZON_S` sets the deduplication horizon, 35 days by default, `GRACE_S` the grace period,
+/// `SPREAD_S` the spread of closing, and `GROUP_BY` a dimension of the input tokens. `COUNT_ALERTS` adds a store.
 pub(super) fn topology(usage: &str, statements: &str, accounts: &str) -> anyhow::Result<Topology> {
     let builder = StreamsBuilder::new();
     let dimension = env("GROUP_BY", "");
@@ -30,6 +30,7 @@ pub(super) fn topology(usage: &str, statements: &str, accounts: &str) -> anyhow:
         .meter(Meter::count("requests"))
         .horizon(Duration::from_secs(env("HORIZON_S", "3024000").parse()?))
         .grace(Duration::from_secs(env("GRACE_S", "3600").parse()?))
+        .spread_closing(Duration::from_secs(env("SPREAD_S", "0").parse()?), Time(0))
         .attach::<CloudEvent>(&builder, usage, accounts)?;
     metered.statements.to(statements);
     if env("COUNT_ALERTS", "0") != "0" {

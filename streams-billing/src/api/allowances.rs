@@ -8,14 +8,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use streams_app::http::ViewError;
-use streams_metering::inspect::{Allowance, Memo};
+use streams_dsl::queries::__private::reserve_query_cache;
+use streams_metering::inspect::{Allowance, Limit, Memo};
 
 use super::{Request, ViewResult};
 use crate::service::now;
 
 /// A request computes its own answer unless the last one took longer.
 const SLOW: Duration = Duration::from_millis(2);
-const MAX_CUSTOMERS: usize = 20_000;
 const MAX_THREADS: usize = 2;
 
 #[derive(Default)]
@@ -25,6 +25,9 @@ pub(super) struct Allowances(Mutex<State>);
 struct State {
     customers: HashMap<String, Known>,
     threads: usize,
+    /// The memory of all customers, and its limit.
+    bytes: usize,
+    max_bytes: Option<usize>,
 }
 
 /// An allowance, with how current it is.
@@ -57,6 +60,46 @@ struct Known {
     took: Duration,
     /// `None` while the next result is being computed.
     memo: Option<Memo>,
+    /// An estimate of its memory.
+    bytes: usize,
+}
+
+impl State {
+    fn remove(&mut self, customer: &str) {
+        self.bytes -= self.customers.remove(customer).map_or(0, |known| known.bytes);
+    }
+
+    /// Keeps a result unless a newer one is known. At the memory limit, the older half of the customers is forgotten.
+    fn keep(&mut self, customer: &str, rated: Rated, took: Duration, memo: Memo) {
+        let (max_bytes, known) = (self.max_bytes.unwrap_or(0), self.customers.get(customer));
+        if known.is_some_and(|known| known.rated.started >= rated.started) {
+            return;
+        }
+        self.remove(customer);
+        let memo = Some(memo)
+            .filter(|memo| memo.heap_bytes() <= max_bytes / 2)
+            .unwrap_or_default();
+        let limits = rated.allowance.limits.iter();
+        let limits = limits.map(|limit| size_of::<Limit>() + limit.name.len() + limit.period.len() + 128);
+        let bytes = 2 * size_of::<(String, Known)>() + customer.len() + memo.heap_bytes() + limits.sum::<usize>();
+        while self.bytes + bytes > max_bytes && !self.customers.is_empty() {
+            let mut times = Vec::from_iter(self.customers.values().map(|known| known.rated.started));
+            let median = *times.select_nth_unstable(self.customers.len() / 2).1;
+            self.customers.retain(|_, known| known.rated.started > median);
+            self.bytes = self.customers.values().map(|known| known.bytes).sum();
+        }
+        self.bytes += bytes;
+        let memo = Some(memo);
+        self.customers.insert(
+            customer.to_owned(),
+            Known {
+                rated,
+                took,
+                memo,
+                bytes,
+            },
+        );
+    }
 }
 
 impl Allowances {
@@ -69,7 +112,7 @@ impl Allowances {
         let suits = |known: &Known| known.rated.suits(request.is_fallback, max_age);
         let max_state_age = max_age.filter(|_| request.is_fallback);
         let mut guard = request.allowances.state();
-        let State { customers, threads } = &mut *guard;
+        let State { customers, threads, .. } = &mut *guard;
         let known = customers.get_mut(request.customer);
         let is_recent = |it: &Known| it.rated.started.elapsed() < Duration::from_secs(1) + 10 * it.took;
         let memo = match known {
@@ -122,35 +165,22 @@ fn compute(request: &Request<'_>, max_state_age: Option<Duration>, mut memo: Mem
     let started = Instant::now();
     let result = request.read_within(max_state_age, |account| account.allowance(now(), &mut memo));
     let (took, mut state) = (started.elapsed(), request.allowances.state());
-    let customers = &mut state.customers;
-    let (allowance, state_age) = result.inspect_err(|error| match (error, customers.get_mut(request.customer)) {
-        (ViewError::Query(_), Some(known)) if known.rated.is_stale => {}
-        (ViewError::Query(_), Some(known)) => (known.rated.is_stale, known.memo) = (true, Some(Memo::default())),
-        _ => drop(customers.remove(request.customer)),
-    })?;
+    state.max_bytes = state.max_bytes.or_else(|| reserve_query_cache(request.stores));
+    let (allowance, state_age) =
+        result.inspect_err(|error| match (error, state.customers.get_mut(request.customer)) {
+            (ViewError::Query(_), Some(known)) if known.rated.is_stale => {}
+            (ViewError::Query(_), Some(known)) => (known.rated.is_stale, known.memo) = (true, Some(Memo::default())),
+            _ => state.remove(request.customer),
+        })?;
     let rated = Rated {
         allowance,
         is_stale: state_age.is_some(),
         state_age: state_age.unwrap_or_default(),
         started,
     };
-    if customers.len() >= MAX_CUSTOMERS && !customers.contains_key(request.customer) {
-        let mut times = Vec::from_iter(customers.values().map(|known| known.rated.started));
-        let median = *times.select_nth_unstable(MAX_CUSTOMERS / 2).1;
-        customers.retain(|_, known| known.rated.started > median);
-    }
-    if customers
-        .get(request.customer)
-        .is_none_or(|other| other.rated.started < started)
-    {
-        let known = Known {
-            rated: rated.clone(),
-            took,
-            // A standby's stores can be at different commits, which must not affect later ratings.
-            memo: Some(if rated.is_stale { Memo::default() } else { memo }),
-        };
-        customers.insert(request.customer.to_owned(), known);
-    }
+    // A standby's stores can be at different commits, which must not affect later ratings.
+    let memo = if rated.is_stale { Memo::default() } else { memo };
+    state.keep(request.customer, rated.clone(), took, memo);
     Ok(rated)
 }
 
@@ -160,10 +190,12 @@ mod tests {
 
     use super::*;
 
-    #[test]
+    fn minutes(count: u64) -> Duration {
+        Duration::from_secs(60 * count)
+    }
+
     #[allow(clippy::disallowed_methods, reason = "the limits are a minute from the age")]
-    fn a_stale_result_needs_a_fallback_and_a_limit_above_its_age() {
-        let minutes = |count: u64| Duration::from_secs(60 * count);
+    fn stale_result() -> Rated {
         let allowance = Allowance {
             as_of: Time(0),
             at: Time(0),
@@ -172,12 +204,30 @@ mod tests {
             balance: Decimal::default(),
             currency: None,
         };
-        let rated = Rated {
+        Rated {
             allowance,
             is_stale: true,
             state_age: minutes(2),
             started: Instant::now(),
-        };
+        }
+    }
+
+    #[test]
+    fn the_cache_keeps_the_newest_customers_within_its_memory() {
+        let (mut state, mut rated) = (State::default(), stale_result());
+        state.max_bytes = Some(100_000);
+        for number in 0..1_000 {
+            rated.started += Duration::from_millis(1);
+            state.keep(&format!("{:0200}", number % 700), rated.clone(), SLOW, Memo::default());
+            let bytes: usize = state.customers.values().map(|known| known.bytes).sum();
+            assert!(bytes == state.bytes && bytes <= 100_000, "{bytes} bytes");
+        }
+        assert!(state.customers.len() > 40 && state.customers.contains_key(&format!("{:0200}", 299)));
+    }
+
+    #[test]
+    fn a_stale_result_needs_a_fallback_and_a_limit_above_its_age() {
+        let rated = stale_result();
         assert!(rated.suits(true, Some(minutes(3))));
         assert!(!rated.suits(true, Some(minutes(1))));
         assert!(!rated.suits(false, Some(minutes(3))));

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use serde_json::json;
 use streams_core::text::Printable;
 use streams_metering::inspect::{ExplainedEvent, ExplainedUsage};
-use streams_metering::{Decimal, Line, LineKind, Statement, Time};
+use streams_metering::{Decimal, Line, LineKind, Statement};
 
 #[derive(Clone, Copy, Default, clap::ValueEnum)]
 pub(super) enum Format {
@@ -17,9 +17,6 @@ pub(super) enum Format {
     /// For a spreadsheet; text that could be a formula starts with an apostrophe
     Csv,
 }
-
-/// Lines with their meter's kind, their levels and their events.
-type Section<'a> = (&'a [Line], &'a str, &'a [(Time, Decimal)], &'a [ExplainedEvent]);
 
 fn group(line: &Line) -> String {
     Vec::from_iter(line.group.iter().map(|(name, value)| format!("{name}={value}"))).join(", ")
@@ -82,14 +79,11 @@ impl Format {
         fixed: &[&Line],
         usage: &[ExplainedUsage],
     ) -> io::Result<()> {
-        let fixed = fixed
-            .iter()
-            .map(|line| (std::slice::from_ref(*line), "", &[][..], &[][..]));
-        let sections = fixed.chain(
-            usage
-                .iter()
-                .map(|it| (&*it.lines, it.aggregation, &*it.levels, &*it.events)),
-        );
+        let fixed = Vec::from_iter(fixed.iter().map(|line| ExplainedUsage {
+            lines: vec![Line::clone(line)],
+            ..ExplainedUsage::default()
+        }));
+        let sections = fixed.iter().chain(usage);
         match self {
             Format::Table => table(out, statement, sections),
             Format::Jsonl => json_lines(out, statement, sections),
@@ -101,11 +95,18 @@ impl Format {
 fn table<'a>(
     out: &mut dyn Write,
     statement: &Statement,
-    sections: impl Iterator<Item = Section<'a>>,
+    sections: impl Iterator<Item = &'a ExplainedUsage>,
 ) -> io::Result<()> {
     let (id, currency) = (Printable(&statement.id), Printable(&statement.currency));
     writeln!(out, "{id}\n{} to {}, in {currency}", statement.start, statement.end)?;
-    for (lines, aggregation, levels, events) in sections {
+    for ExplainedUsage {
+        lines,
+        aggregation,
+        levels,
+        events,
+        ..
+    } in sections
+    {
         writeln!(out)?;
         for line in lines {
             let (plan, version) = (Printable(&line.plan), line.plan_version);
@@ -116,7 +117,7 @@ fn table<'a>(
                 writeln!(out, "  quantity {}{how}", line.quantity)?;
             }
         }
-        match aggregation {
+        match *aggregation {
             "" => {}
             "level" => {
                 writeln!(out, "  time-weighted mean of a level with {} change(s)", events.len())?;
@@ -156,11 +157,18 @@ fn table<'a>(
 fn json_lines<'a>(
     out: &mut dyn Write,
     statement: &Statement,
-    sections: impl Iterator<Item = Section<'a>>,
+    sections: impl Iterator<Item = &'a ExplainedUsage>,
 ) -> io::Result<()> {
     // JSON allows some characters inside strings that terminals interpret.
     let mut write = |value: serde_json::Value| writeln!(out, "{}", Printable(value.to_string()));
-    for (lines, aggregation, levels, events) in sections {
+    for ExplainedUsage {
+        lines,
+        aggregation,
+        levels,
+        events,
+        ..
+    } in sections
+    {
         for line in lines {
             write(json!({
                 "record": "line", "statement": statement.id, "kind": line.kind, "meter": line.meter, "group": line.group,
@@ -184,7 +192,7 @@ fn json_lines<'a>(
     Ok(())
 }
 
-fn csv<'a>(out: &mut dyn Write, sections: impl Iterator<Item = Section<'a>>) -> io::Result<()> {
+fn csv<'a>(out: &mut dyn Write, sections: impl Iterator<Item = &'a ExplainedUsage>) -> io::Result<()> {
     let mut csv = csv::Writer::from_writer(out);
     let mut write = |cells: [&str; 12]| {
         csv.write_record(cells).map_err(|error| match error.into_kind() {
@@ -206,7 +214,14 @@ fn csv<'a>(out: &mut dyn Write, sections: impl Iterator<Item = Section<'a>>) -> 
         "amount",
         "calculation",
     ])?;
-    for (lines, aggregation, levels, events) in sections {
+    for ExplainedUsage {
+        lines,
+        aggregation,
+        levels,
+        events,
+        ..
+    } in sections
+    {
         let Some(first) = lines.first() else { continue };
         let meter = cell(
             &Some(first.meter.clone())
@@ -241,7 +256,7 @@ fn csv<'a>(out: &mut dyn Write, sections: impl Iterator<Item = Section<'a>>) -> 
                 .as_ref()
                 .map(|(source, id)| (cell(source), cell(id)))
                 .unwrap_or_default();
-            let value = if aggregation == "distinct" {
+            let value = if *aggregation == "distinct" {
                 cell(&event.value)
             } else {
                 event.value.clone()

@@ -1,5 +1,6 @@
 //! Raises alerts for thresholds and low balances, and notes how far the next ones are.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use super::Output;
@@ -31,7 +32,7 @@ impl Book<'_> {
                     value: value.clone(),
                 }));
             }
-            let is_open = self.now() < period.range.end.plus(self.settings.grace_ms);
+            let is_open = self.now() < self.final_at(period.range.end);
             if let Some(next) = threshold.at.next_above(&peak).filter(|_| is_open) {
                 self.head.headroom.limit(meter, &next - &value);
             }
@@ -39,7 +40,7 @@ impl Book<'_> {
     }
 
     /// Emits the alert of each valid grant whose level the balance has fallen to.
-    pub(super) fn watch_balances(&mut self, contract: &mut Contract, balances: &[Balance]) {
+    pub(super) fn watch_balances(&mut self, contract: &mut Cow<'_, Contract>, balances: &[Balance]) {
         let (now, mut totals) = (self.now(), BTreeMap::new());
         for Balance {
             grant,
@@ -48,7 +49,7 @@ impl Book<'_> {
             ..
         } in balances.iter().filter(|balance| balance.grant.is_valid(now))
         {
-            let Some(watcher) = contract.grants.get_mut(credit) else {
+            let Some(watcher) = contract.grants.get(credit) else {
                 continue;
             };
             let Some(level) = watcher
@@ -65,7 +66,9 @@ impl Book<'_> {
                 self.head.headroom.limit(None, &value - &level);
                 continue;
             }
-            watcher.alerted = Some(grant.starts);
+            if let Some(watcher) = contract.to_mut().grants.get_mut(credit) {
+                watcher.alerted = Some(grant.starts);
+            }
             self.output.push(Output::Alert(Alert {
                 id: format!("{}/{}/{LOW_BALANCE}/{credit}", self.customer, grant.starts),
                 customer: self.customer.to_owned(),

@@ -37,6 +37,15 @@ pub(super) struct Progress {
     pub(super) timer: Option<Time>,
 }
 
+impl Progress {
+    /// Returns the times for which the account's timer is needed, besides those of statements.
+    pub(super) fn other_times(&self) -> impl Iterator<Item = Time> + use<> {
+        [self.pending_at, self.expires_at, self.history_at, self.deferred_at]
+            .into_iter()
+            .flatten()
+    }
+}
+
 /// A value as it was read, and as it is now.
 struct Loaded<T> {
     stored: T,
@@ -53,6 +62,8 @@ pub(super) struct Book<'a> {
     pub(super) can_wait: bool,
     /// Whether the account's timer has caused this change, and so is no longer set.
     pub(super) has_timer_fired: bool,
+    /// Whether the headroom belongs to a period that has ended.
+    pub(super) has_old_headroom: bool,
     pub(super) memo: Option<&'a mut Memo>,
     // Most events need neither of these.
     progress: Option<Loaded<Progress>>,
@@ -84,6 +95,7 @@ impl<'a> Book<'a> {
             output: Vec::new(),
             can_wait: false,
             has_timer_fired: false,
+            has_old_headroom: false,
             memo: None,
             progress: None,
             contract: None,
@@ -128,15 +140,9 @@ impl<'a> Book<'a> {
         if let Some(Loaded { stored, mut current }) = self.progress.take()
             && current != stored
         {
-            let due = [
-                current.timer,
-                current.pending_at,
-                current.expires_at,
-                current.history_at,
-                current.deferred_at,
-            ];
+            let due = current.other_times().chain(current.timer).min();
             // A timer that is no longer needed fires without effect.
-            current.timer = due.into_iter().flatten().min().map(|due| due.max(self.now().plus(1)));
+            current.timer = due.map(|due| due.max(self.now().plus(1)));
             // One that is about to fire must not move, because the input can end before a later time.
             let overdue = stored.timer.filter(|due| *due <= self.now() && !self.has_timer_fired);
             current.timer = overdue.or(current.timer);

@@ -88,7 +88,7 @@ pub(super) fn write(tables: &mut Tables<'_>, stored: &Contract, contract: &Contr
     let mut stored = clauses(stored);
     for (key, clause) in clauses(contract) {
         if stored.remove(&key).as_ref() != Some(&clause) {
-            tables.put_bytes(&tables.key(key.0, &[&key.1]), Some(serde_json::to_vec(&clause)?))?;
+            tables.put_uncached(&tables.key(key.0, &[&key.1]), serde_json::to_vec(&clause)?)?;
         }
     }
     let mut removed = stored.keys();

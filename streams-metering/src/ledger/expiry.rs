@@ -111,16 +111,17 @@ impl Book<'_> {
         // What is held back is tried again after a while.
         let later = |end: Time| {
             if settings.expiry(end) > self.now() {
-                settings.expiry(end)
+                self.removal_at(end)
             } else {
                 self.now().plus(settings.horizon_ms)
             }
         };
-        self.progress()?.expires_at = if deleted >= STEP {
+        let next = if deleted >= STEP {
             Some(self.now())
         } else {
             next.map(later)
         };
+        self.progress()?.expires_at = next;
         Ok(())
     }
 

@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Fallible;
 use super::book::Book;
-use super::rows::Table;
+use super::rows::{LineDigest, Table, group_digest};
 use super::slices::Slice;
 use super::window::{PeriodRow, period_key};
-use crate::inspect::split_id;
 use crate::meter::Aggregation;
-use crate::pipeline::wire::{EventKey, digest};
+use crate::output::split_id;
+use crate::pipeline::wire::EventKey;
 use crate::rating::{Extent, Extents, Fact, FactKind, without_voided};
 use crate::{Decimal, Group, Line, Statement, StatementKind, Time};
 
@@ -20,7 +20,7 @@ const EXPIRED: &str = "the period's events have expired from the ledger; run `st
                        time just after the statement, and repeat this command with --application-id ID";
 
 /// The lines of a statement that have the same meter and group, with their events.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct ExplainedUsage {
     /// More than one if the plan has changed.
     pub lines: Vec<Line>,
@@ -61,9 +61,8 @@ struct Billed<'f> {
     events: Vec<&'f Fact>,
 }
 
-fn line_digest((meter, group): &Key) -> [u8; 12] {
-    let group = group.iter().flat_map(|(name, value)| [name.as_str(), value]);
-    digest([meter.as_str()].into_iter().chain(group))
+fn line_digest((meter, group): &Key) -> LineDigest {
+    group_digest(&[meter], group)
 }
 
 fn by_key(lines: &[Line]) -> BTreeMap<Key, Vec<&Line>> {
@@ -86,7 +85,7 @@ impl Book<'_> {
     pub(super) fn keep_extents(&mut self, row: &PeriodRow, name: &str, lines: &[Line], extents: &Extents) -> Fallible {
         self.head.statements += 1;
         let (key, number) = (self.statement_key(&row.key(), name), self.head.statements);
-        self.tables.put(&key, &number)?;
+        self.tables.put_uncached(&key, postcard::to_stdvec(&number)?)?;
         let (whole, nothing) = (Extent::whole(row.start..row.end), Extent::default());
         for line in by_key(lines).keys() {
             let extent = extents.get(line).unwrap_or(&nothing);

@@ -17,7 +17,7 @@ pub(crate) struct Head {
     pub(super) statements: u32,
     /// The end of the last period with a final statement.
     pub(super) final_until: Time,
-    /// The earliest change that waits for its correction.
+    /// The earliest change that waits for its correction, or `Time::MAX` if only counts have changed.
     pub(super) changed_from: Option<Time>,
     pub(super) headroom: Headroom,
 }

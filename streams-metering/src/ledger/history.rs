@@ -46,7 +46,7 @@ impl Book<'_> {
     pub(super) fn keep_statement(&mut self, row: &PeriodRow, statement: &Statement) -> Fallible {
         let parts = [&time_key(row.end), &*row.key(), &row.corrections.to_be_bytes()];
         let key = self.tables.key(Table::Statements, &parts);
-        self.tables.put_page(&key, serde_json::to_vec(statement)?)
+        self.tables.put_uncached(&key, serde_json::to_vec(statement)?)
     }
 
     /// Returns the statements before the position `before`, newest first, and the position of the next page.
@@ -97,12 +97,13 @@ impl Book<'_> {
 
     /// Removes old statements and rejects, and notes when the next of them expires.
     pub(super) fn expire_history(&mut self) -> Fallible {
-        let (now, settings) = (self.now(), self.settings);
+        let (now, settings, customer) = (self.now(), self.settings, self.customer);
         let (mut expired, mut next) = (Vec::new(), None);
         self.tables
             .scan(Table::Statements, (&[], &[]), Direction::Forward, |key, _| {
                 let end = Time(i64::from_be_bytes(*key.first_chunk().ok_or("a key is too short")?));
-                next = Some(end.plus(STATEMENTS_MS).max(settings.expiry(end))).filter(|expiry| *expiry > now);
+                let expiry = end.plus(STATEMENTS_MS).max(settings.expiry(end));
+                next = (expiry > now).then(|| expiry.plus(settings.closing_delay_ms(customer, end)));
                 expired.extend(next.is_none().then(|| key.to_vec()));
                 Ok(next.is_none())
             })?;

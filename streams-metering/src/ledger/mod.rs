@@ -7,6 +7,7 @@ mod align;
 mod allowance;
 mod assignment;
 mod book;
+mod closing;
 mod command_ids;
 mod commands;
 mod contract;
@@ -54,7 +55,7 @@ use crate::meter::Reading;
 use crate::pipeline::wire::{Entry, Usage};
 use crate::pipeline::{ACCOUNTS_STORE, LINES_STORE, Metering, PERIODS_STORE, counter, now};
 use crate::rating::{Fact, FactKind};
-use crate::{Account, Alert, CountedUsage, LinePage, Meter, Period, Reject, RejectReason, Statement, Time, problems};
+use crate::{Account, Alert, CountedUsage, Counts, LinePage, Period, Reject, RejectReason, Statement, Time, problems};
 
 pub(crate) const ALERTS: SideOutput<String, Alert> = SideOutput::new("metering-alerts");
 pub(crate) const REJECTS: SideOutput<String, Reject> = SideOutput::new("metering-rejects");
@@ -85,6 +86,10 @@ enum Output {
     Timer(Timer),
     /// A row of the final periods, with its expiry.
     Period(String, Option<Box<Period>>, Time),
+    /// New counts for a row of the final periods, with its expiry.
+    Counts(String, Counts, Time),
+    /// The counts of the final periods that contain this time have changed.
+    Counted(Time),
     /// A page of a statement's lines, with its expiry.
     Page(String, LinePage, Time),
 }
@@ -109,7 +114,7 @@ pub(crate) fn add_stores(builder: &StreamsBuilder, settings: &Arc<Metering>) -> 
     });
     let accounts = Stores::key_value_with::<String, _>(ACCOUNTS_STORE, Utf8, AccountRowSerde)
         .computing(view)
-        .with_definitions(settings.meters.iter().flat_map(Meter::definitions).collect());
+        .with_definitions(settings.definitions());
     let ledger = Stores::key_value::<Vec<u8>, Vec<u8>>(LEDGER_STORE);
     builder
         .add_state_store(accounts.caching(true).partitioned_by_key())
@@ -247,7 +252,20 @@ impl Processor<String, Entry, String, Statement> for Ledger {
             if timer.value.id == RECOUNT_TIMER {
                 return book.recount_from(Time::MAX);
             }
+            // The id of a timer that publishes counts is the complement of their time.
+            if timer.value.id < 0 {
+                return book.publish_counts(Time(!timer.value.id));
+            }
+            // Retries alone need no correction.
+            if timer.value.id == CORRECTIONS_TIMER
+                && book.head.changed_from.take_if(|from| *from == Time::MAX).is_some()
+            {
+                return Ok(());
+            }
             book.has_timer_fired = timer.value.id == 0;
+            if book.has_timer_fired && book.postpone_closing()? {
+                return Ok(());
+            }
             book.settle(Emit::Everything)?;
             let (progress, now) = (book.progress()?.clone(), book.now());
             let is_due = |due: Option<Time>| due.is_some_and(|due| due <= now);
@@ -305,6 +323,22 @@ impl Ledger {
         cx.forward_side(&REJECTS, record)
     }
 
+    /// Publishes the counts of final periods. Those of many retries share one write.
+    fn note_counts(&self, cx: &mut Context<'_>, customer: &String, (time, now): (Time, Time)) -> Fallible {
+        let (timers, id) = (cx.timers(TIMERS_STORE)?, !time.0);
+        if timers.get(cx, customer, id)?.is_some() {
+            return Ok(());
+        }
+        // Only log time passes without input. In the other orders, the first retry does not wait.
+        let reached = cx.log_time_ms().is_none().then(|| Time(timers.reached_ms()));
+        let due = now.max(reached.unwrap_or(now)).plus(CORRECTION_DELAY_MS);
+        timers.set(cx, customer, Timer::event_time(due.0).with_id(id))?;
+        match reached {
+            Some(_) => self.update(cx, customer, now, |book| book.publish_counts(time)),
+            None => Ok(()),
+        }
+    }
+
     /// Changes an account at the time `now`, and emits what results.
     fn update(
         &self,
@@ -353,6 +387,14 @@ impl Ledger {
                 Output::Period(id, period, until) => {
                     stores.periods.put_until(cx, id, period.as_deref(), until.0, record)?;
                 }
+                Output::Counts(id, counts, until) => {
+                    let period = stores.periods.get(cx, id)?.map(|row| row.value);
+                    if let Some(mut period) = period.filter(|period| period.counts != *counts) {
+                        period.counts = *counts;
+                        stores.periods.put_until(cx, id, Some(&period), until.0, record)?;
+                    }
+                }
+                Output::Counted(time) => self.note_counts(cx, customer, (*time, now))?,
                 Output::Page(key, page, until) => {
                     stores.lines.put_until(cx, key, Some(page), until.0, record)?;
                 }

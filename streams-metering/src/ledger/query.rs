@@ -212,13 +212,13 @@ impl Book<'_> {
 
     /// Returns the periods that bill some usage and are not final, by their ids, each with the time at which it will be.
     fn open_periods(&mut self, contract: &Contract, slices: &[Slice]) -> Fallible<BTreeMap<String, Time>> {
-        let (grace_ms, now, mut open) = (self.settings.grace_ms, self.now(), BTreeMap::new());
+        let (now, mut open) = (self.now(), BTreeMap::new());
         for slice in slices.iter().filter(|slice| slice.events() > 0) {
             let spans = contract.spans(slice.start(), slice.start());
             let finals = spans.iter().map(|it| {
                 (
                     period_id("", it.range.start, it.subscription),
-                    it.range.end.plus(grace_ms),
+                    self.final_at(it.range.end),
                 )
             });
             let mut finals = Vec::from_iter(finals.filter(|(_, time)| *time > now));

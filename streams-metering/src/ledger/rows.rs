@@ -9,7 +9,8 @@ use streams_dsl::prelude::*;
 use streams_dsl::queries::TaskRows;
 
 use super::Fallible;
-use crate::Time;
+use crate::pipeline::wire::digest;
+use crate::{Group, Time};
 
 /// All rows of an account besides its head. A key is the customer, a zero byte, the byte of a table and the rest.
 pub const LEDGER_STORE: &str = "metering-ledger";
@@ -75,9 +76,9 @@ pub(crate) trait Rows {
         Err("a query cannot change the ledger".into())
     }
 
-    /// Writes a page of facts, which is not worth caching.
-    fn put_page(&mut self, key: &Vec<u8>, page: Vec<u8>) -> Fallible {
-        self.put(key, Some(page))
+    /// Writes a row that is not worth caching, without reading it first.
+    fn put_uncached(&mut self, key: &Vec<u8>, value: Vec<u8>) -> Fallible {
+        self.put(key, Some(value))
     }
 }
 
@@ -116,9 +117,17 @@ impl Rows for StoreRows<'_> {
         Ok(())
     }
 
-    fn put_page(&mut self, key: &Vec<u8>, page: Vec<u8>) -> Fallible {
-        Ok(self.store.put_uncached(self.cx, key, page, self.now.0)?)
+    fn put_uncached(&mut self, key: &Vec<u8>, value: Vec<u8>) -> Fallible {
+        Ok(self.store.put_uncached(self.cx, key, value, self.now.0)?)
     }
+}
+
+pub(super) type LineDigest = [u8; 12];
+
+/// Returns the part of a key that stands for a line: some names and its group.
+pub(super) fn group_digest(names: &[&str], group: &Group) -> LineDigest {
+    let group = group.iter().flat_map(|(name, value)| [name.as_str(), value]);
+    digest(names.iter().copied().chain(group))
 }
 
 pub(super) fn time_key(time: Time) -> [u8; 8] {
@@ -155,8 +164,8 @@ impl<'a> Tables<'a> {
     }
 
     /// Writes a row that is not worth caching.
-    pub(super) fn put_page(&mut self, key: &Vec<u8>, page: Vec<u8>) -> Fallible {
-        self.rows.put_page(key, page)
+    pub(super) fn put_uncached(&mut self, key: &Vec<u8>, value: Vec<u8>) -> Fallible {
+        self.rows.put_uncached(key, value)
     }
 
     pub(super) fn get<T: DeserializeOwned>(&mut self, key: &Vec<u8>) -> Fallible<Option<T>> {

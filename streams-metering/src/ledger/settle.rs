@@ -1,20 +1,31 @@
 //! Brings an account up to date: emits what is due, and sets its timer.
 
+use std::borrow::Cow;
+
 use super::Fallible;
 use super::book::Book;
 use super::window::{PeriodRow, Window, period_key};
 use crate::Time;
-use crate::rating::{Contract, Headroom};
+use crate::rating::{Contract, Headroom, Span};
 
 /// While a threshold or a balance is watched, levels accrue at this interval.
 const ACCRUAL_MS: i64 = 3_600_000;
-/// A rating for alerts, which is likely to be repeated, first folds more new facts than this.
+/// A rating first folds more new facts than this, because the next alert or statement would read them again.
 const MAX_UNFOLDED: u32 = 32;
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Emit {
     Alerts,
     Everything,
+}
+
+/// Returns whether usage in one of these periods can raise an alert.
+pub(super) fn is_watched(contract: &Contract, spans: &[Span<'_>], now: Time) -> bool {
+    contract
+        .grants
+        .values()
+        .any(|credit| credit.terms.low_balance.is_some())
+        || spans.iter().any(|span| !span.plan_at(now).plan.thresholds.is_empty())
 }
 
 impl Book<'_> {
@@ -26,57 +37,62 @@ impl Book<'_> {
     }
 
     pub(super) fn settle(&mut self, emit: Emit) -> Fallible {
-        let stored = &*self.contract()?;
-        let (now, grace_ms) = (self.now(), self.settings.grace_ms);
+        let (stored, now) = (&*self.contract()?, self.now());
         let changed_from = self.head.changed_from.take_if(|_| emit == Emit::Everything);
         let from = self.progress()?.open_from.min(changed_from.unwrap_or(now));
         let mut window = self.window(stored, from)?;
         window.unchanged_until = changed_from.or(self.head.changed_from).unwrap_or(Time::MAX);
         let spans = stored.spans(window.range.start, now);
 
-        let is_watched = stored.grants.values().any(|credit| credit.terms.low_balance.is_some())
-            || spans.iter().any(|span| !span.plan_at(now).plan.thresholds.is_empty());
+        let is_watched = is_watched(stored, &spans, now);
         let has_statements = !window.rows.is_empty() || spans.iter().any(|span| span.range.end <= now);
-        self.head.headroom = Headroom::default();
+        (self.head.headroom, self.has_old_headroom) = (Headroom::default(), false);
         if is_watched || has_statements {
-            for slice in window
-                .slices
-                .iter_mut()
-                .filter(|slice| emit == Emit::Alerts && slice.unfolded() > MAX_UNFOLDED)
-            {
+            let max_unfolded = match is_watched && self.settings.meters.iter().any(|it| !it.aggregation().adds_up()) {
+                // The headroom of such a meter depends on what the stored tallies have.
+                true => 0,
+                false => MAX_UNFOLDED,
+            };
+            for slice in window.slices.iter_mut().filter(|slice| slice.unfolded() > max_unfolded) {
                 self.slices().fold(slice, stored)?;
             }
-            let mut contract = stored.clone();
+            if !is_watched && stored.grants.is_empty() {
+                window.leave_out_running(&spans, now);
+            }
+            let mut contract = Cow::Borrowed(stored);
             let levels = self.emit_due(&mut contract, &window, emit)?;
-            self.head.headroom.note_prices(&spans);
+            self.head.headroom.note_prices(&spans, &self.settings.meters);
             self.head.headroom.accrues = levels.iter().any(|meter| self.head.headroom.watches(meter));
-            self.set_contract(contract)?;
-        }
-
-        let (closed, open): (Vec<_>, Vec<_>) = spans.iter().partition(|span| span.range.end.plus(grace_ms) <= now);
-        let mut next = Vec::from_iter(
-            self.head
-                .headroom
-                .accrues
-                .then(|| Time(now.0 - now.0 % ACCRUAL_MS + ACCRUAL_MS)),
-        );
-        let expiry = closed.first().map(|span| self.settings.expiry(span.whole.end));
-        let progress = self.progress()?;
-        match emit {
-            Emit::Alerts => next.extend(progress.timer),
-            Emit::Everything => {
-                next.extend(open.iter().map(|span| span.range.end.plus(grace_ms)));
-                next.extend(Some(stored.segment(now).0.end).filter(|cut| *cut < Time::MAX));
-                progress.open_from = open.first().map_or(now, |span| span.range.start);
-                progress.expires_at = progress.expires_at.or(expiry);
+            if let Cow::Owned(contract) = contract {
+                self.set_contract(contract)?;
             }
         }
-        progress.timer = next.into_iter().min();
+
+        let (closed, open): (Vec<_>, Vec<_>) = spans.iter().partition(|span| self.final_at(span.range.end) <= now);
+        let expiry = closed.first().map(|span| self.removal_at(span.whole.end));
+        let accrual = self.head.headroom.accrues.then(|| self.next_accrual());
+        let due = self.next_due(stored, (&spans, &window.slices), now);
+        let progress = self.progress()?;
+        if emit == Emit::Everything {
+            progress.timer = due;
+            progress.open_from = open.first().map_or(now, |span| span.range.start);
+            progress.expires_at = progress.expires_at.or(expiry);
+        }
+        progress.timer = progress.timer.into_iter().chain(accrual).min();
         Ok(())
     }
 
+    /// Returns the next full hour, delayed like the end of a period.
+    fn next_accrual(&self) -> Time {
+        let hour = Time(self.now().0 - self.now().0 % ACCRUAL_MS);
+        let delayed = |hour: Time| hour.plus(self.delay_ms(hour) % ACCRUAL_MS);
+        Some(delayed(hour))
+            .filter(|time| *time > self.now())
+            .unwrap_or_else(|| delayed(hour.plus(ACCRUAL_MS)))
+    }
+
     /// Rates a window and emits what results. Returns the levels that are accruing.
-    fn emit_due(&mut self, contract: &mut Contract, window: &Window, emit: Emit) -> Fallible<Vec<String>> {
+    fn emit_due(&mut self, contract: &mut Cow<'_, Contract>, window: &Window, emit: Emit) -> Fallible<Vec<String>> {
         let (periods, balances) = self.rate(contract, window, false)?;
         let mut removed = window.rows.clone();
         let rows = Vec::from_iter(periods.iter().map(|period| {

@@ -1,13 +1,15 @@
 //! Issues statements. A correction is the rating of today's facts minus what was issued.
 
+use std::borrow::Cow;
+
 use super::book::Book;
 use super::rows::Table;
-use super::window::{PeriodRow, Window};
+use super::window::{PeriodRow, Window, counts_in, period_id};
 use super::{Fallible, Output};
 use crate::account::{Detail, LineTotal};
 use crate::pipeline::wire::digest;
 use crate::rating::{Contract, Extents, Rated};
-use crate::{Decimal, Drawn, Group, Line, LinePage, Period, PeriodState, Statement, StatementKind, lines};
+use crate::{Decimal, Drawn, Group, Line, LinePage, Period, PeriodState, Statement, StatementKind, Time, lines};
 
 const MAX_DRAWS: usize = 250;
 
@@ -15,13 +17,13 @@ impl Book<'_> {
     /// Emits the statements of a period that are due.
     pub(super) fn issue(
         &mut self,
-        contract: &mut Contract,
+        contract: &mut Cow<'_, Contract>,
         row: &mut PeriodRow,
         period: &Rated,
         window: &Window,
     ) -> Fallible {
-        let is_closed = self.now() >= period.range.end.plus(self.settings.grace_ms);
-        if self.now() < period.range.end || (row.state != PeriodState::Open && !is_closed) {
+        let is_closed = self.now() >= self.final_at(period.range.end);
+        if self.now() < self.draft_at(period.range.end) || (row.state != PeriodState::Open && !is_closed) {
             return Ok(());
         }
         if row.state == PeriodState::Final && row.currency != period.plan.currency {
@@ -68,8 +70,19 @@ impl Book<'_> {
         Ok(())
     }
 
+    /// Updates the counts in the published rows of the periods that contain `time`. That needs no rating.
+    pub(super) fn publish_counts(&mut self, time: Time) -> Fallible {
+        for span in self.contract()?.spans(time, time) {
+            let counts = counts_in(&self.slices().after(span.range.start)?, &span.range);
+            let id = period_id(self.customer, span.range.start, span.subscription);
+            self.output
+                .push(Output::Counts(id, counts, self.settings.expiry(span.whole.end)));
+        }
+        Ok(())
+    }
+
     /// Takes back what was issued for a period that no longer exists.
-    pub(super) fn withdraw(&mut self, contract: &mut Contract, row: &mut PeriodRow) -> Fallible {
+    pub(super) fn withdraw(&mut self, contract: &mut Cow<'_, Contract>, row: &mut PeriodRow) -> Fallible {
         if row.published.take().is_some() {
             self.take_back(contract, row)?;
             self.output
@@ -78,13 +91,13 @@ impl Book<'_> {
         Ok(())
     }
 
-    fn take_back(&mut self, contract: &mut Contract, row: &mut PeriodRow) -> Fallible {
+    fn take_back(&mut self, contract: &mut Cow<'_, Contract>, row: &mut PeriodRow) -> Fallible {
         self.correct(contract, row, (&[], &Drawn::default()), &Extents::new())
     }
 
     fn correct(
         &mut self,
-        contract: &mut Contract,
+        contract: &mut Cow<'_, Contract>,
         row: &mut PeriodRow,
         (lines, drawn): (&[Line], &Drawn),
         extents: &Extents,
@@ -118,7 +131,10 @@ impl Book<'_> {
                 let key = self
                     .tables
                     .key(Table::Issued, &[&row.key(), &u32::try_from(number)?.to_be_bytes()]);
-                self.tables.put_bytes(&key, json)?;
+                match json {
+                    Some(json) => self.tables.put_uncached(&key, json)?,
+                    None => self.tables.put_bytes(&key, None)?,
+                }
             }
         }
         Ok(())
@@ -192,7 +208,7 @@ impl Book<'_> {
             },
             total: period.lines.iter().map(|line| &line.amount).sum(),
             drawn: abridged(&period.drawn),
-            counts: window.counts(&period.range),
+            counts: counts_in(&window.slices, &period.range),
             plan: period.plan.clone(),
             whole: period.whole.clone(),
             usage: if is_large {
@@ -228,10 +244,10 @@ fn name_of(row: &PeriodRow) -> Option<String> {
     Some(row.subscription.clone()).filter(|name| !name.is_empty())
 }
 
-fn note_draws(contract: &mut Contract, row: &mut PeriodRow, drawn: &Drawn) {
+fn note_draws(contract: &mut Cow<'_, Contract>, row: &mut PeriodRow, drawn: &Drawn) {
     if row.drawn != *drawn {
-        contract.note_draws(&row.drawn, row.end, -1);
-        contract.note_draws(drawn, row.end, 1);
+        contract.to_mut().note_draws(&row.drawn, row.end, -1);
+        contract.to_mut().note_draws(drawn, row.end, 1);
         row.drawn = drawn.clone();
     }
 }

@@ -83,9 +83,13 @@ impl Handles {
                     let (store, now) = (&*self.ledger, head.as_of);
                     let mut rows = StoreRows { cx, store, now };
                     let mut book = Book::open(&mut rows, settings, &customer, &mut head);
-                    let (contract, closed_until) = (book.contract()?, now.plus(-settings.grace_ms));
+                    let (contract, closed_until) = (
+                        book.contract()?,
+                        now.plus(-settings.grace_ms - settings.max_spread_ms()),
+                    );
                     let spans = contract.spans(closed_until, Time(timer.at_ms));
-                    spans.iter().any(|span| span.range.end.plus(settings.grace_ms) < limit)
+                    let mut finals = spans.iter().map(|span| book.final_at(span.range.end));
+                    finals.any(|due| now < due && due < limit)
                 }
                 _ => true,
             };

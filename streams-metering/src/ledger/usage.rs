@@ -46,21 +46,35 @@ impl Book<'_> {
                     continue;
                 }
             }
+            let is_late = fact.time < self.head.final_until;
+            if !is_late && !self.head.headroom.is_unlimited() {
+                has_room &= self.take_headroom(fact)?;
+            }
             self.add_fact(fact)?;
             if self.head.slices.slice().is_some_and(Slice::is_indivisible) {
                 self.draw_as_before(fact.time)?;
             }
-            if fact.time < self.head.final_until {
+            if is_late {
                 late = Some(late.map_or(fact.time, |late: Time| late.min(fact.time)));
-            } else if !self.head.headroom.is_unlimited() {
-                has_room &= self.head.headroom.take(fact);
             }
         }
-        if !has_room {
+        if !has_room || self.has_old_headroom {
             self.settle(Emit::Alerts)?;
         }
         late.map_or(Ok(()), |time| self.correct_from(time))?;
         Ok(billed)
+    }
+
+    /// Subtracts the most that a fact can add to the current slice, and returns whether room is left.
+    fn take_headroom(&mut self, fact: &Fact) -> Fallible<bool> {
+        let mut has_room = true;
+        for reading in &fact.readings {
+            if self.head.headroom.watches(&reading.meter) {
+                let growth = self.slices().max_growth(reading)?;
+                has_room &= fact.kind == FactKind::Added && self.head.headroom.take(reading, growth.as_ref());
+            }
+        }
+        Ok(has_room && self.head.headroom.has_room())
     }
 
     /// Makes the slice of `time` the current one, and returns it. Returns `None` if that time is no longer kept.
@@ -88,6 +102,7 @@ impl Book<'_> {
             let expiry = self.settings.expiry(range.end);
             self.progress()?.expires_at.get_or_insert(expiry);
         }
+        self.has_old_headroom |= coverage.is_covered && self.watch_new_slice(&contract, range.start)?;
         let is_indivisible = coverage.is_covered && contract.legacy.has_only_totals(time);
         self.slices().create(range, coverage, is_indivisible)
     }
@@ -97,6 +112,9 @@ impl Book<'_> {
         if self.slices().is_full_before(fact.time) {
             let contract = self.contract()?;
             self.slices().start_next(fact.time, &contract)?;
+        } else if self.slices().is_overfull_after(fact.time) {
+            let contract = self.contract()?;
+            self.slices().start_previous(&contract)?;
         }
         self.emit_usage(fact)?;
         let pending = |book: &Self| book.head.slices.slice().map_or(0, |slice| slice.outcomes().pending);
@@ -128,8 +146,15 @@ impl Book<'_> {
         (one.received, *outcome(&mut one)) = (1, 1);
         if self.settings.expiry(time) > self.now() && self.slice_at(time)?.is_some() {
             self.head.slices.count(&one);
-            return if time < self.head.final_until {
-                self.correct_from(time)
+            let slice = self.head.slices.slice().filter(|_| time < self.head.final_until);
+            self.output
+                .extend(slice.map(|slice| Output::Counted(slice.range().start)));
+            if time < self.head.final_until && self.can_wait {
+                // It starts a batch of late changes, because a replay must divide corrections as every release has.
+                self.correct_from(Time::MAX)?;
+            }
+            return if self.has_old_headroom {
+                self.settle(Emit::Alerts)
             } else {
                 Ok(())
             };

@@ -85,24 +85,38 @@ impl PeriodRow {
 }
 
 impl Window {
+    /// Ends the window before the periods that are running, if no other period and no row depends on them.
+    pub(super) fn leave_out_running(&mut self, spans: &[Span<'_>], now: Time) {
+        let Some(start) = spans
+            .iter()
+            .find(|span| span.range.end > now)
+            .map(|span| span.range.start)
+        else {
+            return;
+        };
+        let is_apart = |span: &Span<'_>| span.range.end <= start || span.range.end > now;
+        if spans.iter().all(is_apart) && self.rows.values().all(|row| row.start < start) {
+            self.range.end = start;
+        }
+    }
+
     /// Returns whether a period's statements stand. Only a change of the account corrects them, and a new release does not.
     pub(super) fn keeps(&self, row: &PeriodRow, period: &Rated) -> bool {
         // A period that a command has extended is corrected at its new end.
         row.state == PeriodState::Final && row.end == period.range.end && row.end <= self.unchanged_until
     }
+}
 
-    /// Returns the counts of the events in a period.
-    pub(super) fn counts(&self, period: &Range<Time>) -> Counts {
-        let first = self.slices.partition_point(|slice| slice.range().start < period.start);
-        let slices = self
-            .slices
-            .iter()
-            .skip(first)
-            .take_while(|slice| slice.range().start < period.end);
-        let mut counts = Counts::default();
-        slices.for_each(|slice| counts.add(&slice.outcomes()));
-        counts
-    }
+/// Returns the counts of the events in a period, given slices in order.
+pub(super) fn counts_in(slices: &[Slice], period: &Range<Time>) -> Counts {
+    let first = slices.partition_point(|slice| slice.range().start < period.start);
+    let own = slices
+        .iter()
+        .skip(first)
+        .take_while(|slice| slice.range().start < period.end);
+    let mut counts = Counts::default();
+    own.for_each(|slice| counts.add(&slice.outcomes()));
+    counts
 }
 
 impl Book<'_> {
@@ -196,7 +210,7 @@ impl Book<'_> {
         for (number, part) in (0_u32..).zip(bytes.chunks(64 + 8 * self.settings.slice_facts as usize)) {
             let suffix = if number > 0 { &number.to_be_bytes()[..] } else { &[] };
             self.tables
-                .put_bytes(&self.tables.key(Table::Periods, &[&key, suffix]), Some(part.to_vec()))?;
+                .put_uncached(&self.tables.key(Table::Periods, &[&key, suffix]), part.to_vec())?;
         }
         Ok(())
     }

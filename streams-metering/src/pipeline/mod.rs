@@ -38,6 +38,8 @@ pub struct Metering {
     pub(crate) grace_ms: i64,
     /// The limits on backdating, by the times from which they apply.
     backdating_ms: BTreeMap<Time, i64>,
+    /// The intervals over which closing is spread, by the times after which they apply.
+    spreads_ms: BTreeMap<Time, i64>,
     pub(crate) slice_facts: u32,
     pub(crate) usage_topic: String,
     pub(crate) readers: Arc<Readers>,
@@ -87,6 +89,7 @@ impl Default for Metering {
             horizon_ms: millis(35 * DAY),
             grace_ms: millis(HOUR),
             backdating_ms: BTreeMap::new(),
+            spreads_ms: BTreeMap::new(),
             slice_facts: 32_768,
             usage_topic: String::new(),
             readers: Arc::default(),
@@ -123,6 +126,18 @@ impl Metering {
         self
     }
 
+    /// Delays each customer's drafts and final statements by a fixed share of `interval`, which follows from the customer's name.
+    /// Many customers whose periods end at one instant then do not hold up the alerts of others. Periods and the sums of their
+    /// statements do not change.
+    ///
+    /// It applies to the periods that end after `from`, so that a replay of earlier ones does not change. For a new application,
+    /// pass `Time(0)`. To change the interval, keep this call and add another with a time after the rollout.
+    #[must_use]
+    pub fn spread_closing(mut self, interval: Duration, from: Time) -> Self {
+        self.spreads_ms.insert(from, millis(interval));
+        self
+    }
+
     /// Rejects a command whose time is more than `limit` before it was written, such as one with a mistyped year. History and
     /// `rerate` are exempt.
     ///
@@ -148,7 +163,7 @@ impl Metering {
     ///
     /// # Errors
     /// Fails if there is no meter, if two meters have the same name, or if the horizon is not longer than the grace
-    /// period.
+    /// period and the spread of closing together.
     pub fn attach<E: UsageEvent>(
         mut self,
         builder: &StreamsBuilder,
@@ -160,6 +175,12 @@ impl Metering {
         ensure!(
             grace_ms < horizon_ms && horizon_ms <= millis(3_660 * DAY),
             "the horizon is {horizon_ms} ms; make it longer than the grace period ({grace_ms} ms) and at most ten years"
+        );
+        let spread_ms = self.max_spread_ms();
+        ensure!(
+            spread_ms < horizon_ms - grace_ms,
+            "closing is spread over {spread_ms} ms; make that shorter than the horizon minus the grace period ({} ms)",
+            horizon_ms - grace_ms
         );
         let ids = Stores::ttl::<Vec<u8>, Seen>(IDS_STORE, Duration::from_millis(horizon_ms.unsigned_abs()));
         builder.add_state_store(ids.partitioned_by(dedupe::event_key));
@@ -198,6 +219,26 @@ impl Metering {
 
     pub(crate) fn emits_usage(&self) -> bool {
         self.readers.usage.load(Ordering::Relaxed)
+    }
+
+    /// Returns the facts that later releases of an application must keep. They can add to them.
+    pub(crate) fn definitions(&self) -> Vec<(String, String)> {
+        let spreads = self.spreads_ms.iter();
+        let spreads =
+            spreads.map(|(from, interval_ms)| (format!("spread-closing.{from}"), format!("{interval_ms} ms")));
+        self.meters.iter().flat_map(Meter::definitions).chain(spreads).collect()
+    }
+
+    pub(crate) fn max_spread_ms(&self) -> i64 {
+        self.spreads_ms.values().copied().max().unwrap_or(0)
+    }
+
+    /// Returns how long the statements of a customer's period that ends at `end` wait.
+    pub(crate) fn closing_delay_ms(&self, customer: &str, end: Time) -> i64 {
+        self.spreads_ms.range(..end).next_back().map_or(0, |(_, interval_ms)| {
+            let share = u16::from_be_bytes(wire::digest([customer]));
+            (interval_ms * i64::from(share)) >> u16::BITS
+        })
     }
 
     /// Returns the earliest time that a command which is written at `written` can name.

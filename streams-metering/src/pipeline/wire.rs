@@ -47,7 +47,34 @@ pub(crate) struct EncodedFact {
 }
 
 pub(crate) fn encode(value: &impl Serialize) -> postcard::Result<Vec<u8>> {
-    postcard::to_io(value, Vec::with_capacity(128))
+    let mut bytes = Vec::with_capacity(128);
+    postcard::serialize_with_flavor(value, Append(&mut bytes)).map(|()| bytes)
+}
+
+/// Lets postcard append to a buffer. Its own flavors call `memcpy` for each number, most of which have one byte.
+struct Append<'a>(&'a mut Vec<u8>);
+
+impl postcard::ser_flavors::Flavor for Append<'_> {
+    type Output = ();
+
+    #[inline]
+    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+        self.0.push(byte);
+        Ok(())
+    }
+
+    #[inline]
+    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+        match bytes {
+            [byte] => self.0.push(*byte),
+            _ => self.0.extend_from_slice(bytes),
+        }
+        Ok(())
+    }
+
+    fn finalize(self) -> postcard::Result<()> {
+        Ok(())
+    }
 }
 
 /// Converts a value to another type with the same encoding.
@@ -124,7 +151,7 @@ impl<T, const VERSION: u8> Default for Binary<T, VERSION> {
 impl<T: Serialize + DeserializeOwned + 'static, const VERSION: u8> streams_dsl::Serde<T> for Binary<T, VERSION> {
     fn serialize(&self, _topic: &str, value: &T, out: &mut Vec<u8>) -> Result<bool, SerdeError> {
         out.push(VERSION);
-        postcard::to_io(value, out).map_err(convert::<T>)?;
+        postcard::serialize_with_flavor(value, Append(out)).map_err(convert::<T>)?;
         Ok(true)
     }
 

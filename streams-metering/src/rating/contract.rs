@@ -201,6 +201,15 @@ impl Contract {
         spans
     }
 
+    /// Returns the meter of each charge in any of its plans.
+    pub(crate) fn charged_meters(&self) -> impl Iterator<Item = &String> {
+        let plans = self.subscriptions.values().flat_map(|timeline| {
+            let agreed = timeline.terms.values().flatten().map(|terms| &terms.plan);
+            agreed.chain(timeline.rerated.values().map(|(_, plan)| plan))
+        });
+        plans.flat_map(|plan| &plan.plan.charges).map(|charge| &charge.meter)
+    }
+
     /// Returns the earliest start of the periods that contain `time`, or else `time`.
     pub(crate) fn first_start(&self, time: Time) -> Time {
         self.spans(time, time).first().map_or(time, |span| span.range.start)

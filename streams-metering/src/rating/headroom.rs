@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::Span;
 use super::measure::MEAN;
-use super::{Fact, FactKind, Span};
-use crate::meter::Aggregation;
-use crate::{Decimal, Price, Rounding, RoundingMode};
+use crate::meter::{Aggregation, Reading};
+use crate::{Decimal, Meter, Price, Rounding, RoundingMode};
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Headroom {
@@ -50,7 +50,7 @@ impl Headroom {
     }
 
     /// Notes the prices of these periods, if the spend is limited.
-    pub(crate) fn note_prices(&mut self, spans: &[Span<'_>]) {
+    pub(crate) fn note_prices(&mut self, spans: &[Span<'_>], meters: &[Meter]) {
         for Span { parts, .. } in spans.iter().filter(|_| self.spend.is_some()) {
             for (plan, charge) in parts
                 .iter()
@@ -60,37 +60,41 @@ impl Headroom {
                 // A line is rounded in each part of the period.
                 let rounding = &Decimal::unit(plan.plan.rounding) * &(parts.len() as u64).into();
                 let own = bounds(&charge.price).map(|(per_unit, per_event)| (per_unit, &per_event + &rounding));
+                // A fee per event grows even while such a meter's quantity does not.
+                let has_event_fee = matches!(&charge.price, Price::Percentage(it) if it.per_event.is_positive());
+                let is_apart = |meter: &Meter| meter.name() == charge.meter && !meter.aggregation().adds_up();
+                let own = own.filter(|_| !(has_event_fee && meters.iter().any(is_apart)));
                 let known = self.prices.entry(charge.meter.clone()).or_insert_with(|| own.clone());
                 *known = known.take().zip(own).map(|(a, b)| (a.0.max(b.0), a.1.max(b.1)));
             }
         }
     }
 
-    /// Subtracts the most that a fact can add, and returns whether room is left.
-    pub(crate) fn take(&mut self, fact: &Fact) -> bool {
-        for reading in &fact.readings {
-            let (quantity, price) = (self.quantities.get_mut(&reading.meter), self.prices.get(&reading.meter));
-            if quantity.is_none() && price.is_none() {
-                continue;
-            }
-            // A count, a sum and a level grow by the value. Any other quantity grows at most to the value.
-            let is_bounded = match reading.aggregation {
-                Aggregation::Count | Aggregation::Sum | Aggregation::Distinct | Aggregation::Max => true,
-                Aggregation::Level => self.accrues,
-                Aggregation::Min | Aggregation::Mean | Aggregation::Latest => !self.has_volume_price,
-            };
-            // Less usage can cost more, under a volume price.
-            if !is_bounded || fact.kind != FactKind::Added || (reading.value.is_negative() && self.has_volume_price) {
-                return false;
-            }
-            let growth = reading.value.clone().max(Decimal::default());
-            quantity.into_iter().for_each(|room| *room -= &growth);
-            match (&mut self.spend, price) {
-                (Some(room), Some(Some((per_unit, per_event)))) => *room -= &(&(per_unit * &growth) + per_event),
-                (Some(_), Some(None)) => return false,
-                _ => {}
-            }
+    /// Subtracts the most that new usage can add, given the most that it adds to its quantity. Returns `false` if that has no bound.
+    pub(crate) fn take(&mut self, reading: &Reading, growth: Option<&Decimal>) -> bool {
+        let is_bounded = match reading.aggregation {
+            Aggregation::Count | Aggregation::Sum | Aggregation::Distinct | Aggregation::Max => true,
+            Aggregation::Level => self.accrues,
+            Aggregation::Min | Aggregation::Mean | Aggregation::Latest => !self.has_volume_price,
+        };
+        // Less usage can cost more, under a volume price.
+        if !is_bounded || (reading.value.is_negative() && self.has_volume_price) {
+            return false;
         }
+        if let Some((room, growth)) = self.quantities.get_mut(&reading.meter).zip(growth) {
+            *room -= growth;
+        }
+        match (&mut self.spend, self.prices.get(&reading.meter), growth) {
+            (Some(_), Some(None), _) => return false,
+            (Some(room), Some(Some((per_unit, per_event))), Some(growth)) => {
+                *room -= &(&(per_unit * growth) + per_event)
+            }
+            _ => {}
+        }
+        true
+    }
+
+    pub(crate) fn has_room(&self) -> bool {
         self.spend
             .iter()
             .chain(self.quantities.values())

@@ -131,18 +131,26 @@ pub(crate) fn rate(facts: &Facts<'_>, now: Time, is_detailed: bool) -> (Vec<Rate
                 wallet.open(index, opening, opening.changed.unwrap_or(until.plus(-1)), &cost);
             }
         }
+        let (has_ended, mut lines) = (now >= span.range.end, None);
         while from < span.range.end.min(facts.range.end) && from <= now {
             let next = cuts.get(cuts.partition_point(|cut| *cut <= from));
             let until = next.map_or(span.range.end, |cut| span.range.end.min(*cut));
-            let through = pricing.cost(Cutoff { until, now });
+            let through = if has_ended && until == span.range.end {
+                let (cost, all) = pricing.at_end();
+                lines = Some(all);
+                cost
+            } else {
+                pricing.cost(Cutoff { until, now })
+            };
             if draws {
                 wallet.charge(index, from, &cost, &through);
             }
             (from, cost) = (until, through);
         }
-        let has_ended = now >= span.range.end;
         let has_lines = is_detailed || has_ended;
-        let lines = if has_lines { pricing.lines() } else { Vec::new() };
+        let lines = lines
+            .or_else(|| has_lines.then(|| pricing.at_end().1))
+            .unwrap_or_default();
         let period = Rated {
             subscription: span.subscription.to_owned(),
             range: span.range.clone(),

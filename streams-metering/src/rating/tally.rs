@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::meter::{Aggregation, Reading};
 use crate::pipeline::wire::EventKey;
-use crate::{Decimal, Group, OffsetRange, Percentage, Time};
+use crate::{Decimal, Group, OffsetRange, Percentage, Rounding, RoundingMode, Time};
 
 /// Something that the ledger has learned about a customer's usage.
 #[derive(Clone, Serialize, Deserialize)]
@@ -216,6 +216,22 @@ impl Tally {
             Aggregation::Min | Aggregation::Max | Aggregation::Latest => self.extreme.clone().map(|(.., value)| value),
         };
         quantity.unwrap_or_default().normalized()
+    }
+
+    /// Returns the most that another reading adds to an extreme or a mean that includes these facts, or `None` if it cannot raise
+    /// an extreme.
+    pub(crate) fn max_growth(&self, reading: &Reading) -> Option<Decimal> {
+        let known = self.quantity(reading.aggregation);
+        match reading.aggregation {
+            Aggregation::Min => None,
+            Aggregation::Mean => {
+                let up = Rounding::new(RoundingMode::Ceil, super::measure::MEAN.places);
+                let growth = (&reading.value - &known.min(Decimal::default())).divide(&(self.events + 1).into(), up);
+                // The mean itself is rounded too.
+                Some(&growth.unwrap_or_default().max(Decimal::default()) + &Decimal::unit(up))
+            }
+            _ => Some(&reading.value - &known).filter(Decimal::is_positive),
+        }
     }
 
     /// Returns whether it knows what its events cost under a percentage with bounds per event, if there is one.

@@ -2,10 +2,13 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "test code")]
 
 mod accounts;
+mod alerts;
 mod batch;
 mod cases;
 mod changes;
+mod closing;
 mod commands;
+mod costs;
 mod events;
 mod functions;
 mod harness;

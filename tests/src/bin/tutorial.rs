@@ -9,6 +9,7 @@ fn topology() -> Result<Topology, BoxError> {
     let metered = Metering::new()
         .meter(Meter::sum("tokens", "tokens"))
         .grace(6 * HOUR)
+        .spread_closing(10 * MINUTE, Time(0))
         .horizon(70 * DAY)
         .max_backdating(70 * DAY, Time(0))
         .attach::<CloudEvent>(&builder, "usage", "accounts")?;

@@ -40,7 +40,7 @@ pub(crate) struct Load {
 }
 
 /// 400 events per second, a quarter of which raise an alert.
-const ALERTS: Load = Load {
+pub(crate) const ALERTS: Load = Load {
     alert_ticks: 1,
     per_second: 100,
     customers: CUSTOMERS,
@@ -92,17 +92,16 @@ pub(crate) fn live(bench: &Bench) -> Result<()> {
 }
 
 /// Returns the figures of one run. Calls `at_limit` when the load starts and when its last alert has arrived.
-pub(crate) fn one(
-    bench: &Bench,
-    entry: &Entry,
-    load: Load,
-    seconds: u64,
-    mut at_limit: impl FnMut(),
-) -> Result<String> {
+pub(crate) fn one(bench: &Bench, entry: &Entry, load: Load, seconds: u64, at_limit: impl FnMut()) -> Result<String> {
     let mut run = Run::new(bench, entry)?;
     subscribe(&mut run, load)?;
     run.start()?.wait_until_running()?;
-    let ticks = WARM_UP_TICKS + u32::try_from(bench.options.scaled(seconds))? * TICKS_PER_SECOND;
+    under_load(&mut run, load, bench.options.scaled(seconds), at_limit)
+}
+
+/// Like [`one`], for an application that is running. The figures leave out the first five seconds.
+pub(crate) fn under_load(run: &mut Run<'_>, load: Load, seconds: u64, mut at_limit: impl FnMut()) -> Result<String> {
+    let ticks = WARM_UP_TICKS + u32::try_from(seconds)? * TICKS_PER_SECOND;
     let alerts = ticks.div_ceil(load.alert_ticks);
     let cpu_before_s = run.process()?.usage()?.total_s;
     let (mut reader, input) = (Input::open(&run.output, "alerts")?, &run.generator.input);
@@ -253,14 +252,17 @@ fn receive(reader: &mut Input, count: u32) -> Result<Received> {
     Ok(received)
 }
 
-/// Adds the alerts of one fetch, which waits up to `wait_ms`.
+/// Adds the alerts of one fetch, which waits up to `wait_ms`. It skips the statements of the ledger suite's customers.
 pub(crate) fn fetch_alerts(reader: &mut Input, wait_ms: u64, received: &mut Received) -> Result<()> {
     let mut fetched = Vec::new();
     reader.consumer.fetch(4_096, wait_ms, &mut fetched)?;
     let now = Instant::now();
     for element in fetched {
         let Fetched::Records(batch) = element else { continue };
-        for value in batch.iter().filter_map(|record| record.value) {
+        let others = batch
+            .iter()
+            .filter(|record| !record.key.is_some_and(|key| key.starts_with(b"customer-")));
+        for value in others.filter_map(|record| record.value) {
             let alert: Alert = serde_json::from_slice(value)
                 .with_context(|| format!("not an alert: {}", String::from_utf8_lossy(value)))?;
             let key = (alert.customer, alert.level.to_string());

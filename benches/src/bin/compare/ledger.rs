@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use streams_core::fetch::Fetched;
 use streams_metering::{Decimal, Statement, StatementKind, Time};
 
+use crate::alerts::{self, ALERTS};
 use crate::bench::Bench;
 use crate::input::{Source, Writer};
 use crate::process::PATIENCE;
@@ -25,7 +26,12 @@ pub(crate) fn measure(bench: &Bench) -> Result<()> {
         .setting("memory.max.bytes", 1 << 30)
         .variable("GROUP_BY", "model")
         .variable("GRACE_S", 1);
-    let rows: [(_, fn(&Bench, &Entry) -> Result<()>); 3] = [("lines", lines), ("close", close), ("backdate", backdate)];
+    let rows: [(_, fn(&Bench, &Entry) -> Result<()>); 4] = [
+        ("lines", lines),
+        ("close", close),
+        ("month-end", month_end),
+        ("backdate", backdate),
+    ];
     let mut chosen = rows.into_iter().filter(|(name, _)| bench.options.includes(name));
     chosen.try_for_each(|(_, row)| row(bench, &entry))
 }
@@ -82,7 +88,10 @@ fn statements(reader: &mut Input) -> Result<Vec<Statement>> {
     reader.consumer.fetch(4_096, 10, &mut fetched)?;
     for element in fetched {
         let Fetched::Records(batch) = element else { continue };
-        for value in batch.iter().filter_map(|record| record.value) {
+        let own = batch
+            .iter()
+            .filter(|record| !record.key.is_some_and(|key| key.starts_with(b"prompt-")));
+        for value in own.filter_map(|record| record.value) {
             let statement = serde_json::from_slice(value);
             statements.push(statement.with_context(|| format!("not a statement: {}", String::from_utf8_lossy(value)))?);
         }
@@ -184,6 +193,34 @@ fn close(bench: &Bench, entry: &Entry) -> Result<()> {
         "ledger close customers={customers} seconds={seconds:.1} peak_mib={:.0} warnings={warnings}",
         process.peak_mib()?
     );
+    Ok(())
+}
+
+/// Measures the alerts of other customers while 100,000 close within ten minutes.
+fn month_end(bench: &Bench, entry: &Entry) -> Result<()> {
+    let (customers, spread_s) = (bench.options.scaled(100_000), bench.options.scaled(600));
+    let entry = entry.clone().variable("ADAPTIVE", true).variable("SPREAD_S", spread_s);
+    let mut run = Run::new(bench, &entry)?;
+    let (start_ms, lead) = (
+        now_ms(),
+        Duration::from_secs(20) + Duration::from_micros(400 * customers),
+    );
+    let end_ms = start_ms + i64::try_from(lead.as_millis())?;
+    subscribe(&mut run, customers, end_ms)?;
+    alerts::subscribe(&mut run, ALERTS)?;
+    send(&mut run, 0..3 * customers, |id| (id % customers, 0, start_ms))?;
+    run.start()?.wait_until_running()?;
+    run.wait_until_drained(3 * customers)?;
+    let early_ms =
+        u64::try_from(end_ms - 6_000 - now_ms()).context("the period has ended before its input was processed")?;
+    std::thread::sleep(Duration::from_millis(early_ms));
+    let figures = alerts::under_load(&mut run, ALERTS, spread_s + 2, || {})?;
+    let (sum, _) = finals(&mut run, customers, PATIENCE)?;
+    ensure!(
+        sum == (3 * customers).into(),
+        "the statements have {sum} requests of {customers} customers"
+    );
+    println!("ledger month-end customers={customers} spread_s={spread_s} {figures}");
     Ok(())
 }
 

@@ -36,7 +36,7 @@ pub(crate) enum Suite {
     Expiry,
     /// Metering with 5 and 50 million ids in the deduplication store
     Ids,
-    /// Metering with many lines, a million customers, and a backdated command for 10 million events
+    /// Metering with many lines, a million customers, a month's end, and a backdated command for 10 million events
     Ledger,
     /// A restore of 10 million keys into an empty directory
     Restore,

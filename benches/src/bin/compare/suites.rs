@@ -144,7 +144,9 @@ fn metering(bench: &Bench, entries: impl Fn(Entry) -> Vec<Entry>) -> Vec<Row> {
         ("metering-100k-closing", many, HORIZON_S, per_period(many)),
     ];
     // The last row takes longer than all others together, so it must be named.
-    let rows = rows.into_iter().filter(|row| row.1 != many || !bench.options.only.is_empty());
+    let rows = rows
+        .into_iter()
+        .filter(|row| row.1 != many || !bench.options.only.is_empty());
     let rows = rows.map(|(name, shape, horizon_s, records)| {
         let ours = rust(bench, "metering", shape).like_a_service();
         let ours = ours.variable("HORIZON_S", horizon_s);

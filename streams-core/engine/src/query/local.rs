@@ -29,6 +29,12 @@ pub trait QueryEnvironment: Send + Sync {
         Ok(())
     }
 
+    /// Reserves memory for one cache of query results, and returns its size in bytes.
+    #[doc(hidden)]
+    fn reserve_query_cache(&self) -> Option<usize> {
+        None
+    }
+
     /// Looks up the topics' partition counts and, if that succeeds, reports them to the [`QueryRegistry`].
     fn learn_topics(&self) {}
 
@@ -97,6 +103,11 @@ pub fn read_task_or_standby<R>(
         })
     }));
     failure.map_or(Ok((result, age_ms)), Err)
+}
+
+/// Returns how many bytes of the instance's memory limit a cache of query results may use, if the instance is running.
+pub fn reserve_query_cache(stores: &LocalStores) -> Option<usize> {
+    stores.around.reserve_query_cache()
 }
 
 impl LocalStores {

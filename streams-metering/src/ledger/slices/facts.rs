@@ -54,6 +54,24 @@ impl Slices<'_, '_> {
         self.create(time..end, slice.coverage, false)
     }
 
+    /// Returns whether the current slice is as large as one that is split, and all its facts follow `time`. Only a slice whose facts
+    /// have one timestamp can be larger.
+    pub(crate) fn is_overfull_after(&self, time: Time) -> bool {
+        let is_overfull = |slice: &Slice| slice.facts >= 2 * self.settings.slice_facts && !slice.is_indivisible;
+        (self.current.slice()).is_some_and(|slice| is_overfull(slice) && time < slice.times.start)
+    }
+
+    /// Starts a new slice for the time before the current one's facts.
+    pub(crate) fn start_previous(&mut self, contract: &Contract) -> Fallible {
+        let mut slice = self.current.slice.take().ok_or(NO_SLICE)?;
+        // The new slice replaces the old row, because it has the same start.
+        let start = std::mem::replace(&mut slice.range.start, slice.times.start);
+        self.fold(&mut slice, contract)?;
+        self.create(start..slice.range.start, slice.coverage, false)?;
+        (self.current.slice.iter_mut()).for_each(|earlier| earlier.rejected_at = slice.rejected_at);
+        Ok(())
+    }
+
     /// Returns whether [`compact`](Self::compact) is due.
     pub(crate) fn needs_compaction(&self) -> bool {
         let is_due = |slice: &Slice| self.is_batch_complete(slice) || self.is_too_large(slice);
@@ -126,7 +144,7 @@ impl Slices<'_, '_> {
             .tables
             .key(Table::Facts, &[&slice.id.to_be_bytes(), &slice.pages.to_be_bytes()]);
         slice.pages += 1;
-        self.tables.put_page(&key, page)
+        self.tables.put_uncached(&key, page)
     }
 
     /// Returns the facts of a slice in the order of their arrival.

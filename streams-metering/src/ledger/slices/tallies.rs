@@ -4,12 +4,10 @@ use streams_dsl::Direction;
 
 use super::{Slice, Slices};
 use crate::ledger::Fallible;
-use crate::ledger::rows::Table;
-use crate::pipeline::wire::digest;
+use crate::ledger::rows::{LineDigest, Table, group_digest};
+use crate::meter::{Aggregation, Reading};
 use crate::rating::{Contract, Fact, FactKind, LineKey, Tallies, Tally, UsageByLine};
-use crate::{Decimal, Percentage};
-
-type LineDigest = [u8; 12];
+use crate::{Decimal, Meter, Percentage};
 
 /// The tallies of an account's newest pages of facts, so that repeated queries read each page once.
 #[derive(Default)]
@@ -21,6 +19,21 @@ pub struct Memo {
     tallies: Tallies,
 }
 
+impl Memo {
+    /// Estimates its heap memory.
+    #[must_use]
+    pub fn heap_bytes(&self) -> usize {
+        // A map's smallest node has room for eleven entries.
+        const NODE_BYTES: usize = 600;
+        let line = |(line, tally): (&LineKey, &Tally)| {
+            let group = line.group.iter().map(|(name, value)| name.len() + value.len());
+            let members = tally.members.keys().map(|member| 64 + member.len());
+            2 * size_of::<(LineKey, Tally)>() + NODE_BYTES + line.meter.len() + group.chain(members).sum::<usize>()
+        };
+        self.tallies.iter().map(line).sum()
+    }
+}
+
 /// Adds the tallies of later facts, none of which voids an extreme.
 fn merge(tallies: &mut Tallies, later: Tallies) {
     for (line, tally) in later {
@@ -29,9 +42,7 @@ fn merge(tallies: &mut Tallies, later: Tallies) {
 }
 
 fn line_digest(line: &LineKey) -> LineDigest {
-    let (aggregation, group) = (line.aggregation.name(), line.group.iter());
-    let group = group.flat_map(|(name, value)| [name.as_str(), value]);
-    digest([aggregation, &line.meter].into_iter().chain(group))
+    group_digest(&[line.aggregation.name(), &line.meter], &line.group)
 }
 
 impl Slices<'_, '_> {
@@ -54,6 +65,29 @@ impl Slices<'_, '_> {
             }
         }
         Ok(())
+    }
+
+    /// Returns the most that a reading in the current slice can add to its line's quantity, or `None` if it changes nothing that
+    /// can be priced. No fact that the stored tallies lack may be a void.
+    pub(crate) fn max_growth(&mut self, reading: &Reading) -> Fallible<Option<Decimal>> {
+        let (value, zero) = (&reading.value, Decimal::default());
+        let folded = self.current.slice().filter(|slice| slice.folded.0 > 0);
+        let Some(slice) = folded.filter(|_| !reading.aggregation.adds_up()) else {
+            return Ok(Some(value.clone().max(zero)));
+        };
+        let line = group_digest(&[reading.aggregation.name(), &reading.meter], &reading.group);
+        let key = self.tables.key(Table::Tallies, &[&slice.id.to_be_bytes(), &line]);
+        if reading.aggregation == Aggregation::Distinct {
+            let count = self
+                .tables
+                .get::<i64>(&[&key, &[0][..], reading.member.as_bytes()].concat())?;
+            return Ok((count <= Some(0)).then(|| value.clone()));
+        }
+        let known = self.tables.get::<(LineKey, Tally)>(&key)?;
+        Ok(match known.filter(|(_, tally)| tally.events() > 0) {
+            Some((_, tally)) => tally.max_growth(reading),
+            None => Some(value.clone().max(zero)),
+        })
     }
 
     /// Adds a slice's new facts to its stored tallies.
@@ -213,6 +247,16 @@ impl Slices<'_, '_> {
             for (line, tally) in self.tallies_with(slice, contract, memo.take_if(|_| is_current))? {
                 usage.entry(line).or_default().tallies.push((slice.range.start, tally));
             }
+        }
+        // During a rollout, a newer instance can have read a level whose meter this one lacks.
+        let meters = &self.settings.meters;
+        let mut aggregations = meters
+            .iter()
+            .map(Meter::aggregation)
+            .chain(usage.keys().map(|line| line.aggregation));
+        let is_known = |name: &String| meters.iter().any(|meter| meter.name() == name);
+        if aggregations.all(|it| it != Aggregation::Level) && contract.charged_meters().all(is_known) {
+            return Ok(usage);
         }
         for (_, row) in self.tables.all(Table::Levels, &[])? {
             let (line, level) = postcard::from_bytes(&row)?;

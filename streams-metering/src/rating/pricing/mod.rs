@@ -212,9 +212,10 @@ impl Pricing<'_> {
         self.bill(self.pass(at, false)).cost
     }
 
-    /// Returns the lines that the period has at its end.
-    pub(super) fn lines(&self) -> Vec<Line> {
-        self.bill(self.pass(self.end(), true)).lines
+    /// Returns the cost and the lines that the period has at its end.
+    pub(super) fn at_end(&self) -> (Cost, Vec<Line>) {
+        let bill = self.bill(self.pass(self.end(), true));
+        (bill.cost, bill.lines)
     }
 
     fn pass(&self, at: Cutoff, is_detailed: bool) -> Pass<'_> {

@@ -37,6 +37,7 @@ fn run(history: &History, order: ProcessingOrder, random: &mut Rng, explained: &
     let meters = meters.map(|meter| meter.group_by(["group"]));
     let metering = Metering::new()
         .grace(DAY)
+        .spread_closing(random.choice([0, 1, 500]).unwrap() * 10 * MINUTE, Time(0))
         .slice_facts(random.choice([1, 3, 30_000]).unwrap());
     let counts_usage = random.bool();
     let start = if counts_usage {

@@ -57,6 +57,12 @@ impl QueryEnvironment for Around {
         })
     }
 
+    fn reserve_query_cache(&self) -> Option<usize> {
+        let inner = self.inner().ok()?;
+        let memory = *lock(&inner.running).directory.as_ref()?.memory();
+        Some(inner.shares.reserve_query_cache(&memory))
+    }
+
     fn learn_topics(&self) {
         let Ok(inner) = self.inner() else { return };
         let Some(process_id) = lock(&inner.running)

@@ -42,7 +42,7 @@ impl StreamThread {
             tracing::info!(
                 cache_bytes = share.cache_bytes,
                 uncommitted_bytes = share.uncommitted_bytes,
-                "resized this thread's memory quota because the number of stream threads changed"
+                "resized this thread's memory quota because the number of stream threads changed, or queries have a cache"
             );
             self.core.set_memory(share.cache_bytes, share.uncommitted_bytes);
             self.share = share;

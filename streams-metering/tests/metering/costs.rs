@@ -1,0 +1,87 @@
+//! Budgets for work that an event or a period must not cause. Allocations stand for time, because a rating allocates for each line.
+
+use serde_json::{Value, json};
+use streams_metering::*;
+
+use crate::harness::*;
+
+fn allocations(work: impl FnOnce()) -> u64 {
+    allocation_counter::measure(work).count_total
+}
+
+fn use_of(id: usize, model: usize, value: usize) -> Value {
+    event(&id.to_string(), "01-10", json!({"units": value, "model": model}))
+}
+
+/// Returns a service whose customer has 100 lines of `units`, and one of `watched` with these thresholds.
+fn with_many_lines(watched: fn(&str, &str) -> Meter, thresholds: &Value) -> Service {
+    let metering = Metering::new().meter(Meter::sum("units", "units").group_by(["model"]));
+    let mut service = Service::new(metering.meter(watched("watched", "units")));
+    let plan = plan(json!({"per_unit": 1}), json!({"thresholds": thresholds}));
+    service.command("01-01", &subscribe("01-01", plan));
+    (0..100).for_each(|id| service.send(&use_of(id, id, 1 + id % 9)));
+    service
+}
+
+#[test]
+fn events_just_below_a_threshold_cause_no_rating() {
+    for meter in [Meter::distinct, Meter::max, Meter::min, Meter::latest, Meter::mean] {
+        let [near, far] = [10, 1_000_000].map(|level| {
+            let mut service = with_many_lines(
+                meter,
+                &json!([{"name": "n", "meter": "watched", "at": {"levels": [level]}}]),
+            );
+            allocations(|| (100..300).for_each(|id| service.send(&use_of(id, 0, 1 + id % 9))))
+        });
+        assert!(near < 2 * far, "{:?}: {near} and {far}", meter("", "").name());
+    }
+}
+
+#[test]
+fn retries_for_a_final_period_cause_no_rating() {
+    let [open, closed] = ["01-20", "02-03"].map(|now| {
+        let mut service = with_many_lines(Meter::max, &json!([]));
+        service.pass(now);
+        let count = allocations(|| (0..300).for_each(|id| service.send(&use_of(id % 100, id % 100, 1 + id % 100 % 9))));
+        service.pass("02-04");
+        let id = format!("acme/{}", time("01-01"));
+        let period: Period = service.driver.ttl_value(PERIODS_STORE, &id).unwrap().unwrap().value;
+        assert_eq!((period.counts.duplicate, period.counts.billed), (300, 100));
+        count
+    });
+    assert!(closed < 2 * open, "{closed} and {open}");
+}
+
+#[test]
+fn an_earlier_event_does_not_rewrite_many_of_one_timestamp() {
+    let mut service = Service::new(Metering::new().meter(Meter::sum("units", "units")).slice_facts(20));
+    service.command("01-01", &subscribe("01-01", per_unit("1")));
+    (0..300).for_each(|id| service.send(&units(&id.to_string(), "01-15", 1)));
+    let rows = |service: &Service| {
+        service
+            .driver
+            .broker()
+            .read_committed("billing-metering-ledger-changelog")
+            .len()
+    };
+    let before = rows(&service);
+    service.send(&units("earlier", "01-14", 1_000));
+    assert!(rows(&service) - before <= 5, "{} rows", rows(&service) - before);
+    service.send(&units("same", "01-15", 10_000));
+    service.pass("02-02");
+    assert_eq!(service.totals(), ["01-01/final 11300.00"]);
+}
+
+#[test]
+fn closing_a_period_stays_within_its_budget() {
+    let mut service = Service::subscribed(per_unit("0.25"));
+    (0..100).for_each(|id| service.send(&units(&id.to_string(), "01-15", 3)));
+    let idle = allocations(|| service.pass("01-31"));
+    let [draft, last] = ["02-01T00:01", "02-02"].map(|now| allocations(|| service.pass(now)).saturating_sub(idle));
+    assert_eq!(service.totals(), ["01-01/final 75.00"]);
+    // The final statement does not read the events again.
+    assert!(
+        draft <= 1_100 && last <= 1_100,
+        "{draft} allocations for the draft, {last} for the final statement"
+    );
+}
